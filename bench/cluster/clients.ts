@@ -63,7 +63,7 @@ export function assignRoundRobin(
   )
 }
 
-/** Creates a topic, waits until all partitions have leaders and full ISRs, runs `use`, and deletes the topic. */
+/** Creates a topic, waits until all partitions have leaders and full ISRs, runs the callback, and deletes the topic. */
 export function withTopic<Result>(
   bootstrap: string,
   assignment: ReplicaAssignment,

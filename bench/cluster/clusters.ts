@@ -74,7 +74,10 @@ export async function startApacheCluster(): Promise<BenchCluster> {
   }
 }
 
-/** Runs `use`, then removes the clusters that it added to the list, even if it fails or the process is interrupted. */
+/**
+ * Runs the callback with an empty list to which it adds the clusters it starts. Removes those clusters afterwards,
+ * even if the callback fails or the process is interrupted.
+ */
 export async function withCleanUp(use: (clusters: BenchCluster[]) => Promise<void>): Promise<void> {
   const clusters: BenchCluster[] = []
   let removed: Promise<unknown> | undefined
@@ -104,7 +107,7 @@ export async function signalNode(
   await eventually(`node ${id} exits`, () => (isRunning(pid) ? undefined : true), STOP_MS_MAX)
 }
 
-/** Returns the CPU seconds that each node uses while `work` runs. */
+/** Returns the CPU seconds that each node uses while the callback runs. */
 export async function measureCpuSeconds(
   cluster: BenchCluster,
   work: () => Promise<unknown>,

@@ -56,8 +56,8 @@ export function freezeLeader(cluster: BenchCluster, leader: LeaderKind): Promise
 }
 
 /**
- * Runs `measure` on a new partition that is led by the given kind of node. Resolves once all replicas are back in
- * the ISR.
+ * Runs a measurement on a new partition that is led by the given kind of node. Resolves once all replicas are back
+ * in the ISR.
  */
 async function withLedPartition(
   cluster: BenchCluster,

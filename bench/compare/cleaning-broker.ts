@@ -40,7 +40,10 @@ function propertiesOf({ directory, port, overrides }: CleaningNode): string {
   return `${properties.join('\n')}\n`
 }
 
-/** Runs a node until `use` completes, and passes its log lines to `use`. Fails if the node exits first. */
+/**
+ * Runs a node until the callback completes, and passes the node's log lines to the callback. Fails if the node
+ * exits first.
+ */
 export async function withNode<Result>(
   node: CleaningNode,
   use: (lines: AsyncIterable<string>) => Promise<Result>,

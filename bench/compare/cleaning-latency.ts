@@ -34,7 +34,10 @@ interface Round {
   readonly megabytesPerSecond: number
 }
 
-/** A running broker with one compacted topic per round. A topic is not cleaned until its dirty ratio is lowered. */
+/**
+ * A running broker with one compacted topic per benchmark round. The round starts compaction by lowering its
+ * topic's `min.cleanable.dirty.ratio`.
+ */
 interface Side {
   readonly name: BrokerName
   readonly topics: BenchTopics
@@ -104,7 +107,7 @@ async function fill(directory: string, port: number, count: number, bytes: numbe
   for (const topic of names) await fillDirectory(directory, { topic, ...records })
 }
 
-/** Starts the brokers one after another, runs `use`, then stops them all. */
+/** Starts the brokers one after another, runs the callback, then stops them all. */
 async function withSides<Result>(
   folder: string,
   [name, ...others]: readonly BrokerName[],

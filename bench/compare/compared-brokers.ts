@@ -12,7 +12,7 @@ const START_MS_MAX = 60_000
 /** Makes both brokers delete files immediately, so that one round's data is gone before the next round. */
 export const DELETE_IMMEDIATELY = 'log.segment.delete.delay.ms=0'
 
-/** One side of a comparison: a single-node Samsa or Apache Kafka cluster. */
+/** A single-node Samsa or Apache Kafka cluster in a benchmark that compares the two. */
 export interface ComparedBroker {
   readonly name: string
   readonly bootstrap: string
@@ -20,7 +20,7 @@ export interface ComparedBroker {
   stop(): Promise<void>
 }
 
-/** The Samsa side of a comparison, which also reports event loop stalls. */
+/** The Samsa broker in a benchmark against Apache Kafka. It also reports its event loop stalls. */
 export interface ComparedSamsa extends ComparedBroker {
   /** Summarizes the event loop stalls in one sentence. Call it after `stop`. */
   stallsText(): string

@@ -27,8 +27,8 @@ interface ShapeRounds {
 }
 
 /**
- * `pnpm bench compare-saturation`: measures both brokers in one run. Quote only the ratios, not the absolute
- * numbers.
+ * `pnpm bench compare-saturation`: measures Samsa and Apache Kafka in one run. Only the ratios between them should
+ * be quoted, not the absolute numbers.
  */
 export async function compareSaturation(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({

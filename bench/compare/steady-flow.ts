@@ -26,7 +26,7 @@ const FETCH_BYTES_MAX = 1_048_576
 
 /** The end-to-end latency of one record, from producer to consumer. */
 export interface Arrival {
-  /** Send time, from `performance.now()`. */
+  /** The time of sending, from `performance.now()`. */
   readonly sentMs: number
   readonly tookMs: number
 }
@@ -63,7 +63,7 @@ export class SteadyFlow {
     return new SteadyFlow(topic, await connectTo(port), await connectTo(port))
   }
 
-  /** Sends records until `during` completes. Resolves when the consumer has received the last one. */
+  /** Sends records until the callback completes. Resolves when the consumer has received the last one. */
   async while<Result>(
     during: () => Promise<Result>,
   ): Promise<{ readonly result: Result; readonly arrivals: readonly Arrival[] }> {

@@ -4,8 +4,8 @@ const SAMPLES = 41
 const RUNS = 200
 
 /**
- * Returns the heap bytes that one call of `run` allocates: the median of the samples without a garbage collection.
- * Off-heap memory, such as buffer contents, is not counted.
+ * Returns the heap bytes that one call of the function allocates: the median of the samples without a garbage
+ * collection. Off-heap memory, such as buffer contents, is not counted.
  */
 export async function measureHeapBytes(run: () => unknown): Promise<number> {
   let collections = 0

@@ -131,7 +131,7 @@ async function benchOwnCost(doors: Doors): Promise<void> {
   await dispose(opened)
 }
 
-/** Returns the wall time and CPU time of `work`, in seconds. */
+/** Returns the wall time and CPU time of the callback, in seconds. */
 async function costOf(work: () => Promise<void>): Promise<{ wallS: number; cpuS: number }> {
   const cpu = process.cpuUsage()
   const start = performance.now()
@@ -140,7 +140,7 @@ async function costOf(work: () => Promise<void>): Promise<{ wallS: number; cpuS:
   return { wallS: (performance.now() - start) / 1000, cpuS: (user + system) / 1e6 }
 }
 
-/** Keeps one append per entry of `batches` in flight until `totalBytes` are written. */
+/** Appends the batches repeatedly, with one append in flight for each, until the given number of bytes is written. */
 function appendMany(
   log: OwnedPartitionLog,
   batches: readonly Uint8Array[],

@@ -17,7 +17,6 @@ export class LoopbackSocket implements Socket {
   responseCount = 0
   /** The buffers of the node's most recent responses. */
   responsePieces: readonly Uint8Array[] = []
-  /** Whether the node has closed the connection. */
   hasEnded = false
   #handlers: SocketHandlers | undefined
   #done: ((error: NetError | null) => void)[] = []

@@ -11,7 +11,6 @@ const MEASURE_MS = 700
 const { net, compute } = createNodeDoors()
 const nothing = (): void => {}
 
-/** An echo server. */
 const listener = await net.listen({ host: '127.0.0.1', port: 0, backlog: 16 }, (socket) => {
   socket.start({
     onData: (bytes) => socket.write([Uint8Array.from(bytes)], nothing),

@@ -65,8 +65,9 @@ function elected(voterCount: number): RaftState {
 }
 
 /**
- * Returns a function that delivers one replica's Fetch to the KRaft leader and lets the leader respond to the
- * fetches that have timed out. That function returns the number of effects that the Raft state machine emitted.
+ * Returns a function that simulates one quorum heartbeat: it delivers a Fetch to the KRaft leader, which then
+ * responds to any fetches that have timed out. The function returns the number of actions that the Raft state
+ * machine requested.
  */
 function heartbeats(
   voters: number,

@@ -104,8 +104,8 @@ class RequestTurn {
   }
 
   /**
-   * Lets the event loop turn end and waits for outstanding responses. Returns whether all responses had already
-   * arrived.
+   * Waits for the end of the event loop turn and for any outstanding responses. Returns true if all responses had
+   * arrived before the call.
    */
   async finish(): Promise<boolean> {
     const wasImmediate = this.#missing === 0

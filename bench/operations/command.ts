@@ -22,8 +22,8 @@ Measures a three-node Apache Kafka cluster, then a Samsa cluster. Needs twice --
   --markdown FILE        write the table between the "operations" markers in FILE, or create FILE`
 
 /**
- * The cases share one cluster, so their order matters: the first ones warm it up, and the last two keep their
- * partitions.
+ * The benchmark cases share one cluster, so their order matters. The first ones warm it up, and the last two do not
+ * delete the partitions they create.
  */
 const cases = new Map<string, (trial: OperationsContext) => Promise<void>>([
   ['roll', measureRollingRestart],

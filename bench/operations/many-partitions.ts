@@ -41,7 +41,7 @@ export async function waitForLeaders(admin: Admin, names: readonly string[]): Pr
   }
 }
 
-/** Makes node `id` the leader of all partitions. The other two nodes alternate as the second replica. */
+/** Makes the given node the leader of all partitions. The other two nodes alternate as the second replica. */
 export async function moveLeadershipTo(
   admin: Admin,
   names: readonly string[],

@@ -24,8 +24,8 @@ export interface FilledTopic {
 }
 
 /**
- * Creates a single-replica topic on the source broker with about `bytes` of synced data, runs `use`, and deletes
- * the topic.
+ * Creates a single-replica topic of about the given size on the reassignment's source broker, syncs it to disk,
+ * runs the callback, and deletes the topic.
  */
 export function withFilledTopic<Result>(
   { bootstrap }: BenchCluster,
@@ -58,8 +58,8 @@ export function withFilledTopic<Result>(
     await runTool('sync', [])
     return use({ topic, admin, bytes: requests * requestBytes })
   }
-  // A reassignment adds the new replica to the replica set at once, so with min.insync.replicas=2, acks=all writes
-  // would wait until the reassignment completes.
+  // Keep min.insync.replicas at 1. A reassignment adds the new replica to the replica set at once, so with a value
+  // of 2, acks=all writes would wait until the reassignment completes.
   return withTopic(bootstrap, assignment, fillAndUse, { 'min.insync.replicas': '1' })
 }
 

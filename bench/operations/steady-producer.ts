@@ -19,8 +19,8 @@ export interface Produced {
 }
 
 /**
- * Produces 1,000 records per second while `work` runs, round-robin, so that a pause of any partition shows in the
- * latencies.
+ * Produces 1,000 records per second while the callback runs. Partitions take turns, so that a pause of any
+ * partition shows in the latencies.
  */
 export async function produceDuring(
   bootstrap: string,

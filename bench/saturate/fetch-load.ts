@@ -34,7 +34,7 @@ export class FetchLoad {
   readonly #tally: LoadStats
   readonly #socket: Socket
   readonly #frame: Buffer
-  /** Position of each partition's fetch offset in the frame. */
+  /** Byte position of each partition's fetch offset in the encoded Fetch request. */
   readonly #offsetAt: readonly number[]
   readonly #offsets: number[]
   readonly #onFailure: (error: Error) => void

@@ -1,6 +1,6 @@
 const LATENCIES_MAX = 1_000_000
 
-/** Counts a load's requests, bytes and latencies. Only those between `begin` and `end` are counted. */
+/** Counts the requests, bytes and latencies of a benchmark load, between the calls to `begin()` and `end()`. */
 export class LoadStats {
   payloadBytes: number
   requests: number

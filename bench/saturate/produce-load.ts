@@ -83,7 +83,7 @@ export class ProduceLoad {
     this.start(Math.min(count, inFlight))
   }
 
-  /** Sends a single request. Use it instead of `start` to control the rate from outside. */
+  /** Sends a single request. Use it instead of `start()` when the caller controls the request rate. */
   sendOne(): void {
     this.startCounted(1, 1)
   }

@@ -48,8 +48,8 @@ export interface SecuredBrokerOptions {
 }
 
 /**
- * Starts one node of each kind with the same certificate and runs `use`. Removes the nodes afterwards, even if
- * `use` fails or the process is interrupted.
+ * Starts a Samsa and an Apache Kafka node with the same certificate and runs the callback. Removes the nodes
+ * afterwards, even if the callback fails or the process is interrupted.
  */
 export async function withSecuredBrokers(
   options: SecuredBrokerOptions,

@@ -108,8 +108,8 @@ function underStorm(
 }
 
 /**
- * Connects a well-behaved producer and measures the round trip of every request that `use` sends through it,
- * including late responses.
+ * Connects a well-behaved producer and passes the callback a function that makes it send. Measures the round trip
+ * of every request, including late responses.
  */
 async function roundTrips<Result>(
   side: SecuredBroker,

@@ -15,7 +15,7 @@ export interface DevProcess {
   readonly startupMs: number
 }
 
-/** Runs `samsa dev --brokers N` on a new directory until `use` completes. */
+/** Runs `samsa dev --brokers N` on a new directory until the callback completes. */
 export async function withDevProcess(
   brokers: number,
   use: (dev: DevProcess) => Promise<void>,

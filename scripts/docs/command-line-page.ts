@@ -74,7 +74,7 @@ function rowsOf(rows: readonly (readonly [string, string])[]): string {
 }
 
 function commandText({ name, summary, usage, command, words, options }: DescribedCommand): string {
-  // Omit the connection options here, because the page lists them once, before the commands.
+  // Omit the connection options here, because the generated manual lists them once, before the commands.
   const own = options.filter(({ section }) => section !== 'Connection')
   const rows = [...words, ...own.flatMap((section) => section.rows)]
   const { notes, examples = [], json, jsonLines } = command

@@ -50,7 +50,8 @@ function defaultOf({ defaultText, isRequired, behind }: KeyDescription): string 
 function table(title: string, keys: readonly KeyDescription[]): string {
   const rows = keys.map((key) => {
     const changes = key.update === 'read-only' ? 'restart' : 'dynamic'
-    // For the broker default of a topic config, keep only the sentence that points to the topic config.
+    // If a broker config is the default for a topic config, keep only the sentence of its description that names
+    // the topic config.
     const meaning = key.meaning.replace(/(?<=^Default for the topic config \S+\.) .*/, '')
     return `| \`${key.name}\` | ${defaultOf(key)} | ${changes} | ${meaning} |\n`
   })

@@ -92,7 +92,7 @@ const CHART_WIDTH = 860
 const MARGIN = 16
 const LINE_HEIGHT = 22
 const PLOT_TOP = 76
-/** The x coordinate of ratio 1, and the distance from there to ratio 10. */
+/** Chart geometry: the x coordinate at which the performance ratio is 1, and the width of a factor of ten. */
 const BASELINE_X = 660
 const DECADE_WIDTH = 170
 const TICKS = [0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10]
@@ -100,7 +100,10 @@ const TICKS = [0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10]
 const scaleRatio = (ratio: number): number =>
   Math.round(BASELINE_X + DECADE_WIDTH * Math.log10(ratio))
 
-/** A bar chart of the ratios. Its opaque background keeps it legible on light and dark pages. */
+/**
+ * Draws a bar chart of Samsa's benchmark results relative to Apache Kafka's. Its opaque background keeps it legible
+ * on light and dark pages.
+ */
 export function performanceChart({ rows }: BenchmarkResults): string {
   const title = 'Samsa ÷ Apache Kafka (logarithmic scale)'
   const elements = [drawText(MARGIN, 28, title, 'font-size="15" font-weight="bold"'), drawLegend()]
@@ -144,8 +147,8 @@ function drawTick(ratio: number, y: number, rowCount: number): string {
 }
 
 /**
- * Draws one benchmark's bar, which starts at the axis for ratio 1. The ratio is printed on the other side of that
- * axis.
+ * Draws one benchmark's bar in the chart. The bar starts at the vertical line that marks equal performance, and its
+ * label is on the other side of that line.
  */
 function drawBar(row: BenchmarkRow, y: number): string {
   const ratio = ratioOf(row)

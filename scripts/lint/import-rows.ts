@@ -1,7 +1,7 @@
 /**
- * One row of the import allow-list. The first row whose `files` matches a file applies. A file that matches no row
- * is an error, so a new package, or a directory with different import rights, needs a new row. Module names are
- * matched as written; relative imports are checked against `within`.
+ * One row of the import allow-list. The first row that matches a file's path applies. A file that matches no row is
+ * an error, so a new package, or a directory with different import rights, needs a new row. Module names are
+ * matched as written, and relative imports by their target path.
  */
 export interface ImportRow {
   /** Matches paths relative to the repository root, with `/` as the separator. */
@@ -10,9 +10,12 @@ export interface ImportRow {
   readonly may: RegExp
   /** Modules that may be imported as types only (`import type`, `import('…')` in a type). */
   readonly mayTypes?: RegExp
-  /** Allowed targets of relative imports. Defaults to the file's own package. */
+  /** Matches the paths that relative imports may refer to. Defaults to the importing file's package. */
   readonly within?: RegExp
-  /** Allowed targets of relative type-only imports. Defaults to `within`. */
+  /**
+   * Matches the paths that relative type-only imports may refer to. Defaults to the pattern for other relative
+   * imports.
+   */
   readonly withinTypes?: RegExp
 }
 

@@ -45,8 +45,8 @@ interface RoundTrip {
 }
 
 /**
- * Samsa and Apache Kafka use the same address in all three runs, because the quorum's voter set records the
- * controller's endpoint.
+ * Samsa and Apache Kafka must use the same address when they take turns on a data directory, because the KRaft
+ * voter set stores the controller's endpoint.
  */
 function listenersAt(port: number): string {
   return `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}`
@@ -288,7 +288,7 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
   })
 })
 
-/** The client sends `SENT` batches at once, and the node is killed after `ACKNOWLEDGED_MIN` acknowledgements. */
+/** The client sends 2,000 batches at once, and the node is killed after 100 acknowledgements. */
 const SENT = 2000
 const ACKNOWLEDGED_MIN = 100
 

@@ -75,7 +75,7 @@ beforeEach(({ skip }) => {
 })
 
 test('the recorded authorization matrix matches Apache Kafka’s', async () => {
-  // Samsa gets the same requests as Apache Kafka, so that both have the same state for the tool tests below.
+  // Send the requests to Samsa too, so that both brokers have the same state for the tool tests below.
   const [responses] = await Promise.all([
     collectAuthorizationResults(apache.portOf),
     collectAuthorizationResults(samsa.portOf),

@@ -116,8 +116,8 @@ async function createTopic(topic: string, config: Readonly<Record<string, string
 }
 
 /**
- * Runs a test and records its result in the given cells of the matrix. Skips it, with the reason, if the client is
- * unavailable.
+ * Runs a test and records its result in the client compatibility table. Skips the test, with the reason, if the
+ * client is unavailable.
  */
 async function step(
   testClient: TestClient,

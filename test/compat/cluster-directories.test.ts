@@ -27,7 +27,7 @@ const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 
-/** A consumer group in the sample data directories. Its members have all left. */
+/** A consumer group in the data directories recorded from Apache Kafka. Its members have all left. */
 const GROUP = 'g-quorum'
 
 /** The implementation that runs the three nodes in each phase. */
@@ -38,7 +38,7 @@ interface Origin {
   /** Extra arguments for the first `samsa broker start`. */
   readonly args: readonly string[]
   readonly ending: 'stop' | 'kill'
-  /** The subdirectory of the sample cluster that records what Apache Kafka's clients read from that cluster. */
+  /** The subdirectory of a recorded Apache Kafka cluster's data that stores what its clients read from it. */
   readonly expected?: string
 }
 
@@ -47,7 +47,8 @@ const common: readonly string[] = [
   'offsets.topic.replication.factor=3',
   'transaction.state.log.replication.factor=3',
   'transaction.state.log.min.isr=2',
-  // Disable expiry, because the records and offset commits in the sample data directories are old.
+  // Disable expiry, because the records and offset commits in the data directories recorded from Apache Kafka are
+  // old.
   'log.retention.ms=-1',
   'offsets.retention.minutes=100000000',
   // A killed broker can register again only after its old session expires, by default after 9 seconds.

@@ -21,14 +21,17 @@ const properties: readonly string[] = [
   'offsets.topic.replication.factor=3',
   // Partition leaders move to their preferred replicas only when a test phase requests an election.
   'auto.leader.rebalance.enable=false',
-  // Disable retention, because the records in the sample data directory are old.
+  // Disable retention, because the records in the data directory recorded from Apache Kafka are old.
   'log.retention.ms=-1',
   // Fence a killed broker sooner than the default of 9 seconds.
   'broker.session.timeout.ms=3000',
   'broker.heartbeat.interval.ms=500',
 ]
 
-/** Runs all phases on a fresh copy of the sample cluster, so that IDs, records and ports are always the same. */
+/**
+ * Runs all test phases on a fresh copy of a recorded Apache Kafka cluster's data, so that IDs, records and ports
+ * are always the same.
+ */
 async function runAllPhases(
   shell: ToolShell,
   implementation: 'apache' | 'samsa',

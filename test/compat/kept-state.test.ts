@@ -21,16 +21,16 @@ const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 
-/** The results of running Samsa on an Apache Kafka data directory and then switching back. */
+/** The results of running Samsa on an Apache Kafka data directory, and then Apache Kafka again. */
 interface RoundTrip {
   readonly before: ReportedState
   readonly samsa: SamsaRun
-  /** The kafka-dump-log output for all files that Samsa left. */
+  /** The kafka-dump-log output for all files in the data directory after Samsa has run on it. */
   readonly dumps: readonly Dump[]
   readonly after: ReportedState
   /**
-   * The results of producing to Apache Kafka after the switch back, as the tenant created on Apache Kafka and as
-   * the one created on Samsa.
+   * The results of producing once Apache Kafka runs on the data directory again, first as the user created on
+   * Apache Kafka, then as the user created on Samsa.
    */
   readonly produceResults: readonly ProduceResults[]
 }
@@ -46,7 +46,10 @@ const securityProperties: readonly string[] = [
   'delegation.token.secret.key=sample-secret',
 ]
 
-/** Server properties for Apache Kafka. Security is enabled, and expiry is disabled because the sample data is old. */
+/**
+ * Server properties for Apache Kafka. Security is enabled, and expiry is disabled because the recorded data
+ * directories are old.
+ */
 function properties(data: string, { port, saslPort }: SampleServer): readonly string[] {
   return [
     ...combinedNode(port, data, `SASL://127.0.0.1:${saslPort}`),
@@ -74,8 +77,8 @@ async function dumpsOf(data: string, shell: ToolShell): Promise<readonly Dump[]>
 }
 
 /**
- * Runs the sample on Apache Kafka, on Samsa, and on Apache Kafka again. `ending` says whether the first Apache
- * Kafka run and the last Samsa run are stopped or killed.
+ * Runs Apache Kafka, then Samsa, then Apache Kafka again on a recorded data directory. The caller chooses whether
+ * each handover follows a clean stop or a kill.
  */
 async function runRoundTrip(sample: string, ending: Ending, shell: ToolShell): Promise<RoundTrip> {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-kept-'))

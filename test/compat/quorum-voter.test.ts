@@ -53,7 +53,7 @@ async function startQuorum(kitPath: string): Promise<Quorum> {
     `node.id=${APACHE}`,
     `listeners=CONTROLLER://${controller}`,
     'controller.listener.names=CONTROLLER',
-    // After its removal from the voters, this controller finds the quorum through these bootstrap servers.
+    // This controller needs the bootstrap servers to find the quorum after the test removes it from the voters.
     `controller.quorum.bootstrap.servers=${controller},127.0.0.1:${port + 1}`,
     `log.dirs=${logDir}`,
   ])

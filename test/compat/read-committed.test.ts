@@ -70,7 +70,7 @@ const expectedIn = (recorded: RecordedPartitions): Map<string, number[]> =>
 const countOf = (offsets: ReadonlyMap<string, readonly number[]>): number =>
   [...offsets.values()].flat().length
 
-/** Copies the sample's data into a directory that is deleted on disposal. */
+/** Copies a data directory recorded from Apache Kafka to a temporary directory, which is deleted on disposal. */
 async function copyOf(sample: string): Promise<AsyncDisposable & { data: string }> {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-committed-'))
   const data = join(directory, 'data')
@@ -82,7 +82,7 @@ async function copyOf(sample: string): Promise<AsyncDisposable & { data: string 
 const overrides = [
   'samsa.features.tolerate=true',
   'group.initial.rebalance.delay.ms=0',
-  // Disable retention, because the records in the sample data directories are old.
+  // Disable retention, because the records in the data directories recorded from Apache Kafka are old.
   'log.retention.ms=-1',
 ]
 

@@ -224,7 +224,7 @@ test("OffsetDelete removes a topic's offsets once no group member is subscribed 
   expect(await remove('readers', [0, 9])).toEqual([0, unknown, subscribed])
   await consumer.close()
   expect(await remove('readers', [0, 1, 9])).toEqual([0, unknown, 0, 0])
-  // This group maps to another partition of the offsets topic, which may still be loading.
+  // The next request is for a group in another partition of `__consumer_offsets`, which may still be loading.
   const nobody = await eventually('the coordinator of the unknown group is loaded', async () => {
     const response = await remove('nobody', [0])
     return response[0] === ErrorCode.NOT_COORDINATOR ? undefined : response

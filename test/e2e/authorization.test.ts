@@ -11,8 +11,8 @@ import { startInProcessNode } from './support/in-process-node.ts'
 
 test('every API has a row in the authorization matrix for each listener type that serves it', () => {
   const without = servedApis.filter((served) => !rows.some((row) => isRowOf(row, served)))
-  // Apache Kafka's controllers do not handle these APIs, so there is nothing to record. Samsa reuses its broker
-  // handlers.
+  // These APIs have no recorded authorization results, because Apache Kafka's controllers do not handle them.
+  // Samsa's controllers use the same handlers as its brokers.
   expect(without.map(({ api, role }) => `${role} ${api}`)).toEqual([
     'controller DescribeDelegationToken',
     'controller DescribeUserScramCredentials',

@@ -263,8 +263,8 @@ describe('groups', () => {
     })
 
   /**
-   * Polls all members concurrently until `holds` returns true. A joining member's poll blocks until the other
-   * members poll and notice the rebalance.
+   * Polls all group members concurrently until the condition is true. A joining member's poll blocks until the
+   * other members poll and notice the rebalance.
    */
   async function pollUntil(members: readonly Consumer[], holds: () => boolean) {
     const deadline = clock.monotonicMs() + 20_000

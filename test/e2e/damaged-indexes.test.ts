@@ -9,8 +9,8 @@ const SEGMENT_BYTES = 1_048_576
 const FIRST_MS = 1_750_000_000_000
 const BATCHES = 8
 /**
- * Damaged index files, each with its extension and its size in zero bytes. The largest sizes match index files that
- * were preallocated but never written.
+ * The damaged index files to test: description, file extension and size. Each contains only zeros. The largest
+ * sizes match index files that were preallocated but never written.
  */
 const damages = [
   ['a time index preallocated with zeroes', '.timeindex', 10_485_756],

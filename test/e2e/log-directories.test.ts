@@ -102,7 +102,6 @@ class Node implements AsyncDisposable {
     ).map(({ leaderId, offlineReplicas }) => [leaderId, offlineReplicas])
   }
 
-  /** Sets a dynamic broker config. */
   async configure(name: string, value: string): Promise<void> {
     const configs = [incrementalAlterConfigsRequestResourceConfig({ name, value })]
     const broker = { resourceType: 4, resourceName: '1', configs }
@@ -331,8 +330,8 @@ test(`a move between log directories follows changes to ${COPY_RATE} and resumes
   })
   expect(await describeDirectories(node.client)).toEqual({ a: [], b: ['t-0'], c: [] })
   expect((await node.client.produce(topic, 0, -1, batch())).baseOffset).toBe(3)
-  // Check that the metadata now records the new log directory: a failure of that directory must take the partition
-  // offline.
+  // Check that the metadata now assigns the replica to its new log directory, by failing that directory and
+  // expecting the partition to go offline.
   node.failing.fail(['writev', 'writevNow'], /\/b\/t-0/)
   expect(await node.write(topic, 0)).toEqual([ErrorCode.KAFKA_STORAGE_ERROR])
   await eventually('the replica is offline', async () => {

@@ -178,8 +178,8 @@ test('a JoinGroup v0 member uses its session timeout as the rebalance timeout', 
     'the first member sees the rebalance',
     async () => (await beat()) === rebalance || undefined,
   )
-  // If the missing rebalance timeout were treated as −1, it would already have expired, and these heartbeats would
-  // get UNKNOWN_MEMBER_ID.
+  // JoinGroup v0 has no rebalance timeout. If the coordinator used −1 for it, the rebalance would time out at once,
+  // and these heartbeats would get UNKNOWN_MEMBER_ID.
   for (let beats = 0; beats < 20; beats++) expect(await beat()).toBe(rebalance)
   const again = await join(0, { groupId, memberId })
   expect([again.errorCode, again.generationId]).toEqual([0, (await second).generationId])

@@ -231,8 +231,8 @@ test(
       await expectHealthy()
     }
     await setPassword('first', null)
-    // Open connections survive the deletion of their SCRAM user, so only new connections prove that the original
-    // user is no longer needed.
+    // Restart a node to force new connections, which proves that the deleted SCRAM user is no longer needed.
+    // Existing connections survive the deletion.
     await cluster.restart(1)
     await expectHealthy()
     expect(await loginAt(cluster.nodes[0]!, 'first')).toMatch(/invalid credentials/)

@@ -13,7 +13,7 @@ test('the commands of docs/security.md create a cluster with TLS, users and ACLs
 }) => {
   skip(spawnSync('openssl', ['version']).status !== 0, 'openssl is not installed')
   await using shell = await PageShell.open(page)
-  // The page's last command is expected to fail authorization.
+  // The last command on the docs page is expected to fail authorization.
   const { stdout, stderr } = await shell.type(`${page.trimEnd()} || true`)
   expect(stderr).toMatch(/salaries.*TOPIC_AUTHORIZATION_FAILED/)
   expect(stdout).toMatch(/^hello$/m)

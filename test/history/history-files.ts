@@ -47,7 +47,10 @@ export async function* mergeHistories(paths: readonly string[]): AsyncGenerator<
   }
 }
 
-/** An operation without a timestamp directly follows the previous operation of its file. */
+/**
+ * An operation without a timestamp sorts first, so that the merge puts it directly after the previous operation in
+ * its file.
+ */
 function timeOf({ atMs }: Operation): number {
   return atMs ?? -Infinity
 }

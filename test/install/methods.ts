@@ -6,7 +6,7 @@ export type PackageManager = 'npm' | 'pnpm'
 
 export interface Installed {
   readonly shell: Shell
-  /** Command line that runs the installed CLI in `shell`. */
+  /** Command line that runs the installed CLI. */
   readonly samsa: readonly string[]
   /** Whether programs in the shell's directory can import the package. */
   readonly isDependency: boolean

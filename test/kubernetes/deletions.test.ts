@@ -62,7 +62,10 @@ async function kubeconfigOfOperator(namespace: string): Promise<string> {
   return path
 }
 
-/** Creates the single-node cluster `shop` in `namespace`, and an operator that also watches `others`. */
+/**
+ * Creates a single-node Kafka cluster named `shop` in the given namespace, and an operator that also watches the
+ * other given namespaces.
+ */
 async function createCluster(namespace: string, ...others: string[]) {
   const watched = [namespace, ...others]
   await cluster().install('--namespace', namespace, '--watch', watched.join())

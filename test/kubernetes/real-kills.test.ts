@@ -25,8 +25,9 @@ interface OperatorUnderTest {
 
 const SEED = Number(process.env['SAMSA_KILL_SEED'] ?? 1)
 /**
- * For each of the first test scenarios, the kinds of Kubernetes API call before which the operator is killed. There
- * are ten kills in total. Most come before writes, because writes are rare and a kill there leaves work half done.
+ * The points at which the operator is killed, one list per test scenario: before a Kubernetes API read or before a
+ * write. There are ten kills in total. Most come before writes, because writes are rare and a kill there leaves
+ * work half done.
  */
 const KILLS: readonly (readonly CallKind[])[] = [
   ['write', 'read'],
@@ -38,8 +39,8 @@ const KILLS: readonly (readonly CallKind[])[] = [
   ['write', 'write', 'read'],
 ]
 /**
- * The operator is killed only within this fraction of the API calls that the undisturbed operator made. The number
- * of calls varies, and each call chosen for a kill must occur.
+ * Kills are scheduled only within this fraction of the number of API calls that an undisturbed operator made. The
+ * number varies between runs, so a kill scheduled later might never happen.
  */
 const CERTAIN_SHARE = 0.75
 const cluster = useCluster({ nodes: 'real' })

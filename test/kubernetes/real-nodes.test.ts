@@ -93,7 +93,8 @@ const securedExample = once(async () => {
   // Make anonymous clients super users, because the tests read each broker's config anonymously over the `plain`
   // listener.
   const authorization = { type: 'simple', superUsers: ['ANONYMOUS'] }
-  // Only a full reconciliation detects changes made directly in Kafka, and by default it runs every two minutes.
+  // Shorten the Topic Operator's periodic reconciliation from the default of two minutes. Nothing else detects
+  // topic changes made directly in Kafka.
   const entityOperator = { topicOperator: { reconciliationIntervalMs: 10_000 } }
   const patch = JSON.stringify({ spec: { kafka: { listeners, authorization }, entityOperator } })
   await timed('adding a node port, mutual TLS and authorization', async () => {
@@ -114,7 +115,10 @@ const securedExample = once(async () => {
   admin = new Admin(outside.options)
 })
 
-/** Runs `act` with client load on a new topic through the node port. Returns the node restarts that occurred. */
+/**
+ * Runs the callback while clients use a new topic through the NodePort listener. Returns the Samsa node restarts
+ * that occurred meanwhile.
+ */
 async function underLoad(act: (topic: string) => Promise<unknown>): Promise<object> {
   await securedExample()
   const topic = `${USER}-load-${++loads}`

@@ -182,7 +182,7 @@ test('a single-node cluster whose volume is deleted restarts empty and can grow'
 
 const BROKER_POD = `${CLUSTER}-b-1`
 
-/** Creates a controller, and a broker with the only replica of topic `alone`. */
+/** Creates a cluster with one controller, one broker and a single-replica topic named `alone`. */
 async function createLoneBroker(world: OperatorWorld, broker: Parameters<typeof poolOf>[1] = {}) {
   const { api, namespace } = world.stage
   await api.create(nodePoolKind, poolOf('a', { replicas: 1 }))

@@ -99,8 +99,8 @@ const recoverySuites: readonly Suite[] = [
 const rates: Suite = { name: RATES_SUITE, args: vitest('test/sim/throttles.test.ts') }
 
 /**
- * Model-based suites, selected by the path of the mutated file. They reach event orders that the cluster
- * simulation, with one fault at a time, rarely produces.
+ * Model-based test suites, each run when a bug is injected into a file that matches its pattern. They cover event
+ * orders that the cluster simulation rarely produces, because it injects one fault at a time.
  */
 const models: readonly (readonly [folder: RegExp, name: string, file: string])[] = [
   [/metadata/, 'controller invariants', 'packages/metadata/test/controller/invariants.test.ts'],

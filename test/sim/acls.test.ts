@@ -34,8 +34,8 @@ import { connectFrom, formatHost, startSimulatedNode } from './support/simulated
 const { NONE, TOPIC_AUTHORIZATION_FAILED } = ErrorCode
 const AUTHORIZER = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 /**
- * An authorizer config that allows everything until ACLs exist, and has no super users. Only their addresses
- * distinguish clients from nodes.
+ * An authorizer config that allows access to resources without ACLs, and has no super users. Clients and nodes are
+ * all anonymous, so ACLs can distinguish them only by address.
  */
 const OPEN = [AUTHORIZER, 'allow.everyone.if.no.acl.found=true']
 const VOTER = 'controller.quorum.voters=1@c1:9093'
@@ -104,8 +104,8 @@ test(
     await admin.createAcls([denial])
     expect(await readable()).toEqual([])
 
-    // After a restart, the broker can register with the controller in its own process, although no principal has
-    // ClusterAction.
+    // Check that after a restart the broker can still register with the controller in its own process, although no
+    // principal has the ClusterAction permission.
     await node.stop()
     await startSimulatedNode(host, [AUTHORIZER])
     expect(await readable()).toEqual([])

@@ -17,7 +17,6 @@ import { formatHost, simulatedTools, startSimulatedNode } from './support/simula
 interface World {
   readonly admin: Admin
   readonly options: ClusterOptions
-  /** Stops the node. `start` restarts it. */
   readonly stop: () => Promise<void>
   readonly start: () => Promise<void>
   /** Writes a record for each of these timestamps. */

@@ -43,7 +43,10 @@ async function createTopic(connection: ClientConnection, name: string): Promise<
   await connection.send(createTopicsApi, 7, createTopicsRequest({ topics: [topic] }))
 }
 
-/** Returns the snapshot that a replica with an empty log is directed to; −1 while there is none. */
+/**
+ * Returns the ID of the metadata snapshot that the controller directs a replica with an empty log to fetch. Its
+ * fields are −1 if there is no snapshot yet.
+ */
 async function snapshotOf(controller: ClientConnection): Promise<SnapshotId> {
   const partition = fetchRequestTopicPartition({ currentLeaderEpoch: 1, lastFetchedEpoch: 0 })
   const topic = fetchRequestTopic({ topicId: METADATA_TOPIC_ID, partitions: [partition] })
@@ -101,7 +104,8 @@ test('a metadata observer can fetch the current snapshot in chunks, and no other
     expect(await errorOf(id, 1_000_000)).toBe('POSITION_OUT_OF_RANGE')
     expect(await errorOf(id, -1)).toBe('POSITION_OUT_OF_RANGE')
     expect(await errorOf({ ...id, epoch: 7 }, 0)).toBe('SNAPSHOT_NOT_FOUND')
-    // The bootstrap snapshot from formatting is not served, because its contents are also in the log.
+    // The snapshot written by formatting is not served to observers, because its contents are also in the metadata
+    // log.
     expect(await errorOf({ endOffset: 0, epoch: 0 }, 0)).toBe('SNAPSHOT_NOT_FOUND')
     client.close()
     controller.close()

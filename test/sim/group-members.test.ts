@@ -50,7 +50,8 @@ test('a member that is busy during a rebalance stays in the group, and its recor
 
     const joining = second.poll(60_000)
     await sleep(world.clock, 30_000)
-    // The consumer is still a member: it can commit during its work, and again when its partitions are revoked.
+    // Check that the busy consumer is still a group member: it can commit now, and again when its partitions are
+    // revoked.
     await first.commit()
     while (first.assignment.length !== 1) await first.poll(500)
     const producer = new Producer(world.options())
@@ -150,7 +151,7 @@ test('deleting a topic during assignment does not block consumption of the other
         return 'delayResponse'
       },
     })
-    // The second member is not the group leader, and learns of the topics from its assignment.
+    // The second member is not the group leader, so it learns of the topics only from its assignment.
     const members = [member(world), member(world, { net })]
     const seen: string[] = []
     for (const one of members) {

@@ -63,7 +63,10 @@ async function write({ operator }: ClusterWorld, word: string): Promise<void> {
   await producer.close()
 }
 
-/** Returns the records that every replica must have. Retention and compaction run independently on each. */
+/**
+ * Reads the test topics and returns only the records that all replicas must still have, since each replica runs
+ * retention and compaction independently.
+ */
 async function read({ operator }: ClusterWorld): Promise<Record<string, string>> {
   const consumer = new Consumer({ ...operator.options, offsetReset: 'earliest' })
   await consumer.assign(topics.map((topic) => ({ topic, partition: 0 })))

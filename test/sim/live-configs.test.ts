@@ -41,7 +41,10 @@ function resourcesOf(
   return resources
 }
 
-/** What a test topic showed while a config was set on one resource, and after the config was removed. */
+/**
+ * The behavior observed on a test topic while a config was set at one level (topic, broker or cluster), and after
+ * the config was removed.
+ */
 interface Observation {
   readonly where: string
   readonly changed: unknown

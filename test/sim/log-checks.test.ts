@@ -12,8 +12,8 @@ const BROKER = 4
 const CORRUPT_MESSAGE = 2
 const VALUE_BYTES = 200_000
 /**
- * Just over ten minutes, the interval at which the background corruption check looks for segments to verify. By
- * default, verifying them takes little time.
+ * Time to wait for the background corruption check, which runs every ten minutes. With default settings, it
+ * finishes within a second here.
  */
 const PASS_MS = 601_000
 
@@ -24,7 +24,7 @@ interface World {
   readonly set: (key: string, value: string | null) => Promise<void>
 }
 
-/** Runs `work` on a node with three segments of one batch each. One byte of the second segment is corrupt. */
+/** Runs the callback on a node with three segments of one batch each. One byte of the second segment is corrupt. */
 function inWorld<Seen>(work: (world: World) => Promise<Seen>): Promise<Seen> {
   const simulation = new Simulation({ seed: 1 })
   const [host, client] = [simulation.host('node'), simulation.host('client')]

@@ -61,8 +61,8 @@ test.for([
       expect(await Promise.race([...starts, waited])).toBe('no leader')
       await Promise.all([...starts, cluster.start(leader, settings)])
 
-      // The voter that lost its metadata log can now vote again, so the quorum survives killing the node that had
-      // the only copy of that log.
+      // Check that the voter that lost its metadata log has caught up and votes again: the quorum must survive
+      // killing the leader it copied the log from.
       cluster.kill(leader)
       await cluster.sleep(10_000)
       expect(await cluster.create('b8', 't')).toBe(ErrorCode.TOPIC_ALREADY_EXISTS)

@@ -60,7 +60,7 @@ test('a node keeps acknowledged topics and producer IDs after any kind of crash 
   expect(crashes).toBe(2 * SEEDS)
 })
 
-/** Settings for a snapshot every few changes, small segments, and almost no retention. */
+/** Settings that cause a metadata snapshot every few changes, and keep metadata log segments small and short-lived. */
 const SNAPSHOTS_ALL_THE_TIME = [
   'metadata.log.max.record.bytes.between.snapshots=1500',
   'internal.metadata.log.segment.bytes=2000',

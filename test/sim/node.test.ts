@@ -37,7 +37,10 @@ async function createTopic(connection: ClientConnection): Promise<void> {
   expect(metadata.topics.map(({ name }) => name)).toEqual([TOPIC])
 }
 
-/** Produces one batch to a partition, with the values `TURN:0`, `TURN:1` and so on. */
+/**
+ * Produces one batch to a partition. Each record's value is the given batch number and the record's index, as in
+ * `3:0`.
+ */
 async function produce(
   connection: ClientConnection,
   partition: number,

@@ -16,8 +16,8 @@ const code = 'DISK_TOO_MANY_FILES'
 const operations: readonly DiskOperation[] = ['open', 'list', 'syncDirectory']
 
 /**
- * Simulates a file descriptor shortage: each operation that needs one fails once in the metadata log directory, and
- * occasionally elsewhere. Returns the affected paths.
+ * Simulates a file descriptor shortage. Each disk operation that needs a descriptor fails once in the metadata log
+ * directory, and occasionally elsewhere. Returns the affected paths.
  */
 function runShortOfFiles({ volume }: SimHost, random: Prng): ReadonlySet<string> {
   const hit = new Set<string>()
@@ -90,7 +90,8 @@ test('a node that is short of file descriptors fetches a snapshot, and grants no
       })
     }
     await operator.sleep(10_000)
-    // No KRaft leader was elected during the file descriptor shortage: it would have written a record.
+    // Check that no KRaft leader was elected during the file descriptor shortage. A new leader would have written
+    // to the metadata log.
     expect([shortage.hits > 0, written]).toEqual([true, []])
     shortage.remove()
     await world.eventually('a leader is elected', HEALTHY_MS_MAX, () =>

@@ -247,7 +247,8 @@ describe('after a clean stop, the last leader does not lead', () => {
     test(
       `${name}`,
       outage(async (it) => {
-        // Node 3 ends up as the only member of the ELR, which the controller would elect at once.
+        // Node 3 stops last, so it is the only eligible leader replica (ELR). Normally the controller would elect
+        // it as soon as it returns.
         await it.stop(1, 2, 3)
         await damage(it)
         await it.start(1, 2)
@@ -301,8 +302,8 @@ describe('a truncation', () => {
     await it.write(10)
     it.kill(1, 2, 3)
     for (const id of [2, 3]) await truncateToHalf(it.disk(id), SEGMENT)
-    // Remove the high watermark checkpoint, as if the crash came seconds after the writes, so that it cannot reveal
-    // the lost records.
+    // Remove node 1's high watermark checkpoint, which would show that records are missing. A crash within seconds
+    // of the writes would not have updated it either.
     await removeRecursively(it.disk(1), `${DATA}/replication-offset-checkpoint`).catch(
       () => undefined,
     )

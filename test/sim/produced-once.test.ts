@@ -40,7 +40,10 @@ function setErrorCode(response: unknown, errorCode: number): void {
 /** The result of `send` for each record, by number; undefined if the send failed. */
 type SendResults = readonly (RecordPosition | undefined)[]
 
-/** Sends numbered records while most requests are tampered with, and the last ones without faults. */
+/**
+ * Sends numbered records while faults are injected into Produce requests and responses. The last records are sent
+ * without faults.
+ */
 async function sendThroughFaults(world: ClientWorld, seed: number): Promise<SendResults> {
   const random = world.simulation.random(`faults/${seed}`)
   let isHealed = false

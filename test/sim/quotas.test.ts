@@ -234,7 +234,7 @@ test('a throttled fetch is empty and not charged, and its session delivers the r
     expect(polled).toEqual({ kilobytes: 0, seconds: 2 })
     for (let tries = 0; tries < 10 && polled.kilobytes === 0; tries++) polled = await poll()
     expect(polled).toEqual({ kilobytes: 6, seconds: 0 })
-    // A batch larger than the whole quota window does not block its consumer.
+    // Check that a consumer still receives a batch that is larger than its quota for a whole quota window.
     polled = await poll(2)
     expect(polled.kilobytes).toBe(50)
     expect(polled.seconds).toBeGreaterThan(40)
@@ -372,8 +372,8 @@ async function mutateUnderQuota(simulation: Simulation, admin: Admin, host: stri
   expect(permissive.throttleTimeMs).toBeGreaterThan(18_000)
   expect(clock.monotonicMs() - fromMs).toBeCloseTo(permissive.throttleTimeMs, -3)
 
-  // A validateOnly request counts against the quota, and an auto-created topic counts against the client that
-  // requested it.
+  // Check that a validateOnly request counts against the controller mutation quota, and that an auto-created topic
+  // counts against the quota of the client that requested it.
   await sendAs('b', createTopicsApi, 7, creationOf({ large: 100 }, true))
   for (const name of ['b', 'c']) {
     const topics = [metadataRequestTopic({ name })]

@@ -98,7 +98,7 @@ test("a leader returns the replica in the consumer's rack as preferred, if it is
     expect([await racks.preferredReplica('r3', 2), await racks.preferredReplica('r3', 3)]).toEqual([
       3, -1,
     ])
-    // Node 2 has the third record, which is not committed.
+    // Node 2 has replicated the record at offset 2, but must not serve it because it is not committed.
     expect(await racks.fetch(2, 2)).toMatchObject({ errorCode: 0, bytes: 0, highWatermark: 2 })
     expect(await racks.fetch(2, 3)).toMatchObject({ errorCode: 0, bytes: 0 })
     await written

@@ -56,9 +56,9 @@ class Restore extends WrittenTopic {
   }
 
   /**
-   * Forks the metadata log. One node stops. The other two elect a new quorum leader, raise the partition's leader
-   * epoch and write records. Then one of those two is restored from a backup and starts with the first node; the
-   * other one is `stale`, and stays down.
+   * Makes the metadata log diverge. While node A is stopped, nodes B and C elect a new KRaft leader, raise a
+   * partition's leader epoch and write records. Then B is restored from an older backup and starts together with A.
+   * C stays down with metadata that the others lack, and is returned as the stale node.
    */
   async fork(
     staleIs: 'leader' | 'follower',

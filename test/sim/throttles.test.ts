@@ -24,8 +24,9 @@ const sides = [
 type Side = (typeof sides)[number]
 
 /**
- * A cluster for testing replication throttles. Node 1 leads the topics `copied` and `other`, and two partitions of
- * `copied` are throttled on the leader or the follower side. The follower that must catch up starts out stopped.
+ * A cluster for testing replication throttles. Node 1 leads two topics, named `copied` and `other`. Two partitions
+ * of the first are throttled, on either the leader or the follower side. The follower is stopped at first, so it
+ * must catch up.
  */
 class ThrottledCopy {
   readonly world = new ClusterWorld({ seed: 1, nodes: 3 })
@@ -103,7 +104,10 @@ class ThrottledCopy {
     return bytes
   }
 
-  /** Returns the bytes that the throttled follower copies in this many milliseconds, or while `work` runs. */
+  /**
+   * Returns the number of bytes that the throttled follower copies during the given time in milliseconds, or while
+   * the given function runs.
+   */
   async gained(work: number | (() => Promise<unknown>)): Promise<number> {
     const before = sum(await this.bytesOn(LAGGING))
     await (typeof work === 'number' ? this.world.operator.sleep(work) : work())

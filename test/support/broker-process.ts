@@ -127,8 +127,8 @@ export class BrokerProcess {
   async #start(): Promise<void> {
     const readyFile = join(this.#folder, 'ready.json')
     await rm(readyFile, { force: true })
-    // Turn the HTTP endpoint off unless a test enables it. Make topic auto-creation behave as with `samsa broker
-    // start`, because the tests compare it with Apache Kafka.
+    // Override two defaults of `samsa dev`. The HTTP endpoint is off unless a test enables it. Metadata requests do
+    // not wait for topic auto-creation, so that the tests can compare the responses with Apache Kafka's.
     const defaults = ['samsa.http.address=', 'samsa.auto.create.topics.wait.ms=0']
     const overrides = [...defaults, ...this.#overrides].flatMap((one) => ['-o', one])
     const words = [process.execPath, this.#entry, 'dev', '--port', String(this.#port)]

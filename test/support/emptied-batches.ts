@@ -39,8 +39,8 @@ export async function produceAs(
 }
 
 /**
- * Produces `EMPTIED` records with one producer, then `count` records that supersede them with another, and waits
- * until compaction has emptied the first producer's batch.
+ * Creates an empty batch through compaction. One producer writes a batch, a second producer overwrites all its
+ * keys, and the function waits until compaction has removed the first batch's records.
  */
 export async function writeEmptied(
   client: PlainClient,

@@ -12,7 +12,7 @@ const FIRST_PORT = 20_000
 const BLOCK_SIZE = 200
 const BLOCKS = 50
 
-/** The unused ports of this process's block, at even offsets. No port is handed out twice. */
+/** The unused even ports in the port range that this process has reserved. No port is handed out twice. */
 let unused: number[] = []
 
 /** Returns a free port whose successor is free too, for a client listener and a controller listener. */

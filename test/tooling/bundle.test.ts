@@ -177,7 +177,8 @@ test('the code cache of a killed run is kept, and is used only for the same bund
   damaged.fill(0, damaged.length / 2)
   writeFileSync(code, damaged)
   expect(start('dev').output).toEqual(['one', 'dev'])
-  // Keep the source file's length unchanged, because V8 checks only the length before it accepts cached code.
+  // Edit the source without changing its length. V8 checks only the length before it accepts cached code, so it
+  // would not notice this edit by itself.
   writeFileSync(path('packages/cli/src/greeting.ts'), "export const greeting: string = 'two'\n")
   touch('packages/cli/src/greeting.ts')
   expect(start('dev')).toEqual({ output: ['two', 'dev'], isBundled: true })
@@ -199,7 +200,6 @@ test('a killed run from the sources also keeps its code cache', async () => {
   expect(isKept()).toBe(true)
 })
 
-/** Counts the files in a directory tree. */
 function countFiles(folder: string): number {
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true })
   return entries.filter((entry) => entry.isFile()).length

@@ -4,7 +4,10 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { apis, type AnyApi } from '@samsa/protocol'
 
-/** A third-party client's request encoder or response decoder for one API version, bound to the sample content. */
+/**
+ * A benchmark case that runs a third-party client's request encoder or response decoder on a sample message of one
+ * API version.
+ */
 export interface PeerCodec {
   readonly peer: string
   readonly api: AnyApi

@@ -114,8 +114,8 @@ export class RecordedConsumer {
       for (const topicPartition of partitions)
         recorder.record({ kind: 'position', ...topicPartition, offset: -1 })
     })
-    // Record offset commits from the COMMIT_OFFSETS event, which fires only when the broker responds. A kafkajs
-    // commit call just before a rejoin resolves without being sent.
+    // Record offset commits from the COMMIT_OFFSETS event, which fires only when the broker responds. The commit
+    // call's promise is unreliable: just before a rejoin, kafkajs resolves it without sending the commit.
     this.#consumer.on(this.#consumer.events.COMMIT_OFFSETS, ({ payload }) => {
       for (const { partitions } of payload.topics) {
         for (const { offset, partition } of partitions) {

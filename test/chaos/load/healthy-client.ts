@@ -11,7 +11,6 @@ import { ProcessorWait } from './processor-wait.ts'
 const INTERVAL_MS = 5
 const RECORD_BYTES = 1_000
 
-/** The latency of one request. */
 export interface Latency {
   readonly ms: number
   /** The part of the latency during which this client was runnable but waiting for a CPU. */

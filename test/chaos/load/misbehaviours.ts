@@ -35,7 +35,7 @@ const SIZE_BYTES = 4
 /** Spreads connections over several loopback addresses, because one address has too few ports. */
 const localAddressOf = (index: number): string => `127.0.0.${2 + (index % 8)}`
 
-/** Runs `count` tasks and restarts each one when it calls `again`. */
+/** Runs several tasks concurrently. Each task restarts when it calls the callback that it is given. */
 function keepRunning(count: number, begin: (index: number, again: () => void) => void): void {
   const beginAt = (index: number): void => begin(index, () => setImmediate(beginAt, index))
   for (let index = 0; index < count; index++) beginAt(index)

@@ -15,7 +15,7 @@ const PREFIX_BYTES = 4
 export class RawPeer {
   readonly socket: Socket
   readonly #onFrame: (frame: Buffer) => void
-  /** The bytes received so far of an incomplete short response. For a long one, `#missingBytes` counts what remains. */
+  /** The bytes received so far of an incomplete short response. Long responses are only counted, not buffered. */
   #partial: Buffer
   #missingBytes: number
 

@@ -23,8 +23,8 @@ const REST_MS_MAX = 1500
 const REPLACEMENT_FAULTS = 12
 const PRODUCERS = ['producer1', 'producer2'] as const
 /**
- * The longest pause between a producer's writes. Longer runs write more slowly, so that the data never exceeds
- * about 11 MB.
+ * The longest pause between a producer's writes. Longer simulations write more slowly, so that the data never
+ * exceeds about 11 MB.
  */
 const pauseMsMaxOf = (minutes: number): number => 500 * Math.max(1, minutes / 30)
 

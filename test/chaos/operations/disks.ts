@@ -7,8 +7,8 @@ import type { NodeFiles } from '../../sim/cluster/operated-node.ts'
 const VOLUME_BYTES = 512 * 1024 * 1024
 const SECTOR_BYTES = 512
 /**
- * Free space left when a volume is shrunk to simulate a full disk, to allow for concurrent writes. A filler file
- * then uses up that space.
+ * To simulate a full disk, the test shrinks a volume and fills the rest with a file. The shrink leaves this much
+ * space free, to allow for concurrent writes.
  */
 const SLACK_BYTES = 16 * 1024 * 1024
 const FILLER = 'filler'

@@ -17,7 +17,7 @@ export interface FaultContext {
 /** Injects a fault into a node. Resolves when the fault has ended, with an optional note for the table. */
 type Fault = (context: FaultContext) => Promise<string | undefined>
 
-/** Kills the node, applies `change` while it is down, and restarts it. */
+/** Kills the node, runs the callback while it is down, and restarts it. */
 async function killAndRestart(
   { waitForDuration, node }: FaultContext,
   change?: () => unknown,

@@ -15,8 +15,8 @@ import { Disks } from './disks.ts'
 import type { Links } from './links.ts'
 
 /**
- * The numbers of the cluster's machines, starting at 1: the initial KRaft voters, plus a spare that can take over
- * partitions or become a voter.
+ * The cluster's machine numbers, starting at 1. There is one machine per initial KRaft voter, plus a spare that can
+ * take over partitions or become a voter.
  */
 export const MACHINES: readonly number[] = Array.from({ length: VOTERS_MIN + 1 }, (_, at) => at + 1)
 const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'

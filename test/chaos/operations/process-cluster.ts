@@ -91,7 +91,6 @@ export class ProcessCluster extends OperatedCluster<NodeProcess> {
     }
   }
 
-  /** Kills all nodes permanently. */
   async halt(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.retire()))
   }

@@ -35,7 +35,7 @@ export const housekeepingPlan: CampaignPlan = {
   overrides: [
     'log.cleaner.backoff.ms=100',
     'log.retention.check.interval.ms=200',
-    // The next three configs are for `__consumer_offsets`, which is compacted too.
+    // The next three configs make compaction run on `__consumer_offsets` too.
     'offsets.topic.num.partitions=1',
     'log.roll.ms=1000',
     'log.cleaner.min.cleanable.ratio=0.01',

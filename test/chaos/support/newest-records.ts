@@ -25,8 +25,8 @@ export class NewestRecords {
   }
 
   /**
-   * Updates the expected records with all batches below the end offset of a recovered log: the acknowledged ones,
-   * then as many unacknowledged ones as fit, in send order. Throws if they do not add up to the whole log.
+   * Updates the expected records to match a recovered log's end offset. Applies the acknowledged batches, then
+   * unacknowledged ones in send order until that offset is reached. Throws if the batches do not end exactly there.
    */
   advanceTo(logEndOffset: number): void {
     const { acknowledged, unacknowledged, name } = this.#stream

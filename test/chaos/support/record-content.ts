@@ -13,7 +13,7 @@ const COLD_KEYS = 20_000
 const COLD_EVERY = 8
 const TOMBSTONE_EVERY = 10
 
-/** Hashes a record number and a salt to an integer less than `below`. */
+/** Hashes a record number and a salt to an integer below the given limit. */
 function hashBelow(number: number, salt: number, below: number): number {
   let hash = Math.imul(number + 1, 0x9e3779b1) ^ Math.imul(salt, 0x27d4eb2f)
   hash = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b)

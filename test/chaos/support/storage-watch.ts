@@ -7,7 +7,7 @@ export type StorageStep = 'roll' | 'cleaning' | 'swap' | 'retention'
 /** Counts of the segment rolls, compactions and deletions seen so far. */
 export interface StorageCounts {
   readonly rolls: number
-  /** Segments that compaction has swapped in. */
+  /** Number of segments that compaction has rewritten. */
   readonly cleanedSegments: number
   /** Segments deleted by retention. */
   readonly deletedSegments: number

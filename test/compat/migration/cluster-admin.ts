@@ -13,7 +13,7 @@ import { HOST, type MixedCluster, type NodeSpec } from './mixed-cluster.ts'
 
 export const WAIT_MS_MAX = 60_000
 
-/** Calls `use` with a new admin client, which has no stale addresses of stopped brokers. */
+/** Runs the callback with a new admin client, which has no stale addresses of stopped brokers. */
 export async function withAdmin<Value>(
   { brokers }: MixedCluster,
   use: (admin: Admin) => Promise<Value>,
@@ -24,7 +24,7 @@ export async function withAdmin<Value>(
   return use(admin).finally(() => admin.close())
 }
 
-/** Calls `use` with a single connection to the broker or controller on `port`. */
+/** Runs the callback with a single connection to the broker or controller on the given port. */
 export async function withClient<Value>(
   port: number,
   use: (client: PlainClient) => Promise<Value>,
@@ -53,7 +53,7 @@ interface PartitionState {
   readonly isrNodes: readonly number[]
 }
 
-/** Waits until `holds` is true for every partition in every broker's metadata. */
+/** Waits until the condition is true for every partition in every broker's metadata. */
 async function waitForAllPartitions(
   { brokers }: MixedCluster,
   what: string,
@@ -125,7 +125,10 @@ export async function reassignPartitions(
   )
 }
 
-/** Makes `leader` the leader of all partitions, or those of the given topics. Requires a cluster of three brokers. */
+/**
+ * Makes the given broker the leader of all partitions, or those of the given topics. Requires a cluster of three
+ * brokers.
+ */
 export function moveLeadership(
   cluster: MixedCluster,
   leader: number,

@@ -32,7 +32,7 @@ export class MigrationLoad {
   }
 
   /**
-   * Runs the clients for the duration of `work`. Returns the history checker's summary, or throws if it finds an
+   * Runs the clients while the callback runs. Returns the history checker's summary, or throws if it finds an
    * anomaly.
    */
   static async during(
@@ -86,9 +86,9 @@ export class MigrationLoad {
   }
 
   /**
-   * Waits for client progress after a leader change. A new Apache Kafka group coordinator returns stale offsets
-   * until its high watermark catches up, so committed offsets are recorded before the wait only if the coordinator
-   * is Samsa.
+   * Waits for client progress after a partition leader change, then adds the group's committed offsets to the
+   * history. If the new group coordinator is Samsa, also adds them before the wait. Apache Kafka's would return
+   * stale offsets until its high watermark catches up.
    */
   async waitForProgressUnder(program: Implementation): Promise<void> {
     if (program === 'Samsa') await this.#recordOffsets()

@@ -125,7 +125,7 @@ export class MixedCluster {
     }
   }
 
-  /** Keeps the node's process stopped with SIGSTOP while `wait` runs. */
+  /** Keeps the node's process stopped with SIGSTOP while the callback runs. */
   async whileFrozen(id: number, wait: () => Promise<unknown>): Promise<void> {
     const { pid } = this.#running.get(id)!.server
     process.kill(pid, 'SIGSTOP')

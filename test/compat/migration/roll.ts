@@ -12,8 +12,8 @@ import {
 } from './steps.ts'
 
 /**
- * Limit on forced controller elections. Their outcome is random: at worst, the other implementation wins one in
- * two.
+ * Limit on controller elections forced to make Samsa take over from Apache Kafka, or the reverse. The winner is
+ * random, and each election has at least a 50% chance of causing the takeover.
  */
 const ELECTIONS_MAX = 30
 

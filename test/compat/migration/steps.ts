@@ -3,7 +3,7 @@ import { waitForMetadata, waitForEqualReplicas, waitForInSync } from './cluster-
 import { MigrationLoad } from './load.ts'
 import type { MixedCluster, Implementation } from './mixed-cluster.ts'
 
-/** Runs one step of a scenario and prints it with the result of `work`. If `work` throws, the scenario ends. */
+/** Runs one step of a scenario and prints its name and result. If the step throws, the scenario ends. */
 export type ScenarioStep = (what: string, work: () => Promise<string | void>) => Promise<void>
 
 /** A migration scenario. It receives a running Apache Kafka cluster. */
@@ -61,7 +61,7 @@ export function switchNode(
   })
 }
 
-/** Runs `work` under client load, then checks the clients' history and compares the replicas. */
+/** Runs the callback under client load, then checks the clients' history and compares the replicas. */
 export async function underLoad(
   cluster: MixedCluster,
   step: ScenarioStep,

@@ -25,10 +25,7 @@ interface ScenarioContext {
   readonly cluster: MixedCluster
   readonly clients: UnsupportedFeatureClients
   readonly step: ScenarioStep
-  /**
-   * `apache` and `samsa` are the IDs of two brokers that run Apache Kafka and Samsa, respectively, while the
-   * cluster is mixed.
-   */
+  /** The IDs of a broker that runs Apache Kafka and of one that runs Samsa while the cluster is mixed. */
   readonly apache: number
   readonly samsa: number
 }

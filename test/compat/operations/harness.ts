@@ -128,7 +128,7 @@ export class OperationsHarness {
     )
   }
 
-  /** Remembers a node's ports and directory ID for `#maskOutput`. */
+  /** Remembers a node's ports and directory ID, so that they can be masked in tool output. */
   async #rememberNode(id: number, port: number): Promise<void> {
     this.#portNames.set(port, `BROKER-${id}`).set(port + 1, `CONTROLLER-${id}`)
     const text = await readFile(join(this.cluster.dataOf(id), 'meta.properties'), 'utf8')

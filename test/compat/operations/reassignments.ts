@@ -57,7 +57,8 @@ const setup: readonly OperationStep[] = [
     'kafka-topics BOOT --create --topic __consumer_offsets --replica-assignment 3:1:2,1:2:3',
   ),
   inSync,
-  // Besides testing `cordoned.log.dirs`, these steps determine which log directory broker 4 uses for new replicas.
+  // These steps test `cordoned.log.dirs`. They also cordon broker 4's second log directory, so that its new
+  // replicas always go to the first.
   fails(broker(4, '--alter --add-config cordoned.log.dirs=FOLDER/elsewhere')),
   succeeds(broker(4, `--alter --add-config cordoned.log.dirs=${SECOND}`)),
   prints(broker(4, '--describe'), /cordoned/),
@@ -147,8 +148,8 @@ const directories: readonly OperationStep[] = [
 ]
 
 /**
- * Drains broker 3 as in docs/operations/moves.md. The generated plan is random, so no later step may print replica
- * placement.
+ * Drains broker 3 as in docs/operations/moves.md. The generated reassignment plan is random, so later steps must
+ * not print replica placement: it would differ between the two clusters.
  */
 const draining: readonly OperationStep[] = [
   (harness) =>

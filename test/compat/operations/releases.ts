@@ -9,8 +9,8 @@ const finalized = (feature: string, level: string): OperationStep =>
   prints(features('describe'), new RegExp(`${feature} .*FinalizedVersionLevel: ${level} `))
 
 /**
- * Upgrades metadata.version level by level, with a dry-run downgrade at each. From level 15, the controllers must
- * register first.
+ * Upgrades metadata.version one level at a time, and tries a dry-run downgrade after each upgrade. From level 15
+ * on, the controllers must register first.
  */
 function upgradeStepwise(from: number, to: number): readonly OperationStep[] {
   return Array.from({ length: to - from }, (_, at) => from + at + 1).flatMap((level) => {

@@ -16,7 +16,7 @@ export interface BrokerEndpoints {
   readonly directory: string
 }
 
-/** The outcomes of the same action on Apache Kafka (`theirs`) and on Samsa (`ours`). */
+/** The outcomes of the same action on Apache Kafka and on Samsa. */
 export interface Outcomes<Outcome> {
   readonly theirs: Outcome
   readonly ours: Outcome
@@ -58,7 +58,7 @@ export class BothBrokers {
     return new BothBrokers(directory, apache, await startBundled(), await ToolShell.start(kit))
   }
 
-  /** Runs `work` on Apache Kafka, then on Samsa. */
+  /** Runs the callback against Apache Kafka, then against Samsa. */
   async each<Outcome>(
     work: (side: BrokerEndpoints) => Promise<Outcome>,
   ): Promise<Outcomes<Outcome>> {

@@ -128,7 +128,7 @@ async function createTopics(context: ToolCheckContext): Promise<string> {
   return `${written.topics.length} topics`
 }
 
-/** The checks that need a running node. They must run in this order. */
+/** Returns the checks that run Apache Kafka's client tools against a live node. They must run in this order. */
 export function checksOfClients(context: ToolCheckContext): readonly ToolCheck[] {
   const check = (
     name: string,

@@ -62,7 +62,10 @@ const reset = (how: string): string =>
 const ALL = '--all-topic-partitions'
 const consume = 'kafka-console-consumer BOOT --topic two-replicas --group readers --from-beginning'
 
-/** The phases of the three-node test, by name. They use the topics of the `quorum-clean` sample cluster. */
+/**
+ * The phases of the three-node test, by name. They use the topics in `quorum-clean`, a set of data directories
+ * recorded from Apache Kafka.
+ */
 export const clusterPhases: Readonly<Record<string, ClusterPhase>> = {
   'with all nodes': {
     isBalanced: true,

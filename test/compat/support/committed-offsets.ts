@@ -4,7 +4,7 @@ import { Consumer } from '@samsa/client'
 import { createChecksum, createCompression } from '@samsa/protocol'
 import { addressOf } from './both-brokers.ts'
 
-/** The samples' partitions that contain committed, aborted and open transactions. */
+/** The partitions with committed, aborted and open transactions in the data directories recorded from Apache Kafka. */
 export const transactionalPartitions: readonly string[] = [
   'transactional-0',
   'transactional-1',

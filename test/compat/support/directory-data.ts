@@ -35,10 +35,10 @@ export interface SequencedProducer {
   readonly producerEpoch: number
 }
 
-/** The test data's topics, their expected contents, and the idempotent producer's state. */
+/** The topics that the test wrote to a data directory, their expected contents, and the idempotent producer's state. */
 export interface DirectoryData {
   readonly topics: readonly { readonly topic: TopicName; readonly partitions: number }[]
-  /** The expected console consumer output for `orders`, `codecs` and `trimmed`, sorted. */
+  /** The expected console consumer output for the topics `orders`, `codecs` and `trimmed`, sorted. */
   readonly recordLines: readonly string[]
   readonly sequence: SequencedProducer
 }

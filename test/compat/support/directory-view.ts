@@ -25,7 +25,10 @@ export interface ViewTarget {
   readonly port: number
 }
 
-/** Inspects a running broker with Apache Kafka's tools and a client. `run` counts the inspections, from 0. */
+/**
+ * Inspects a running broker with Apache Kafka's tools and a client. The last argument is the number of earlier
+ * inspections of this data directory.
+ */
 export async function viewDirectory(
   target: ViewTarget,
   testData: DirectoryData,
@@ -49,8 +52,8 @@ export async function viewDirectory(
 }
 
 /**
- * As an idempotent producer, resends the last batch that the previous inspection wrote, if any, then writes two new
- * batches.
+ * Continues an idempotent producer's sequence: resends the batch that the previous call wrote last, if any, then
+ * writes two new batches.
  */
 async function continueSequence(
   client: PlainClient,

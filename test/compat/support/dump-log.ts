@@ -47,7 +47,7 @@ export async function dump(
   return parseDump(files, await runTool(kit, step, { bootstrap: '', directory: '' }))
 }
 
-/** Like `dump`, but in an already running tool JVM. */
+/** Runs kafka-dump-log on the files, in a JVM that is already running. */
 export async function dumpBy(
   shell: ToolShell,
   files: readonly string[],

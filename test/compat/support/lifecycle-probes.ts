@@ -161,8 +161,8 @@ const heartbeats: Probe = async (client) => {
       await broker.heartbeat({ wantShutDown: true }, version),
       await broker.heartbeat({ wantShutDown: true }, version),
     )
-    // Unregister the broker, because the two controllers differ here: Samsa would accept a new incarnation now, but
-    // Apache Kafka only after the session expires.
+    // Unregister the broker before it registers again. Otherwise the results would differ: Samsa accepts a new
+    // incarnation right after a shutdown, but Apache Kafka only after the old session expires.
     await broker.unregister()
     responses.push(await broker.heartbeat({}, version))
   }

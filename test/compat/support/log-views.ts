@@ -11,7 +11,6 @@ export interface LogView {
   readonly sha256: string
 }
 
-/** A topic and its partition count. */
 export interface SizedTopic {
   readonly topic: TopicName
   readonly partitions: number

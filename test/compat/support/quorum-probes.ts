@@ -145,8 +145,8 @@ const updates: Probe = async (client) => {
 }
 
 /**
- * Request sequences that compare how Samsa and Apache Kafka, as KRaft leader, respond to metadata log replicas.
- * None of them changes state.
+ * Request sequences that a metadata log replica might send to the KRaft leader, for comparing Samsa's responses
+ * with Apache Kafka's. None of them changes state.
  */
 export const quorumProbes: readonly (readonly [what: string, question: Probe])[] = [
   ['the metadata log', fetches],

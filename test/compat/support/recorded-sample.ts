@@ -15,7 +15,10 @@ interface Group {
   readonly offsets: Readonly<Record<string, { readonly offset: number; readonly metadata: string }>>
 }
 
-/** A sample cluster's state as recorded by Apache Kafka's clients, in the format of `ClusterView`. */
+/**
+ * The state of a recorded Apache Kafka cluster, as Apache Kafka's clients reported it, in the format of
+ * `ClusterView`.
+ */
 export interface RecordedSample {
   /** The name and ID of each topic, with its configs. */
   readonly topics: readonly (readonly [topic: string, configs: readonly string[]])[]
@@ -25,7 +28,7 @@ export interface RecordedSample {
   readonly offsets: Readonly<Record<string, readonly string[]>>
 }
 
-/** Reads the expectation files stored next to a sample's data. */
+/** Reads the files that list the expected contents of a data directory recorded from Apache Kafka. */
 export async function readRecordedSample(directory: string): Promise<RecordedSample> {
   const read = async (file: string): Promise<unknown> =>
     JSON.parse(await readFile(join(directory, file), 'utf8'))

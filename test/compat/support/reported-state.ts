@@ -15,7 +15,7 @@ import { committedOffsets } from './committed-offsets.ts'
 import { allTopics, type LogView, viewLogs } from './log-views.ts'
 import type { ToolShell } from './tool-shell.ts'
 
-/** A server running on one of the Apache Kafka data samples, and the tools to query it. */
+/** A server running on a data directory recorded from Apache Kafka, and the tools to query it. */
 export interface SampleServer {
   readonly shell: ToolShell
   /** The directory with the tools' input files. */
@@ -27,7 +27,10 @@ export interface SampleServer {
 
 export type LinesByKey = Readonly<Record<string, readonly string[]>>
 
-/** Everything that Apache Kafka reports about a data directory, except the resources that the test created on Samsa. */
+/**
+ * Everything that Apache Kafka reports when it runs on a data directory, except the resources that the test created
+ * on Samsa.
+ */
 export interface ReportedState {
   /** The output lines of each command. */
   readonly security: LinesByKey
@@ -37,7 +40,7 @@ export interface ReportedState {
   /** Committed offsets of each group, with epochs and metadata. */
   readonly offsets: LinesByKey
   readonly logs: Readonly<Record<string, LogView>>
-  /** The offsets that a read_committed consumer receives. */
+  /** The offsets that a read_committed consumer receives, by partition. */
   readonly committed: ReadonlyMap<string, readonly number[]>
 }
 
@@ -49,7 +52,10 @@ export const addedGroups: readonly string[] = Array.from(
   (_, at) => `${ADDED}-${at}`,
 )
 
-/** The samples' users and their mechanisms. Their logins succeed only if the credentials were preserved. */
+/**
+ * The SCRAM users in the data directories recorded from Apache Kafka, with their mechanisms. Logging in as them
+ * shows that their credentials were preserved.
+ */
 const users = { alice: 'SCRAM-SHA-256', bob: 'SCRAM-SHA-512' }
 const transactionalIds: readonly string[] = ['txn-one', 'txn-two', 'txn-compacted', 'txn-open']
 
@@ -81,7 +87,10 @@ const groups: readonly string[] = [
   ),
 ]
 
-/** Creates a delegation token for alice that bob may renew. The samples' own tokens have expired. */
+/**
+ * Creates a delegation token for alice that bob may renew. The tokens in the recorded data directories have
+ * expired.
+ */
 export async function createToken(server: SampleServer): Promise<void> {
   for (const [user, mechanism] of Object.entries(users)) {
     const login = { username: user, password: `${user}-secret`, mechanism }
@@ -127,7 +136,10 @@ export function securityOf(server: SampleServer): Promise<LinesByKey> {
   return runCommands(server, security)
 }
 
-/** Aborts the sample's open transaction and waits until its partitions have no open transaction. */
+/**
+ * Aborts the transaction that is open in the data directory recorded from Apache Kafka, and waits until its
+ * partitions have no open transaction.
+ */
 export async function endTransaction(server: SampleServer): Promise<void> {
   await runCommand(
     server,

@@ -16,7 +16,7 @@ import type { ClusterPhase } from './cluster-phases.ts'
 import { nodeIds, type ClusterLayout, type ThreeServers } from './three-servers.ts'
 import type { ToolShell } from './tool-shell.ts'
 
-/** The sample's non-transactional topics and their total number of records. */
+/** The non-transactional topics in the data directory recorded from Apache Kafka, and their total number of records. */
 const plain = { topics: ['moving', 'two-replicas'], records: 27 }
 
 /** The cluster that a test phase runs on. Tools connect to node 1, which is never stopped. */
@@ -83,8 +83,8 @@ async function waitUntilSettled(
 }
 
 /**
- * Whether one node's metadata shows exactly the running brokers, all in sync, and, with `isBalanced`, the preferred
- * leaders. Requests a preferred leader election if one is needed.
+ * Whether one node's metadata shows exactly the running brokers, all in sync. Optionally also requires preferred
+ * leaders, and requests a preferred leader election if one is needed.
  */
 async function isSettled(
   client: PlainClient,

@@ -38,10 +38,7 @@ export interface SamsaRun {
   readonly last: Logs
   /** The SCRAM user, with its token, quota and ACLs, that the test created on Samsa. */
   readonly tenant: Tenant
-  /**
-   * The security state that Apache Kafka's tools list after Samsa restarts. `produceResults` has the results of
-   * producing as the tenant created on Apache Kafka and as the one created on Samsa.
-   */
+  /** The security state that Apache Kafka's tools list after Samsa restarts. */
   readonly security: LinesByKey
   readonly produceResults: readonly ProduceResults[]
 }
@@ -61,7 +58,8 @@ const TOPICS_MAX = 100
 const overrides: readonly string[] = [
   'listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0,SASL://127.0.0.1:0',
   'samsa.features.tolerate=true',
-  // Disable expiry, because the records and offset commits in the sample data directories are old.
+  // Disable expiry, because the records and offset commits in the data directories recorded from Apache Kafka are
+  // old.
   'log.retention.ms=-1',
   'offsets.retention.minutes=100000000',
   // Make Samsa delete the metadata log segments that Apache Kafka wrote, so that their contents survive only in
@@ -77,9 +75,9 @@ const overrides: readonly string[] = [
 ]
 
 /**
- * Runs Samsa on an Apache Kafka data directory: writes to it, restarts, and is finally stopped or killed, as `last`
- * specifies. In between, all of Apache Kafka's metadata log segments are deleted after a snapshot, and
- * `__consumer_offsets` is compacted.
+ * Runs Samsa on an Apache Kafka data directory, writes to it, restarts it, and finally stops or kills it. Along the
+ * way, Samsa takes a metadata snapshot, deletes all metadata log segments that Apache Kafka wrote, and compacts
+ * `__consumer_offsets`.
  */
 export async function runSamsaOn(
   { data, groupIds, tenant: theirs, securityProperties, tools }: Handover,
@@ -164,7 +162,7 @@ async function commit(client: PlainClient, { name, topicId }: TopicName): Promis
   }
 }
 
-/** Creates topics until the metadata log's start offset is past `end`. */
+/** Creates topics until the metadata log's start offset is past the given offset. */
 async function advanceMetadataLogStart(
   client: PlainClient,
   data: string,

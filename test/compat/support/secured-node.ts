@@ -15,14 +15,14 @@ import { startBundled } from './bundled-node.ts'
 type AuthMethod = 'SCRAM' | 'mTLS'
 
 /**
- * The user for each authentication method. It may create, write and read topics, and join groups, that are prefixed
- * with its name.
+ * The test user for each authentication method. Its ACLs cover the topics and groups whose names start with the
+ * user name.
  */
 export const GRANTED: Readonly<Record<AuthMethod, string>> = {
   SCRAM: 'alice',
   mTLS: CERTIFIED_USER,
 }
-/** A topic that the users may only describe. */
+/** A topic on which the test users have only the Describe permission. */
 export const FORBIDDEN_TOPIC = 'forbidden'
 
 const PASSWORD = 'alice-secret'

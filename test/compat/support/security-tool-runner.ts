@@ -6,7 +6,10 @@ import { waitUntilApplied } from './caught-up.ts'
 import { loginFile, SCRAM_MODULE, type ScramLogin, tokenLogin } from './client-settings.ts'
 import type { ToolShell } from './tool-shell.ts'
 
-/** Listeners in addition to those of the authorization matrix. Each is named after its security protocol. */
+/**
+ * Extra listeners for the security tool tests, beyond those that the authorization tests use. Each is named after
+ * its security protocol.
+ */
 const furtherListeners = ['SASL_PLAINTEXT', 'SASL_SSL', 'SSL'] as const
 export const securedListeners: readonly string[] = [...listenerNames, ...furtherListeners]
 export type PortOf = (listener: string) => number

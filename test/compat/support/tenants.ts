@@ -15,13 +15,16 @@ import { loginProperties, type ScramLogin } from './client-settings.ts'
 import { SecurityToolRunner } from './security-tool-runner.ts'
 import type { SampleServer } from './reported-state.ts'
 
-/** A SCRAM user with a token and a tiny quota. It may write to `NAME-open`, and is denied `NAME-closed`. */
+/**
+ * A test user with SCRAM credentials, a delegation token and a tiny quota. It may write to the topic `<user>-open`,
+ * but not to `<user>-closed`.
+ */
 export interface Tenant {
   readonly name: string
   readonly token: ScramLogin
 }
 
-/** The outcome of producing to a tenant's allowed topic and its denied topic, for each login method. */
+/** The outcome of producing to a test user's allowed topic and denied topic, for each login method. */
 export type ProduceResults = Readonly<Record<'password' | 'token' | 'wrongPassword', string>>
 
 /** The last Produce version that identifies topics by name. */

@@ -74,7 +74,6 @@ async function run(command: ClientCommand): Promise<ToolOutcome> {
   return { exitCode: code ?? -1, output: stderr.join('') + (signal ?? '') }
 }
 
-/** A running consumer group member. */
 export class GroupMemberProcess {
   readonly records: ConsumedRecord[] = []
   /** The partitions of the member's latest assignment. */

@@ -14,7 +14,7 @@ const program = (name: string): string =>
   fileURLToPath(new URL(`../judges/${name}`, import.meta.url))
 const kit = process.env['SAMSA_PEERS_KIT']
 
-/** Returns undefined if the command succeeds, or else a message that `what` is unavailable. */
+/** Returns undefined if the command succeeds, or else a message saying that the named prerequisite is unavailable. */
 async function whyUnavailable(
   what: string,
   file: string,
@@ -28,7 +28,7 @@ async function whyUnavailable(
   }
 }
 
-/** Memoizes `work`, so that it runs for the first test that needs it. */
+/** Wraps a setup step so that it runs only once, for the first test that needs it. */
 function once<Value>(work: () => Promise<Value>): () => Promise<Value> {
   let done: Promise<Value> | undefined
   return () => (done ??= work())
@@ -41,7 +41,7 @@ function appending(settings: (access: TlsAccess) => readonly string[]): TestClie
   })
 }
 
-/** Defines a client that has its own program, run as `file … create|produce|member …`. */
+/** Defines a test client that runs as a separate program with the subcommands `create`, `produce` and `member`. */
 function defineTestClient(
   name: string,
   file: string,

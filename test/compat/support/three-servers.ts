@@ -26,8 +26,8 @@ export function bootstrapOf({ ports }: ClusterLayout): string {
 }
 
 /**
- * Copies the data directories of a sample Apache Kafka cluster. The nodes must use the sample's original ports,
- * because its metadata log records them as the voters' endpoints.
+ * Copies the data directories recorded from an Apache Kafka cluster. The nodes must use that cluster's ports,
+ * because its metadata log stores them as the voters' endpoints.
  */
 export async function copySampleLayout(
   kit: string,
@@ -114,7 +114,6 @@ export class ThreeServers {
     this.#running.set(id, await this.#start(id))
   }
 
-  /** Stops one node gracefully. */
   async stopNode(id: number): Promise<void> {
     await this.#running.get(id)?.stop()
   }

@@ -68,8 +68,8 @@ async function epochOf({ connection }: PlainClient): Promise<number> {
 }
 
 /**
- * Sends competing election requests, in every version, to node `id`, the KRaft leader and only voter, and returns
- * its responses. Checks that its epoch is unchanged afterwards.
+ * Sends competing election requests, in every version, to a KRaft leader that is the only voter, and returns its
+ * responses. Checks that its epoch is unchanged afterwards.
  */
 export async function probeElections(client: PlainClient, id: number): Promise<readonly unknown[]> {
   const epoch = await epochOf(client)

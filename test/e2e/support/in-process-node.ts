@@ -13,7 +13,6 @@ export interface InProcessNode {
   readonly controllerAddress: Address
   readonly folder: string
   readonly memory: PooledMemory
-  /** Stops the node and removes its directory. */
   dispose(): Promise<void>
 }
 

@@ -15,7 +15,10 @@ export interface ResourceUsage {
 export const leakKinds = ['heap', 'socket', 'timer', 'file'] as const
 export type LeakKind = (typeof leakKinds)[number]
 
-/** IPC message to the measured process. `collected` measures resource usage after a garbage collection. */
+/**
+ * An IPC message to the process that runs the measured node. It asks for resource usage, optionally after a garbage
+ * collection, stops the node, or injects a leak.
+ */
 export type MeasuredMessage =
   | { readonly ask: 'holdings' | 'collected' | 'stop' }
   | { readonly plant: LeakKind }

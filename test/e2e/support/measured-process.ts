@@ -14,8 +14,8 @@ import type { ResourceUsage, LeakKind, MeasuredMessage } from './measured-messag
 
 const HEAP_LEAK_BYTES = 12 * 1024 * 1024
 
-// Unlike in other tests, the memory pool does not overwrite released buffers, because that would add memory that
-// the node never touches to its resident size.
+// Unlike in other tests, the memory pool does not overwrite released buffers. Doing so would touch otherwise unused
+// pages and inflate the resident size being measured.
 const samsa = await startInProcessNode(process.argv.slice(2), createNodeDoors(), createMemoryPool())
 const planted: unknown[] = []
 

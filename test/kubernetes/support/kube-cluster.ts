@@ -10,8 +10,8 @@ import { openVolumes, renewLeases } from './upkeep.ts'
 
 const kit = process.env['SAMSA_KUBE_KIT']
 /**
- * An existing cluster to reuse, for real nodes only: tests on simulated nodes delete the CRDs, and with them all
- * Kafka clusters.
+ * The directory of an existing Kubernetes cluster to reuse. Only tests on real Kubernetes nodes use it, because the
+ * others delete the CRDs, and with them all Kafka clusters.
  */
 const runningDirectory = process.env['SAMSA_KUBE_DIR']
 const givenImage = process.env['SAMSA_KUBE_IMAGE']
@@ -128,7 +128,7 @@ export class KubeCluster {
     })
   }
 
-  /** Creates a namespace that admits only restricted pods and exists until `stop`. */
+  /** Creates a Kubernetes namespace that enforces the "restricted" Pod Security Standard. `stop` deletes it. */
   async newNamespace(prefix: string): Promise<string> {
     const name = `${prefix}-${randomBytes(3).toString('hex')}`
     const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' }

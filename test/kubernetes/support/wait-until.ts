@@ -18,10 +18,7 @@ export async function waitUntil(what: string, holds: () => Promise<boolean>): Pr
   }
 }
 
-/**
- * Returns true if the condition holds and the operator has made no API call for `QUIET_MS`. `silenceMs` returns the
- * time since the operator's last API call.
- */
+/** Returns true if the condition holds and the operator has been idle for a while, making no Kubernetes API calls. */
 export async function holdsQuietly(
   holds: () => Promise<boolean>,
   silenceMs: () => number,

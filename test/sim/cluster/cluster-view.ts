@@ -20,7 +20,6 @@ interface LeaderClaim {
   readonly by: string
 }
 
-/** A reassignment in progress. */
 export interface OngoingReassignment {
   /** The partition's name, such as `topic-0`. */
   readonly partition: string
@@ -50,8 +49,9 @@ export class ClusterView {
   }
 
   /**
-   * Checks that, according to this node, every partition has a leader and a full ISR, apart from the replicas in
-   * `adding`. Returns the first problem, or undefined. Throws if a partition has two leaders in one epoch.
+   * Checks that, according to this node, every partition has a leader and a full ISR, apart from replicas that a
+   * reassignment is adding. Returns the first problem, or undefined. Throws if a partition has two leaders in one
+   * epoch.
    */
   async findProblem(node: OperatedNode, adding?: ReadonlySet<string>): Promise<string | undefined> {
     const metadata = await this.metadataOf(node)
@@ -77,7 +77,7 @@ export class ClusterView {
     return undefined
   }
 
-  /** Whether `node` lists `other` as an unfenced broker; undefined if `node` does not respond. */
+  /** Whether the first node lists the second as an unfenced broker; undefined if the first does not respond. */
   async listsBroker(node: OperatedNode, other: OperatedNode): Promise<boolean | undefined> {
     const metadata = await this.metadataOf(node)
     return metadata?.brokers.some(({ nodeId }) => nodeId === other.id)

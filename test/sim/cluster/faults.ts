@@ -110,7 +110,7 @@ const faults: Readonly<Record<string, NodeFault>> = {
   },
 }
 
-/** The faults for runs with reassignments and voter changes: all of the above, and a few more. */
+/** The faults for simulations with reassignments and voter changes: the standard faults and a few more. */
 const operatedFaults: Readonly<Record<string, NodeFault>> = {
   ...faults,
   async 'has slow links'(world, node) {

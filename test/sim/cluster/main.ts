@@ -57,7 +57,7 @@ if (!Number.isSafeInteger(first) || !(seeds >= 1) || !(nodes >= nodesMin && node
   process.exit(2)
 }
 
-/** With `--disasters` and without `--nodes`, every third seed gets a fourth broker. */
+/** With `--disasters` and without `--nodes`, the simulation has a fourth broker for every third seed. */
 function requestOf(seed: number): SeedRequest {
   const isLarger = hasDisasters && values.nodes === undefined && seed % 3 === 0
   return { seed, nodes: isLarger ? nodes + 1 : nodes, hasMoves, hasDisasters }

@@ -102,8 +102,8 @@ export class OffsetWatch {
     const known = await firstOf([...responses.values()], Math.max(1, nodes.length - 1))
     const [latest] = known.toSorted((one, other) => other.leaderEpoch - one.leaderEpoch)
     if (latest === undefined) return undefined
-    // Use the partition leader only if it reports the latest leader epoch itself. Otherwise it could still be
-    // serving from an earlier epoch that it led.
+    // Use the partition leader only if it reports the latest leader epoch itself. Otherwise it may not know of its
+    // re-election yet, and still serve state from an earlier epoch.
     const own = await responses.get(latest.leaderId)
     return own?.leaderEpoch === latest.leaderEpoch ? latest.leaderId : undefined
   }

@@ -59,8 +59,8 @@ export abstract class OperatedCluster<Node extends OperatedNode = OperatedNode> 
   }
 
   /**
-   * Returns why the cluster is not healthy, or undefined. The replicas in `adding`, written as `topic-0:1`, may be
-   * outside the ISR.
+   * Returns why the cluster is not healthy, or undefined. Replicas that a reassignment is adding, given as
+   * `topic-0:1`, may be outside the ISR.
    */
   async findProblem(adding?: ReadonlySet<string>): Promise<string | undefined> {
     for (const node of this.nodes) {
@@ -91,7 +91,6 @@ export abstract class OperatedCluster<Node extends OperatedNode = OperatedNode> 
     return this.nodes.find((node) => node.id === id)
   }
 
-  /** Closes the administrator's connections. */
   close(): void {
     this.view.close()
     this.admin.close()

@@ -94,8 +94,9 @@ export class ClusterOperations<Node extends OperatedNode> {
   }
 
   /**
-   * Replaces a node. Moves its replicas away and removes it from the voters while `meanwhile` runs, then stops and
-   * unregisters it. Starts a new node on the same host, with the same or a new ID, and assigns it replicas.
+   * Replaces a node. Moves its replicas away and removes it from the KRaft voters while the callback runs, then
+   * stops and unregisters it. Starts a new node on the same host, with the same or a new ID, and assigns it
+   * replicas.
    */
   async replace(node: Node, meanwhile: () => Promise<void>): Promise<void> {
     const cluster = this.#cluster

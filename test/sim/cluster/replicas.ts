@@ -5,8 +5,8 @@ import { TOPIC } from './producing.ts'
 
 const METADATA = '__cluster_metadata-0'
 /**
- * The metadata snapshot written when storage is formatted. It differs between nodes, because only the initial
- * voters have the voter set in it.
+ * The metadata snapshot written when storage is formatted. It differs between nodes, because it contains the voter
+ * set only on the initial voters.
  */
 const BOOTSTRAP_SNAPSHOT = '00000000000000000000-0000000000.checkpoint'
 

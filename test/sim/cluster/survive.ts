@@ -132,8 +132,8 @@ async function runCluster(world: ClusterWorld): Promise<void> {
 
 function operate(world: ClusterWorld, producers: number): ClusterOperations<ClusterNode> {
   return new ClusterOperations(world, (name) => world.simulation.random(name), {
-    // A simulation in which no write may fail needs three replicas, so that one can be down while its node
-    // restarts.
+    // If the simulation allows no failed writes, partitions need three replicas, so that two stay in sync while a
+    // node restarts.
     replicasMin: world.isCalm ? 3 : 2,
     loadBytesPerSecond: producers * bytesPerSecondOf(SPARSE_PAUSE_MS_MAX),
   })

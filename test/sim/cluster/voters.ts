@@ -22,8 +22,8 @@ const CHANGE_MS_MAX = 2000
 const CHANGED_MS_MAX = 120_000
 
 /**
- * Errors after which a voter change is retried. The last two may be the response to a retry of a change that
- * succeeded.
+ * Errors after which a voter change is retried. DUPLICATE_VOTER and VOTER_NOT_FOUND may mean that an earlier
+ * attempt succeeded.
  */
 const retriableErrors: ReadonlySet<string> = new Set([
   'REQUEST_TIMED_OUT',
@@ -89,8 +89,8 @@ export class VoterChanges {
   }
 
   /**
-   * Returns why the quorum could not survive the loss of a node, or still includes the drained node; otherwise
-   * undefined.
+   * Checks that the KRaft quorum could survive the loss of a node, and that the node being drained is no longer a
+   * voter. Returns the problem, or undefined.
    */
   async findProblem(): Promise<string | undefined> {
     const quorum = await this.#cluster.view.quorum(this.#cluster.nodes)

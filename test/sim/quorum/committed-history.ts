@@ -86,7 +86,10 @@ export class CommittedHistory {
       this.checkVoters(`the snapshot loaded by ${who}`, id.offset, votersOf(voters))
   }
 
-  /** Checks `voters` against the last voter set committed below `end`. Passes if the log has no voter set there. */
+  /**
+   * Checks that a voter set equals the last one committed before the given end offset. Passes if no voter set was
+   * committed before it.
+   */
   checkVoters(who: string, end: number, voters: VoterSet): void {
     const expected = this.#voters.findLast(({ offset }) => offset < end)?.text
     const text = textOfVoters(voters)

@@ -48,7 +48,6 @@ async function progressOfMajority(world: QuorumWorld): Promise<void> {
   cuts.heal()
 }
 
-/** Picks `count` random nodes. */
 export function pickNodes(
   nodes: readonly QuorumNode[],
   count: number,

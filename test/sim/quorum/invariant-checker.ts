@@ -76,8 +76,8 @@ export class InvariantChecker {
   }
 
   /**
-   * Checks that only a KRaft leader advances the quorum's high watermark. `isLeaders` is true if the node is the
-   * leader, or was until this event.
+   * Checks that only a KRaft leader advances the quorum's high watermark. A node that was the leader until the
+   * current simulation event counts as the leader.
    */
   #checkCommitted(node: QuorumNode, { highWatermark }: RaftState, isLeaders: boolean): void {
     if (highWatermark <= this.#highWatermark) return
@@ -151,7 +151,10 @@ export class InvariantChecker {
 
 const diskOf = ({ directoryId, name }: QuorumNode): string => `${name} (${directoryId})`
 
-/** Returns the epoch of the last record below `end`. If a snapshot covers that record, this is the snapshot's epoch. */
+/**
+ * Returns the epoch of the last record before the given offset. If a snapshot covers that record, this is the
+ * snapshot's epoch.
+ */
 function epochBelow({ epochs, oldestSnapshot }: LogView, end: number): number | undefined {
   return epochs.findLast(({ startOffset }) => startOffset < end)?.epoch ?? oldestSnapshot?.epoch
 }

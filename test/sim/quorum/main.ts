@@ -20,8 +20,8 @@ const SEEDS = 300
 /** With fewer seeds than this, starting worker processes is not worthwhile. */
 const PARALLEL_SEEDS_MIN = 20
 /**
- * The number of simulation runs from which every expected event must occur at least once. This is not required if
- * only one scenario runs.
+ * If at least this many simulations run, every expected event must occur in one of them. This does not apply if
+ * only one scenario is selected.
  */
 const RUNS_TO_SEE_ALL = 1000
 

@@ -72,7 +72,7 @@ export class QuorumNode {
   readonly #values: string[]
   #appliedEnd: Offset
   #leader: LeaderAndEpoch | undefined
-  /** The last batch applied; undefined if a snapshot was loaded after it. */
+  /** The metadata batch that this node applied most recently; undefined if it has loaded a snapshot since. */
   #lastBatch: CommittedBatch | undefined
   #recordsSinceSnapshot: number
   #isSnapshotting: boolean
@@ -105,8 +105,9 @@ export class QuorumNode {
   }
 
   /**
-   * Whether the node has flushed all records below `end` and the last of them has `epoch`, so that its log matches
-   * the others up to there. Data on a disk that was since replaced also counts.
+   * Whether the node has flushed all records before the given end offset, and the last of them has the given epoch.
+   * If so, its log matches the other nodes' logs up to there. Records that it flushed to a since replaced disk also
+   * count.
    */
   hasFlushed(end: number, epoch: number | undefined): boolean {
     const { log } = this
@@ -278,8 +279,8 @@ export class QuorumNode {
       .map((name) => metadataRecord(topicRecordSchema, topicRecord({ name })))
     const id = { offset: this.#appliedEnd, epoch: leaderEpoch(epoch) }
     const content = { id, lastContainedLogTimestampMs: appendTimestampMs, records }
-    // Defer the snapshot: the Raft replica calls its commit listeners before it records that it has delivered the
-    // commit.
+    // Defer the snapshot until this commit listener has returned, because only then does the Raft replica count the
+    // commit as delivered.
     this.host.doors.clock.afterIo(() => {
       raft
         .createSnapshot(content)

@@ -198,7 +198,7 @@ export class QuorumWorld {
     return isAppended
   }
 
-  /** Calls `run` every `everyMs` until `untilMs` have passed. */
+  /** Calls the callback at a fixed interval until the time limit is reached. */
   every(everyMs: number, untilMs: number, run: () => void): void {
     const endMs = this.simulation.nowMs + untilMs
     const again = (): void => {
@@ -219,7 +219,8 @@ export class QuorumWorld {
         return isDone()
       },
     })
-    // If the simulation hit its event limit, the replicas must be repeating requests without waiting.
+    // If the simulation hit its event limit, the KRaft replicas are probably in a busy loop, repeating requests
+    // without waiting.
     if (reason === 'events') throw new Error(`busy loop: ${events} events in less than ${ms} ms`)
     if (reason === 'idle')
       throw new Error('the simulation has no pending events, but a running quorum always has some')

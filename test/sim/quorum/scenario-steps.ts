@@ -24,8 +24,8 @@ export function toLeaders(
 }
 
 /**
- * Lets each KRaft leader reach only one follower, and kills it soon after. That follower then has records that no
- * other node has, may be elected, and is treated the same way. Logs therefore diverge over more than one epoch.
+ * Makes metadata logs diverge over several epochs. Each KRaft leader can reach only one follower and is soon
+ * killed. That follower then has records that no other node has. If it is elected, the same happens to it.
  */
 export function limitLeadersToOneFollower(world: QuorumWorld): void {
   const cuts = world.simulation.network.newCuts()

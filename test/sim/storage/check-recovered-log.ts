@@ -28,7 +28,7 @@ export function checkRecoveredLog(
   if (topic.isCompacted) checkCompactedRecords(topic, view, left)
   else {
     checkBatches(topic, view, left)
-    // A power loss can drop the end of a segment and keep the next segment. A process crash cannot.
+    // Allow offset gaps only after a power loss, which can drop the end of a segment and keep the next segment.
     if (!hasLostPower) checkNoGaps(view)
   }
   checkProducers(view, left)

@@ -33,7 +33,7 @@ export async function consume(log: PartitionLog): Promise<Consumed> {
       return { startOffset, endOffset, batches, stopped: 'its CRC check' }
     }
     batches.push({ baseOffset: batch.baseOffset, nextOffset: batch.nextOffset, bytes })
-    // A consumer continues after the batch that it received, whichever offset it requested.
+    // Like a consumer, continue at the end of the batch received, regardless of the offset requested.
     at = Math.max(at + 1, batch.nextOffset)
   }
   return { startOffset, endOffset, batches, stopped: '' }

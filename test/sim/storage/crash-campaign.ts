@@ -4,12 +4,9 @@ import { type CrashKind, crashKinds, type CrashScript, record } from './crash-po
 
 export interface CampaignOptions {
   readonly seed: number
-  /** Sampling rate: about one in this many possible crashes is tried, chosen by the seed. 1 tries all. */
+  /** The test tries about one in this many possible crashes, chosen by the seed. With 1, it tries all. */
   readonly stride: number
-  /**
-   * If set, the test crashes only before this disk operation (counted from 0). `kind` likewise selects one kind of
-   * crash.
-   */
+  /** If set, the test simulates a crash only before the disk operation with this index, counted from 0. */
   readonly operation?: number | undefined
   readonly kind?: CrashKind | undefined
 }
@@ -26,7 +23,7 @@ export interface ScriptReport {
   /** Number of crashes that can be simulated: the number of disk operations times the number of crash kinds. */
   readonly crashes: number
   /**
-   * Number of crashes that can be simulated, excluding those that leave the same state as a crash one disk
+   * Number of distinct simulated crashes. A crash is not counted if it leaves the same state as a crash one disk
    * operation earlier.
    */
   readonly distinct: number
@@ -39,7 +36,10 @@ export interface ScriptReport {
 /** Stop crash-testing a script after this many failures. If every crash fails, more of them add no information. */
 const FAILURES_MAX = 3
 
-/** Simulates a crash before the disk operations of a crash test script, and checks each recovery. */
+/**
+ * Runs a scripted sequence of log operations, simulates a crash before its disk operations, one crash at a time,
+ * and checks the recovery from each.
+ */
 export async function crashEverywhere(
   script: CrashScript,
   options: CampaignOptions,

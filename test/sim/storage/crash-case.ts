@@ -45,8 +45,8 @@ interface InspectedNode {
 }
 
 /**
- * Starts a node and reads all its logs. Waits first for moves between log directories to finish, because the copy
- * may still have records that were compacted away, or lack ones that were deleted.
+ * Starts a node and reads all its logs. First waits for moves between log directories to finish, because a
+ * replica's future copy can differ from the current one in which records were compacted or deleted.
  */
 async function startAndInspect(host: SimHost): Promise<InspectedNode> {
   const node = await openNode(host)

@@ -73,8 +73,8 @@ export function observed(topic: TopicGuarantees, log: PartitionLog): TopicGuaran
 }
 
 /**
- * Notes a truncation at offset `at`: later records no longer have to survive a crash, although a power loss may
- * bring them back.
+ * Records that the log is truncated to this offset. The removed records no longer have to survive a crash, although
+ * a power loss may bring them back.
  */
 export function truncated(topic: TopicGuarantees, at: number): TopicGuarantees {
   return {

@@ -119,7 +119,7 @@ export class LogDriver {
     this.#change(name, { leaderEpoch: this.#topic(name).leaderEpoch + 1 })
   }
 
-  /** Holds the high watermark back, as a slow follower would, until `releaseHighWatermark` is called. */
+  /** Keeps the high watermark from advancing, as a slow follower would, until `releaseHighWatermark` is called. */
   holdHighWatermark(name: string): void {
     this.#held.add(name)
   }
@@ -150,7 +150,7 @@ export class LogDriver {
     this.#change(name, { truncatingTo: Number.POSITIVE_INFINITY })
   }
 
-  /** Empties the log and restarts it `offsets` past its end, as after fetching a snapshot. */
+  /** Empties the log and restarts it the given number of offsets past its end, as after fetching a snapshot. */
   async truncateFully(name: string, offsets: number): Promise<void> {
     const log = await this.#log(name)
     const at = log.logEndOffset + offsets
@@ -159,7 +159,7 @@ export class LogDriver {
     this.#change(name, { truncatingTo: Number.POSITIVE_INFINITY })
   }
 
-  /** Deletes all records except the last `batches` batches. */
+  /** Deletes records from the start of the log, keeping only the given number of batches. */
   async deleteRecords(name: string, batches: number): Promise<void> {
     const log = await this.#log(name)
     const at = this.#topic(name).acknowledged.at(-batches)?.baseOffset
@@ -183,7 +183,6 @@ export class LogDriver {
     this.#running().manager.updateConfig(name, { ...configOf(name), ...config })
   }
 
-  /** Runs one compaction pass. */
   async clean(): Promise<void> {
     await this.#running().manager.runCleaner()
   }
@@ -200,7 +199,10 @@ export class LogDriver {
     await manager.move(name, 0, other!)
   }
 
-  /** Deletes the topic or renames it as a stray. The next step that uses the name creates a new topic. */
+  /**
+   * Deletes the partition's log, or renames it as a stray directory. Using the topic name again creates a new
+   * topic.
+   */
   async removeTopic(name: string, how: 'deleted' | 'moved aside'): Promise<void> {
     const { manager } = this.#running()
     this.#change(name, { isBeingRemoved: true })
@@ -230,7 +232,7 @@ export class LogDriver {
     for (const directory of manager.directories) await manager.volumeOf(directory)
   }
 
-  /** Waits for `ms` of simulated time. Deleted files are removed after 50 ms. */
+  /** Waits for the given simulated time. In this test, the log removes deleted files after 50 ms. */
   async pause(ms: number): Promise<void> {
     await new Promise<void>((resolve) => this.#host.doors.clock.setTimer(ms, resolve))
   }

@@ -70,8 +70,9 @@ export function batchesIn(bytes: Uint8Array): WrittenBatch[] {
 
 /**
  * Returns a fingerprint that is equal for equivalent logs. It omits state that a log may forget: producers whose
- * batches were all deleted, the first offset of a transaction whose first batches were deleted, and, after a move,
- * the coordinator epoch of a producer whose markers were all deleted.
+ * batches were all deleted, and the first offset of a transaction whose first batches were deleted. It also omits
+ * the coordinator epoch of a producer whose transaction markers were all deleted, which a move between log
+ * directories loses.
  */
 export function fingerprintOf(view: LogView): string {
   const batches = view.batches.map(({ baseOffset, nextOffset, bytes }) => [

@@ -1,7 +1,6 @@
 import type { CrashScript } from './crash-points.ts'
 import type { LogDriver } from './log-driver.ts'
 
-/** Runs `step` `count` times, sequentially. */
 async function times(count: number, step: (index: number) => Promise<void>): Promise<void> {
   for (let index = 0; index < count; index += 1) await step(index)
 }

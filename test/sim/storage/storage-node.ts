@@ -57,8 +57,8 @@ export interface StorageNode {
 
 /** Formats the log directories of a host. */
 export async function format(simulation: Simulation, host: SimHost): Promise<void> {
-  // Create the file of log directory assignments up front. Creating it mid-test would sync all directory entries as
-  // a side effect.
+  // Create the file that records each topic's log directory now. Creating it mid-test would sync its parent
+  // directory, which could hide a missing sync in the code under test.
   host.volume.placeFile(ASSIGNMENTS, Buffer.from('{}'))
   for (const [index, directory] of DIRECTORIES.entries()) {
     host.volume.makeDirectories(directory)
@@ -105,8 +105,8 @@ const textOf = ({ volume }: SimHost, path: string): string =>
   Buffer.from(volume.bytesOf(path) ?? []).toString()
 
 /**
- * Builds metadata that includes every topic on the disk, so that a topic that should have been deleted is still
- * loaded and detected.
+ * Builds cluster metadata that includes every topic on the disk. A topic that should have been deleted is then
+ * loaded too, so the test can detect it.
  */
 function placesOn(host: SimHost, assigned: Readonly<Record<string, Uuid>>): PartitionAssignments {
   const placed = new Map<string, AssignedPartition>()

@@ -8,8 +8,8 @@ import { filesAbsentAt, type Sample, type Start, starts } from './samples.ts'
 import { openNode } from './storage-node.ts'
 
 /**
- * The possible results of a corruption test. `apache`: Samsa did not detect the corruption, and Apache Kafka would
- * not either. `ours`: only Samsa fails to detect it.
+ * The possible results of a corruption test. The result `apache` means that Samsa missed the corruption and Apache
+ * Kafka would too; `ours` means that only Samsa misses it.
  */
 export const classifications = ['detected', 'harmless', 'apache', 'ours'] as const
 export type Classification = (typeof classifications)[number]
@@ -189,8 +189,8 @@ function classifyDamage(one: SweepCase, found: StartResult, baseline: StartResul
   }
   const isForgery = difference.startsWith('forged')
   const isLogDamaged = one.damage.path.endsWith('.log')
-  // The corruption counts as detected if a warning was logged. Even then, only a corrupt `.log` file may lose
-  // records.
+  // The corruption counts as detected if a warning was logged. Losing records is acceptable only if the corrupt
+  // file is a `.log` file.
   if (warning !== undefined && !isForgery && (isLogDamaged || !difference.startsWith('lost'))) {
     return { classification: 'detected', why: warning }
   }
@@ -200,7 +200,10 @@ function classifyDamage(one: SweepCase, found: StartResult, baseline: StartResul
   return { classification: 'ours', why: difference }
 }
 
-/** Briefly describes the worst difference from the uncorrupted logs; empty if a client would see none. */
+/**
+ * Briefly describes the worst difference between the logs loaded from corrupted files and the original logs; empty
+ * if a client would see none.
+ */
 function differenceOf(found: StartResult, baseline: StartResult): string {
   const differences = [...baseline.logs].map(([name, expected]) => {
     const log = found.logs.get(name)

@@ -156,7 +156,7 @@ export class CompactionWorld {
     this.host.restart()
   }
 
-  /** Opens the directory after a crash, checks it, compacts once more, and checks again. */
+  /** Opens the log after a crash and checks its contents. Then compacts it once more and checks it again. */
   async verify(): Promise<void> {
     await this.simulation.complete(async () => {
       const manager = await this.#start()

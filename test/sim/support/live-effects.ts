@@ -48,10 +48,16 @@ async function storedBytes(node: LiveNode, topic: TopicName): Promise<number> {
   return (await node.lastBatch(topic)).sizeBytes
 }
 
-/** A compression level has no exact expected size; the size only has to differ from that at the default level. */
+/**
+ * The test cannot predict the batch size at a given compression level, so it only requires a different size than at
+ * the default level.
+ */
 const otherBytes: ConfigEffect['shows'] = [expect.any(Number), expect.any(Number)]
 
-/** Observes whether a few writes of `value`, `pauseMs` apart, roll a new segment. */
+/**
+ * Observes whether the log rolls a new segment when the given value is produced four times, with an optional pause
+ * after each.
+ */
 function rolls(value: Uint8Array, pauseMs: number = 0): ConfigEffect['observe'] {
   return async (node, topic) => {
     const before = node.files(topic, '.log').length
@@ -73,7 +79,7 @@ const rollsAgain: ConfigEffect['observe'] = async (node, topic) => {
   return rolls(Buffer.from('a'))(node, topic)
 }
 
-/** Observes whether one of a few segments is rolled before it is a minute old. */
+/** Observes whether any of three new segments is rolled before it is a minute old. */
 const rollsEarly: ConfigEffect['observe'] = async (node, topic) => {
   let isEarly = false
   for (let round = 0; round < 3; round++) {
@@ -124,7 +130,8 @@ const key = Buffer.from('key')
 async function cleans(node: LiveNode, topic: TopicName): Promise<boolean> {
   for (let write = 0; write < 4; write++) await node.produce(topic, { key })
   await node.sleep(4000)
-  // After compaction two values remain: one in the active segment, and the latest one in the closed segments.
+  // If compaction ran, at most two of the four values remain: one in the active segment, and the latest one in the
+  // closed segments.
   return (await node.keys(topic)).length <= 2
 }
 
@@ -145,7 +152,10 @@ async function resumesWithSequenceGap(node: LiveNode, topic: TopicName): Promise
   return node.produce(topic, { fields: { ...fields, baseSequence: 7 } })
 }
 
-/** Returns the size of the offset indexes after a few more batches. An index is written when its segment is closed. */
+/**
+ * Produces a few more batches and returns the total size of the topic's offset index files. An index file is
+ * written when its segment is closed.
+ */
 async function indexBytesAfter(node: LiveNode, topic: TopicName): Promise<number> {
   for (let write = 0; write < 8; write++) await node.produce(topic)
   await node.sleep(1000)
@@ -153,8 +163,8 @@ async function indexBytesAfter(node: LiveNode, topic: TopicName): Promise<number
 }
 
 /**
- * Observes whether new batches get offset index entries. The first writes serve only to close the segment that was
- * already open.
+ * Observes whether new batches get offset index entries. It first writes enough to close the active segment, which
+ * may predate the config change.
  */
 async function isIndexed(node: LiveNode, topic: TopicName): Promise<boolean> {
   const before = await indexBytesAfter(node, topic)

@@ -52,7 +52,6 @@ export class LiveNode {
     this.#topics = 0
   }
 
-  /** Waits for `ms` of simulated time. */
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => this.#clock.setTimer(ms, resolve))
   }

@@ -37,8 +37,8 @@ export class LogGuarantees {
   }
 
   /**
-   * Notes a truncation at the batch at `at`: it and later batches no longer have to survive a crash, although a
-   * power loss may bring them back.
+   * Records that the log is truncated to this offset. The removed batches no longer have to survive a crash,
+   * although a power loss may bring them back.
    */
   truncate(at: Offset): void {
     this.durableEnd = Math.min(this.durableEnd, at)
@@ -61,8 +61,8 @@ export class LogGuarantees {
   }
 
   /**
-   * Whether an offset gap is allowed, which requires that no record in it had to survive. A gap that a power loss
-   * left above the flushed offset stays allowed afterwards.
+   * Whether a gap in the log's offsets is acceptable. A power loss may leave a gap above the flushed offset. Once
+   * accepted, the same gap is also accepted in later checks.
    */
   allowsHole(from: number, to: number, mayBeNew: boolean): boolean {
     const hole = `${from} ${to}`

@@ -40,7 +40,7 @@ const config = {
   fileDeleteDelayMs: 50,
 }
 
-/** The log operations that a test can request by name, each with the number that selects it. */
+/** The log operations that a test can request by name, each with the value of the random draw that would select it. */
 const steps = { flush: 0, checkpoint: 1, roll: 2, truncate: 5, move: 7, append: 14 } as const
 type Step = keyof typeof steps
 const STEPS = 15
@@ -227,7 +227,10 @@ export class LogWorld {
     }
   }
 
-  /** Deletes the topic or renames it as a stray. The next step creates a new topic with the same name. */
+  /**
+   * Deletes the partition's log, or renames it as a stray directory. The test's next operation creates a new topic
+   * with the same name.
+   */
   async #removeTopic(manager: LogManager): Promise<void> {
     this.#guarantees.isBeingRemoved = true
     if (this.#random.integer(2) === 0) await manager.delete('t', 0)
@@ -380,7 +383,8 @@ export class LogWorld {
   async #checkHole(log: PartitionLog, from: number, to: number): Promise<void> {
     if (to === from || (to < from && from === log.logStartOffset)) return
     const names = await this.host.doors.disk.list(log.path)
-    // Moving a log to another directory changes its segment boundaries, so a gap may then end anywhere.
+    // A gap in the offsets must end at the start of a segment, unless the test moves the log between directories,
+    // which changes its segment boundaries.
     const isAtSegment =
       this.#options.moves === true || names.includes(`${String(to).padStart(20, '0')}.log`)
     if (isAtSegment && this.#guarantees.allowsHole(from, to, this.#hasLostPower)) return
@@ -388,8 +392,8 @@ export class LogWorld {
   }
 
   /**
-   * Checks that the log accepts the producer's next batch. First forgets the attempted appends that did not survive
-   * the crash.
+   * Checks that the recovered log accepts the producer's next batch. First removes the appends that the crash lost
+   * from the test's expected state.
    */
   async #checkAppend(log: PartitionLog): Promise<void> {
     const { attempted } = this.#guarantees
@@ -411,7 +415,8 @@ export class LogWorld {
       throw this.#violation(
         `t-0 must be in exactly one log directory, but is in [${places.join(', ')}]`,
       )
-    // Files that are deleted while their directory is being renamed are removed only at the next start.
+    // Skip the check for leftover deleted files if the test moves the log. A file deleted while its directory is
+    // being renamed stays on disk until the next start.
     const files = this.#options.moves === true ? [] : await disk.list(`${places[0]}/t-0`)
     const left = [...names, ...files].filter((name) => /-delete$|\.deleted$/.test(name))
     if (left.length > 0) throw this.#violation(`${left.join(', ')} were not removed`)
@@ -420,7 +425,7 @@ export class LogWorld {
       throw this.#violation(`only ${strays} of ${this.#strays} stray directories are left`)
   }
 
-  /** Reads the batch at `at`; undefined if there is none between `at` and the log end. */
+  /** Reads the batch at the given offset; undefined if there is none between there and the log end. */
   async #readOne(log: PartitionLog, at: number): Promise<Uint8Array | undefined> {
     const options = { maxBytes: 1, upTo: log.logEndOffset, minOneBatch: true }
     const got = await new Promise<LogRead>((resolve) => log.read(offset(at), options, resolve))

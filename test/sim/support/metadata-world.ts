@@ -222,7 +222,10 @@ export class MetadataWorld {
     this.#producerIds.add(producerId)
   }
 
-  /** Checks that every topic is in one of its possible states, and narrows the possibilities to that state. */
+  /**
+   * Checks that every topic is in a state that the earlier requests could have produced. From then on, the test
+   * expects exactly the observed state.
+   */
   async #checkMetadata(connection: ClientConnection): Promise<void> {
     const before = new Map([...this.#topics].map(([name, { possible }]) => [name, possible]))
     const response = await connection.send(metadataApi, 12, metadataRequest({ topics: null }))
@@ -286,7 +289,10 @@ function isSame(a: TopicState, b: TopicState): boolean {
   return isSameId && a.partitions === b.partitions
 }
 
-/** Narrows a topic's possible states to the observed one, unless a request in flight may still change it. */
+/**
+ * Makes the observed state the only one that the test expects for a topic, unless a request in flight may still
+ * change it.
+ */
 function narrowStates(topic: Topic, known: TopicState): void {
   if (!topic.hasPendingRequest) {
     if (topic.possible.some((one) => isSame(one, known))) topic.possible = [known]

@@ -121,14 +121,13 @@ export class RoleCluster {
     return brokers.map(({ nodeId }) => nodeId).sort((a, b) => a - b)
   }
 
-  /** Waits for `ms` of simulated time. */
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => {
       this.simulation.after(ms, resolve)
     })
   }
 
-  /** Returns how many simulated milliseconds `work` takes. */
+  /** Returns how many simulated milliseconds the callback takes. */
   async timeOf(work: Promise<unknown>): Promise<number> {
     const fromMs = this.simulation.nowMs
     await work

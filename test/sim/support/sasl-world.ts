@@ -64,7 +64,6 @@ export class SaslWorld {
     return ClientConnection.open({ host: 'node', port }, { ...this.options(login), ...limits })
   }
 
-  /** Waits for `ms` of simulated time. */
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => {
       this.simulation.after(ms, resolve)

@@ -81,7 +81,7 @@ export class VotingCluster extends RoleCluster {
   }
 
   /**
-   * Produces numbers to a topic while `work` runs. Returns the acknowledged values and the values read back
+   * Produces numbers to a topic while the callback runs. Returns the acknowledged values and the values read back
    * afterwards.
    */
   async produceDuring(

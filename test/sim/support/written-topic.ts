@@ -37,8 +37,8 @@ export class WrittenTopic {
   }
 
   /**
-   * Replaces the producer. Needed after a rollback, because a client ignores metadata with a lower leader epoch
-   * than it has seen.
+   * Replaces the producer. This is needed after the cluster's metadata is restored from a backup, because a client
+   * ignores metadata with a lower leader epoch than it has seen.
    */
   restartProducer(): void {
     this.#producer = new Producer({ ...this.world.operator.options, lingerMs: 0 })

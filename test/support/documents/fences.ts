@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 export interface Fence {
   /** Language tag after the opening backticks: `sh`, `properties`, `ts`. */
   readonly language: string
-  /** Line number in the page of the block's first content line. */
+  /** Line number, within the Markdown page, of the code block's first content line. */
   readonly line: number
   readonly text: string
 }

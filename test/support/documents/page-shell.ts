@@ -45,7 +45,7 @@ export class PageShell {
     return new PageShell(new Map(documented.map((port, index) => [port, free[index]!])))
   }
 
-  /** Replaces the page's ports in `text` with the ports actually in use. */
+  /** Replaces the port numbers from the docs page with the ports actually in use. */
   withActualPorts(text: string): string {
     return text.replaceAll(PORT, (port) => String(this.#ports.get(port)))
   }

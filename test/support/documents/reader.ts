@@ -38,7 +38,6 @@ export class DocumentReader {
   #nodeOutput: string
   #bootstrap: string
   #http: string
-  /** Stdout of the commands since `takePrinted` was last called. */
   #printed: string
 
   constructor() {
@@ -57,7 +56,7 @@ export class DocumentReader {
     this.#printed = ''
   }
 
-  /** Writes a config file from the page under the given name, with its listener ports replaced by 0. */
+  /** Writes a config file from the docs page under the given name, with its listener ports replaced by 0. */
   save(name: string, { text }: Fence): void {
     writeFileSync(join(this.folder, name), text.replaceAll(/(\/\/[^:\s]*):\d+/g, '$1:0'))
   }

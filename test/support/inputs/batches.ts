@@ -26,7 +26,7 @@ export function batchOf(fields: BatchFields, records: readonly NewRecord[]): Buf
   return Buffer.from(buildBatch(tools, fields, records))
 }
 
-/** Returns a copy of a batch modified by `edit`, with its CRC recomputed. */
+/** Returns a copy of a batch, modified by the callback and with its CRC recomputed. */
 export function edited(whole: Buffer, edit: (bytes: Buffer) => void): Buffer {
   const bytes = Buffer.from(whole)
   edit(bytes)

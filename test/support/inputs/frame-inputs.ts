@@ -169,7 +169,7 @@ const aMillionTopics: Input = {
   name: 'a request with a million topics is rejected, even in a version without tagged fields',
   sent: 'ListOffsets v1, 1,000,001 topics',
   expected: 'INVALID_REQUEST',
-  // Apache Kafka reads all the topic entries and responds for a single topic, since they all have the same name.
+  // Apache Kafka returns no error: it treats the million entries as one topic, since they all have the same name.
   apache: '',
   send: async (to) => {
     const count = 1_000_001

@@ -234,8 +234,8 @@ const batches: readonly Input[] = [
       () => {
         const bytes = batch()
         bytes.writeInt32BE(length, BATCH_LENGTH_OFFSET)
-        // The broker reads the remaining bytes as a second batch. Zero them, so that the length it reads for that
-        // batch does not depend on the timestamp.
+        // With a shortened batch length, the broker reads the remaining bytes as a second batch. Zero them, so that
+        // the second batch's length does not depend on the timestamp.
         return length < 0 ? bytes : bytes.fill(0, LOG_OVERHEAD + length)
       },
       'CORRUPT_MESSAGE',

@@ -41,7 +41,7 @@ async function fetch(
 async function topicWithOneRecord(to: TargetBroker): Promise<Target> {
   const target = await to.target({}, 'read')
   const [producerId, producerEpoch, baseSequence] = [1_000_000, 0, 0]
-  // The batch is idempotent, so sending it again does not add a record.
+  // The batch has a producer ID and sequence number, so sending it again does not add a record.
   await to.produce(batch({ producerId, producerEpoch, baseSequence }), { topic: target.name })
   return target
 }

@@ -71,7 +71,10 @@ export class TargetBroker {
     return outcomeOf(await this.send(api, version, request))
   }
 
-  /** Returns a topic with these configs, created on first use. `use` distinguishes topics with the same configs. */
+  /**
+   * Returns a topic with these configs, creating it if necessary. Pass a different label to get a separate topic
+   * with the same configs.
+   */
   target(configs: Readonly<Record<string, string>> = {}, use: string = ''): Promise<Target> {
     const key = JSON.stringify([configs, use])
     let target = this.#targets.get(key)

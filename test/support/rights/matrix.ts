@@ -32,8 +32,8 @@ const FRESH = 'fresh'
 const NO_OPERATIONS = -(2 ** 31)
 
 /**
- * Sends every row's request as every user, in the newest version, to each listener type that serves it. Each output
- * block starts with the result for the user without ACLs, followed by the users that got a different result. The
+ * Sends each test request as every test user, in the newest version, to each listener type that serves it. For each
+ * request, the output lists the result for the user without ACLs, then the users that got a different result. The
  * user without ACLs also sends the oldest version, which is listed if its result differs.
  */
 export async function authorizationMatrix(server: SecuredServer): Promise<string[]> {

@@ -3,12 +3,15 @@ import { authorizationMatrix } from './matrix.ts'
 import { SecuredServer } from './secured-server.ts'
 import type { ListenerName } from './users.ts'
 
-/** Output of `collectAuthorizationResults`, recorded from Apache Kafka 4.3.1. */
+/**
+ * Apache Kafka 4.3.1's recorded responses to the authorization test requests, as `collectAuthorizationResults`
+ * returns them.
+ */
 export const recordedAuthorizationResults: URL = new URL('apache-rights.txt', import.meta.url)
 
 /**
- * Runs the authorization matrix and the ACL requests against a fresh server started with `authorizationProperties`,
- * and returns the results as text.
+ * Sends every API request as each test user, then the ACL admin requests, and returns the results as text. The
+ * server must be newly started with `authorizationProperties`.
  */
 export async function collectAuthorizationResults(
   portOf: (listener: ListenerName) => number,

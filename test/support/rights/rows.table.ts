@@ -10,8 +10,8 @@ export const KNOWN = 'known'
 export const ABSENT: Names = { text: 'absent', topicId: 'AAAAAAAAAAAAAAAAAAAAYw' }
 
 /**
- * A row of the authorization matrix: a request that every user sends. It must not change state that other cells of
- * the matrix depend on.
+ * A request that the authorization tests send as every user. It must not change state that other test requests
+ * depend on.
  */
 export interface Row {
   readonly api: string

@@ -31,7 +31,10 @@ const operationsOf: Readonly<Record<ResourceType, readonly Operation[]>> = {
   user: ['createTokens', 'describeTokens'],
 }
 
-/** The users that form the columns of the authorization matrix. Each name lists the user's ACLs, separated by `-`. */
+/**
+ * The users that the authorization tests send each request as. Each user name lists the user's ACLs, separated by
+ * `-`.
+ */
 export const users: readonly string[] = [
   'none',
   ...Object.entries(operationsOf).flatMap(([type, operations]) =>

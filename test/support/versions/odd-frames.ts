@@ -30,7 +30,7 @@ function resized(bytes: Uint8Array): Buffer {
 
 /**
  * Builds a well-formed request with more tagged fields than a node will decode. Returns undefined for versions
- * without tagged fields, which need megabytes to reach the limit.
+ * without tagged fields, where a request would have to be megabytes long to reach the decoding limit.
  */
 export function tooManyTags(api: string, version: number): Buffer | undefined {
   const { flexibleSince } = apiOf(api)

@@ -6,10 +6,10 @@ import { apis, type AnyApi } from '@samsa/protocol'
  */
 const testedSeparately = /Txn|Transactions|^SaslAuth|Telemetry|^(Consumer|Share|Streams)Group|Share/
 /**
- * Controller APIs that cannot be recorded: they change the quorum, wrap another request or register a controller
- * permanently. Brokers also accept AddRaftVoter and RemoveRaftVoter, but the generated requests lack the cluster
- * ID, so the responses would only be errors that quote the run's random cluster ID. `inputs/voter-inputs.ts`
- * compares every version of both with Apache Kafka's error codes.
+ * Controller APIs that are left out of the responses recorded from Apache Kafka, because they change the quorum,
+ * wrap another request or register a controller permanently. AddRaftVoter and RemoveRaftVoter are left out for
+ * brokers too: the generated requests lack the cluster ID, so the responses would only be errors that quote the
+ * run's random cluster ID. `inputs/voter-inputs.ts` tests those two instead.
  */
 const quorumApis = /RaftVoter|^Vote|QuorumEpoch|^FetchSnapshot|^Envelope|^ControllerRegistration/
 

@@ -67,7 +67,10 @@ function textOf(response: ResponseOrClosed, own: string): string {
   return jsonText(masked(response, own)).replace(UUIDS, 'UUID')
 }
 
-/** Normalizes a response: masks run-specific values, drops resources created for other APIs, and sorts arrays. */
+/**
+ * Normalizes a response for comparison: masks run-specific values, drops resources that were created to test other
+ * APIs, and sorts arrays.
+ */
 function masked(json: Json, own: string): Json {
   if (json === null || typeof json !== 'object') return json
   if (Array.isArray(json)) {

@@ -1,7 +1,7 @@
 import type { Files } from './planted-tree.ts'
 
 export interface Violation {
-  /** Completes the test name "the lint command rejects …". */
+  /** What the file does wrong, worded to complete the test name "the lint command rejects …". */
   readonly promise: string
   readonly path: string
   readonly text: string

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** The root directory of this repository. */
 export const repository: string = fileURLToPath(new URL('../../..', import.meta.url))
 
 /** The files that the tools need from the real workspace to run in another tree. */

@@ -75,7 +75,7 @@ export class OperatorWorld {
     return world.#bridge.complete(runToEnd(), RUN_MS_MAX)
   }
 
-  /** Waits until `holds` returns true. Pods start, stop and become ready only during this call. */
+  /** Waits until the condition is true. Simulated pods start, stop and become ready only during this call. */
   async until(what: string, holds: () => Promise<boolean>): Promise<void> {
     const simulation = this.#simulation
     const endMs = simulation.nowMs + WAIT_MS_MAX
@@ -86,7 +86,7 @@ export class OperatorWorld {
     } while (!(await holds()))
   }
 
-  /** Calls `request` with a new admin client that bootstraps from the current brokers. */
+  /** Runs the callback with a new admin client that bootstraps from the current brokers. */
   async withAdmin<Result>(request: (admin: Admin) => Promise<Result>): Promise<Result> {
     const { clock, net, random } = this.#simulation.host('admin').doors
     const admin = new Admin({ clock, net, random, bootstrap: this.#bootstrap(), clientId: 'test' })
@@ -94,8 +94,8 @@ export class OperatorWorld {
   }
 
   /**
-   * Produces to and consumes from a new topic with three replicas while `act` runs. Returns the anomalies that the
-   * history checker finds.
+   * Produces to and consumes from a new topic with three replicas while the callback runs. Returns the anomalies
+   * that the history checker finds.
    */
   async anomaliesUnderLoad(act: () => Promise<void>): Promise<readonly string[]> {
     const configs = { 'max.message.bytes': String(BATCH_BYTES_MAX) }

@@ -27,7 +27,7 @@ export class SimulationBridge {
     }
   }
 
-  /** Returns a promise that settles outside the simulation when `work` settles inside it. */
+  /** Wraps a promise from inside the simulation in one that settles outside it. */
   out<Value>(work: Promise<Value>): Promise<Value> {
     return new Promise((resolve) => {
       void Promise.allSettled([work]).then(() => this.#due.push(() => resolve(work)))
@@ -47,7 +47,7 @@ export class SimulationBridge {
     })
   }
 
-  /** Runs the simulation until `work` settles or `withinMs` of simulated time have passed. */
+  /** Runs the simulation until the given work settles or the simulated time limit is reached. */
   async complete(work: Promise<void>, withinMs: number): Promise<void> {
     const run = { isOver: false }
     void Promise.allSettled([work]).then(() => (run.isOver = true))

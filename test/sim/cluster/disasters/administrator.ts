@@ -54,8 +54,8 @@ export class Administrator {
   }
 
   /**
-   * Starts a node, with or without `--format`. Containers always pass that option. Without it, the node treats an
-   * empty log directory as not mounted.
+   * Starts a node, with or without `--format`, which containers always pass. Without that option, the node treats
+   * an empty log directory as not mounted.
    */
   start(node: ClusterNode, formats: boolean = this.#world.random.chance(0.5)): void {
     if (this.#wanted.has(node)) return
@@ -88,7 +88,10 @@ export class Administrator {
     this.start(node, true)
   }
 
-  /** Does what `samsa partition elect --all --unclean` does, if a controller has advised that. */
+  /**
+   * Runs the equivalent of `samsa partition elect --all --unclean` if a controller's log message has advised an
+   * unclean election.
+   */
   async electUncleanly(): Promise<void> {
     const world = this.#world
     if (!this.#isElectionAdvised) return

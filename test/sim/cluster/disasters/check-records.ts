@@ -102,8 +102,8 @@ function latestByKey({ records }: StoredLog): ReadonlyMap<string, StoredRecord> 
 }
 
 /**
- * Returns the records to compare. Replicas compact independently, so for a compacted log these are only the latest
- * values.
+ * Returns the records to compare between replicas. For a compacted log these are only the latest value of each key,
+ * because replicas compact independently.
  */
 function contentOf(log: StoredLog, isCompacted: boolean): Set<string> {
   const values = (isCompacted ? latestByKey(log) : log.records)

@@ -51,8 +51,8 @@ export class DiskTamperer {
   }
 
   /**
-   * Raft relies on a voter remembering its votes and acknowledgements. A voter that lost them may start only once
-   * all other voters have reached its former position.
+   * Whether the simulation may start this node. Raft assumes that voters remember their votes and acknowledgements.
+   * So a voter that lost metadata may start only once all other voters have caught up to its former log end.
    */
   mayStart(node: ClusterNode): boolean {
     if (this.#voterWithLoss?.voter !== node) return true
@@ -103,8 +103,8 @@ export class DiskTamperer {
     if (snapshots === undefined || !this.#mayLose(node, directories)) return
     const index = world.random.integer(snapshots.length)
     world.act(action, `${node.name} ${directories.join()}, snapshot ${index}`)
-    // Stop expecting the broker to detect its lost records: it cannot distinguish a restored backup from having
-    // merely missed some writes.
+    // After a restore, the test no longer expects the broker to detect lost records. To the broker, a restored
+    // backup looks like having merely missed some writes.
     world.losses = world.losses.filter(({ nodeId }) => nodeId !== node.id)
     for (const directory of directories) this.#empty(node, directory)
     for (const [path, bytes] of snapshots[index]!) {

@@ -31,8 +31,9 @@ export interface DirectoryState {
 export interface BrokerState {
   readonly startedMs: number
   /**
-   * Whether the broker still knows which log directories it had. False if its other disk is new or restored: it may
-   * then mistake a log directory that was removed from `log.dirs` for a replaced one.
+   * Whether the broker still knows which log directories it had. False if its remaining disk was replaced or
+   * restored from a backup. It may then mistake a log directory that was removed from `log.dirs` for a replaced
+   * one.
    */
   readonly remembersDirectories: boolean
   readonly directories: readonly DirectoryState[]
@@ -65,7 +66,10 @@ const idOf = ({ baseOffset, leaderEpoch }: BatchView): string => `${leaderEpoch}
 export class ElectionWatch {
   readonly #world: DisasterWorld
   readonly #tools: BatchTools
-  /** The disk state when each metadata batch was written, by the batch's epoch and offset. */
+  /**
+   * The state of the brokers' disks at the time each metadata batch was written, keyed by the batch's epoch and
+   * offset.
+   */
   readonly #observations = new Map<string, BatchObservation>()
 
   constructor(world: DisasterWorld, tools: BatchTools) {

@@ -80,7 +80,8 @@ function batchesTakingPart(
   const { inControlledShutdown, isFenced } = image.cluster.brokers.get(id)!
   if (isFenced || inControlledShutdown) return undefined
   const broker = brokers!.get(id)
-  // The broker has only just stopped, so the controller may still count the log position that it reported.
+  // This broker is down but not yet fenced, so the controller may still treat its replica as a candidate in the
+  // unclean election.
   if (broker === undefined) return []
   const assignedId = before.directories[before.replicas.indexOf(id)]!
   const assigned = broker.directories.find((directory) => directory.id === assignedId)

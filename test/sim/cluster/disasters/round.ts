@@ -28,8 +28,8 @@ const START_MS = 2500
 const shutdowns: readonly Shutdown[] = ['kill', 'cutPower', 'stop']
 
 /**
- * One disaster: normal operations, an outage, changes to the disks, a disorderly restart, and recovery to a healthy
- * cluster.
+ * One round of the disaster simulation: normal operation, an outage, changes to the disks, a disorderly restart,
+ * and recovery to a healthy cluster.
  */
 export class DisasterRound {
   readonly #world: DisasterWorld
@@ -59,8 +59,8 @@ export class DisasterRound {
   }
 
   /**
-   * Stops a broker for longer than `delete.retention.ms`. The broker may stay down until this round's simulated
-   * outage.
+   * Stops a broker for longer than `delete.retention.ms`. The broker may still be down when the simulated outage
+   * begins.
    */
   async #lag(): Promise<void> {
     const world = this.#world

@@ -75,7 +75,7 @@ async function runRounds(
   )
   do await new DisasterRound(world, admin, disks).run()
   while (world.random.chance(NEXT_ROUND_CHANCE))
-  // Wait until tombstones expire, which exposes any value that a cleaner has overlooked.
+  // Wait until tombstones expire. If compaction failed to remove a deleted key's value, that value then reappears.
   await world.pause(3 * DELETE_RETENTION_MS)
   await Promise.all(writers.map((writer) => writer.finish()))
   await world.awaitHealthy('at the end', HEALTHY_MS_MAX)
