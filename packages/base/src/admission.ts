@@ -27,8 +27,8 @@ export interface Admission<Response> {
   readonly effect: Completion<void> | undefined
   readonly response: Response | Completion<Response>
   /**
-   * Backpressure: the connection is not read until all of these settle. One entry per queue that the request filled
-   * beyond its limit (for Produce, a partition's append queue); absent if there is none.
+   * Backpressure: the server stops reading from the connection until all of these settle. There is one for each
+   * queue that the request overfilled, such as a partition's append queue. Absent if there is none.
    */
   readonly readAfter?: readonly Completion<void>[] | undefined
 }

@@ -8,7 +8,7 @@ export interface LogEntry {
   readonly fields: LogFields
 }
 
-/** Creates a logger that passes each entry at `level` or above to `take`. */
+/** Creates a logger that passes each entry at or above the given level to a callback. */
 export function entryLogger(level: LogLevel, take: (entry: LogEntry) => void): Logger {
   return new EntryLogger(level, take, {})
 }

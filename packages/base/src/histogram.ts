@@ -7,7 +7,10 @@ import type { Histogram } from './metrics.ts'
 const MANTISSA_BITS = 4
 const EXPONENT_MIN = -10
 const EXPONENT_MAX = 44
-/** Biased exponent of `EXPONENT_MIN` with an empty mantissa, as the top bits of a double. */
+/**
+ * The top bits of the smallest value that has its own histogram bucket, as a double. Subtracting this from a
+ * value's top bits gives its bucket index.
+ */
 const FIRST_KEY = (1023 + EXPONENT_MIN) << MANTISSA_BITS
 const BUCKETS = (EXPONENT_MAX - EXPONENT_MIN) << MANTISSA_BITS
 
@@ -75,7 +78,10 @@ export class LogLinearHistogram implements Histogram {
     return this.#count - this.#expiredCount
   }
 
-  /** Returns quantile `q`, counting `zeros` additional values of 0 that were not recorded. */
+  /**
+   * Returns a quantile of the recorded values, optionally including a number of zero values that were never
+   * recorded.
+   */
   quantile(q: number, zeros: number = 0): number {
     const counts = this.#counts
     const past = this.#past

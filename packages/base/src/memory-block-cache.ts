@@ -22,8 +22,8 @@ export class BlockCache {
   #isSweepScheduled: boolean
 
   /**
-   * `later` is the timer function for periodically freeing unused blocks. Without it, cached blocks are never
-   * freed.
+   * Takes an optional timer function, which is used to free unused memory blocks periodically. Without one, cached
+   * blocks are never freed.
    */
   constructor(bytesMax: number, idleMsMax: number, later: ScheduleAfter | undefined) {
     this.#bytesMax = bytesMax

@@ -55,8 +55,8 @@ export class MemoryBudget {
   }
 
   /**
-   * Calls `onReserved` from a later `release`, once `bytes` have been reserved for the caller. A caller that
-   * cancels the wait must not release.
+   * Waits until enough memory has been released, then reserves the bytes and runs the callback. If the caller
+   * cancels the wait, nothing is reserved and it must not release anything.
    */
   waitFor(bytes: number, onReserved: () => void): BudgetWaiter {
     const waiting: Waiting = {

@@ -35,8 +35,8 @@ const HUGE_BYTES_MAX = 256 * 1024 * 1024
 /**
  * Creates a pool that reuses memory, because the kernel must zero and map every fresh page (1 MiB: 300 µs, against
  * 35 µs for reused memory). Leases up to 32 KiB come from 1 MiB slabs, with one size class per power of two. Blocks
- * up to 4 MiB are cached up to a limit. Larger blocks go to the garbage collector, after a few seconds if `later`
- * is set. Leased memory is not zeroed: fill it before reading.
+ * up to 4 MiB are cached up to a limit. Larger blocks are cached for a few seconds if the options include a timer
+ * function, and are otherwise left to the garbage collector. Leased memory is not zeroed: fill it before reading.
  */
 export function createMemoryPool(options: MemoryPoolOptions = {}): PooledMemory {
   return new Pool(options)

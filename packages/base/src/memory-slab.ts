@@ -24,7 +24,8 @@ export class Slab {
     this.#buffer = rawBytes(SLAB_BYTES).buffer
     this.#slotBytes = slotBytes
     this.#free = []
-    // The slab's lowest free slot is used first, so that a lightly used slab touches few memory pages.
+    // Slots are allocated from the start of a memory slab first, so that a lightly used slab touches few memory
+    // pages.
     for (let slot = this.slotCount - 1; slot >= 0; slot--) this.#free.push(slot)
   }
 

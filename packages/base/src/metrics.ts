@@ -21,8 +21,8 @@ export interface Histogram {
    */
   quantile(q: number): number
   /**
-   * Starts a new window and drops the oldest. The reader calls this periodically so that quantiles reflect recent
-   * values.
+   * Starts a new time window for the histogram and drops the oldest one. Call it periodically, so that quantiles
+   * reflect recent values.
    */
   rotate(): void
 }

@@ -14,7 +14,7 @@ export class NamedLoggers {
   /** Explicitly set levels, by logger name. */
   readonly #own: Map<string, LogLevel>
 
-  /** The root logger starts at the level of `sink`, and the others inherit it. */
+  /** The root logger starts at the level of the destination logger, and the other loggers inherit that level. */
   constructor(sink: Logger, names: readonly string[]) {
     const everything = sink.atLevel('trace')
     const level = logLevels.find((one) => sink.isEnabled(one)) ?? 'info'

@@ -1,6 +1,6 @@
 /** Maximum edit distance for a suggestion. An edit inserts, deletes or replaces a letter, or swaps two. */
 const EDITS_MAX = 2
-/** Minimum length for a name to be matched as a prefix. */
+/** Minimum length of a mistyped name for which a longer name that starts with it is suggested. */
 const PREFIX_LENGTH_MIN = 3
 
 /** Returns the edit distance between two names, stopping early once it exceeds `EDITS_MAX`. */

@@ -7,13 +7,13 @@ import type { FileDescriptor, TransferDone } from './doors/disk.ts'
 export interface FileSpan {
   readonly byteLength: number
   /**
-   * Reads from position `at` of the span until `into` is full or the span ends. A short count means that the file
-   * was truncated. `done` may be called synchronously.
+   * Fills the buffer from this file range, starting at the given position and stopping at the range's end. A short
+   * read means that the file was truncated. The callback may be called synchronously.
    */
   read(into: Uint8Array, at: number, done: TransferDone): void
   /**
-   * Tries to send this file range from position `at` with zero copy, and returns the number of bytes that `send`
-   * accepted. The caller falls back to `read` on 0 (none accepted) or −1 (the disk is currently too slow).
+   * Tries to send this file range with zero copy, starting at the given position. Returns the number of bytes sent,
+   * or −1 if the disk is currently too slow. On 0 or −1, the caller reads the bytes into memory instead.
    */
   offer(at: number, send: FileSend): number
 }

@@ -22,7 +22,10 @@ export class TurnQueue {
   readonly #defer: (run: () => void) => void
   readonly #run: () => void
 
-  /** `defer` runs its argument once the current call stack has unwound. Tests can override it to control the timing. */
+  /**
+   * Takes the function that schedules a run of the queued jobs after the current call stack has unwound. Tests can
+   * replace it to control the timing.
+   */
   constructor(defer: (run: () => void) => void = queueMicrotask) {
     this.#jobs = []
     this.#spare = []

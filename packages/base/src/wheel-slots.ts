@@ -104,8 +104,8 @@ export class WheelSlots {
   #count: number
 
   constructor(nowMs: number) {
-    // An integer start makes conversions between ticks and milliseconds exact. With a fraction, the wheel could
-    // wake at a deadline, round down to the previous tick, find nothing due, and spin on 0 ms sleeps.
+    // Round the start time down, so that conversions between ticks and milliseconds are exact. Otherwise the timing
+    // wheel could wake at a deadline, round down to the previous tick, find nothing due, and spin on 0 ms sleeps.
     this.#startMs = Math.floor(nowMs)
     this.#levels = Array.from({ length: LEVELS }, (_, level) =>
       Array.from({ length: SLOTS }, (__, slot) => new TimerList(level, slot)),

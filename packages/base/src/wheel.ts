@@ -32,8 +32,8 @@ export class Wheel {
   #timer: Timer | undefined
   #wakeAtMs: number
   /**
-   * The deadline that the timing wheel's underlying timer is set for. It may already have passed when that timer
-   * was set.
+   * The deadline that the timing wheel is next due to wake up for. It can be earlier than the scheduled wake-up, if
+   * it had already passed when the timer was set.
    */
   #wakeForMs: number
   #stallMs: number

@@ -133,7 +133,7 @@ test('leased bytes are a plain array, whose slice is a copy', () => {
   expect(copy).toEqual(Uint8Array.of(1, 1, 1, 1))
 })
 
-/** Creates a memory pool with fake timers. The returned `pass` function fires all pending ones. */
+/** Creates a memory pool with fake timers, and a function that fires all pending timers. */
 function timedPool() {
   let timeouts: (() => void)[] = []
   const pool = createMemoryPool({ later: (_delayMs, callback) => timeouts.push(callback) })

@@ -12,7 +12,7 @@ import { createNodeDoors } from '../src/node.ts'
  */
 const counts = { type: 0, bsize: 1_048_576, blocks: 2_560_000, bfree: 0, bavail: 1_000_000 }
 
-/** Calls `Disk.volume` with `statfs` mocked to return these counts. */
+/** Returns a volume's total and usable bytes, with `statfs` mocked to report the given block counts. */
 async function volumeBytes(path: string, stats: object): Promise<number[]> {
   const statfs = vi.spyOn(fs, 'statfs')
   statfs.mockImplementationOnce(((_path: string, done: (error: null, stats: object) => void) =>

@@ -56,7 +56,10 @@ test('common encodings and line endings are accepted, and UTF-16 gives a clear e
   }
 })
 
-/** Escapes a text for use as a key or value. `unicodes` selects the characters written as \u escapes. */
+/**
+ * Escapes text for use as a key or value in a properties file. The flags select which characters are written as \u
+ * escapes.
+ */
 function escaped(text: string, isKey: boolean, unicodes: readonly boolean[]): string {
   return text
     .split('')

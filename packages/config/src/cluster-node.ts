@@ -14,7 +14,7 @@ export interface ClusterNode {
 /** Replication factor of a local cluster, if it has enough nodes. */
 const REPLICATION_FACTOR = 3
 
-/** The `server.properties` of `node` in the cluster of `nodes`. */
+/** Returns the `server.properties` for one node of a local cluster. */
 export function clusterNodeProperties(node: ClusterNode, nodes: readonly ClusterNode[]): string {
   const { controllerPort, host, id, logDir, port } = node
   const replicas = Math.min(REPLICATION_FACTOR, nodes.length)

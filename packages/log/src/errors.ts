@@ -239,7 +239,10 @@ export class LogPathOccupiedError extends LogPostponedError {
   readonly code = 'LOG_PLACE_TAKEN'
   readonly path: string
 
-  /** `twin` is an existing name that differs only in letter case, if that is the cause of the conflict. */
+  /**
+   * If the conflict is with an existing name that differs only in letter case, pass that name as the second
+   * argument.
+   */
   constructor(path: string, twin?: string) {
     super(
       twin === undefined

@@ -18,8 +18,8 @@ export interface LogLimits {
   /** Reads up to this size are synchronous, unless such reads have recently been slow. */
   readonly readNowBytesMax: number
   /**
-   * A read of at least this size whose data goes to a socket returns a file range, and is not loaded into memory
-   * before it is sent.
+   * Minimum size of a read that can be sent to a socket straight from the segment file, without being loaded into
+   * memory first.
    */
   readonly spanBytesMin: number
   /** Memory for the node's tail cache; 0 disables it. */

@@ -31,8 +31,8 @@ export interface AppendEntry {
   /** The leader epoch to write into every batch. Batches replicated from a leader keep their own. */
   readonly leaderEpoch: LeaderEpoch
   /**
-   * Whole v2 batches. The log owns them from `append` until `done`: it patches base offset and leader epoch in
-   * place, and no other code may change or reuse them. The caller keeps the memory lease.
+   * Whole v2 batches. The log overwrites their base offset and leader epoch in place, so no other code may change
+   * or reuse the bytes until the append's callback runs. The caller still owns their memory lease.
    */
   readonly bytes: Uint8Array
   /**
@@ -68,7 +68,10 @@ export interface ReadOptions {
   readonly upTo: Offset
   /** Whether to return at least one batch, however large (KIP-74). */
   readonly minOneBatch: boolean
-  /** Whether the caller sends the batches without reading them, so that they may be returned as a `span`. */
+  /**
+   * Whether the caller only forwards the batches to a socket. If so, the read may return their location in the
+   * segment file instead of their bytes.
+   */
   readonly isToBeSent?: boolean
   /** Whether this is a read_committed read, whose result includes the aborted transactions. */
   readonly isCommitted?: boolean
@@ -134,8 +137,8 @@ export interface ActiveProducer {
 }
 
 /**
- * Notified once per change, after the log's state has changed and before the `done` callbacks of the appends that
- * changed it. May be called from within `append`.
+ * Receives notifications of changes to a log. It is called once per change, after the log's state is updated and
+ * before the appends that caused the change complete. It may be called from within `append`.
  */
 export interface LogListener {
   onEndOffset?(log: PartitionLog): void
@@ -167,8 +170,8 @@ export interface PartitionLog {
   /** Records below this offset are compacted; −1 if the log was never compacted. */
   readonly firstDirtyOffset: Offset
   /**
-   * Whether the log ended before its cleaner checkpoint when it was loaded. Older values may then be lost, along
-   * with the records that superseded them.
+   * Whether the log end offset was below the cleaner checkpoint when the log was loaded. A key may then have lost
+   * both its latest record and the older ones that compaction had removed.
    */
   readonly hasLostCleanedRecords: boolean
   /** The latest leader epoch in the log; −1 if nothing was ever written. */
@@ -185,8 +188,9 @@ export interface PartitionLog {
   /** `partitionAppendQueueBytesMax`: the queue size above which callers should apply backpressure. */
   readonly appendQueueBytesMax: number
   /**
-   * Appends in call order. Returns false if the entry was accepted but the queue now exceeds
-   * `partitionAppendQueueBytesMax`; the caller should stop reading from that connection until it drains.
+   * Queues an append; appends are written in call order. Returns false if the append was accepted but the queue is
+   * now over its size limit. The caller should then stop reading from the producer's connection until the queue
+   * drains.
    */
   append(entry: AppendEntry, done: AppendDone): boolean
 
@@ -222,8 +226,8 @@ export interface PartitionLog {
    */
   canBeRepaired(highWatermark: Offset): boolean
   /**
-   * Replaces all closed segments with batches from another replica. Call it right after `canBeRepaired`. Appends
-   * and reads continue. Rejects with the errors of `copy`, or if another operation aborts it; no data is lost in
+   * Replaces all closed segments with batches from another replica, while appends and reads continue. Call it right
+   * after `canBeRepaired`. Rejects if fetching fails or another operation aborts the repair; no data is lost in
    * that case.
    */
   repair(copy: ReplicaBatchSource): Promise<void>
@@ -250,8 +254,8 @@ export interface PartitionLog {
 }
 
 /**
- * Fetches whole, CRC-checked batches from another replica, in order, starting with the one that contains or follows
- * `from`. Resolves to undefined after waiting for a quota; the caller then calls again.
+ * Fetches whole, CRC-checked batches from another replica, in order, starting with the batch at or after the given
+ * offset. Resolves to undefined if it only waited for the replication throttle, and the caller should try again.
  */
 export type ReplicaBatchSource = (from: Offset) => Promise<Uint8Array | undefined>
 
@@ -291,8 +295,8 @@ export interface LogDirectory {
 /** Determines whether and where a partition's log is created if it does not exist. */
 export interface LogPlacement {
   /**
-   * Whether the partition is new. If not, its log is not created while a log directory is offline, because an empty
-   * log must not replace the real one.
+   * Whether the partition was just created. The log of an older partition is not created while a log directory is
+   * offline, because its real log may be in that directory.
    */
   readonly isNew: boolean
   /** Whether the partition has replicas on other brokers. */
@@ -349,8 +353,8 @@ export interface WithheldReplica {
   /** The missing log directory that may hold the replica, if one is known. */
   readonly directoryId: Uuid | undefined
   /**
-   * Whether only stray directories or future logs remain of the partition, so the replica cannot come back with a
-   * missing log directory.
+   * Whether all that remains of the partition is stray directories or future logs. If so, restoring a missing log
+   * directory will not bring the replica back.
    */
   readonly hasOnlyLeftovers: boolean
 }
@@ -400,7 +404,7 @@ export interface LogManager {
   readonly unusable: LogDirectoriesLostError | undefined
   /** Sets the log directories that get no new partitions while others are available (KIP-1066). */
   cordon(paths: ReadonlySet<string>): void
-  /** The paths passed to the last `cordon` call. */
+  /** Paths of the cordoned log directories. */
   readonly cordoned: ReadonlySet<string>
   /** Returns the space on a log directory's volume. Rejects with `DiskError`, including after a 5 s timeout. */
   volumeOf(directory: LogDirectory): Promise<VolumeStatus>
@@ -416,8 +420,8 @@ export interface LogManager {
    */
   load(configOf: (topic: string) => LogConfig, assignments?: PartitionAssignments): Promise<void>
   /**
-   * The assigned partitions that `load` found to have lost records. The checkpoints are rewritten afterwards, so
-   * the next start does not report them again.
+   * The assigned partitions that were found at startup to have lost records. The checkpoints are rewritten
+   * afterwards, so the next start does not report them again.
    */
   readonly lossesAtLoad: readonly LogLoss[]
 
@@ -437,7 +441,7 @@ export interface LogManager {
   all(): Iterable<PartitionLog>
   /** The future logs of partitions that are moving to another log directory. */
   futures(): Iterable<PartitionLog>
-  /** Replicas that `load` left offline, to be reported to the controller. */
+  /** Replicas that were left offline at startup and must be reported to the controller. */
   withheld(): Iterable<WithheldReplica>
   /**
    * Moves an existing partition to another log directory. It is copied in the background and keeps serving until

@@ -23,7 +23,7 @@ async function identityOf(fixture: LogFixture): Promise<{ clusterId: string; nod
   return { clusterId: meta!.clusterId, nodeId: meta!.nodeId }
 }
 
-/** Copies a sample log directory and opens it as a node would. */
+/** Copies a log directory recorded from Apache Kafka, and opens the copy as a node would. */
 async function openCopy(fixture: LogFixture, node: SampleNode): Promise<LogManager> {
   cpSync(node.data, fixture.directory, { recursive: true })
   const manager = await fixture.openManager(await identityOf(fixture))
@@ -54,8 +54,8 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
       const expected = expectedRecords(node, name)
       if (expected === undefined || isDamaged(node, name)) continue
       const seen = await visibleRecords(logOf(manager, name))
-      // If the sample's broker was killed, its log has more records than the expected ones, so compare only the
-      // first records.
+      // If Apache Kafka was killed during the recording, its log has more records than were listed as expected, so
+      // compare only the listed ones.
       const shown = node.isKilled ? seen.slice(0, expected.length) : seen
       expect([name, shown]).toEqual([name, expected])
       compared += 1
@@ -90,8 +90,8 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
       const log = logOf(manager, name)
       const seen = await readCommitted(log, log.logStartOffset, log.logEndOffset)
       const offsets = offsetsIn(ranges)
-      // If the sample's broker was killed, its log has more records than the expected ones, so compare only the
-      // first records.
+      // If Apache Kafka was killed during the recording, its log has more records than were listed as expected, so
+      // compare only the listed ones.
       const shown = node.isKilled ? seen.slice(0, offsets.length) : seen
       expect([name, shown]).toEqual([name, offsets])
       const { end, last_stable: stable } = expected[name]!
@@ -130,7 +130,7 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
         const first = seen.find((record) => record.timestamp >= timestamp)!
         const found = await log.offsetForTimestamp(timestamp, log.logEndOffset)
         if (found!.offset === first.offset) continue
-        // Transaction markers are records too, but a consumer does not see them.
+        // The timestamp lookup may return a transaction marker, which a consumer does not see.
         const before = seen.filter((record) => record.offset === found!.offset)
         expect([log.name, timestamp, before]).toEqual([log.name, timestamp, []])
         expect(found!.offset).toBeLessThan(first.offset)
@@ -144,7 +144,8 @@ const withTransactions = sampleNodes().filter(({ sample }) => sample.startsWith(
 test.each(withTransactions)('$sample has its transaction indexes rebuilt', async (node) => {
   await using fixture = new LogFixture()
   cpSync(node.data, fixture.directory, { recursive: true })
-  // If the cleaner has removed a transaction's records, its marker no longer ends a transaction.
+  // Skip compacted partitions. Once the cleaner has removed an aborted transaction's records, its index entry
+  // cannot be rebuilt from the marker alone.
   const partitions = partitionsOf(node).filter((name) => !name.startsWith('compacted-'))
   const indexes = partitions.flatMap((partition) =>
     readdirSync(join(node.data, partition))
@@ -170,7 +171,7 @@ test('producer state from Apache Kafka is restored, including open transactions'
   const node = sampleNodes().find((candidate) => candidate.sample === 'single-clean')!
   const expected = expectedPartitions(node)
   await using fixture = new LogFixture()
-  // Set the clock to just after the sample data was written, because idle producers expire after a day.
+  // Set the clock to just after Apache Kafka wrote this test data, because idle producers expire after a day.
   const times = Object.values(expected).flatMap(({ producers = [] }) => producers)
   fixture.clock.setWallMs(Math.max(...times.map(({ last_timestamp }) => last_timestamp)) + 1000)
   const manager = await openCopy(fixture, node)
@@ -228,8 +229,7 @@ test('a directory of a killed broker is recovered to the same offsets as by Apac
   >
   const recovered: Record<string, unknown> = {}
   for (const log of manager.all()) {
-    // Skip the internal topics: Apache Kafka's coordinators wrote to them before the expected offsets were
-    // recorded.
+    // Skip the internal topics. Apache Kafka kept writing to them, so their offsets differ from the recorded ones.
     if (expected[log.name] === undefined || log.topic.startsWith('__')) continue
     recovered[log.name] = { end: log.logEndOffset, log_start: log.logStartOffset }
   }

@@ -50,8 +50,8 @@ for (const vector of vectors) {
 }
 
 /**
- * Returns the batch to append. With LogAppendTime, the broker has overwritten its timestamp, so the bytes are taken
- * from the expected segment file.
+ * Returns a recorded batch for the test to append. For a LogAppendTime topic, it is taken from the segment that
+ * Apache Kafka wrote, so that it has the timestamp that Kafka assigned.
  */
 function stampedTime(vector: LogVector, hex: string): Uint8Array {
   const bytes = Buffer.from(hex, 'hex')

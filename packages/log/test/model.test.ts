@@ -6,7 +6,6 @@ import { findingsIn } from './support/findings.ts'
 import { command, type Command, LogModel, type ModelHost } from './support/model.ts'
 import { LogFixture } from './support/log-fixture.ts'
 
-/** Casts a log to its implementation class, which exposes the retention methods. */
 const asLog = (log: PartitionLog): Log => log as Log
 
 function hostOf(fixture: LogFixture): ModelHost {

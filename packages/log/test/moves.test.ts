@@ -136,7 +136,7 @@ test('a future log is promoted only if the metadata names its directory and no d
   expect(
     await endWith(others, assignmentsOf({ directoryId: target, dropped: [source] })),
   ).toBeUndefined()
-  // The source log directory was declared lost, so the future log has the only copy of the records.
+  // The test declares the move's source log directory lost, so the future log has the only copy of the records.
   expect(await endWith(others, assignmentsOf({ directoryId: source }))).toBeUndefined()
   expect(directories.folders()).toEqual(['a t-0', 'b t-0.*-future'])
   rmSync(join(directories.paths[0]!, 't-0'), { recursive: true })

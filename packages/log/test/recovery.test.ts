@@ -276,7 +276,10 @@ describe('damaged files of a cleanly closed log', () => {
 })
 
 describe('segments that end before the next one starts', () => {
-  /** Leaves gaps as compaction does: the second segment loses its last batch, and the third is empty. */
+  /**
+   * Creates offset gaps like those left by compaction: removes the second segment's last batch and empties the
+   * third segment.
+   */
   async function withHoles(fixture: LogFixture): Promise<number[]> {
     const { bases } = await crashedLog(fixture)
     const second = readFileSync(fixture.path(segmentName(bases[1]!, '.log')))

@@ -44,7 +44,7 @@ function put(directories: Directories, how: 'copy' | 'move', from: number, to: n
 const reopen = (manager: LogManager, isHeldElsewhere: boolean = false): Promise<PartitionLog> =>
   manager.getOrCreate('t', TOPIC_ID, 0, config, { isNew: false, isHeldElsewhere })
 
-/** Leaves five records in a stray directory in `a`, and returns its path. */
+/** Writes five records to a partition, has its directory renamed to `…-stray`, and returns the new path. */
 async function strayed(directories: Directories): Promise<string> {
   await written(directories, 5)
   await (await directories.open({}, {}, unknown)).close()
@@ -57,8 +57,8 @@ async function strayed(directories: Directories): Promise<string> {
 }
 
 /**
- * Creates two diverging copies of a partition: ten records in log directory `a`, and one other record in `b`,
- * written while the first copy was missing.
+ * Creates two diverging copies of a partition in different log directories. The first has ten records. The second
+ * has one other record, written while the first copy was missing.
  */
 async function diverged(directories: Directories): Promise<void> {
   const [place, away] = [directories.paths[0]!, directories.fixture.directory].map((path) =>

@@ -81,7 +81,7 @@ class CrashedWriter {
     this.#host.restart()
   }
 
-  /** Checks that the transactions that the log reports match whatever batches remain. */
+  /** Checks that the transaction state that the log reports after a crash matches the batches that survived. */
   async verify(): Promise<void> {
     const work = async (): Promise<void> => {
       const log = await this.#open()

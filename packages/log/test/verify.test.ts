@@ -87,7 +87,10 @@ test('an undamaged partition passes verification, and a repair changes none of i
   expect(await verify(fixture)).toEqual([])
 })
 
-/** Each case gives the byte to invert and the number of batches that are lost. */
+/**
+ * Each test case gives the position of the byte to corrupt and the number of batches that the repair is expected to
+ * drop.
+ */
 test.each<[what: string, file: string, position: number, lost: number]>([
   ['a record', `${SEGMENT}.log`, 700, 1],
   ['the length of a batch', `${SEGMENT}.log`, 8, 1],
@@ -111,7 +114,7 @@ test.each<[what: string, file: string, position: number, lost: number]>([
   const marker = `${fixture.directory}/.kafka_cleanshutdown`
   writeFileSync(marker, '')
   await repairPartition(fixture.dependencies, fixture.directory, 't-0')
-  // A replica that has lost records must not count as cleanly shut down.
+  // The repair must remove the clean shutdown marker if it dropped any records.
   expect(existsSync(marker)).toBe(lost === 0)
   expect(await verify(fixture)).toEqual([])
   const after = await batchesOf(fixture)

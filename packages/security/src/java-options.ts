@@ -25,7 +25,8 @@ export function javaSystemProperties(environment: Environment): ReadonlyMap<stri
   for (const variable of OPTION_VARIABLES) {
     for (const [word] of (environment[variable] ?? '').matchAll(/(?:"[^"]*"|'[^']*'|\S)+/g)) {
       const option = word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2')
-      // Also accept `-Dname==value`, which makes Java ignore the files listed in its own security settings.
+      // Also accept `-Dname==value`. Java uses that form for a JAAS file that replaces all other configured JAAS
+      // files.
       const [, name, value] = /^-D([^=]+)==?(.+)$/s.exec(option) ?? []
       if (name !== undefined && value !== undefined) found.set(name, { variable, value })
     }

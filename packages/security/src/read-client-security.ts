@@ -15,8 +15,8 @@ import { choiceOf } from './tls/values.ts'
 type Variables = Parameters<typeof javaSystemProperties>[0]
 
 /**
- * librdkafka config files resemble Java's, so their keys are rejected. Ignoring them could, for example, trust the
- * wrong CAs.
+ * librdkafka config keys and their Java equivalents. The librdkafka keys are rejected rather than ignored, because
+ * ignoring one could, for example, make the client trust the wrong CAs.
  */
 const librdkafkaKeys: ReadonlyMap<string, string> = new Map([
   ['ssl.ca.location', 'ssl.truststore.location'],
@@ -31,8 +31,8 @@ const librdkafkaKeys: ReadonlyMap<string, string> = new Map([
 ])
 
 /**
- * Reads TLS and SASL settings from Kafka Java client properties. If `sasl.jaas.config` is not set, the environment
- * `variables` may name a JAAS file. Rejects with `SecurityConfigError`.
+ * Reads TLS and SASL settings from Kafka Java client properties. If `sasl.jaas.config` is not set, an environment
+ * variable may name a JAAS file instead. Rejects with `SecurityConfigError`.
  */
 export async function readClientSecurity(
   given: ReadonlyMap<string, string>,

@@ -239,7 +239,10 @@ describe('a listener', () => {
 })
 
 describe('a client', () => {
-  /** Returns a function that produces the first message of the next login. */
+  /**
+   * Creates an OAUTHBEARER client. Each call of the returned function starts a login and returns its first SASL
+   * message.
+   */
   function client(more: Record<string, string> = {}): () => Promise<string> {
     const login = readSaslLogin(
       propertiesWith({ 'sasl.oauthbearer.token.endpoint.url': url, ...more }),

@@ -39,7 +39,10 @@ describe('JAAS', () => {
   const section = (name: string, password: string): string =>
     `${name} { ${loginModules.PLAIN} required username=a password="${password}"; };`
 
-  /** Returns the first message of a client that has no `sasl.jaas.config`. */
+  /**
+   * Returns the first SASL message of a client that gets its credentials from a JAAS file instead of
+   * `sasl.jaas.config`.
+   */
   async function logIn(variables: Record<string, string>, path: string, text: string) {
     const given = new Map([
       ['security.protocol', 'SASL_PLAINTEXT'],

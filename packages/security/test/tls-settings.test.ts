@@ -140,7 +140,7 @@ describe('principals', () => {
     principalMapping(propertiesOf({ 'ssl.principal.mapping.rules': rules }))
   const duke = certificateOf({ CN: 'Duke.K', OU: 'Ops', O: 'Shop, Inc' })
 
-  // The expected names are those that Apache Kafka 4.3.1 returns.
+  // The expected principal names are those that Apache Kafka 4.3.1 produces for these mapping rules.
   test.for([
     ['DEFAULT', 'CN=Duke.K,OU=Ops,O=Shop\\, Inc'],
     ['RULE:^CN=(.*?),OU=Dev.*$/$1/ ,\n RULE:^CN=(.*?),OU=(.*?),.*$/$1@$2/L,DEFAULT', 'duke.k@ops'],

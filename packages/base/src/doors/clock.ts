@@ -20,8 +20,8 @@ export interface Clock {
    */
   endOfTurn(callback: () => void): void
   /**
-   * Runs `callback` after one full I/O poll, when all socket data that had arrived before the call has been
-   * delivered. Used to recheck overdue deadlines before expiring them (two-step expiry).
+   * Runs the callback after one full I/O poll, when all socket data that had arrived before the call has been
+   * delivered. An overdue deadline is rechecked this way before it expires, because that data may cancel it.
    */
   afterIo(callback: () => void): void
 }

@@ -104,9 +104,9 @@ export interface Disk {
 export interface HeldFile {
   /** The descriptor to pass to `Socket.sendFile`; valid until `release`. */
   readonly file: FileDescriptor
-  /** Like `Disk.readNow`, on the held file. */
+  /** Reads synchronously from this file, like `Disk.readNow`. */
   readNow(into: Uint8Array, position: number): number
-  /** Like `Disk.read`, on the held file. */
+  /** Reads asynchronously from this file, like `Disk.read`. */
   read(into: Uint8Array, position: number, done: TransferDone): void
   /** Releases the reference; call it only once. Reads in flight finish before the file is closed. */
   release(): void

@@ -29,7 +29,7 @@ export interface ListenOptions extends Address {
 export interface Socket {
   readonly local: Address
   readonly remote: Address
-  /** Bytes handed to `write` whose `done` has not been called yet. */
+  /** Number of bytes in writes that have not completed yet. */
   readonly unsentBytes: number
   /** Sets the handlers and starts reading. Must be called exactly once, right after accept or connect. */
   start(handlers: SocketHandlers): void
@@ -40,8 +40,8 @@ export interface Socket {
   write(pieces: readonly Uint8Array[], done: (error: NetError | null) => void): void
   /**
    * Sends bytes of an open file with zero copy, and returns how many the kernel accepted. Returns 0 if writes are
-   * queued, the send buffer is full, the connection is closed, or the platform lacks sendfile. The caller then
-   * reads the bytes and uses `write`, and can try again after that write's `done`.
+   * queued, the send buffer is full, the connection is closed, or the platform lacks sendfile. The caller must then
+   * read the bytes and `write` them, and may retry zero copy once that write completes.
    */
   sendFile(file: FileDescriptor, position: number, sizeBytes: number): number
   /** Stops reading until `resume`, so TCP backpressure reaches the peer. Both calls are idempotent. */

@@ -44,7 +44,10 @@ export interface ComputeJob {
   reject(error: Error): void
 }
 
-/** Counts the bytes in an input: the input itself if it is a `Uint8Array`, otherwise its direct fields or elements. */
+/**
+ * Returns the total size of the byte arrays in a worker task's input. Only the input itself and its direct fields
+ * or elements are examined.
+ */
 export function slabBytesOf(input: unknown): number {
   if (input instanceof Uint8Array) return input.length
   let bytes = 0
@@ -53,8 +56,9 @@ export function slabBytesOf(input: unknown): number {
 }
 
 /**
- * Returns the input with its byte arrays copied into `slab`, starting at `at`. `postMessage` does not copy shared
- * memory, so the bytes are copied only once, and without the rest of their underlying buffer.
+ * Returns a worker task's input with its byte arrays copied into shared memory, starting at the given position.
+ * `postMessage` does not copy shared memory, so the bytes are copied only once, and without the rest of their
+ * underlying buffer.
  */
 export function intoSlab(input: unknown, slab: SharedArrayBuffer, at: number): unknown {
   let end = at

@@ -27,7 +27,7 @@ interface Group {
 }
 
 export interface ComputeThreadHost {
-  /** Delivers a worker thread's replies: one for each of `jobs`, in order. */
+  /** Delivers a worker thread's replies, one per job and in the same order. */
   onReplies(jobs: readonly ComputeJob[], replies: readonly ComputeReply[]): void
   onExit(thread: ComputeThread, end: ComputeThreadExit): void
 }
@@ -40,7 +40,10 @@ export interface ComputeThreadExit {
   readonly failedToStart: boolean
   /** The job that the thread started last and did not reply to, which is presumed to have killed it. */
   readonly running: ComputeJob | undefined
-  /** Jobs that were sent to the worker thread and got no reply, except the one that it was running. */
+  /**
+   * Jobs that the worker thread received but did not answer. The job that was running when it exited is not
+   * included.
+   */
   readonly unfinished: readonly ComputeJob[]
 }
 

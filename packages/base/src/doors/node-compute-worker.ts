@@ -61,8 +61,8 @@ function send(port: MessagePort, replies: readonly ComputeReply[]): void {
   try {
     port.postMessage(replies, ownedBuffers(replies))
   } catch {
-    // A task's output cannot be cloned for the main thread. Clone each reply separately to find it and replace it
-    // with an error.
+    // Some task's output cannot be cloned for the main thread. Clone the replies one by one, and replace each that
+    // fails with an error.
     const cloneable = replies.map(cloneableReply)
     port.postMessage(cloneable, ownedBuffers(cloneable))
   }
@@ -84,8 +84,8 @@ function thrownReply(thrown: unknown): ThrownByTask {
 }
 
 /**
- * Finds the buffers that can be transferred instead of copied: those fully spanned by a byte array that is the
- * output or a direct part of it. Small `Buffer`s are slices of a shared pool and are copied.
+ * Finds the buffers in task outputs that can be transferred to the main thread instead of copied. A buffer
+ * qualifies if one byte array covers all of it. Small `Buffer`s are slices of a shared pool, so they are copied.
  */
 function ownedBuffers(replies: readonly ComputeReply[]): ArrayBuffer[] {
   const buffers = new Set<ArrayBuffer>()

@@ -156,8 +156,8 @@ export class NodeCompute implements Compute {
   }
 
   /**
-   * Runs small queued tasks on the event loop after its own work. Large tasks would block it, and the cost of a
-   * task without input bytes is unknown, so both wait for a thread.
+   * Schedules small queued tasks to run on the event loop once it has done its other work. Large tasks and tasks of
+   * unknown cost could block it, so they wait for a worker thread.
    */
   #scheduleInlineRun(): void {
     if (this.#isInlineRunScheduled || !this.#mayRunInline(0)) return
@@ -237,8 +237,8 @@ export class NodeCompute implements Compute {
       this.#startFailures++
       for (const job of unfinished) runInline(job)
     } else {
-      // If no task was running, receiving the tasks killed the worker thread. Fail them all, because resending them
-      // would kill the next one.
+      // If no task was running, the worker thread died while receiving its tasks. In that case fail them all,
+      // because resending them would kill the next thread too.
       const lost = running === undefined ? unfinished : [running]
       for (const job of lost) {
         const message = `task ${job.task.name}: its worker thread died (${why})`

@@ -63,7 +63,8 @@ function holdFile(Database: typeof DatabaseSync, lockPath: string): DatabaseSync
     const code = (error as { errcode?: number }).errcode
     if (code === SQLITE_BUSY) throw lockedError(lockPath)
     if (code !== SQLITE_NOTADB) throw diskError(error as Error, 'lock', lockPath)
-    // The lock file has content, so no process holds it: a holder keeps it empty. Empty it and retry.
+    // The lock file is not empty, so no process holds the lock, because a lock holder always keeps the file empty.
+    // Truncate it and retry.
     fs.truncateSync(lockPath, 0)
     return holdFile(Database, lockPath)
   }

@@ -134,7 +134,7 @@ export class NodeDisk implements Disk {
   }
 
   async syncDirectory(path: string): Promise<void> {
-    // Windows cannot sync a directory, and Apache Kafka skips the step there too. A missing one still fails.
+    // Windows cannot sync a directory, so only check that it exists. Apache Kafka skips the sync there too.
     if (this.#isWindows) {
       return void (await callFs<fs.Stats>('sync directory', path, (done) => fs.stat(path, done)))
     }

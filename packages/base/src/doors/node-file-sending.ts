@@ -47,8 +47,8 @@ export class FileSending {
   }
 
   /**
-   * Sets the send buffer size before a socket's first file. By default the kernel queues megabytes, which have left
-   * the CPU caches by the time they are sent.
+   * Sets a socket's send buffer size before its first zero-copy send. With the default size the kernel queues
+   * megabytes of data, which is no longer in the CPU caches by the time it is transmitted.
    */
   begin(socket: net.Socket): void {
     const descriptor = descriptorOf(socket)
@@ -57,8 +57,9 @@ export class FileSending {
   }
 
   /**
-   * Returns the number of bytes that the kernel accepted. This bypasses Node, so Node must have no writes queued.
-   * An error returns 0, like a full socket: the regular write that follows hits the same error.
+   * Sends part of a file with sendfile, and returns the number of bytes that the kernel accepted. This bypasses
+   * Node's write queue, which must be empty. Returns 0 on an error, as for a full socket; the caller's fallback to
+   * a regular write then reports the error.
    */
   send(socket: net.Socket, file: FileDescriptor, position: number, sizeBytes: number): number {
     const calls = this.#calls.get()

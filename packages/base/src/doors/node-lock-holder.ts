@@ -11,8 +11,8 @@ export function lockHolder(path: string): string {
   for (const line of textOf('/proc/locks').split('\n')) {
     const lock = parseLock(line)
     if (lock === undefined || lock.inode !== String(ino)) continue
-    // On an overlay file system, `/proc/locks` and `stat` can report different devices. Check the process's open
-    // descriptors instead.
+    // On an overlay file system, `/proc/locks` and `stat` can report different devices for one file. So if the
+    // devices differ, check whether the lock holder has the file open.
     if (lock.device !== device && !hasOpen(lock.pid, path)) continue
     return lock.pid === process.pid ? 'another node in this process' : `process ${lock.pid}`
   }

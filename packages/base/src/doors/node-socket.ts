@@ -83,7 +83,10 @@ export class NodeSocket implements Socket {
   #finished: FinishedWrite[]
   readonly #reportFinished: () => void
 
-  /** With `hasReadHook`, data arrives through `onRead` instead of the stream's `data` event. */
+  /**
+   * If `hasReadHook` is set, the socket delivers data through its `onread` callback instead of the stream's `data`
+   * event.
+   */
   constructor(
     socket: net.Socket,
     hasReadHook: boolean,
@@ -154,8 +157,8 @@ export class NodeSocket implements Socket {
   }
 
   sendFile(file: FileDescriptor, position: number, sizeBytes: number): number {
-    // The file must not overtake queued writes, so send nothing while there are any or while the socket is still
-    // connecting.
+    // Send nothing while writes are queued or the socket is still connecting, because the file's bytes would
+    // overtake those writes.
     if (this.#isDestroyed || this.#isEnding || this.#unsentBytes > 0 || this.#early !== undefined) {
       return 0
     }

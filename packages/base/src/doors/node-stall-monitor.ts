@@ -33,8 +33,8 @@ export class NodeStallMonitor {
   read(): Stalls {
     const { count, max } = this.#delays
     if (count === 0) return { stallCount: 0, longestMs: 0 }
-    // The delay histogram can be queried only by rank, so count the new stalls by walking down from the longest
-    // delay not yet counted.
+    // Node's histogram of event loop delays can be queried only by rank. To count new stalls, step down from the
+    // longest delay not yet counted until one is below the stall threshold.
     while (this.#stallCount < count && this.#delayNs(count - this.#stallCount) > this.#limitNs) {
       this.#stallCount++
     }

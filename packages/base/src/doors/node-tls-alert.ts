@@ -1,8 +1,8 @@
 /**
  * Builds the TLS alert for a rejected client certificate. Node lets OpenSSL accept any client certificate and
- * reports a bad one only afterwards, so OpenSSL sends no alert. The client would see only a lost connection and
- * retry until it times out. The alert replaces the server's last handshake flight, which is still unsent when Node
- * reports the error.
+ * reports a bad one only afterwards, so OpenSSL sends no alert. Without one, the client would see only a lost
+ * connection and retry until it times out. The alert is sent in place of the server's last handshake messages,
+ * which are still unsent when Node reports the error.
  */
 import type { CipherGCMTypes } from 'node:crypto'
 
@@ -29,8 +29,8 @@ export function serverSecretIn(line: Buffer): Uint8Array | undefined {
 }
 
 /**
- * Builds the alert record that rejects a certificate with OpenSSL error `code`. In TLS 1.2 there is no `secret`,
- * and the alert is unencrypted.
+ * Builds the TLS alert record that rejects a certificate with the given OpenSSL error code. In TLS 1.2 the alert is
+ * unencrypted, so no traffic secret is needed.
  */
 export function certificateAlert(
   code: string,
@@ -43,7 +43,8 @@ export function certificateAlert(
   }
   const { createCipheriv, createHmac } = process.getBuiltinModule('node:crypto')
   const [algorithm, keyBytes, hash] = suite
-  // HKDF-Expand-Label of one block (RFC 8446, section 7.1). The nonce of the first record is the IV itself.
+  // Derives the TLS record key or IV with HKDF-Expand-Label (RFC 8446, section 7.1). The alert is the first record
+  // under this key, so its nonce is the unchanged IV.
   const expand = (label: string, sizeBytes: number): Uint8Array =>
     createHmac(hash, secret)
       .update(Uint8Array.of(0, sizeBytes, label.length, ...Buffer.from(label), 0, 1))

@@ -3,7 +3,10 @@ import type { ConnectionOptions, SecureContext } from 'node:tls'
 import { hostNameCheckOf } from './node-tls-peer.ts'
 import type { TlsSettings, TlsVersion } from './tls.ts'
 
-/** Forward secrecy and authenticated encryption only; AES-128-GCM first, because it costs least. */
+/**
+ * The default cipher suites, all with forward secrecy and authenticated encryption. AES-128-GCM comes first because
+ * it uses the least CPU.
+ */
 const defaultCipherSuites: readonly string[] = [
   'TLS_AES_128_GCM_SHA256',
   'TLS_AES_256_GCM_SHA384',

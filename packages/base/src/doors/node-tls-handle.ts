@@ -5,7 +5,10 @@ import { errnoOf } from './node-errors.ts'
 
 export interface TlsHandle {
   readonly fd: number
-  /** Makes a server pause after the ClientHello, call `oncertcb`, and continue at `certCbDone`. */
+  /**
+   * Makes a TLS server pause the handshake after the ClientHello and call `oncertcb`. Calling `certCbDone` resumes
+   * the handshake.
+   */
   enableCertCb(): void
   oncertcb: () => void
   certCbDone(): void
@@ -28,10 +31,10 @@ export function onTlsError(socket: TLSSocket, listener: (error: Error) => void):
 }
 
 /**
- * A certificate whose signature OpenSSL cannot verify leaves an entry in its error queue. If the rest of the
- * handshake has not arrived yet, Node treats that entry as a failure before `TlsPeerRules` can decide. Ignoring it
- * is safe: `verifyError` still reports the certificate, and OpenSSL never completes a handshake after a real
- * failure.
+ * Ignores the stale error that OpenSSL queues when it cannot verify a certificate's signature. If the rest of the
+ * handshake has not arrived yet, Node would fail the connection on it before Samsa's own certificate checks can
+ * run. Ignoring it is safe: `verifyError` still reports the certificate, and OpenSSL never completes a handshake
+ * after a real failure.
  */
 export function ignoreStaleVerifyErrors(socket: TLSSocket): void {
   const handle = tlsHandleOf(socket)
@@ -47,8 +50,9 @@ export function ignoreStaleVerifyErrors(socket: TLSSocket): void {
 }
 
 /**
- * Emulates the `onread` option, which Node ignores for a socket that wraps another. If the socket's internals are
- * not as expected, falls back to the stream, which allocates a buffer for each record.
+ * Makes a TLS socket read into a reused buffer, like Node's `onread` option, which Node ignores for a socket that
+ * wraps another. If the socket's internals are not as expected, falls back to the stream, which allocates a buffer
+ * for each TLS record.
  */
 export function readInto(
   socket: TLSSocket,

@@ -194,8 +194,8 @@ export class NodeTlsSocket implements Socket {
     }
     const slice = this.#slices.take()
     this.#writingBytes = slice.length
-    // Bypass the `Writable` stream, which might queue the data although other sockets will overwrite its buffer.
-    // The write callback runs synchronously only on failure.
+    // Bypass the `Writable` stream, because it might queue the data, which is in a buffer that other sockets will
+    // overwrite. The write callback runs synchronously only on failure.
     this.#socket._write(slice, 'buffer' as BufferEncoding, this.#onWritten)
   }
 

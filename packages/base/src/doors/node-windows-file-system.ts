@@ -12,8 +12,8 @@ const RETRY_PAUSE_MS_MAX = 50
 const IN_USE_CODES: readonly string[] = ['EACCES', 'EBUSY', 'EPERM']
 
 /**
- * The state behind a descriptor returned by `open`. The operating system's descriptor changes when the file is
- * reopened.
+ * An open file, as identified by the descriptor that `open` returned. That descriptor stays the same when the file
+ * is reopened, although the operating system's descriptor changes.
  */
 interface Handle {
   /** The file's current path; undefined once it has been unlinked. */

@@ -21,7 +21,7 @@ export class OpenFile {
   readonly domain: SyncDomain
   readonly syncs: FileSyncs<OpenFile>
   inFlightCount: number
-  /** Number of readers that keep the file open after `remove`. */
+  /** Number of readers that reference the file. It stays open until they have all released it. */
   holdCount: number
   isClosing: boolean
   /** Callback that lets a pending close of the file continue once its last operation in flight has ended. */
@@ -43,8 +43,9 @@ export class OpenFile {
 }
 
 /**
- * Tracks all open file descriptors. Syncs are limited per directory: the locked directory that contains the file,
- * otherwise its parent. Using a descriptor that is not open is a bug and fails an assertion.
+ * Tracks all open file descriptors, and groups them by directory to limit concurrent fsyncs. A file belongs to the
+ * locked log directory that contains it, or else to its parent directory. Using a descriptor that is not open is a
+ * bug and fails an assertion.
  */
 export class OpenFiles {
   readonly #files: Map<FileDescriptor, OpenFile>
@@ -104,8 +105,8 @@ export class OpenFiles {
   }
 
   /**
-   * Blocks new operations, waits for those in flight, and closes the file. If the file is still held, resolves
-   * without waiting, and `close` runs when the last hold is released.
+   * Blocks new operations on a file, waits for those in flight, and closes it. If readers still reference the file,
+   * resolves at once and closes it when the last of them releases it.
    */
   async remove(file: FileDescriptor, close: (open: OpenFile) => Promise<void>): Promise<void> {
     const open = this.get(file)

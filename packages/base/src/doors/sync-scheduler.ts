@@ -57,7 +57,7 @@ const RUNNING_FLUSHES_MAX = 1
 export class SyncScheduler<File> {
   readonly #issue: (file: File, done: DiskDone) => void
 
-  /** `issue` is the function that starts a file's fsync. It must call its callback asynchronously. */
+  /** Takes the function that starts a file's fsync. That function must call its callback asynchronously. */
   constructor(issue: (file: File, done: DiskDone) => void) {
     this.#issue = issue
   }

@@ -3,7 +3,7 @@ import { threadId } from 'node:worker_threads'
 import type { ComputeTask } from '../../src/index.ts'
 import { isComputeWorker, NodeCompute, serveComputeTasks } from '../../src/node.ts'
 
-/** The entry of a program that is bundled into one file and uses that file as its worker. */
+/** The entry point of a test program that is bundled into one file, which also serves as its worker thread script. */
 const whereTask: ComputeTask<string, { threadId: number; text: string }> = {
   name: 'bundle/where',
   run: (text) => ({ threadId, text: text.toUpperCase() }),

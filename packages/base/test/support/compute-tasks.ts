@@ -2,7 +2,7 @@ import { threadId } from 'node:worker_threads'
 
 import type { ComputeTask } from '../../src/index.ts'
 
-/** A test task that makes its worker thread exit. */
+/** A task for tests that makes its worker thread exit. */
 export const exitTask: ComputeTask<number, number> = {
   name: 'test/exit',
   run: (code) => process.exit(code),

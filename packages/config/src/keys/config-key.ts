@@ -18,7 +18,7 @@ export type UpdateMode = 'read-only' | 'per-broker' | 'cluster-wide'
 /** A restriction on a key's values in addition to its type. */
 export type Constraint =
   | { readonly kind: 'any' }
-  /** An inclusive range. A null `max` is unbounded, and `also` is one extra allowed value. */
+  /** An inclusive range of valid numbers. It may have no maximum, and may allow one extra value outside the range. */
   | {
       readonly kind: 'range'
       readonly min: number

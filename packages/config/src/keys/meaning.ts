@@ -18,7 +18,7 @@ const meanings: ReadonlyMap<string, string> = new Map([
   ...unusedAboutRows.trim().split('\n').map(readRow),
 ])
 
-/** A key's description, whether or not Samsa uses the key; '' if there is none. */
+/** Returns a config key's description, or '' if it has none. Keys that Samsa ignores have descriptions too. */
 export function meaningOf({ about, name }: ConfigKey): string {
   return about ?? meanings.get(name) ?? ''
 }

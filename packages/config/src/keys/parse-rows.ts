@@ -135,7 +135,7 @@ function parseFallbacks(text: string): Fallback[] {
   })
 }
 
-/** Parses rows whose sixth column lists the broker keys that provide the default. */
+/** Parses the table of topic configs, whose sixth column lists the broker configs that supply each default. */
 export function parseTopicRows(rows: string, about: Readonly<Record<string, string>>): TopicKey[] {
   return parseRows(rows, about).map(({ key, last }) => ({
     ...key,

@@ -73,7 +73,8 @@ function validateSaslValue(key: string, name: string, text: string): string | un
 function validateValue([name, text]: readonly [string, string]): string | undefined {
   const key = findBrokerKey(name)
   if (key === undefined) return undefined
-  // Resolving a placeholder would let an admin client read the node's files and environment (CVE-2024-31141).
+  // Reject config provider placeholders in dynamic security configs. Resolving them would let an admin client read
+  // the node's files and environment (CVE-2024-31141).
   if (hasSecurityPlaceholder(name, text)) {
     return `${name}: config provider placeholders work only in server.properties: set the literal value`
   }

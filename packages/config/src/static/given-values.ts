@@ -54,8 +54,9 @@ const namesIn = (listeners: string): readonly string[] =>
   listeners.split(',').map((listener) => listener.split('://')[0]!.trim().toUpperCase())
 
 /**
- * Drops the file's `advertised.listeners` if an override replaces `listeners` with different names. Samsa's
- * container image has such a default file; Apache Kafka's images do not.
+ * Ignores `advertised.listeners` from the properties file if an override of `listeners` uses different listener
+ * names. This is needed because Samsa's container image, unlike Apache Kafka's, sets it in a default properties
+ * file.
  */
 function dropStaleAdvertised(values: Map<string, GivenValue>): void {
   const [listeners, advertised] = [values.get('listeners'), values.get('advertised.listeners')]

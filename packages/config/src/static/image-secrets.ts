@@ -11,7 +11,10 @@ export const secretVariables: ReadonlyMap<string, string> = new Map([
   ['KAFKA_SSL_TRUSTSTORE_CREDENTIALS', 'ssl.truststore.password'],
 ])
 
-/** Resolves a secrets variable to a store's path, or to the password in a file. Throws `SecurityConfigError`. */
+/**
+ * Resolves a Docker image variable such as `KAFKA_SSL_KEYSTORE_FILENAME` to the path of the file it names, or a
+ * `…_CREDENTIALS` variable to the password in that file. Throws `SecurityConfigError`.
+ */
 export function imageSecret(variable: string, fileName: string, sources: SecretSources): string {
   const path = `${SECRETS_DIRECTORY}/${fileName}`
   if (variable.endsWith('_FILENAME')) return path

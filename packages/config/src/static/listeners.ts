@@ -63,7 +63,10 @@ export function parseProtocolMap(
   return success(map)
 }
 
-/** Suggests a protocol map entry. It suggests PLAINTEXT only if nothing indicates that the node should be secured. */
+/**
+ * Suggests an entry for `listener.security.protocol.map`. It suggests PLAINTEXT only if nothing indicates that the
+ * node should be secured.
+ */
 function mappingAdvice(name: string, entries: readonly string[], map: ProtocolMap): string {
   const promised = protocolInName(name)
   // A listener named SASL or OAUTH may use TLS too, so suggest SASL_SSL unless the name contains PLAINTEXT.

@@ -2,8 +2,9 @@ import type { VoterEndpoint } from '@samsa/raft'
 import { advertisedAddress, type StaticConfig } from './static-config.ts'
 
 /**
- * The controller endpoints that this node advertises to the quorum. Port 0 is replaced by `portOfChoice`. A
- * wildcard host with no advertised address is replaced by `controllerHost`, or by `localhost`.
+ * Returns the controller endpoints that this node advertises to the KRaft quorum. Port 0 is replaced by the given
+ * port. A wildcard host with no advertised address is replaced by this node's host name, or by `localhost` if there
+ * is none.
  */
 export function quorumEndpoints(
   config: StaticConfig,
@@ -17,8 +18,9 @@ export function quorumEndpoints(
 }
 
 /**
- * The advertised host of a wildcard controller listener: this node's host in `controller.quorum.voters`, otherwise
- * the machine's `hostName`. Undefined if the node is not listed and all quorum addresses are loopback.
+ * Returns the host to advertise for a controller listener that is bound to all interfaces: this node's host in
+ * `controller.quorum.voters`, otherwise the machine's host name. Returns undefined if the node is not a listed
+ * voter and all quorum addresses are loopback.
  */
 export function controllerHost(
   config: StaticConfig,
@@ -31,8 +33,9 @@ export function controllerHost(
 }
 
 /**
- * The advertised host of a wildcard broker listener. A non-loopback host in `controller.quorum.voters` is known to
- * be reachable, so it is preferred over the machine's `hostName`.
+ * Returns the host to advertise for a broker listener that is bound to all interfaces. This node's host in
+ * `controller.quorum.voters` is preferred unless it is loopback, because it is known to be reachable. Otherwise the
+ * machine's host name is used.
  */
 export function brokerHost(config: StaticConfig, hostName: string | undefined): string | undefined {
   const host = ownVoterHost(config)

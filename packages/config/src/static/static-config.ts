@@ -62,8 +62,8 @@ export interface StaticConfig {
 const wildcards: readonly string[] = ['', '0.0.0.0', '::']
 
 /**
- * The address advertised to a client that connected to `local`: the configured advertised address, otherwise the
- * listener's. A wildcard host or port 0 is replaced by that of `local`.
+ * Returns the address to advertise to a client: the one in `advertised.listeners`, otherwise the one in
+ * `listeners`. A wildcard host or port 0 is replaced with the host or port that the client connected to.
  */
 export function advertisedAddress(
   config: Pick<StaticConfig, 'listeners' | 'advertisedListeners'>,

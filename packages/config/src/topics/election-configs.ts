@@ -8,9 +8,9 @@ import type { ElectionConfig } from './topic-config.ts'
 export type ElectionConfigs = (configs: StoredConfigs) => (topic: string) => ElectionConfig
 
 /**
- * Builds the controller's lookup of leader election settings: the topic's configs first, then the controller node's
- * own. Dynamic configs come from the metadata image that the controller is working on, which can be ahead of the
- * node's running configuration.
+ * Returns a function that gives the controller each topic's leader election settings. Topic configs override the
+ * controller node's own. Dynamic configs are read from the controller's metadata image, which can be newer than the
+ * configuration that the node has applied.
  */
 export function electionConfigsOf(
   startup: Pick<StaticConfig, 'given' | 'nodeId'>,

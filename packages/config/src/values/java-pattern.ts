@@ -63,7 +63,7 @@ function classLength(text: string): number {
   return 0
 }
 
-/** Whether the character range at `at` is reversed, as in `z-a`. */
+/** Whether a reversed character range, such as `z-a`, starts at this position. */
 function isBackwards(text: string, at: number): boolean {
   const end = text.charAt(at + 2)
   return text.charAt(at + 1) === '-' && !'[]\\'.includes(end) && end < text.charAt(at)

@@ -34,7 +34,7 @@ function isStale(chunk: TailChunk): boolean {
   return chunk.block.generation !== chunk.generation
 }
 
-/** Collects the cached chunks of a read. Chunks that are adjacent in a block are merged into one piece. */
+/** Collects a read's batches from the tail cache. Batches that are adjacent in memory are returned as one buffer. */
 class TailCollector {
   readonly pieces: Uint8Array[]
   readonly blocks: TailBlock[]
@@ -56,7 +56,7 @@ class TailCollector {
     this.#pieceEnd = 0
   }
 
-  /** Adds a chunk to the read. Returns false if the read is complete and needs no later chunks. */
+  /** Adds cached batches to the read's result. Returns false once the result is complete. */
   add(chunk: TailChunk): boolean {
     const { maxBytes, upTo, minOneBatch } = this.#options
     const left = maxBytes - this.sizeBytes

@@ -39,8 +39,8 @@ export class TailBlock {
   }
 
   /**
-   * Releases this tail cache block's buffer right away, because partitions may keep references to the block for a
-   * long time.
+   * Drops this cache block's buffer so that it can be garbage-collected, even while partitions still reference the
+   * block.
    */
   free(): void {
     this.recycle()

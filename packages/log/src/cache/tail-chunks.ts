@@ -1,8 +1,11 @@
 import type { TailBlock } from './tail-block.ts'
 
-/** Adjacent batches share one chunk up to this size, which keeps the chunk list short. */
+/** Adjacent batches in the tail cache share one list entry up to this size, which keeps the list short. */
 const CHUNK_BYTES_MAX = 32_768
-/** Chunks whose tail cache block was recycled are removed from the list in bulk, once there are this many. */
+/**
+ * Entries that point to recycled cache memory are removed from a partition's tail cache list in bulk, once there
+ * are this many.
+ */
 const STALE_CHUNKS_MAX = 64
 
 /** Consecutive whole batches of one partition, stored in one tail cache block. */
@@ -15,7 +18,10 @@ export interface TailChunk {
   nextOffset: number
 }
 
-/** Locates a partition's newest batches in the tail cache. The chunks have no gaps and end at the log end. */
+/**
+ * Tracks where a partition's newest batches are in the tail cache. The cached batches are contiguous and reach to
+ * the log end.
+ */
 export class TailChunks {
   #chunks: TailChunk[]
   /** Index of the first valid chunk. Earlier chunks have been recycled. */
@@ -35,7 +41,7 @@ export class TailChunks {
     this.#first = 0
   }
 
-  /** Drops the chunks that start below `offset`, because they no longer match the log. */
+  /** Drops the cached batches that start below the given offset, because they no longer match the log. */
   dropBelow(offset: number): void {
     while (this.length > 0 && this.#chunks[this.#first]!.baseOffset < offset) this.#first += 1
     this.#dropStale()

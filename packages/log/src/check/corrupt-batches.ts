@@ -2,7 +2,7 @@ import type { Offset } from '@samsa/base'
 
 /** A batch that was found corrupt while the log was open. */
 export interface CorruptBatch {
-  /** First unreadable offset. Readers get nothing from here up to the next complete batch. */
+  /** The first offset that the corruption makes unreadable. Records are readable again from the next intact batch. */
   readonly offset: Offset
   readonly path: string
   /** Byte position of the batch in the file. */

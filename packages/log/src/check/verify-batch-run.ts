@@ -5,10 +5,10 @@ import type { BatchRun } from '../partition/batch-run.ts'
 import type { Segment } from '../segment/segment.ts'
 
 /**
- * Verifies the CRCs of a run of batches and shortens it to end before the first corrupt one. Bytes that were
- * written or checked since the segment was opened are not verified again. `bytes` starts with a batch, at file
- * position `position`. Batches before the run's start are verified too, because corruption may be the reason they
- * were skipped.
+ * Verifies the CRCs of the batches that a read is about to return, and cuts the result off before the first corrupt
+ * one. Skips data that was written or checked since the segment was opened. Batches that were read but precede the
+ * result are verified too, because a corrupt header may be why they were left out. The buffer must start with a
+ * batch, at the given file position.
  */
 export function verifyBatchRun(
   { checks, checksum, metrics }: LogEnvironment,
@@ -37,9 +37,9 @@ export function declaredNextOffset(bytes: Uint8Array): number {
 }
 
 /**
- * Returns the offset at which the log continues after the corrupt batch at the start of `bytes`. It comes from the
- * next batch's header if available, else from the corrupt batch's own. Returns −1 if the batch size or that offset
- * is implausible.
+ * Returns the first offset after the corrupt batch that the buffer starts with. Uses the next batch's header if it
+ * is available, otherwise the corrupt batch's own header. Returns −1 if the batch size or the offset is
+ * implausible.
  */
 export function offsetAfterCorruptBatch(bytes: Uint8Array, logEndOffset: number): number {
   if (bytes.length < RECORD_BATCH_OVERHEAD) return NO_OFFSET

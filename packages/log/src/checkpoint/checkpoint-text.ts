@@ -10,7 +10,10 @@ export function formatCheckpoint(lines: readonly string[]): Uint8Array {
   return Buffer.from([CHECKPOINT_VERSION, String(lines.length), ...lines, ''].join('\n'))
 }
 
-/** Returns the entry lines. Throws `LogFileFormatError` on an unknown version or a wrong entry count. */
+/**
+ * Returns the entry lines of a checkpoint file. Throws `LogFileFormatError` on an unknown version or a wrong entry
+ * count.
+ */
 export function parseCheckpoint(text: string, path: string): readonly string[] {
   const lines = text.split('\n')
   if (lines.at(-1) === '') lines.pop()

@@ -27,7 +27,10 @@ export const batchAction = {
 /** State outside a batch that determines whether the cleaner keeps it. */
 export interface BatchRetentionRules {
   readonly nowMs: number
-  /** The batch that ends at this offset is kept, even if empty, so that the log does not appear to end earlier. */
+  /**
+   * Compaction keeps the batch that ends at this offset, even if it is empty, so that the log does not appear to
+   * end earlier.
+   */
   readonly endOffset: Offset
   /** Active producers. Each one's last batch is kept, even if empty, because it holds the last sequence number. */
   readonly producers: ReadonlyMap<ProducerId, ProducerEntry>
@@ -42,8 +45,8 @@ export function lastOffsetOf(batch: BatchView): Offset {
 }
 
 /**
- * Sets the batch actions for the cleaner's first pass, which ignores the keys of control batches and aborted
- * transactions.
+ * Marks the batches whose keys the cleaner adds to its offset map. Control batches and aborted transactions are
+ * left out.
  */
 export function decideKeys({ bytes, actions }: Chunk, transactions: CleanedTransactions): void {
   const walker = new BatchWalker(bytes)
@@ -59,8 +62,8 @@ export function decideKeys({ bytes, actions }: Chunk, transactions: CleanedTrans
 function ignore(): void {}
 
 /**
- * Sets the batch actions for the cleaner's second pass. Throws `InvalidRecordError` for a malformed transaction
- * marker.
+ * Decides for each batch in a chunk whether the cleaner keeps, filters or drops it. Throws `InvalidRecordError` for
+ * a malformed transaction marker.
  */
 export function decideBatches({ bytes, actions }: Chunk, rules: BatchRetentionRules): void {
   const walker = new BatchWalker(bytes)
@@ -89,7 +92,10 @@ function decideBatch(batch: BatchView, rules: BatchRetentionRules): number {
   )
 }
 
-/** If a producer's state has no data batch, its marker with the current producer epoch counts as its last batch. */
+/**
+ * Whether this is an active producer's last batch. If the producer's state has no data batch, a transaction marker
+ * with its current epoch counts as the last batch.
+ */
 function isLastOfProducer(batch: BatchView, { producers }: BatchRetentionRules): boolean {
   if (!batch.hasProducerId) return false
   const entry = producers.get(batch.producerId)

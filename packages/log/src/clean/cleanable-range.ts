@@ -49,8 +49,8 @@ export async function findCleanableRange(
 }
 
 /**
- * While a log has a damaged segment, each cleaning continues from the end of the previous one, not from the
- * checkpoint.
+ * Returns the offset where the next compaction starts. The cleaner checkpoint never moves past a corrupt segment,
+ * so a log with one continues from where its previous compaction ended.
  */
 function knownFirstDirtyOffset(core: LogCore): Offset {
   const stored = storedFirstDirtyOffset(core)
@@ -59,8 +59,8 @@ function knownFirstDirtyOffset(core: LogCore): Offset {
 }
 
 /**
- * Returns the first dirty offset to checkpoint after cleaning up to `cleanedTo`. It never moves past a damaged
- * segment: once that segment is readable again, later tombstones still have to be applied to its keys.
+ * Returns the first dirty offset to checkpoint after a compaction. It never moves past a corrupt segment, because
+ * later tombstones must still be applied to that segment's keys once it is readable again.
  */
 export function checkpointAfter(core: LogCore, cleanedTo: Offset): Offset {
   const damagedFrom = core.firstDamaged?.baseOffset ?? cleanedTo

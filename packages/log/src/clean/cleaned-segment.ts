@@ -47,7 +47,7 @@ export class CleanedSegment {
     this.#writing.catch(() => undefined)
   }
 
-  /** Resolves once all appended batches are written to `segment`. Rejects with `DiskError`. */
+  /** Resolves once all appended batches are written to the segment file. Rejects with `DiskError`. */
   written(): Promise<void> {
     return this.#writing
   }
@@ -92,9 +92,9 @@ export class CleanedSegment {
   }
 
   /**
-   * Deletes the segment's files. If that fails, takes the log directory offline and rejects: with a leftover
-   * `.cleaned` file, recovery would discard the `.swap` file of a later cleaning, whose source segments may already
-   * be deleted.
+   * Deletes the files of this unfinished compacted segment. If that fails, takes the log directory offline and
+   * rejects. A leftover `.cleaned` file could lose data: it makes recovery discard the `.swap` output of a later
+   * compaction, whose source segments may already be deleted.
    */
   async discard(): Promise<void> {
     await this.#writing.catch(() => undefined)

@@ -3,7 +3,10 @@ import type { BatchView } from '@samsa/protocol'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import { endTransactionMarkerOf } from '../producer/control-marker.ts'
 
-/** An aborted transaction whose first offset the cleaner has passed, but not yet its marker. */
+/**
+ * An aborted transaction that the cleaner is in the middle of: it has read past the first offset, but has not
+ * reached the abort marker.
+ */
 interface OpenAborted {
   readonly transaction: AbortedTransaction
   hasBatches: boolean
@@ -47,7 +50,10 @@ export class CleanedTransactions {
     }
   }
 
-  /** Adds the aborted transactions that have records in the next range to scan. Duplicates are harmless. */
+  /**
+   * Registers the aborted transactions that overlap the offset range that the cleaner scans next. Duplicates are
+   * harmless.
+   */
   add(aborted: readonly AbortedTransaction[]): void {
     if (aborted.length === 0) return
     this.#aborted = [...this.#aborted, ...aborted].sort((a, b) => b.firstOffset - a.firstOffset)
@@ -67,8 +73,8 @@ export class CleanedTransactions {
   }
 
   /**
-   * Whether a control batch is no longer needed. For an abort marker that is still needed, calls `keep` with its
-   * transaction. Throws `InvalidRecordError`.
+   * Whether the cleaner may remove a control batch. If it is an abort marker that must stay, the callback receives
+   * its transaction. Throws `InvalidRecordError`.
    */
   isMarkerObsolete(batch: BatchView, keep: (transaction: AbortedTransaction) => void): boolean {
     this.#reach(batch.lastOffset)

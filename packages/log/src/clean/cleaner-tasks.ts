@@ -14,11 +14,12 @@ import { KeyCollector, NewestRecordFilter } from './key-passes.ts'
 import { OffsetMap } from './offset-map.ts'
 
 /**
- * Input of a cleaner task: whole batches, followed by one action byte per batch. It is all in shared memory,
- * because a 256 KiB worker message would be copied twice and create garbage whose collection stalls the event loop.
+ * Input of a cleaner task: whole batches, followed by one byte per batch that says what to do with it. It is all in
+ * shared memory, because a 256 KiB worker message would be copied twice and create garbage whose collection stalls
+ * the event loop.
  */
 export interface BatchesInput {
-  /** Memory of the offset map. */
+  /** The shared memory that holds the cleaner's offset map. */
   readonly map: SharedArrayBuffer
   readonly chunk: SharedArrayBuffer
   readonly batchesBytes: number
@@ -48,7 +49,10 @@ export interface FilterInput extends BatchesInput {
 }
 
 export interface FilterBatchesResult {
-  /** Size of the retained batches, which are at the start of `output` unless `grownBytes` is set. */
+  /**
+   * Total size of the batches that the cleaner kept. They are at the start of the output buffer, unless they
+   * outgrew it.
+   */
   readonly sizeBytes: number
   /**
    * The batches that the cleaner kept, if recompression made them too large for the output buffer; otherwise

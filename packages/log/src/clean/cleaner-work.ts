@@ -187,7 +187,7 @@ export class CleanerWork {
     const { logger } = this.#environment
     const fields = { partition: log.name, error }
     if (error instanceof CleaningStopped || log.isOffline) return
-    // The shortage of file descriptors has already been logged.
+    // Running out of file descriptors is logged elsewhere, so do not log it again.
     if (isTooManyOpenFiles(error) || error instanceof LogTooManyFilesError) return
     if (isTransientCleaningError(error)) {
       logger.log('warn', 'log cleaning failed and will be retried', fields)

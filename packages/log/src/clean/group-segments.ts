@@ -4,7 +4,6 @@ import type { Segment } from '../segment/segment.ts'
 
 const RELATIVE_OFFSET_MAX = 0x7fffffff
 
-/** The segment fields that grouping needs. */
 export interface GroupedSegment {
   readonly baseOffset: Offset
   readonly sizeBytes: number

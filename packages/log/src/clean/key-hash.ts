@@ -13,14 +13,14 @@ export class KeyHash {
   word2: number
   word3: number
   readonly #key: Int32Array
-  /** Subkeys for a full last block and for a padded last block. */
+  /** The hash's two subkeys: one for input that ends in a full block, and one for input that needs padding. */
   readonly #fullKey: Int32Array
   readonly #paddedKey: Int32Array
   readonly #last: DataView
   #bytes: Uint8Array
   #view: DataView
 
-  /** `key` is the secret hash key: four random 32-bit words. */
+  /** Takes the secret hash key: four random 32-bit words. */
   constructor(key: Int32Array) {
     this.word0 = 0
     this.word1 = 0
@@ -34,7 +34,7 @@ export class KeyHash {
     this.#view = this.#last
   }
 
-  /** Hashes `bytes[at, at + length)`. */
+  /** Hashes a range of bytes. */
   update(bytes: Uint8Array, at: number, length: number): void {
     if (bytes !== this.#bytes) {
       this.#bytes = bytes
@@ -109,7 +109,10 @@ export class KeyHash {
     this.word3 = v3
   }
 
-  /** Copies the last block to a scratch buffer when it is too close to the end of the input to read 16 bytes. */
+  /**
+   * Copies the last bytes to be hashed into a scratch buffer, for when reading a full 16-byte block would run past
+   * the end of the input.
+   */
   #copyOf(from: number, count: number): DataView {
     for (let byte = 0; byte < count; byte++) this.#last.setUint8(byte, this.#bytes[from + byte]!)
     return this.#last

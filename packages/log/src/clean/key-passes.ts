@@ -55,7 +55,7 @@ export class NewestRecordFilter implements RecordSelector {
   readonly #map: OffsetMap
   readonly #latestOffset: number
 
-  /** Records after `latestOffset` are not in the offset map and are all kept. */
+  /** Takes the cleaner's offset map and the last offset that it covers. All later records are kept. */
   constructor(map: OffsetMap, latestOffset: number) {
     this.retention = 'keep the newest'
     this.dropsTombstones = false

@@ -236,8 +236,8 @@ export class LogCleaning {
     await this.#processChunks(segment, 0, {
       prepare: (chunk) => {
         this.stats.bytesRead += chunk.bytes.length
-        // Run the filter task even if all batches are to be dropped: that decision may rest on a corrupt header,
-        // which the task would detect.
+        // Send the batches to the cleaner task even if all of them are to be dropped. That decision may rest on a
+        // corrupt header, and the task would detect the corruption.
         decideBatches(chunk, rules)
         const { nowMs } = rules
         const input = { map, ...batchesIn(chunk), latestOffset, nowMs, deleteHorizonMs }
@@ -254,8 +254,8 @@ export class LogCleaning {
   }
 
   /**
-   * Returns the output buffer for the next cleaner task, alternating between two buffers. It is safe to reuse: the
-   * new segment finishes writing one buffer before it accepts the other.
+   * Returns the output buffer for the next cleaner task, alternating between two buffers. Reuse is safe because
+   * each buffer is written to disk completely before the write of the other starts.
    */
   #nextOutput(): SharedArrayBuffer {
     const [next, last] = this.#outputs
@@ -279,7 +279,10 @@ interface PassSteps<Output> {
    * function that starts this chunk's task.
    */
   prepare(chunk: Chunk): () => Promise<Output>
-  /** Receives each chunk's task output, in order. Resolves to false to skip the remaining chunks. */
+  /**
+   * Receives the cleaner's result for each chunk of a segment, in order. Resolves to false to skip the remaining
+   * chunks.
+   */
   take(output: Output): Promise<boolean>
 }
 

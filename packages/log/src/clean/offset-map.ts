@@ -63,7 +63,10 @@ export class OffsetMap {
   readonly #hashes: Int32Array
   #slots: number
 
-  /** Creates a view of a map initialized by `beginOffsetMap`. A view that calls `put` must be the only one in use. */
+  /**
+   * Accesses an offset map in shared memory that `beginOffsetMap` has initialized. While one instance adds keys, no
+   * other instance may use that memory.
+   */
   constructor(memory: SharedArrayBuffer) {
     const words = new Int32Array(memory)
     this.#words = words
@@ -91,9 +94,9 @@ export class OffsetMap {
   }
 
   /**
-   * Hashes the key `bytes[at, at + length)` for the next `put` or `get` with this `index`, which must be below
-   * `HASHED_MAX`. Entries are scattered in memory, so hashing many keys before the first lookup lets the CPU fetch
-   * several entries in parallel.
+   * Hashes a record key and stores the hash under the given index, for a later `put` or `get`. The index must be
+   * below `HASHED_MAX`. Hashing many keys before the first lookup lets the CPU fetch their scattered map entries in
+   * parallel.
    */
   hash(index: number, bytes: Uint8Array, at: number, length: number): void {
     const hash = this.#hash
@@ -130,8 +133,8 @@ export class OffsetMap {
   }
 
   /**
-   * Returns the index of the first word of the key's entry, or of the free slot for it. At least one slot is always
-   * free.
+   * Returns the position of a key's entry in the hash table, or of the free slot where it would go. The search ends
+   * because at least one slot is always free.
    */
   #entryOf(index: number): number {
     const hashes = this.#hashes
@@ -207,8 +210,8 @@ export function offsetMapBytes({ bytesMax, loadFactor, recordsMax }: OffsetMapSi
 const shareOf = (loadFactor: number): number => Math.min(1, Math.max(LOAD_FACTOR_MIN, loadFactor))
 
 /**
- * Initializes an empty offset map for offsets from `baseOffset` on, with a new random hash key. `memory` must be
- * zeroed and at least `offsetMapBytes` long; the map uses no more than that.
+ * Initializes an empty offset map that starts at the given base offset, with a new random hash key. The memory must
+ * be zeroed. The map uses only as much of it as `offsetMapBytes` returns.
  */
 export function beginOffsetMap(
   memory: SharedArrayBuffer,

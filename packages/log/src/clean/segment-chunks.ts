@@ -13,7 +13,10 @@ const LOG_OVERHEAD = 12
 /** Size of the smallest message in any message format. */
 const BATCH_BYTES_MIN = 26
 
-/** Consecutive whole batches in memory shared with the cleaner tasks, followed by one action byte per batch. */
+/**
+ * Consecutive whole batches, in memory shared with the cleaner's worker threads. They are followed by one byte per
+ * batch for the cleaner's decision.
+ */
 export interface Chunk {
   readonly memory: SharedArrayBuffer
   readonly bytes: Uint8Array
@@ -31,7 +34,10 @@ export function chunkBuffers(chunkBytes: number): ChunkBuffers {
 }
 
 const withActionBytes = (bytes: number): number => bytes + Math.ceil(bytes / BATCH_BYTES_MIN)
-/** Returns how many bytes of a buffer are available for batches, leaving room for their action bytes. */
+/**
+ * Returns how many bytes of a buffer can hold batches. The rest is reserved for the cleaner's decisions, one byte
+ * per batch.
+ */
 const withoutActionBytes = (bytes: number): number =>
   Math.floor((bytes * BATCH_BYTES_MIN) / (BATCH_BYTES_MIN + 1)) - 1
 
@@ -81,7 +87,7 @@ export class SegmentChunks {
     const chunk = await this.#reading
     if (chunk !== undefined) {
       this.#reading = this.#read()
-      // A read-ahead error matters only if the caller requests that chunk.
+      // Avoid an unhandled rejection. A read-ahead error is reported only if the caller requests that chunk.
       this.#reading.catch(() => undefined)
     }
     return chunk

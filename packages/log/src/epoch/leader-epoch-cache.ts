@@ -24,8 +24,8 @@ export class LeaderEpochCache {
   }
 
   /**
-   * Whether the checkpoint file is out of date. An epoch without records does not count, so repeated elections on
-   * an idle partition cause no writes.
+   * Whether `leader-epoch-checkpoint` needs rewriting. Epochs without records are ignored, so that repeated
+   * elections on an idle partition cause no writes.
    */
   needsWrite(logEndOffset: Offset): boolean {
     if (this.#written === this.#entries) return false

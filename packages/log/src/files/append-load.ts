@@ -32,7 +32,10 @@ export class AppendLoad {
     this.isHeavy = false
   }
 
-  /** Records a write of `bytes` bytes to `partition`. */
+  /**
+   * Counts a partition write toward the measured append rate. Consecutive writes to the same partition count only
+   * once.
+   */
   count(partition: object, bytes: number): void {
     const nowMs = this.#clock.monotonicMs()
     if (nowMs >= this.#windowEndMs) {

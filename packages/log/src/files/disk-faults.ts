@@ -33,7 +33,7 @@ export function toPostponedError(what: string, error: unknown): LogPostponedErro
 }
 
 /**
- * Builds the error that explains why `what`, a log directory or one of its partitions, is offline, based on the
+ * Builds the error that explains why a log directory or one of its partitions is offline, based on the directory's
  * first failure.
  */
 export function offlineError(

@@ -22,7 +22,7 @@ export class FileShortage {
   readonly #retriedPrefixes: string[]
   #isStopped: boolean
 
-  /** `makeRoom` is called before each retry, to free file descriptors by closing idle files. */
+  /** The optional callback runs before each retry, to free file descriptors by closing idle files. */
   constructor(clock: Clock, logger: Pick<Logger, 'log'>, makeRoom?: () => void) {
     this.#clock = clock
     this.#logger = logger
@@ -62,8 +62,9 @@ export class FileShortage {
   }
 
   /**
-   * Wraps `disk` for segment files, whose opens wait for a descriptor only inside `withRetries`. A segment needs
-   * several descriptors at once, so a thousand logs that each held one and waited for the next would deadlock.
+   * Wraps a disk for opening segment files. When file descriptors run out, such an open waits only inside
+   * `withRetries`, and fails otherwise. Always waiting could deadlock: a segment needs several descriptors at once,
+   * so many logs could each hold one while waiting for another.
    */
   segmentDisk(disk: Disk): Pick<Disk, 'close' | 'open' | 'rename'> {
     return {
@@ -74,8 +75,8 @@ export class FileShortage {
   }
 
   /**
-   * Runs `work`, which must not be left half done. Meanwhile, opens of segment files whose path starts with
-   * `prefix` wait for a descriptor instead of failing.
+   * Runs disk operations that must not be left half done. While they run, opening a segment file under the given
+   * path prefix waits for a free file descriptor instead of failing.
    */
   async withRetries<Value>(prefix: string, work: () => Promise<Value>): Promise<Value> {
     this.alwaysRetry(prefix)
@@ -100,8 +101,8 @@ export class FileShortage {
   }
 
   /**
-   * Runs a disk call, and retries it while too many files are open. `waits` is true to always retry, or a segment
-   * file's path to retry only if retries are enabled for that path.
+   * Runs a disk call, and retries it while too many files are open. If given a segment file's path, retries only if
+   * that has been enabled for the path.
    */
   async #retry<Value>(call: () => Promise<Value>, waits: string | true): Promise<Value> {
     for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {

@@ -14,7 +14,7 @@ export class LogFile {
   /** Number of operations that pin the file open, because they need it together with other files. */
   pinCount: number
   opening: Promise<FileDescriptor> | undefined
-  /** Set during a rename. Resolves, even if the rename fails, once `path` is up to date. */
+  /** Set while the file is being renamed. Resolves once the file's path has been updated, even if the rename failed. */
   renaming: Promise<void> | undefined
 
   constructor(path: string) {
@@ -28,8 +28,8 @@ export class LogFile {
 }
 
 /**
- * Files among this many most recent uses are never evicted, so a caller that opens several files in sequence still
- * has all of them open at the end.
+ * Files that were used within this many most recent file accesses are never evicted. A caller that opens several
+ * files in sequence therefore still has all of them open at the end.
  */
 const RECENT_USES_MAX = 256
 /**
@@ -109,8 +109,8 @@ export class FileTable {
   }
 
   /**
-   * Renames a file without closing it. Concurrent opens wait for the rename. Rejects with `DiskError`; `path` is
-   * updated even then, because the rename may have taken effect.
+   * Renames a file without closing it. Concurrent opens wait for the rename. Rejects with `DiskError`. The file's
+   * recorded path is updated even on failure, because the rename may have taken effect.
    */
   async rename(file: LogFile, path: string): Promise<void> {
     if (file.opening !== undefined) await file.opening.catch(() => CLOSED)

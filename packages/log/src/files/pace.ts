@@ -12,8 +12,8 @@ const SLOW_FOR_MS = 1000
 const SLOW_POINTS = 3
 const QUICK_POINTS = 0.125
 /**
- * Synchronous I/O time is added up across event loop turns until it reaches this amount. Only then is the turn's
- * end tracked, to reset the total.
+ * Milliseconds of synchronous I/O after which a callback is scheduled to reset the I/O time budget for the next
+ * event loop turn. Smaller amounts carry over to that turn, which saves the callback.
  */
 const UNCOUNTED_MS = 0.5
 
@@ -36,9 +36,8 @@ export class InlineIoBudget {
   #isTurnWatched: boolean
 
   /**
-   * An operation that takes longer than `slowMs` is assumed to have missed the page cache. If many operations run
-   * in a row (a fetch of 50 partitions), they run inline for up to `turnMsMax` per event loop turn, and the rest
-   * use the thread pool.
+   * An operation slower than `slowMs` is assumed to have missed the page cache. Synchronous operations may take up
+   * to `turnMsMax` in total per event loop turn, and further ones use the thread pool.
    */
   constructor(clock: Clock, slowMs: number, turnMsMax: number) {
     this.#clock = clock

@@ -1,7 +1,6 @@
 import type { Disk } from '@samsa/base'
 import type { FileTable, LogFile } from './file-table.ts'
 
-/** The segment fields that write-back needs. */
 export interface WriteBackSegment {
   readonly log: LogFile
   readonly sizeBytes: number

@@ -62,7 +62,7 @@ export class EntryFile {
     return pendingBytes >= INDEX_PAGE_BYTES_MAX && this.file.descriptor === CLOSED
   }
 
-  /** Opens the file for `seek`, creating it if it is missing. Rejects with `DiskError`. */
+  /** Opens the index file so that its entries can be read, creating it if it is missing. Rejects with `DiskError`. */
   async open(): Promise<void> {
     await this.#environment.files.open(this.file, 'create')
   }
@@ -76,7 +76,7 @@ export class EntryFile {
     return { hasPartialEntry: sizeBytes % this.entryBytes !== 0 }
   }
 
-  /** Points `view` and `at` at entry `index`. Throws `DiskError`. */
+  /** Moves the cursor (`view` and `at`) to the index entry with the given number. Throws `DiskError`. */
   seek(index: number): void {
     assert(index >= 0 && index < this.count, 'index entry out of range')
     if (index >= this.#writtenCount) {
@@ -98,7 +98,7 @@ export class EntryFile {
     this.at = at
   }
 
-  /** Appends an entry and points `view` and `at` at it. The caller must fill it in immediately. */
+  /** Adds an empty index entry and moves the cursor (`view` and `at`) to it. The caller must fill it in immediately. */
   extend(): void {
     const pendingBytes = (this.count - this.#writtenCount) * this.entryBytes
     if (pendingBytes >= INDEX_PAGE_BYTES_MAX - this.entryBytes) this.#spill()

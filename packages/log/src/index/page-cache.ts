@@ -34,8 +34,8 @@ export class IndexPageCache {
   }
 
   /**
-   * Returns page number `page`, for a page size of `pageBytes`. An index grows at its end, so a cached page shorter
-   * than `bytesMin` is read again. Throws `DiskError`.
+   * Returns a page of an index file, from the cache if possible. An index grows at its end, so a cached page that
+   * is shorter than needed is read again. Throws `DiskError`.
    */
   page(
     indexId: number,

@@ -68,7 +68,7 @@ export class TimeIndex {
     return asOffset(this.baseOffset + readInt32(this.entries.view, this.entries.at + 8))
   }
 
-  /** Caches the last entry in memory after the file was opened or truncated. Throws `DiskError`. */
+  /** Caches the last time index entry in memory, after the index file was opened or truncated. Throws `DiskError`. */
   loadLast(): void {
     const { count } = this.entries
     this.lastTimestamp = count === 0 ? -1 : this.timestampAt(count - 1)

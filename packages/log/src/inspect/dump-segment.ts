@@ -44,7 +44,7 @@ export function* dumpSegment(
   return others.length === 0 ? first : `${first} (and ${others.length} more)`
 }
 
-/** Describes the fault in a part of a segment. */
+/** Describes what is wrong with a corrupt byte range of a segment. */
 export function faultText({ position, end, fault }: SegmentPart): string {
   const bytes = `${end - position} bytes`
   if (fault === 'torn') return `${bytes} of an incomplete batch at the end of the file`

@@ -31,7 +31,7 @@ export function offsetIndexEntries(bytes: Uint8Array, baseOffset: number): Offse
   return entries
 }
 
-/** Decodes a whole `.timeindex` file. See `offsetIndexEntries`. */
+/** Decodes a whole `.timeindex` file, stopping at any preallocated space. */
 export function timeIndexEntries(bytes: Uint8Array, baseOffset: number): TimeIndexEntry[] {
   const entries: TimeIndexEntry[] = []
   let lastTimestamp = -1

@@ -41,8 +41,8 @@ export async function smallFileBytes(disk: Disk, path: string): Promise<Uint8Arr
 }
 
 /**
- * Returns the result of `read`. If that throws because the file is malformed, reports the problem and returns
- * undefined.
+ * Runs a function that parses a file, and returns its result. If the file is malformed, reports the problem and
+ * returns undefined.
  */
 export function parseOrReport<Content>(
   report: Report,

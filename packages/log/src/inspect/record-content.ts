@@ -113,7 +113,10 @@ const coordinators: Readonly<Record<'groups' | 'transactions' | 'shares', Coordi
   shares: { ...shareRecords, keys: shareKeySchemas, values: shareValueSchemas },
 }
 
-/** Type and version are strings because kafka-dump-log prints them as strings. */
+/**
+ * Decodes a coordinator record for a dump. Its type and version are given as strings, as kafka-dump-log prints
+ * them.
+ */
 function coordinatorContent(
   coordinator: Coordinator,
   keyBytes: Uint8Array,

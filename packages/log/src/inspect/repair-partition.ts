@@ -56,8 +56,8 @@ export async function repairPartition(
     if (found.lostBytes === 0) continue
     faults += found.faults
     lostBytes += found.lostBytes
-    // A broker whose replica has lost records must not register as cleanly shut down, or it could be elected as if
-    // it had all the data.
+    // Remove the clean shutdown marker, because records are being dropped. Otherwise this replica could be elected
+    // leader as if it had all the data.
     await takeCleanShutdown(disk, directory)
     // Delete the old indexes first, so that they are never used with the rewritten segment.
     for (const suffix of SEGMENT_SUFFIXES.slice(1)) {
@@ -163,7 +163,7 @@ async function startOffsetOf(disk: Disk, directory: string, name: string): Promi
     const starts = await readOffsetCheckpoint(disk, directory, LOG_START_OFFSET_FILE)
     return starts.get(name) ?? offset(0)
   } catch (error) {
-    // A starting node also treats a malformed checkpoint as empty.
+    // Treat a malformed checkpoint file as empty, as a node does at startup.
     if (error instanceof LogFileFormatError) return offset(0)
     throw error
   }

@@ -81,7 +81,7 @@ class SegmentWalk {
     this.#checksum = checksum
   }
 
-  /** Points `batch` at the batch at `position` and returns its fault, if any. */
+  /** Reads the batch at the given file position and returns what is wrong with it; undefined if it is valid. */
   checkBatchAt(position: number): SegmentFault | undefined {
     const { batch } = this
     const fault = this.#checkHeaderAt(position)

@@ -77,7 +77,7 @@ function lostBatches(
     path,
     position: part.position,
     what: faultText(part) + offsets,
-    // An old message format is not damage, although Samsa cannot read it.
+    // Do not suggest a repair for messages in an old format. Samsa cannot read them, but they are not corrupt.
     remedy: part.fault === 'format' ? 'restore' : remedy,
   }
 }

@@ -5,7 +5,7 @@ const PAUSE_MS_MAX = 100
 /** Minimum throttling pause. A shorter one is skipped and added to a later pause. */
 const PAUSE_MS_MIN = 1
 
-/** Work that can be paused, and stopped during a pause. */
+/** Background work that can sleep, and can be stopped while it sleeps. */
 export interface Pausable {
   readonly isStopped: boolean
   /** Waits for `delayMs`, but returns soon after the work is stopped. */

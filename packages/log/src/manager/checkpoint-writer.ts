@@ -33,7 +33,7 @@ export class CheckpointWriter {
     this.#written = undefined
   }
 
-  /** Resolves once the current offsets are durable. Rejects with `DiskError`. */
+  /** Writes the checkpoint file, and resolves once it is durable with the current offsets. Rejects with `DiskError`. */
   write(): Promise<void> {
     if (this.#waiting !== undefined) return this.#waiting
     const waiting = this.#running.then(() => {

@@ -49,9 +49,9 @@ export function checkpointedEnd(checkpoints: DirectoryCheckpoints, name: string)
 }
 
 /**
- * Returns the offset from which the log can have no compaction gaps, or undefined if it has no recovery point
- * entry. This relies on gaps staying below the checkpointed recovery point, which holds only for a directory left
- * by a crash of Samsa.
+ * Returns the offset from which compaction cannot have left gaps in a log, or undefined if the log has no
+ * checkpointed recovery point. Samsa keeps compaction gaps below that recovery point, so the result is valid only
+ * if Samsa was using the directory when it crashed.
  */
 export function contiguousFrom(
   { firstDirtyOffsets, recoveryPoints }: DirectoryCheckpoints,

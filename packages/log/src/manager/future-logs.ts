@@ -59,7 +59,10 @@ export class FutureLogs {
   readonly #environment: LogEnvironment
   readonly #partitionDirectories: PartitionDirectories
   readonly #owner: LogOwner
-  /** Returns the log manager's callbacks into the node, or undefined until the log manager is started. */
+  /**
+   * Returns the callbacks through which the log manager queries and notifies the broker; undefined until the log
+   * manager has started.
+   */
   readonly #sources: () => LogSources | undefined
 
   constructor(
@@ -83,8 +86,8 @@ export class FutureLogs {
     // Reject the move right away if the partition's name is taken in the target log directory, because the move
     // could never complete.
     await this.#partitionDirectories.withFreeName(directory, log, () => Promise.resolve())
-    // Sync the source's log directory first, so that a power failure cannot keep the future log but lose the log
-    // being moved.
+    // Sync the log directory that the partition is moving from. Otherwise a power failure could lose the original
+    // log but keep its incomplete copy.
     await this.#environment.disk.syncDirectory(log.core.identity.directory.path)
     const { topic, partition, topicId, config, logStartOffset } = log
     const id = this.#environment.random.uuid()
@@ -113,8 +116,8 @@ export class FutureLogs {
   }
 
   /**
-   * Replaces a log with its future log, after the `finish` callback has copied the remaining batches while appends
-   * are paused. Returns false, with nothing changed, if it could not. Rejects with the failure that took the future
+   * Pauses appends, lets the callback copy the remaining batches, and replaces the log with its future log. Returns
+   * false and changes nothing if the replacement cannot be made yet. Rejects with the failure that took the future
    * log's directory offline.
    */
   async swapIn(log: Log, copy: Log, finish: () => Promise<boolean>): Promise<boolean> {
@@ -123,7 +126,8 @@ export class FutureLogs {
     const retired = await log.takeOver(copy, async () => {
       if (!(await finish())) return false
       if (copy.topicId !== log.topicId) await copy.claim(log.topicId)
-      // A crash may leave both partition directories, so each must be in the checkpoints of its log directory.
+      // Write the checkpoints of both log directories first. A crash during the swap may leave both copies of the
+      // partition, and each then needs its checkpoint entries.
       await this.#writeCheckpoints(from)
       await this.#partitionDirectories.writeCheckpoints(copy.core.identity.directory)
       left = await swapNames(this.#environment, this.#partitionDirectories, log, copy)

@@ -30,7 +30,6 @@ import { openInDirectory, readTopicId } from './open-partition-log.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
 import { collectStrays, type Stray } from './strays.ts'
 
-/** The inputs for loading a log directory, including the component that will own its logs. */
 export interface LoadTarget {
   readonly owner: LogOwner
   /** The partitions assigned to this broker. If undefined, every partition on disk is loaded. */
@@ -50,8 +49,8 @@ export interface LoadedPartition {
    */
   readonly isImported: boolean
   /**
-   * Whether recovery skipped the check for offset gaps in the closed segments above the recovery point, because
-   * compaction may have left such gaps.
+   * Whether recovery skipped checking the closed segments above the recovery point for offset gaps. It does so if
+   * compaction may have left legitimate gaps there.
    */
   readonly hasUncheckedGaps: boolean
 }
@@ -102,8 +101,8 @@ async function loadDirectory(
   const found = await findPartitionDirectories(environment, directory, names, needsTopicIds)
   const toLoad = found.filter((it) => assignments === undefined || isAssigned(it, assignments))
   progress.addFound(toLoad.length)
-  // A broker cannot have run without its metadata log directory. If the cluster does not know that directory's ID,
-  // `meta.properties` was rewritten.
+  // Detect a rewritten `meta.properties`. A broker always registers its metadata log directory, so if the cluster
+  // does not know that directory's ID, the ID must have changed.
   const hasNewId =
     directory === target.metadataDirectory && assignments?.knows(directory.state.id) === false
   const wasRunning = names.includes(RUNNING_FILE)
@@ -131,8 +130,8 @@ async function loadDirectory(
     log.core.firstDirtyOffset = checkpoints.firstDirtyOffsets.get(name) ?? NO_OFFSET
     log.core.loadedHighWatermark = checkpoints.highWatermarks.get(name) ?? NO_OFFSET
     log.core.checkpointedEndMax = checkpointedEnd(checkpoints, name)
-    // A log with records but no checkpoint entry means that the checkpoint was deleted or replaced after the clean
-    // shutdown, or that the partition was added since.
+    // The log has records but no checkpoint entry. Since the clean shutdown, either the checkpoint file was deleted
+    // or replaced, or the partition was added.
     if (!wasHere && log.logEndOffset > 0) directory.distrustCleanShutdown()
     const isListed = wasHere || checkpoints.highWatermarks.has(name)
     const hasUncheckedGaps =
@@ -146,8 +145,8 @@ async function loadDirectory(
     progress.addLoaded()
   })
   if (wasRunning && partitions.some(({ hasUncheckedGaps }) => hasUncheckedGaps)) {
-    // Remove the in-use marker, because some logs may have compaction gaps above their recovery points.
-    // `finishLoading` recreates it once they are flushed.
+    // Remove the log directory's in-use marker file. With it, recovery after another crash would mistake these
+    // logs' compaction gaps for lost data. `finishLoading` recreates it once the logs are flushed.
     await unlinkIfThere(environment.disk, `${directory.path}/${RUNNING_FILE}`)
   }
   directory.isFullyLoaded = true
@@ -169,9 +168,9 @@ async function loadDirectory(
 }
 
 /**
- * Creates the marker file that shows that the log directory is in use. After a crash, the marker tells recovery
- * that all offset gaps from compaction are below the checkpointed recovery points. Logs for which that is not yet
- * certain are flushed first.
+ * Creates the marker file that shows that the log directory is in use. After a crash, the marker lets recovery
+ * treat any offset gap above a checkpointed recovery point as lost data. Logs that may have gaps from compaction
+ * there are therefore flushed first.
  */
 export async function finishLoading(
   { disk }: LogEnvironment,

@@ -17,10 +17,10 @@ export class LogDirectoryChooser {
   }
 
   /**
-   * Chooses the log directory for a new partition. The directory with ID `chosenId` is used if it is online.
-   * Otherwise, as in Apache Kafka, the first one with the fewest partitions is used. Offline, cordoned and `taken`
-   * directories are used only if there is no other. The partition counts toward the directory until `done` is
-   * called.
+   * Chooses the log directory for a new partition. The requested directory is used if it is online. Otherwise, as
+   * in Apache Kafka, the first one with the fewest partitions is used. Directories that are offline, cordoned or
+   * already use the partition's name are a last resort. Until `done` is called, the new partition is included in
+   * the chosen directory's count.
    */
   take(
     logs: Iterable<Log>,

@@ -37,9 +37,9 @@ export function findLosses(
 }
 
 /**
- * Resets a log's cleaner checkpoint if it no longer matches the log's contents; otherwise the cleaner would drop
- * tombstones while keeping the values they delete. This includes a log that ends before its recovery point: no
- * crash can cause that, so the log may have been restored from an older backup.
+ * Resets a log's cleaner checkpoint if it no longer matches the log's contents. Otherwise the cleaner would drop
+ * tombstones while keeping the values they delete. It is also reset if the log ends before its recovery point,
+ * which suggests a restore from an older backup, since a crash cannot cause that.
  */
 export async function resetCleanerCheckpoints(
   loaded: readonly LoadedDirectory[],

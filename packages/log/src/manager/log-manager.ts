@@ -364,8 +364,8 @@ export class LocalLogManager implements LogManager, LogOwner {
   }
 
   /**
-   * Removes a log from use, renames its directory and returns the new path. The name cannot be reused until its
-   * checkpoint entries are removed.
+   * Takes a partition's log out of use, renames its directory and returns the new path. A partition with the same
+   * name cannot be created until the old checkpoint entries are removed.
    */
   async #removeLog(log: Log, suffix: PartitionDirectorySuffix): Promise<string> {
     const { name, topic, partition } = log
@@ -491,7 +491,10 @@ export class LocalLogManager implements LogManager, LogOwner {
     return this.#sources?.highWatermark(log)
   }
 
-  /** A log that no partition uses yet keeps the high watermark it was loaded with. */
+  /**
+   * Returns the high watermark to checkpoint. Until replication reports one, it is the value that was loaded from
+   * disk.
+   */
   #highWatermarkToWrite(log: Log): Offset | undefined {
     const at = this.#highWatermark(log) ?? log.core.loadedHighWatermark
     return at === NO_OFFSET ? undefined : log.core.checkpointed(at)
@@ -539,8 +542,8 @@ export class LocalLogManager implements LogManager, LogOwner {
     this.#environment.shortage.stopRetrying()
     this.#work.stop()
     await this.#cleaner.close()
-    // Do not wait for partition moves between log directories to stop. Each runs at most one more copy step,
-    // because its logs are closed below.
+    // Do not wait for partition moves between log directories to stop. Closing the logs below ends each move after
+    // at most one more copy step.
     void this.#moves.stop()
     await this.#checker.close()
     for (const log of this.#all()) await log.abandon()
@@ -552,8 +555,8 @@ export class LocalLogManager implements LogManager, LogOwner {
 
 /**
  * Returns the log start offset to checkpoint. It is written even if it equals the first segment's base offset,
- * because a power failure can bring back earlier segments until their renames are durable. It never exceeds the
- * recovery point, so a log that ends below the checkpointed value cannot be the log that it was written for.
+ * because a power failure can bring back deleted segments. It is capped at the recovery point, so that the log
+ * cannot end below it after a crash.
  */
 function startOffsetToCheckpoint(log: Log): Offset | undefined {
   const at = Math.min(log.logStartOffset, log.recoveryPoint)

@@ -38,8 +38,8 @@ export class NewLogs {
   }
 
   /**
-   * Creates a log in the best log directory, given all existing `logs`. If the partition's name is taken there,
-   * another directory is tried. Rejects like `openNewLog`.
+   * Chooses a log directory for a new partition and creates its log there. If that directory already has an entry
+   * with the partition's name, tries another. Rejects like `openNewLog`.
    */
   async create(
     spec: PartitionSpec,

@@ -53,8 +53,8 @@ export class OpenDirectory implements LogDirectory {
   }
 
   /**
-   * Discards the broker epoch of the clean shutdown marker. The logs were closed cleanly, but may not be the ones
-   * the broker had when it shut down.
+   * Discards the broker epoch from the clean shutdown marker, so that the controller treats the shutdown as
+   * unclean. Used when the logs were closed cleanly but may have been replaced since.
    */
   distrustCleanShutdown(): void {
     if (this.cleanShutdown !== null) this.cleanShutdown = { brokerEpoch: -1 }

@@ -54,14 +54,14 @@ export async function openInDirectory(
   const { topic, partition, config } = spec
   const name = partitionName(topic, partition)
   const path = `${directory.path}/${spec.directoryName ?? name}`
-  // Opens of the metadata log's files always wait for a free file descriptor, because the Raft layer does not retry
-  // and would stop the node on an error.
+  // If file descriptors run out, make the metadata log wait for one instead of failing. The Raft layer does not
+  // retry, and would stop the node on an error.
   if (spec.topicId === METADATA_TOPIC_ID) environment.shortage.alwaysRetry(`${path}/`)
   const isNew =
     hints.files === undefined && (await ensureDirectory(environment.disk, path, directory, spec))
   try {
-    // Skip reading a new directory: each read is a round trip through the thread pool, which adds up for thousands
-    // of partitions.
+    // Do not read from a partition directory that was just created. Each read is a round trip through the thread
+    // pool, which adds up for thousands of partitions.
     const topicId = await claimTopicId(
       environment,
       path,
@@ -71,8 +71,9 @@ export async function openInDirectory(
     const identity = { topic, partition, name, topicId, path, directory }
     return new Log(environment, identity, config, loaded, owner)
   } catch (error) {
-    // The retry may use another log directory or never happen. A leftover directory would then block a move, or be
-    // mistaken for a replica at the next start.
+    // After a retriable failure, remove the new partition directory. The retry may use another log directory or
+    // never happen, and the leftover directory would then block a move or be mistaken for a replica at the next
+    // start.
     if (isNew && toPostponedError(name, error) !== undefined) {
       await removeDirectoryTree(environment.disk, path).catch(() => undefined)
     }
@@ -135,7 +136,10 @@ export interface OpenPartitionLogOptions extends LogDependencies {
   readonly partition: number
   readonly topicId: Uuid
   readonly config: LogConfig
-  /** Whether the log is never compacted, so that recovery ends it at its first offset gap. Defaults to false. */
+  /**
+   * Whether the log is never compacted. If so, an offset gap means lost data, and recovery truncates the log there.
+   * Defaults to false.
+   */
   readonly isContiguous?: boolean
   /** Whether the log was closed cleanly. If not, everything from the recovery point on is checked. */
   readonly isCleanStop?: boolean

@@ -24,8 +24,8 @@ export class PartitionDirectories {
   readonly #files: readonly DirectoryFiles[]
   /**
    * Log directories whose checkpoints may still list removed partitions, because a rewrite failed on a full disk.
-   * Each maps to a counter that changes with every removal, since a write that is already in flight may not reflect
-   * the latest one.
+   * The value is a counter that changes with every removal, to detect removals that happen while a checkpoint is
+   * being written.
    */
   readonly #stale: Map<DirectoryState, number>
   #removalCount: number
@@ -104,8 +104,8 @@ export class PartitionDirectories {
   }
 
   /**
-   * Closes a log, renames its directory with `suffix`, and returns the new path. Resolves once its checkpoint
-   * entries are removed, or marked for removal by `purgeStaleCheckpoints`.
+   * Closes a log, adds a suffix such as `-delete` to its directory name, and returns the new path. Resolves once
+   * the log's checkpoint entries are removed or scheduled for removal.
    */
   async moveAside(log: Log, suffix: PartitionDirectorySuffix): Promise<string> {
     const { disk, random } = this.#environment
@@ -120,9 +120,9 @@ export class PartitionDirectories {
   }
 
   /**
-   * Reserves the name of a partition that has no log in `directory`, and runs `work`, which creates or renames a
-   * directory to that name. Rejects with `LogPathOccupiedError`, another `LogPostponedError`, or the log
-   * directory's failure.
+   * Reserves a partition's directory name in a log directory while the callback creates that directory or renames
+   * another to it. Rejects with `LogPathOccupiedError`, another `LogPostponedError`, or the log directory's
+   * failure.
    */
   async withFreeName<Value>(
     directory: DirectoryState,
@@ -182,8 +182,8 @@ export class PartitionDirectories {
   }
 
   /**
-   * Removes a partition directory after `delayMs`, first closing `segments`, which readers may still be using until
-   * then.
+   * Closes the given segments and removes their partition directory after a delay. Until then, readers may still
+   * use the segments.
    */
   removeLater(path: string, delayMs: number, segments: readonly Segment[] = []): void {
     const { clock, disk, logger, wheel } = this.#environment

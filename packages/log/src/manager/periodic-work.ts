@@ -18,8 +18,8 @@ export class PeriodicWork {
   }
 
   /**
-   * Runs `work` repeatedly, `intervalMs` after the end of the previous run. The first run starts within
-   * `firstMsMax`.
+   * Runs a task repeatedly, with the given interval between the end of one run and the start of the next. The first
+   * run starts after at most `firstMsMax`.
    */
   every(intervalMs: number, work: () => Promise<void>, firstMsMax: number = intervalMs): void {
     const { clock, wheel } = this.#environment

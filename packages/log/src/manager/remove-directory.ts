@@ -1,7 +1,10 @@
 import { type Disk, DiskError } from '@samsa/base'
 import { isNotFound } from '../files/atomic-file.ts'
 
-/** Other programs, such as a NAS indexer, may add files to a directory while it is being emptied. */
+/**
+ * Number of attempts to remove a directory. Other programs, such as a NAS indexer, may add files while it is being
+ * emptied.
+ */
 const ATTEMPTS = 3
 
 /**

@@ -43,8 +43,8 @@ interface FoundReplica {
 type Offline = Extract<ReplicaDecision<Log>, { outcome: 'rivals' | 'leftover' | 'away' }>
 
 /**
- * Decides which directory holds each replica: at startup, and again for an offline replica when the ISR changes.
- * The rules are in `decideReplica`.
+ * Decides which on-disk copy of a partition is this broker's replica. It runs at startup, and again for an offline
+ * replica when the ISR changes. The rules are in `decideReplica`.
  */
 export class ReplicaResolver {
   readonly #options: ReplicaResolverOptions
@@ -59,8 +59,8 @@ export class ReplicaResolver {
   }
 
   /**
-   * Decides which directory is the replica for every assigned partition or, without `assignments`, for every partition
-   * on disk.
+   * Chooses the on-disk copy to use for every partition assigned to this broker. If no assignments are given, does
+   * so for every partition on disk.
    */
   async settle(
     loaded: readonly LoadedDirectory[],
@@ -106,8 +106,8 @@ export class ReplicaResolver {
   }
 
   /**
-   * Finds the log for a partition that has none in use. Returns undefined if an empty one should be created.
-   * Rejects with `LogOfflineError` or `LogWithheldError`.
+   * Chooses an existing on-disk log for a partition that has no active log. Returns undefined if an empty log
+   * should be created. Rejects with `LogOfflineError` or `LogWithheldError`.
    */
   async resolve(
     wanted: Pick<AssignedPartition, 'topic' | 'topicId' | 'partition'>,
@@ -177,7 +177,8 @@ export class ReplicaResolver {
   #directories(assigned?: AssignedPartition): ReplicaFacts<Log>['directories'] {
     const { directories } = this.#options
     const assignments = this.#assignments
-    // A partition assigned after startup cannot have been in a log directory that was removed from `log.dirs`.
+    // Log directories that were removed from `log.dirs` matter only for partitions that were already assigned at
+    // startup. A partition assigned later cannot have been in one.
     const isOld = assigned && assignments?.byName(assigned.topic, assigned.partition) !== undefined
     return {
       online: directories.filter(({ isOffline }) => !isOffline).map(({ state }) => state.id),
@@ -188,8 +189,8 @@ export class ReplicaResolver {
   }
 
   /**
-   * Decides which directory holds the replica and applies that decision. If the replica must stay offline, changes
-   * nothing and returns the reason.
+   * Decides which on-disk copy of a partition is the replica, and applies that decision. If the replica must stay
+   * offline, changes nothing and returns the reason.
    */
   async #apply({
     assigned,

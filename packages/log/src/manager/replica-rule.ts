@@ -16,7 +16,7 @@ export interface ReplicaFacts<Log> {
   readonly imported: readonly Log[]
   /** `-future` directories from a move between log directories. */
   readonly futures: readonly Log[]
-  /** Whether a stray directory, one that is not named like the partition, has the partition's topic ID. */
+  /** Whether a stray directory (one that has been renamed and is no longer used) has this partition's topic ID. */
   readonly hasStray: boolean
   /** The log directory that the metadata assigns the replica to; a reserved ID if it assigns none. */
   readonly directoryId: Uuid
@@ -38,7 +38,7 @@ export interface ReplicaFacts<Log> {
 export type ReplicaDecision<Log> =
   | { readonly outcome: 'use' | 'promote'; readonly log: Log }
   | { readonly outcome: 'create' }
-  /** The replica stays offline, because several directories have the partition's name. */
+  /** The replica stays offline, because the partition exists in several log directories. */
   | { readonly outcome: 'rivals' }
   /** The replica stays offline, because the partition has only a stray directory or a future log. */
   | { readonly outcome: 'leftover' }

@@ -30,7 +30,7 @@ export async function runRetentionRounds(
     if (highWatermark === undefined) continue
     const { clock, logger } = environment
     try {
-      // Do not delete beyond the high watermark from the start of this retention run. Otherwise, with zero
+      // Delete only up to the high watermark that the log had when this retention run started. Otherwise, with zero
       // retention, active producers could keep the run going forever.
       const end = offset(Math.min(upTo, highWatermark))
       if (await log.retentionStep(end, clock.wallMs())) due.push({ log, upTo: end })

@@ -28,8 +28,9 @@ export interface UnassignedPartition extends Omit<Stray, 'path'> {
 }
 
 /**
- * Renames a log directory's unassigned partitions to `…-stray`, and returns them along with the existing strays
- * among `names`. Strays are kept because the metadata may be wrong. Rejects with `DiskError`.
+ * Renames the directories of partitions that are not assigned to this broker to `…-stray`, and returns them along
+ * with the stray directories that already existed. They are not deleted, because the metadata may be wrong. Rejects
+ * with `DiskError`.
  */
 export async function collectStrays(
   environment: LogEnvironment,

@@ -33,8 +33,8 @@ export function parseCleanShutdown(text: string): CleanShutdownMarker {
 
 /**
  * Reads and then removes the clean shutdown marker. This happens before any log is loaded, so that a crash during
- * loading counts as unclean. Returns null after an unclean shutdown, and also if a copy of a running broker's
- * directory was restored over this one, which leaves the marker next to older logs.
+ * loading counts as unclean. Returns null after an unclean shutdown. Also returns null if a backup taken from a
+ * running broker was restored over the directory, because the marker does not describe the restored logs.
  */
 export async function takeCleanShutdown(
   disk: Disk,

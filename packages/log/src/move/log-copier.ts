@@ -63,8 +63,8 @@ export class LogCopier {
   }
 
   /**
-   * Whether all source segments after the future log's end are empty. If compaction removed the last batches, a
-   * complete future log ends before the source log does.
+   * Whether the source log has only empty segments beyond the end of its copy (the future log). The copy is then
+   * complete even if it ends earlier, which happens when compaction removed the last batches.
    */
   get #areLaterSegmentsEmpty(): boolean {
     const { segments } = this.#source.core
@@ -73,8 +73,8 @@ export class LogCopier {
   }
 
   /**
-   * Whether the next batches can be copied without an index lookup. While the future log is replacing the source
-   * log, a lookup would wait for that swap and deadlock.
+   * Whether the next batches can be copied to the future log without an index lookup. The final copy step must
+   * avoid lookups, because it holds the lock on the source log that a lookup would wait for.
    */
   get canStepWithoutLookup(): boolean {
     const { core, logEndOffset } = this.#source
@@ -95,8 +95,8 @@ export class LogCopier {
   /** Truncates the future log to match the source log, or restarts it at the source's log start offset. */
   async #align(): Promise<void> {
     const [source, copy] = [this.#source, this.#copy]
-    // If a compacted source log was truncated, copy it again from the start. The follower may have discarded that
-    // log because it held deleted values, and the future log would still have them.
+    // If a compacted log was truncated during its move, restart the copy from the beginning. The follower may have
+    // truncated the log to get rid of deleted values, which the copy would still contain.
     const mayBeStale = source.config.isCompacted && this.#truncations >= 0
     this.#truncations = source.core.truncations
     if (copy.sizeBytes === 0 && copy.logEndOffset === source.logStartOffset) return
@@ -119,8 +119,8 @@ export class LogCopier {
   async #append(pieces: readonly Uint8Array[]): Promise<void> {
     await this.#beginAtBatch(pieces[0])
     this.#ensureFit(pieces)
-    // Wait for each append before starting the next. A log accepts batches after an offset gap, so rejected batches
-    // would otherwise be skipped permanently.
+    // Wait for each append before starting the next. The future log accepts offset gaps, so if one append failed
+    // and the next succeeded, the failed batches would be missing permanently.
     for (const bytes of pieces.flatMap((piece) => [...runsOf(piece)])) {
       const { errorCode } = await this.#appendRun(bytes)
       if (errorCode !== ErrorCode.NONE)
@@ -128,7 +128,10 @@ export class LogCopier {
     }
   }
 
-  /** The log start offset may be in the middle of a batch, which is still copied whole. */
+  /**
+   * Makes an empty future log start at the base offset of the first batch to copy. This is needed if the log start
+   * offset is in the middle of that batch, because batches are copied whole.
+   */
   async #beginAtBatch(piece: Uint8Array | undefined): Promise<void> {
     const copy = this.#copy
     if (piece === undefined || copy.sizeBytes > 0) return
@@ -136,7 +139,10 @@ export class LogCopier {
     if (baseOffset < copy.logEndOffset) await copy.truncateFullyAndStartAt(baseOffset)
   }
 
-  /** Throws if a batch is corrupt, or if a compaction gap is too large for one segment to span. */
+  /**
+   * Throws if a batch is corrupt, or if compaction left a gap before it that exceeds the offset range of one
+   * segment.
+   */
   #ensureFit(pieces: readonly Uint8Array[]): void {
     const { checksum } = this.#source.core.environment
     let endOffset: number = this.#copy.logEndOffset

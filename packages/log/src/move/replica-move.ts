@@ -18,8 +18,8 @@ export interface CopySwap {
   /** Requests that the controller assign the replica to the future log's directory. Returns true once it has. */
   isAssigned(log: Log, copy: Log): boolean
   /**
-   * Replaces a log with its future log, after the `finish` callback has copied the remaining batches. Returns false
-   * if it could not.
+   * Replaces a log with its future log, after the callback has copied the remaining batches. Returns false if the
+   * log was not replaced.
    */
   swapIn(log: Log, copy: Log, finish: () => Promise<boolean>): Promise<boolean>
 }
@@ -51,8 +51,8 @@ export class ReplicaMove implements Pausable {
   #hasBegun: boolean
   #isCancelled: boolean
   /**
-   * Whether the future log has been checked against the source log's compaction state, so that copying can
-   * continue. See `#followCleaning`.
+   * Whether the move has checked that compaction of the source log has not made the partial copy obsolete. Copying
+   * continues only after that check. See `#followCleaning`.
    */
   #matchesCleaning: boolean
   #hasRequestedAssignment: boolean

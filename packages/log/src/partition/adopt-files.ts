@@ -9,9 +9,9 @@ export function relocate(core: LogCore, path: string): void {
 }
 
 /**
- * Switches the log to the files of `copy`, which hold the same batches at different positions. Offsets, epochs and
- * producer state are unchanged. Returns the old segments, which readers may still be using. The caller must hold
- * the append queue and the serial executor, and the copy must be idle.
+ * Switches a log to the files of its completed copy, which has the same batches at different file positions.
+ * Offsets, epochs and producer state are unchanged. Returns the old segments, which readers may still be using. The
+ * caller must block appends and other exclusive work on the log, and the copy must be idle.
  */
 export function adoptFiles(core: LogCore, copy: LogCore): readonly Segment[] {
   core.forgetPositions()
@@ -26,8 +26,8 @@ export function adoptFiles(core: LogCore, copy: LogCore): readonly Segment[] {
   core.sizeBytes = copy.sizeBytes
   core.recoveryPoint = copy.recoveryPoint
   core.isDirectoryDirty = true
-  // Force a rewrite of the leader epoch checkpoint, because the future log's may differ in epochs that have no
-  // records yet.
+  // Force a rewrite of `leader-epoch-checkpoint`. The future log's copy of that file may disagree about epochs that
+  // have no records yet.
   core.epochs.noteWritten([])
   return retired
 }

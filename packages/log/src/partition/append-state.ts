@@ -62,7 +62,7 @@ export interface AppendPlan {
   readonly outcomes: readonly AppendOutcome[]
   /** The bytes of the accepted appends, in order. */
   readonly pieces: readonly Uint8Array[]
-  /** For each buffer in `pieces`, the index of the corresponding append in `outcomes`. */
+  /** For each buffer to be written, the index of the append that it belongs to. */
   readonly pieceEntries: readonly number[]
   readonly sizeBytes: number
   readonly batchCount: number

@@ -121,7 +121,7 @@ export class Appender implements TurnJob {
     this.#rejectAll()
   }
 
-  /** Blocks the append queue until `work` is done. `work` must handle its own errors. */
+  /** Blocks the append queue until the given promise resolves. It must not reject. */
   #wait(work: Promise<void>): void {
     this.#isBusy = true
     work
@@ -175,7 +175,7 @@ export class Appender implements TurnJob {
     const { environment, identity } = this.#core
     const isFull = isFullDisk(error) || error instanceof LogDiskFullError
     if (isFull) environment.fullDisks.recordRejection(identity.name, identity.directory.path)
-    // The shortage of file descriptors has already been logged.
+    // Running out of file descriptors is logged elsewhere, so do not log it again.
     else if (!(error instanceof LogTooManyFilesError)) {
       environment.logger.log('warn', what, { partition: identity.name, error })
     }

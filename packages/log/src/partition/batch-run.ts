@@ -17,8 +17,9 @@ export interface BatchRun {
 }
 
 /**
- * Finds the longest run of whole batches in `bytes[from, to)` that starts with the batch containing `startOffset`,
- * stays below `upTo`, and fits in `maxBytes`. With `minOneBatch`, the first batch may exceed `maxBytes`.
+ * Finds the consecutive whole batches in a buffer that a read should return. They start with the batch that
+ * contains the start offset, and stay within the offset and size limits. With `minOneBatch`, the first batch may
+ * exceed the size limit.
  */
 export function findBatchRun(
   bytes: Uint8Array,

@@ -6,10 +6,10 @@ import type { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
 
 /**
- * Deletes the files of segments that were removed from the segment list. They are renamed to `.deleted` now, in the
- * given order, which must be from the outside in so that a crash leaves no gap in the log. They are removed after
- * `file.delete.delay.ms`, because reads may be in flight. Producer snapshots at `keptOffsets`, where other segments
- * now start, are kept. Rejects with `DiskError`.
+ * Deletes the files of segments that were removed from the log. They are renamed to `.deleted` now, and unlinked
+ * after `file.delete.delay.ms` because reads may be in flight. Pass the segments starting from the log's first or
+ * last one, so that a crash midway leaves no gap. Producer snapshots at `keptOffsets` are kept, because other
+ * segments now start there. Rejects with `DiskError`.
  */
 export async function deleteSegments(
   core: LogCore,

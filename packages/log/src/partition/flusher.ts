@@ -44,7 +44,10 @@ export class Flusher {
     return this.#waiting
   }
 
-  /** Flushes immediately. The caller must hold the log's lock for syncs and closed segments (its serial executor). */
+  /**
+   * Flushes the log immediately. The caller must be running in the log's serial executor, which orders syncs and
+   * changes to closed segments.
+   */
   async flushNow(syncClass: SyncClass): Promise<Offset> {
     const core = this.#core
     core.ensureOnline()
@@ -113,8 +116,8 @@ export class Flusher {
   }
 
   /**
-   * Returns the closed segments whose indexes are not synced, including those below the recovery point. If all
-   * batches were synced when a segment was closed, the recovery point is already at the next segment.
+   * Returns the closed segments whose indexes are not synced. Segments below the recovery point are included,
+   * because the recovery point can pass a segment whose batches are synced but whose indexes are not.
    */
   #closedWithUnsyncedIndexes(): readonly Segment[] {
     const { segments } = this.#core

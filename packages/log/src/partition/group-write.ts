@@ -72,7 +72,7 @@ export class GroupWrite {
     this.#write()
   }
 
-  /** Advances the write position past the bytes just written. Throws `DiskError` if there were none. */
+  /** Advances the file position by the number of bytes just written. Throws `DiskError` if that number is zero. */
   #advance(bytes: number): void {
     if (bytes <= 0) {
       const { path } = this.#core.segment.log
@@ -89,7 +89,7 @@ export class GroupWrite {
   }
 }
 
-/** Returns what remains of the pieces after their first `bytes` bytes are written. */
+/** Returns the parts of the buffers that remain to be written after a partial write. */
 export function piecesAfter(pieces: readonly Uint8Array[], bytes: number): Uint8Array[] {
   const rest: Uint8Array[] = []
   let skip = bytes

@@ -73,7 +73,7 @@ export class LogCore implements AppendState {
   recoveryPoint: Offset
   /** The high watermark from the checkpoint at startup; −1 if there was none. */
   loadedHighWatermark: Offset
-  /** No checkpoint on disk has a higher recovery point or high watermark for this log. */
+  /** An upper bound on the recovery point and high watermark that the checkpoint files record for this log. */
   checkpointedEndMax: number
   /** Target offset of the truncation in progress; Infinity if there is none. */
   truncatingTo: number
@@ -92,7 +92,10 @@ export class LogCore implements AppendState {
   isDirectoryDirty: boolean
   lastFlushMs: number
   isClosed: boolean
-  /** Verifies a segment's time index, after waiting for other work on the log. Set by `Log`. */
+  /**
+   * Verifies a segment's time index, once other exclusive work on the log has finished. `Log` provides this
+   * callback.
+   */
   verifier: (segment: Segment) => Promise<void>
   /** Rebuilds a segment's indexes from its log file, after waiting for other work on the log. Set by `Log`. */
   rebuilder: (segment: Segment) => Promise<void>
@@ -207,16 +210,16 @@ export class LogCore implements AppendState {
   }
 
   /**
-   * Takes the log directory offline like `fail`, but returns a retriable error instead if disk space or file
-   * descriptors ran out. Use it only for work that changes nothing when it fails.
+   * Returns a retriable error if disk space or file descriptors ran out. For any other cause, takes the log
+   * directory offline. Use it only for operations that change nothing when they fail.
    */
   failOrPostpone(what: string, cause: unknown): BrokerError {
     return toPostponedError(`the ${what} of ${this.identity.name}`, cause) ?? this.fail(what, cause)
   }
 
   /**
-   * Takes the whole log directory offline, unless `cause` is a `LogPostponedError`. The directory's owner logs the
-   * failure.
+   * Takes the whole log directory offline, unless the cause is a retriable `LogPostponedError`. Logging the failure
+   * is left to the code that opened the directory.
    */
   fail(what: string, cause: unknown): BrokerError {
     if (cause instanceof LogPostponedError) return cause
@@ -225,7 +228,10 @@ export class LogCore implements AppendState {
     return directory.failure!
   }
 
-  /** Runs work that must not be left half done. If too many files are open, it waits instead of failing. */
+  /**
+   * Runs disk operations that must not be left half done. If the process has too many open files, they are retried
+   * instead of failing.
+   */
   withRetries<Value>(work: () => Promise<Value>): Promise<Value> {
     return this.environment.shortage.withRetries(`${this.identity.path}/`, work)
   }

@@ -54,13 +54,13 @@ const FLUSH_NEVER_MS = 31_536_000_000
 /** The callbacks that a log needs from the component that opened it. */
 export interface LogOwner {
   /**
-   * Called after the log start offset was raised by `deleteRecordsBefore` or lowered by a truncation. Resolves once
-   * it is durable, capped at the recovery point.
+   * Checkpoints the log start offset after DeleteRecords has raised it or a truncation has lowered it, and resolves
+   * once that is durable. The value written is capped at the recovery point.
    */
   checkpointStartOffset(log: Log): Promise<void>
   /**
-   * Writes the recovery point checkpoint after the log's recovery point was lowered, because startup must not find
-   * a higher value there.
+   * Checkpoints the log's recovery point after it was lowered. A stale, higher value would make crash recovery skip
+   * data that is not synced.
    */
   checkpointRecoveryPoint(log: Log): Promise<void>
   /** Writes the high watermark checkpoint. Called before the log is truncated below its checkpointed high watermark. */
@@ -250,12 +250,12 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
       core.logStartOffset = startOffset
       this.#listener?.onStartOffset?.(this)
     }
-    // Flush first: a log start offset above the recovery point is not checkpointed, because the log could end below
-    // it after a crash.
+    // Flush the log up to its new start offset before checkpointing that offset. Otherwise, after a crash, the log
+    // could end below its checkpointed start.
     if (core.logStartOffset > core.recoveryPoint) await this.#flusher.flush('flush')
     await this.#serial.run(() => this.#owner.checkpointStartOffset(this))
-    // Truncate the epochs only after the checkpoint. Otherwise a crash could restore the old log start offset
-    // without its epochs.
+    // Drop the leader epochs below the new log start offset only after that offset is checkpointed. Otherwise a
+    // crash could restore the old log start offset without its epochs.
     core.epochs.truncateFromStart(core.logStartOffset)
     return core.logStartOffset
   }
@@ -278,8 +278,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   /**
-   * Runs a truncation. `lowestEnd` is the lowest log end offset that a crash midway can leave. A failure takes the
-   * log directory offline.
+   * Runs a log truncation, given the lowest log end offset that a crash in the middle of it could leave. A failure
+   * takes the log directory offline.
    */
   #truncate(lowestEnd: number, work: () => Promise<void>): Promise<void> {
     return this.#appender.exclusive(() =>
@@ -313,8 +313,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   /**
-   * Flushes and checkpoints before a cleaning, because after a crash a gap above the checkpointed recovery point
-   * counts as lost records.
+   * Flushes the log and checkpoints its recovery point before compaction. Otherwise crash recovery could find
+   * compaction gaps above the checkpointed recovery point, and mistake them for lost records.
    */
   async checkpointFlushedUpTo(endOffset: Offset): Promise<void> {
     if (this.core.recoveryPoint < endOffset) await this.flush('flush')
@@ -327,7 +327,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
    */
   async #lowerCheckpoints(lowestEnd: number): Promise<void> {
     const { core } = this
-    // A truncation to an offset below the first segment empties the log first, so the checkpoints must drop to 0.
+    // Truncating to an offset below the first segment empties the log, so in that case lower the checkpointed
+    // offsets to 0.
     core.truncatingTo = lowestEnd < core.segments.first.baseOffset ? 0 : lowestEnd
     core.loadedHighWatermark = offset(Math.min(core.loadedHighWatermark, lowestEnd))
     if (core.checkpointedEndMax <= core.truncatingTo) return
@@ -359,8 +360,9 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   /**
-   * Runs a cleaning, one at a time. A cleaning only reads closed segments until it calls `replaceSegments`, so
-   * appends and reads continue. Truncation and closing abort it and wait for it.
+   * Runs one compaction of this log; only one runs at a time. Appends and reads continue, because compaction only
+   * reads closed segments until it swaps in the result. Truncating or closing the log aborts the compaction and
+   * waits for it to stop.
    */
   clean<Result>(work: (signal: CleanerStopSignal) => Promise<Result>): Promise<Result> {
     return this.#cleaning.run(this.core.environment.clock, work)
@@ -417,8 +419,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
 
   async #rollSegment(): Promise<void> {
     this.core.ensureOnline()
-    // Flush the metadata log before rolling it. Its replicas report progress by their log end offset, so a power
-    // failure must not lose the end of this segment and keep the next one.
+    // Flush the metadata log before rolling it, so that a power failure cannot lose the end of this segment but
+    // keep the next one. KRaft replicas report only their log end offset, so such a gap would count as replicated.
     if (this.topicId === METADATA_TOPIC_ID) await this.#flusher.flush('quorum')
     try {
       await rollSegment(this.core)
@@ -486,8 +488,9 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   /**
-   * Deletes a few segments and returns whether more may be due. Does nothing during a cleaning; the cleaner applies
-   * retention afterwards. Rejects with the failure that took the directory offline.
+   * Applies retention to a few segments, and returns whether more may need deleting. Does nothing while the log is
+   * being compacted; the cleaner applies retention afterwards. Rejects with the failure that took the directory
+   * offline.
    */
   async retentionStep(highWatermark: Offset, nowMs: number): Promise<boolean> {
     const { core } = this
@@ -574,9 +577,9 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   /**
-   * Advances the end offset of a future log whose source ends in an offset gap. An empty segment preserves the log
-   * end offset, and must exist before the swap; otherwise a crash would let those offsets be assigned again.
-   * Rejects like `roll`.
+   * Advances a future log's end offset to that of the source log, whose last batches were removed by compaction.
+   * This rolls an empty segment to record the offset on disk. Call it before the swap, or a crash could let those
+   * offsets be assigned again. Rejects like `roll`.
    */
   extendTo(endOffset: Offset): Promise<void> {
     if (endOffset <= this.core.logEndOffset) return Promise.resolve()
@@ -591,9 +594,9 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   /**
-   * Switches this log to the files of `copy` in another log directory, once `finish` has completed and renamed
-   * them. Appends wait meanwhile, and reads continue. Nothing changes if `finish` resolves to false. Resolves with
-   * the old segments, which readers may still be using.
+   * Switches this log to the files of its copy in another log directory, after the callback has completed and
+   * renamed that copy. Appends wait meanwhile, and reads continue. Nothing changes if the callback resolves to
+   * false. Resolves with the old segments, which readers may still be using.
    */
   takeOver(copy: Log, finish: () => Promise<boolean>): Promise<readonly Segment[] | undefined> {
     return this.#appender.exclusive(() =>

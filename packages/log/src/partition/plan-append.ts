@@ -11,9 +11,9 @@ import { appended, duplicateOf, rejected } from './outcomes.ts'
 const RELATIVE_OFFSET_MAX = 0x7fffffff
 
 /**
- * Plans one write to a partition: takes as many of `entries[from … to)` as fit in the group and the active segment,
- * assigns their offsets, and determines the outcome of entries that are not written. It is pure, and changes
- * neither the state nor the batches (`stampBatches` patches those). `view` is scratch space.
+ * Plans one write to a partition. Takes as many of the given queued appends as fit in one write and in the active
+ * segment, assigns their offsets, and determines the result of those that are rejected or duplicates. It changes
+ * neither the log's state nor the batches; `stampBatches` patches the batches later.
  */
 export function planAppend(
   state: AppendState,
@@ -58,7 +58,10 @@ class AppendPlanner implements AppendPlan {
   /** Last offset and max timestamp of the most recently checked append. */
   #entryLastOffset: Offset
   #entryMaxTimestamp: number
-  /** Cache of the producer update that was looked up last. It may not have been added to the planned write yet. */
+  /**
+   * The pending state change of the most recently looked-up producer, cached for its next batch. It may not be part
+   * of the planned write yet.
+   */
   #latestUpdate: ProducerUpdate | undefined
 
   constructor(state: AppendState, nowMs: number, view: BatchView) {
@@ -135,8 +138,8 @@ class AppendPlanner implements AppendPlan {
         }
         nextOffset = batch.nextOffset
       } else {
-        // Reject a mismatch, because the Raft layer assigned the batch's base offset in advance and its later
-        // batches depend on that offset.
+        // Reject a KRaft batch that does not start at the next offset. The Raft layer assigns offsets in advance
+        // and its later batches depend on them, so the log cannot renumber it.
         if (entry.origin === 'raft' && batch.baseOffset !== nextOffset) {
           return rejected(ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset)
         }

@@ -30,7 +30,10 @@ export class ReadHints {
     return undefined
   }
 
-  /** Records where a read ended. If a hint exists for its start offset `from`, that hint is advanced. */
+  /**
+   * Records the offset and file position where a read ended. If the read continued an earlier one, the entry of
+   * that earlier read is reused.
+   */
   note(from: number, offset: number, segment: Segment, position: number): void {
     const known = this.find(from)
     if (known !== undefined) {

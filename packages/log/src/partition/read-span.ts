@@ -8,9 +8,9 @@ import { LogReadResult } from './log-read.ts'
 import { SegmentSpan } from './segment-span.ts'
 
 /**
- * Returns the file range of the batches from `position` on, without reading them. The range ends at the segment's
- * end or at a batch boundary from the index. Returns undefined if no such boundary is available without waiting, or
- * if the first batch exceeds the requested size; the caller must then read the bytes.
+ * Returns the file range of the batches from the given position on, without reading them. The range ends at the
+ * segment's end or at an indexed batch boundary. Returns undefined if finding such a boundary would need a wait, or
+ * if the first batch exceeds the requested size. The caller must then read the bytes.
  */
 export function readSpan(
   core: LogCore,
@@ -32,8 +32,8 @@ export function readSpan(
         ? endOf(core, segment)
         : batchBelow(core, segment, position, position + options.maxBytes)
     if (end === undefined || end.nextOffset > options.upTo) return undefined
-    // Unchecked bytes must go through a normal read, which verifies their CRCs. After that they can be sent
-    // straight from the file.
+    // Use zero copy only for bytes whose CRCs have been verified. Other bytes need a normal read, which verifies
+    // them.
     const needsCheck = core.environment.checks().isOnRead
     if (needsCheck && !segment.isChecked(position, end.position)) return undefined
     const { nextOffset } = end
@@ -69,8 +69,8 @@ function endOf(core: LogCore, segment: Segment): BatchBoundary {
 }
 
 /**
- * Returns the start of the last batch in the offset index whose file position is after `position` and at or before
- * `limit`.
+ * Returns the last indexed batch boundary within the given byte range of a segment, excluding the range's start;
+ * undefined if there is none.
  */
 function batchBelow(
   core: LogCore,

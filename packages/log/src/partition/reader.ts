@@ -87,8 +87,8 @@ export class LogReader {
   }
 
   /**
-   * Handles an index entry that does not point to a batch. The index is rebuilt once; if it happens again, the log
-   * itself is corrupt.
+   * Rebuilds the offset index because an entry does not point to a batch, and retries the read. If the index was
+   * already rebuilt once, the log itself is corrupt and the read fails.
    */
   #rebuild(segment: Segment, startOffset: Offset, options: ReadOptions, done: ReadDone): void {
     const core = this.core
@@ -223,7 +223,10 @@ class FileRead {
     this.#finish(bytes, verified.start, verified.end, verified.baseOffset, verified.nextOffset)
   }
 
-  /** Completes a log read that returns no batch. `left` holds the bytes that were read of the first wanted batch. */
+  /**
+   * Completes a log read that found no complete, valid batch to return. It is given the bytes that were read of the
+   * first requested batch.
+   */
   #finishEmpty(left: Uint8Array, { isCorrupt, end }: BatchRun): void {
     const { logEndOffset } = this.#core
     // A batch that claims to end beyond the log end is corrupt. Readers would otherwise wait for it forever.

@@ -48,7 +48,8 @@ export async function replaceSegments(
   await deleteSegments(core, replaced, keptOffsets)
   // Sync the directory, or a crash could bring back an old segment next to its replacement.
   await syncNames()
-  // Rename in order, because Apache Kafka's recovery removes all segments between the first `.swap` and the last.
+  // Rename the segments in offset order. Apache Kafka's recovery removes all segments between the first and last
+  // `.swap` file, which would include any that were renamed out of order.
   for (const segment of cleaned) {
     await changeSuffix(core, segment, SWAP_SUFFIX, '')
     await syncNames()

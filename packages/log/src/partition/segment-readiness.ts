@@ -58,7 +58,10 @@ async function loadIndexesOnce(
   segment.isIndexLoaded = true
 }
 
-/** Whether an index is empty although its log must have produced entries, which means that it was lost or replaced. */
+/**
+ * Whether a segment's offset or time index is empty although its batches should have produced entries. Such an
+ * index was lost or replaced.
+ */
 async function isMissingEntries(
   environment: LogEnvironment,
   segment: Segment,
@@ -77,9 +80,9 @@ async function isMissingEntries(
 }
 
 /**
- * Verifies a time index before timestamp lookups and retention rely on it. The indexes are rebuilt if its last
- * entry does not match a batch, or if batches after the last entries have newer timestamps, which means that
- * entries were lost. Rejects with `DiskError`.
+ * Verifies a time index before timestamp lookups and retention rely on it. The segment's indexes are rebuilt if the
+ * last entry matches no batch. They are also rebuilt if unindexed batches at the end have newer timestamps, which
+ * means that entries were lost. Rejects with `DiskError`.
  */
 export async function verifyTimeIndex(
   environment: LogEnvironment,

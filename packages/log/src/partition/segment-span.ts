@@ -61,8 +61,8 @@ export class SegmentSpan implements FileSpan {
   }
 
   /**
-   * A response that is already being sent cannot carry an error code, but a read error must still take the log
-   * directory offline.
+   * Takes the log directory offline after a read error, even though the Fetch response is already being sent and
+   * can no longer report it.
    */
   #done(error: DiskError | null, count: number, done: TransferDone): void {
     const core = this.#core

@@ -4,8 +4,8 @@ import type { AppendEntry } from '../types.ts'
 import type { AppendPlan } from './append-state.ts'
 
 /**
- * Patches the planned base offset and leader epoch into the batches, in place. The CRC covers neither field.
- * `entries[from]` is the first append of the write.
+ * Writes the assigned base offset and leader epoch into each batch of a planned write, in place. The CRC covers
+ * neither field, so it stays valid.
  */
 export function stampBatches(
   plan: AppendPlan,

@@ -34,8 +34,8 @@ export async function syncEntries(environment: LogEnvironment, entries: EntryFil
 }
 
 /**
- * Calls `undo` if `sync` fails. Dirty flags are cleared before a sync starts, so that concurrent changes set them
- * again; a failed sync must restore them so that it can be retried.
+ * Waits for an fsync, and runs the callback if it fails. Callers clear their dirty flags before a sync, so that
+ * concurrent changes set them again. The callback restores those flags, so that the sync is retried.
  */
 export async function undoOnFailure(sync: Promise<void>, undo: () => void): Promise<void> {
   try {

@@ -10,10 +10,10 @@ import { makeAppendable, makeSearchable } from './segment-readiness.ts'
 import { syncIndexes, syncLogFile } from './sync-files.ts'
 
 /**
- * Removes every batch with an offset at or above `to`, and syncs the result. The sync is needed because the next
- * append may start a new segment, after which no flush returns to the truncated one. The caller must hold the
- * append queue and the serial executor. On a `DiskError` the truncation is left half done, and the caller takes the
- * directory offline.
+ * Truncates the log at the given offset and syncs the truncated segment. The sync cannot be left to a later flush,
+ * because the next append may start a new segment, and flushes would then skip this one. The caller must block
+ * appends and other exclusive work on the log. After a `DiskError` the truncation is half done, and the caller
+ * takes the directory offline.
  */
 export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
   // Remove an epoch that starts at the log end and has no records, because no other replica has it.
@@ -23,7 +23,8 @@ export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
   const { environment, segments, config } = core
   core.forgetPositions()
   await deleteSegments(core, segments.remove(index + 1, segments.length).toReversed())
-  // Sync the directory first, or a crash could keep this segment's truncation but bring back the later segments.
+  // Make the deletion of the later segments durable before truncating this one. Otherwise a crash could bring them
+  // back, leaving an offset gap.
   await environment.disk.syncDirectory(core.identity.path)
   const active = segments.active
   await environment.files.pin(active.files, async () => {
@@ -71,8 +72,8 @@ async function truncateSegment(core: LogCore, segment: Segment, to: Offset): Pro
 }
 
 /**
- * Rebuilds the producer state as of `to`, from the newest snapshot at or below it and the batches after that
- * snapshot.
+ * Rebuilds the producer state as of the truncation offset, by loading the newest snapshot at or below that offset
+ * and replaying the batches after it.
  */
 async function rewindProducers(core: LogCore, to: Offset): Promise<void> {
   const { producerState, snapshots, environment, segments, config } = core
@@ -87,7 +88,10 @@ async function rewindProducers(core: LogCore, to: Offset): Promise<void> {
   await replayProducers(environment, segments, config, producerState, to)
 }
 
-/** Deletes all segments and restarts the log, empty, at offset `at`. Locking and errors are as for `truncateLog`. */
+/**
+ * Deletes all segments and restarts the log, empty, at the given offset. Locking and errors are as for
+ * `truncateLog`.
+ */
 export async function restartLog(core: LogCore, at: Offset): Promise<void> {
   const { environment, segments, identity, config } = core
   core.forgetPositions()

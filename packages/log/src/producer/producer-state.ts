@@ -29,8 +29,8 @@ export class ProducerState {
   }
 
   /**
-   * Applies an update to its producer's entry. The caller passes transaction starts and ends to `transactions`
-   * separately, in log order.
+   * Applies a write's changes to one producer's state. The caller must separately record the transactions that the
+   * write starts or ends, in log order.
    */
   apply(update: ProducerUpdate): void {
     let entry = this.producers.get(update.producerId)
@@ -72,8 +72,8 @@ export class ProducerState {
   }
 
   /**
-   * Resets the producer state to that of an empty log at `startOffset`. Transactions that ended below `endOffset`
-   * are kept, because producer snapshots do not contain them.
+   * Resets the producer state to that of an empty log with the given start offset. Transactions that ended below
+   * `endOffset` are kept, because loading a producer snapshot would not restore them.
    */
   reset(startOffset: Offset, endOffset: Offset = offset(0)): void {
     this.producers.clear()

@@ -99,10 +99,7 @@ export class ProducerUpdate {
     return this.#keepsBatches ? (this.#current?.lastSequence ?? NO_SEQUENCE) : NO_SEQUENCE
   }
 
-  /**
-   * Adds a data batch that will be written at `baseOffset`. If it starts a transaction, returns a description of
-   * that start.
-   */
+  /** Applies a data batch that will be written at the given offset. Returns the transaction that it starts, if any. */
   addData(batch: BatchView, baseOffset: Offset): TransactionStep | undefined {
     this.#moveToEpoch(batch.producerEpoch)
     const { lastOffsetDelta, maxTimestamp } = batch
@@ -148,8 +145,8 @@ export class ProducerUpdate {
   }
 
   /**
-   * Adds a transaction marker that will be written at `offset`. If the producer had an open transaction, returns a
-   * description of its end.
+   * Applies a commit or abort marker that will be written at the given offset. Returns the transaction that it
+   * ends, if the producer had one open.
    */
   addMarker(
     batch: BatchView,

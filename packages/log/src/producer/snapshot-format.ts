@@ -83,8 +83,8 @@ export function decodeProducerSnapshot(
   const entries: ProducerEntry[] = []
   for (let index = 0; index < count; index++) {
     const at = ENTRIES_OFFSET + index * ENTRY_BYTES
-    // No broker assigns producer IDs above 2^53. A client that made one up loses its state on restart, without
-    // affecting other producers.
+    // Skip producer IDs above 2^53, which no broker assigns. A client that made one up loses its state on restart,
+    // without affecting other producers.
     if (Number.isSafeInteger(readInt64(bytes, at))) entries.push(entryAt(bytes, at, path))
   }
   return entries

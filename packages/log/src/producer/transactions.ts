@@ -30,8 +30,8 @@ export class Transactions {
   /** Open transactions by ascending first offset, at most one per producer. */
   readonly #open: OpenTransaction[]
   /**
-   * Ended transactions by ascending last offset. One is dropped if a transaction that ended later started earlier,
-   * because that one holds back the last stable offset further and longer.
+   * Ended transactions, ordered by last offset, for computing the last stable offset. A transaction that lies
+   * entirely within another is left out, because the outer one already holds back the last stable offset.
    */
   readonly #ended: EndedTransaction[]
 
@@ -65,8 +65,8 @@ export class Transactions {
   }
 
   /**
-   * Returns the first undecided offset, or `highWatermark` if that is lower. The high watermark never decreases, so
-   * transactions that ended below it are dropped.
+   * Returns the last stable offset for the given high watermark. Also forgets the transactions that ended below the
+   * high watermark, which is safe because it never decreases.
    */
   lastStableOffset(highWatermark: Offset, logStartOffset: Offset): Offset {
     if (this.#ended.length > 0) this.#forgetBelow(highWatermark)

@@ -20,8 +20,8 @@ export interface BadBatch {
 }
 
 /**
- * Returns the position of the next complete batch after `bad` with a valid CRC and plausible offsets, or −1 if
- * there is none.
+ * Returns the position of the first valid batch after a corrupt one, or −1 if there is none. A valid batch is
+ * complete and has a correct CRC and plausible offsets.
  */
 export async function findValidBatchAfter(
   environment: LogEnvironment,
@@ -66,9 +66,9 @@ export async function findValidBatchAfter(
 }
 
 /**
- * Whether a write between two positions of a segment never reached the disk, because the power failed before its
- * sync while a later write did arrive. Such a write leaves a sector of zeros, whereas damage to synced data leaves
- * the rest of the sector intact.
+ * Whether a byte range of a segment contains a write that was lost in a power failure, although a later write
+ * reached the disk. A lost write leaves a whole sector of zeros, whereas corruption of synced data leaves the rest
+ * of the sector intact.
  */
 export async function hasLostWrite(
   environment: LogEnvironment,

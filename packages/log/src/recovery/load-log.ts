@@ -37,8 +37,8 @@ export interface LoadHints {
   /** Whether the log is never compacted, so each segment starts where the previous one ends. */
   readonly isContiguous: boolean
   /**
-   * From this offset on, a gap between two segments means that a crash lost the end of the first, and the log is
-   * truncated there. Absent if compaction may have left gaps anywhere, or if no other replica could fill them.
+   * From this offset on, recovery treats a gap between two segments as data lost in a crash, and truncates the log
+   * at the gap. Absent if compaction may have left gaps anywhere, or if no other replica could restore the records.
    */
   readonly contiguousFrom?: number | undefined
   /** Whether the log directory had a clean shutdown marker. */
@@ -121,7 +121,8 @@ class LogLoader {
       await this.#loadProducers(before, snapshots, at)
       return before
     })
-    // A log that was closed cleanly and has no snapshot has never had an idempotent producer.
+    // A log that was closed cleanly and has no producer snapshot has never had an idempotent producer, so there is
+    // no producer state to load.
     if (!isRecovered && !hadSnapshots) producers.endOffset = offset(logEndOffset)
     else if (!isRecovered) await this.#loadProducers(producers, snapshots, offset(logEndOffset))
     producers.removeExpired(this.#environment.clock.wallMs(), this.#config.producerIdExpirationMs)
@@ -134,8 +135,8 @@ class LogLoader {
       isRecovered,
       logStartOffset: offset(logStartOffset),
       logEndOffset: offset(logEndOffset),
-      // Keep the recovery point at or above the log start offset, because the checkpointed log start offset is
-      // capped at the recovery point.
+      // Keep the recovery point at or above the log start offset. Otherwise the next checkpoint would lower the log
+      // start offset, which is capped at the recovery point when written.
       recoveryPoint: offset(
         isRecovered
           ? Math.max(logStartOffset, Math.min(this.#hints.recoveryPoint, logEndOffset))
@@ -145,10 +146,10 @@ class LogLoader {
   }
 
   /**
-   * Returns the log start offset, normally the checkpointed one. A start offset is checkpointed only once the log
-   * is durable up to it, so if the log ends below it, the entry belongs to an earlier topic of the same name or
-   * synced batches were lost. The remaining records are kept then; only an empty log restarts at the checkpointed
-   * offset.
+   * Returns the log start offset, normally from the checkpoint. A start offset is checkpointed only once the log is
+   * durable up to it. So if the log ends below it, either the checkpoint entry is from an earlier topic of the same
+   * name, or synced batches were lost. In that case the remaining records are kept, and only an empty log restarts
+   * at the checkpointed offset.
    */
   #startOffset(logEndOffset: number): number {
     const { logStartOffset } = this.#hints
@@ -228,7 +229,8 @@ class LogLoader {
    */
   async #rebuildEpochs(): Promise<LeaderEpochCache> {
     const epochs = new LeaderEpochCache()
-    // After a crash, skip the segments from the recovery point on, because recovery reads them anyway.
+    // After a crash, skip the segments from the recovery point on, because recovery rebuilds their leader epochs
+    // anyway.
     const count = this.#hints.isCleanStop ? Infinity : this.#firstToRecover()
     const segments = this.#segments.all.slice(0, count).filter(({ sizeBytes }) => sizeBytes > 0)
     const cursorOf = async (segment: Segment): Promise<HeaderCursor> => {
@@ -300,8 +302,8 @@ class LogLoader {
   }
 
   /**
-   * Recovers from the recovery point on. If the log ends before that point, the checkpoint belongs to another log
-   * and everything is recovered.
+   * Recovers the log from its recovery point on. If the log ends before that point, the checkpoint must belong to
+   * another log, so all segments are recovered.
    */
   async #recoverAll(
     epochs: LeaderEpochCache,
@@ -333,7 +335,8 @@ class LogLoader {
     snapshots: ProducerSnapshots,
   ): Promise<number> {
     const start = this.#segments.at(first)!.baseOffset
-    // Drop the leader epochs that recovery will find again in the batches, because stale entries would hide them.
+    // Remove the leader epochs of the range being recovered. Recovery rebuilds them from the batches, and stale
+    // entries would prevent that.
     epochs.truncateFromEnd(start)
     await snapshots.remove((at) => at > start)
     await this.#loadProducers(producers, snapshots, start)
@@ -375,16 +378,16 @@ class LogLoader {
   }
 
   /**
-   * Throws rather than truncate committed metadata. In the metadata log, all but the last group of batches is
-   * committed and synced. An invalid batch followed by valid ones is therefore damage and not a torn tail, unless
-   * its own write never reached the disk.
+   * Throws if recovery would truncate committed records from the metadata log. Only the last write to that log can
+   * be unsynced and uncommitted. So an invalid batch followed by valid ones means corruption, unless the invalid
+   * one's write never reached the disk.
    */
   async #guardCommittedMetadata(index: number, bad: BadBatch, reason: string): Promise<void> {
     if (!this.#hints.isContiguous) return
     const segment = this.#segments.at(index)!
     const nextValid = await findValidBatchAfter(this.#environment, segment, bad)
-    // A segment that ends in an incomplete batch lost its end in the crash, just as with a gap before the next
-    // segment.
+    // If the segment ends in an incomplete batch, the crash cut off its end. Allow the truncation then, even if
+    // later segments have valid batches.
     if (
       nextValid < 0 &&
       (reason === INCOMPLETE_BATCH || !(await this.#hasValidBatchAfter(index, bad)))
@@ -406,8 +409,8 @@ class LogLoader {
   }
 
   /**
-   * Returns the index of the segment that contains the recovery point. After a clean shutdown, only the last
-   * segment needs recovery.
+   * Returns the index of the first segment that needs recovery: the last segment after a clean shutdown, otherwise
+   * the one that contains the recovery point.
    */
   #firstToRecover(): number {
     if (this.#hints.isCleanStop) return this.#segments.length - 1

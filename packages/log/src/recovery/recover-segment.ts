@@ -15,11 +15,14 @@ import { isFullDisk } from '../files/disk-faults.ts'
 import { NO_FIRST_TIMESTAMP, type Segment } from '../segment/segment.ts'
 import type { BadBatch } from './find-valid-batch.ts'
 
-/** Bytes checked per step, while the next step's bytes are being read. */
+/** Recovery checks a segment in chunks of this size, reading the next chunk while it checks the current one. */
 const STEP_BYTES = 524_288
 /** Segments up to this size are read synchronously, because a round trip through the thread pool would cost more. */
 const READ_NOW_BYTES_MAX = 65_536
-/** Batches up to this size also get a read-ahead buffer. A larger declared size may be corruption. */
+/**
+ * Largest batch for which recovery enlarges its read-ahead buffer too. A larger size in a batch header may be due
+ * to corruption.
+ */
 const PAIRED_BYTES_MAX = 4_194_304
 
 /** The truncation reason for a file that ends in the middle of a batch. */
@@ -170,7 +173,7 @@ class SegmentScan {
       const next = this.validBytes + this.#wholeBytes(piece)
       const isAhead = next > this.validBytes && next < this.#sizeBytes && spare.length > 0
       const ahead = isAhead ? this.#read(spare, next) : undefined
-      // A read-ahead error matters only if the read is awaited.
+      // Avoid an unhandled rejection. A read-ahead error is reported only if the read is awaited later.
       ahead?.catch(() => undefined)
       const startBytes = this.validBytes
       const needed = this.#takeBatches(piece)

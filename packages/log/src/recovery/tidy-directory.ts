@@ -12,7 +12,7 @@ import {
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/names.ts'
 
-/** KRaft snapshots that are being deleted are left for the Raft log to remove. */
+/** Suffix of a KRaft snapshot that is being deleted. Recovery leaves these files for the Raft log to remove. */
 const DELETED_CHECKPOINT_SUFFIX = '.checkpoint.deleted'
 
 /** Returns the offset after the last batch of a `.swap` segment, which requires reading its `.log` file. */
@@ -53,7 +53,10 @@ function isOwn(name: string, suffix: string): boolean {
   return name.endsWith(suffix) && /^\d{20}[.-]/.test(name)
 }
 
-/** Returns the base offset of a segment file that has `suffix` after its normal one, or −1 for other names. */
+/**
+ * Returns the base offset in the name of a segment file that has an extra suffix, as in `….log.swap`. Returns −1
+ * for other names.
+ */
 function baseOffsetOf(name: string, suffix: string): number {
   if (!name.endsWith(suffix)) return -1
   const inner = name.slice(0, name.length - suffix.length)
@@ -76,8 +79,8 @@ async function dropUnfinished(
   const isUndone = (name: string): boolean =>
     isOwn(name, SWAP_SUFFIX) && baseOffsetOf(name, SWAP_SUFFIX) >= smallest
   const isDropped = (name: string): boolean => isDeleted(name) || isOwn(name, CLEANED_SUFFIX)
-  // Remove the `.swap` files of the unfinished compaction first. If another crash left them without the `.cleaned`
-  // files, they would look complete.
+  // Delete the unfinished compaction's `.swap` files before its `.cleaned` files. In the opposite order, another
+  // crash could leave only `.swap` files, which would look like a finished compaction.
   const undone = names.filter(isUndone)
   for (const name of undone) await unlinkIfThere(disk, `${path}/${name}`)
   if (undone.length > 0) await disk.syncDirectory(path)

@@ -39,7 +39,10 @@ export class TransactionIndexes {
     else await entries.truncate(0)
   }
 
-  /** Loads or rebuilds the remaining indexes. `producersAt` returns the producer state at a segment's base offset. */
+  /**
+   * Validates the transaction index files that have not been checked yet, and rebuilds the invalid ones. The
+   * callback returns the producer state at a segment's base offset.
+   */
   async adopt(
     logEndOffset: number,
     producersAt: (at: Offset) => Promise<ProducerState>,

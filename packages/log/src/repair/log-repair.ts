@@ -8,12 +8,12 @@ import type { Segment } from '../segment/segment.ts'
 import type { ReplicaBatchSource } from '../types.ts'
 import { AbortedTransactionScanner } from './aborted-transaction-scanner.ts'
 
-/** An index stores positions in 31 bits. */
+/** Maximum segment size, because the offset index stores file positions in 31 bits. */
 const SEGMENT_BYTES_MAX = 0x7fffffff
 
 /**
- * Assumed maximum duration of a log cleaning. It matters because a tombstone's delete horizon is computed from the
- * time the cleaning started.
+ * Assumed maximum duration of one compaction on the other replica. A tombstone's retention is counted from the
+ * start of that compaction, so it can expire this much sooner than `delete.retention.ms` suggests.
  */
 const CLEANING_MS_MAX = 3_600_000
 
@@ -58,8 +58,8 @@ export class LogRepair {
   }
 
   /**
-   * Repairs the log with batches from another replica. Rejects with the errors of `copy`, or with `LogRepairError`,
-   * `CleaningStopped` or `DiskError`.
+   * Repairs the log with batches from another replica. Rejects with any error from fetching them, or with
+   * `LogRepairError`, `CleaningStopped` or `DiskError`.
    */
   async run(copy: ReplicaBatchSource): Promise<void> {
     try {
@@ -71,7 +71,8 @@ export class LogRepair {
       await this.#segmentOf(this.#old.length - 1)
       await this.#new.at(-1)!.finish()
       this.#signal.check()
-      // The other replica may be less compacted, so mark the whole log as dirty.
+      // The batches came from another replica, which may be less compacted than this one was, so mark the whole log
+      // as dirty.
       this.#log.core.cleanedAroundTo = NO_OFFSET
       await this.#log.setFirstDirtyOffset(this.#log.core.logStartOffset)
       const segments = this.#new.map(({ segment }) => segment)
@@ -85,8 +86,8 @@ export class LogRepair {
   }
 
   /**
-   * Fetches the offset range of the closed segments from the other replica. `take` receives the fetched batches and
-   * returns the offset after them.
+   * Fetches another replica's batches for the offsets that this log's closed segments cover. The callback receives
+   * the batches and returns the next offset to fetch.
    */
   async #readAll(
     copy: ReplicaBatchSource,
@@ -107,8 +108,8 @@ export class LogRepair {
   }
 
   /**
-   * Rereads the other replica and compares record counts. Compaction only removes records, so an equal count means
-   * that the copy is a consistent snapshot.
+   * Reads the other replica a second time and compares its record count with that of the first read. Compaction
+   * only removes records, so an equal count means that the first read was a consistent snapshot.
    */
   async #verify(copy: ReplicaBatchSource): Promise<void> {
     let recordCount = 0
@@ -158,8 +159,8 @@ export class LogRepair {
   }
 
   /**
-   * Checks that a batch fits within one existing segment, as it must because replicas have the same batch
-   * boundaries.
+   * Checks that a batch fetched from another replica fits within one existing segment. It must, because all
+   * replicas have the same batch boundaries.
    */
   #checkSegmentIndex({ baseOffset, nextOffset }: BatchView, index: number): number {
     const { segments } = this.#log.core
@@ -180,7 +181,10 @@ export class LogRepair {
     await last.append(bytes)
   }
 
-  /** Returns the repaired log's new segment at `index`, after creating and finishing all earlier ones. */
+  /**
+   * Returns the replacement segment at this index for a log that is being repaired. Earlier replacement segments
+   * are created and finished first.
+   */
   async #segmentOf(index: number): Promise<CleanedSegment> {
     while (this.#new.length <= index) {
       await this.#new.at(-1)?.finish()

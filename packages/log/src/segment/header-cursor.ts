@@ -5,8 +5,9 @@ import { BatchView, MAGIC_V2, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 export type CursorEnd = 'end' | 'torn' | 'corrupt'
 
 /**
- * Iterates synchronously over the batch headers of a `.log` file. Bodies are skipped, so it reads small pieces
- * (`scratch`), and each batch larger than that costs one read. Only the header fields of `batch` are valid.
+ * Iterates synchronously over the batch headers of a `.log` file, skipping the records. It reads into a small
+ * buffer, so each batch larger than that buffer costs one read. Only the header fields of the current batch are
+ * valid.
  */
 export class HeaderCursor {
   readonly batch: BatchView

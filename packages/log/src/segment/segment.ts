@@ -151,7 +151,10 @@ export class Segment {
     this.writtenFrom = 0
   }
 
-  /** With `preallocate`, extends the open, empty `.log` file to its full size. Rejects with `DiskError`. */
+  /**
+   * If the topic's `preallocate` setting is on, extends the open, empty `.log` file to `segment.bytes`. Rejects
+   * with `DiskError`.
+   */
   async preallocate({ preallocate, segmentBytes }: LogConfig): Promise<void> {
     if (!preallocate) return
     this.isPreallocated = true

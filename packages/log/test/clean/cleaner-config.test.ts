@@ -41,7 +41,6 @@ class WatchedCompute implements Compute {
 interface Watched {
   readonly manager: LogManager
   readonly compute: WatchedCompute
-  /** Changes the cleaner's configuration. */
   readonly set: (change: Partial<CleanerConfig>) => void
 }
 
@@ -77,7 +76,8 @@ test.for([true, false])('log.cleaner.enable=%s', async (isEnabled) => {
   await using fixture = await formatted()
   const { manager, compute } = await watched(fixture, { isEnabled, backoffMs: 1 })
   await dirty(manager, 50)
-  // A disabled cleaner produces no event to wait for, so give it 200 backoff periods in which to misbehave.
+  // The test cannot wait for something not to happen, so with the cleaner disabled it lets 200 backoff periods pass
+  // before checking that nothing ran.
   for (let turn = 0; !isEnabled && turn < 200; turn += 1) {
     await new Promise<void>((resolve) => fixture.clock.setTimer(1, resolve))
   }

@@ -26,8 +26,8 @@ async function segments(log: Log, ...contents: readonly (readonly string[])[]): 
 }
 
 /**
- * Runs the cleaner three times, because a cleaning stops at a corrupt batch and only the next one skips that
- * segment.
+ * Runs the cleaner three times, because the run that finds a corrupt batch stops there, and only a later run skips
+ * that segment.
  */
 async function cleanThrice(manager: LogManager, log: Log): Promise<void> {
   for (let round = 0; round < 3; round += 1) {

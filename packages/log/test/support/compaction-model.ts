@@ -117,8 +117,8 @@ export class CompactionModel {
   }
 
   /**
-   * Whether compaction must keep the record: it is the newest for its key below `cleanedTo`, ignoring open and
-   * aborted transactions, and is not an expired tombstone.
+   * Whether compaction must keep the record. It must if the record is the newest for its key in the compacted range
+   * and is not an expired tombstone. Records of open and aborted transactions do not count.
    */
   #isKept(record: Found, cleanedTo: number): boolean {
     if (record.value === null && (record.deleteHorizonMs ?? Infinity) <= this.nowMs) return false
@@ -134,7 +134,10 @@ export class CompactionModel {
     if (deleteHorizonMs === undefined) throw new Error(`tombstone ${at} would stay forever`)
   }
 
-  /** Checks that the log has only written records, in order, and that a read_committed consumer misses no key. */
+  /**
+   * Checks that every record in the log is one that the test wrote, that they are in order, and that a
+   * read_committed consumer misses no key.
+   */
   async check(log: PartitionLog): Promise<void> {
     const found = await recordsOf(log)
     let last = -1

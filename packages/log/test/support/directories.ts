@@ -53,7 +53,7 @@ export function assignmentsOf(metadata: Metadata = {}): PartitionAssignments {
 export class Directories implements AsyncDisposable {
   readonly fixture: LogFixture
   readonly paths: readonly string[]
-  /** The directory failures that the log manager reported. */
+  /** The log directory failures that the log manager reported. */
   readonly lost: string[]
   #failing: FailingDisk | undefined
 
@@ -108,13 +108,15 @@ export class Directories implements AsyncDisposable {
     return manager
   }
 
-  /** Creates a partition of topic `t` in the first directory. */
   make(manager: LogManager, partition: number = 0): Promise<PartitionLog> {
     const { directoryId } = manager.directories[0]!.meta
     return manager.getOrCreate('t', TOPIC_ID, partition, config, { isNew: true, directoryId })
   }
 
-  /** Lists the partition directories in any state, each prefixed with the last letter of its log directory. */
+  /**
+   * Lists the partition directories of topic `t`, including stray, future and deleted ones. `a t-0` means that
+   * `t-0` is in log directory `a`.
+   */
   folders(): string[] {
     return this.paths.flatMap((path) =>
       readdirSync(path)

@@ -21,7 +21,7 @@ export function append(
   return new Promise((resolve) => log.append(entry, resolve))
 }
 
-/** A copy of a read's result, taken before the read was released. */
+/** A read's result, copied so that it stays valid after the read's memory is released. */
 export interface ReadCopy {
   readonly errorCode: number
   readonly bytes: Uint8Array

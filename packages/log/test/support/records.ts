@@ -48,8 +48,8 @@ export function recordsOf(
 }
 
 /**
- * Formats bytes as the Apache Kafka sample data lists them: text without control characters stays text, and
- * anything else is base64.
+ * Formats bytes for comparison with the records recorded from Apache Kafka: as text if they are UTF-8 without
+ * control characters, otherwise as base64.
  */
 function expectedBytes(bytes: Uint8Array | null): ExpectedBytes {
   if (bytes === null) return null

@@ -44,7 +44,7 @@ export function sampleNodes(): SampleNode[] {
   return nodes
 }
 
-/** Whether the partition's files were damaged on purpose. */
+/** Whether this partition's files, recorded from Apache Kafka, were corrupted on purpose for the recovery tests. */
 export function isDamaged(node: SampleNode, partition: string): boolean {
   return node.isKilled && /^(torn|corrupt)-/.test(partition)
 }
@@ -56,8 +56,8 @@ export function partitionsOf(node: SampleNode): string[] {
 }
 
 /**
- * Returns the records that a Java consumer read from this sample partition, or undefined if it did not read the
- * partition.
+ * Returns the records that a Java consumer read from a partition recorded from Apache Kafka, or undefined if the
+ * recording has none.
  */
 export function expectedRecords(node: SampleNode, partition: string): ExpectedRecord[] | undefined {
   const path = join(node.expect, `${partition}.jsonl`)

@@ -50,7 +50,7 @@ export const step: fc.Arbitrary<Step> = fc.oneof(
 
 export type Reopen = (log: OwnedPartitionLog, isClean: boolean) => Promise<OwnedPartitionLog>
 
-/** Applies steps to a log, and compares the transaction state that it reports with its batches. */
+/** Applies test operations to a log, and checks that the transaction state that the log reports matches its batches. */
 export class TransactionModel {
   #log: OwnedPartitionLog
   readonly #reopen: Reopen

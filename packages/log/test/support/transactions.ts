@@ -52,7 +52,10 @@ interface NaiveTransaction {
   lastStableOffset: number
 }
 
-/** Reference implementation that derives transactions by scanning all batches of a log that has lost none. */
+/**
+ * A simple reference implementation for tests, which derives transactions by scanning every batch. It requires a
+ * log from which no batches have been removed.
+ */
 export class NaiveTransactions {
   readonly batches: readonly Seen[]
   readonly #all: NaiveTransaction[]

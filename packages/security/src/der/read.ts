@@ -16,7 +16,7 @@ export class Der {
   readonly encoded: Buffer
   readonly #depth: number
 
-  /** Parses the value at the start of `bytes`. */
+  /** Parses the ASN.1 value at the start of the buffer. */
   constructor(bytes: Buffer, depth: number = 0) {
     if (depth > DEPTH_MAX) throw new RangeError('ASN.1 values are nested too deeply')
     this.#depth = depth

@@ -39,7 +39,7 @@ export function resolvePlaceholders(
       return providedValue({ key, provider, path: path ?? '', name }, given, sources)
     }
     if (!SECURITY_KEY.test(key)) return whole
-    // Do not quote the placeholder, because it may really be part of a password.
+    // Keep the placeholder's text out of the error message, because it may really be part of a password.
     throw new SecurityConfigError(
       key,
       'the value has a placeholder whose provider is not listed in config.providers',

@@ -50,8 +50,8 @@ const classes: Readonly<Record<string, readonly string[]>> = {
 const CHOICE = 'use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER'
 
 /**
- * Parses a SASL mechanism name. `given` is undefined if the key is not set. Throws `SecurityConfigError`, like the
- * other functions in this file.
+ * Parses a SASL mechanism name. If none is configured, Kafka's default of GSSAPI applies, which is unsupported.
+ * Throws `SecurityConfigError`, like the other functions in this file.
  */
 export function mechanismNamed(given: string | undefined, key: string): MechanismName {
   const name = given?.trim() ?? 'GSSAPI'

@@ -14,7 +14,7 @@ export const JAAS_KEY = 'sasl.jaas.config'
 export interface MechanismConfig {
   readonly mechanism: MechanismName
   readonly properties: SecurityProperties
-  /** The mechanism's login module entry. Has no options if none is configured. */
+  /** The JAAS login module entry for this SASL mechanism. If none is configured, it is an entry without options. */
   readonly jaas: JaasEntry
 }
 
@@ -41,7 +41,10 @@ export function readMechanismConfig(
   return { mechanism, properties, jaas: { ...first, options } }
 }
 
-/** Java expands `${property}` in JAAS files. Reject it, or the placeholder itself would become the password. */
+/**
+ * Rejects a JAAS option that contains `${property}`. Java would expand it but Samsa does not, so the placeholder
+ * itself could become the password.
+ */
 function checkNoSystemProperty({ key, options }: JaasEntry): void {
   for (const [name, value] of options) {
     if (!/\$\{[\w.]+\}/.test(value)) continue
@@ -52,7 +55,10 @@ function checkNoSystemProperty({ key, options }: JaasEntry): void {
   }
 }
 
-/** On a listener, `MECHANISM.key` overrides `key`. `sasl.jaas.config` is read only with the mechanism prefix. */
+/**
+ * Returns a listener's properties for one SASL mechanism. A property prefixed with the mechanism name overrides the
+ * unprefixed one. `sasl.jaas.config` is read only with that prefix.
+ */
 export function mechanismProperties(
   listener: SecurityProperties,
   mechanism: MechanismName,

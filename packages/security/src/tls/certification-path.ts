@@ -78,7 +78,7 @@ export function pathLengthOf(certificate: X509Certificate, isTrusted: boolean): 
 function isUsable(certificate: X509Certificate, role: TlsRole, nowMs: number): boolean {
   const { all, critical } = new Extensions(certificate.raw)
   return (
-    // An unreadable certificate date is NaN, which no comparison would reject.
+    // This comparison rejects a certificate with an unreadable (NaN) date, which the expiry check would miss.
     certificate.validFromDate <= certificate.validToDate &&
     whyOutOfDate(certificate, nowMs) === undefined &&
     servesAs(certificate, role) &&

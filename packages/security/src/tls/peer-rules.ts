@@ -9,13 +9,16 @@ import { hasCertificationPath, pathLengthOf } from './certification-path.ts'
 const CHAIN_LENGTH_MAX = 10
 
 /**
- * Verifies the certificates of TLS clients or servers (`role`) by Java's rules, wherever those differ from
- * OpenSSL's and are safe.
+ * Verifies a TLS peer's certificates by Java's rules instead of OpenSSL's, wherever the two differ and Java's are
+ * safe.
  */
 export class JavaPeerRules implements TlsPeerRules {
   /** The trusted certificates; undefined to use the public CAs. */
   readonly #trusted: readonly X509Certificate[] | undefined
-  /** Trusted certificates that are not CAs. OpenSSL would let them sign others if their key usage allows it. */
+  /**
+   * Trusted certificates that are not CAs. They are tracked because OpenSSL would accept them as issuers of other
+   * certificates if their key usage allows it.
+   */
   readonly #trustedNonCas: readonly X509Certificate[]
   readonly #role: TlsRole
 
@@ -54,8 +57,8 @@ export class JavaPeerRules implements TlsPeerRules {
   }
 
   namesHost(certificate: Uint8Array, host: string): boolean | undefined {
-    // Without a truststore, leave host name verification to Node.js. The rules implemented here would be too lax,
-    // because Java is stricter about wildcards in certificates from public CAs.
+    // Without a truststore, public CAs are trusted, so leave host name verification to Node.js. The wildcard rules
+    // in this file match Java's rules for private CAs, and are too lax for public ones.
     return this.#trusted && orFalse(() => namesHost(certificate, host))
   }
 }

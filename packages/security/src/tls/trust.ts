@@ -4,9 +4,9 @@ import type { TlsRole } from '../der/x509.ts'
 import { isSignedBy, quotedName, servesAs, whyOutOfDate } from './certificate.ts'
 
 /**
- * Returns why a peer with this truststore would reject the identity in this role, as a clause; undefined if no
- * problem is found. Used only to detect config mistakes early. OpenSSL does the real verification during the
- * handshake.
+ * Predicts whether a peer with the given truststore would reject this client or server certificate. Returns the
+ * reason as a sentence fragment, or undefined if no problem is found. Used only to detect config mistakes early;
+ * OpenSSL does the real verification during the handshake.
  */
 export function whyUntrusted(
   identity: TlsIdentity,

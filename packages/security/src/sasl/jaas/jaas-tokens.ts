@@ -27,7 +27,7 @@ export class JaasTokens {
   readonly #key: string
   #at: number
 
-  /** `key` is the config property that the text came from, for error messages. */
+  /** Takes the JAAS text and, for error messages, the name of the config that it came from. */
   constructor(text: string, key: string) {
     this.#text = text
     this.#key = key

@@ -125,7 +125,7 @@ export class ProviderKeys {
   }
 
   #update(keys: readonly unknown[]): void {
-    // Some OAuth providers list their keys in a different order each time.
+    // Sort the keys before comparing, because some OAuth providers list them in a different order each time.
     const published = keys
       .map((each) => JSON.stringify(each))
       .sort()

@@ -28,8 +28,8 @@ function httpsUrlOf(properties: SecurityProperties, key: string): string {
 }
 
 /**
- * Checks provider URLs against the allow-list. Clients can alter a node's configs, and must not be able to make it
- * read files or call other servers (CVE-2025-27817). Throws `SecurityConfigError`.
+ * Checks the OAuth provider's URLs against the allow-list. Admin clients can alter a node's configs, and must not
+ * be able to make it read files or call other servers (CVE-2025-27817). Throws `SecurityConfigError`.
  */
 export function checkProviderUrls(
   properties: SecurityProperties,

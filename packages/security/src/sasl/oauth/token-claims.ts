@@ -10,8 +10,8 @@ export interface ClaimRules {
   readonly skewMs: number
   readonly issuer: string | undefined
   /**
-   * Accepted audiences. If empty, the token must not name any (RFC 7519, section 4.1.3). If undefined, any is
-   * accepted.
+   * The accepted token audiences. If the list is empty, a token must have no audience (RFC 7519, section 4.1.3). If
+   * it is undefined, any audience is accepted.
    */
   readonly audiences: readonly string[] | undefined
   readonly scopeClaim: string

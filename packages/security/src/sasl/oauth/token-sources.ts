@@ -89,7 +89,10 @@ function clientCredentials(config: MechanismConfig, environment: SaslEnvironment
   }
 }
 
-/** Reuses a token for the fraction `share` of its lifetime, or until it expires while the provider is failing. */
+/**
+ * Caches an OAuth token, and renews it after the given fraction of its lifetime. If renewal fails, the old token is
+ * used until it expires.
+ */
 function cached(request: TokenSource, share: number, clock: Clock): TokenSource {
   let last = { token: '', endMs: -Infinity }
   let current: Promise<string> | undefined

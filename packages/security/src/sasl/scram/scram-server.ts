@@ -17,8 +17,8 @@ import {
 } from './scram-messages.ts'
 
 /**
- * The SCRAM credential for a name. Unknown names get a decoy, so that their exchange is indistinguishable from a
- * real one.
+ * A user's SCRAM credential. Unknown users get a fake one, so that a client cannot tell from the login exchange
+ * whether a user exists.
  */
 export interface ScramAccount {
   readonly salt: Uint8Array

@@ -88,8 +88,8 @@ function atom(token: string): string {
 }
 
 /**
- * Adds both cases of ASCII letters. Java's `(?i)` is ASCII only, whereas JavaScript's flag would match the Kelvin
- * sign as K.
+ * Adds the other case of each ASCII letter to a character class, to emulate Java's `(?i)`. JavaScript's `i` flag
+ * cannot be used, because it is not limited to ASCII and would match the Kelvin sign as K.
  */
 function withBothCases(inside: string): string {
   const lower = 'abcdefghijklmnopqrstuvwxyz'

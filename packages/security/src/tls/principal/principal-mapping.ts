@@ -65,8 +65,9 @@ function compile(pattern: string, replacement: string, letterCase: string | unde
   const template = translateReplacement(replacement, source)
   return (subject) => {
     if (!whole.test(subject)) return undefined
-    // Like Kafka, apply the replacement with a new search of the subject instead of reusing the whole-subject
-    // match. The two give different user names for unanchored patterns, and ACLs depend on the name.
+    // Like Kafka, search the certificate subject again to apply the replacement, instead of reusing the match
+    // against the whole subject. The two methods give different user names for unanchored patterns, which would
+    // affect ACLs.
     const name = subject.replace(anywhere, template)
     if (letterCase === 'L') return name.toLowerCase()
     return letterCase === 'U' ? name.toUpperCase() : name
@@ -74,8 +75,8 @@ function compile(pattern: string, replacement: string, letterCase: string | unde
 }
 
 /**
- * Translates a Java replacement string. In both JavaScript and Kafka, with three groups `$4` is literal and `$12`
- * is `$1` followed by 2.
+ * Translates a Java regex replacement string to JavaScript. Ambiguous group references mean the same in JavaScript
+ * as in Kafka: if the pattern has three groups, `$4` is literal text, and `$12` is group 1 followed by "2".
  */
 function translateReplacement(replacement: string, source: string): string {
   const empty = new RegExp(`|${source}`, 'u').exec('')

@@ -34,8 +34,8 @@ const inlineKeys = {
 } as const
 
 /**
- * Opens a keystore or truststore and returns the result of calling `use` on it; undefined if none is configured.
- * All failures become `SecurityConfigError`.
+ * Opens a keystore or truststore, passes it to the callback, and returns the callback's result; undefined if no
+ * store is configured. All failures become `SecurityConfigError`.
  */
 export async function withStore<Value>(
   properties: SecurityProperties,

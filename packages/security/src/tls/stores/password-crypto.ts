@@ -68,8 +68,8 @@ export class PasswordCrypto {
   }
 
   /**
-   * Decrypts data and parses it with `read`. Returns undefined if the password is wrong. A wrong password sometimes
-   * gives valid padding by chance, and then only parsing detects it.
+   * Decrypts data and parses it with the callback. Returns undefined if the password is wrong. Parsing is part of
+   * that check, because a wrong password sometimes gives valid padding by chance.
    */
   decrypt<Value>(
     algorithm: Der,
@@ -185,7 +185,8 @@ function pkcs12Derive(
   while (derived.length < bytes) {
     const hashed = hashRepeatedly(digest, input, iterations)
     derived = Buffer.concat([derived, hashed])
-    // Add the hash plus 1 to each input block except the first, treating each as a big-endian integer.
+    // Update the key derivation input (RFC 7292, appendix B.2): add the hash plus 1 to each block except the first,
+    // as big-endian integers.
     for (let start = blockBytes; start < input.length; start += blockBytes) {
       for (let at = blockBytes - 1, carry = 1; at >= 0; at--, carry >>= 8) {
         carry += input.readUInt8(start + at) + hashed.readUInt8(at % hashed.length)

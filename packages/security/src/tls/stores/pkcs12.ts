@@ -47,7 +47,8 @@ export function readPkcs12(bytes: Buffer, password: string | undefined): Store {
     if (attributes.includes(pkcs12Ids.trustedByJava) || attributes.includes(pkcs12Ids.localKeyId))
       trusted.push(certificate)
   }
-  // `openssl pkcs12 -nokeys` marks no certificate as trusted, but such a file can only be meant as a truststore.
+  // If the file has no keys and marks no certificate as trusted, trust all its certificates. `openssl pkcs12
+  // -nokeys` writes such files, and they can only be meant as truststores.
   return { keys, trusted: keys.length === 0 && trusted.length === 0 ? certificates : trusted }
 }
 

@@ -12,7 +12,7 @@ export interface KeyEntry {
   unlock(password: string): KeyObject | undefined
   /** Certificates that include this private key's chain, in any order. */
   readonly certificates: readonly X509Certificate[]
-  /** Whether `certificates` also includes the certificates of other keystore entries. */
+  /** Whether the certificate list also includes those of other private keys in the keystore. */
   readonly sharesCertificates: boolean
 }
 
