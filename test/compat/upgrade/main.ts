@@ -42,3 +42,5 @@ try {
 }
 await rm(directory, { recursive: true })
 print(`\n${passed} passed, 0 failed`)
+// Exit explicitly, because a kafkajs connection to a stopped node can leave a timer running.
+process.exit(0)
