@@ -11,8 +11,8 @@ function userCacheDirectory() {
 }
 
 /**
- * Code cache directories for `runBundle`, in order of preference: next to the program at `url`, then the user's
- * cache.
+ * Directories for the V8 code cache, in order of preference: one next to the given program file, then one in the
+ * user's cache directory.
  */
 export function cacheDirectories(url) {
   const beside = fileURLToPath(new URL('code', url))

@@ -1,5 +1,5 @@
-// The container's entry point. PID 1 ignores signals that it has no handler for, and the program installs its
-// handlers only when it starts a node. Until then, these handlers exit the process.
+// The container's entry point. As PID 1 it would ignore SIGTERM and SIGINT, because Samsa installs its signal
+// handlers only when it starts a node. So this file adds handlers that exit the process until then.
 import { constants } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import v8 from 'node:v8'

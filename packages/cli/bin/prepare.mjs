@@ -50,9 +50,9 @@ function disableParallelScavenge() {
 }
 
 /**
- * In a busy broker, V8's young generation grows to 64 MB. If many objects survive, for example when thousands of
- * partitions change leaders, a garbage collection blocks the event loop for 30 ms or more. So start one when the
- * young generation is 20% full.
+ * Makes V8 start a minor garbage collection as soon as the young generation is 20% full. In a busy broker the young
+ * generation grows to 64 MB. Collecting that much blocks the event loop for 30 ms or more if many objects survive,
+ * as when thousands of partitions change leaders.
  */
 function collectYoungGenerationEarly() {
   const [command, word] = process.argv.slice(2)

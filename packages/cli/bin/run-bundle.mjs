@@ -22,9 +22,9 @@ const checksumBytes = 4
  * Runs a bundle (a CommonJS script) with the V8 code cache from the last run of the same command, and returns its
  * exports. This cuts a node's start time by a third (docs/adr/0014-compiled-code.md).
  *
- * Each command has one cache file, in the first writable directory of `cacheDirectories`, under V8's tag (version
- * and flags). The file starts with a checksum of the bundle and the code, because V8 checks only the bundle's
- * length and crashes on corrupt code. Sibling bundles that the bundle requires are run the same way.
+ * Each command has one cache file per V8 version and set of flags, in the first writable cache directory. The file
+ * starts with a checksum of the bundle and the compiled code, because V8 checks only the bundle's length and
+ * crashes on corrupt code. Other bundles that this one requires are run the same way.
  */
 export function runBundle(path, cacheDirectories, command = commandOfProcess()) {
   const load = createRequire(path)
@@ -103,8 +103,8 @@ function readIfExists(path) {
 }
 
 /**
- * Saves the V8 code cache. Returns false if the directory is not writable. If no cache directory is, the next start
- * is as slow as this one.
+ * Saves the V8 code cache. Returns false if the directory is not writable. Without a saved cache, the next start
+ * compiles the code again.
  */
 function saveCode(codePath, source, script) {
   const temporaryPath = `${codePath}.${process.pid}`

@@ -8,7 +8,7 @@ export const LOCAL_BROKER: Address = { host: 'localhost', port: PORT }
 
 /** Parses a comma-separated list of `host:port` or `host`. An IPv6 address goes in brackets. */
 export function parseAddresses(list: string, label: string): readonly Address[] {
-  // The error does not quote the value, because a password may precede the @.
+  // The error message does not repeat the address, because the text before an @ may include a password.
   if (list.includes('@')) {
     throw new UsageError(
       `${label} expects HOST:PORT, without an @. Put credentials in the --command-config file.`,

@@ -20,8 +20,8 @@ export interface CommandConfig {
 
 const CLIENT_ID_BYTES_MAX = 32_767
 /**
- * The client properties that Samsa uses. Config provider placeholders are resolved only in these, because other
- * keys may use providers that only the user's application has.
+ * Matches the client property names that Samsa uses. Config provider placeholders are resolved only in these
+ * properties, because others may name providers that only the user's application has.
  */
 const USED_KEY = /^(ssl\.|sasl\.|security\.protocol$|bootstrap\.servers$|client\.id$)/
 

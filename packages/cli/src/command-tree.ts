@@ -251,8 +251,8 @@ export const commands: readonly CommandEntry[] = [
 ]
 
 /**
- * Finds the command whose words start `argv`, and returns it with the remaining arguments; undefined if there is
- * none.
+ * Finds the command that the leading arguments name, and returns it with the remaining arguments; undefined if
+ * there is none.
  */
 export function findCommand(
   argv: readonly string[],
@@ -261,7 +261,7 @@ export function findCommand(
   return entry && { entry, rest: argv.slice(entry.words.length) }
 }
 
-/** The subcommands of `word`, such as all `topic …` commands. */
+/** The subcommands under a first word, such as all `topic …` commands. */
 export function commandGroup(word: string): readonly CommandEntry[] {
   return commands.filter(({ words }) => words.length > 1 && words[0] === word)
 }

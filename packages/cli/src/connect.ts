@@ -124,7 +124,8 @@ function describeConnectFailure(error: unknown, timeoutMs: number): string | und
       return 'the server does not speak the Kafka protocol'
     case 'CLIENT_TIMED_OUT':
     case 'NET_TIMED_OUT':
-      // A user who types `--timeout 10` probably means seconds, so show that a bare number is milliseconds.
+      // Show a short timeout with its unit, because a user who typed `--timeout 10` probably meant seconds but got
+      // milliseconds.
       return timeoutMs < 1000 ? `timed out after ${timeoutMs} ms (--timeout)` : 'timed out'
     default:
       return message.replace(/\.$/, '')

@@ -12,8 +12,8 @@ import { explainStartFailure } from './start-failure.ts'
 import { isNotFound, systemError } from './system-error.ts'
 
 /**
- * Creates a log directory and its parents, and checks that it is writable. `option` is the option or config key
- * that set the path. Rejects with `CommandError`.
+ * Creates a log directory and its parents, and checks that it is writable. Rejects with a `CommandError` that names
+ * the option or config key that set the path.
  */
 export async function createDataDirectory(path: string, option: string): Promise<void> {
   try {
@@ -60,8 +60,8 @@ async function createDirectories(path: string): Promise<void> {
 }
 
 /**
- * Whether all log directories are formatted. If so, the broker checks them itself at startup, and can start even if
- * some have failed.
+ * Whether all log directories are formatted. If they are, checking their health is left to the broker, which can
+ * start even if some have failed.
  */
 export function areFormatted({ logDirs, metadataLogDir }: StaticConfig): boolean {
   return [...logDirs, metadataLogDir].every((path) => existsSync(join(path, 'meta.properties')))

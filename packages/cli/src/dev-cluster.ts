@@ -26,8 +26,8 @@ import { explainStartFailure } from './start-failure.ts'
 
 const HOST = 'localhost'
 /**
- * Elects preferred leaders every 5 s instead of Kafka's five minutes, because after a cluster restart the node that
- * stopped last leads every partition.
+ * Runs preferred leader election every 5 s instead of Kafka's five minutes. After a cluster restart, the node that
+ * stopped last leads every partition until that election.
  */
 const BALANCE_SOON = 'leader.imbalance.check.interval.seconds=5'
 

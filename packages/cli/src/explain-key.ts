@@ -15,7 +15,7 @@ export interface FoundKeys {
 /** Searches config keys by name, with prefix matches first. Throws `CommandError` if nothing matches. */
 export function findKeys(word: string): FoundKeys {
   const keys = describedKeys()
-  // A listener-specific key has the same description as the general key.
+  // Strip a `listener.name.NAME.` prefix, because such a config key has the same description as the key without it.
   const name = word.replace(/^listener\.name\.[^.]+\./, '')
   const exact = keys.filter((key) => key.name === name)
   if (exact.length > 0) return { keys: exact, isExact: true }

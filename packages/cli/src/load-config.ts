@@ -4,8 +4,8 @@ import { loadStaticConfig, type ConfigSources, type StaticConfig } from '@samsa/
 import { CommandError } from './command-error.ts'
 
 /**
- * Loads and validates the configuration. Throws a `CommandError` with one line per error. `file` is the path given
- * with `-c`, which the last line mentions.
+ * Loads and validates the configuration. Throws a `CommandError` with one line per error, followed by a line that
+ * mentions the file given with `-c`.
  */
 export function loadConfigOrThrow(sources: ConfigSources, file: string | undefined): StaticConfig {
   const secrets = { environment: process.env, readFile: readSmallFileSync }

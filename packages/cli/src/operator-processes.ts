@@ -1,6 +1,6 @@
 import type { CommandEntry } from './frame/command.ts'
 
-/** The commands that run in Kubernetes containers that do not host a Kafka node. */
+/** Commands for the Kubernetes containers that run something other than a Kafka node, such as an operator. */
 export const operatorProcesses: readonly CommandEntry[] = [
   {
     words: ['operator', 'run'],

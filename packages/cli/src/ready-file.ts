@@ -19,8 +19,8 @@ export class ReadyFile {
   }
 
   /**
-   * Deletes the file of an earlier run and checks, before the node starts, that the path is writable. Rejects with
-   * `CommandError`.
+   * Runs before the node starts: deletes a ready file left by an earlier run and checks that the path is writable.
+   * Rejects with `CommandError`.
    */
   static async prepare(path: string): Promise<ReadyFile> {
     const file = new ReadyFile(resolve(path))
@@ -36,9 +36,9 @@ export class ReadyFile {
   }
 
   /**
-   * Writes pid, nodeId, clusterId, listeners by name, dataDirs and startupMs (since process start), plus http and
-   * tlsListeners if they apply, and bootstrap and nodes for a cluster. Uses a temporary file and a rename, so that
-   * readers never see a partial file.
+   * Writes the ready file, as JSON with pid, nodeId, clusterId, listeners by name, dataDirs and startupMs (since
+   * process start). Adds http and tlsListeners if they apply, and bootstrap and nodes for a cluster. Uses a
+   * temporary file and a rename, so that readers never see a partial file.
    */
   async write(
     node: RunningNode,

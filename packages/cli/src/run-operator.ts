@@ -70,7 +70,10 @@ function parseHttpAddress(value: string, label: string): Address {
   throw new UsageError(`${label} expects HOST:PORT or :PORT, got "${value}".`)
 }
 
-/** Also accepts the log4j levels in Strimzi's manifests: upper case, plus OFF and ALL. */
+/**
+ * Parses a log level. Also accepts the log4j levels that Strimzi's manifests use: upper-case names, plus OFF and
+ * ALL.
+ */
 function parseLogLevel(value: string, label: string): LogLevel {
   const name = value.toLowerCase().replace(/^off$/, 'fatal').replace(/^all$/, 'trace')
   const level = logLevels.find((one) => one === name)

@@ -1,8 +1,9 @@
 import { isatty } from 'node:tty'
 
 /**
- * Whether SIGHUP means that the user's terminal has closed. Node resets the ignored SIGHUP that `nohup` passes on,
- * so redirected streams are the only sign of `nohup`. On macOS and BSD, `nohup` does not redirect stdin.
+ * Whether the process is attached to a terminal, so that SIGHUP should stop it. Under `nohup` it should not, but
+ * Node.js resets the signal handling that `nohup` sets up. So `nohup` is detected by its redirected streams:
+ * stdout, stderr and, on Linux, stdin.
  */
 function isOnTerminal(): boolean {
   if (process.platform === 'win32') return true

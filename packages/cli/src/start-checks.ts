@@ -22,7 +22,10 @@ export async function findStartProblems(config: StaticConfig): Promise<StartProb
   return [...(await findDirectoryProblems(config)), ...(await findListenerProblems(config))]
 }
 
-/** Finds problems with the log directories by starting to format them and aborting just before the first write. */
+/**
+ * Finds problems with the log directories through a dry run of storage formatting, which is aborted just before the
+ * first write.
+ */
 async function findDirectoryProblems(config: StaticConfig): Promise<StartProblem[]> {
   const dryRunEnd = new Error('end of dry run')
   const prepare = async (paths: readonly string[]): Promise<void> => {

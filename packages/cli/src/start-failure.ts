@@ -54,8 +54,8 @@ export function explainStartFailure(
 }
 
 /**
- * Explains a listener host that is not local. Usually it is the address that clients use, which belongs to a router
- * or proxy.
+ * Explains why a listener cannot bind a host that does not belong to this machine. The usual mistake is to list the
+ * address that clients use, which belongs to a router or proxy.
  */
 export function explainForeignHost(
   error: NetError,

@@ -9,8 +9,8 @@ export interface StoppedDirectory {
 }
 
 /**
- * Finds the partitions in `path`, a log directory or one partition's directory, and locks the log directory. A
- * read-only caller does not create a missing lock file: without one, no node has run there.
+ * Finds the partitions under a path (a log directory or one partition's directory) and locks the log directory. For
+ * read-only access, a missing lock file is not created: its absence shows that no node has run there.
  */
 export async function lockStoppedDirectory(
   disk: Disk,

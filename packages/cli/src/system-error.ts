@@ -14,13 +14,16 @@ const reasons: ReadonlyMap<string, string> = new Map([
   ['ENOSPC', 'the disk is full'],
 ])
 
-/** Wraps a file system error. `what` is the failed action with its path, and `remedy` is advice for the user. */
+/**
+ * Converts a file system error to a `CommandError` that gives the failed action, the reason and advice for the
+ * user.
+ */
 export function systemError(error: unknown, what: string, remedy: string): CommandError {
   const reason = describeSystemError(error, 'its directory does not exist')
   return new CommandError(`${what}: ${reason}. ${remedy}`, { cause: error })
 }
 
-/** A readable reason for a file system error. `missing` is the text to use for ENOENT. */
+/** A readable reason for a file system error. The caller supplies the text for ENOENT. */
 export function describeSystemError(error: unknown, missing: string): string {
   const { code = '', message } = error as NodeJS.ErrnoException
   return code === 'ENOENT' ? missing : (reasons.get(code) ?? message)

@@ -43,7 +43,7 @@ function factsIn(dump: string): string[] {
     )
 }
 
-/** kafka-dump-log prints one entry for an empty index. */
+/** Detects the dump of an empty index file, for which kafka-dump-log still prints one zero entry. */
 function isEmptyIndex(path: string, lines: readonly string[]): boolean {
   return path.endsWith('index') && lines.length === 1 && /(position|timestamp): 0/.test(lines[0]!)
 }

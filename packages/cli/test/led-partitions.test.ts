@@ -13,8 +13,8 @@ afterEach(() => {
 const partitions = [0, 1, 2].map((partition) => ({ topic: 't', partition }))
 
 /**
- * Finds the readable and the leaderless partitions of a topic whose leader IDs are `now` at first and `later` on a
- * retry.
+ * Finds a topic's readable and leaderless partitions. The arguments are the leader IDs in the first and the second
+ * metadata response.
  */
 async function readOf(now: readonly number[], later: readonly number[]) {
   const described = (leaders: readonly number[]): TopicDescription =>

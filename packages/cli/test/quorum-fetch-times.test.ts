@@ -12,8 +12,8 @@ const replica = (replicaId: number, directory: string, lastFetchTimestamp: numbe
 })
 
 /**
- * A quorum description in which node 2 last fetched with its old directory ID at 8900 ms, and with its new one at
- * `newMs`.
+ * Builds a quorum description that lists node 2 under its old directory ID, last fetching at 8900 ms. If a second
+ * time is given, node 2 also appears under a new directory ID, last fetching then.
  */
 function quorumAt(nowMs: number, newMs?: number): QuorumDescription {
   const observers = [

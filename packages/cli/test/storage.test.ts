@@ -42,7 +42,7 @@ test('storage format and storage info print text and JSON', async () => {
   })
 })
 
-/** Writes the properties of a new node with these controller.quorum.bootstrap.servers. */
+/** Writes a new node's properties file with the given controller.quorum.bootstrap.servers, and returns its path. */
 function fileWith(servers: string): string {
   const own = mkdtempSync(join(folder, 'node-'))
   const file = join(own, 'server.properties')

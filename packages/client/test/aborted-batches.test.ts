@@ -11,7 +11,10 @@ import { AbortedBatches } from '../src/consumer/aborted-batches.ts'
 const tools = { checksum: createChecksum(), compression: createCompression() }
 const record = { key: null, value: null, timestamp: 0 }
 
-/** A one-record batch: `+7` is in a transaction of producer 7, `7` is outside one, `c7` commits and `a7` aborts. */
+/**
+ * Builds a one-record batch from a shorthand: `+7` is a transactional record of producer 7, `7` a non-transactional
+ * one, `c7` a commit marker and `a7` an abort marker.
+ */
 function batchAt(baseOffset: number, what: string): BatchView {
   const producerId = Number(what.slice(-1))
   const fields = { baseOffset, producerId, producerEpoch: 0 }

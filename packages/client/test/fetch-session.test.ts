@@ -22,7 +22,7 @@ const named = ({ topics }: SessionRequest): string[] =>
 const forgotten = ({ forgottenTopicsData }: SessionRequest): string[] =>
   forgottenTopicsData.flatMap(({ topic, partitions }) => partitions.map((one) => `${topic}-${one}`))
 
-/** Models the broker's side of the session: the partitions that it would fetch. */
+/** Models the broker's side of a fetch session: the partitions that the broker would read. */
 class BrokerSession {
   readonly offsets: Map<string, number> = new Map()
 

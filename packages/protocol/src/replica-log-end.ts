@@ -14,9 +14,9 @@ export interface ReplicaLogEnd {
 }
 
 /**
- * The replicas with the highest last leader epoch and, among those, the highest log end offset; in the given
- * order, intact ones first. A log without epochs (emptied by retention, or with a lost epoch checkpoint) can
- * only be compared by its end offset.
+ * Selects the most complete replicas: those with the highest last leader epoch and, among them, the highest log end
+ * offset. A log without epochs (emptied by retention, or with a lost epoch checkpoint) is compared by its end
+ * offset alone. Replicas that are known to have lost records come last; otherwise the input order is kept.
  */
 export function mostCompleteReplicas<Replica extends { readonly log: ReplicaLogEnd | undefined }>(
   replicas: readonly Replica[],

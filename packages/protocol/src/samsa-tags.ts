@@ -27,7 +27,7 @@ export interface SamsaTag<Value> {
   decode(fields: TaggedFields): Value | undefined
 }
 
-/** The log of a replica whose partition has no leader. It cannot change before the next leader epoch. */
+/** Where a replica's log ends while its partition has no leader. That cannot change before the next leader epoch. */
 export interface LeaderlessLog extends ReplicaLogEnd {
   readonly topicId: Uuid
   readonly partition: number
@@ -43,7 +43,7 @@ export interface KeptTruncation {
   /** The log end offset before the truncation. */
   readonly endOffset: Offset
   readonly timeMs: number
-  /** The file on the broker that has the removed records; empty if none could be written. */
+  /** Path of the file in which the broker saved the truncated records; empty if it could not write one. */
   readonly path: string
 }
 

@@ -1,6 +1,6 @@
-// The root package's `prepare` and `prepack` script. It builds the package when npm or pnpm installs the repository
-// from git. pnpm also runs `prepare` after every install in a checkout, where no package is needed; for a git
-// dependency it runs `prepack` too.
+// Builds the package when npm or pnpm installs Samsa from git. This is the root package's `prepare` and `prepack`
+// script. Under pnpm it acts only as `prepack`, because pnpm also runs `prepare` after every install in a checkout,
+// where no package is needed.
 import { spawnSync } from 'node:child_process'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -9,8 +9,8 @@ export function toOverrides(configs: Configs): readonly string[] {
 }
 
 /**
- * Loads and validates the configuration, and throws one error that lists all problems. An unknown key in `configs`
- * is an error too, because a programmer can fix it.
+ * Loads and validates the configuration, and throws one error that lists all problems. An unknown key in the
+ * `configs` option is an error rather than a warning, because it comes from the caller's own code.
  */
 export function loadEmbeddedConfig(propertiesText: string, configs: Configs): StaticConfig {
   const secrets = { environment: process.env, readFile: readSmallFileSync }

@@ -232,7 +232,10 @@ export interface TestKafka {
   /** Reads a topic from the beginning. The records are sorted by partition, then by offset. */
   read(topic: string, options?: ReadOptions): Promise<readonly KafkaRecord[]>
 
-  /** Resolves with the members once the group is stable with `members` members (by default, at least one). */
+  /**
+   * Waits until the group is stable and has the given number of members (by default, at least one). Resolves with
+   * those members.
+   */
   waitForGroup(
     groupId: string,
     options?: WaitOptions & { readonly members?: number | undefined },

@@ -6,7 +6,7 @@ type Call = (...args: unknown[]) => unknown
 interface Rule {
   readonly operations: readonly Operation[]
   readonly path: RegExp
-  /** Runs in place of a disk call that matches this rule. */
+  /** Runs instead of a disk call whose operation and path match. */
   apply(name: Operation, path: string, call: () => unknown, args: readonly unknown[]): unknown
 }
 
@@ -14,7 +14,7 @@ interface Rule {
 export interface HeldCalls {
   /** File paths of the blocked disk calls. */
   readonly paths: ReadonlySet<string>
-  /** Stops blocking new calls; those already blocked keep waiting. */
+  /** Stops blocking new disk calls; those already blocked keep waiting. */
   close(): void
   /** Resumes the blocked calls and stops blocking new ones. */
   release(): void
@@ -49,7 +49,7 @@ export class FailingDisk {
     })
   }
 
-  /** Fails matching calls until the returned function is called. */
+  /** Makes the given disk operations fail on matching paths, until the returned function is called. */
   fail(operations: readonly Operation[], path: RegExp, code: DiskFailure = 'DISK_IO'): () => void {
     return this.#add({
       operations,

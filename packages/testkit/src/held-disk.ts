@@ -7,7 +7,10 @@ import type { Disk, DiskDone, FileDescriptor, OpenMode, SyncClass } from '@samsa
  */
 export class HeldDisk {
   readonly disk: Disk
-  /** Log of operations, such as `sync quorum …`, `rename … …` and `syncDirectory …`, with base names only. */
+  /**
+   * A log of the disk calls so far, such as `sync FILE`, `rename FROM TO` and `syncDirectory DIR`. Paths are
+   * shortened to their base names.
+   */
   readonly events: string[]
   isHolding: boolean
   isSyncFailing: boolean
@@ -50,7 +53,7 @@ export class HeldDisk {
     return this.#held.length
   }
 
-  /** Resumes the blocked syncs and stops blocking new ones. */
+  /** Resumes the blocked disk syncs and stops blocking new ones. */
   release(): void {
     this.isHolding = false
     const held = this.#held

@@ -12,8 +12,8 @@ import { realWorld, worldInMemory } from './support/worlds.ts'
 
 const workerUrl = new URL('./support/compute-worker.ts', import.meta.url)
 /**
- * Skip the unread-data case: a paused Node.js stream still reads from the OS, so the kernel sees no unread data and
- * sends no reset.
+ * Skip the test that closes a socket with unread data. A paused Node.js stream still reads from the OS, so the
+ * kernel sees no unread data and sends no reset.
  */
 const streamLifecycleCases = netLifecycleCases.filter(
   ({ promise }) => !promise.includes('with unread data'),

@@ -155,7 +155,7 @@ test.each([
     try {
       void call()
     } catch {
-      // Swallow the error on purpose: the simulation must fail anyway.
+      // Swallow the error on purpose: the test checks that the simulation run fails even then.
     }
   }
   clock.setTimer(1, () => void hides())

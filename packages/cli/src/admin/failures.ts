@@ -31,7 +31,7 @@ const reasons: Readonly<Record<string, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: 'the topic or partition does not exist',
 }
 
-/** Formats a failure: `what` failed, the reason, Kafka's error name, and advice. */
+/** Formats a failure message: the action that failed, the reason, Kafka's error name, and advice. */
 export function formatFailure(what: string, error: ClientError): string {
   if (!isErrorResponse(error)) return `${what}: ${error.message}`
   const { errorName } = error

@@ -9,7 +9,10 @@ import type {
 import { formatCount, formatSize } from '../frame/text.ts'
 import { leaderTimeMs } from './quorum-fetch-times.ts'
 
-/** A file system with a smaller share of free space is reported as nearly full: one segment can take 1 GiB. */
+/**
+ * A file system is reported as nearly full when less than this fraction of it is free. The margin is needed because
+ * a single log segment can take 1 GiB.
+ */
 const FREE_SHARE_MIN = 0.05
 /** The maximum number of partition names in one problem message. */
 const NAMES_MAX = 3
@@ -51,7 +54,7 @@ export interface Truncation {
   /** The log end offset before the truncation. */
   readonly endOffset: number
   readonly timeMs: number
-  /** The file on the broker that holds the removed records; empty if it could not be written. */
+  /** Path of the file in which the broker saved the truncated records; empty if it could not write one. */
   readonly path: string
 }
 

@@ -6,7 +6,10 @@ const POLL_MS = 100
 /** How long a broker's metadata may lag behind a broker start, a broker stop or a reassignment. */
 export const METADATA_LAG_MS_MAX = 2000
 
-/** Repeats `check` until it returns no error message. After `msMax`, throws the last message as a `CommandError`. */
+/**
+ * Repeats a check until it returns no error message. When the time limit passes, throws the last message as a
+ * `CommandError`.
+ */
 export async function pollUntil(
   msMax: number,
   check: () => Promise<string | undefined>,

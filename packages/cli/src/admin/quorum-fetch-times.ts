@@ -10,16 +10,16 @@ export function leaderTimeMs({ voters }: QuorumDescription): number {
 
 /**
  * Finds the KRaft voter or observer with this ID that has fetched between two DescribeQuorum responses. One
- * response is not enough: after a disk replacement, the KRaft leader keeps listing the node's old directory for
- * minutes, at first with the most recent fetch time.
+ * response is not enough after a disk replacement: the KRaft leader lists the node under its old directory ID too
+ * for minutes, and at first that entry has the more recent fetch time.
  */
 export function findReplicaFetchedSince(
   before: QuorumDescription,
   now: QuorumDescription,
   replicaId: number,
 ): QuorumReplica | undefined {
-  // If the KRaft leader has changed, accept any fetch time: the new leader has a different clock, and only knows of
-  // fetches made after the first DescribeQuorum response.
+  // If the KRaft leader has changed, any fetch time is recent enough: the new leader only knows of fetches made
+  // after the first DescribeQuorum response. Its clock is not comparable with the old leader's anyway.
   const sinceMs = before.leaderEpoch === now.leaderEpoch ? leaderTimeMs(before) : 0
   return [...now.voters, ...now.observers].find(
     (it) => it.replicaId === replicaId && it.lastFetchTimestamp > sinceMs,

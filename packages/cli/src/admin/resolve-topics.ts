@@ -16,7 +16,10 @@ export const regexOption: Option<boolean> = flag({
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 
-/** Resolves topic names or patterns to topics. A topic that does not exist is added to `failures`. */
+/**
+ * Resolves topic names or patterns to topics. A topic that does not exist is recorded as a failure, and the others
+ * are still returned.
+ */
 export async function resolveTopics(
   admin: Admin,
   names: readonly string[],

@@ -5,12 +5,12 @@ import { createStallReporter } from '../stall-reporter.ts'
 import { withRemedy } from './failures.ts'
 
 /**
- * A broker that has not responded is reported only after this long, because a request for hundreds of topics can be
- * slow.
+ * How long to wait for a response before warning the user that a broker is slow. It is long because a request for
+ * hundreds of topics can take a while.
  */
 const SLOW_MS = 10_000
 
-/** Runs `task` with an admin client for the cluster that the options specify. */
+/** Passes the callback an admin client for the cluster that the command-line options specify. */
 export async function withAdmin<Value>(
   terminal: Terminal,
   options: ConnectionArgs,

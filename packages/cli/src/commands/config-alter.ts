@@ -75,7 +75,10 @@ export const configAlterCommand: Command = command({
   },
 })
 
-/** As in DescribeConfigs, an unknown key counts as a secret: it may belong to a plugin. */
+/**
+ * Replaces the values of sensitive broker configs with `[hidden]`. As in DescribeConfigs, an unknown key counts as
+ * sensitive, because it may belong to a plugin.
+ */
 async function hideSecrets(set: Readonly<Record<string, string>>): Promise<Record<string, string>> {
   const { findBrokerKey } = await import('@samsa/broker')
   return Object.fromEntries(

@@ -291,7 +291,10 @@ function assumeAllLed(partitions: readonly TopicPartition[]): LedPartitions {
   return { led: partitions, leaderless: [] }
 }
 
-/** Assigns `partitions` or, if `topics` is not empty, all partitions of those topics, including ones added later. */
+/**
+ * Assigns the given partitions to the consumer. If topics are given, assigns all their partitions instead,
+ * including ones added later.
+ */
 async function assignAll(
   consumer: Consumer,
   topics: readonly string[],

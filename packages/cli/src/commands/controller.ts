@@ -117,8 +117,8 @@ function checkVoterRemoval(quorum: QuorumDescription, replicaId: number): string
 }
 
 /**
- * Applies a voter change and returns the voter IDs. If a response is lost, the retry is rejected, so an error is
- * ignored if the quorum has the intended voters.
+ * Adds or removes a KRaft voter and returns the resulting voter IDs. An error is ignored if the quorum already has
+ * the intended voters: after a lost response, the retry is rejected even though the change succeeded.
  */
 async function changeVoters(
   admin: Admin,

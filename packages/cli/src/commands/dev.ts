@@ -89,7 +89,7 @@ without TLS or authentication.`,
     const logDir = resolve(options.data)
     const { brokers, port: clientPort } = options
     checkClusterDirectory(logDir, brokers)
-    // With `--port 0` many nodes may run side by side, so the HTTP port must be a free one too.
+    // With `--port 0` many nodes may run side by side, so let the OS pick a free HTTP port too.
     const httpPort = clientPort === 0 ? 0 : HTTP_PORT
     const security = await prepareSecurity(options, logDir)
     if (brokers > 1)
@@ -208,8 +208,8 @@ function connectionOption(
 }
 
 /**
- * In another directory npx would fetch the package from a registry, where the name may belong to a different
- * package.
+ * Unless Samsa is on the PATH, the suggested commands must be run in the current directory. Elsewhere npx would
+ * download a package named `samsa`, which may be a different one.
  */
 function tryHeading(samsa: string): string {
   return `Try this in another terminal${samsa === 'samsa' ? '' : ', in this directory'}:`

@@ -113,7 +113,7 @@ async function dumpOne(
       await dump.close()
     }
   } catch (error) {
-    // Return the error instead of throwing, so that the remaining files are still printed.
+    // Return the error instead of throwing, so that the remaining log files are still dumped.
     if (error instanceof BrokerError && !(error instanceof UsageError)) return error.message
     throw error
   }

@@ -179,7 +179,10 @@ function formatResets(moves: readonly PlannedReset[]): string {
   return table(['TOPIC', 'PARTITION', 'BEFORE', 'NEW-OFFSET'], rows)
 }
 
-/** Whether to apply the reset. Kafka's tool changes nothing without `--execute`, and scripts rely on that. */
+/**
+ * Decides whether to apply the offset reset, asking the user if necessary. A script must confirm explicitly,
+ * because Kafka's tool changes nothing without `--execute` and scripts rely on that.
+ */
 async function shouldApply(
   terminal: Terminal,
   moves: readonly PlannedReset[],

@@ -74,7 +74,10 @@ start the node, which then replicates the partition from the leader.`,
   },
 })
 
-/** Verifies the partitions and, if confirmed, repairs them. `damaged` names all partitions that can be repaired. */
+/**
+ * Verifies the partitions' logs and repairs them if the user has confirmed. The result lists every repairable
+ * partition in `damaged`.
+ */
 async function repair(
   doors: NodeDoors,
   partitions: FoundPartitions,

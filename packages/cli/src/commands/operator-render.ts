@@ -46,7 +46,8 @@ resource is rejected.`,
     }
     const { objects, remarks, errors } = install.render(sources, options)
     const manifests = install.manifestsText(objects)
-    // Piped output is printed as bytes, unescaped: escaping would change plain YAML values for kubectl.
+    // When stdout is piped, print the YAML as bytes so that no characters are escaped. Escaping would change the
+    // values that kubectl reads.
     await terminal.print(terminal.columns === undefined ? Buffer.from(manifests) : manifests)
     for (const remark of remarks) terminal.printMessage(escapeUnprintable(remark))
     if (errors.length > 0) throw new CommandError(errors.map(escapeUnprintable).join('\n'))

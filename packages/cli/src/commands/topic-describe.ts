@@ -135,7 +135,10 @@ async function describe(
   })
 }
 
-/** Formats a topic's description. `count` is its total number of partitions; `partitions` may be a filtered subset. */
+/**
+ * Formats a topic's description. The total partition count is passed separately, because the listed partitions may
+ * be a filtered subset.
+ */
 function topicText(
   { name, topicId, configs, setConfigs, partitions }: Described,
   count: number,

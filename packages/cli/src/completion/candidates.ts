@@ -13,7 +13,7 @@ export interface CompletionCandidate {
 export type Candidates = readonly CompletionCandidate[] | 'file' | 'folder'
 
 /**
- * Finds the shell completions for `words`, the arguments after `samsa`. The last word ends at the cursor and may be
+ * Finds the shell completions for the arguments typed after `samsa`. The last one ends at the cursor and may be
  * empty.
  */
 export async function findCandidates(

@@ -40,8 +40,8 @@ export async function complete(argv: readonly string[], terminal: Terminal): Pro
 }
 
 /**
- * Length of the prefix that bash keeps: it treats the text after `=` or `:` as a separate word and replaces only
- * that.
+ * How many leading characters of the current word to omit from bash completions. Bash starts a new word after `=`
+ * or `:` and replaces only that part.
  */
 function keptLength(current: string, breaks: string): number {
   const marks = ['=', ':'].filter((mark) => breaks.includes(mark))

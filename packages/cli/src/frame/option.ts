@@ -30,7 +30,7 @@ export interface Option<Value> extends OptionSpec {
   readonly kind: 'flag' | 'one' | 'many'
   /** The valid values, if they are a fixed list. */
   readonly choices?: readonly string[]
-  /** Parses the option's values from the command line. `label` is the option's name for error messages. */
+  /** Parses the option's values from the command line. The label names the option in error messages. */
   read(texts: readonly string[], label: string): Value
 }
 
@@ -105,7 +105,10 @@ export function oneOf<Choice extends string, const Spec extends OptionSpec>(
   return valued(spec, parse, choices)
 }
 
-/** An integer option from `min` to `max`. `what` describes the expected value in the error message. */
+/**
+ * An integer option with a minimum and a maximum. The caller supplies a description of the expected value for the
+ * error message.
+ */
 export function integer<const Spec extends OptionSpec>(
   spec: Spec,
   min: number,

@@ -13,7 +13,7 @@ export const outputOption: { readonly output: Option<'text' | 'json'> } = {
   }),
 }
 
-/** Prints `value` in the format that `-o` selects. `text` renders the human-readable form. */
+/** Prints a result in the format that `-o` selects. The callback renders the human-readable form. */
 export async function show<Value>(
   terminal: Terminal,
   output: 'text' | 'json',

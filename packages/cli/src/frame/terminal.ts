@@ -2,8 +2,8 @@ import { describeSystemError } from '../system-error.ts'
 import { ExitCode } from './exit-code.ts'
 
 /**
- * Why a command should stop: it was interrupted, or its output is `unread` because the reader of stdout has closed
- * the pipe.
+ * Why a command should stop early: `interrupted` by a signal, or `unread` because the program reading its stdout
+ * has closed the pipe.
  */
 export type StopReason = 'interrupted' | 'unread'
 
@@ -77,7 +77,7 @@ export function processTerminal(): Terminal {
       )
       await Promise.race([prompted, closed])
       reader.close()
-      // Ctrl-C and Ctrl-D count as an empty reply. End the prompt's line for them.
+      // Ctrl-C and Ctrl-D count as an empty reply. Neither echoes a newline, so print one.
       if (reply === undefined) stderr.write('\n')
       return reply ?? ''
     },

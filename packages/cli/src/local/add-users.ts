@@ -8,9 +8,9 @@ const SPREAD_MS_MAX = 30_000
 const POLL_MS = 5
 
 /**
- * Creates the users' SCRAM credentials and waits until every node has them, because clients do not retry a failed
- * authentication. This cannot be done by formatting, as the data directory may already exist. `nodes` are the
- * addresses of the plaintext listeners.
+ * Creates the users' SCRAM credentials through the nodes' plaintext listeners. Waits until every node has them,
+ * because clients do not retry a failed authentication. Storage formatting cannot add the credentials instead,
+ * because the data directory may already be formatted.
  */
 export async function addUsers(
   { clients }: LocalSecurity,
@@ -27,8 +27,8 @@ export async function addUsers(
       .filter(({ user }) => clients.has(user))
       .map(({ iterations }) => iterations)
   try {
-    // Brokers reveal only a SCRAM credential's iteration count. Choose a count that differs from the existing ones,
-    // to detect when a broker has the new credentials.
+    // The iteration count is all that brokers reveal about a SCRAM credential. Use a count that no existing
+    // credential has, so that it shows when a broker has received the new credentials.
     const earlier = await iterationsAt(writer)
     let iterations = SCRAM_ITERATIONS_MIN
     while (earlier.includes(iterations)) iterations++

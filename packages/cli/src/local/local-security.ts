@@ -15,8 +15,8 @@ const HOSTS = ['localhost', '127.0.0.1', '::1']
 export interface LocalSecurityOptions {
   readonly tls: boolean | 'mutual'
   /**
-   * The SASL mechanism to put in the generated client settings; the listener offers all three. SASL is always
-   * enabled if a user has no client certificate.
+   * The SASL mechanism to put in the generated client settings. The listener itself offers PLAIN and both SCRAM
+   * mechanisms. SASL is always enabled if a user has no client certificate.
    */
   readonly sasl: boolean | PasswordMechanism
   /** Passwords by user name; a missing password is generated. If the map is empty, the only user is `admin`. */
@@ -110,8 +110,8 @@ export class LocalSecurity {
       }),
       ...(acls && {
         'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-        // The nodes connect to each other as ANONYMOUS, so it must be a super user. Clients of the secured listener
-        // never get that principal.
+        // The nodes connect to each other as the principal ANONYMOUS, so it must be a super user. Clients that
+        // connect through the TLS or SASL listener never get that principal.
         'super.users': `User:ANONYMOUS;User:${names[0]}`,
       }),
     }

@@ -38,8 +38,8 @@ export async function planRound(
   let placement!: ClusterPlacement
   await pollUntil(METADATA_LAG_MS_MAX, async () => {
     placement = await readPlacement(admin)
-    // Check the broker IDs only in the first planning round. An unregistered broker is known only through its
-    // replicas, so once those have moved it would look unknown.
+    // Validate the broker IDs from the command line only before any replica has moved. An unregistered broker
+    // appears only in replica lists, so it would be rejected as unknown once it has been emptied.
     return moved.size === 0 ? checkBrokers(change, placement) : undefined
   })
   const { leaving, joining } = change

@@ -7,7 +7,10 @@ import { formatCount, formatSize } from '../frame/text.ts'
 import { fetchReplicaSizes } from './read-placement.ts'
 import { newReplicas, toConfigDeletions, throttleChanges } from './throttle-changes.ts'
 
-/** Limits concurrent reassignments: each one adds temporary replicas, and Ctrl-C discards the data copied so far. */
+/**
+ * The maximum number of concurrent reassignments. It is limited because each one adds temporary replicas, and
+ * because Ctrl-C discards the data that unfinished ones have copied.
+ */
 const CONCURRENT_REASSIGNMENTS_MAX = 100
 const POLL_MS = 100
 const PROGRESS_MS = 5000
@@ -45,7 +48,7 @@ export class Reassigner {
     this.#reportedAtMs = performance.now()
   }
 
-  /** Resolves with the reassignments that finished. Failures of the others are added to `failures`. */
+  /** Runs the reassignments and resolves with those that finished. The others are recorded as failures. */
   async run(): Promise<readonly SizedReassignment[]> {
     const { terminal, failures } = this.#options
     const unwatch = terminal.onStop(() => void (this.#isInterrupted = true))
@@ -103,7 +106,7 @@ export class Reassigner {
     const unfinished = await this.#waitFor(begun)
     if (unfinished.length > 0) await this.#cancel(unfinished)
     const ended = begun.filter((move) => !unfinished.includes(move))
-    // If this preferred leader election fails, the controller runs its own within
+    // The election's result is ignored: if it fails, the controller elects the preferred leaders itself within
     // `leader.imbalance.check.interval.seconds`.
     if (ended.length > 0) await admin.electPreferredLeaders(ended)
   }

@@ -8,8 +8,8 @@ export const newReplicas = ({ replicas, from }: PlannedReassignment): readonly n
   replicas.filter((id) => !from.includes(id))
 
 /**
- * The configs that throttle these reassignments (KIP-73): any old replica may be the leader, and the new ones are
- * followers.
+ * Builds the replication throttle configs for these reassignments (KIP-73). Existing replicas are throttled as
+ * leaders, because any of them may lead, and new replicas as followers.
  */
 export function throttleChanges(
   moves: readonly PlannedReassignment[],

@@ -18,8 +18,8 @@ const BINARY_LENGTH_BYTES = 4
 type Draft = { -readonly [Name in keyof ProducerRecord]: ProducerRecord[Name] }
 
 /**
- * Parses what `samsa consume -f` writes with the same format. A field ends at the literal text after its token, or
- * after the number of bytes given by a preceding length field.
+ * Parses records by a format string, reversing what `samsa consume -f` prints. A field ends at the literal text
+ * that follows it in the format string, or after the number of bytes given by a preceding length field.
  */
 export class FormatReader implements RecordReader {
   readonly #parts: readonly FormatPart[]
@@ -27,7 +27,7 @@ export class FormatReader implements RecordReader {
   readonly #common: CommonFields
   readonly #readNull: ReadNull
   readonly #input: InputBuffer
-  /** The parser, as a generator that yields whenever it needs more bytes. */
+  /** The input parser, as a generator that yields whenever it needs more bytes. */
   readonly #reading: Generator<void, void>
   #records: ProducerRecord[]
   #isEnd: boolean
@@ -72,8 +72,8 @@ export class FormatReader implements RecordReader {
         if (this.#isEnd) return
         yield
       }
-      // Keep these two statements separate: each chunk that arrives while the record is being parsed replaces the
-      // `#records` array.
+      // Do not merge these two statements: `#records` is replaced whenever parsing pauses for more input, so it
+      // must be read after parsing ends.
       const record = yield* this.#readOne()
       this.#records.push(record)
     }
@@ -116,8 +116,8 @@ export class FormatReader implements RecordReader {
   }
 
   /**
-   * Consumes the input up to and including the delimiter `text`, and returns the bytes before it. The format
-   * string's last field may also be ended by the end of the input.
+   * Consumes the input up to and including a delimiter, and returns the bytes before it. For the format string's
+   * last field, the end of the input also counts as a delimiter.
    */
   *#until(text: Uint8Array | undefined, isLast: boolean): Generator<void, Uint8Array> {
     const input = this.#input
@@ -179,8 +179,8 @@ export class FormatReader implements RecordReader {
 }
 
 /**
- * Checks that the end of every field in a format string can be found: by literal text after it, a length field
- * before it, or the end of the input.
+ * Checks that a parser can find where each field of a format string ends. A field must be followed by literal text,
+ * have its length given by an earlier field, or run to the end of the input.
  */
 function ensureReadable(parts: readonly FormatPart[], label: string): void {
   const sized = new Set<FormatField>()

@@ -68,7 +68,8 @@ export function parseFormat(text: string, label: string): readonly FormatPart[] 
   }
   for (let at = 0; at < text.length; at++) {
     if (text[at] === '\\') {
-      // Copy both characters, so that an escaped backslash does not escape the next character.
+      // Copy a backslash together with the next character, so that the second backslash of `\\` does not start
+      // another escape.
       plain += text.slice(at, at + 2)
       at++
     } else if (text[at] !== '%') plain += text[at]
@@ -115,7 +116,10 @@ function headerParts(text: string, label: string): readonly FormatPart[] {
   throw new UsageError(`${label}: %h{…} supports only a header's %k and %v and their lengths.`)
 }
 
-/** Returns the text inside the braces that open at `start`, which may be nested; undefined if none opens there. */
+/**
+ * Returns the text between the opening brace at the given position and its matching closing brace; undefined if
+ * there is no opening brace there.
+ */
 function bracesAt(text: string, start: number, label: string): string | undefined {
   if (text[start] !== '{') return undefined
   let depth = 0

@@ -42,7 +42,7 @@ export class InputBuffer {
     this.#end += chunk.length
   }
 
-  /** The position of `piece` at or after `from`; -1 if it is absent or still incomplete. */
+  /** Searches the buffered input for a byte sequence. Returns its position, or -1 if it has not arrived in full. */
   indexOf(piece: Uint8Array, from: number = 0): number {
     const at = this.#bytes.subarray(0, this.#end).indexOf(piece, this.#start + from)
     return at < 0 ? -1 : at - this.#start

@@ -16,7 +16,10 @@ export interface InputBatch {
   readonly error?: CommandError
 }
 
-/** Parses an input stream with `reader`. `where` is a prefix for the record labels in error messages. */
+/**
+ * Parses an input stream into records. The `where` argument prefixes a record's label (such as `line 3`) in error
+ * messages.
+ */
 export async function* parseRecords(
   chunks: AsyncIterable<Uint8Array>,
   reader: RecordReader,

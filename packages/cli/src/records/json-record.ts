@@ -122,8 +122,8 @@ function reviveTimestamp(
 }
 
 /**
- * Whether a key or value is JSON other than a string, null or `{"base64": "…"}`. Such a value is sent as compact
- * JSON.
+ * Whether a key or value in JSON input must be serialized before it is sent. That applies to anything but a string,
+ * null or `{"base64": "…"}`.
  */
 function needsSerializing(value: unknown): boolean {
   return value !== undefined && value !== null && typeof value !== 'string' && !isBase64(value)

@@ -72,7 +72,10 @@ export function openInput(
   return remedy === undefined ? batches : warnOfCrlf(batches, remedy, terminal)
 }
 
-/** Advice for input with CRLF line endings. Undefined unless the record delimiter is a bare line feed. */
+/**
+ * Suggests how to change the command line for input with CRLF line endings. Returns undefined unless the record
+ * delimiter is a bare line feed.
+ */
 function crlfRemedy({ delimiter, format }: InputArgs): string | undefined {
   if (format === undefined) return /^(\\n|\n)$/.test(delimiter) ? 'add -D "\\r\\n"' : undefined
   return /%[kvs](\\n|\n)$/.test(format) ? 'end --format with \\r\\n' : undefined

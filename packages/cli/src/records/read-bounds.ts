@@ -16,7 +16,8 @@ export async function seekTo(
   partitions: readonly TopicPartition[],
   from: ReadPosition,
 ): Promise<void> {
-  // `beginning` and `end` need no seek, because the consumer's offset reset policy already starts there.
+  // Reading from the beginning or the end needs no seek, because the consumer's offset reset policy already starts
+  // there.
   if (from.kind === 'beginning' || from.kind === 'end') return
   const [starts, ends, offsets] = await Promise.all([
     consumer.beginningOffsets(partitions),
@@ -47,14 +48,17 @@ export class EndOffsets {
     this.#knownAtMs = bounds.until?.kind === 'time' ? bounds.until.timestampMs : 0
   }
 
-  /** Looks up the end offsets that are still unknown. Call it repeatedly, as a future time cannot be resolved yet. */
+  /**
+   * Looks up the offset at which to stop reading, for partitions where it is still unknown. Call it repeatedly,
+   * because an `--until` time in the future has no offset yet.
+   */
   async find(partitions: readonly TopicPartition[]): Promise<void> {
     const { until, endsAtEnd } = this.#bounds
     const unknown = partitions.filter((partition) => !this.#offsets.has(partitionNameOf(partition)))
     if (unknown.length === 0 || (until === undefined && !endsAtEnd)) return
     // The offsets for a future `--until` time are normally looked up once that time has passed. If the command also
-    // stops at the current log end, look them up now: record timestamps can be ahead of the clock, by years if they
-    // are in nanoseconds.
+    // stops at the current log end, look them up now, because existing records may already have later timestamps
+    // (for example, in nanoseconds).
     const isKnown = until !== undefined && (endsAtEnd || Date.now() >= this.#knownAtMs)
     if (!isKnown && !endsAtEnd) return
     const [ends, wanted] = await Promise.all([
@@ -63,8 +67,8 @@ export class EndOffsets {
     ])
     for (const [index, partition] of unknown.entries()) {
       const [end, offset] = [ends[index]!, wanted?.[index] ?? Number.POSITIVE_INFINITY]
-      // An end offset beyond the log end makes the command wait for new records, unless it must stop at the current
-      // end.
+      // If the `--until` offset is beyond the log end, the command waits for new records, unless the user also
+      // asked it to stop at the log end.
       this.#offsets.set(partitionNameOf(partition), endsAtEnd ? Math.min(end, offset) : offset)
     }
   }
@@ -75,8 +79,8 @@ export class EndOffsets {
   }
 
   /**
-   * Whether every partition has been read up to its end offset. Always false if reading has no end, even with no
-   * partitions, because the group may assign some later.
+   * Whether every partition has been read up to the offset at which reading should stop. Always false if the
+   * command reads indefinitely. That includes having no partitions yet, because the group may assign some later.
    */
   areReached(partitions: readonly TopicPartition[]): boolean {
     const { until, endsAtEnd } = this.#bounds

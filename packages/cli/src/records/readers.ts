@@ -12,9 +12,12 @@ export type CommonFields = Omit<ProducerRecord, 'value'>
 export interface RecordReader {
   /** A label for the record with this 1-based number in error messages, such as `line 3`. */
   nameOf(number: number): string
-  /** Appends the records that end in this chunk to `records`. Throws `RecordInputError` at the first invalid one. */
+  /**
+   * Appends the records that end in this input chunk to the given array. Throws `RecordInputError` at the first
+   * invalid one.
+   */
   push(chunk: Uint8Array, records: ProducerRecord[]): void
-  /** Ends the input. Appends the last record to `records` if it had no trailing delimiter. */
+  /** Ends the input, and appends the last record to the given array if it had no trailing delimiter. */
   end(records: ProducerRecord[]): void
 }
 
@@ -32,7 +35,10 @@ export class DelimitedReader implements RecordReader {
   readonly #delimiter: Uint8Array
   readonly #parse: ParsePiece
   readonly #input: InputBuffer
-  /** For each skipped input line, the number of records before it. Used to compute line numbers. */
+  /**
+   * For each skipped input line, the number of records before it. Used to convert a record's number to its line
+   * number in error messages.
+   */
   readonly #skipped: number[]
   #recordsCount: number
 
@@ -106,8 +112,8 @@ export function lineParser(
 }
 
 /**
- * Creates a function that maps a key or value to null if it equals the null marker or, with `isEmptyNull`, if it is
- * empty.
+ * Creates a function that turns an input key or value into null if it equals the user's placeholder for null. With
+ * `isEmptyNull`, an empty key or value becomes null too.
  */
 export function nullReader(isEmptyNull: boolean, marker: Uint8Array | undefined): ReadNull {
   if (!isEmptyNull && marker === undefined) return (bytes) => bytes

@@ -37,7 +37,7 @@ export class RecordPrinter {
   readonly #output: OutputBuffer
   /** By partition, the first offset that was polled but not printed. Commits never go past it. */
   readonly #firstUnprinted: Map<string, number>
-  /** Offsets to commit for the printed records; empty after a commit. */
+  /** Offsets to commit for the records that `samsa consume` has printed; empty after a commit. */
   #uncommitted: readonly OffsetToCommit[]
   #printed: number
   #committedAtMs: number
@@ -52,7 +52,7 @@ export class RecordPrinter {
   }
 
   /**
-   * Prints records until the record limit or the end offsets are reached, or the command is stopped. `isSettled`
+   * Prints records until the record limit or the end offsets are reached, or the command is stopped. The callback
    * reports whether the consumer has received its partition assignment.
    */
   async run(isSettled: () => boolean): Promise<void> {
@@ -94,8 +94,9 @@ export class RecordPrinter {
   }
 
   /**
-   * Like `commit`, but tolerates having been removed from the group, for example after the machine slept. The next
-   * poll rejoins; the printed records are then committed, or another member reads them again.
+   * Commits the printed records' offsets, but does not fail if this consumer was removed from the group (for
+   * example while the machine slept). The next poll rejoins the group. The offsets are then committed, or another
+   * member reads those records again.
    */
   async commitIfMember(): Promise<void> {
     const done = this.#uncommitted

@@ -26,7 +26,7 @@ export interface RecordSenderOptions {
   readonly producer: Producer
   readonly countMax: number
   readonly stop: StopSignal
-  /** Called with the positions of the written records, in input order. */
+  /** Called with the partitions and offsets of the written records, in input order. */
   readonly onWritten: (positions: readonly RecordPosition[]) => Promise<void> | undefined
 }
 
@@ -61,7 +61,8 @@ export class RecordSender {
       const batch = this.#limit(next.value, countMax - this.#readCount)
       this.#readCount += batch.records.length
       const sending = producer.sendAll(batch.records)
-      // `#onSent` handles the error later. This only prevents an unhandled rejection.
+      // The send error is reported later, by `#onSent`. This empty handler only prevents an unhandled rejection
+      // until then.
       sending.catch(() => {})
       last = last.then(() => this.#onSent(batch, sending))
       inFlight.push(last)
@@ -91,7 +92,7 @@ export class RecordSender {
         records.count++
         records.first ??= unwrittenOf(batch, failed)
       }
-      // A record has failed, so stop waiting for more input.
+      // A record could not be produced, so stop waiting for more input.
       this.#options.stop.endWait()
       await this.#options.onWritten(written)
     }

@@ -3,7 +3,6 @@ import type { StopReason, Terminal } from '../frame/terminal.ts'
 /** Tracks whether the command should stop, because of Ctrl-C or a closed stdout. */
 export class StopSignal {
   reason: StopReason | undefined
-  /** Makes the pending `race` call resolve with undefined. */
   #endWait: (() => void) | undefined
   readonly #undo: () => void
 
@@ -23,7 +22,8 @@ export class StopSignal {
    * be pending at a time.
    */
   race<Value>(promise: Promise<Value>): Promise<Value | undefined> {
-    // `Promise.race` with a long-lived stop promise would leak memory on every call.
+    // Avoid `Promise.race`: racing against a promise that stays pending until the command stops would leak memory
+    // on every call.
     return new Promise((resolve, reject) => {
       this.#endWait = () => resolve(undefined)
       promise.then(resolve, reject)
@@ -31,7 +31,7 @@ export class StopSignal {
     })
   }
 
-  /** Makes a pending `race` call resolve with undefined, without asking the command to stop. */
+  /** Ends the command's current wait (`StopSignal.race`) early, without asking the command to stop. */
   endWait(): void {
     this.#endWait?.()
   }

@@ -9,9 +9,9 @@ export interface CommandResult {
 }
 
 /**
- * Runs `samsa` in this process. `replies` are typed at prompts; without them there is no terminal to prompt on.
- * `input` is stdin, in these chunks. `ctrlC` resolves when Ctrl-C is pressed. If `environment` has `COLUMNS`,
- * stdout is a terminal.
+ * Runs a `samsa` command in this process. Optional arguments simulate the user: answers to prompts (without them
+ * there is no terminal to prompt on), chunks of stdin, and a promise that presses Ctrl-C when it resolves. Setting
+ * `COLUMNS` in the environment makes stdout a terminal.
  */
 export async function run(
   argv: readonly string[],

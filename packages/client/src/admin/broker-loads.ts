@@ -43,16 +43,16 @@ export class BrokerLoads {
     return this.#leaders.get(id) ?? 0
   }
 
-  /** How many of the brokers in `others` are in the same rack as broker `id`. */
+  /** Counts how many of the given brokers share a rack with this broker. */
   rackMates(id: number, others: readonly number[]): number {
     const rack = this.#racks.get(id)
     return rack === undefined ? 0 : others.filter((one) => this.#racks.get(one) === rack).length
   }
 
   /**
-   * Whether this broker has at least as many replicas as each of the given brokers in the same rack (brokers
-   * without a rack count as one group). Brokers in different racks are not compared, because racks may permanently
-   * hold unequal numbers of replicas.
+   * Whether this broker has at least as many replicas as every given broker in its rack. Brokers without a rack are
+   * treated as sharing one. Brokers in other racks are ignored, because racks may permanently hold unequal numbers
+   * of replicas.
    */
   isFullest(id: number, others: readonly number[]): boolean {
     const rack = this.#racks.get(id)

@@ -162,8 +162,8 @@ function operationsOf(
 }
 
 /**
- * Routes each broker or broker-logger config resource to the broker that it names. `others` routes all other
- * resources.
+ * Sends each broker or broker-logger config resource to the broker that it names. The given fallback chooses the
+ * broker for all other resources.
  */
 function atOwners<Item extends ConfigResource>(
   cluster: Cluster,

@@ -21,7 +21,7 @@ export interface Placement {
   readonly brokers: readonly PlacedBroker[]
   /** IDs of the brokers to empty. */
   readonly leaving?: readonly number[]
-  /** IDs of the brokers in `brokers` that should receive a fair share of the replicas. */
+  /** IDs of the brokers to move replicas to, until each has a fair share. They must also be listed in `brokers`. */
   readonly joining?: readonly number[]
 }
 
@@ -39,8 +39,8 @@ export interface ReassignmentPlan {
 
 /**
  * Plans the reassignments. Each partition keeps its replication factor and, if the remaining brokers allow, its
- * number of racks. Within those limits, replicas go to the least loaded brokers. Only replicas on leaving brokers
- * or for joining brokers are copied.
+ * number of racks. Within those limits, replicas go to the least loaded brokers. A replica moves only to empty a
+ * leaving broker or to fill a joining one.
  */
 export function planReassignments(placement: Placement): ReassignmentPlan {
   const { brokers, leaving = [], joining = [] } = placement

@@ -100,8 +100,8 @@ async function planResets(
 }
 
 /**
- * The offset that a reset target asks for, before clamping. Undefined if the target is a shift and there is no
- * committed offset.
+ * The new offset that a group offset reset asks for, before it is clamped to the log's range. Undefined if the
+ * reset is relative to the committed offset and there is none.
  */
 function wantedOffset(
   to: ResetTarget,

@@ -24,7 +24,10 @@ export function toOutcome<Value>(
   return failure(new RejectedError(what, errorCode, errorMessage))
 }
 
-/** Returns the outcome for each of `names`, in order. A name missing from the response gets UNKNOWN_SERVER_ERROR. */
+/**
+ * Returns the outcome for each requested name, in order. A name missing from the response gets
+ * UNKNOWN_SERVER_ERROR.
+ */
 export function matchByName<Part extends ResponsePart, Value>(
   api: string,
   names: readonly string[],

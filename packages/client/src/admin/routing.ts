@@ -25,7 +25,7 @@ export function atController<Item>(cluster: Cluster): Locate<Item> {
   }
 }
 
-/** Routes each item of an admin request to the broker that `brokerOf` returns. */
+/** Routes each item of an admin request to the broker that the callback chooses. */
 export function atBrokers<Item>(cluster: Cluster, brokerOf: (item: Item) => number): Locate<Item> {
   return async (items, isRetry) => {
     const isKnown = items.every((item) => cluster.metadata.brokers.has(brokerOf(item)))
@@ -125,7 +125,7 @@ async function findCoordinators(
   return found
 }
 
-/** Groups the items of an admin request by destination, and creates one route per destination. */
+/** Groups the items (such as partitions) of an admin request by the broker that they must be sent to. */
 function groupIntoRoutes<Item, Key>(
   items: readonly Item[],
   keyOf: (item: Item) => Key,

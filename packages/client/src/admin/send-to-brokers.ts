@@ -16,7 +16,7 @@ export type Route<Item> =
   | { readonly items: readonly Item[]; readonly errorCode: number }
 
 /**
- * Finds the broker to which each request item must be sent. If `isRetry` is set, it must not rely on cached
+ * Finds the broker to which each item of an admin request must be sent. On a retry, it must not rely on cached
  * metadata.
  */
 export type Locate<Item> = (
@@ -37,8 +37,9 @@ export interface BatchOperation<Item, Value> {
 }
 
 /**
- * Sends each item to its broker, with one request per broker. Only items with retriable errors are retried, and an
- * item that fails or times out does not affect the others. Resolves with the outcomes in the order of `items`.
+ * Sends each item of an admin request (such as a topic or partition) to its broker, with one request per broker.
+ * Only items with retriable errors are retried, and an item that fails or times out does not affect the others.
+ * Resolves with the outcomes in input order.
  */
 export async function sendToBrokers<Item, Value>(
   cluster: Cluster,
@@ -74,7 +75,7 @@ export async function sendToBrokers<Item, Value>(
 interface ItemResult<Item, Value> {
   readonly item: Item
   readonly outcome: Outcome<Value>
-  /** Whether to skip retries even though the error is retriable. */
+  /** Whether this item of the admin request must not be retried, even if its error is normally retriable. */
   readonly isFinal: boolean
 }
 
@@ -107,8 +108,8 @@ async function sendRoute<Item, Value>(
 }
 
 /**
- * Builds the timeout error for one request item. It reports that item's own last error, even if another item's
- * error was the last overall.
+ * Builds the timeout error for one item (such as a topic) of an admin request. The message gives that item's last
+ * error, even if another item failed more recently.
  */
 function timeoutError(error: ClientError, outcome: Outcome<unknown> | undefined): ClientError {
   if (outcome === undefined || outcome.ok || error.cause === outcome.failure) return error

@@ -168,7 +168,7 @@ export async function deleteTopics(
     {
       what: 'DeleteTopics',
       locate: atController(cluster),
-      // Do not wait for an unknown topic to appear just to delete it.
+      // Do not retry the deletion of a topic that does not exist.
       finalCodes: [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
       send: async (connection, requested) => {
         const version = connection.versionOf(deleteTopicsApi)

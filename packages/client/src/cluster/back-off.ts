@@ -3,7 +3,10 @@ import type { Random } from '@samsa/base'
 /** ±20%, so that clients that failed together do not retry together (KIP-580). */
 const JITTER = 0.2
 
-/** The backoff after `failures` consecutive failures: `firstMs`, doubled each time up to `mostMs`, with jitter. */
+/**
+ * The backoff after this many consecutive failures. It starts at `firstMs` and doubles each time up to `mostMs`,
+ * with jitter.
+ */
 export function backOffMs(
   failures: number,
   firstMs: number,

@@ -2,7 +2,7 @@ import type { Clock, Timer } from '@samsa/base'
 
 interface Pending {
   readonly timer: Timer
-  /** Resolves a `pause` early when the client is closed. */
+  /** Wakes the code that is sleeping on this timer when the client is closed. */
   readonly end: (() => void) | undefined
 }
 

@@ -35,8 +35,9 @@ export function isRetriable(error: unknown): error is ClientError {
 }
 
 /**
- * Retries `attempt` until it succeeds, fails with a non-retriable error, or times out (CLIENT_TIMED_OUT, with the
- * last error as its cause). `expectedWaitMs` is how long a response may normally take before it counts as a stall.
+ * Retries an operation until it succeeds, fails with a non-retriable error, or times out (CLIENT_TIMED_OUT, with
+ * the last error as its cause). `expectedWaitMs` is how long a response may normally take before the operation is
+ * reported as stalled.
  */
 export async function withRetries<Value>(
   what: string,

@@ -58,8 +58,8 @@ export class StallMonitor {
   }
 
   /**
-   * Starts tracking an operation's progress. `brokers` is called only if the operation stalls, to name them in the
-   * report. `expectedWaitMs` is how long a response may normally take.
+   * Starts tracking an operation's progress. The callback names the brokers involved and is called only to report a
+   * stall. `expectedWaitMs` is how long a response may normally take.
    */
   begin(
     operation: string,
@@ -150,7 +150,10 @@ class MonitoredOperation implements ProgressTracker {
     this.#onEnd(this)
   }
 
-  /** Describes how the operation is stalled, or returns undefined if it is not. Time spent throttled does not count. */
+  /**
+   * Describes how the client operation is stalled, or returns undefined if it is not. Time spent throttled does not
+   * count.
+   */
   stall(sinceThrottleMs: number): Stall | undefined {
     const waitedMs = this.#clock.monotonicMs() - this.#sinceMs
     const forMs = this.#error === undefined ? Math.min(waitedMs, sinceThrottleMs) : waitedMs

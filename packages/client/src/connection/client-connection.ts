@@ -138,9 +138,9 @@ export class ClientConnection {
   }
 
   /**
-   * Releases the buffer of the response that contained `records`, for the next response to overwrite. No record of
-   * that response may be used afterwards. A new buffer per response would trigger several full garbage collections
-   * a second.
+   * Hands back a Fetch response's buffer so that the next response can overwrite it. No record of that response may
+   * be used afterwards. Without this reuse, allocating a buffer per response would trigger several full garbage
+   * collections a second.
    */
   recycle(records: Uint8Array): void {
     this.#frames.recycle(records)

@@ -15,8 +15,9 @@ const SMALL_FRAMES_MAX = 64
 const RECYCLED_BYTES_MIN = 4096
 
 /**
- * Splits a broker's byte stream into frames. Decoded records are views of their frame, so each frame gets its own
- * buffer unless an earlier one was recycled. Throws `ClientError` (CLIENT_BAD_RESPONSE) for an invalid size.
+ * Splits a broker's byte stream into response frames. Each frame gets its own buffer, because decoded records point
+ * into it; a buffer is reused only after the consumer has handed it back. Throws `ClientError`
+ * (CLIENT_BAD_RESPONSE) for an invalid frame size.
  */
 export class ResponseFrames {
   readonly #frameBytesMax: number
@@ -43,8 +44,8 @@ export class ResponseFrames {
   }
 
   /**
-   * Reuses the buffer that contains `view` for the next frame that fits. The caller must no longer read that
-   * buffer.
+   * Hands back the buffer behind the given bytes, so that a later response can reuse it. The caller must no longer
+   * read that buffer.
    */
   recycle(view: Uint8Array): void {
     if (view.buffer.byteLength >= RECYCLED_BYTES_MIN) this.#spare = Buffer.from(view.buffer)

@@ -11,7 +11,7 @@ export class ThrottledWrites {
   readonly time: ThrottleTime
   readonly #socket: Socket
   readonly #frames: Parameters<Socket['write']>[]
-  /** Fires when the throttle time ends. Set only while requests are held back. */
+  /** Sends the delayed requests when the broker's throttle time ends. Set only while requests are waiting. */
   #timer: Timer | undefined
 
   constructor(socket: Socket, clock: Clock) {

@@ -169,12 +169,13 @@ export class Consumer {
   }
 
   /**
-   * Returns up to `pollRecordsMax` records as soon as any are available, or none after `waitMsMax`. Joins the group
-   * first if needed; a rebalance that takes longer continues, and the next call picks it up. After a rejection the
-   * consumer remains usable.
+   * Returns up to `pollRecordsMax` records as soon as any are available, or none after the timeout. Joins the group
+   * first if needed; a rebalance that outlasts the timeout continues in the background. The consumer remains usable
+   * after an error.
    *
-   * `isEnough` is called after every state change and ends the wait if it returns true. This is needed because a
-   * position can reach the end without another record.
+   * The optional callback runs after every change of the consumer's state, and ends the wait by returning true.
+   * This lets a caller stop at the end of a partition, which the position can reach without a record being
+   * returned.
    */
   async poll(
     waitMsMax: number,
@@ -272,7 +273,7 @@ export class Consumer {
     )
   }
 
-  /** Assigns partitions that were added to the topics from `assignTopics`. */
+  /** Assigns the consumer any new partitions of the topics that were passed to `assignTopics`. */
   #addPartitions(): void {
     const { metadata } = this.#cluster
     const known = this.#assignedTopics
@@ -303,7 +304,8 @@ export class Consumer {
     try {
       const assigned = await this.#withDeadline(deadlineMs, this.#joining)
       if (assigned === undefined) return false
-      // If setting up the assigned partitions fails, the next poll retries it.
+      // If initializing the newly assigned partitions fails, the next poll retries that without rejoining the
+      // group.
       await this.#replaceStates(assigned)
     } catch (error) {
       if (!membership.isMember) this.#joining = undefined

@@ -48,7 +48,7 @@ interface SessionPartition {
  */
 export class FetchSession {
   readonly #partitionBytesMax: number
-  /** The partitions in the broker's session, in the order they were added. */
+  /** The partitions in the broker's fetch session, in the order they were added. */
   #known: Map<string, SessionPartition>
   #sessionId: number
   #epoch: number

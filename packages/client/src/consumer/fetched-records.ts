@@ -33,8 +33,8 @@ export interface ConsumedRecord {
 const NO_HEADERS: readonly RecordHeader[] = []
 
 /**
- * Returns the offset after the last complete batch in fetched data, or `from` if there is none. Reads only batch
- * headers.
+ * Returns the offset after the last complete batch in fetched data, or the given fetch offset if there is none.
+ * Reads only batch headers.
  */
 export function nextFetchOffset(bytes: Uint8Array, from: number): number {
   const walker = new BatchWalker(bytes)
@@ -49,7 +49,7 @@ export function nextFetchOffset(bytes: Uint8Array, from: number): number {
 
 /**
  * One partition's records from one Fetch response, decoded incrementally. Skips control batches, aborted batches
- * and records before the position. Throws the record layer's errors for corrupt data.
+ * and records before the consumer's position. Throws if the data is corrupt.
  */
 export class FetchedRecords {
   readonly state: PartitionState
@@ -88,8 +88,8 @@ export class FetchedRecords {
   }
 
   /**
-   * Moves fetched records into `records` until it has `countMax`, and advances the consumer's position. Returns
-   * false if no fetched records are left.
+   * Moves fetched records into the given array until it holds `countMax` of them, and advances the consumer's
+   * position. Returns false if no fetched records are left.
    */
   takeInto(records: ConsumedRecord[], countMax: number): boolean {
     while (records.length < countMax) {

@@ -20,8 +20,9 @@ import { type ConsumerSettings, isolationCode } from './options.ts'
 import type { PartitionState } from './partition-state.ts'
 
 /**
- * Limits the wait for a newer leader epoch to about a minute. Offsets copied from another cluster may have an epoch
- * that this one never reaches.
+ * How many times the consumer backs off while the partition's leader epoch is older than that of its offset, about
+ * a minute in total. The wait is limited because an offset copied from another cluster may have an epoch that this
+ * cluster never reaches.
  */
 const OLD_LEADER_TRIES_MAX = 60
 /**
@@ -51,7 +52,7 @@ interface BrokerFetch {
 export class Fetcher {
   readonly #cluster: Cluster
   readonly #settings: ConsumerSettings
-  /** Wakes `poll` after a response or a failure. */
+  /** Wakes the consumer's pending poll after a Fetch response or a failure. */
   readonly #onChange: () => void
   readonly #brokers: Map<number, BrokerFetch>
   readonly #fetched: FetchedRecords[]
@@ -209,8 +210,8 @@ export class Fetcher {
     const epochs = states.map(({ leaderEpoch }) => leaderEpoch)
     try {
       const connection = await this.#cluster.broker(nodeId, 'fetch')
-      // Skip partitions whose leader changed while connecting. If sent the new leader epoch, this broker would
-      // respond as a follower, which may lack the offset.
+      // Skip partitions whose leader changed while connecting. Given the new leader epoch, the old leader would
+      // serve the fetch as a follower, and might not have the requested offset.
       const wanted = states.filter(({ leaderEpoch }, index) => leaderEpoch === epochs[index])
       if (wanted.length === 0) return undefined
       const version = connection.versionOf(fetchApi, 12)

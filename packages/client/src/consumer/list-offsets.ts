@@ -7,8 +7,8 @@ export const LATEST: OffsetAt = 'latest'
 export const EARLIEST: OffsetAt = 'earliest'
 
 /**
- * Looks up the offset for `at` (such as earliest, latest or a timestamp) in each partition; -1 if no record is at
- * or after the timestamp. Rejects with the first error.
+ * Looks up one offset (earliest, latest or by timestamp) in each partition; -1 if no record is at or after the
+ * timestamp. Rejects with the first error.
  */
 export async function offsetsFor(
   cluster: Cluster,

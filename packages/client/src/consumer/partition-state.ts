@@ -8,7 +8,7 @@ export class PartitionState implements TopicPartition {
   readonly partition: number
   /** Offset of the next record for the application; -1 while unknown. */
   position: number
-  /** Leader epoch of the record before `position`; -1 while unknown. */
+  /** Leader epoch of the record before the consumer's position; -1 while unknown. */
   positionEpoch: number
   /**
    * The lowest leader epoch that the consumer may fetch from, until its first successful response. A partition
@@ -74,7 +74,7 @@ export class PartitionState implements TopicPartition {
     this.leaderEpochMin = leaderEpoch
   }
 
-  /** Resets the position. The offset is looked up on the broker before the next fetch. */
+  /** Resets the consumer's position. The new offset is looked up on the broker before the next fetch. */
   reset(at: OffsetAt): void {
     this.#begin(-1, at)
   }

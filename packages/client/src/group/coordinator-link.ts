@@ -20,8 +20,8 @@ export class CoordinatorLink {
   }
 
   /**
-   * Connects to the group coordinator. Pass `group` for JoinGroup and SyncGroup, which wait for other members and
-   * would otherwise block heartbeats and commits.
+   * Connects to the group coordinator. JoinGroup and SyncGroup need their own connection (purpose `group`), because
+   * they wait for other members and would block heartbeats and commits.
    */
   async connection(purpose: ConnectionPurpose): Promise<ClientConnection> {
     this.#address ??= await this.#find()

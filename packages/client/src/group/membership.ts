@@ -35,8 +35,13 @@ const PROTOCOL = 'range'
 const NO_GENERATION = -1
 
 /**
- * `out`: not in any generation. `member`: in the current generation, as far as the client knows. `due`: the group
- * is rebalancing, and the member keeps its partitions until it rejoins.
+ * A consumer's membership in its group:
+ *
+ * `out`: it is not in any generation.
+ *
+ * `member`: it is in the current generation, as far as the client knows.
+ *
+ * `due`: the group is rebalancing, and the consumer keeps its partitions until it rejoins.
  */
 type MemberState = 'out' | 'member' | 'due'
 
@@ -65,7 +70,10 @@ export class Membership {
   #memberId: string
   #generationId: number
   #state: MemberState
-  /** Counts calls of `join` and `leave`, so that work still pending from an earlier call can be discarded. */
+  /**
+   * Counts attempts to join or leave the group, so that work still pending from an earlier attempt can be
+   * discarded.
+   */
   #calls: number
   #topics: readonly string[]
   /** The partition counts that the assignment was based on; undefined unless this member is the group leader. */
@@ -108,7 +116,10 @@ export class Membership {
     return { generationId: this.#generationId, memberId: this.#memberId, groupInstanceId }
   }
 
-  /** Whether `join` must be called for these topics. Throws the error if the membership has failed permanently. */
+  /**
+   * Whether the consumer must join or rejoin its group to subscribe to these topics. Throws if its membership has
+   * failed permanently.
+   */
   needsJoin(topics: readonly string[]): boolean {
     if (this.#failure !== undefined) throw this.#failure
     if (this.#state !== 'member') return true
@@ -321,7 +332,8 @@ export class Membership {
         break
       case ErrorCode.REBALANCE_IN_PROGRESS:
         this.#scheduleHeartbeat()
-        // If a join is in progress, its SyncGroup response will report the rebalance, so do nothing here.
+        // If the member is already rejoining, ignore this heartbeat error: its SyncGroup response will report the
+        // rebalance.
         if (this.#state !== 'member') return
         this.#state = 'due'
         break

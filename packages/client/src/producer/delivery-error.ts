@@ -24,7 +24,7 @@ export class DeliveryError extends BrokerError {
   readonly code = 'CLIENT_NOT_DELIVERED'
   /** The failed records, in input order. */
   readonly failed: readonly FailedRecord[]
-  /** The positions of all records in input order; undefined for those that failed. */
+  /** The partition and offset of each record, in input order; undefined for those that failed. */
   readonly positions: readonly (RecordPosition | undefined)[]
 
   constructor(failed: readonly FailedRecord[], positions: readonly (RecordPosition | undefined)[]) {

@@ -57,7 +57,10 @@ export class Delivery {
     this.#add({ firstIndex, recordsCount, baseOffset: -1, error })
   }
 
-  /** Returns a record's offset (-1 if unknown), or throws its error. The delivery must be settled. */
+  /**
+   * Returns a record's offset (-1 if unknown), or throws its error. The record must already have been acknowledged
+   * or have failed.
+   */
   offsetOf(index: number): number {
     const part = this.#parts.find(
       ({ firstIndex, recordsCount }) => index >= firstIndex && index < firstIndex + recordsCount,

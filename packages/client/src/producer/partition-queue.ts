@@ -148,7 +148,7 @@ export class PartitionQueue {
     this.#onDone()
   }
 
-  /** The pending results of all undelivered batches. */
+  /** The pending produce results of all undelivered batches. */
   deliveries(): readonly Delivery[] {
     const built = this.#built.map(({ delivery }) => delivery)
     const open = this.#open === undefined ? [] : [this.#open]

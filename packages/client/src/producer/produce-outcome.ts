@@ -24,8 +24,9 @@ export type ProduceOutcome =
   | 'failedUncertain'
 
 /**
- * Errors that the leader returns before it appends. After any other error the batch may still be in the log: a
- * leader that is deposed while waiting for its followers returns NOT_LEADER_OR_FOLLOWER.
+ * Produce errors that the partition leader returns before appending a batch. After any other error the batch may be
+ * in the log. For example, a broker that loses leadership while waiting for its followers returns
+ * NOT_LEADER_OR_FOLLOWER.
  */
 const rejectedBeforeAppend: ReadonlySet<number> = new Set([
   ErrorCode.CORRUPT_MESSAGE,
@@ -51,7 +52,7 @@ export function classifyProduceError(
     case ErrorCode.NONE:
       return 'delivered'
     case ErrorCode.DUPLICATE_SEQUENCE_NUMBER:
-      // On a retry, the broker already has this batch but no longer knows its offset. On a first attempt, a
+      // If an earlier attempt may have been appended, DUPLICATE_SEQUENCE_NUMBER means that it was. Otherwise a
       // different batch must have used these sequence numbers.
       return isUncertain ? 'delivered' : 'newIdentity'
     case ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER:

@@ -21,7 +21,7 @@ export class ProducerBatch {
   readonly recordsCount: number
   /** The pending result of the batch's records. */
   readonly delivery: Delivery
-  /** The index of this batch's first record in the original batch. Not 0 only if that batch was split. */
+  /** If this batch was split from a larger one, the index of its first record in that batch; otherwise 0. */
   readonly firstIndex: number
   /** Whether an earlier attempt to send this batch may have appended it to the log. */
   isUncertain: boolean

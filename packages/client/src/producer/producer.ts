@@ -25,7 +25,7 @@ interface Now {
   readonly unthrottledMs: number
 }
 
-/** Where a record was appended, or an error if it could not be added to any batch. */
+/** A record's place in a producer batch, or the error that kept it from being added to one. */
 type Appended = Receipt | ClientError
 
 /**

@@ -57,7 +57,10 @@ export class Sender {
     this.#expiry = undefined
   }
 
-  /** Schedules sending after a record was appended to a queue. `isFirst` is set if the record started a new batch. */
+  /**
+   * Schedules sending after a record was appended to a partition's queue. The first record of a batch starts the
+   * linger timer.
+   */
   onAppended(queue: PartitionQueue, isFirst: boolean): void {
     if (!this.#active.has(queue)) this.#activate(queue)
     const { lingerMs } = this.#settings
@@ -80,7 +83,10 @@ export class Sender {
     })
   }
 
-  /** Coalesces wake-ups: the timers of thousands of partitions may fire together, and each wake-up scans all queues. */
+  /**
+   * Coalesces the producer's checks for sendable batches: the timers of thousands of partitions may fire together,
+   * and each check scans all partition queues.
+   */
   #wakeAfterTimers(): void {
     if (this.#isWakeDue) return
     this.#isWakeDue = true

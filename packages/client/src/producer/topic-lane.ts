@@ -52,7 +52,7 @@ export class TopicLane {
     this.#isTaken = false
   }
 
-  /** Rejects all callers that are waiting for the lock, because a topic-level error applies to them too. */
+  /** Rejects all sends that are waiting for this topic's lock, because a topic-level error applies to them too. */
   dismiss(error: ClientError): void {
     for (const { fail } of this.#waiters.splice(this.#next)) fail(error)
   }

@@ -27,7 +27,7 @@ class HashInput {
     for (let shift = 0n; shift < 64n; shift += 8n) this.byte(Number((value >> shift) & 0xffn))
   }
 
-  /** Appends the 8 bytes at `at` in reverse order, converting big endian to little endian. */
+  /** Appends 8 bytes in reverse order, converting big endian to little endian. */
   reversed(bytes: Uint8Array, at: number): void {
     for (let byte = 7; byte >= 0; byte--) this.byte(bytes[at + byte]!)
   }

@@ -14,8 +14,8 @@ export const STRING_BYTES_MAX = 32_767
 const ELEMENTS_FREE = 8_192
 const ELEMENTS_MAX = 1_000_000
 /**
- * A message may decode to one additional element (structure, byte array or tagged field) per this many bytes. The
- * smallest real element is an ID plus an error code.
+ * The decoder's limit on elements (structures, byte arrays and tagged fields) grows by one for each this many bytes
+ * of the message. That is the size of the smallest real element: an ID plus an error code.
  */
 const ELEMENT_BYTES_MIN = 6
 
@@ -290,8 +290,8 @@ export class Reader {
   }
 
   /**
-   * Counts `count` structures toward the limit on decoded elements per message, before they are allocated. −1 is a
-   * null array.
+   * Counts an array of structures toward the limit on decoded elements per message, before they are allocated. A
+   * count of −1 is a null array.
    */
   structs(count: number): void {
     if (count > this.#elementsLeft) this.#throwTooMany(count)
@@ -408,7 +408,8 @@ export class Reader {
 
   #int64Beyond(high: number, low: number): number {
     const value = (BigInt(high) << 32n) | BigInt(low)
-    // In `exact` mode the bigint is returned although the field is typed as number.
+    // When the reader is set to keep large int64 values exact, it returns a bigint although the field is typed as
+    // number.
     if (this.#largeNumbers === 'exact') return value as unknown as number
     if (this.#largeNumbers === 'nearest') {
       return high < 0 ? Number.MIN_SAFE_INTEGER : Number.MAX_SAFE_INTEGER

@@ -74,7 +74,7 @@ export function encodeFramed(
   return writer.finishBytes()
 }
 
-/** Decodes a framed record, looking up its schema by record type in `schemas`. */
+/** Decodes a record that is prefixed with its type and version, looking up the schema by type. */
 export function decodeFramed(
   schemas: readonly (AnyRecordSchema | undefined)[],
   bytes: Uint8Array,

@@ -19,7 +19,7 @@ function digitTable(): Uint8Array {
   return digits
 }
 
-/** Writes the UUID `text` as 16 bytes at `at`. Throws `EncodeError` if it is not a valid UUID. */
+/** Writes a base64 UUID string as 16 bytes. Throws `EncodeError` if it is not a valid UUID. */
 export function writeUuid(target: DataView, at: number, text: string): void {
   if (text.length !== TEXT_LENGTH) throwNotUuid(text)
   let digits = 0
@@ -73,7 +73,7 @@ export class UuidCache {
   }
 }
 
-/** Reads the 16 bytes at `at` as a base64 UUID string. */
+/** Reads 16 bytes as a base64 UUID string. */
 export function readUuid(bytes: Uint8Array, at: number): Uuid {
   const a = bitsOf(bytes, at)
   const b = bitsOf(bytes, at + 3)
@@ -134,7 +134,7 @@ export function parseUuid(text: string): Uuid | null {
   return uuid(Buffer.from(text, 'base64url').toString('base64url'))
 }
 
-/** Compares UUIDs as Kafka does, by their two signed 64-bit halves. Negative if `one` sorts first. */
+/** Compares UUIDs as Kafka does, by their two signed 64-bit halves. Negative if the first argument sorts first. */
 export function compareUuids(one: Uuid, other: Uuid): number {
   const [high, low] = halvesOf(one)
   const [otherHigh, otherLow] = halvesOf(other)

@@ -33,10 +33,13 @@ export class Writer {
   /** Cached length of the write buffer, which is cheaper to read than its `length` property. */
   #limit: number
   #position: number
-  /** Position in the current write buffer of the first byte that is not yet in the output list. */
+  /**
+   * Position in the current write buffer of the first byte that has not yet been added to the message's list of
+   * finished slices.
+   */
   #start: number
   #pieces: Piece[]
-  /** Whether the message includes a file range. */
+  /** Whether part of the message is a range of a file rather than bytes in memory. */
   #hasSpan: boolean
   #piecesBytes: number
   /** The buffer and position of the current message's 4-byte size prefix; null unless `beginFrame` has reserved one. */
@@ -327,8 +330,9 @@ export class Writer {
   }
 
   /**
-   * Writes the unknown tagged fields from `index` on whose tags are below `nextTag`, and returns the index of the
-   * first unwritten one. Called between known tagged fields to keep all tags in ascending order.
+   * Writes unknown tagged fields, starting at the given index and stopping before `nextTag`. Returns the index of
+   * the first one not written. The encoder calls this between known tagged fields to keep all tags in ascending
+   * order.
    */
   unknownTags(fields: readonly UnknownTaggedField[], index: number, nextTag: number): number {
     let next = index
@@ -372,8 +376,8 @@ export class Writer {
   }
 
   /**
-   * Writes an ASCII string at `at` and advances the write position. Returns false without advancing if the string
-   * is not ASCII.
+   * Writes an ASCII string at the given position and advances the write position. Returns false without advancing
+   * if the string is not ASCII.
    */
   #ascii(value: string, at: number): boolean {
     const chunk = this.#chunk
@@ -417,10 +421,7 @@ export class Writer {
     this.#hasSpan = true
   }
 
-  /**
-   * Adds the recently written bytes to the output list, as a slice of the write buffer. Writing continues in the
-   * same buffer.
-   */
+  /** Adds the recently written bytes to the message's list of finished slices. Writing continues in the same buffer. */
   #endPiece(): void {
     const size = this.#position - this.#start
     if (size === 0) return
@@ -434,8 +435,8 @@ export class Writer {
   }
 
   /**
-   * Allocates a new write buffer and moves the bytes that are not yet in the output list to it. Earlier output
-   * still points into the old buffer.
+   * Allocates a new write buffer and moves the message's unfinished slice to it. Finished slices still point into
+   * the old buffer.
    */
   #grow(size: number): void {
     const written = this.#position - this.#start

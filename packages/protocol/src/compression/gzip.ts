@@ -14,7 +14,10 @@ export function compressGzip(bytes: Uint8Array, level: number = -1): Uint8Array 
 }
 
 const TRAILER_BYTES = 8
-/** Trailing data up to this size cannot be another gzip member: header, deflate data and trailer need more. */
+/**
+ * Trailing data up to this size is too short to be another gzip member, which needs a header, deflate data and a
+ * trailer.
+ */
 const MEMBER_BYTES_MIN = 18
 
 const FLAG_HEADER_CRC = 0x02

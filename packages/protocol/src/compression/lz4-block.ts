@@ -31,8 +31,8 @@ interface Exports {
 }
 
 /**
- * Decompresses LZ4 blocks inside a WebAssembly memory, which holds the history and output followed by the input.
- * Malformed input cannot affect anything outside that memory.
+ * Decompresses LZ4 blocks inside a WebAssembly memory, so that malformed input cannot affect anything outside it.
+ * The memory holds earlier output (for back-references), then the current output, then the input.
  */
 export class Lz4BlockDecoder {
   /** Output buffer with room for `LZ4_HISTORY_BYTES` plus one block; valid for the decoder's lifetime. */
@@ -57,9 +57,9 @@ export class Lz4BlockDecoder {
   }
 
   /**
-   * Decompresses the block in `input[start, end)` into `output` at `at`, writing at most `outputBytesMax` bytes,
-   * and returns the end position. Back-references may reach to the start of `output`. Throws
-   * `CorruptCompressedDataError`.
+   * Decompresses the LZ4 block in `input[start, end)` to the given position in the output buffer, and returns the
+   * end position. Writes at most `outputBytesMax` bytes. Back-references may reach to the start of the output
+   * buffer. Throws `CorruptCompressedDataError`.
    */
   decompress(
     input: Uint8Array,
@@ -83,9 +83,9 @@ export class Lz4BlockDecoder {
 }
 
 /**
- * Pool with one idle decoder for each of the four LZ4 block sizes. Java clients and librdkafka use 64 KiB; Go
- * clients use 4 MiB even for a few records, and creating a decoder takes 30 times as long as decompressing those.
- * Only the pages that were written to use physical memory.
+ * Pool with one idle decoder for each of the four LZ4 block sizes. Java clients and librdkafka use 64 KiB blocks,
+ * but Go clients use 4 MiB even for a few records. Creating a 4 MiB decoder takes 30 times as long as decompressing
+ * such a small batch. An idle decoder uses physical memory only for the pages that it has written to.
  */
 export class Lz4BlockDecoders {
   #module: object | undefined

@@ -13,8 +13,8 @@ const BLOCK_STORED = 0x8000_0000
 export type Lz4BlockCompressor = (block: Uint8Array) => Uint8Array
 
 /**
- * Compresses into an LZ4 frame as Java clients do. Blocks that do not shrink are stored uncompressed. Without a
- * block compressor all blocks are, which every reader accepts.
+ * Compresses into an LZ4 frame as Java clients do. Blocks that do not shrink are stored uncompressed. If no block
+ * compressor is given, every block is stored uncompressed, which is still valid LZ4.
  */
 export function compressLz4(
   bytes: Uint8Array,

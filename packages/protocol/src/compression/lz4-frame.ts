@@ -100,8 +100,8 @@ export class Lz4Source extends ChunkSource {
   }
 
   /**
-   * Moves the last 64 KiB of output, which back-references can still reach, to the front of `output`. Returns the
-   * position after it.
+   * Moves the last 64 KiB of output to the front of the buffer, because later back-references can still reach it.
+   * Returns the position at which to continue writing.
    */
   #keepHistory(output: Uint8Array): number {
     const end = this.#historyEnd

@@ -22,7 +22,8 @@ export function instantiateLz4(wasmBytes: Uint8Array): Lz4BlockCompressor {
   const module = new WebAssembly.Module(wasmBytes)
   const instance = new WebAssembly.Instance(module, {
     './lz4_wasm_bg.js': {
-      // A stub: the module calls this import only for decompression errors, and Samsa uses it only to compress.
+      // A stub. The lz4 WebAssembly module calls this import only for decompression errors, and Samsa uses the
+      // module only to compress.
       __wbindgen_string_new: () => 0,
     },
   })

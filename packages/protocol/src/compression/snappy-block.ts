@@ -33,7 +33,10 @@ export function snappyLength(input: Uint8Array, start: number, end: number): num
   return length
 }
 
-/** Decompresses the block into `output` at `at`; `length` is the result of `snappyLength`. */
+/**
+ * Decompresses one snappy block to the given position in the output buffer. The decompressed length must come from
+ * `snappyLength`.
+ */
 export function decompressSnappyBlock(
   input: Uint8Array,
   start: number,
@@ -114,7 +117,7 @@ export const snappyBound = (length: number): number => 32 + length + Math.floor(
 export class SnappyBlockCompressor {
   readonly #table: Uint16Array = new Uint16Array(1 << TABLE_BITS)
 
-  /** Compresses `input[start, end)` as one block into `output` at `at` and returns the end position. */
+  /** Compresses `input[start, end)` as one snappy block and returns the position after it in the output buffer. */
   compress(input: Uint8Array, start: number, end: number, output: Uint8Array, at: number): number {
     let to = at
     let length = end - start
@@ -127,8 +130,9 @@ export class SnappyBlockCompressor {
   }
 
   /**
-   * Greedy matching: a hash of four bytes finds their previous occurrence. The step size grows while nothing
-   * matches, so incompressible data is cheap. Positions are relative to the fragment.
+   * Compresses with greedy matching: a hash table finds the previous occurrence of each four bytes. The search
+   * skips further ahead while nothing matches, so incompressible data is cheap. Positions are relative to the 64
+   * KiB fragment being compressed.
    */
   #fragment(input: Uint8Array, start: number, end: number, output: Uint8Array, at: number): number {
     const table = this.#table.fill(0)

@@ -40,8 +40,8 @@ export class SnappyCompressor {
 }
 
 /**
- * Java clients read snappy data in units of this many bytes, so they detect corruption in a unit before using any
- * of it.
+ * The unit in which Java clients read decompressed snappy data. They detect corruption anywhere in a unit before
+ * using any of it.
  */
 const READ_BYTES = 2048
 
@@ -79,10 +79,7 @@ export class SnappySource extends ChunkSource {
     return true
   }
 
-  /**
-   * Decompresses the next snappy block, appends it to the `length` bytes already buffered, and returns the new
-   * total.
-   */
+  /** Decompresses the next snappy block, appends it to the buffered output, and returns the new output length. */
   #next(length: number): number {
     const input = this.#input
     if (input.length - this.#position < 4) {

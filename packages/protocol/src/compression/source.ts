@@ -25,7 +25,7 @@ export abstract class ChunkSource {
   /** Moves to the next decompressed chunk, which is never empty. Returns false at the end of the data. */
   abstract advance(): boolean
 
-  /** Returns decoders to their pools. Must be called once, also after an error. */
+  /** Returns the decompression decoders to their pools. Must be called once, even after an error. */
   abstract close(): void
 
   /** Sets the current decompressed chunk and counts it against the output limit. */

@@ -199,10 +199,7 @@ interface Decoded {
   readonly engine: { readonly bytesWritten: number }
 }
 
-/**
- * Converts an error thrown by a decoder's `next` to a `CompressionError`. `where` describes the position in the
- * data.
- */
+/** Converts an error from a zlib or zstd decoder to a `CompressionError` that says where in the data it occurred. */
 export function decoderFailure(
   error: unknown,
   codec: number,
@@ -210,7 +207,7 @@ export function decoderFailure(
   where: string,
 ): CompressionError {
   const { code, message } = error as NodeJS.ErrnoException
-  // zlib stopped because of `maxOutputLength`.
+  // zlib stopped because the output reached its size limit (`maxOutputLength`).
   if (code === 'ERR_BUFFER_TOO_LARGE') return new DecompressedTooLargeError(codec, outputBytesMax)
   return new CorruptCompressedDataError(codec, `${where}: ${message}`, { cause: error })
 }

@@ -19,8 +19,8 @@ export interface ZstdFrame {
 }
 
 /**
- * Reads the frame header at `start` and walks the block headers. Throws if no frame starts there. A truncated frame
- * is returned with `isWhole` false, because its content may still be readable.
+ * Reads a zstd frame's header and walks its block headers. Throws if no frame starts at the given position. A
+ * truncated frame is returned but marked as incomplete, because its content may still be readable.
  */
 export function readZstdFrame(input: Uint8Array, start: number): ZstdFrame {
   const bytesLeft = input.length - start

@@ -98,8 +98,9 @@ export class ZstdSource extends ChunkSource {
   }
 
   /**
-   * Throws for a truncated zstd frame, except where Java's zstd library silently stops: when the previous frame
-   * ends within the same input buffer as the truncated one.
+   * Throws for a truncated zstd frame, with one exception that matches Java's zstd library. That library reads its
+   * input in fixed-size buffers, and silently ignores a truncated frame that starts inside the last buffer, after a
+   * complete frame.
    */
   #handleTruncatedFrame(): void {
     const bufferAt = Math.floor((this.#input.length - 1) / JAVA_BUFFER_BYTES) * JAVA_BUFFER_BYTES
@@ -108,7 +109,10 @@ export class ZstdSource extends ChunkSource {
     }
   }
 
-  /** Releases the decoder. A context with a large window is not pooled, because it would retain that memory. */
+  /**
+   * Releases the zstd decoder. After a frame with a large window it is closed rather than pooled, because it would
+   * retain the window's memory.
+   */
   #release(frame: ZstdFrame | undefined): void {
     const decoder = this.#decoder
     this.#decoder = undefined

@@ -169,7 +169,7 @@ function scalarFromJson(scalar: ScalarType, json: Json, wrong: ThrowTypeMismatch
 }
 
 /**
- * Returns a field's default value, creating new objects for structures. `withTags` is whether the message's
+ * Returns a field's default value, creating new objects for structures. `withTags` says whether the message's
  * structures can hold tagged fields.
  */
 export function defaultOf(field: Field, withTags: boolean): unknown {

@@ -119,9 +119,9 @@ export class BatchBuilder {
   }
 
   /**
-   * Returns the batch in a new array. `last` holds fields that are only known now, such as the base sequence, and
-   * overrides the constructor's fields; it cannot change the base timestamp. Throws `UnknownCodecError` for codecs
-   * 5 to 7.
+   * Returns the batch in a new array. The argument overrides header fields given to the constructor with values
+   * that are only known now, such as the base sequence. It cannot change the base timestamp. Throws
+   * `UnknownCodecError` for codecs 5 to 7.
    */
   build(last?: BatchFields): Uint8Array {
     const fields = last === undefined ? this.#fields : { ...this.#fields, ...last }

@@ -7,11 +7,10 @@ import type { ChunkSource } from '../compression/source.ts'
 export class ByteReader {
   chunk: Uint8Array
   at: number
-  /** End of the bytes in `chunk`. */
   end: number
   readonly source: ChunkSource | undefined
 
-  /** Reads the chunks of `source` or, without one, just `bytes[at, end)`. */
+  /** Reads decompressed chunks from the given source or, if there is none, a range of a byte array. */
   constructor(source: ChunkSource | undefined, bytes: Uint8Array = NO_BYTES, at = 0, end = 0) {
     this.source = source
     this.chunk = bytes

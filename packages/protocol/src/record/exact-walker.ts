@@ -10,8 +10,8 @@ import type { ByteReader } from './byte-reader.ts'
 export type WalkMode = 'plain' | 'whole' | 'skipping'
 
 /**
- * A defect in a record. `malformed` maps to INVALID_RECORD. `unreadable` makes Apache Kafka fail in another way and
- * maps to UNKNOWN_SERVER_ERROR.
+ * A defect in a record. The kind selects the error code that Apache Kafka returns for it: INVALID_RECORD for
+ * `malformed`, UNKNOWN_SERVER_ERROR for `unreadable`.
  */
 export interface RecordFlaw {
   readonly kind: 'malformed' | 'unreadable'
@@ -28,7 +28,10 @@ export class ExactWalker {
   hasKey: boolean
   readonly #reader: ByteReader
   readonly #mode: WalkMode
-  /** Bytes left in the current record. Not enforced when keys and values are only skipped (`skipping` mode). */
+  /**
+   * Bytes left in the current record, according to its declared length. In `skipping` mode, reading past that
+   * length is not an error.
+   */
   #bodyLeft: number
 
   constructor(reader: ByteReader, mode: WalkMode) {

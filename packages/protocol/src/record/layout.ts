@@ -44,14 +44,14 @@ export const TIMESTAMP_TYPE_MASK = 0x08
 export const TRANSACTIONAL_FLAG_MASK = 0x10
 export const CONTROL_FLAG_MASK = 0x20
 /**
- * Marks the base timestamp as the delete horizon, from which the batch's tombstones or marker may be removed
- * (KIP-534).
+ * Attribute flag: the base timestamp holds the delete horizon, the time from which compaction may remove the
+ * batch's tombstones or transaction marker (KIP-534).
  */
 export const DELETE_HORIZON_FLAG_MASK = 0x40
 
 export const CREATE_TIME = 0
 export const LOG_APPEND_TIME = 1
-/** Bit 3 of the attributes: whether the producer or the broker set the timestamps. */
+/** Bit 3 of the batch attributes: whether the producer or the broker set the timestamps. */
 export type TimestampType = typeof CREATE_TIME | typeof LOG_APPEND_TIME
 
 export const codecOf = (attributes: number): number => attributes & COMPRESSION_CODEC_MASK

@@ -84,7 +84,10 @@ function readLongerPacked(bytes: Uint8Array, at: number, low: number): number {
   return fourth < 0x80 ? ((low | ((third & 0x7f) << 14) | (fourth << 21)) << 3) | 4 : 0
 }
 
-/** Size of the varlong at `at`; 0 if it is longer than 7 bytes and may not fit a number exactly. */
+/**
+ * Size of the varlong at the given position; 0 if it is longer than 7 bytes, because a JavaScript number may then
+ * not hold it exactly.
+ */
 export function exactVarlongBytes(bytes: Uint8Array, at: number): number {
   for (let count = 1; count <= 7; count++) if (bytes[at + count - 1]! < 0x80) return count
   return 0

@@ -78,7 +78,10 @@ export class BatchWalker {
   }
 }
 
-/** Calls `visit` for each complete batch, reusing one view, and returns the number of leftover bytes. */
+/**
+ * Calls the callback for each complete batch, reusing one `BatchView`. Returns the number of bytes after the last
+ * complete batch.
+ */
 export function walkBatches(
   bytes: Uint8Array,
   visit: (batch: BatchView) => void,

@@ -70,9 +70,11 @@ export class RecordWalk {
 }
 
 /**
- * Walks uncompressed magic 2 records from `walk.position` up to `end`, until `walk.index` reaches `count`. Checks
- * every varint, length, header count and record end, at about 15 ns per record. Stops before the first record that
- * is malformed, incomplete or unusual (varints over 4 bytes, timestamps over 7); use `ExactWalker` to find out why.
+ * The fast scan for uncompressed magic 2 records, at about 15 ns per record. Checks every varint, length, header
+ * count and record end. Continues from `walk.position` until it reaches the end position or the record count.
+ *
+ * Stops early at a record that is malformed, incomplete or has an unusually long varint (over 4 bytes, or over 7
+ * for a timestamp). The slower `ExactWalker` can then read that record.
  */
 export function walkRecords(bytes: Uint8Array, end: number, count: number, walk: RecordWalk): void {
   let start = walk.position
@@ -125,7 +127,10 @@ export function walkRecords(bytes: Uint8Array, end: number, count: number, walk:
   walk.maxTimestampDelta = maxDelta
 }
 
-/** What `readPacked` returns for the header count of a record without headers: value 0, size 1 byte. */
+/**
+ * The header count of a record without headers, in the form that `readPacked` returns: the value (0) combined with
+ * its encoded size (1 byte).
+ */
 const NO_HEADERS = 1
 
 /**

@@ -1,7 +1,10 @@
 import { defineApi, bool, int16, int32, int64, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Returns the APIs and versions that the node supports. Gets a response even if its own version is unsupported. */
+/**
+ * Returns the APIs and versions that the node supports. The node responds even if it does not support the version
+ * of this request.
+ */
 export const apiVersions: ApiSchema = defineApi({
   key: 18,
   name: 'ApiVersions',

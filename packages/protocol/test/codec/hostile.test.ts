@@ -111,7 +111,7 @@ function heldBytes(): number {
   }
 }
 
-/** Growth of retained memory caused by `run`, including its result. */
+/** Measures how much memory a function leaves allocated, including its result. */
 function growthBytes(run: () => unknown): number {
   const held: unknown[] = []
   const before = heldBytes()
@@ -133,7 +133,10 @@ interface Blowup {
   readonly name: string
   readonly codec: MessageCodec<unknown>
   readonly version: number
-  /** How many elements each repeated item adds toward the decoder's limit on elements per message. */
+  /**
+   * In this test message, how many elements each repeated item counts toward the decoder's per-message element
+   * limit.
+   */
   readonly elements: number
   /** Builds a message body that repeats one item `count` times. */
   readonly bodyOf: (count: number) => Uint8Array
@@ -291,8 +294,8 @@ describe('time', () => {
   }
 
   /**
-   * Times two functions alternately and returns the best time of each. Machine load slows some runs, so this keeps
-   * measuring until `isEnough` returns true.
+   * Times two functions alternately and returns the best time of each. Machine load slows some runs, so measuring
+   * continues until the callback accepts the times.
    */
   function bestMs(
     small: () => unknown,

@@ -73,8 +73,8 @@ interface OfficialMessage {
 }
 
 /**
- * Expands a version range, limited to the message's valid versions. "0+" and "3+" are then equal if 3 is the oldest
- * version.
+ * Lists the versions in a range such as "3+", limited to the message's valid versions. For example, "0+" and "3+"
+ * give the same list if the oldest valid version is 3.
  */
 function versionsIn(text: string | undefined, valid: VersionRange): readonly number[] {
   const match = /^(\d+)(?:-(\d+)|(\+))?$/.exec(text ?? '')

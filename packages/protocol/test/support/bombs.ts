@@ -41,7 +41,8 @@ function gzipMember(mib: number): Buffer {
   const header = Buffer.from('1f8b08000000000000ff', 'hex')
   const zeroes = Buffer.alloc(MIB)
   let crc = 0
-  // Decompression never reaches the trailer of a large gzip member, so its CRC need not be correct.
+  // The test's output limit stops decompression before the trailer of a large gzip member, so its CRC need not be
+  // correct.
   for (let at = 0; at < Math.min(mib, 4); at++) crc = crc32(zeroes, crc)
   const end = Buffer.from([0x03, 0x00])
   return Buffer.concat([header, ...repeated(piece, mib), end, little32(crc), little32(mib * MIB)])
@@ -51,10 +52,7 @@ function gzipMembers(members: number, mibEach: number): Buffer {
   return Buffer.concat([gzipSync(recordHead), ...repeated(gzipMember(mibEach), members)])
 }
 
-/**
- * Builds a zstd frame of zeros from run-length blocks of 128 KiB. `head` is the frame header after the magic, in
- * hex.
- */
+/** Builds a zstd frame of zeros from run-length blocks of 128 KiB. The frame header after the magic is given in hex. */
 function zstdFrame(mib: number, head: string): Buffer {
   const block = Buffer.from([2, 0, 0x10, 0])
   const last = Buffer.from([3, 0, 0x10, 0])

@@ -34,7 +34,7 @@ const controlNames: Readonly<Record<number, string>> = {
 /** In test vectors, values longer than this appear only as their length and CRC. */
 const SHOWN_BYTES_MAX = 10_000
 
-/** Converts to a number if that is exact, as `parseVector` does. */
+/** Converts a bigint to a number if no precision is lost, as the test vector parser does. */
 export function exact(value: bigint): number | bigint {
   const number = Number(value)
   return Number.isSafeInteger(number) ? number : value
@@ -93,8 +93,8 @@ export function describeBatch(batch: BatchView, tools: BatchTools): Described {
 }
 
 /**
- * Describes a payload by both its bytes and its CRC, because a test vector has one or the other depending on the
- * size.
+ * Describes a batch's uncompressed records both as hex and as a CRC, because test vectors give the bytes for small
+ * batches and the CRC for large ones.
  */
 function describePayload(payload: Uint8Array, tools: BatchTools): Described {
   return {

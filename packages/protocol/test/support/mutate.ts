@@ -1,4 +1,4 @@
-/** One corruption that the test applies to a byte array. `at` and `value` are taken modulo their valid ranges. */
+/** One corruption that the test applies to a byte array. Its position and value are taken modulo their valid ranges. */
 export interface Mutation {
   readonly kind: 'set' | 'flip' | 'cut' | 'drop' | 'insert' | 'repeat' | 'count'
   readonly at: number

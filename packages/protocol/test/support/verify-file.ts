@@ -56,8 +56,8 @@ function rpcCheck(key: number, name: string, side: 'request' | 'response'): Line
 }
 
 /**
- * Verifies `primitives.json`. A kind that holds a list counts as one test vector per entry; any other kind counts
- * as one.
+ * Verifies the test vectors in `primitives.json`. In the result, a section that is a list counts as one vector per
+ * entry, and any other section as one.
  */
 function verifyPrimitives(outcome: Outcome, path: string, text: string): void {
   for (const [kind, content] of Object.entries(parseVector(text))) {

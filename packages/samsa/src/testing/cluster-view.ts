@@ -83,7 +83,10 @@ export function findController(cluster: TestCluster): Promise<RestartableNode> {
   })
 }
 
-/** Polls `idOf` until it returns the ID of a running node. The metadata may still name a node that has just stopped. */
+/**
+ * Repeats a node ID lookup until it names a running node, because the metadata may still name one that has just
+ * stopped.
+ */
 function findNode(
   cluster: TestCluster,
   what: string,

@@ -25,8 +25,8 @@ export class TestCluster {
   }
 
   /**
-   * Runs `work` with the internal client. Rejects with TESTING_STOPPED if no node is running, or the last one stops
-   * meanwhile.
+   * Passes the callback the internal Kafka client of `samsa/testing`. Rejects with TESTING_STOPPED if no node is
+   * running, or if the last one stops in the meantime.
    */
   async withClient<Value>(work: (client: InternalClient) => Promise<Value>): Promise<Value> {
     if (this.running.length === 0) throw this.#stopped('is stopped')
@@ -48,8 +48,8 @@ export class TestCluster {
    * stops.
    */
   stop(nodes: readonly RestartableNode[]): Promise<void> {
-    // Kill the nodes if there is no quorum and their data is temporary: controlled shutdown is impossible, and a
-    // clean one is not needed.
+    // Without a KRaft quorum, controlled shutdown is impossible. If the nodes' data is temporary, a clean shutdown
+    // is not needed either, so kill them.
     if (!this.#hasMajority() && this.settings.options.directory === undefined)
       return this.kill(nodes)
     const leaving = nodes.map(() => Promise.withResolvers<void>())

@@ -29,7 +29,8 @@ export class GroupWaiter {
         const group = await this.#describe(groupId)
         if (group === undefined) return { seen: 'no such group' }
         const count = group.members.length
-        // A group that all members have left is `Empty`, which counts as stable with zero members.
+        // When the test waits for zero members, accept the `Empty` state, because a group without members is never
+        // `Stable`.
         const isSettled = group.state === 'Stable' || (members === 0 && group.state === 'Empty')
         if (isSettled && (members === undefined ? count > 0 : count === members)) {
           return { found: group.members.map(memberOf) }

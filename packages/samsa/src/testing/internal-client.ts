@@ -51,7 +51,7 @@ export class InternalClient {
     return this.#producer
   }
 
-  /** Runs `work` with an admin client that is bootstrapped from this node only. */
+  /** Passes the callback an admin client that is bootstrapped from this node only. */
   async withAdminAt<Value>(
     address: Address,
     work: (admin: Admin) => Promise<Value>,
@@ -64,7 +64,7 @@ export class InternalClient {
     }
   }
 
-  /** Runs `read` with a temporary consumer that starts at the earliest offsets. */
+  /** Passes the callback a temporary consumer that starts at the earliest offsets. */
   async withConsumer<Value>(read: (consumer: Consumer) => Promise<Value>): Promise<Value> {
     const options = { offsetReset: 'earliest', allowsTopicCreation: false } as const
     const consumer = new Consumer({ ...this.#options, ...options })
@@ -77,7 +77,7 @@ export class InternalClient {
     }
   }
 
-  /** Discards the producer, whose cached topic metadata may now be stale. */
+  /** Discards the test's internal producer, so that the next one fetches fresh topic metadata. */
   forgetTopics(): void {
     void this.#producer?.close().catch(() => {})
     this.#producer = undefined

@@ -36,7 +36,7 @@ export class NodeAddresses {
   readonly #security: LocalSecurity | undefined
   readonly #controllerPorts: Map<number, number>
 
-  /** The nodes' client ports are consecutive, starting at `port`; 0 picks free ports. */
+  /** The nodes' client ports are consecutive, starting at the given port; 0 picks free ports. */
   constructor(ids: readonly number[], port: number, security?: LocalSecurity) {
     this.#security = security
     this.#plainPorts = new Map()

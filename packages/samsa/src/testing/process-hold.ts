@@ -4,8 +4,8 @@ import { clearInterval, setInterval } from '@samsa/base/node'
 const PERIOD_MS = 2_000_000_000
 
 /**
- * Keeps the process alive until `work` settles. The nodes themselves do not, so that a forgotten node cannot hang a
- * test run.
+ * Keeps the process alive until the promise settles. Test nodes do not keep it alive themselves, so that a node
+ * that is never stopped cannot hang a test run.
  */
 export async function holdingProcess<Value>(work: Promise<Value>): Promise<Value> {
   const hold = setInterval(() => {}, PERIOD_MS)

@@ -25,7 +25,7 @@ export function toProducerRecord(topic: string, message: string | api.Message): 
   return { topic, key, value, partition, timestamp, headers: entries }
 }
 
-/** Reads all records of a topic, waiting until there are at least `count` if that is given. */
+/** Reads all records of a topic. If a count is given, waits until there are at least that many. */
 export async function readTopic(
   client: InternalClient,
   clock: Clock,
@@ -106,7 +106,7 @@ function toKafkaRecord(record: ConsumedRecord): api.KafkaRecord {
       headers.map((header) => [textOrNull(header.key) ?? '', textOrNull(header.value) ?? '']),
     ),
     timestamp,
-    // Copy the bytes, so that the fetch buffer can be freed.
+    // Copy the bytes, so that they do not keep the whole Fetch response buffer in memory.
     bytes: { key: key && new Uint8Array(key), value: value && new Uint8Array(value) },
   }
 }

@@ -12,7 +12,7 @@ const directoryPattern = /^samsa-(\d+)-/
  */
 const AGE_MS_MIN = 60_000
 
-/** Jest gives tests a copy of `process` that never emits `exit`. */
+/** Get the real `process` object, because Jest gives tests a copy that never emits `exit`. */
 const realProcess = runInThisContext('process') as NodeJS.Process
 
 /**
@@ -64,15 +64,15 @@ async function sweepOrphans(below: string): Promise<void> {
   for (const name of await readdir(below)) {
     const [, owner] = directoryPattern.exec(name) ?? []
     if (owner === undefined || isAlive(Number(owner))) continue
-    // Ignore a directory that another process is using or has just deleted.
+    // Ignore a temporary directory that another process is using or has just deleted.
     await removeIfUnused(join(below, name)).catch(() => {})
   }
 }
 
 async function removeIfUnused(path: string): Promise<void> {
   if (Date.now() - (await stat(path)).mtimeMs < AGE_MS_MIN) return
-  // The process that created the directory may be running in another container. If so, it holds the directory's
-  // lock and this call throws.
+  // The directory's creator may look dead only because it runs in another container. In that case it still holds
+  // the directory's lock, so this call throws and nothing is deleted.
   const lock = await new NodeDisk().lockDirectory(path)
   await lock.release()
   await rm(path, { recursive: true, force: true })

@@ -21,8 +21,8 @@ export function validateTimeout(called: string, timeoutMs: number): number {
 export type CheckResult<Value> = { readonly found: Value } | { readonly seen: string }
 
 /**
- * Repeats `check` until it returns the awaited value. On timeout, rejects with a TESTING_TIMED_OUT error that
- * describes the last state seen.
+ * Polls a condition until it yields a value. On timeout, rejects with a TESTING_TIMED_OUT error that describes the
+ * last state seen.
  */
 export async function waitFor<Value>(
   clock: Clock,
@@ -44,7 +44,7 @@ export async function waitFor<Value>(
   return withTimeout(clock, timeoutMs, poll(), () => timeoutError(what, timeoutMs, seen))
 }
 
-/** Rejects with the error from `timeoutError` if `work` takes longer than `timeoutMs`. */
+/** Waits for a promise, and rejects with the supplied error if it does not settle in time. */
 export async function withTimeout<Value>(
   clock: Clock,
   timeoutMs: number,

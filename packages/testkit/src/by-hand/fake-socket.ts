@@ -32,7 +32,7 @@ export class FakeSocket implements Socket {
     if (this.#drainsItself) this.drain()
   }
 
-  /** Returns how many bytes `sendFile` accepts; set by the test. */
+  /** Decides how many bytes the fake socket's `sendFile` accepts. Tests replace it. */
   takesOfFile: (position: number, sizeBytes: number) => number = () => 0
 
   sendFile(_file: number, position: number, sizeBytes: number): number {

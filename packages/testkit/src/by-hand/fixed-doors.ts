@@ -62,7 +62,7 @@ export class CountingRandom implements Random {
   }
 }
 
-/** Returns a deterministic, non-reserved UUID for `number`. */
+/** Derives a deterministic UUID from a number. It is never one of Kafka's reserved UUIDs. */
 export function testUuid(number: number): Uuid {
   const bytes = Buffer.alloc(16)
   bytes[0] = 0x10

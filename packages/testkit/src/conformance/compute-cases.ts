@@ -38,7 +38,7 @@ const countTask: ComputeTask<{ memory: SharedArrayBuffer; add: Uint8Array }, num
   },
 }
 
-/** The tasks that a conformance worker thread must register. */
+/** The tasks that a worker thread must register so that the conformance tests can run on it. */
 export const conformanceTasks: readonly ComputeTask<never, unknown>[] = [
   sumTask,
   doubleTask,

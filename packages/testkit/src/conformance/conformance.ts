@@ -5,13 +5,16 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 export interface DoorWorld {
   /** The I/O interfaces of the node under test. */
   readonly doors: Doors
-  /** The I/O interfaces of the node's network peer; the same as the node's if both run in one process. */
+  /**
+   * The I/O interfaces for the other end of the test's network connections. If both ends run in one process, they
+   * share the same interfaces.
+   */
   readonly peer: Doors
   /** The host name at which the test's network peer reaches the node under test. */
   readonly host: string
   /** An empty directory on the node's disk, for the test's files. */
   readonly root: string
-  /** Runs `work` to completion, advancing virtual time in a simulation. */
+  /** Runs an async function to completion, advancing virtual time in a simulation. */
   run(work: () => Promise<void>): Promise<void>
   /** Blocks the node's event loop for `ms` while the network keeps running. */
   stall(ms: number): void

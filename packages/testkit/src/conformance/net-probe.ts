@@ -61,7 +61,7 @@ export class SocketProbe {
     })
   }
 
-  /** Calls `method` and records whether a handler was called before it returned. */
+  /** Runs a socket operation and records whether the socket called an event handler synchronously. */
   inside(method: () => void): void {
     this.isInsideMethod = true
     method()
@@ -101,8 +101,8 @@ export function listenOptions(world: DoorWorld, port: number): ListenOptions {
 }
 
 /**
- * Starts connecting a client socket (`near`) to the node under test, without waiting. `accepted` resolves to the
- * node's socket.
+ * Opens a listener on the node under test and starts connecting to it, without waiting. Returns the listener, the
+ * client socket and a promise for the accepted socket.
  */
 export async function beginOne(world: DoorWorld): Promise<{
   readonly listener: Listener
@@ -141,7 +141,7 @@ export function pattern(sizeBytes: number, salt = 0): Buffer {
   return bytes
 }
 
-/** Exchanges one byte `rounds` times, which gives other data in flight time to arrive. */
+/** Sends one byte back and forth several times, which gives other data in flight time to arrive. */
 export async function pingPong({ near, far }: ProbedConnection, rounds: number): Promise<void> {
   for (let round = 0; round < rounds; round++) {
     const farBytes = far.receivedBytes

@@ -16,7 +16,7 @@ import zlib from 'node:zlib'
  * and I/O.
  */
 
-/** Calls `turn` repeatedly until it returns false, draining microtasks between calls. */
+/** Calls the callback repeatedly until it returns false, draining microtasks between calls. */
 export function runTurns(turn: () => boolean, onPause: (isPaused: boolean) => void): Promise<void> {
   return new Promise((resolve) => {
     let isOver = false
@@ -24,7 +24,8 @@ export function runTurns(turn: () => boolean, onPause: (isPaused: boolean) => vo
     const step = (): void => {
       isOver ||= !turn()
     }
-    // Node runs all immediates of a batch together, with only microtasks between them.
+    // Schedule many simulation steps at once, because Node.js runs queued `setImmediate` callbacks back to back,
+    // with only microtasks between them.
     const batch = (): void => {
       setImmediate(onPause, false)
       for (let index = 0; index < turns; index++) setImmediate(step)
@@ -57,7 +58,10 @@ interface Watcher {
   readonly onViolation: (error: Error) => void
 }
 
-/** The guards replace globals, so their state belongs to the process and is kept on the global object. */
+/**
+ * The simulation blocks real time, randomness and I/O by replacing globals. That affects the whole process, so this
+ * state is kept on the global object.
+ */
 interface InstalledGuards {
   readonly watchers: Set<Watcher>
   readonly uninstall: () => void
@@ -66,9 +70,11 @@ interface InstalledGuards {
 const INSTALLED_GUARDS = Symbol.for('samsa.guards')
 
 /**
- * Intercepts every global and module function that gives access to real time, randomness or I/O. While
- * `isForbidden` is true, calling one throws, and also calls `onViolation` in case the caller swallows the error.
- * Returns a function that ends the interception. The originals are restored once no caller needs the guards.
+ * Intercepts every global and module function that gives access to real time, randomness or I/O. While the first
+ * callback returns true, calling such a function throws. The error also goes to the second callback, in case the
+ * simulated code swallows it.
+ *
+ * Returns a function that ends the interception. The originals are restored once every caller has ended it.
  */
 export function guardGlobals(
   isForbidden: () => boolean,
@@ -122,7 +128,7 @@ function installGuards(): InstalledGuards {
 }
 
 /**
- * Runs `action` with real time, randomness and I/O blocked. Throws if it tried to use them, even if it swallowed
+ * Runs a callback with real time, randomness and I/O blocked. Throws if it tried to use them, even if it swallowed
  * the error.
  */
 export function withPoisonedGlobals<Value>(action: () => Value): Value {
@@ -144,8 +150,8 @@ export function withPoisonedGlobals<Value>(action: () => Value): Value {
 const OF_SIMULATION = Symbol.for('samsa.simulation')
 
 /**
- * Replaces the process's `unhandledRejection` listeners with `onRejection`. Throws if another simulation has
- * already done so, because overlapping ones would never restore the original listeners.
+ * Replaces the process's `unhandledRejection` listeners with the given one. Throws if another simulation has
+ * already done so, because overlapping simulations would never restore the original listeners.
  */
 export function catchRejections(onRejection: (reason: unknown) => void): () => void {
   const before = process.listeners('unhandledRejection')

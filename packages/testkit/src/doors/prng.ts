@@ -35,7 +35,7 @@ export class Prng {
     return result
   }
 
-  /** Returns a uniform random integer from 0 to `below` − 1. `below` must be from 1 to 2^32. */
+  /** Returns a uniform random integer that is at least 0 and less than the bound. The bound must be from 1 to 2^32. */
   integer(below: number): number {
     return uniformInteger(below, this.#nextWord)
   }

@@ -17,12 +17,12 @@ export class SimCuts {
     return this.#paths.has(path)
   }
 
-  /** Blocks traffic from `from` to `to`. The reverse direction is not affected. */
+  /** Blocks traffic from the first host to the second. The reverse direction is not affected. */
   cut(from: string, to: string): void {
     if (from !== to) this.#paths.add(pathOf(from, to))
   }
 
-  /** Blocks both directions between `name` and every other host; connection attempts are black-holed. */
+  /** Blocks traffic in both directions between one host and all others. Connection attempts get no response. */
   isolate(name: string): void {
     this.split([name])
   }

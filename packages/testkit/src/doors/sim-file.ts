@@ -38,8 +38,8 @@ export class SimFile {
   }
 
   /**
-   * The number of changes made to the simulated file so far. A sync records it when it starts, and passes it to
-   * `syncTo` if it succeeds or to `dropTo` if it fails.
+   * The number of changes made to the simulated file so far. A sync reads it when it starts, to know which changes
+   * to make durable on success or to lose on failure.
    */
   get mark(): number {
     return this.#syncedCount + this.#unsynced.length
@@ -82,7 +82,7 @@ export class SimFile {
     this.#durable.replace(bytes)
   }
 
-  /** Makes the simulated file's changes durable, from the first one up to change number `mark`. */
+  /** Makes the simulated file's changes durable, from the oldest up to the given change number. */
   syncTo(mark: number): void {
     for (const change of this.#takeTo(mark)) apply(this.#durable, change)
   }
@@ -95,7 +95,10 @@ export class SimFile {
     this.#takeTo(mark)
   }
 
-  /** Simulates a power failure: keeps the durable content, plus the unsynced changes that `mode` preserves. */
+  /**
+   * Simulates a power failure: keeps the durable content, plus the unsynced changes that the given `CrashMode`
+   * preserves.
+   */
   crash(mode: CrashMode, random: Prng): void {
     const lost = this.#unsynced
     const sizeBytes = this.#cached.sizeBytes

@@ -79,7 +79,10 @@ export class NameJournal {
     this.#entries = left
   }
 
-  /** Copies the journal for a cloned volume. `twinOf` maps each file and directory to its clone. */
+  /**
+   * Copies the journal of directory changes for a cloned volume. The callback maps each file and directory to its
+   * clone.
+   */
   clone(twinOf: TwinOf): NameJournal {
     const clone = new NameJournal()
     clone.#entries = this.#entries.map((entry) =>
@@ -99,8 +102,8 @@ export class NameJournal {
   }
 
   /**
-   * Simulates a power failure below `root`: keeps the durable entries, plus the unsynced changes that `mode`
-   * preserves.
+   * Simulates a power failure for a directory tree: keeps the durable entries, plus the unsynced changes that the
+   * given `CrashMode` preserves.
    */
   crash(root: SimDirectory, mode: CrashMode, random: Prng): void {
     const kept = keptCount(this.#entries.length, mode, random)

@@ -52,7 +52,7 @@ export class SimNetwork implements Wire {
     this.#nextPort = EPHEMERAL_PORT_FIRST
   }
 
-  /** Creates a set of blocked paths that can be healed independently of other faults. */
+  /** Creates a set of blocked network paths that can be unblocked independently of other injected faults. */
   newCuts(): SimCuts {
     const names = (): readonly string[] => this.#hosts().map(({ name }) => name)
     const cuts = new SimCuts(names, () => this.retryHeld())
@@ -60,12 +60,12 @@ export class SimNetwork implements Wire {
     return cuts
   }
 
-  /** Blocks traffic from `from` to `to`. The reverse direction is not affected. */
+  /** Blocks traffic from the first host to the second. The reverse direction is not affected. */
   cut(from: string, to: string): void {
     this.#cuts.cut(from, to)
   }
 
-  /** Blocks both directions between `name` and every other host; connection attempts are black-holed. */
+  /** Blocks traffic in both directions between one host and all others. Connection attempts get no response. */
   isolate(name: string): void {
     this.#cuts.isolate(name)
   }
@@ -91,7 +91,7 @@ export class SimNetwork implements Wire {
   }
 
   /**
-   * Refuses new connections from other hosts to `name`, like a firewall, until the returned function is called.
+   * Makes a host refuse new connections from other hosts, like a firewall, until the returned function is called.
    * Existing and outgoing connections keep working.
    */
   refuse(name: string): () => void {
@@ -99,7 +99,7 @@ export class SimNetwork implements Wire {
     return () => void this.#refusing.delete(name)
   }
 
-  /** Adds `ms` of latency to all traffic between `name` and other hosts, until the returned function is called. */
+  /** Adds latency to all traffic between one host and the others, until the returned function is called. */
   delay(name: string, ms: number): () => void {
     this.#delaysUs.set(name, Math.round(ms * 1000))
     return () => void this.#delaysUs.delete(name)
@@ -177,7 +177,7 @@ export class SimNetwork implements Wire {
     return socket
   }
 
-  /** Resolves a host name or address as seen from `from`; `localhost` is `from` itself. */
+  /** Resolves a host name or address for a simulated host. `localhost` resolves to that host itself. */
   #resolve(from: SimMachine, name: string): SimMachine | undefined {
     if (isLoopback(name) || name === from.address) return from
     const hosts = this.#hosts()
@@ -192,7 +192,6 @@ export class SimNetwork implements Wire {
     this.#pipes.delete(inbound)
   }
 
-  /** Sends a TCP reset from the host `from` to `socket`. */
   sendReset(from: SimMachine, socket: PipeEnd): void {
     const to = socket.process.host
     this.#simulation.schedule(this.latencyUs(from, to), Phase.io, undefined, () => {

@@ -27,7 +27,7 @@ export interface Wire {
   readonly random: Prng
   reaches(from: SimMachine, to: SimMachine): boolean
   latencyUs(from: SimMachine, to: SimMachine): number
-  /** Sends a TCP reset from the host `from` to the other end. */
+  /** Sends a TCP reset from a host to the other end of the connection. */
   sendReset(from: SimMachine, to: PipeEnd): void
 }
 
@@ -121,7 +121,7 @@ export class Pipe {
     })
   }
 
-  /** Removes and returns the incomplete writes. The caller must invoke their callbacks. */
+  /** Removes and returns the socket writes that have not completed. The caller must invoke their callbacks. */
   takeQueued(): readonly Pick<QueuedWrite, 'sizeBytes' | 'done'>[] {
     return this.#queue.splice(0)
   }

@@ -44,8 +44,8 @@ export class SimSocket implements Socket, PipeEnd {
   #received: TcpSegment[]
 
   /**
-   * `scratch` is the read buffer, shared by all sockets of a process. `onGone` is a cleanup callback that runs just
-   * before `onClose`.
+   * All sockets of a simulated process share one read buffer (`scratch`). The cleanup callback (`onGone`) runs just
+   * before the socket's close handler.
    */
   constructor(
     process: SimProcess,
@@ -126,7 +126,10 @@ export class SimSocket implements Socket, PipeEnd {
     this.#close('NET_CLOSED', null)
   }
 
-  /** Marks the socket as connected and sends the writes queued so far. `outbound` and `inbound` must already be set. */
+  /**
+   * Marks the socket as connected and sends the writes queued so far. Both directions of the simulated connection
+   * (`outbound` and `inbound`) must already be set.
+   */
   onConnected(): void {
     this.isConnected = true
     for (const { pieces, sizeBytes, done } of this.#early.splice(0)) {
@@ -236,7 +239,7 @@ export class SimSocket implements Socket, PipeEnd {
     this.#close('NET_CLOSED', null)
   }
 
-  /** Fails the queued writes and then calls `onClose`, in a separate event. */
+  /** Fails the socket's queued writes and then calls its close handler, in a separate simulation event. */
   #close(code: NetFailure, error: NetError | null): void {
     this.#received = []
     const queued = [...this.#early.splice(0), ...(this.outbound?.takeQueued() ?? [])]

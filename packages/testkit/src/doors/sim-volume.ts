@@ -57,7 +57,7 @@ export class SimVolume {
     return this.#usedBytes
   }
 
-  /** Makes a future operation fail; see `DiskFault`. */
+  /** Makes a future disk operation fail; see `DiskFault`. */
   inject(fault: DiskFault): InjectedFault {
     return this.faults.inject(fault)
   }

@@ -10,10 +10,13 @@ export interface SimWorld {
   /** Virtual time since the simulation began. */
   readonly nowMs: number
   readonly nowUs: number
-  /** Returns an independent random number stream for `name`. */
+  /** Returns an independent random number stream with the given name. */
   random(name: string): Prng
   /** Advances virtual time within the current event. */
   spendUs(us: number): void
-  /** Schedules `run` for `delayUs` from now. It never runs synchronously, and is dropped if its owner dies. */
+  /**
+   * Schedules a callback after a delay in virtual time. It never runs synchronously, and is dropped if the
+   * simulated process that owns it dies.
+   */
   schedule(delayUs: number, phase: Phase, owner: EventOwner | undefined, run: () => void): SimEvent
 }

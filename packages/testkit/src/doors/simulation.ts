@@ -95,7 +95,7 @@ export class Simulation implements SimWorld {
     return [...this.#hosts.values()]
   }
 
-  /** Returns an independent random number stream for `name`. */
+  /** Returns an independent random number stream with the given name. */
   random(name: string): Prng {
     return Prng.of(this.seed, name)
   }
@@ -105,7 +105,10 @@ export class Simulation implements SimWorld {
     this.#nowUs += us
   }
 
-  /** Schedules `run` for `delayUs` from now. It never runs synchronously, and is dropped if its owner dies. */
+  /**
+   * Schedules a callback after a delay in virtual time. It never runs synchronously, and is dropped if the
+   * simulated process that owns it dies.
+   */
   schedule(
     delayUs: number,
     phase: Phase,
@@ -158,8 +161,8 @@ export class Simulation implements SimWorld {
   }
 
   /**
-   * Starts `work` as an event and runs until its promise settles, returning its result. Rejects with
-   * `SimulationError` if it has not settled after `withinMs` of virtual time (default ten minutes).
+   * Runs the simulation until the given async function settles, and returns its result. Rejects with
+   * `SimulationError` if that takes longer than `withinMs` of virtual time (default ten minutes).
    */
   async complete<Value>(work: () => Promise<Value>, withinMs = 600_000): Promise<Value> {
     const outcome: { result?: PromiseSettledResult<Value> } = {}
@@ -189,7 +192,7 @@ export class Simulation implements SimWorld {
     let events = 0
     let reason = 'idle' as RunEnd['reason']
     const turn = (): boolean => {
-      // Check for failure here, because only now have the previous event's microtasks run.
+      // Check here whether the previous simulation event failed, because its microtasks have only now finished.
       if (this.#failure !== undefined) return false
       if (this.#holds(limits.until)) reason = 'until'
       else if (events === eventsMax) reason = 'events'

@@ -51,8 +51,8 @@ export class Findings {
   }
 
   /**
-   * Records a consistency violation with the indexes of the client operations that prove it. A negative index means
-   * that the operation was not recorded, and is dropped.
+   * Records a consistency violation, with the indexes of the client operations that prove it. Negative indexes
+   * stand for operations that were not recorded, and are ignored.
    */
   add(name: AnomalyName, what: string, ...operations: readonly number[]): void {
     const count = (this.counts.get(name) ?? 0) + 1

@@ -11,8 +11,8 @@ interface Commit {
    */
   doneAt: number
   /**
-   * Index of the client operation from which this offset commit has certainly been overwritten by a later commit;
-   * −1 until then.
+   * Index of the first client operation by which this offset commit is known to have been overwritten by a later
+   * one; −1 until then.
    */
   replacedAt: number
 }
@@ -34,8 +34,9 @@ interface SuspectFetch {
 const HELD_MAX = 1000
 
 /**
- * Checks a group's committed offset for one partition under concurrent commits and fetches. A fetched offset must
- * come from a commit that was sent, and that was not definitely overwritten before the fetch began.
+ * Checks that a group's committed offset for one partition is consistent under concurrent OffsetCommit and
+ * OffsetFetch requests. Every fetched offset must match a commit that was sent. That commit must not have been
+ * definitely overwritten before the fetch began.
  */
 export class GroupOffset {
   readonly #name: string
@@ -92,8 +93,8 @@ export class GroupOffset {
     )
     const fitting = current.find((commit) => commit.offset === offset)
     if (fitting !== undefined) {
-      // If an earlier fetch missed a commit that is now visible again, that fetch was stale and the commit was not
-      // lost.
+      // If an earlier offset fetch missed the commit that this one returns, the commit was not lost: report the
+      // earlier fetch as stale instead.
       this.#decide(fitting === this.#suspect?.after ? 'stale-commit' : 'lost-commit')
       return
     }
@@ -103,7 +104,10 @@ export class GroupOffset {
     else this.#suspect ??= { what, after: last, at }
   }
 
-  /** Runs the final check. If a fetch missed a commit that never reappeared, the commit counts as lost. */
+  /**
+   * Runs the final check of the group's offset. If an offset fetch missed a commit and no later fetch returned it,
+   * the commit is reported as lost.
+   */
   finish(): void {
     this.#decide('lost-commit')
   }

@@ -26,7 +26,10 @@ interface Reader {
   readonly group: string | undefined
 }
 
-/** When a consumer skips offsets, at most this many of them are compared with what other consumers read. */
+/**
+ * When a consumer skips offsets, the consistency checker verifies that no other consumer read a record there. It
+ * does so for at most this many offsets.
+ */
 const GAP_OFFSETS_MAX = 10_000
 
 /** The combined observations of all readers of one partition. */
@@ -55,7 +58,7 @@ export class PartitionHistory {
   }
 
   /**
-   * Records that the consumer continues reading at `offset`. −1 means unknown: the next record that it reads sets
+   * Notes the offset at which the consumer continues reading. −1 means unknown: the next record that it reads sets
    * the position.
    */
   position(client: string, group: string | undefined, offset: number, at: number): Reader {
@@ -108,8 +111,8 @@ export class PartitionHistory {
   }
 
   /**
-   * If `offset` is at or past the partition's final log end offset, returns the index of the client operation that
-   * observed that log end.
+   * Returns the index of the client operation that saw the partition's log end at or before this offset; undefined
+   * if there is none.
    */
   endBefore(offset: number): number | undefined {
     return this.#end !== undefined && offset >= this.#end.offset ? this.#end.at : undefined
@@ -120,7 +123,7 @@ export class PartitionHistory {
     return this.#end?.from === 0 ? this.#end.at : undefined
   }
 
-  /** Finds records that no member of a group received, although the group continued after them. */
+  /** Finds records that a consumer group skipped: no member received them, although the group read later offsets. */
   checkGroups(): void {
     for (const [group, spans] of this.#spansByGroup) {
       const known = spans
@@ -138,7 +141,7 @@ export class PartitionHistory {
     }
   }
 
-  /** Records that a consumer has moved on to `offset` without receiving records for the offsets in between. */
+  /** Notes that a consumer has moved on to a new offset without receiving records for the offsets in between. */
   #advance(reader: Reader, offset: number, at: number): void {
     const { span } = reader
     if (span.from < 0) span.from = span.to = offset

@@ -46,8 +46,8 @@ export class TopicHistory {
     if (write.sentAt >= 0) {
       this.#findings.add('sent-twice', `${this.#name}: ${value}`, write.sentAt, at)
     }
-    // The test clients' history may list a record as read before it lists it as sent. Remove and reinsert the
-    // record, so that the map stays in send order.
+    // The history of client operations may list a record's read before its send, in which case the record is
+    // already in the map. Reinsert it so that the map stays in send order.
     if (known !== undefined) this.#writes.delete(value)
     this.#writes.set(value, write)
     write.client = client
@@ -96,7 +96,7 @@ export class TopicHistory {
     }
   }
 
-  /** Counts the records acknowledged with acks=all that were read and that were not. */
+  /** Of the records acknowledged with acks=all, counts how many were read and how many were not. */
   countKept(): readonly [read: number, unread: number] {
     let [read, unread] = [0, 0]
     for (const write of this.#writes.values()) {
@@ -179,8 +179,8 @@ export class TopicHistory {
   }
 
   /**
-   * Finds a consumer's read that should have returned an acknowledged record but did not, and returns that read's
-   * index in the history of client operations.
+   * Finds the read in which a consumer missed an acknowledged record. Returns its index in the history of client
+   * operations.
    */
   #missedAt(
     partition: PartitionHistory,

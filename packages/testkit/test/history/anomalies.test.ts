@@ -26,7 +26,7 @@ interface AnomalyCase {
   /** The anomalies that the consistency checker must report for this test case. It must report no others. */
   readonly name: AnomalyName | readonly AnomalyName[]
   readonly history: readonly Operation[]
-  /** Positions in `history` of the operations that prove the first anomaly. */
+  /** Indexes of the client operations that prove the first anomaly. */
   readonly proof: readonly number[]
   readonly rules?: HistoryRules
 }

@@ -22,8 +22,8 @@ type Edit = (
 const isAudit = ({ client }: Operation): boolean => client === 'auditor'
 
 /**
- * Ways to corrupt a valid history of client operations, so that the consistency checker must report it. Each
- * returns replacements for one operation, or undefined if it does not apply to that operation.
+ * Ways to corrupt a valid history of client operations, each of which the consistency checker must detect. Each
+ * function takes one operation and returns its replacements, or undefined to leave it unchanged.
  */
 const edits: Readonly<Record<string, Edit>> = {
   'a record is not given to the last reader': (operation) =>

@@ -7,8 +7,8 @@ export interface Step {
   readonly what: 'write' | 'lose' | 'refuse' | 'read' | 'rebalance' | 'commit' | 'ask'
   readonly partition: number
   /**
-   * Random choices for one step of the model: `isOne` selects which of two clients acts, and `isDone` whether an
-   * operation with an unknown outcome takes effect.
+   * Random choices for one step of the modeled cluster: which of two clients acts (`isOne`), and whether an
+   * operation with an unknown outcome takes effect (`isDone`).
    */
   readonly isOne: boolean
   readonly isDone: boolean
@@ -75,7 +75,7 @@ export class Model {
     return this.#record({ kind: 'offsetFetched', ...ofGroup, offset: committed })
   }
 
-  /** Replaces the group's member with a new one, which resumes at the committed offsets. */
+  /** Simulates a rebalance: replaces the group's only member with a new one, which resumes at the committed offsets. */
   #rebalance(): void {
     const client = `member ${++this.#member}`
     const partitions = this.#logs.map((_, partition) => ({ topic: TOPIC, partition }))

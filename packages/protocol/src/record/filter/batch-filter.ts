@@ -46,8 +46,8 @@ export class BatchFilter {
   }
 
   /**
-   * Appends the retained part of a valid batch to `into` and returns the number of retained records. Throws
-   * `InvalidRecordError` or a `CompressionError` if the records cannot be read.
+   * Compacts one valid batch: appends its retained records to the output as a batch, and returns how many there
+   * are. Throws `InvalidRecordError` or a `CompressionError` if the records cannot be read.
    */
   filter(
     batch: BatchView,
@@ -80,8 +80,8 @@ export class BatchFilter {
   }
 
   /**
-   * Passes all records of a valid batch to `selector`, without writing a compacted batch. Throws the same errors as
-   * `filter`.
+   * Shows all records of a valid batch to the `RecordSelector`, without writing a compacted batch. Throws the same
+   * errors as `BatchFilter.filter`.
    */
   visit(batch: BatchView, selector: RecordSelector): void {
     const scan = this.#scan
@@ -154,7 +154,7 @@ export class BatchFilter {
     return 0
   }
 
-  /** Updates the header of the filtered batch at `start`, which is still a copy of the original batch's header. */
+  /** Fixes up the header of a compacted batch, which until now is a copy of the original batch's header. */
   #finish(
     batch: BatchView,
     start: number,
@@ -188,7 +188,7 @@ function maxTimestampOf(batch: BatchView, { timestampDeltas, count }: RecordScan
   return largest
 }
 
-/** Makes the timestamp deltas relative to the base timestamp `newBase`. Returns false if they need no change. */
+/** Makes the timestamp deltas relative to a new base timestamp. Returns false if they need no change. */
 function rebaseTimestamps(
   batch: BatchView,
   { timestampDeltas, count }: RecordScan,

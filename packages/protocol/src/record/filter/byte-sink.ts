@@ -12,7 +12,7 @@ export class ByteSink {
     this.sizeBytes = 0
   }
 
-  /** Ensures room for `count` more bytes. May replace `bytes` with a larger array. */
+  /** Ensures room for this many more bytes, replacing the buffer with a larger one if necessary. */
   reserve(count: number): void {
     const needed = this.sizeBytes + count
     if (needed <= this.bytes.length) return
@@ -21,7 +21,6 @@ export class ByteSink {
     this.bytes = larger
   }
 
-  /** Appends `from[start, end)`. */
   append(from: Uint8Array, start: number, end: number): void {
     this.reserve(end - start)
     const { bytes, sizeBytes } = this

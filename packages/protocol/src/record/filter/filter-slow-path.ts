@@ -35,7 +35,7 @@ export function decodeLegacyRecords(
   return readLegacyBatch(message, compression, DECOMPRESSED_BYTES_MAX)
 }
 
-/** Returns the already decoded records that `selector` chooses to retain during compaction. */
+/** Filters already decoded records, returning those that compaction retains. */
 export function selectRecords(
   selector: RecordSelector,
   records: readonly DecodedRecord[],

@@ -3,8 +3,8 @@ import { exactVarlongBytes, readExactVarlong, readPacked, unzigzag } from '../va
 /** Receives all records of a batch at once and selects those that compaction retains. */
 export interface RecordSelector {
   /**
-   * Marks each record of the batch as retained or not. It takes a whole batch at once so that the memory access for
-   * one key can overlap with hashing the next keys.
+   * Marks which of a batch's records compaction retains. Taking a whole batch at once is faster, because the memory
+   * access for one key can overlap with hashing the next keys.
    */
   select(scan: RecordScan): void
 }
@@ -16,7 +16,7 @@ const RECORD_BYTES_MIN = 7
 export class RecordScan {
   /** Number of records; after `dropUnretained`, the number of retained ones. */
   count: number
-  /** Whether a retained record has a null value. Set by `dropUnretained`. */
+  /** Whether any record that compaction retains has a null value. Set by `dropUnretained`. */
   hasTombstones: boolean
   /** The buffer that holds the records. The key positions in `keyAt` refer to it. */
   bytes: Uint8Array
@@ -80,8 +80,8 @@ export class RecordScan {
 
 /**
  * Locates the uncompressed magic 2 records in `bytes[start, end)` without allocating objects. Returns false if a
- * record is malformed or unusual (varints over 4 bytes, timestamps over 7); `RecordCursor` then reads them or
- * reports the error.
+ * record is malformed or has an unusually long varint (over 4 bytes, or over 7 for a timestamp). The caller then
+ * falls back to the slower `RecordCursor`.
  */
 export function scanRecords(
   bytes: Uint8Array,

@@ -25,9 +25,9 @@ const ZSTD_API_VERSION = 7
 const LAST_OFFSET_END = 27
 
 /**
- * Runs the checks that need only the batch header. They run in Apache Kafka's order (request shape, log append, log
- * validator), because the first failure determines the error. Points `view` at the batch and returns undefined if
- * it is valid.
+ * Runs the checks that need only the batch header, and returns undefined if they pass. They run in Apache Kafka's
+ * order (request shape, log append, log validator), because the first failure determines the error code. As a side
+ * effect, the given `BatchView` is pointed at the batch.
  */
 export function checkHeader(
   bytes: Uint8Array,
@@ -41,7 +41,10 @@ export function checkHeader(
   return checkAppend(rules, checksum, view) ?? checkBatch(view)
 }
 
-/** Checks that the bytes hold exactly one complete batch, with magic 2. A trailing partial batch is allowed. */
+/**
+ * Checks that the bytes start with one complete magic 2 batch, and that no second complete batch follows. A
+ * trailing partial batch is allowed.
+ */
 function checkShape(
   bytes: Uint8Array,
   rules: AppendRules,

@@ -4,9 +4,9 @@ import { exactNumber } from '../varint.ts'
 import { type RecordWalk, walkRecords } from '../walker.ts'
 
 /**
- * Checks that `count` records are well formed, using the fast scan for ordinary records and `ExactWalker` for
- * unusual ones and those that span chunks. Returns undefined if all are valid and no bytes follow; `walk` then
- * holds their statistics. Decompression errors propagate.
+ * Checks that a batch's records are well formed. Returns undefined if they are and no bytes follow them; the given
+ * `RecordWalk` then holds their statistics. Unusual records, and those that span two decompressed chunks, are read
+ * with the slower `ExactWalker`. Decompression errors propagate.
  */
 export function inspectRecords(
   reader: ByteReader,
@@ -30,7 +30,10 @@ export function inspectRecords(
   return reader.hasMore() ? TRAILING_BYTES : undefined
 }
 
-/** Calls `visit` for each record, for checks that need per-record values. */
+/**
+ * Passes each record's index, timestamp delta and key presence to the callback, for checks that look at individual
+ * records.
+ */
 export function inspectEach(
   reader: ByteReader,
   mode: WalkMode,

@@ -14,8 +14,8 @@ const STEP_BYTES = 262_144
 const STEP_RECORDS = 4_096
 
 /**
- * Lets batch header validation use a CRC that is computed incrementally elsewhere. The first call only notes that
- * the CRC is needed; a later call returns it.
+ * A stand-in checksum that lets a large batch's CRC be computed in small steps. The header is validated once to
+ * learn whether the CRC is needed, and again after the CRC has been computed.
  */
 class SummedChecksum implements Checksum {
   isWanted = false
@@ -28,7 +28,10 @@ class SummedChecksum implements Checksum {
   }
 }
 
-/** Incremental `checkHeader`, with the same result. Other callers may use `view` between steps. */
+/**
+ * Validates a batch header like `checkHeader`, but yields between pieces of the CRC computation. Other code may use
+ * the given `BatchView` in between.
+ */
 export function* checkHeaderInSteps(
   bytes: Uint8Array,
   rules: AppendRules,

@@ -19,9 +19,9 @@ export interface LargestTimestamp {
 }
 
 /**
- * Fast check of keys and timestamps that uses only the batch-wide statistics from the record scan. Returns the
- * largest timestamp if no record can be invalid, or undefined if each record must be checked (one may be invalid,
- * or timestamps exceed 2^53).
+ * Checks a batch's keys and timestamps quickly, using only totals from the record scan (such as the null key count
+ * and the timestamp range). If those prove every record valid, returns the largest timestamp. Otherwise returns
+ * undefined, and each record must be checked individually.
  */
 export function checkWalkStatistics(
   batch: BatchView,
@@ -61,7 +61,7 @@ function exactLimit(ms: number): bigint {
 export class PerRecordValidator {
   readonly #rules: AppendRules
   readonly #base: bigint
-  /** If the producer set LogAppendTime, the batch's max timestamp, which applies to every record. */
+  /** The timestamp of every record if the producer marked the batch as LogAppendTime; otherwise undefined. */
   readonly #fixed: bigint | undefined
   readonly #now: bigint
   readonly #beforeMax: bigint

@@ -49,9 +49,9 @@ export interface ValidationLimits {
 }
 
 /**
- * Validates the records of a batch with a valid header, like Apache Kafka's `LogValidator`. Returns undefined if
- * too many records need the slow path. Throws only `DecompressedTooLargeError`, when the decompressed size exceeds
- * its limit, so that the caller can defer or reject the batch.
+ * Validates the records of a batch whose header is valid, like Apache Kafka's `LogValidator`. Returns undefined if
+ * more records need the slow parser (`ExactWalker`) than the limit allows. Throws only `DecompressedTooLargeError`,
+ * after which the caller can pass the batch to a worker thread or reject it.
  */
 export function validateRecords(
   batch: BatchView,
@@ -81,8 +81,8 @@ export function validateRecords(
       largest = validator.result()
       if ('kind' in largest) return largest
     }
-    // Apache Kafka would try to rebuild a compressed batch with out-of-order offset deltas and fail, because it
-    // skipped the record keys while reading.
+    // Reject a compressed batch with out-of-order offset deltas, as Apache Kafka does. Kafka tries to renumber such
+    // a batch but fails, because it skipped the record keys while reading.
     if (mode === 'skipping' && !walk.isInOrder) {
       return rejected(UNKNOWN_SERVER_ERROR, `${rules.partitionName}: ${OUT_OF_ORDER}`)
     }
@@ -104,7 +104,7 @@ const OUT_OF_ORDER =
 
 type WithRecordReader = <Result>(use: (reader: ByteReader) => Result) => Result
 
-/** Calls `use` with a reader over the batch's records, which are decompressed chunk by chunk. */
+/** Passes the callback a reader for the batch's records, which are decompressed chunk by chunk. */
 function withRecordReader<Result>(
   batch: BatchView,
   tools: BatchTools,

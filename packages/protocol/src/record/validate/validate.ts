@@ -45,7 +45,10 @@ const PLAIN_AND_WALKED: ValidationLimits = { ...PLAIN, isWalked: true }
 
 const NO_RELIEF: Pick<Compute, 'shouldOffload'> = { shouldOffload: () => false }
 
-/** A batch that is too expensive to validate on the event loop: run `validationTask` on `input`, then call `finish`. */
+/**
+ * A batch that is too expensive to validate on the event loop. The caller runs `validationTask` on a worker thread
+ * and passes the result to `BatchValidator.finish`.
+ */
 export interface DeferredValidation {
   readonly kind: 'deferred'
   readonly input: ValidationInput
@@ -111,7 +114,10 @@ export class BatchValidator {
     return this.#finishOrDefer(bytes, rules, nowMs, this.#validateInline(rules, nowMs))
   }
 
-  /** Validates a large batch like `begin`, but yields about every 0.1 ms. Other batches may be validated in between. */
+  /**
+   * Validates a large batch incrementally, yielding about every 0.1 ms so that other batches can be validated in
+   * between. Returns the same result as `begin`.
+   */
   *beginInSteps(
     bytes: Uint8Array,
     rules: AppendRules,
@@ -224,8 +230,8 @@ export function validateForAppend(
 }
 
 /**
- * Creates the worker thread task that validates a batch's records. `tools` must be that thread's own checksum and
- * compression instances.
+ * Creates the worker thread task that validates a batch's records. The checksum and compression instances passed in
+ * must be that thread's own.
  */
 export function createValidationTask(
   tools: BatchTools,

@@ -15,7 +15,10 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   index: ['partition'],
 }
 
-/** Response fields that hold an item's name, for requests that list plain strings. */
+/**
+ * Names of the response fields that identify a topic, group or key. Used when the request lists those as plain
+ * strings rather than structures.
+ */
 const names: readonly string[] = ['name', 'groupId', 'key', 'topic']
 
 /**

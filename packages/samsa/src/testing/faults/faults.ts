@@ -133,7 +133,10 @@ export class Faults {
     return { ...admission, response: later }
   }
 
-  /** Clients need the broker list in a Metadata response, so the error is injected into the real response. */
+  /**
+   * Applies an injected fault to a Metadata request. The error is added to the broker's real response, because
+   * clients still need its broker list.
+   */
   #metadata(
     nodeId: number,
     request: InterceptedRequest,
@@ -199,7 +202,7 @@ export class Faults {
   }
 }
 
-/** Returns `name` if it is in `names`. Otherwise throws a `TypeError` that suggests the closest match. */
+/** Returns the name if it is one of the valid names. Otherwise throws a `TypeError` that suggests the closest match. */
 function ensureKnown(kind: string, name: string, names: readonly string[]): string {
   if (names.includes(name)) return name
   const near = nearestName(String(name), names)
