@@ -7,7 +7,7 @@ export type NodeEndpoints = FetchResponse['nodeEndpoints']
 
 export type CurrentLeader = ProduceResponseTopicPartition['currentLeader']
 
-/** The other end of a connection. */
+/** The other end of a client connection. */
 export interface Peer {
   /**
    * Calls `callback` once when the peer disconnects or the connection ends, so that its parked requests finish now.
@@ -29,7 +29,6 @@ interface FetchQuota {
 
 /** The sender of a Produce or Fetch request, as far as the replica layer needs to know it. */
 export interface Requester {
-  /** API version of the request. */
   readonly version: number
   readonly peer: Peer
   /** The client's fetch quota; undefined if none applies. */

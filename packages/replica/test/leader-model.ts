@@ -28,8 +28,8 @@ interface Asked {
 export class LeaderModel {
   highWatermark = 0
   /**
-   * In this model, the offset committed while nodes other than node 1 led the partition. Node 1 has those records
-   * without knowing that they are committed.
+   * The offset up to which records were committed while the modeled leader, node 1, was a follower. Node 1 has
+   * those records without knowing that they are committed.
    */
   #committedByOthers = 0
   readonly #minInSync: number
@@ -116,7 +116,7 @@ export class LeaderModel {
     this.#replicas.dropLagging(this.role, offset(this.endOf(1)), this.#nowMs - LAG_MS)
   }
 
-  /** The controller receives the leader's request, which may be stale by now. */
+  /** Simulates the controller receiving the leader's ISR change request, which may be stale by now. */
   #decide(): void {
     const { epoch, partitionEpoch, proposal } = this.role
     this.#asked ??= proposal && { proposal, leaderEpoch: epoch, partitionEpoch }

@@ -3,7 +3,10 @@ import { ReplicationThrottle } from '../src/throttle/replication-throttle.ts'
 
 const RATE = 100_000
 
-/** Returns the bytes that callers with these batch sizes get in a minute, each retrying after the wait it is given. */
+/**
+ * Simulates one minute in which several callers share a replication throttle, each with its own batch size. Returns
+ * the bytes that each caller transferred.
+ */
 function shares(batches: readonly number[], leavesAtMs: number = Infinity): number[] {
   let nowMs = 0
   const pace = new ReplicationThrottle<number>({ monotonicMs: () => nowMs }, () => RATE)

@@ -32,7 +32,7 @@ export function imageOf(
   return { ...partitionImage(replicas), ...more }
 }
 
-/** Builds the role of node 1 as leader since time 0, with its epoch starting at offset `start`. */
+/** Builds the state of node 1 as a partition leader since time 0. Its leader epoch begins at the given start offset. */
 export function leadingOf(
   replicas: readonly number[],
   isr: readonly number[],

@@ -22,8 +22,8 @@ const CREATION_VERSION = 7
 /**
  * Auto-creates topics with the broker's defaults, and `__consumer_offsets` with its own settings. Other internal
  * topics and `__cluster_metadata` are never auto-created. A failure (too few brokers, a name collision) is logged,
- * and the next request tries again. The controller authorizes `client` if given, otherwise this node. Resolves with
- * the topics that exist afterwards.
+ * and the next request tries again. If a client is passed, the creation is authorized as that client, otherwise as
+ * this node. Resolves with the topics that exist afterwards.
  */
 export function autoCreateTopics(
   services: Pick<NodeServices, 'config' | 'logger' | 'topicCreationFailures' | 'toController'>,
@@ -65,8 +65,8 @@ export function autoCreateTopics(
 }
 
 /**
- * Resolves once this node can name a leader for every partition of the `created` topics, or after `waitMs`.
- * Only a first request for a topic waits here, so polling is cheap enough.
+ * Resolves once this node knows a leader for every partition of the newly created topics, or after `waitMs`. It
+ * polls, which is cheap enough because only the first request for a topic waits here.
  */
 export function whenTopicsHaveLeaders(
   { clock, metadata, replicas }: Pick<NodeServices, 'clock' | 'metadata' | 'replicas'>,

@@ -5,7 +5,7 @@ import type { CurrentLeader, NodeEndpoints, Requester, TopicResource } from '@sa
 import { CLUSTER } from '../security/authorizer.ts'
 import type { NodeContext } from '../handlers/services.ts'
 
-/** Exposes a request's client (ACLs, quota, listener) to the replica layer. */
+/** Gives the Produce and Fetch code access to the ACLs, quotas and listener of the client that sent a request. */
 export class NodeRequester implements Requester {
   readonly version: number
   readonly #context: NodeContext

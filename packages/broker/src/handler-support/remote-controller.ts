@@ -21,7 +21,10 @@ export function remoteController({
   return quorum.leaderAndEpoch().leaderId === nodeId ? undefined : toController
 }
 
-/** For handlers of forwarded APIs: whether the request reached the handler because forwarding timed out. */
+/**
+ * Whether forwarding a request to the active controller has timed out. If that controller is on another node, this
+ * is the only way for the request to reach the broker's own handler.
+ */
 export function hasForwardingTimedOut(services: SharedServices): boolean {
   return remoteController(services) !== undefined
 }

@@ -45,7 +45,10 @@ function validateResource(
   )
 }
 
-/** On a controller listener, Apache Kafka requires ClusterAction to change loggers. */
+/**
+ * Returns the ACL operation needed to alter a config resource. As in Apache Kafka, changing loggers on a controller
+ * listener requires ClusterAction.
+ */
 function operationFor(
   { connection, services }: SharedContext,
   resource: ConfigResource,

@@ -13,10 +13,10 @@ export interface OpeningWait<Response> {
 }
 
 /**
- * Delays a response until the new partitions that this node leads are open, so that the client can produce to them
- * immediately: with acks=0 it would never see the error. If a log cannot be opened, the topic is deleted or the
- * timeout expires, the response is sent unchanged, because the creation is committed. As in Apache Kafka, the
- * connection's next request waits too.
+ * Delays the response to a topic or partition creation until the new partitions that this node leads are open. The
+ * client can then produce to them immediately; otherwise an acks=0 producer would lose records without seeing an
+ * error. If a log cannot be opened, the topic is deleted or the timeout expires, the response is sent unchanged,
+ * because the creation is already committed. As in Apache Kafka, the connection's next request waits too.
  */
 export function respondOnceOpen<Response>(
   admission: Admission<Response>,

@@ -32,7 +32,10 @@ export function isForwardedWhole(
   return resources.every((resource) => validated(context, resource).outcome === undefined)
 }
 
-/** Handles AlterConfigs or IncrementalAlterConfigs. `input` must list the resources of `request` in the same order. */
+/**
+ * Handles AlterConfigs or IncrementalAlterConfigs. The last argument must list the request's config resources in
+ * their original order.
+ */
 export function admitAlteration<
   Request extends { readonly resources: readonly unknown[] },
   Response extends { readonly responses: readonly AlterOutcome[] },
@@ -70,8 +73,8 @@ function decide<
   const local = alterConfigsErrorResponse({ ...input, resources }, ErrorCode.REQUEST_TIMED_OUT)
   const isUndecided = (index: number): boolean => resources[index]!.outcome === undefined
   const undecided = request.resources.filter((_, index) => isUndecided(index))
-  // If none of the resources was handled locally, the dispatcher has already forwarded the whole request and it
-  // timed out, so do not send it again.
+  // Respond now if no config resource is left for the controller. Also do so if the whole request could be
+  // forwarded: the dispatcher has then already tried that and timed out.
   if (undecided.length === 0 || (wasForwardable && undecided.length === resources.length))
     return respondWith(local)
   const effect = new Completion<void>()

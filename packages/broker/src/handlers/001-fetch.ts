@@ -49,7 +49,10 @@ export const fetchHandler: NodeHandler<FetchRequest, FetchResponse> = {
   },
 }
 
-/** Like Apache Kafka, repeats the error in every partition for old versions, whose clients may check only there. */
+/**
+ * Builds a Fetch response with a top-level error. As in Apache Kafka, old versions repeat the error in every
+ * partition, because their clients may check only there.
+ */
 function errorResponse(request: FetchRequest, version: number, errorCode: number): FetchResponse {
   const response = fetchResponseOf(errorCode, request.sessionId)
   if (version >= TOPIC_ID_VERSION) return response

@@ -28,7 +28,10 @@ import {
 import { topicResource } from '../security/authorizer.ts'
 
 const CONSUMER = -1
-/** Kafka's debugging replica id: any replica responds to it, not only the leader. */
+/**
+ * The replica ID that Kafka reserves for debugging. Followers also respond to requests that use it, not only the
+ * partition leader.
+ */
 const DEBUGGER = -2
 const NOT_AVAILABLE_VERSION = 5
 /** First ListOffsets version whose response includes the offset's leader epoch (KIP-320). */

@@ -55,7 +55,7 @@ export const metadataHandler: NodeHandler<MetadataRequest, MetadataResponse> = {
   },
 }
 
-/** Adds the missing topics that are to be created to `toCreate`. */
+/** Builds the Metadata response. Missing topics that should be auto-created are added to the `toCreate` array. */
 function buildResponse(
   wanted: Wanted,
   request: MetadataRequest,
@@ -96,7 +96,10 @@ type Wanted =
   | { readonly kind: 'ids'; readonly ids: readonly Uuid[] }
   | { readonly kind: 'names'; readonly names: readonly string[] }
 
-/** Returns undefined if the request uses topic ids before v12, or has a topic with neither name nor id. */
+/**
+ * Determines which topics a Metadata request asks for. Returns undefined if the request is invalid: it uses topic
+ * IDs before v12, or has a topic with neither name nor ID.
+ */
 function wantedTopics(request: MetadataRequest, { version }: NodeContext): Wanted | undefined {
   const { topics } = request
   if (topics === null || (version === 0 && topics.length === 0)) return { kind: 'all' }

@@ -82,7 +82,10 @@ function screenTopics(
   }
 }
 
-/** Merges the results by topic: rejected partitions first, then the coordinator's results. */
+/**
+ * Builds the OffsetCommit response. Within each topic, the rejected partitions come first, followed by the group
+ * coordinator's results.
+ */
 function merged(
   rejected: readonly OffsetCommitResponseTopic[],
   response: OffsetCommitResponse,

@@ -112,8 +112,8 @@ function fetchGroup(
 }
 
 /**
- * Filters a fetch-all result: drops a topic that the client may not describe, or that has no id when the version
- * needs one.
+ * Filters one topic of an OffsetFetch response for all of a group's offsets. The topic is dropped if the client may
+ * not describe it, or if the response needs a topic ID and the topic no longer exists.
  */
 function visible(
   topic: OffsetFetchResponseGroupTopic,

@@ -96,7 +96,7 @@ async function move(
   }
 }
 
-/** Clients of this API expect REPLICA_NOT_AVAILABLE instead of NOT_LEADER_OR_FOLLOWER. */
+/** Clients of AlterReplicaLogDirs expect REPLICA_NOT_AVAILABLE instead of NOT_LEADER_OR_FOLLOWER. */
 function toLegacyErrorCode(errorCode: number): number {
   const isElsewhere = errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER
   return isElsewhere ? ErrorCode.REPLICA_NOT_AVAILABLE : errorCode

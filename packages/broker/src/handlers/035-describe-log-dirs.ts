@@ -63,7 +63,7 @@ export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, Describ
 
 type TopicsByName = Map<string, DescribeLogDirsResponseResultTopic>
 
-/** Groups the requested logs by directory id and topic. */
+/** Groups the partition logs that a DescribeLogDirs request asks for by log directory ID and topic. */
 function topicsByDirectory(
   request: DescribeLogDirsRequest,
   { services }: NodeContext,
@@ -121,7 +121,8 @@ async function addTruncations(
   { services }: NodeContext,
 ): Promise<void> {
   const truncations = await services.recovery.truncated.list()
-  // A log truncation whose removed records were not saved to a file is listed under the first log directory.
+  // Log truncations are listed under the log directory that holds the saved copy of their removed records. Those
+  // without a saved copy are listed under the first log directory.
   const byDirectory = Map.groupBy(truncations, ({ path }) =>
     path === '' ? response.results[0]!.logDir : path.slice(0, path.lastIndexOf('/')),
   )

@@ -20,12 +20,14 @@ import type { ControllerServices } from './services.ts'
 export const envelopeHandler: Handler<EnvelopeRequest, EnvelopeResponse, ControllerServices> = {
   api: envelopeApi,
   versions: [0, 0],
-  // Envelopes from different clients need no ordering, and the broker already orders each client's requests.
+  // Let Envelopes on one connection run concurrently. Those from different clients need no ordering, and the
+  // forwarding broker already orders each client's requests.
   keepsOwnOrder: true,
 
   admit({ clientHostAddress, requestData, requestPrincipal }, context) {
     const errorResponse = (errorCode: number): EnvelopeResponse => envelopeResponse({ errorCode })
-    // NOT_CONTROLLER makes the broker retry while ACLs are loading. An authorization error would be final.
+    // While the ACLs are still loading, return NOT_CONTROLLER so that the forwarding broker retries. It would not
+    // retry after an authorization error.
     if (!context.services.authorizer.isReady)
       return respondWith(errorResponse(ErrorCode.NOT_CONTROLLER))
     const forbidden = checkClusterAccess(context, 'clusterAction')

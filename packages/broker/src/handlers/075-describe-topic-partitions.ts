@@ -79,7 +79,10 @@ class Page {
     this.#nextCursor = null
   }
 
-  /** Adds a topic and returns false if the page is full. When listing all topics, unauthorized ones are omitted. */
+  /**
+   * Adds a topic to this page of the response, and returns false if the page is full. When the client lists all
+   * topics, unauthorized ones are omitted.
+   */
   add(name: string, start: number, isAll: boolean): boolean {
     if (!this.#context.may('describe', topicResource(name), isAll ? 'ifAllowed' : 'always')) {
       const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED

@@ -29,8 +29,9 @@ export const quorumAddRaftVoterHandler: Handler<
 const forwarded = voterChangeHandler(quorumAddRaftVoterHandler)
 
 /**
- * AddRaftVoter on a full node. The quorum cannot distinguish a broker from other observers, but a broker has no
- * controller listener on which to vote or lead, so it is rejected here with INVALID_REQUEST.
+ * The AddRaftVoter handler, which also rejects a broker-only node with INVALID_REQUEST. Such a node has no
+ * controller listener on which to vote or lead. The check is here because the Raft layer cannot distinguish a
+ * broker from other observers.
  */
 export const addRaftVoterHandler: SharedHandler<AddRaftVoterRequest, AddRaftVoterResponse> = {
   ...forwarded,

@@ -15,7 +15,7 @@ export const quorumRemoveRaftVoterHandler: Handler<
   operation: 'alter',
 })
 
-/** RemoveRaftVoter on a full node: a broker forwards the request to the quorum leader. */
+/** The RemoveRaftVoter handler. On a broker, the request is forwarded to the KRaft leader. */
 export const removeRaftVoterHandler: SharedHandler<
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse

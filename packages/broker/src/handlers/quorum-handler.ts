@@ -6,7 +6,10 @@ import type { AclOperation, Handler } from '@samsa/network'
 import { CLUSTER } from '../security/authorizer.ts'
 import type { ControllerServices } from './services.ts'
 
-/** The services that Raft handlers need. They let a metadata log replica serve requests without a full node. */
+/**
+ * The services that the Raft API handlers need. The list is short so that a replica of the metadata log can serve
+ * requests without the rest of a node.
+ */
 export type QuorumServices = Pick<
   ControllerServices,
   | 'advertised'
@@ -27,8 +30,8 @@ export interface QuorumRules {
 }
 
 /**
- * Builds a handler that passes a request to this node's Raft replica, which responds asynchronously. The request
- * takes effect when it is handed over, so later requests on the connection do not wait for it.
+ * Builds a handler that passes a request to this node's Raft replica, which responds asynchronously. Later requests
+ * on the connection do not wait for that response.
  */
 export function quorumHandler<Request extends RaftRequest, Response extends RaftResponse, In, Out>(
   wire: WireApi<Request, Response, In, Out>,

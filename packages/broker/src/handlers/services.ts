@@ -40,8 +40,8 @@ export interface ControllerServices {
   readonly authorizer: Authorizer
   readonly apiVersions: ApiVersionsSource
   /**
-   * The address advertised for a listener. If none is configured, the address that the client connected to
-   * (`local`).
+   * Returns the address advertised for a listener. If none is configured, returns the local address that the client
+   * connected to.
    */
   advertised(listenerName: string, local: Address): Address
   readonly metadata: MetadataReader
@@ -83,7 +83,6 @@ export interface NodeServices extends Omit<ControllerServices, 'innerRequests' |
   readonly producerIds: ProducerIds
   readonly groups: GroupCoordinator
   readonly topicCreationFailures: TopicCreationFailureLog
-  /** Channel to the active controller. */
   readonly toController: ControllerChannel
 }
 
@@ -99,11 +98,8 @@ export type ControllerContext = RequestContext<ControllerServices>
 /** Context of a request on either kind of listener. */
 export type SharedContext = RequestContext<SharedServices>
 
-/** A handler for broker listeners. */
 export type NodeHandler<Request, Response> = Handler<Request, Response, NodeServices>
 
-/** A handler for controller listeners. */
 export type ControllerHandler<Request, Response> = Handler<Request, Response, ControllerServices>
 
-/** A handler for either kind of listener. */
 export type SharedHandler<Request, Response> = Handler<Request, Response, SharedServices>

@@ -6,7 +6,7 @@ import { hasForwardingTimedOut } from '../handler-support/remote-controller.ts'
 import type { QuorumServices } from './quorum-handler.ts'
 import type { SharedHandler } from './services.ts'
 
-/** Wraps a voter change handler for a full node, on which a broker forwards the request to the quorum leader. */
+/** Wraps the AddRaftVoter or RemoveRaftVoter handler so that a broker forwards the request to the KRaft leader. */
 export function voterChangeHandler<Request, Response>(
   ofQuorum: Handler<Request, Response, QuorumServices>,
 ): SharedHandler<Request, Response> {

@@ -7,8 +7,8 @@ export interface Growth<Name extends string> {
 type Sample<Name extends string> = readonly [atMs: number, values: Readonly<Record<Name, number>>]
 
 /**
- * Computes the recent increase of counters without a timer. Each sample is compared with one that is at least 30
- * seconds old, or with the initial values if there is none yet.
+ * Computes how much counters have increased recently, without a timer. The current values are compared with a saved
+ * reading that is at least 30 seconds old, or with the initial values if there is none yet.
  */
 export class CounterWindow<Name extends string> {
   readonly #spanMs: number

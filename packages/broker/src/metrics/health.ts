@@ -25,7 +25,10 @@ export interface ClusterHealthFacts {
   readonly underReplicatedPartitions: number
 }
 
-/** Result of a health probe: `isHealthy` sets the HTTP status, and `page` is the JSON body. */
+/**
+ * Result of a health probe: whether the node is healthy, which decides the HTTP status, and the JSON body of the
+ * response.
+ */
 export interface NodeHealth {
   readonly isHealthy: boolean
   readonly page: Readonly<Record<string, unknown>>

@@ -12,7 +12,7 @@ export interface Scrape {
   readonly process: ProcessFacts | undefined
   /** Volume size and free space by log directory path. */
   readonly volumes: ReadonlyMap<string, VolumeStatus>
-  /** Counter increases over at least the last 30 seconds, or since the node started. */
+  /** How much each counter has increased over at least the last 30 seconds, or since the node started. */
   readonly recent: Growth<RecentSum>
   /** New connections per listener, over at least the last 30 seconds or since the node started. */
   readonly recentConnections: Growth<string>

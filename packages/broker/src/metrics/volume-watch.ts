@@ -18,7 +18,7 @@ export class VolumeWatch {
     return this.#known
   }
 
-  /** Queries all online volumes and waits briefly for the results. */
+  /** Queries the size and free space of each online log directory's volume, and waits briefly for the results. */
   async refresh(logs: LogManager): Promise<void> {
     // Drop offline directories, whose last values would otherwise be reported forever.
     for (const { isOffline, path } of logs.directories) if (isOffline) this.#known.delete(path)

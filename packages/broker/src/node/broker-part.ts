@@ -30,7 +30,7 @@ export interface BrokerPartOptions {
 
 /** Longest time a forwarded client request waits for the controller. */
 const FORWARDING_MS_MAX = 30_000
-/** Timeout for AlterPartition requests. The retry is built from the partitions' current state. */
+/** Timeout for AlterPartition requests. After a timeout, a new request is built from the partitions' current state. */
 const PARTITIONS_MS_MAX = 5000
 
 /** The broker role of a node: its logs, its client-facing services, and its registration with the controller. */
@@ -51,8 +51,8 @@ export class BrokerPart {
     this.#parts = parts
     this.#options = options
     const { heartbeatMs, sessionMsMax } = brokerSettingsOf(nodeConfig)
-    // Time out each attempt after one heartbeat interval, so that a silently dead connection cannot expire the
-    // session.
+    // Time out each heartbeat attempt after one heartbeat interval, so that there is time to retry on a new
+    // connection before the broker's session expires.
     this.#heartbeats = options.openChannel(sessionMsMax, heartbeatMs)
     this.#channel = options.openChannel(sessionMsMax)
     this.#lifecycle = this.#createLifecycle()
@@ -115,7 +115,7 @@ export class BrokerPart {
     for (const directory of logs.directories) if (directory.isOffline) this.#reports.lost(directory)
     for (const replica of logs.withheld()) this.#reports.withheld(replica)
     followCordoned(nodeConfig, logs, () => this.#lifecycle.heartbeatNow())
-    // Send a heartbeat to a new active controller immediately.
+    // When another controller becomes active, send it a heartbeat immediately.
     metadata.leaders.onChange(() => this.#lifecycle.heartbeatNow())
     // Reconnect at once, because the controller starts checking whether a broker is dead once it has had no
     // heartbeat connection for 100 ms.

@@ -112,7 +112,10 @@ export class BrokerServing {
     return this.replicas.highWatermark(log)
   }
 
-  /** Subscribes to the metadata, and resolves when every partition on this node is open. */
+  /**
+   * Subscribes the replica manager and the group coordinator to metadata updates. Resolves when the logs of all
+   * partitions on this node are open.
+   */
   async open(): Promise<void> {
     const { reader } = this.#parts.metadata
     reader.subscribe(this.replicas)

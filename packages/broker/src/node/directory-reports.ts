@@ -41,7 +41,10 @@ export class DirectoryReports {
   #lostNow: Uuid[]
   /** The latest log directory assignment of each partition, kept until the controller acknowledges it. */
   readonly #assignments: Map<string, DirectoryAssignment>
-  /** Target directories of the replica moves whose assignment has been requested, by partition. */
+  /**
+   * The target log directory of each replica that is being moved, once the controller has been asked to assign the
+   * replica to that directory.
+   */
   readonly #moves: Map<string, Uuid>
   /** One AssignReplicasToDirs request is in flight at a time, so that the controller gets the assignments in order. */
   #isSending: boolean
@@ -75,8 +78,8 @@ export class DirectoryReports {
   }
 
   /**
-   * Assigns a replica to its missing directory, or to the LOST directory, so that the controller treats it as
-   * offline.
+   * Reports to the controller a replica that was left offline at startup. The replica is assigned to its missing
+   * log directory, or else to the LOST directory, so that the controller treats it as offline.
    */
   withheld({ directoryId = LOST_DIRECTORY, partition, topicId }: WithheldReplica): void {
     this.#enqueue({ topicId, partition }, directoryId)
@@ -152,7 +155,8 @@ export class DirectoryReports {
     const { brokerEpoch, channel, nodeId } = this.#options
     const request = requestOf(nodeId, brokerEpoch(), assignments)
     const response = await channel.send(assignReplicasToDirsApi, request).toPromise()
-    // UNSUPPORTED_VERSION means that the metadata version predates directory assignments, so none are needed.
+    // UNSUPPORTED_VERSION counts as success: it means that the `metadata.version` predates log directory
+    // assignments, so there is nothing to report.
     return (
       response?.errorCode === ErrorCode.NONE ||
       response?.errorCode === ErrorCode.UNSUPPORTED_VERSION

@@ -19,8 +19,8 @@ export function metadataSettingsOf(config: StaticConfig): Required<MetadataSetti
 export const LOST_LOG_DIRS_KEY = 'samsa.lost.log.dirs'
 
 /**
- * Returns the IDs of the log directories that `samsa.lost.log.dirs` declares permanently lost. `*` stands for all
- * missing directories (`absent`).
+ * Returns the IDs of the log directories that `samsa.lost.log.dirs` declares permanently lost. The value `*` stands
+ * for all missing directories.
  */
 export function declaredLostDirectories(
   { parsed }: StaticConfig,

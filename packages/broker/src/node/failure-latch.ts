@@ -1,4 +1,7 @@
-/** Records the first fatal error, reports it to the node, and rejects all pending waits with it. */
+/**
+ * Records a node's first fatal error and reports it to the node. Operations that are waiting through `race()` are
+ * rejected with that error.
+ */
 export class FailureLatch {
   readonly #onFailure: (error: Error) => void
   readonly #failed: PromiseWithResolvers<never>
@@ -7,8 +10,8 @@ export class FailureLatch {
   constructor(onFailure: (error: Error) => void) {
     this.#onFailure = onFailure
     this.#failed = Promise.withResolvers<never>()
-    // Avoid an unhandled rejection. The error is not lost: callers of `race` get it from their own promises, and
-    // the node gets it through `onFailure`.
+    // This only prevents an unhandled promise rejection. The error still reaches the node's failure callback and
+    // all callers of `race()`.
     this.#failed.promise.catch(() => undefined)
     this.#error = undefined
   }
@@ -20,12 +23,12 @@ export class FailureLatch {
     this.#onFailure(error)
   }
 
-  /** Rejects all promises that are waiting in `race`, without calling the node's failure callback. */
+  /** Aborts the operations that are waiting through `race()`, without reporting a node failure. */
   abort(reason: Error): void {
     this.#failed.reject(reason)
   }
 
-  /** Settles like `work`, unless a failure or an abort comes first. */
+  /** Returns the given promise's result, but rejects early if the node fails or is aborted. */
   race<Value>(work: Promise<Value>): Promise<Value> {
     return Promise.race([work, this.#failed.promise])
   }

@@ -20,7 +20,7 @@ export interface FormatNodeOptions extends Pick<FormatOptions, 'scramUsers'> {
   /** The cluster ID. Defaults to a random one. */
   readonly clusterId?: string | undefined
   readonly ignoresFormatted?: boolean
-  /** The initial voters. By default they are inferred from the configuration; see `initialVotersOf`. */
+  /** The initial KRaft voters. By default they are inferred from the configuration; see `initialVotersOf`. */
   readonly initialQuorum?: InitialQuorum | undefined
   /** The initial `metadata.version`. Defaults to the newest that this release supports. */
   readonly metadataVersion?: number | undefined
@@ -35,7 +35,8 @@ export async function formatNode(options: FormatNodeOptions): Promise<FormatResu
   const { doors, metadataVersion = METADATA_VERSION_MAX, tools } = options
   const config = await locateDirectories(doors.disk, options.config)
   const { metadataDirectory, isChosen, hasOtherVoters, givenUp } = metadataSettingsOf(config)
-  // A formatted node already has its voters, so `--format` on later starts needs no quorum options.
+  // A node that is already formatted has its KRaft voters on disk, so `--format` on later starts needs no quorum
+  // options.
   const isFormatted = (await inspectLogDirectory(doors.disk, metadataDirectory)).meta !== null
   return formatDirectories({
     disk: doors.disk,

@@ -12,9 +12,10 @@ export type InitialQuorum = 'found' | 'standalone' | readonly InitialController[
 const CONTROLLER_PORT = 9093
 
 /**
- * The voters that formatting writes; null if they are static (`controller.quorum.voters`) or will be discovered.
- * Without `chosen`, a controller becomes standalone unless its configuration suggests other controllers. Throws
- * `FormatOptionError`, with Apache Kafka's message if there is one.
+ * Returns the KRaft voters to write when formatting a node; null if they are static (`controller.quorum.voters`) or
+ * will be discovered. If the user chose no initial quorum, a controller becomes the only voter, unless its
+ * configuration suggests other controllers. Throws `FormatOptionError`, with Apache Kafka's message if there is
+ * one.
  */
 export function initialVotersOf(
   config: StaticConfig,
@@ -56,8 +57,8 @@ function votersOf(
 }
 
 /**
- * Whether the bootstrap servers refer only to this node. A single address is assumed to, unless auto-join is
- * enabled. With several, each must match one of this node's endpoints.
+ * Whether the controller bootstrap servers refer only to this node. A single address is assumed to be this node's,
+ * unless auto-join is enabled. Otherwise, each address must match one of this node's endpoints.
  */
 function isAlone(
   { bootstrapServers, parsed }: StaticConfig,
@@ -91,8 +92,8 @@ function isOwn({ host, port }: Address, endpoints: readonly Address[]): boolean 
 }
 
 /**
- * The warning for a controller that was formatted as standalone by default but may have been meant to join a
- * quorum.
+ * Returns a warning if a controller was formatted as a single-voter quorum by default, although its configuration
+ * suggests that it should join an existing quorum.
  */
 export function standaloneNotice(
   config: StaticConfig,

@@ -108,9 +108,11 @@ export class LayeredNodeConfig implements NodeConfig, MetadataPublisher {
   }
 
   /**
-   * Updates the topics' config overrides, and returns the topics whose change callbacks must run. Deleted topics
-   * are excluded: their logs keep the old settings, such as `file.delete.delay.ms`, until they are removed, and a
-   * new topic with the same name has not read its config yet.
+   * Updates the topics' config overrides, and returns the topics whose change callbacks must run.
+   *
+   * Callbacks do not run for deleted topics, so that their logs keep the old settings, such as
+   * `file.delete.delay.ms`, until they are removed. A new topic with the same name needs no callback, because it
+   * has not read its config yet.
    */
   #replaceOverrides({ configs, topics }: MetadataDelta, image: MetadataImage): Iterable<string> {
     const deleted = topics.deleted.map(({ name }) => name)

@@ -22,7 +22,7 @@ export interface LoadLogsOptions {
   readonly disk: Disk
   readonly logger: Logger
   readonly nodeId: NodeId
-  /** The metadata image before this node registers. */
+  /** The cluster metadata as it was before this broker registered. */
   readonly image: MetadataImage
   /** The log manager, with its directories open but no logs loaded yet. */
   readonly logs: LogManager
@@ -30,8 +30,8 @@ export interface LoadLogsOptions {
 }
 
 /**
- * Loads the logs that the metadata assigns to this node, and logs the directories that are missing. Returns a
- * function that says whether a new disk has replaced a directory.
+ * Loads the partition logs that the metadata assigns to this node, and logs a message for each missing log
+ * directory. Returns a function that says whether a new disk has replaced a given directory.
  */
 export async function loadLogs(
   options: LoadLogsOptions,
@@ -64,9 +64,9 @@ export async function loadLogs(
 }
 
 /**
- * Whether a missing log directory has been replaced by a new disk: its path now holds a different directory, or its
- * path is unknown because all directories are new. A directory that is unmounted or was removed from `log.dirs`
- * does not count, because it may return.
+ * Whether a missing log directory has been replaced by a new disk. That is the case if its path now holds a
+ * different directory, or if its path is unknown because all directories are new. A directory that is unmounted or
+ * was removed from `log.dirs` does not count as replaced, because it may return.
  */
 function isReplaced({ logs, survey }: LoadLogsOptions, directoryId: Uuid): boolean {
   if (logs.directories.some(({ isOffline }) => isOffline)) return false
@@ -75,8 +75,8 @@ function isReplaced({ logs, survey }: LoadLogsOptions, directoryId: Uuid): boole
 }
 
 /**
- * Logs the effect of one `samsa.lost.log.dirs` entry. A leftover entry is dangerous, and a mistyped one does
- * nothing, so both get a warning.
+ * Logs the effect of one entry in `samsa.lost.log.dirs`, the setting that declares log directories permanently
+ * lost. An entry that is no longer needed is dangerous, and a mistyped one does nothing, so both get a warning.
  */
 function logDeclaredLost(
   { logger, logs }: LoadLogsOptions,
@@ -111,7 +111,10 @@ function absentIn(
     .length
 }
 
-/** Logs each missing log directory once. Partitions that were moved by hand to another directory are not counted. */
+/**
+ * Logs one message for each missing log directory. Its count of affected partitions excludes those that were moved
+ * by hand to another directory.
+ */
 function logMissing(
   options: LoadLogsOptions,
   byDirectory: PartitionsByDirectory,
@@ -119,7 +122,8 @@ function logMissing(
 ): void {
   const { logger, logs, survey } = options
   const unavailablePaths = new Map([...survey.missingPaths].map(([path, id]) => [id, path]))
-  // A directory whose id could not be read is already logged as failed, and may be one of the missing ones.
+  // A log directory whose ID could not be read may be one of those that appear to be missing. Its failure has
+  // already been logged.
   const hasFailed = logs.directories.some(({ meta }) => meta.directoryId === ZERO_UUID)
   for (const id of missing) {
     const partitions = absentIn(logs, byDirectory.get(id))
@@ -154,7 +158,10 @@ function missingText(id: Uuid, path: string | undefined, onlyCopies: number): st
   )
 }
 
-/** Records the path of each directory id for the next start. Skipped if the node has only ever had one directory. */
+/**
+ * Saves the path of each log directory by directory ID, for the next start. Skipped if the node has only ever had
+ * one log directory.
+ */
 async function recordDirectoryPaths(
   { disk, logger, logs, survey }: LoadLogsOptions,
   missing: ReadonlyMap<Uuid, string>,
@@ -171,8 +178,8 @@ async function recordDirectoryPaths(
   for (const { absolutePath, meta } of online) paths.set(meta.directoryId, absolutePath)
   const known = { metadataLogDir: metadataDirectory.absolutePath, paths }
   for (const { path } of online) {
-    // Only log a failure to save the directory paths: a broken disk will also fail a later write of records, which
-    // reports it.
+    // A failure to save the directory paths is only logged. If the disk is broken, a later write of records will
+    // fail too and report it.
     await writeKnownDirectories(disk, path, known).catch((error: unknown) =>
       logger.log('debug', 'failed to record log directory paths', { path, error }),
     )

@@ -32,7 +32,10 @@ async function isFormatted(disk: Disk, path: string): Promise<boolean> {
   }
 }
 
-/** The path that Java reads from a UTF-8 properties file. ASCII paths are unchanged. */
+/**
+ * Returns a path as Java misreads it from a UTF-8 properties file, which it decodes as Latin-1. ASCII paths are
+ * unchanged.
+ */
 export function misreadPath(path: string): string {
   return Buffer.from(path, 'utf8').toString('latin1')
 }

@@ -59,7 +59,7 @@ export interface NodeAssemblyOptions {
   readonly wheel: Wheel
   readonly openFilesMax: number
   readonly intercept: Interceptor | undefined
-  /** If the port of `samsa.http.address` is in use, start without HTTP instead of failing. */
+  /** Whether to start without HTTP, instead of failing, if the port of `samsa.http.address` is in use. */
   readonly mayLackHttp: boolean
   readonly processStats: ProcessStats | undefined
   readonly closeDoors: () => Promise<void>
@@ -154,8 +154,9 @@ export class NodeAssembly implements RunningNode {
   }
 
   /**
-   * Resolves when the node is serving. If `signal` is aborted, the node stops waiting for other nodes, finishes its
-   * current local step and rejects with the signal's reason. After any rejection the caller must call `abandon`.
+   * Starts the node and resolves when it is serving. If the abort signal fires, the node stops waiting for other
+   * nodes, finishes its current local step and rejects with the signal's reason. After any rejection the caller
+   * must call `abandon()`.
    */
   async start(signal?: AbortSignal): Promise<void> {
     const onAbort = (): void => this.#metadata?.abortWaits(signal!.reason as Error)
@@ -343,8 +344,8 @@ export class NodeAssembly implements RunningNode {
   }
 
   /**
-   * Opens the HTTP port and the log directories. If both fail, as when a node is started twice, the directory error
-   * is thrown.
+   * Opens the HTTP port and the log directories. If both fail, as when a node is started twice, the error about the
+   * log directories is the one thrown.
    */
   async #openWatched(): Promise<LogManager> {
     const [listening, opening] = await Promise.allSettled([this.#http?.listen(), this.#openLogs()])

@@ -11,7 +11,7 @@ export interface NodeHttpOptions {
   readonly logger: Logger
   /** The address from `samsa.http.address`. */
   readonly at: Address
-  /** If the port is in use, log a warning and continue without HTTP. */
+  /** Whether to log a warning and continue without HTTP, instead of failing, if the port is in use. */
   readonly mayBeTaken: boolean
   readonly node: WatchedNode
   readonly processStats: ProcessStats | undefined

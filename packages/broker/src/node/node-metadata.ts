@@ -76,7 +76,7 @@ export class NodeMetadata {
     this.#snapshots.start()
   }
 
-  /** Settles like `work`, unless the metadata log fails first. */
+  /** Returns the given promise's result, but rejects early if the metadata log fails. */
   orFailed<Value>(work: Promise<Value>): Promise<Value> {
     return this.#failure.race(work)
   }
@@ -102,7 +102,10 @@ export class NodeMetadata {
     this.raft.abandon()
   }
 
-  /** Waits until appended records are on disk, then stops. The log stays open; the log manager closes it. */
+  /**
+   * Waits until appended metadata records are on disk, then stops the metadata components. The metadata log stays
+   * open, because the log manager closes it.
+   */
   async close(): Promise<void> {
     this.controller.resign()
     this.missingBrokers.close()

@@ -164,7 +164,8 @@ function numberIn(text: string, pattern: RegExp): number | undefined {
 function openFiles(): number | undefined {
   const directory = '/proc/self/fd'
   try {
-    // Since Linux 6.2 the directory's size is the number of open descriptors. Older kernels require listing it.
+    // Since Linux 6.2, the size of `/proc/self/fd` is the number of open file descriptors. On older kernels its
+    // entries must be counted.
     return statSync(directory).size || readdirSync(directory).length
   } catch {
     return undefined

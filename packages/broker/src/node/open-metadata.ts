@@ -73,7 +73,10 @@ export interface OpenMetadataOptions {
   readonly toleratesFeatures: boolean
   /** Settings for the active controller's periodic tasks. */
   readonly config: Pick<NodeConfig, 'flag' | 'number'>
-  /** The static configuration, which partition elections use unless the metadata overrides it. */
+  /**
+   * The node's static configuration. Partition leader elections use its settings unless a dynamic config overrides
+   * them.
+   */
   readonly startup: Pick<StaticConfig, 'given' | 'isController' | 'nodeId'>
   /**
    * Called when the metadata log fails (a full or broken disk, or a record that cannot be applied). Nothing more
@@ -152,9 +155,9 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
 }
 
 /**
- * Rejects a static voter list that drops two or more of the stored voters. This node could then be elected without
- * any voter that has all committed records, and those records would be truncated. Dropping one voter is safe,
- * because any two majorities still overlap.
+ * Rejects a `controller.quorum.voters` list that drops two or more of the voters stored on disk. With such a list,
+ * this node could be elected by a majority in which no voter has all committed records, and those records would be
+ * truncated. Dropping one voter is safe, because the old and new majorities still overlap.
  */
 function checkVotersKept(options: OpenMetadataOptions, stored: readonly NodeId[]): void {
   const { log, quorum, staticVoters } = options
@@ -172,8 +175,8 @@ function checkVotersKept(options: OpenMetadataOptions, stored: readonly NodeId[]
 }
 
 /**
- * The static voters. A controller that was the only static voter remains so if `controller.quorum.voters` is
- * removed.
+ * Returns the voters of a static quorum. If `controller.quorum.voters` is removed from a controller that was the
+ * only voter, that controller remains the only voter.
  */
 function staticVotersOf(options: OpenMetadataOptions, stored: readonly NodeId[]): readonly Voter[] {
   const { endpoints, listenerName: name, self } = options.quorum
@@ -229,8 +232,8 @@ async function checkedBootstrap(
     checkFeatures(isLoaded ? image.features : featuresOf(records), toleratesFeatures)
   } catch (error) {
     if (!(error instanceof FeatureLevelError)) throw error
-    // Check the feature levels again at the end of the metadata log. In a multi-node cluster, at most a snapshot
-    // has been loaded so far, and later records may have lowered the unsupported level.
+    // A feature level is unsupported, but later records in the metadata log may have lowered it, so check the
+    // levels at the end of the log. In a multi-node cluster, at most a snapshot has been loaded so far.
     const latest = await levelsAtLogEnd(image, log, doors.clock, tools)
     if (latest.metadataVersion === 0) throw error
     checkFeatures(latest, toleratesFeatures)

@@ -83,8 +83,8 @@ export class QuorumReport {
   }
 
   /**
-   * Logs the current KRaft leader. A node that is the only voter logs nothing, and starts no timer until the leader
-   * changes with other voters present.
+   * Logs the current KRaft leader, and starts the timer that warns while there is none. Does nothing if this node
+   * is the only voter.
    */
   #report(): void {
     const { logger, metadata } = this.#options

@@ -20,7 +20,10 @@ export interface StartNodeOptions {
   readonly memory?: MemoryPool
   /** Limit on open log files, if the process allows fewer than `samsa.open.files.max`. */
   readonly openFilesMax?: number
-  /** If the port of `samsa.http.address` is in use, log a warning and start without HTTP. */
+  /**
+   * Whether to log a warning and start without HTTP, instead of failing, if the port of `samsa.http.address` is in
+   * use.
+   */
   readonly mayLackHttp?: boolean
   /** Source of the process metrics. Without it, `/metrics` omits them. */
   readonly processStats?: ProcessStats

@@ -54,8 +54,8 @@ export async function formatStorage(options: FormatStorageOptions): Promise<Form
 }
 
 /**
- * Rejects a new directory whose path contains a trailing `#` comment from the properties file. Existing directories
- * with such a name keep working.
+ * Refuses to format a new log directory whose path includes what looks like a trailing `#` comment from the
+ * properties file. Existing directories with such a name keep working.
  */
 function rejectCommentInPath({ warnings }: StaticConfig, paths: readonly string[]): void {
   const path = paths.find((it) => /(^|\s)#/.test(it))

@@ -19,7 +19,7 @@ export interface NodeSurvey {
   readonly lastPaths: ReadonlyMap<Uuid, string>
   /** Ids of all log directories that are present, or were when the node last ran. */
   readonly ids: ReadonlySet<Uuid>
-  /** The node has run before, and its metadata log is missing or empty. */
+  /** Whether the node has run before but its metadata log is now missing or empty. */
   readonly hasLostMetadata: boolean
 }
 

@@ -3,7 +3,7 @@ import type { Clock, Logger } from '@samsa/base'
 /** Interval at which a waiting node logs what it is waiting for. */
 export const PROGRESS_LOG_INTERVAL_MS = 10_000
 
-/** Awaits `work`, and logs a warning with the reason for the wait every ten seconds until it settles. */
+/** Awaits a promise. Every ten seconds until it settles, logs a warning that says what the node is waiting for. */
 export async function waitWithProgress<Value>(
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
   message: () => string,

@@ -3,7 +3,10 @@ import type { ConnectionInfo, Principal } from '@samsa/network'
 
 const NOWHERE: Address = { host: '', port: 0 }
 
-/** Stands in for the connection of a request that has none: one inside an Envelope, or one from this node itself. */
+/**
+ * A placeholder connection for a request that did not arrive directly on a socket: one inside an Envelope, or one
+ * from this node itself.
+ */
 export class InnerConnection implements ConnectionInfo {
   readonly id = -1
   readonly listenerName: string
@@ -29,8 +32,8 @@ export class InnerConnection implements ConnectionInfo {
   }
 
   /**
-   * Never calls the close callback, because this stand-in connection does not close and its requests always get a
-   * response.
+   * Never calls the close callback, because this placeholder connection does not close and its requests always get
+   * a response.
    */
   onClose(): () => void {
     return () => undefined

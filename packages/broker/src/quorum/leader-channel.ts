@@ -44,7 +44,7 @@ export class LeaderChannel implements ControllerChannel {
   readonly #pauses: Set<() => void>
   #connection: ClientConnection | undefined
   #isClosed: boolean
-  /** Notifies the owner that the connection to the controller has closed, unless this channel closed it. */
+  /** Called when the connection to the active controller closes, unless this channel closed it. */
   onDisconnected: () => void
 
   constructor(options: LeaderChannelOptions) {
@@ -108,7 +108,8 @@ export class LeaderChannel implements ControllerChannel {
       const leftMs = Math.max(1, untilMs - this.#options.clock.monotonicMs())
       return await connection.send(api, connection.versionOf(api), request, leftMs)
     } catch (error) {
-      // Let the caller retry, because another controller may have become active.
+      // After a connection error, let the caller retry the request, because another controller may have become
+      // active.
       if (error instanceof ClientError) return undefined
       throw error
     }

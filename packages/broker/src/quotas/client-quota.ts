@@ -85,8 +85,9 @@ export class ClientQuota {
   }
 
   /**
-   * Finds a client's quota using Kafka's precedence: user before client id, and for each an exact name, then the
-   * default, then none.
+   * Finds a client's quota by Kafka's precedence. The user is matched first, then the client ID. For each of them,
+   * a quota for the exact name wins over the default quota, which wins over a quota that does not specify that
+   * part.
    */
   #settingOf({ clientId, user }: Client): Setting | undefined {
     if (!this.isSet) return undefined

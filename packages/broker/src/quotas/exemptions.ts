@@ -24,7 +24,10 @@ import {
 import { replicaIdOf } from '@samsa/replica'
 import { CLUSTER } from '../security/authorizer.ts'
 
-/** APIs that only nodes use. The request inside an Envelope is charged to its own client. */
+/**
+ * APIs that only brokers and controllers send, which can be exempt from client quotas. The request inside an
+ * Envelope is still charged to the original client.
+ */
 const clusterApiKeys: ReadonlySet<number> = new Set(
   [
     allocateProducerIdsApi,

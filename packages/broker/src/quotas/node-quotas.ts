@@ -67,7 +67,7 @@ export class NodeQuotas
     const ofClients = [this.produce, this.fetch, this.request, this.mutation]
     for (const quota of [...ofClients, this.addresses]) quota.configure(byKey.get(quota.key) ?? [])
     this.isActive = ofClients.some(({ isSet }) => isSet)
-    // Resume throttled connections only after all other subscribers have seen this metadata update.
+    // Defer resuming throttled connections until all other metadata subscribers have seen this update.
     this.#clock.endOfTurn(() => this.throttled.resumeRelieved())
   }
 

@@ -33,8 +33,8 @@ const PERCENT_PER_MS = 0.1
 /** Throttle times are an int32 in responses. */
 const THROTTLE_MS_MAX = 0x7fffffff
 /**
- * A fetch may always read this many seconds' worth of its byte rate quota, even if the quota is exhausted. The
- * client is then throttled accordingly.
+ * Even if a client's fetch quota is exhausted, its fetch may read as many bytes as the quota allows in this many
+ * seconds. The client is then throttled for those bytes.
  */
 const FETCH_SECONDS_MIN = 0.1
 
@@ -159,7 +159,7 @@ export class RequestCharge implements Charge, Client {
     return true
   }
 
-  /** The most bytes that a client can fetch at once after an idle window. */
+  /** The most bytes that a client can fetch at once after it has been idle for a whole quota window. */
   #windowBytes({ limit }: Meter): number {
     const { sampleMs, samplesMax } = this.#quotas.fetch.window
     return (limit * (samplesMax - 1) * sampleMs) / 1000
@@ -187,7 +187,10 @@ export class RequestCharge implements Charge, Client {
     )
   }
 
-  /** Records the time spent on the request so far. Returns the meter that was charged, if any. */
+  /**
+   * Charges the time spent on the request so far to the client's request time quota. Returns that quota's usage
+   * meter, or undefined if nothing was charged.
+   */
   #recordTime(nowMs: number): Meter | undefined {
     const sinceMs = this.#workingSinceMs
     if (!this.#countsTime || sinceMs < 0) return undefined

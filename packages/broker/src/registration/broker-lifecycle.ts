@@ -27,7 +27,6 @@ export interface BrokerDescription {
   readonly clusterId: string
   /** Random id, generated at every process start. */
   readonly incarnationId: Uuid
-  /** The value of `broker.rack`. */
   readonly rack: string | null
   /**
    * The broker epoch from the clean shutdown marker; −1 if there is none, or if records have been lost since

@@ -52,7 +52,10 @@ export class ControllerRegistrar implements MetadataPublisher {
     this.#registerIfNeeded()
   }
 
-  /** Whether the metadata image has this incarnation's registration, or does not support controller registration. */
+  /**
+   * Whether the metadata image has the registration of this controller process. Also true if the `metadata.version`
+   * is too old for controllers to register.
+   */
   isRegistered({ cluster, features }: MetadataImage): boolean {
     const { incarnationId, nodeId } = this.#options
     if (!hasControllerRegistration(features.metadataVersion)) return true

@@ -4,8 +4,8 @@ import type { MetadataDelta, MetadataImage, MetadataPublisher } from '@samsa/met
 import type { RaftClient } from '@samsa/raft'
 
 /**
- * Delay before a mismatch is logged. After a restart, the metadata has old registrations until each controller
- * renews its own.
+ * Delay before logging that `controller.quorum.voters` contradicts the controllers' registrations. After a restart,
+ * the metadata has outdated registrations until each controller has registered again.
  */
 const SETTLE_MS = 10_000
 
@@ -18,9 +18,9 @@ export interface VotersCheckOptions {
 }
 
 /**
- * Warns if `controller.quorum.voters` contradicts the metadata for ten seconds. Nodes do not exchange this setting.
- * If it lists a different port than a controller has registered, either two nodes have different lists or two
- * processes share an id.
+ * Warns if `controller.quorum.voters` contradicts the controllers' registrations for ten seconds. Nodes do not
+ * exchange this setting, so they cannot compare it directly. If it lists a port other than the one that a
+ * controller has registered, either two nodes have different lists or two processes share a node ID.
  */
 export class VotersCheck implements MetadataPublisher {
   readonly name = 'voters check'
@@ -74,7 +74,7 @@ function checkRegisteredIds(
     idsText(listed.map(({ id }) => id)),
     idsText([...cluster.controllers.keys()]),
   ]
-  // Before metadata.version 3.7 controllers do not register.
+  // Skip the comparison if no controller is registered, as is always the case before `metadata.version` 3.7.
   if (cluster.controllers.size === 0 || named === joined) return undefined
   return (
     `controller.quorum.voters lists ${named}, but the registered controllers are ${joined}: use the same ` +
@@ -86,7 +86,10 @@ function idsText(ids: readonly number[]): string {
   return ids.toSorted((one, other) => one - other).join(', ')
 }
 
-/** Returns a warning if a listed voter's port differs from the one that controller registered, otherwise undefined. */
+/**
+ * Returns a warning if a voter's port in `controller.quorum.voters` differs from the port that the voter has
+ * registered; otherwise undefined.
+ */
 export function checkVoterPorts(
   voters: readonly QuorumVoter[],
   { cluster }: Pick<MetadataImage, 'cluster'>,

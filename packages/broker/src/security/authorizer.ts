@@ -22,6 +22,6 @@ export const allowEverything: Authorizer = {
  */
 export const THIS_NODE: Principal = { type: 'Node', name: 'self' }
 
-/** Logged by a node that gets CLUSTER_AUTHORIZATION_FAILED from a controller. */
+/** The message that a node logs when it gets CLUSTER_AUTHORIZATION_FAILED from a controller. */
 export const LACKS_CLUSTER_ACTION =
   "a controller denied ClusterAction to this node's principal: add the principal to super.users on all nodes (see the controller's log for its name)"

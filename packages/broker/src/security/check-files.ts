@@ -13,8 +13,8 @@ import { TlsInputs } from './tls/tls-inputs.ts'
 import { tlsPropertiesOf, tlsUsesOf } from './tls/tls-uses.ts'
 
 /**
- * Checks the keystores and the JAAS file, which `reportConfig` does not read. Returns no errors if the
- * configuration is otherwise invalid.
+ * Checks the keystores and the JAAS file, which the general configuration check (`reportConfig`) does not read.
+ * Skips the check, returning no errors, if the configuration itself cannot be loaded.
  */
 export async function checkSecurityFiles(
   sources: ConfigSources,

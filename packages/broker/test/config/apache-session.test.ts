@@ -48,8 +48,8 @@ function adapted(config: DescribedConfig): DescribedConfig {
   // Unlike Apache Kafka, Samsa reports the listener configs as read-only, because its listeners cannot change at
   // runtime.
   const isFixedHere = name === 'listeners' || name === 'listener.security.protocol.map'
-  // Once a higher-precedence synonym is set dynamically, Apache Kafka reports this config's default instead of its
-  // static value, but still reports the source as static.
+  // Once a higher-precedence synonym is set dynamically, Apache Kafka reports the default of `log.retention.hours`
+  // instead of its static value, but still reports the source as static.
   const isForgotten = name === 'log.retention.hours' && value === '168' && source === 4
   return [name, isForgotten ? '100' : value, source, isReadOnly || isFixedHere, ...rest]
 }
@@ -60,8 +60,8 @@ const fixed = (name: string): [number, string] => [
 ]
 
 /**
- * Samsa's expected result for each config change (by `changeId`) that Apache Kafka rejects with a different error,
- * or that only Samsa accepts.
+ * The results expected from Samsa where they differ from Apache Kafka's, by `changeId`. Apache Kafka rejects these
+ * config changes; Samsa accepts them or returns a different error.
  */
 const differingResults: ReadonlyMap<string, readonly [number, string | null]> = new Map<
   string,
@@ -72,7 +72,7 @@ const differingResults: ReadonlyMap<string, readonly [number, string | null]> = 
   ['2 t1 0:foo=10,0:bar=5', [40, 'Unknown topic config name: foo']],
   // Java class names are not logger names in Samsa.
   ['8 1 1:kafka.server.KafkaApis=null', [40, 'Logger kafka.server.KafkaApis does not exist!']],
-  // Apache Kafka throws a NullPointerException here.
+  // For an unknown config operation type, Apache Kafka throws a NullPointerException.
   ['2 t1 7:retention.ms=1', [42, 'Unknown operations type 7']],
   ['4 1 0:listeners=PLAINTEXT://:1', fixed('listeners')],
   ['4  0:listeners=PLAINTEXT://:1', fixed('listeners')],

@@ -167,7 +167,10 @@ const saslConfig = 'packages/config/test/sasl-config.test.ts'
 const oauth = 'packages/security/test/oauth.test.ts'
 const made = 'packages/broker/test/handlers/metadata.test.ts'
 
-/** Configs that do not set a limit, each with the test file that covers it. */
+/**
+ * The static configs that this file does not test because they do not set a limit. Each maps to the test file that
+ * covers it.
+ */
 const seenElsewhere: Readonly<Record<string, string>> = {
   'allow.everyone.if.no.acl.found': 'test/sim/acls.test.ts',
   'authorizer.class.name': 'test/sim/acls.test.ts',

@@ -164,7 +164,8 @@ test('the response waits for all live replicas and returns the low watermark', a
   using client = node.client()
   await produceAll(client, [['t', 0, batch(['a', 'b', 'c'])]], { acks: 1 })
   for (const follower of [two, three]) await follower.read('t', 3)
-  // Advance past the timer of the checkpoint that lists newly created logs, so that it is not counted below.
+  // Creating a log schedules a checkpoint. Let that timer fire now, so that the check below counts only the
+  // DeleteRecords timer.
   await node.clock.advance(1000)
   const late = deleteRecords(client, [['t', 0, 2]])
   await until(() => node.wheel.count === 1, 'it waits for the others')

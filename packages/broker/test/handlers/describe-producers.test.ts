@@ -14,8 +14,8 @@ const producer = {
 }
 
 /**
- * Builds a request context for a node whose only partition has `count` producers. `asked` is called each time they
- * are listed.
+ * Builds a request context for a node that has one partition with the given number of producers. The callback runs
+ * each time the producers are listed.
  */
 function contextOf(count: number, asked: () => void): NodeContext {
   const activeProducers = (): unknown[] => {

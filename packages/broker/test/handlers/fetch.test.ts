@@ -59,7 +59,7 @@ test.each([4, 5, 7, 11, 12])('v%i returns records and offsets by topic name', as
     abortedTransactions: null,
     preferredReadReplica: -1,
   })
-  // An empty result is an empty record set, never null.
+  // A partition with nothing to fetch has an empty record set in the response, never null.
   expect(partitionsOf(response)[1]?.records?.sizeBytes).toBe(0)
 })
 
@@ -242,7 +242,7 @@ test('an offset outside the log returns OFFSET_OUT_OF_RANGE without offsets', as
     ],
     { maxWaitMs: 0 },
   )
-  // A partition listed twice uses its last entry.
+  // If a Fetch request lists a partition twice, the last entry is used.
   expect(summarizeFetch(response)).toEqual(['t-0:'])
   const errors = await fetch(
     client,
@@ -306,7 +306,7 @@ test('a fetch beyond the end of its last fetched epoch returns the diverging epo
   // If the requested leader epoch lies between two epochs in the log, the response has the earlier epoch, with the
   // later one's start offset as its end offset.
   expect(await at(2, 1)).toEqual([0, 0, 2, false])
-  // An unknown epoch has no end offset.
+  // A leader epoch later than any in the log has no end offset, so the fetch fails with OFFSET_OUT_OF_RANGE.
   expect(await at(2, 9)).toEqual([1, -1, -1, false])
 })
 
@@ -351,7 +351,8 @@ test('deleting a topic completes its parked fetches immediately', async () => {
   expect(await byName.isParked()).toBe(true)
   expect(await byId.isParked()).toBe(true)
   node.deleteTopic('t')
-  // The deleted partition was valid when the fetch arrived, so it keeps its position in the response.
+  // Unknown partitions normally come last in a Fetch response. The deleted partition keeps its position, because it
+  // still existed when the fetch arrived.
   const named = await byName.completed()
   expect(summarizeFetch(named)).toEqual(['t-0: error 3', 'u-0:'])
   expect(partitionsOf(named)[0]?.abortedTransactions).toBeNull()

@@ -60,7 +60,7 @@ class Scene {
     return this.client.call(joinGroupApi, 5, request)
   }
 
-  /** Joins the group's only member, which has no assignment yet. */
+  /** Makes one member join the test group. It has no assignment yet. */
   async joined(): Promise<void> {
     const joined = this.join('i')
     await this.node.wait(50)

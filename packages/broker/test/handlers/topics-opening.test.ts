@@ -32,7 +32,7 @@ class Node implements AsyncDisposable {
   readonly opens: HeldOpens
   readonly data: TestNode
   readonly #admin: AdminNode
-  /** A second connection, which is not blocked by requests waiting on the first. */
+  /** A second client connection, which is not blocked by requests waiting on the first. */
   readonly #other: TestClient
 
   static async start(brokers: number = 2): Promise<Node> {
@@ -119,7 +119,7 @@ class Node implements AsyncDisposable {
   }
 }
 
-/** A pending response's error codes. */
+/** Tracks a pending response and, once it arrives, holds its error codes. */
 class PendingResponse {
   readonly response: Promise<readonly number[]>
   codes: readonly number[] | undefined

@@ -58,8 +58,9 @@ function lay(
 }
 
 /**
- * Runs the startup inspection on the named log directories, and resolves with those that are unavailable or
- * ignored. The metadata log directory is `chosen`, or else the first one.
+ * Runs the checks that a starting node makes on the named log directories, and resolves with the directories that
+ * are unavailable or ignored. The second argument names the metadata log directory, which defaults to the first in
+ * the list.
  */
 async function survey(
   names: readonly string[],

@@ -60,7 +60,7 @@ const outline = ({ metadata }: Opened) =>
     ...partitions.map(({ leader, leaderEpoch }) => `${leader}@${leaderEpoch}`),
   ])
 
-/** The contents of the quorum's files, by name. */
+/** Reads the metadata log's segments, snapshots and `quorum-state` file, keyed by file name. */
 function metadataFiles({ directory }: MetadataFixture): Record<string, string> {
   const path = join(directory, '__cluster_metadata-0')
   const names = readdirSync(path).filter((name) => /\.log$|\.checkpoint$|^quorum-state/.test(name))

@@ -117,7 +117,7 @@ test('sendfile is available if its optional dependency is installed', () => {
   expect(loadSystemCalls() !== undefined).toBe(isTried)
 })
 
-/** How many bytes of a file the kernel accepts for a peer that does not read. */
+/** Measures how many bytes of a file the kernel accepts for sending to a peer that does not read. */
 async function takenUnread(sendBufferBytes: number): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-send-buffer-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))

@@ -17,7 +17,8 @@ test.each([
   await new Promise<void>((resolve) => {
     disk.writeBack!(file, 0, 4_000_000, resolve)
   })
-  // Closing the file must wait for the pending write-back, because its descriptor can be reused immediately.
+  // Closing a file must wait for its pending write-back to disk, because the file descriptor can be reused
+  // immediately after the close.
   let isWritten = false
   disk.writeBack!(file, 4_000_000, 4_000_000, () => (isWritten = true))
   await disk.close(file)

@@ -23,7 +23,10 @@ const voting: RaftService = {
   },
 }
 
-/** Sets up a test scene in which `raft` is listening and the requesting replica is already connected to it. */
+/**
+ * Sets up two simulated Raft replicas: one serves requests with the given service, and the other is already
+ * connected to it.
+ */
 async function connected(raft: RaftService, options?: SceneOptions): Promise<Scene> {
   const scene = new Scene(options)
   await scene.listen(raft)

@@ -206,7 +206,8 @@ class Pair {
       maxBytes,
       forget: forget.map(([name, at]) => [name, [at]] as const),
     })
-    // Once the fetch session has ended, only the session ID can be compared with the model.
+    // If the fetch session has ended, the reference model has no results, so check only that the response's session
+    // ID is 0.
     const isOver = expected === undefined
     const actual = isOver ? response.sessionId : resultsOf(response)
     this.answers.push({ actual, expected: expected ?? 0 })

@@ -212,7 +212,8 @@ test('requests add and forget partitions, and a session without partitions ends'
   await produceTo(client, 0, 'a')
   await produceTo(client, 1, 'b')
   expect(await session.summarize()).toEqual(['t-1: b'])
-  // A partition that is both added and forgotten leaves the session, but is fetched in this request.
+  // If one Fetch request both adds and forgets a partition, the partition is fetched this time and then leaves the
+  // fetch session.
   const last = await session.fetch([['t', 1, 0]], { forget: [['t', [1]]] })
   expect(summarizeFetch(last)).toEqual(['t-1: b'])
   expect(last.sessionId).toBe(0)

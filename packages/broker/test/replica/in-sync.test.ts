@@ -62,7 +62,8 @@ test('the high watermark waits for a proposed ISR member even before the control
   await until(() => node.partition('t').log.logEndOffset === 3, 'it is written')
   await node.clock.advance(LAG_MS * 3)
   expect(node.partition('t').highWatermark).toBe(2)
-  // The ISR change fails, and the follower has now been lagging too long to hold back the high watermark.
+  // The controller rejects the ISR change. The follower has been lagging for too long by now, so the high watermark
+  // stops waiting for it and the produce succeeds.
   controller.respond({ errorCode: 107 })
   expect((await produced)[0]!.errorCode).toBe(0)
 })
@@ -143,7 +144,7 @@ test('a follower that keeps polling an idle partition stays in the ISR', async (
   await node.clock.advance(LAG_MS / 2)
   await turn()
   expect(controller.wanted).toEqual([])
-  // From here on, the test sends no more follower fetches.
+  // The test sends no more follower fetches, so the follower now falls out of sync.
   await node.clock.advance(LAG_MS)
   await turn()
   expect(controller.wanted).toEqual(['0 after 0: 1/9'])

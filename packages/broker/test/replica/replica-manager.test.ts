@@ -138,7 +138,7 @@ test('an append overtaken by a deletion returns UNKNOWN_TOPIC_OR_PARTITION', asy
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
-  // A large batch, so that its write is still in flight when the topic is deleted.
+  // The batch is large so that its write is still in flight when the topic is deleted.
   const large = produceAll(client, [['t', 0, batch(['x'.repeat(500_000)])]])
   const behind = produceAll(client, [['t', 0, batch(['y'])]])
   node.deleteTopic('t')

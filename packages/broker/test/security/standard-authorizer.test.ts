@@ -179,7 +179,8 @@ test.for([
       if (at % 50 === 0) {
         if (random.integer(2 * size) < store.acls.length) store.remove(random.pick(store.acls))
         else store.add(newAcl())
-        // No ACL contains "?", so these test names cover every case that an ACL can allow.
+        // Test each ACL's resource name, that name with "?" appended, and "?" alone. No ACL contains "?", so these
+        // names cover the literal, prefixed and wildcard matches.
         const names = [
           '?',
           ...store.acls.flatMap(({ resourceName }) => [resourceName, `${resourceName}?`]),

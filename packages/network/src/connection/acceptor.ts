@@ -17,15 +17,15 @@ export interface AcceptorOptions {
 }
 
 /**
- * Applies connection limits to one listener. A connection over the count or rate limit waits here, unread and in
- * order, as it would in the kernel's backlog, which Node.js always drains. A connection over its IP address's
- * limit, or beyond `waitingMax`, is closed.
+ * Applies connection limits to one listener. A connection over the count or rate limit waits in a queue, unread.
+ * The queue replaces the kernel's backlog, which Node.js always drains. A connection is closed if its IP address is
+ * over its limit or the queue is full.
  */
 export class Acceptor {
   readonly #options: AcceptorOptions
   readonly #waiting: Socket[]
   readonly #rejected: RejectedSockets
-  /** Time until which the rate limit delays the first queued connection; −1 if not yet computed. */
+  /** Time until which the connection rate limit delays the first queued connection; −1 if not yet computed. */
   #firstUntilMs: number
   #timer: Timer | undefined
   #isFull: boolean

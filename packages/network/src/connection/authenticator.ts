@@ -5,8 +5,8 @@ import type { ResponseSlot } from './response-order.ts'
 /** Intercepts a connection's frames before the dispatcher, to authenticate the client. */
 export interface Authenticator {
   /**
-   * Whether the authenticator handles the next frame instead of the dispatcher. A bare SASL token can have any
-   * `apiKey`.
+   * Whether the next frame goes to the SASL authenticator instead of the dispatcher. The API key argument is
+   * meaningless for a bare SASL token, which has no request header.
    */
   claims(apiKey: number): boolean
   /**

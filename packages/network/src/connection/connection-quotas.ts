@@ -24,9 +24,11 @@ export interface ConnectionQuotasOptions {
 
 /**
  * Counts the connections of a set of listeners and enforces their limits. As in Apache Kafka, broker and controller
- * listeners are counted separately, and clients cannot lock out other brokers: with several listeners, the
- * inter-broker listener has only its own limits. If it pushes the total above `max.connections`, `excessCount`
- * client connections must be closed.
+ * listeners are counted separately.
+ *
+ * If there are several listeners, the inter-broker listener is subject only to its own limits, so that clients
+ * cannot lock out other brokers. If its connections push the total above `max.connections`, client connections must
+ * be closed instead (`excessCount`).
  */
 export class ConnectionQuotas {
   readonly admitAddress: AdmitAddress

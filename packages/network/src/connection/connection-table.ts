@@ -59,7 +59,8 @@ export class ConnectionTable {
     // Checking four times per timeout period closes a connection within 1.25 times its timeout.
     const delayMs = Math.max(10, Math.floor(shortest / 4))
     this.#timer = this.#clock.setTimer(delayMs, () => {
-      // Read the sockets first: after an event loop stall, a connection that seems idle may have pending data.
+      // Let pending socket reads run before closing idle connections: after an event loop stall, a connection that
+      // seems idle may have unread data.
       this.#clock.afterIo(() => {
         this.#timer = undefined
         this.#reap()

@@ -179,7 +179,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     return this.#arrivedMs
   }
 
-  /** Whether the request that is starting now was queued after it arrived. */
+  /** Whether the request that is starting now had to wait in a queue after it arrived. */
   get wasHeld(): boolean {
     return this.#wasHeld
   }
@@ -196,8 +196,8 @@ export class Connection implements ConnectionInfo, TurnJob {
   }
 
   /**
-   * Sets the size limit and memory for later frames. Call between frames. `socket.request.max.bytes` always
-   * applies.
+   * Sets the size limit and the memory allocator for the connection's later request frames. Call it between frames.
+   * The limit is capped at `socket.request.max.bytes`.
    */
   limitFrames(frameBytesMax: number, memory: FrameMemory = this.#host.memory): void {
     this.#reader.memory = memory
@@ -301,7 +301,10 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#pump()
   }
 
-  /** Puts a response into its place in the response queue. The socket owns `pieces` until `onDone` is called. */
+  /**
+   * Puts a response into its place in the response queue. The socket owns the response's buffers until the callback
+   * runs.
+   */
   respond(
     slot: ResponseSlot,
     apiKey: number,
@@ -379,7 +382,10 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#pause()
   }
 
-  /** Admits frames from `bytes` for as long as the connection may be read. Returns the number of bytes consumed. */
+  /**
+   * Parses request frames from the received bytes and starts processing them, until the connection must pause.
+   * Returns the number of bytes consumed.
+   */
   #consume(bytes: Uint8Array, isTurn: boolean): number {
     let at = 0
     let isFirst = isTurn
@@ -436,8 +442,8 @@ export class Connection implements ConnectionInfo, TurnJob {
   }
 
   /**
-   * Starts processing a request frame, or keeps it for later if it must wait. If `isTurn` is true, it does not have
-   * to wait for other connections to be served.
+   * Starts processing a request frame, or keeps it for later if it must wait. `isTurn` means that it is this
+   * connection's turn, so the request need not yield to other connections.
    */
   #offer(frame: Lease, isTurn: boolean): void {
     const bytes = frame.bytes

@@ -5,20 +5,18 @@ export interface OrderRule {
 }
 
 /**
- * Orders the requests on a connection: a request starts once all earlier ones have taken local effect.
+ * Orders the requests on a connection. A request starts once all earlier ones have taken effect on this node (for
+ * example, their records are appended), even if their responses are still pending.
  *
- * | pending on the connection           | next request | starts                   |
- * | ----------------------------------- | ------------ | ------------------------ |
- * | no effect                           | any          | immediately              |
- * | effects of one API that keeps order | same API     | immediately              |
- * | any other effect                    | any          | when the effects settle  |
- * | in-flight one-at-a-time API         | same API     | when that has a response |
+ * There are two special cases. If all earlier requests that have not taken effect belong to one API that keeps its
+ * own order, as Produce does, another request of that API starts immediately. If an API allows only one request at
+ * a time, its next request waits until the previous one has a response.
  */
 export class EffectGate {
   #pendingEffects: number
   /**
-   * If the connection's pending requests all belong to an API that keeps its own requests in order (as Produce
-   * does), that API's key; otherwise −1. A request is pending until it has taken effect.
+   * The API key shared by all of the connection's requests that have not yet taken effect. It is −1 unless they all
+   * belong to one API that keeps its own requests in order, as Produce does.
    */
   #pendingApiKey: number
   /**

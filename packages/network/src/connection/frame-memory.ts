@@ -1,6 +1,6 @@
 import { assert, type Lease, type MemoryPool } from '@samsa/base'
 
-/** Allocates memory for incoming request frames. If none is available, wait for `whenAvailable`. */
+/** Allocates memory for incoming request frames. If none is available, the caller must wait with `whenAvailable`. */
 export interface FrameMemory {
   /** Allocates the start of a frame of `sizeBytes`, at most 1 MiB. Returns undefined if no memory is available. */
   first(sizeBytes: number): Lease | undefined
@@ -37,9 +37,10 @@ export interface FrameBudgetLimits {
 }
 
 /**
- * Frame memory with a budget, like Kafka's `queued.max.request.bytes` but always on. A frame's declared size
- * reserves nothing: its lease starts at no more than 1 MiB and doubles as data arrives. Partly received frames
- * could then block each other until they time out, so one frame at a time may exceed the budget.
+ * Allocates memory for incoming request frames within a budget, like Kafka's `queued.max.request.bytes` but always
+ * on. A frame's declared size reserves nothing: its buffer starts at no more than 1 MiB and doubles as data
+ * arrives. Partly received frames could use up the budget and block each other until they time out, so one frame at
+ * a time may exceed it.
  */
 export class BudgetedFrameMemory implements FrameMemory {
   readonly #pool: MemoryPool
@@ -75,7 +76,8 @@ export class BudgetedFrameMemory implements FrameMemory {
     }
     lane.usedBytes += addedBytes
     if (lease.capacityBytes < wantedBytes) {
-      // A full-size buffer costs nothing up front, because the OS allocates pages only when they are written.
+      // Allocating a large frame's full size now costs no physical memory yet, because the OS allocates pages only
+      // when they are written.
       const bufferBytes = sizeBytes >= WHOLE_BYTES_MIN ? sizeBytes : wantedBytes
       lease.moveTo(this.#pool.lease(bufferBytes))
     }

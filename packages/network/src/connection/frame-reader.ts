@@ -62,7 +62,7 @@ export class FrameReader {
     return this.#prefixBytes > 0 && !this.isComplete
   }
 
-  /** Consumes bytes from `at` up to the end of one frame. Returns the position where it stopped. */
+  /** Consumes input bytes from the given position up to the end of one frame. Returns the position where it stopped. */
   read(bytes: Uint8Array, at: number): number {
     let position = at
     if (this.#prefixBytes < PREFIX_BYTES) {
@@ -88,7 +88,7 @@ export class FrameReader {
     return position
   }
 
-  /** Returns the complete frame and starts the next one. The lease holds exactly the frame's bytes. */
+  /** Returns the completed request frame, in a buffer of exactly its size, and starts reading the next one. */
   take(): Lease {
     const lease = this.#lease as Lease
     this.#lease = undefined

@@ -61,7 +61,10 @@ export class HandshakeThrottle {
     this.#timer = undefined
   }
 
-  /** How many queued TLS ClientHellos can get a response within the target time, `WAIT_MS`. */
+  /**
+   * How many queued TLS ClientHellos the server can respond to within `WAIT_MS`, after which clients may have timed
+   * out.
+   */
   capacity(): number {
     const share = this.#isServing(this.#earn()) ? this.#options.share : 1
     return (Math.max(0, this.#creditMs) + share * WAIT_MS) / this.#costMs

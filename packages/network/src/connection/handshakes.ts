@@ -66,7 +66,10 @@ interface Pending {
  */
 export class Handshakes {
   readonly #options: HandshakesOptions
-  /** Handshakes waiting for their client, and those queued for a response; both oldest first. */
+  /**
+   * The TLS handshakes that are waiting for their client, oldest first. The next field holds those waiting for the
+   * server's response, in the same order.
+   */
   readonly #awaited: Set<Pending>
   readonly #queued: Pending[]
   readonly #scheduler: HandshakeThrottle
@@ -90,7 +93,7 @@ export class Handshakes {
   begin(socket: Socket): void {
     const { clock, door, tls } = this.#options
     const { remote } = socket
-    // Rejecting a connection is cheapest before its ClientHello is read.
+    // If the handshake queue is full, reject the connection now, which is cheapest before its ClientHello is read.
     if (this.#queued.length >= Math.min(QUEUED_MAX, this.#scheduler.capacity())) {
       socket.destroy()
       return this.#report(remote, tooMany)

@@ -2,7 +2,7 @@ import type { TlsSettings } from '@samsa/base'
 import type { Principal } from './principal.ts'
 
 export interface ListenerDefinition {
-  /** The listener name in upper case. */
+  /** The listener name, in upper case. */
   readonly name: string
   /** The host to bind; '' means all interfaces. */
   readonly host: string

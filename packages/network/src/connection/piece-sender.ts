@@ -3,8 +3,8 @@ import type { DiskError, FileSend, FileSpan, NetError, Piece, Socket, TurnJob } 
 /** Chunk size, small enough to stay in the CPU cache until the kernel copies it to the socket. */
 const CHUNK_BYTES = 131_072
 /**
- * If sendfile finds the socket full, this many bytes are read from the file and written normally, because a normal
- * write calls back when the socket drains.
+ * If sendfile finds the socket full, this many bytes are read from the file and sent with a normal write. Unlike
+ * sendfile, a normal write calls back when the socket has drained.
  */
 const PROBE_BYTES = 32_768
 const IDLE_CHUNKS_MAX = 16
@@ -96,7 +96,10 @@ export class PieceSender implements TurnJob {
     return this.#unsentBytes
   }
 
-  /** Calls `done` when all bytes are sent or sending has failed. The sender owns the pieces until then. */
+  /**
+   * Sends the pieces of a response, and calls back when all bytes are sent or sending has failed. The sender owns
+   * the pieces until then.
+   */
   send(pieces: readonly Piece[], done: () => void): void {
     if (isBytes(pieces)) return this.#socket.write(pieces, done)
     this.#pieces = pieces
@@ -123,8 +126,8 @@ export class PieceSender implements TurnJob {
         this.#index++
         continue
       }
-      // In-memory bytes that precede a file span are written together with the span's first chunk, or on their own
-      // if sendfile is in use.
+      // Response bytes in memory that precede a range of a file are written together with the first chunk read from
+      // that range. If sendfile is in use, they are written on their own.
       if (this.#group.length > 0) {
         if (this.#usesSendFile) return this.#write()
         return this.#readChunk(piece)

@@ -13,7 +13,7 @@ const CLIENT_ID_BYTES_MAX = 256
 
 /**
  * Logs why a connection was closed for an unsupported or malformed request. The protocol has no error response for
- * this, so the log is the only explanation. Clients retry, so each is logged once a minute.
+ * this, so the log is the only explanation. Clients retry, so repeats of a message are logged only once a minute.
  */
 export class RejectedRequestLog {
   readonly #clock: Pick<Clock, 'monotonicMs'>
@@ -50,7 +50,7 @@ export class RejectedRequestLog {
   }
 }
 
-/** Reads as many header fields as the frame contains, for the log. */
+/** Reads as many request header fields as a rejected frame contains, so that they can be logged. */
 function readHeaderFields(frame: Uint8Array): object {
   const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.length)
   if (bytes.length < CLIENT_ID_POSITION) return {}

@@ -17,7 +17,10 @@ export class RequestTurns {
   readonly #onRun: () => void
   #waiting: TurnJob[]
   #isRunDue: boolean
-  /** When the time for pipelined requests runs out in the current event loop turn; −1 if no turn is being timed. */
+  /**
+   * The time after which no more pipelined requests may start in the current event loop turn; −1 if no turn is
+   * being timed.
+   */
   #endMs: number
 
   constructor(clock: Clock, turnMsMax: number) {

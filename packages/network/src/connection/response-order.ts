@@ -74,7 +74,7 @@ export class ResponseOrder {
     return this.#slots.splice(0, count)
   }
 
-  /** Drops `last` and everything after it from the response queue. */
+  /** Removes the given entry and all later ones from the response queue. */
   endBefore(last: ResponseSlot): void {
     const at = this.#slots.indexOf(last)
     if (at >= 0) this.#drop(this.#slots.splice(at))

@@ -207,8 +207,8 @@ export class Server {
         if (hasFailed) tally.handshakes!.failedCount++
         tally.closedCount++
         quotas.leave(name, remote.host)
-        // Accept the next queued connection later, because this callback can run while a connection is being
-        // accepted.
+        // Defer accepting the next queued connection, because this callback can run in the middle of accepting
+        // another one.
         queueMicrotask(() => this.#acceptQueued(quotas))
       },
     })

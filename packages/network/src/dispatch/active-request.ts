@@ -68,7 +68,10 @@ export class ActiveRequest<Services> {
     this.connection.effectBegins(this.context.apiKey, this.served.order)
   }
 
-  /** Records that the response is pending, although the request may already have taken effect. */
+  /**
+   * For the request's timing metrics, starts the wait for a delayed response if the request has already taken
+   * effect on this node.
+   */
   respondLater(): void {
     if (!this.#effectIsPending && !this.#hasResponded) this.times?.waits()
   }
@@ -119,8 +122,8 @@ export class ActiveRequest<Services> {
   }
 
   /**
-   * Marks the request as responded to. Returns false if it already was, as when its operation fails after the
-   * response.
+   * Records that the request has a response. Returns false if it already had one, which can happen if its handler
+   * fails after responding.
    */
   #markResponded(): boolean {
     if (this.#hasResponded) return false

@@ -10,15 +10,14 @@ export interface Resource {
   readonly name: string
 }
 
-/** The request being authorized. */
 export interface AuthorizedRequest {
   readonly connection: ConnectionInfo
   readonly apiKey: number
 }
 
 /**
- * Which results of an authorization check go to the audit log. A check that only filters a response, or that has an
- * alternative, is not logged as a denial.
+ * Which results of an authorization check go to the audit log. Denials are not logged for a check that only filters
+ * a response, or if another permission would also allow the request.
  */
 export type Audited = 'always' | 'ifAllowed' | 'never'
 

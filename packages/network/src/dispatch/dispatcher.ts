@@ -23,7 +23,6 @@ import type { HandlerTable, ServedApi } from './handler-table.ts'
 import type { Interceptor } from './interceptor.ts'
 import { readResponse, writeResponse } from './response-codec.ts'
 
-/** The services that the dispatcher itself needs. */
 interface DispatcherServices {
   readonly logger: Logger
   readonly loggers: NamedLoggers
@@ -136,8 +135,8 @@ export class Dispatcher<Services extends DispatcherServices> {
   }
 
   /**
-   * Rejects an undecoded request. Its time is charged to the quota, because the connection stays open and decoding
-   * may have been expensive.
+   * Sends an error response to a request that could not be fully decoded. The time spent is still charged to the
+   * client's quota, because the connection stays open and the attempt to decode may have been expensive.
    */
   #rejectUndecoded(
     active: ActiveRequest<Services>,

@@ -18,8 +18,8 @@ export interface Forwarder {
 }
 
 /**
- * Presents a forwarded request's result like a local handler's. `forwarded` resolves with the controller's response
- * (header and body), or with undefined, in which case this node handles the request.
+ * Converts a forwarded request's result to the form that a local handler returns. The result is either the
+ * controller's response (header and body), or undefined, in which case this node handles the request itself.
  */
 export function forwardedAdmission(
   forwarded: Completion<Uint8Array | undefined>,

@@ -16,11 +16,14 @@ export interface Handler<Request, Response, in Services> {
    */
   readonly keepsOwnOrder?: boolean
   /**
-   * True if a request must wait for the response to an earlier one of the same API on its connection. This bounds a
-   * connection's unsent data (Fetch).
+   * True if a request must wait for the response to an earlier one of the same API on its connection. Fetch uses
+   * this to limit a connection's unsent data.
    */
   readonly isOneAtATime?: boolean
-  /** The advertised versions, if they differ from the supported ones (Produce advertises v0, KAFKA-18659). */
+  /**
+   * The versions to advertise in ApiVersions, if they differ from the supported ones. For example, Produce
+   * advertises v0 without supporting it (KAFKA-18659).
+   */
   readonly advertised?: readonly [min: number, max: number]
   /**
    * True if the client may not expect a response (Produce with acks=0). A request too large to decode then closes

@@ -133,8 +133,8 @@ const toCompletion = <Value>(value: Value | Completion<Value>): Completion<Value
   value instanceof Completion ? value : Completion.of(value)
 
 /**
- * The error that a standby controller returns for an API. Apache Kafka's brokers switch controllers only if the
- * Envelope itself fails.
+ * The error code with which a standby controller rejects a request of this API. A response with this code makes the
+ * Envelope itself fail with NOT_CONTROLLER, because only then do Apache Kafka's brokers switch controllers.
  */
 function standbyErrorOf(apiKey: number): number {
   return apiKey === describeQuorumApi.key

@@ -7,7 +7,6 @@ export interface InterceptedRequest {
   readonly version: number
   /** The client id from the request header; null if absent. */
   readonly clientId: string | null
-  /** The decoded request body of `api`. */
   readonly body: unknown
 }
 

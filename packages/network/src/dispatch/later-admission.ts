@@ -1,6 +1,9 @@
 import { type Admission, Completion } from '@samsa/base'
 
-/** Defers a request's handler until `awaited` has completed, and returns the pending result. */
+/**
+ * Runs a request's handler only after the given completion has resolved. Returns a pending result that takes on the
+ * handler's result.
+ */
 export function laterAdmission<Value, Response>(
   awaited: Completion<Value>,
   admit: (value: Value) => Admission<Response>,

@@ -1,7 +1,10 @@
 import type { FetchResponse, ProduceResponse } from '@samsa/protocol'
 import { errorPathRows } from './error-places.table.ts'
 
-/** The lowest error code is UNKNOWN_SERVER_ERROR (−1). All codes come from this node, so they are in range. */
+/**
+ * The lowest error code, UNKNOWN_SERVER_ERROR. The counted codes all come from this node, so they need no range
+ * check.
+ */
 const LOWEST_CODE = -1
 const CODES_MAX = 160
 
@@ -49,7 +52,10 @@ export class ErrorCounts {
     }
   }
 
-  /** Counts the error codes of any other API, using the table of error code paths. */
+  /**
+   * Counts the error codes in a response of any API other than Produce and Fetch. A table lists where each API's
+   * responses have error codes.
+   */
   count(response: unknown, version: number): void {
     for (const { path, versionMin, versionMax } of this.#paths) {
       if (version >= versionMin && version <= versionMax) this.#countIn(response as Fields, path, 0)

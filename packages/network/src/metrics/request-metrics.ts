@@ -17,7 +17,10 @@ export class ApiMetrics {
   readonly errors: ErrorCounts
   /** Total time from the request's last byte to the response's last byte. */
   readonly total: LogLinearHistogram
-  /** Time until a request has taken effect on this node, like Kafka's LocalTimeMs. */
+  /**
+   * Time that a request takes to be processed on this node, excluding waits for a delayed response, like Kafka's
+   * LocalTimeMs.
+   */
   readonly local: LogLinearHistogram
   readonly send: LogLinearHistogram
   readonly waits: Readonly<Record<RequestWait, LogLinearHistogram>>

@@ -38,7 +38,10 @@ export class RequestTimes {
     this.#respondedMs = -1
   }
 
-  /** Records that the request has taken effect and now waits for replicas, members or records. */
+  /**
+   * Records the time at which the request's local processing ended and it began to wait for replicas, group members
+   * or records.
+   */
   waits(): void {
     if (this.#waitsFromMs < 0) this.#waitsFromMs = this.#metrics.nowMs()
   }
@@ -65,8 +68,8 @@ export class RequestTimes {
   }
 
   /**
-   * Records the timings of a request whose response has been sent. The response waited for earlier ones until
-   * `sentFromMs` (−1 if it did not wait), and was sent at `endMs`.
+   * Records the timings of a request whose response has been sent. `sentFromMs` is when the response stopped
+   * waiting for earlier responses, or −1 if it did not wait. `endMs` is when sending finished.
    */
   sent(sentFromMs: number, endMs: number): void {
     const api = this.#api

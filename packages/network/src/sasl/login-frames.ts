@@ -21,8 +21,8 @@ export interface LoginRequestHeader {
 
 export type LoginRequest =
   /**
-   * An ApiVersions request. If `isRejected`, the response will be an error, after which the client may send
-   * ApiVersions again.
+   * An ApiVersions request during a SASL login. `isRejected` means that the response will be an error, after which
+   * the client may send ApiVersions again.
    */
   | { readonly kind: 'versions'; readonly header: LoginRequestHeader; readonly isRejected: boolean }
   | { readonly kind: 'handshake'; readonly header: LoginRequestHeader; readonly mechanism: string }
@@ -87,7 +87,7 @@ export function readLoginRequest(frame: Uint8Array): LoginRequest | undefined {
   }
 }
 
-/** Writes the content of a frame. */
+/** A function that writes the content of a response frame during a SASL login. */
 export type Reply = (writer: Writer) => void
 
 export function responseTo(

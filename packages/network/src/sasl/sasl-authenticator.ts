@@ -262,8 +262,8 @@ class SaslAuthenticator implements Authenticator {
   }
 
   /**
-   * Reports a failed login after the failure delay. The delay starts when the frame arrived, which hides how long
-   * the checks took.
+   * Reports a failed login to the client after `connection.failed.authentication.delay.ms`. The delay counts from
+   * when the request arrived, which hides how long the checks took.
    */
   #fail(reason: string, slot: ResponseSlot, reply: Reply | undefined): void {
     this.#report(reason)

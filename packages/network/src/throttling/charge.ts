@@ -16,8 +16,14 @@ export interface Charge {
   encoded(sizeBytes: number): void
   /** The most record bytes that a fetch should read. */
   fetchBytesMax(): number
-  /** Charges a fetch's record bytes. Returns false if they exceed the quota and must be withheld. */
+  /**
+   * Charges a Fetch response's record bytes to the client's fetch quota. Returns false if the quota is exceeded and
+   * the records must not be sent.
+   */
   takeFetched(sizeBytes: number): boolean
-  /** Charges created or deleted partitions. Returns false if the topic must be rejected. */
+  /**
+   * Charges created or deleted partitions to the client's controller mutation quota. Returns false if the quota is
+   * exceeded and the operation on the topic must be rejected.
+   */
   takeMutations(partitionCount: number): boolean
 }

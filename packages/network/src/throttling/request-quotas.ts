@@ -9,12 +9,13 @@ export type ThrottledConnection = Pick<Connection, 'beginThrottle' | 'endThrottl
 export interface RequestQuotas<in Services> {
   /** False while no quota is set, in which case requests skip all quota handling. */
   readonly isActive: boolean
-  /** The monotonic time. */
   nowMs(): number
   /**
-   * Starts charging a request; undefined if it is exempt. `startedMs` is when decoding began. A request in an
-   * Envelope has no `connection`, because the forwarding broker throttles its client. `request` is undefined if it
-   * was rejected without being decoded, which never happens to a Produce.
+   * Starts charging a request to its client's quotas. Returns undefined if the request is exempt.
+   *
+   * `startedMs` is when decoding began. No connection is passed for a request in an Envelope, because the
+   * forwarding broker throttles the client. The request body is undefined if the request was rejected without being
+   * decoded, which never happens to a Produce.
    */
   charge(
     context: RequestContext<Services>,

@@ -71,7 +71,7 @@ export class SampledRate {
     return Math.max(1, elapsedMs + missingSamples * sampleMs)
   }
 
-  /** Drops the samples whose last record is older than the window. */
+  /** Drops the rate samples that were last updated before the measurement window. */
   #expire(nowMs: number): void {
     const oldestMs = nowMs - this.#window.samplesMax * this.#window.sampleMs
     const samples = this.#samples

@@ -299,7 +299,7 @@ test('a large request is read over several turns', () => {
   let turns = 0
   for (let at = 0; at < bytes.length; turns++) {
     const before = at
-    // Like Node.js, keep reading until the socket is paused.
+    // The test keeps delivering data until the socket is paused, as Node.js does.
     for (; at < bytes.length && !socket.isPaused; at += 65_536) {
       socket.receive(bytes.subarray(at, at + 65_536))
     }

@@ -17,7 +17,10 @@ class HandLoop implements Clock {
     this.#atEnd.push(callback)
   }
 
-  /** Ends an event loop turn. Returns false if no callback was pending, so an idle node would sleep. */
+  /**
+   * Ends the test's event loop turn by running the pending callbacks. Returns false if there were none, in which
+   * case a real event loop would sleep.
+   */
   endTurn(): boolean {
     const callbacks = this.#atEnd
     this.#atEnd = []

@@ -9,7 +9,7 @@ import { canServeFetch } from './read-replica.ts'
 /** Parameters of a Fetch request that apply to all its partitions. */
 export interface FetchParams {
   readonly replicas: ReplicaManager
-  /** Whether topics are identified by ID. The zero ID then matches no topic. */
+  /** Whether the request identifies topics by ID. If so, the all-zero ID matches no topic. */
   readonly usesTopicIds: boolean
   /** The request's replica ID; negative for a consumer. */
   readonly replicaId: number
@@ -22,11 +22,14 @@ export interface FetchParams {
   /** Whether the fetch is from a consumer that may read from a follower, up to that follower's high watermark. */
   readonly acceptsFollower: boolean
   /**
-   * Whether a follower is sent a new high watermark immediately. This is enabled only with follower fetching,
-   * because it doubles the fetches of a partition with occasional writes.
+   * Whether a new high watermark is sent to followers immediately. This is enabled only if consumers may read from
+   * followers, because it doubles the number of fetches for a partition with occasional writes.
    */
   readonly sendsHighWatermarkEagerly: boolean
-  /** Whether the request has just arrived, so that a follower's fetch offset reflects its current progress. */
+  /**
+   * Whether the Fetch request has just arrived and has not been parked yet. Only then does a follower's fetch
+   * offset reflect its current progress.
+   */
   readonly isFirstAttempt: boolean
   mayRead(topic: string): boolean
   /** Returns the replica that the consumer should read from instead, or −1 for this one. */
@@ -87,7 +90,10 @@ export function readLimitOf(replica: LocalPartition, params: FetchParams): Offse
   return params.isReadCommitted ? replica.lastStableOffset : replica.highWatermark
 }
 
-/** Returns the local replica, or undefined after setting the partition's error code. */
+/**
+ * Finds the local replica for one partition of a fetch. If the fetch cannot use it, sets the partition's error code
+ * and returns undefined.
+ */
 function resolve(partition: FetchPartition, params: FetchParams): LocalPartition | undefined {
   const { replicas } = params
   if (partition.topic === '' && params.usesTopicIds) {
@@ -115,8 +121,8 @@ function resolve(partition: FetchPartition, params: FetchParams): LocalPartition
 }
 
 /**
- * Sets a fetch partition's error code. It counts as erroneous (unknown or unauthorized) only if its log was never
- * found in this request, not if it disappeared while the fetch was parked.
+ * Sets the error code of one partition in a fetch. The partition is marked as unknown or unauthorized only if this
+ * request never found its log. It is not marked if the log disappeared while the fetch was parked.
  */
 function reject(partition: FetchPartition, errorCode: number, isUnresolved: boolean): undefined {
   partition.fail(errorCode)

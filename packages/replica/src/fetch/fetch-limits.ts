@@ -28,7 +28,7 @@ export function fetchLimitsOf(config: NodeConfig): FetchLimits {
 
 /** An empty fetch may wait longer than requested, by this fraction of its wait time. */
 const WAIT_SLACK_PART = 1 / 32
-/** Upper bound on the extra wait of an empty fetch. */
+/** Upper bound on how much longer than requested an empty fetch may wait. */
 export const WAIT_SLACK_MS_MAX = 16
 
 /**

@@ -58,7 +58,10 @@ export interface FetchEnvironment {
  */
 export class FetchOperation implements SessionPoll {
   readonly #environment: FetchEnvironment
-  /** The fetch session; undefined for a sessionless fetch. A full fetch creates its session when it responds. */
+  /**
+   * The fetch session; undefined for a sessionless fetch. Also undefined during a full fetch, whose session is
+   * created only when it responds.
+   */
   readonly #session: FetchSession | undefined
   readonly #sweep: FetchSweep
   readonly #onDeadline: () => void
@@ -207,9 +210,10 @@ export class FetchOperation implements SessionPoll {
   #onSwept(): void {
     const { countedBytes, erroneousCount, mustRespond } = this.#sweep
     const count = this.#session?.size ?? this.#partitions.length
-    // Respond to a follower immediately if any partition was rejected, because the follower may learn of a new
-    // topic before this broker does. It must then fetch again: only a fresh request counts as its progress, and
-    // appends to a partition that does not exist yet would not wake this fetch.
+    // Respond to a follower immediately if any of its partitions is unknown or unauthorized. The follower may have
+    // learned of a new topic before this broker, and must fetch again to make progress on it. A parked fetch would
+    // not be woken by appends to a partition that did not exist when it arrived, and only a fresh request updates
+    // the follower's position.
     const isFollowerRejected = erroneousCount > 0 && this.#params!.follower !== undefined
     const isRejected = isFollowerRejected || erroneousCount === count
     const isEnough = countedBytes >= this.#minBytes || mustRespond || isRejected
@@ -233,7 +237,10 @@ export class FetchOperation implements SessionPoll {
     this.#check()
   }
 
-  /** If there is enough data now, reads all partitions once more for the response. Otherwise the fetch stays parked. */
+  /**
+   * Rechecks a parked fetch. If there is enough data now, reads all its partitions once more for the response;
+   * otherwise the fetch stays parked.
+   */
   #check(): void {
     const bytes = this.#countNow()
     if (bytes >= 0 && bytes < this.#minBytes) {
@@ -271,7 +278,8 @@ export class FetchOperation implements SessionPoll {
   #expire(): void {
     this.#timer = undefined
     this.#isFinal = true
-    // If the partitions are being read right now, the response is sent when that read ends.
+    // If the fetch is reading its partitions right now, this call does nothing, and the response is sent when that
+    // read ends.
     this.#sweepAgain()
   }
 
@@ -301,8 +309,8 @@ export class FetchOperation implements SessionPoll {
   #respond(): void {
     const session = this.#session
     if (this.#requester!.quota?.takeFetched(readBytesOf(this.#partitions)) === false) {
-      // If the fetch quota is exceeded, respond with no data. A session gets the same data on its next request, and
-      // a full fetch gets no session.
+      // If the client's fetch quota is exceeded, respond with no data. An existing fetch session gets the same data
+      // on its next request, and a full fetch does not create a session.
       if (session?.isClosed === true) session.unwatchAll()
       return this.abandon(ErrorCode.NONE)
     }
@@ -323,8 +331,8 @@ export class FetchOperation implements SessionPoll {
   }
 
   /**
-   * Adds either the normal or the erroneous (unknown or unauthorized) partitions to the Fetch response. As in
-   * Apache Kafka, the erroneous ones come last.
+   * Adds one of two groups of partitions to the Fetch response: the unknown and unauthorized ones, or all others.
+   * As in Apache Kafka, the unknown and unauthorized ones come last.
    */
   #addTo(response: FetchResponseBuilder, isErroneous: boolean): void {
     const session = this.#session
@@ -343,7 +351,8 @@ export class FetchOperation implements SessionPoll {
   /** Creates a fetch session whose partitions are in the same order as in the response. */
   #createSession(hasErroneous: boolean): FetchSession | undefined {
     const { follower, replicaId, usesTopicIds } = this.#params!
-    // A follower's session can evict other sessions, so a client must not get one just by setting a replica ID.
+    // A follower's fetch session can evict other sessions, so a client that sets a replica ID gets no session
+    // unless it is authorized to replicate.
     if (follower !== undefined && !this.#requester!.mayReplicate()) return undefined
     const partitions = this.#partitions
     if (hasErroneous) partitions.sort(erroneousLast)
@@ -377,7 +386,10 @@ export class FetchOperation implements SessionPoll {
     else completion.resolve(response)
   }
 
-  /** Removes and returns the pending response's completion, if any, and decrements the count of waiting fetches. */
+  /**
+   * Removes and returns the completion through which a parked fetch's response is delivered, if any, and decrements
+   * the count of waiting fetches.
+   */
   #takeCompletion(): Completion<FetchResponse> | undefined {
     const completion = this.#completion
     if (completion === undefined) return undefined
@@ -417,7 +429,7 @@ function readBytesOf(partitions: readonly FetchPartition[]): number {
   return bytes
 }
 
-/** Comparator that moves erroneous partitions last. `sort` is stable, so the order is otherwise kept. */
+/** Comparator that moves unknown and unauthorized partitions last. `sort` is stable, so the order is otherwise kept. */
 function erroneousLast(one: FetchPartition, other: FetchPartition): number {
   return Number(one.isErroneous) - Number(other.isErroneous)
 }

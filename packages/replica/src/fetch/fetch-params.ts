@@ -33,7 +33,7 @@ function followerOf(request: FetchRequest, version: number): FollowerIdentity | 
   }
 }
 
-/** The `FetchParams` of one request. Authorization is checked once per run of partitions of the same topic. */
+/** The parameters of one Fetch request. Consecutive partitions of the same topic share one authorization check. */
 export class RequestFetchParams implements FetchParams {
   readonly replicas: ReplicaManager
   readonly usesTopicIds: boolean
@@ -84,7 +84,10 @@ export class RequestFetchParams implements FetchParams {
     return selectReadReplica(role, this.#rack, at, this.#requester)
   }
 
-  /** Clears the cached authorization, because permissions may be revoked while a fetch is parked. */
+  /**
+   * Clears the cached result of the topic authorization check, because permissions may be revoked while a fetch is
+   * parked.
+   */
   clearAuthorization(): void {
     this.#topic = undefined
   }

@@ -49,13 +49,13 @@ export class FetchPartition extends Watcher {
   isDirty: boolean
   isForgotten: boolean
 
-  /** The partition's error code from the last time a fetch checked it. The fields below are from the same check. */
+  /** The error code found when a fetch last checked this partition. That check also sets the fields below. */
   errorCode: number
   /** Whether the partition was rejected before its log was consulted, because it is unknown or not authorized. */
   isErroneous: boolean
   /**
-   * Whether the current request has not found the partition's log yet. Only until then can it be rejected as
-   * unknown or unauthorized.
+   * Whether the current Fetch request has yet to find this partition's log. Once the log is found, the partition no
+   * longer counts as unknown or unauthorized in that request.
    */
   isUnresolved: boolean
   divergingEpoch: EpochEndOffset | undefined
@@ -70,14 +70,14 @@ export class FetchPartition extends Watcher {
   /** Whether the follower's reads of this partition are subject to the leader's replication throttle. */
   isThrottled: boolean
   /**
-   * Bytes available to the fetch when the partition was last checked, and the replica's total appended bytes at
-   * that time.
+   * Bytes that the fetch could read from this partition at its last check. The next field is the total number of
+   * bytes appended to the partition at that time.
    */
   availableBytes: number
   appendedBytesThen: number
   /**
-   * Whether `availableBytes` may have left out records when the fetch last checked this partition, because the log
-   * extended beyond the offset that the client could read or this broker was a follower.
+   * Whether the partition may have had more records than `availableBytes` counted at the fetch's last check. That
+   * is the case if the log extended beyond the offset that the client could read, or if this broker was a follower.
    */
   hadMore: boolean
 
@@ -184,8 +184,9 @@ export class FetchPartition extends Watcher {
     if (upTo <= this.fetchOffset || this.isThrottled) return 0
     let bytes = this.availableBytes
     if (upTo !== this.upTo) {
-      // The partition tracks only the total number of bytes appended. That total gives the answer only if the bytes
-      // appended since the last check are exactly those that have become readable.
+      // The replica counts only the total bytes appended. The growth of that count equals the newly readable bytes
+      // only if nothing was unreadable at the last check and nothing is now. Otherwise the log must be read to find
+      // out.
       if (this.hadMore || !replica.isLeader || upTo < replica.log.logEndOffset) return -1
       bytes += replica.appendedBytes - this.appendedBytesThen
     }
@@ -205,9 +206,9 @@ export class FetchPartition extends Watcher {
   }
 
   /**
-   * Treats the current high watermark as already sent, if the client has not been sent one. Only a higher one then
-   * ends the fetch's wait; otherwise a follower without a session would never wait. The response still includes the
-   * partition, for its log start offset.
+   * If the client has not been sent a high watermark yet, treats the current one as sent. A new high watermark ends
+   * a follower's wait, so without this a follower that has no fetch session would never wait. The response still
+   * includes the partition, to report its log start offset.
    */
   assumeHighWatermarkSent(highWatermark: Offset): void {
     if (this.sentHighWatermark === NO_OFFSET) this.sentHighWatermark = highWatermark
@@ -221,9 +222,10 @@ export class FetchPartition extends Watcher {
   }
 
   /**
-   * Whether the client has everything that `replica` has, so there is nothing to send. This uses the high watermark
-   * regardless of isolation level, which may change between requests. A follower outside the ISR is never up to
-   * date, because examining its fetches is how it joins.
+   * Whether the client already has all records of this partition, so there is nothing to send. For a consumer this
+   * compares with the high watermark regardless of isolation level, because the level may change between requests.
+   * A follower outside the ISR never counts as up to date, because the leader must keep checking its fetches to let
+   * it rejoin.
    */
   isUpToDate(replica: LocalPartition): boolean {
     return (
@@ -256,16 +258,16 @@ export class FetchPartition extends Watcher {
   }
 
   /**
-   * Records that a follower stayed caught up until its request at `polledMs`, because this partition did not change
-   * until then.
+   * Records that a follower was still caught up at its latest Fetch request (`polledMs`), because this partition
+   * had not changed until then.
    */
   endCleanPeriod(polledMs: number): void {
     if (this.replicaId >= 0) this.replica?.noteCaughtUp(this.replicaId as NodeId, polledMs)
   }
 
   /**
-   * Records how many bytes the partition has appended so far, so that `bytesNow` can count those appended
-   * afterwards.
+   * Remembers the total number of bytes appended to the partition so far, so that a parked fetch can later work out
+   * how many are new.
    */
   recordBaseline(replica: LocalPartition, upTo: Offset): void {
     this.upTo = upTo

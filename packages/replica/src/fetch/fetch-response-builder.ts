@@ -27,7 +27,7 @@ export class FetchResponseBuilder {
   readonly #requester: Requester
   readonly #isReadCommitted: boolean
   #topic: FetchResponseTopic | undefined
-  /** The log reads that back the response's records. */
+  /** The log reads whose buffers hold the response's records. They are released once the response is sent. */
   #reads: LogRead[] | undefined
 
   constructor(requester: Requester, isReadCommitted: boolean) {
@@ -59,7 +59,10 @@ export class FetchResponseBuilder {
     return this.response
   }
 
-  /** Arrays are created with their first item, because pushing to an empty array allocates room for many. */
+  /**
+   * Adds a partition to the response. A new topic's partition array is created with its first item, because pushing
+   * to an empty array allocates room for many.
+   */
   #append(
     { topic, topicId }: FetchPartition,
     partitionResponse: FetchResponseTopicPartition,

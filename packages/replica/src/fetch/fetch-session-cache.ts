@@ -167,7 +167,8 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     this.#table.delete(session)
     const { operation } = session
     operation?.close()
-    // If a fetch is in flight, it completes normally and then stops watching the partitions itself.
+    // If the removed fetch session has a fetch in flight, that fetch completes normally and then stops watching the
+    // partitions itself.
     if (operation === undefined || operation.isIdle) session.unwatchAll()
   }
 

@@ -21,7 +21,7 @@ export interface SessionPoll extends FetchOwner {
   /** Whether this fetch operation is finished and can be reused for another Fetch request. */
   readonly isIdle: boolean
   /**
-   * Starts a fetch. The `partitions` array is retained, and partitions added to it while the fetch is parked become
+   * Starts a fetch. It keeps the given array, so partitions added to the array while the fetch is parked become
    * part of the fetch.
    */
   begin(
@@ -53,13 +53,13 @@ export class FetchSession implements FetchOwner {
   /** The session epoch that the next request must have. */
   epoch: number
   /**
-   * Replica ID in the session's latest request. If it changes, the client may be allowed to read further, so all
-   * partitions are checked again.
+   * Replica ID in the fetch session's latest request. A change makes the session recheck all its partitions,
+   * because a follower may read further than a consumer.
    */
   replicaId: number
   /**
-   * A token for the client's permissions at its latest incremental fetch. If it changes, all partitions are checked
-   * again.
+   * An opaque value that identifies the client's permissions at its latest incremental fetch. If it changes, the
+   * fetch session rechecks all its partitions.
    */
   rights: unknown
   /** Whether the fetch session was removed from the cache. An in-flight fetch still completes. */
@@ -102,7 +102,7 @@ export class FetchSession implements FetchOwner {
     for (const topic of this.#topics.values()) yield* topic.values()
   }
 
-  /** Adds the partitions of a full fetch, in the order of its response. */
+  /** Adds the partitions of a full fetch to this fetch session, in the order of the fetch's response. */
   adopt(partitions: readonly FetchPartition[]): void {
     for (const partition of partitions) {
       this.#add(this.#topicOf(partition.topic, partition.topicId), partition)
@@ -145,8 +145,8 @@ export class FetchSession implements FetchOwner {
   }
 
   /**
-   * Updates the list of changed partitions after a response. Only those that may have more to send stay on it for
-   * the next request.
+   * Updates the fetch session's list of changed partitions after a response. Only partitions that may have more to
+   * send stay on the list for the next request.
    */
   settle(): void {
     const { dirty } = this

@@ -9,7 +9,10 @@ import { type FetchParams, hasUnsentHighWatermark, examinePartition } from './ex
 /** Maximum partitions that a fetch checks per event loop turn. */
 const TURN_PARTITIONS_MAX = 1024
 
-/** Reusable options for one read at a time. The log keeps a reference until the read is done. */
+/**
+ * The options for a log read, reused for one read at a time. The log keeps a reference to them until the read is
+ * done.
+ */
 class SweepRead implements ReadOptions {
   maxBytes = 0
   upTo: Offset = offset(0)
@@ -32,8 +35,9 @@ export class FetchSweep {
   /** Number of partitions rejected before their logs were consulted. */
   erroneousCount: number
   /**
-   * Whether the response must not wait: there is a log error, a diverging epoch, a preferred read replica, a new
-   * high watermark to send, or throttled data that may go now.
+   * Whether the Fetch response must be sent without waiting for more data. That is the case for a log error, a
+   * diverging epoch, a preferred read replica, a new high watermark to send, or records that the replication
+   * throttle has just allowed.
    */
   mustRespond: boolean
   /** Time until a throttled partition may send again; Infinity if none was throttled. */
@@ -86,8 +90,8 @@ export class FetchSweep {
   }
 
   /**
-   * Whether a new scan of a fetch's partitions can start. False while a read or the next event loop turn is
-   * pending, even if the scan was stopped.
+   * Whether a new scan of a fetch's partitions can start. Even after the previous scan was stopped, this is false
+   * while that scan still waits for a read or for the next event loop turn.
    */
   get isIdle(): boolean {
     return !this.#isRunning && !this.#isReadInFlight && !this.#isBetweenTurns
@@ -173,8 +177,8 @@ export class FetchSweep {
   }
 
   /**
-   * Charges a read to the replication throttle. Returns false if the batch is larger than the throttle allows now;
-   * it is sent once enough quota has accumulated.
+   * Charges a read to the replication throttle. Returns false if the batch is larger than the throttle allows now,
+   * in which case the batch is sent once enough quota has accumulated.
    */
   #takeGrant(sizeBytes: number): boolean {
     const throttle = this.#throttle
@@ -192,8 +196,8 @@ export class FetchSweep {
 
   #mayReadFrom(partition: FetchPartition): boolean {
     const maxBytes = Math.min(partition.maxBytes, this.#bytesLeft)
-    // As in Apache Kafka, a negative size limit is an error, and a limit of 0 returns nothing once the response has
-    // data.
+    // As in Apache Kafka, a negative fetch size limit is an error. With a limit of 0, the partition is read only if
+    // the response has no data yet.
     if (maxBytes < 0) partition.fail(ErrorCode.UNKNOWN_SERVER_ERROR)
     return maxBytes > 0 || (maxBytes === 0 && !this.#hasData)
   }

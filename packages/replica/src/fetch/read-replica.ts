@@ -5,7 +5,7 @@ import type { FollowerProgress } from '../partition/role/follower-progress.ts'
 import type { Leading } from '../partition/role/role.ts'
 import type { Requester } from '../requester.ts'
 
-/** Whether this replica can serve a fetch. With `acceptsFollower`, it may do so as a follower. */
+/** Whether this replica can serve a fetch: as the partition leader or, if the fetch allows it, as a follower. */
 export function canServeFetch(replica: LocalPartition, acceptsFollower: boolean): boolean {
   const { errorCode } = replica
   if (errorCode === ErrorCode.NONE) return true

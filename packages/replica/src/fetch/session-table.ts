@@ -20,7 +20,10 @@ export class SessionTable {
   /** The most recently used fetch session. */
   #newest: FetchSession | undefined
   #searchedMs: number
-  /** Eviction candidates from the latest search, least valuable last: the sessions older than two minutes. */
+  /**
+   * The fetch sessions older than two minutes, as of the latest search for eviction candidates. The last one is
+   * evicted first.
+   */
   #old: FetchSession[]
   /** Sessions that a new follower session may evict: those older than two minutes, plus all non-follower sessions. */
   #lesser: FetchSession[]

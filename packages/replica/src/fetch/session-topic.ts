@@ -11,9 +11,9 @@ export class SessionTopic extends Map<number, FetchPartition> {
   }
 
   /**
-   * Adds the session's requests to the topic's fetch request counter. Each request counts once per partition, even
-   * for unchanged ones that it skips, so the total is added lazily: before the number of partitions changes, and
-   * when metrics are read.
+   * Adds the fetch session's requests to the topic's fetch request counter. Each request counts once per partition,
+   * even though it skips unchanged partitions. The counter is therefore updated lazily: before the number of
+   * partitions changes, and when metrics are read.
    */
   countUpTo(polls: number): void {
     const count = (polls - this.#countedPolls) * this.size

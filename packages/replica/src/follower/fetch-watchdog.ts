@@ -1,8 +1,8 @@
 import type { Clock, Timer, Wheel } from '@samsa/base'
 
 /**
- * How long a newly added partition waits for the in-flight fetch before that fetch is aborted. Most responses come
- * sooner, and later ones are empty.
+ * How long a newly added partition waits for the in-flight fetch before that fetch is aborted. A response with
+ * records usually arrives sooner, so little is lost by the abort.
  */
 const NEW_PARTITION_WAIT_MS = 50
 /** Minimum interval between Fetch requests that are aborted so that newly added partitions can be fetched. */
@@ -12,21 +12,25 @@ const PAUSE_MS_MIN = 1000
  * session, which must list every partition again.
  */
 const PAUSE_MS_PER_MEMBER = 1
-/** Minimum time by which a response may exceed the request's max wait time. */
+/** A Fetch request is not aborted as overdue until at least this long after its max wait time has passed. */
 const DELAY_MS_MIN = 1000
-/** A Fetch request is aborted once its response is overdue by this multiple of the previous response's delay. */
+/**
+ * A Fetch response's delay is how long after the max wait time it arrives. A request is aborted once its delay
+ * reaches this multiple of the previous response's delay.
+ */
 const DELAY_FACTOR = 4
 
 /**
- * Aborts a request by closing its connection if the leader stays silent, which has two causes.
+ * Aborts a follower's request, by closing its connection, if the partition leader does not respond. There are two
+ * cases.
  *
- * The connection may be dead, because the leader's machine was replaced or a middlebox dropped it. Without an
- * abort, nothing would happen until `replica.socket.timeout.ms`. The timeout adapts to responses that are merely
- * slow.
+ * The connection may be dead, because the leader's machine was replaced or a middlebox dropped the connection.
+ * Without an abort, nothing would happen until `replica.socket.timeout.ms`. The time until the abort grows if
+ * responses are merely slow.
  *
- * Or the leader has parked the fetch, and partitions were added that it does not include. After a failover, they
- * would wait half a second for their first fetch. This abort never happens twice without a response in between, or
- * a slow response would never arrive.
+ * Or the leader has parked the fetch, and the follower has since added partitions that the fetch does not include.
+ * After a failover, those would wait half a second for their first fetch. This kind of abort never happens twice
+ * without a response in between, because a slow response could otherwise never arrive.
  */
 export class FetchWatchdog {
   readonly #clock: Clock
@@ -54,7 +58,10 @@ export class FetchWatchdog {
     this.#isResponseDue = false
   }
 
-  /** Starts watching a request that the leader may delay by `waitMs`. `abort` cancels the request. */
+  /**
+   * Starts the timeout for a follower's request, which the leader may hold for up to its max wait time. The
+   * callback aborts the request.
+   */
   begin(waitMs: number, abort: () => void): void {
     const nowMs = this.#clock.monotonicMs()
     const limitMs = Math.min(waitMs + this.#delayMsMax, this.#responseMsMax)
@@ -79,8 +86,8 @@ export class FetchWatchdog {
   }
 
   /**
-   * Schedules an abort of the in-flight fetch, because a partition was added that it does not include. `count` is
-   * the fetcher's number of partitions.
+   * Schedules an abort of the in-flight fetch, because it does not include a partition that was just added to the
+   * fetcher. The argument is the fetcher's number of partitions.
    */
   onPartitionAdded(count: number): void {
     if (this.#abort === undefined || this.#newPartitionTimer !== undefined || this.#isResponseDue)

@@ -26,8 +26,8 @@ const REPLICA_STATE_VERSION = 15
 /** Partitions whose fetch backoffs end within this time of each other are retried together. */
 const RETRY_SLACK_MS = 10
 /**
- * Bytes of a response that are processed per event loop turn. Each partition also has a fixed cost, even without
- * records.
+ * Bytes of a Fetch response that a follower processes per event loop turn. Each partition also counts as a fixed
+ * number of bytes, even without records.
  */
 const TURN_BYTES_MAX = 1_048_576
 const PARTITION_COST_BYTES = 2048
@@ -187,7 +187,10 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
     if (response.throttleTimeMs > 0) await this.#leaderConnection.pause(response.throttleTimeMs)
   }
 
-  /** Awaits a response that the leader may delay by `waitMs`, and closes the connection if it is overdue. */
+  /**
+   * Awaits a response from the partition leader, and closes the connection if it takes too long beyond the
+   * request's max wait time.
+   */
   async #awaitResponse<Result>(
     connection: ClientConnection,
     waitMs: number,

@@ -20,8 +20,8 @@ export interface Followers {
   /** Makes the partition follow `leader` in its current leader epoch, replacing any previous leader. */
   follow(partition: FollowedPartition, leader: NodeId): void
   /**
-   * Stops replicating the partition. `done` is called, possibly synchronously, once the fetcher's last operation on
-   * the log has ended. Only then may the partition become leader, be deleted or be moved.
+   * Stops replicating the partition. The callback runs, possibly synchronously, once the fetcher's last operation
+   * on the log has ended. Only then may this replica become leader, be deleted or be moved.
    */
   unfollow(partition: FollowedPartition, done: () => void): void
   /**

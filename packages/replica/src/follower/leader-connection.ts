@@ -29,8 +29,8 @@ export interface LeaderConnectionOptions {
 }
 
 /**
- * Fetch responses have no practical size limit. With one, a follower could get stuck forever on a large batch that
- * the leader had accepted.
+ * A follower sets no practical limit on the size of Fetch responses. With a limit, it could get stuck forever on a
+ * large batch that the leader had accepted.
  */
 const RESPONSE_BYTES_MAX = 0x7fffffff
 
@@ -125,7 +125,7 @@ export class LeaderConnection {
     if (clock.monotonicMs() - this.#dialledAtMs > ATTEMPT_MS_MIN) this.#giveUpDial?.()
   }
 
-  /** Resolves after `ms`, or on `close`. */
+  /** Resolves after the given time, or earlier if this connection to the leader is closed for good. */
   pause(ms: number): Promise<void> {
     if (this.#isClosed) return Promise.resolve()
     const { clock, wheel } = this.#options

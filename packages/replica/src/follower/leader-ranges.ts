@@ -15,8 +15,8 @@ const LATEST = -1n
 const EARLIEST = -2n
 
 /**
- * Requests the log start and end offsets of these partitions from the leader, and passes the results to them.
- * Rejects with `ClientError`.
+ * Requests the log start and end offsets of the given partitions from their leader, and passes each result to that
+ * partition's fetcher. Rejects with `ClientError`.
  */
 export async function requestLeaderRanges(
   connection: ClientConnection,

@@ -39,7 +39,7 @@ export class LogRepairer {
     | { readonly replication: PartitionFetcher; readonly leaderConnection: LeaderConnection }
     | undefined
 
-  /** `replications` returns the active partition fetchers, whose logs are scanned for corrupt batches. */
+  /** The callback returns the active partition fetchers. Their logs are the ones scanned for corrupt batches. */
   constructor(
     options: LeaderConnectionOptions,
     checksum: Checksum,
@@ -78,8 +78,9 @@ export class LogRepairer {
   }
 
   /**
-   * Whether a follower's corrupt log should be repaired now. The partition leader must have responded first, which
-   * confirms that it has the same records below the high watermark.
+   * Whether a follower should now repair a corrupt batch by fetching it again from the partition leader. The leader
+   * must first have responded to a fetch, which confirms that both logs have the same records below the high
+   * watermark.
    */
   #isDue(replication: PartitionFetcher): boolean {
     const { isOver, lag, partition } = replication

@@ -25,8 +25,8 @@ export class LogUse {
   }
 
   /**
-   * Runs `next`, possibly synchronously, once the follower fetcher has no operation in flight on the log and
-   * earlier waiters have run.
+   * Runs the callback, possibly synchronously, once the follower fetcher has no operation in flight on the log and
+   * all earlier callbacks have run.
    */
   whenFree(next: () => void): void {
     this.#waiting.push(next)

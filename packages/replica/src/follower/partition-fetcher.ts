@@ -53,7 +53,10 @@ export interface PartitionFetcherTools {
   readonly logger: Logger
   readonly checksum: Checksum
   readonly backOffMs: number
-  /** Returns a description for the log message if another broker also advertises the leader's address. */
+  /**
+   * If another broker advertises the same address as the partition leader, returns text that describes the conflict
+   * for a log message.
+   */
   readonly addressConflictOf?: ((leader: NodeId) => string | undefined) | undefined
   readonly truncator: Truncator
   /** Total size of the batches that the fetchers have appended. */
@@ -71,8 +74,8 @@ export interface PartitionFetcherTools {
    */
   needsRecopy(log: PartitionLog): boolean
   /**
-   * Whether the log must be copied again because it has leader epochs that the cluster metadata has lost. The
-   * partition leader may then lack its records.
+   * Whether the follower's log must be copied again from the leader, because it contains leader epochs that the
+   * cluster metadata has lost. The partition leader may not have the records of those epochs.
    */
   hasUnknownEpochs(log: PartitionLog): boolean
 }
@@ -91,8 +94,8 @@ export interface PartitionFetcherOwner {
 
 /**
  * Replicates one partition from one leader, in one leader epoch. `core/fetch-state.ts` makes the decisions, and
- * this class applies them to the log. Once stopped, it starts no new work; its `use` field tracks the log
- * operations still in flight.
+ * this class applies them to the log. Once stopped, it starts no new work, but log operations may still be in
+ * flight (see `LogUse`).
  */
 export class PartitionFetcher implements SessionMember {
   readonly partition: FollowedPartition
@@ -205,7 +208,7 @@ export class PartitionFetcher implements SessionMember {
     else this.#enter(onLeaderRange(this.#state, this.#log, range, this.#params))
   }
 
-  /** Handles an error in the request for the leader's offsets. */
+  /** Handles a failure of the follower's request for the leader's log start and end offsets. */
   onLeaderRangeError(errorCode: number): void {
     if (this.isOver || this.phase !== 'locating') return
     this.#enter(onError(this.#state, errorCode, this.#params))
@@ -222,9 +225,9 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * Asks the partition leader for its offsets before the log is discarded. After an outage the metadata may name a
-   * dead leader, and this log may be the best one left. Unlike a fetch, this request cannot put the replica into
-   * the ISR.
+   * Confirms that the partition leader is alive before the follower discards its log, by requesting the leader's
+   * offsets. After an outage the metadata may name a dead leader, and the follower's log may be the best one left.
+   * A fetch is not used for this check, because it could put the replica into the ISR.
    */
   #awaitLeader(): void {
     this.#state = { ...this.#state, phase: 'locating' }
@@ -267,7 +270,8 @@ export class PartitionFetcher implements SessionMember {
       if (this.isOver) return
       if (errorCode === ErrorCode.NONE) this.#enter(onAppended())
       else this.#onLogError(errorCode)
-      // Apply the leader's offsets even if the disk is full, because advancing the log start offset frees space.
+      // Apply the leader's high watermark and log start offset even if the disk is full, because advancing the log
+      // start offset frees space.
       if (!this.isOver) this.#keepUp(response)
     })
   }
@@ -288,8 +292,9 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * Discards the log, so that the next fetch starts at `startOffset`. The decision is written to disk before any
-   * truncation erases the evidence for it, so it survives a crash and a leader change.
+   * Discards the follower's log, so that it is copied again from `startOffset`. The decision to do so is written to
+   * disk first, so that it survives a crash or a leader change: after a truncation, the log itself no longer shows
+   * that it must be discarded.
    */
   async #recopy(
     startOffset: Offset,
@@ -312,9 +317,11 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * Resumes a pending discard and recopy of the log. This precedes any fetch, because a fetch could put the replica
-   * into the ISR. Without a fetch the divergence point is unknown, so after an unclean election or a loss of
-   * metadata all the log's records are saved to a file first.
+   * Resumes an interrupted attempt to discard the follower's log and copy it again from the leader. This must
+   * happen before any fetch, because a fetch could put the replica into the ISR.
+   *
+   * Without a fetch, the follower does not know where its log diverges from the leader's. After an unclean election
+   * or a loss of metadata, it therefore saves all the log's records to a file first.
    */
   #resumeRecopy(): Promise<void> {
     const { log, partition, topicId } = this.partition
@@ -360,8 +367,8 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * Empties the log and restarts it at `at`. No data is lost, because the leader has deleted these records or will
-   * send them again.
+   * Empties the follower's log and restarts it at the given offset. No data is lost, because the leader has deleted
+   * these records or will send them again.
    */
   async #startAt(at: Offset): Promise<void> {
     const { logEndOffset: from } = this.#log
@@ -371,7 +378,10 @@ export class PartitionFetcher implements SessionMember {
     this.#onTruncated()
   }
 
-  /** Lowers the high watermark to the log end offset, even if the leader has changed meanwhile. */
+  /**
+   * Updates the follower's state after a truncation. The high watermark is lowered to the new log end offset, even
+   * if the partition leader has changed meanwhile.
+   */
   #onTruncated(): void {
     const { logEndOffset, logStartOffset } = this.#log
     const { partition } = this
@@ -396,9 +406,9 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * Recovers the last leader epoch from the last batch, after the log's epochs were lost. Without it the leader
-   * cannot detect divergence, and truncating to the high watermark instead could discard records that exist nowhere
-   * else.
+   * Recovers the follower's last leader epoch from its last batch, after the log's leader epoch history was lost.
+   * The leader needs that epoch to detect divergence. The alternative, truncating to the high watermark, could
+   * discard records that exist nowhere else.
    */
   #findLastEpoch(): Promise<void> {
     const log = this.#log
@@ -448,9 +458,9 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * Whether the log has every record that the leader can have compacted. A new leader's high watermark may be far
-   * below those records, so reaching it counts only in the leader's own epoch, or if the leader had nothing more to
-   * send.
+   * Whether the follower's log has every record that the leader can have compacted. Reaching the high watermark is
+   * not enough, because a new leader's high watermark may be far below those records. The follower must also have
+   * reached the leader's current epoch, or the leader must have nothing more to send.
    */
   #isCaughtUp({ highWatermark, records }: FetchResponseTopicPartition): boolean {
     const { latestLeaderEpoch, logEndOffset } = this.#log

@@ -47,7 +47,7 @@ export class ThrottledPartitions {
   #hasReceivedRecords: boolean
   #reviewAtMs: number
 
-  /** `onChange` is called when a partition's throttle state changes, and must call `update` for that partition. */
+  /** The callback runs when a partition's throttle state changes, and must call `update()` for that partition. */
   constructor(
     options: ThrottledPartitionsOptions,
     onChange: (replication: PartitionFetcher) => void,
@@ -142,8 +142,8 @@ export class ThrottledPartitions {
   }
 
   /**
-   * Releases the waiting partitions that are no longer throttled. This is rate-limited, because there may be
-   * thousands.
+   * Resumes fetching the partitions that the replication throttle held back but no longer applies to. The check
+   * runs only periodically, because there may be thousands of partitions.
    */
   #review(): void {
     const { clock, throttle } = this.#options

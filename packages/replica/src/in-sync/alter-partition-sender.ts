@@ -14,11 +14,11 @@ const REQUEST_PARTITIONS_MAX = 1000
 export interface ProposingPartition {
   readonly topicId: Uuid
   readonly partition: number
-  /** The leader role, including any pending proposal; undefined if this node is not the leader. */
+  /** This node's state as partition leader, including any pending ISR proposal; undefined if it is not the leader. */
   readonly leading: Leading | undefined
   /**
-   * Applies the controller's result. Returns true if the proposal must be sent again. A proposal that has ended
-   * meanwhile is ignored.
+   * Applies the controller's response to an ISR proposal, unless the proposal is no longer pending. Returns true if
+   * it must be sent again.
    */
   onProposalResult(proposal: InSyncProposal, result: ProposalResult): boolean
 }
@@ -35,7 +35,7 @@ export interface AlterPartitionSenderOptions {
 
 /**
  * Sends ISR changes to the active controller (KIP-497), one request at a time, batching the pending changes up to a
- * limit. A change without a result is retried until a metadata update ends it.
+ * limit. A change that gets no definite result is retried until a metadata update makes it obsolete.
  */
 export class AlterPartitionSender {
   readonly #options: AlterPartitionSenderOptions

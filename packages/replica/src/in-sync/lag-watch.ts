@@ -14,8 +14,8 @@ export interface LagWatchOptions {
   /** The `replica.lag.time.max.ms` setting: how long a follower may lag before it is removed from the ISR. */
   readonly lagMsMax: number
   /**
-   * Removes from the ISR the followers that have not caught up since `sinceMs`. Returns false if there are no
-   * followers at all, which stops the checks until the next `start`.
+   * Removes from the ISR the followers that have not caught up since the given time. Returns false if there are no
+   * followers at all, which stops the periodic checks until `start` is called again.
    */
   check(sinceMs: number): boolean
 }
@@ -54,8 +54,8 @@ export class LagWatch {
   }
 
   /**
-   * Checks for lagging followers. If the timer fired late, the timing wheel has let pending I/O run first, so their
-   * latest fetches have been processed.
+   * Checks for lagging followers. Even if the timer fired late, their latest fetches have been processed by now,
+   * because the timing wheel lets pending I/O run first.
    */
   #check(): void {
     const { clock, lagMsMax } = this.#options

@@ -92,7 +92,7 @@ export function outcomeOf(role: Leading, result: ProposalResult): ProposalOutcom
   return outOfDate.has(errorCode) ? 'kept' : 'again'
 }
 
-/** Returns the leader role after applying a proposal's outcome. */
+/** Returns the partition leader's state after applying the outcome of an ISR change that it proposed. */
 export function applyProposalOutcome(
   role: Leading,
   result: ProposalResult,

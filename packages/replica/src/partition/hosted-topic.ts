@@ -4,7 +4,6 @@ import type { TopicConfig } from '@samsa/config'
 import type { LocalPartition } from './local-partition.ts'
 import { TopicTraffic } from './topic-traffic.ts'
 
-/** A topic as an ACL resource. */
 export interface TopicResource {
   readonly type: 'topic'
   readonly name: string

@@ -2,7 +2,6 @@
 export class KeyedWork {
   readonly #concurrencyMax: number
   readonly #onError: (key: string, error: unknown) => void
-  /** The queued tasks, by key. */
   readonly #waiting: Map<string, (() => Promise<void>)[]>
   /** Keys that have a task ready to start as soon as the concurrency limit allows. */
   readonly #due: string[]

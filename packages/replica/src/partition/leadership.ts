@@ -11,7 +11,10 @@ export class Leadership {
     this.#listeners = new Map()
   }
 
-  /** Notifies the listener of the partitions of `hosted` that are already led here, and then of every change. */
+  /**
+   * Notifies the listener of the topic's partitions that this node already leads, and then of every leadership
+   * change.
+   */
   subscribe(
     topic: string,
     hosted: HostedTopic | undefined,

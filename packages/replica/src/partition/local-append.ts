@@ -20,7 +20,7 @@ export interface LocalAppendTarget {
    * not it was written.
    */
   noteAppended(outcome: AppendOutcome, bytes: number): void
-  /** Maps a failed append's error code to the one for the caller. */
+  /** Converts the log's error code for a failed append into the error code that the caller of the append gets. */
   mapAppendError(errorCode: number): number
 }
 

@@ -81,8 +81,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
    */
   produceTicket: number
   /**
-   * A unique number for the last Fetch request that included this partition, and the partition's index in that
-   * request.
+   * A unique number for the last Fetch request that included this partition, used to detect a partition that is
+   * listed twice. The next field is the partition's index in that request.
    */
   fetchTicket: number
   fetchIndex: number
@@ -103,7 +103,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   #log: PartitionLog | undefined
   #isOffline: boolean
   #stopErrorCode: number
-  /** Whether a state change is waiting for this node's appends from an earlier epoch to be written. */
+  /**
+   * Whether this replica is waiting for appends from an earlier leader epoch to be written before it takes up its
+   * new role.
+   */
   #isQueueAwaited: boolean
 
   constructor(
@@ -220,7 +223,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     if (this.#replicas.apply(image)) this.#changed(image.leaderEpoch > leaderEpoch)
   }
 
-  /** Attaches the newly opened log to the replica. `checkpointed` is the high watermark at the last shutdown, or −1. */
+  /**
+   * Attaches the newly opened log to the replica. The second argument is the high watermark from the last
+   * checkpoint, or −1.
+   */
   opened(log: PartitionLog, checkpointed: Offset): void {
     this.#log = log
     this.#moveHighWatermark(log, withinLog(log, checkpointed))
@@ -306,7 +312,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   /**
-   * Records a follower's fetch from offset `at`, which means that it has everything below. Returns false and
+   * Records a follower's fetch offset, which shows that the follower has all earlier records. Returns false and
    * records nothing if the request has a stale broker epoch.
    */
   noteFetch(follower: FollowerIdentity, at: Offset, logStartOffset: Offset): boolean {
@@ -321,8 +327,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   /**
-   * Records that a caught-up follower kept fetching until `untilMs`. Fetches of an unchanged partition in a session
-   * are not recorded individually.
+   * Records that a caught-up follower kept fetching until the given time. This is needed because a fetch session
+   * does not record each fetch of an unchanged partition.
    */
   noteCaughtUp(id: NodeId, untilMs: number): void {
     this.#replicas.noteCaughtUp(id, untilMs)
@@ -337,8 +343,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   /**
-   * Recomputes the high and low watermarks after broker registrations changed or time passed, because some
-   * followers may no longer hold them back.
+   * Recomputes the high and low watermarks. Call it when a follower may have stopped holding them back, because
+   * broker registrations have changed or time has passed.
    */
   recheck(): void {
     if (this.#advanceHighWatermark()) this.#wakeAll()
@@ -388,8 +394,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   /**
-   * Returns undefined if the appends waiting for validation or the disk are within the log's limit. Otherwise
-   * returns a completion that settles once they are.
+   * Applies backpressure to producers. If the appends that wait for validation or for the disk exceed the log's
+   * queue limit, returns a completion that settles once there is room; otherwise returns undefined.
    */
   roomForAppends(): Completion<void> | undefined {
     if (!this.#isAppendQueueFull()) return undefined
@@ -431,7 +437,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   whenCommitted(waiter: CommitWaiter): void {
-    // Check leadership first: if another node is the leader, the awaited offset may hold a different record by now.
+    // Check that this node still leads the partition before checking the high watermark. Under another leader, the
+    // append's offset may hold a different record by now.
     if (this.errorCode !== ErrorCode.NONE) waiter.onFailed(this.errorCode)
     else if (this.highWatermark >= waiter.awaitedOffset) waiter.onCommitted()
     else this.#commits.add(waiter)
@@ -442,8 +449,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   /**
-   * Maps a failed append's error code to the one for the client. A deleted log reports a storage error, which is
-   * replaced by the reason for stopping.
+   * Converts a failed append's error code into the one for the client. If the replica was deleted or reassigned,
+   * its log reports a storage error, but the client gets the error code for the deletion or reassignment.
    */
   mapAppendError(errorCode: number): number {
     const isGone = this.isStopped && errorCode === ErrorCode.KAFKA_STORAGE_ERROR
@@ -496,11 +503,12 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     )
     this.#replicas.begin(leading, log.logEndOffset)
     this.#assignEpoch(log)
-    // The log may have been truncated since this replica, as a follower, received the high watermark.
+    // Cap the high watermark at the log end offset. This replica received it as a follower, and its log may have
+    // been truncated since.
     if (this.highWatermark > log.logEndOffset) this.#moveHighWatermark(log, log.logEndOffset)
   }
 
-  /** Starts the epoch in the log, after any queued appends from an earlier epoch are written. */
+  /** Records the leader epoch's start offset in the log, once any queued appends from an earlier epoch are written. */
   #assignEpoch(log: PartitionLog): void {
     if (log.appendQueueBytes > 0) this.#isQueueAwaited = true
     else log.assignEpochStartOffset(this.leaderEpoch, log.logEndOffset)

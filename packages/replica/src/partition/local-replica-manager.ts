@@ -41,8 +41,8 @@ export interface ReplicaManagerOptions extends ClientAppendsOptions {
   /** The topic configs. They must be subscribed to metadata changes before the replica manager is. */
   readonly topicConfigs: TopicConfigs
   /**
-   * Callback for each log that a partition starts to use. Called again if the metadata loses the replica's log
-   * directory assignment.
+   * Called when a replica starts to use a log. Called again if the metadata loses the replica's log directory
+   * assignment.
    */
   readonly onOpened?: (log: PartitionLog) => void
   /** Replicates the partitions that other nodes lead. Without it, follower logs are never updated. */
@@ -153,8 +153,8 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   }
 
   /**
-   * Proposes removing lagging followers from the ISRs of all partitions led here. Returns false if none of them has
-   * followers.
+   * For all partitions that this node leads, proposes removing lagging followers from the ISR. Returns false if
+   * none of the partitions has followers.
    */
   #dropLagging(sinceMs: number): boolean {
     let hasFollowers = false
@@ -264,7 +264,10 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     for (const partition of this.all()) if (hasFollower(partition)) partition.recheck()
   }
 
-  /** Deletes the logs that were reassigned to other brokers between loading and the first metadata image. */
+  /**
+   * Deletes the logs of partitions that were reassigned to other brokers after this broker loaded its logs but
+   * before it applied its first metadata image.
+   */
   #deleteReassigned({ topics }: MetadataImage): void {
     const { logs, nodeId } = this.#options
     for (const { name, partition, topic, topicId } of [...logs.all()]) {
@@ -309,7 +312,8 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
         const isReplicated = image.replicas.length > 1
         this.#open(partition, { isNew, isReplicated, isHeldElsewhere, directoryId })
       } else if (directoryId === UNASSIGNED_DIRECTORY && partition.isOpen) {
-        // A replica that was removed and added back within one delta keeps its log.
+        // Have the log's directory reported to the controller again. A replica that was removed and added back
+        // within one metadata update keeps its log, but loses its directory assignment.
         this.#options.onOpened?.(partition.log)
       }
     }

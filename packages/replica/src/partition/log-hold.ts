@@ -19,7 +19,6 @@ export class LogHold {
   #state: 'free' | 'taken' | 'leaving'
   #awaiting: (() => void)[]
 
-  /** `followers` replicates logs from their leaders. Without it, the log is never replicated. */
   constructor(followers: Followers | undefined, partition: FollowedPartition, onFree: () => void) {
     this.#followers = followers
     this.#partition = partition
@@ -40,8 +39,8 @@ export class LogHold {
   }
 
   /**
-   * Stops the follower fetcher from writing to the log. `onFree` is called once its writes have ended, unless they
-   * already have when this returns.
+   * Stops the follower fetcher from writing to the log. If writes are still in flight, the `onFree` callback runs
+   * once they have ended; otherwise it does not run.
    */
   release(): void {
     if (this.#state !== 'taken') return

@@ -53,7 +53,8 @@ export function lookUpOffset(
     params.isClient && partition.epochStartOffset > partition.highWatermark
   switch (timestamp) {
     case BigInt(LATEST):
-      // A new leader does not yet know how much the previous one had committed.
+      // A new partition leader cannot report the latest offset yet, because it does not know how far the previous
+      // leader had committed.
       if (isHighWatermarkStale) return NOT_AVAILABLE
       return at(fetchableEnd(partition, params), leaderEpoch)
     case BigInt(EARLIEST):
@@ -90,7 +91,7 @@ async function search(
 const below = (found: TimestampOffset | null, upTo: Offset): TimestampOffset | null =>
   found !== null && found.offset < upTo ? found : null
 
-/** Builds the result for the log's start or end, which has no timestamp. */
+/** Builds the ListOffsets result for the log's start or end offset, which has no timestamp. */
 const at = (offset: Offset, leaderEpoch: LeaderEpoch): FoundOffset => ({
   errorCode: ErrorCode.NONE,
   timestamp: -1,

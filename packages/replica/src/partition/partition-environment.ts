@@ -25,7 +25,7 @@ export interface ReplicaEnvironment {
   readonly brokers: () => Brokers
 }
 
-/** State shared by the partitions of a node. `Owned` is the partition type. */
+/** State shared by the partitions of a node. */
 export interface PartitionEnvironment<Owned> extends ReplicaEnvironment {
   readonly wheel: Wheel
   /** Replicates partitions from their leaders; undefined if this node replicates nothing from other nodes. */

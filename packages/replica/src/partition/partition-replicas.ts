@@ -30,8 +30,8 @@ import {
 } from './role/role.ts'
 
 /**
- * The offsets that a leader records for a follower's fetch: the fetch offset `at`, and the leader's log end offset
- * and high watermark at that time.
+ * The offsets that a leader records for a follower's fetch: the fetch offset, and the leader's log end offset and
+ * high watermark at that time.
  */
 export interface FetchedLog {
   readonly at: Offset
@@ -52,7 +52,7 @@ export class PartitionReplicas implements ProposingPartition {
   readonly #onIsrResult: () => void
   #role: ReplicaRole
 
-  /** `onIsrResult` is called when the controller has responded, so the ISR may have changed. */
+  /** The callback runs when the controller has responded to an ISR proposal, because the ISR may then have changed. */
   constructor(
     topicId: Uuid,
     partition: number,
@@ -91,8 +91,9 @@ export class PartitionReplicas implements ProposingPartition {
   }
 
   /**
-   * Returns how far the high watermark may advance. It is −1 below min ISR, so that eligible leader replicas miss
-   * no committed records (KIP-966).
+   * Returns the offset up to which the high watermark may advance. Returns −1 while the ISR is smaller than
+   * `min.insync.replicas`: nothing may be committed then, so that eligible leader replicas keep having all
+   * committed records (KIP-966).
    */
   committedEnd(role: Leading, logEndOffset: Offset, minInSync: number): Offset {
     if (role.inSync.length < minInSyncOf(role, minInSync)) return NO_OFFSET
@@ -128,8 +129,8 @@ export class PartitionReplicas implements ProposingPartition {
   }
 
   /**
-   * Records that a caught-up follower kept fetching until `untilMs`. Fetches of an unchanged partition in a session
-   * are not recorded individually.
+   * Records that a caught-up follower kept fetching until the given time. This is needed because a fetch session
+   * does not record each fetch of an unchanged partition.
    */
   noteCaughtUp(id: NodeId, untilMs: number): void {
     const role = this.leading

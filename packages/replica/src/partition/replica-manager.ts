@@ -3,7 +3,10 @@ import type { HostedTopic } from './hosted-topic.ts'
 import type { Partition } from './partition.ts'
 import type { ClientAppends } from '../produce/client-appends.ts'
 
-/** Notified of which partitions of a topic this node leads. A coordinator uses it to load and unload its shards. */
+/**
+ * A listener for changes in which partitions of a topic this node leads. A coordinator uses it to load and unload
+ * the state stored in those partitions.
+ */
 export interface LeadershipListener {
   /** Called when this node leads the partition and its log is open, and again for every new leader epoch. */
   onLeader(partition: Partition): void
@@ -36,8 +39,9 @@ export interface ReplicaManager {
    */
   absence(topic: string, partition: number): number
   /**
-   * Waits for the partitions of these topics that this node leads and is still opening; returns undefined if there
-   * are none. The completion settles once all are open, failed or removed, or at `deadlineMs` (monotonic).
+   * Waits until this node has opened the logs of the partitions that it leads in the given topics. The wait ends
+   * once each partition is open, has failed or was removed, or at `deadlineMs` (monotonic). Returns undefined if
+   * there is nothing to wait for.
    */
   whenOpened(topics: readonly string[], deadlineMs: number): Completion<void> | undefined
   /**

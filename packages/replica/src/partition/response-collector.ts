@@ -12,7 +12,10 @@ export class ResponseCollector<Response> {
     this.#completion = undefined
   }
 
-  /** Makes the response wait for `work`, which writes its result into the response and must handle its own errors. */
+  /**
+   * Makes the response wait for an asynchronous task. The task must write its result into the response and handle
+   * its own errors.
+   */
   wait(work: Promise<void>): void {
     assert(
       this.#completion === undefined,
@@ -22,7 +25,7 @@ export class ResponseCollector<Response> {
     void work.then(() => this.#arrived())
   }
 
-  /** Returns the response, or a completion for it if parts are pending. Call only once. */
+  /** Returns the response, or a completion for it if some partitions' results are still pending. Call only once. */
   finish(): Response | Completion<Response> {
     if (this.#pending === 0) return this.#response
     this.#completion = new Completion()

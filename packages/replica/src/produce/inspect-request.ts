@@ -24,9 +24,9 @@ export interface ProduceRequestError {
 }
 
 /**
- * Checks the first batch of every partition. A malformed one fails the whole request, as in Apache Kafka, which
- * hits it while scanning for transactional batches. A transactional batch needs authorization for the request's
- * transactional ID, which is always denied because transactions are not supported yet.
+ * Checks the first batch of every partition in a Produce request. A malformed batch fails the whole request, as it
+ * does in Apache Kafka. So does a transactional batch: transactions are not supported yet, so authorization for the
+ * transactional ID is always denied.
  */
 export function validateProduceRequest(request: ProduceRequest): ProduceRequestError | undefined {
   let view: BatchView | undefined
@@ -58,9 +58,9 @@ function reason(why: number): string {
 }
 
 /**
- * Whether a Produce request lists a locally hosted partition twice. To detect that, each partition is marked with
- * `ticket`, a number unique to this request. Unauthorized topics do not count, because a merged response would
- * reveal that they exist.
+ * Whether a Produce request lists a locally hosted partition twice. To detect that, each partition is marked with a
+ * number unique to this request. Duplicates in unauthorized topics are ignored, because merging them in the
+ * response would reveal that the topic exists.
  */
 export function hasDuplicates(
   topics: readonly ProduceRequestTopic[],

@@ -22,7 +22,10 @@ export interface ProduceParts {
   readonly awaitsCommit: boolean
   /** Reports that a partition's append was written or rejected, so it has no further effect on the log. */
   partAppended(): void
-  /** Reports that a partition's batch is appended but not yet committed. `partCommitted` is called later. */
+  /**
+   * Reports that a partition's batch is appended but not yet committed. `partCommitted()` is called once it is
+   * committed or has failed.
+   */
   partWaits(part: PartitionProduce): void
   partCommitted(part: PartitionProduce): void
 }
@@ -60,8 +63,8 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
   }
 
   /**
-   * Starts the append, which may complete synchronously. With `isPostponed`, it only reserves its place in the
-   * append order and is validated in a later event loop turn.
+   * Starts the append, which may complete synchronously. A postponed append only reserves its place in the
+   * partition's append order, and is validated in a later event loop turn.
    */
   begin(appends: ClientAppends, apiVersion: number, nowMs: number, isPostponed: boolean): void {
     const { partition } = this
@@ -126,7 +129,10 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     this.#ready()
   }
 
-  /** Validation did not run, because the node is stopping or the workers are overloaded. The client will retry. */
+  /**
+   * Fails a batch whose validation could not run, because the node is stopping or the worker threads are
+   * overloaded. The client gets a retriable error.
+   */
   #onValidationFailed(appends: ClientAppends, error: Error): void {
     appends.logger.log('warn', 'failed to validate a batch', {
       partition: this.partition.name,
@@ -179,8 +185,8 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
       this.awaitedOffset = (lastOffset + 1) as Offset
       this.#parts.partWaits(this)
     } else if (partition.isUnderMinInSync) {
-      // The batch is already committed although the ISR is too small now, so it is a duplicate of an earlier
-      // append.
+      // The batch is already committed although the ISR is below its minimum size. Only a duplicate of an earlier
+      // append can be in that state.
       this.response.errorCode = ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
     }
   }

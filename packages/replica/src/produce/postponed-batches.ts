@@ -10,7 +10,7 @@ const TURN_BYTES_MAX = 262_144
 /** Fixed cost of validating a batch, expressed as an equivalent number of bytes. */
 const BATCH_BYTES = 8_192
 
-/** Validation work in steps. Each step covers at most 256 KiB of the batch. */
+/** The validation of one batch, split into steps of at most 256 KiB. */
 export type BatchWork = Generator<void, void, void>
 
 interface Postponed {
@@ -18,7 +18,7 @@ interface Postponed {
   readonly work: BatchWork
 }
 
-/** Counts the bytes validated in the event loop turn in which a request arrives. */
+/** Counts the batch bytes that are validated in the event loop turn in which a Produce request arrives. */
 export class FirstTurn {
   #bytes: number
 

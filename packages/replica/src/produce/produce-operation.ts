@@ -23,8 +23,8 @@ export const ACKS_LEADER = 1
 export const ACKS_ALL = -1
 
 /**
- * A Produce request in progress. With small batches, all its appends usually finish before `admission` is called,
- * and nothing but the response is allocated.
+ * A Produce request in progress. With small batches, all appends usually finish synchronously, and only the
+ * response needs to be allocated.
  */
 export class ProduceOperation implements ProduceParts {
   readonly awaitsCommit: boolean
@@ -86,8 +86,8 @@ export class ProduceOperation implements ProduceParts {
   }
 
   /**
-   * Returns the Produce request's response and backpressure, which may still be pending. Call it once, after the
-   * last `append`.
+   * Returns the Produce request's response, which may still be pending, and what the connection must wait for
+   * before it reads more requests. Call it once, after the last `append()`.
    */
   admission(): Admission<RequestOutcome<ProduceResponse>> {
     const readAfter = this.#rooms
@@ -102,8 +102,8 @@ export class ProduceOperation implements ProduceParts {
     this.#appendsPending--
     if (this.#appendsPending > 0 || this.#pendingResponse === undefined) return
     this.#startTimer()
-    // Settle the response first, because the connection may start its next request as soon as the appends are
-    // reported as written.
+    // Complete the response before reporting the appends as written, because that report may immediately start the
+    // connection's next request.
     this.#settle()
     this.#effect?.resolve()
   }

@@ -19,8 +19,8 @@ const FILE_HEAD =
   '# Replicas that may lack records they once acknowledged, until they are in the ISR again.\n' +
   '# topic id, partition, and the directory.id of the missing log directory if that is the cause\n'
 /**
- * Keywords in the incomplete replicas file. Each goes on its own line after the replica's line, so that older
- * releases skip it.
+ * Keywords in the file that lists replicas that may lack committed records. Each keyword goes on its own line after
+ * the replica's line, so that older releases skip it.
  */
 const RECOPY = 'recopy'
 const UNKNOWN_EPOCHS = 'unknown-epochs'
@@ -36,8 +36,8 @@ interface IncompleteReplica {
   readonly topicId: Uuid
   readonly partition: number
   /**
-   * The ID of the missing log directory that holds the replica's log, if that is why the replica is incomplete. The
-   * replica is intact again if that directory returns.
+   * If the replica lacks records because its log directory is missing, the ID of that directory. The replica is
+   * intact again if the directory returns.
    */
   readonly missingDirectoryId: Uuid | undefined
   /**
@@ -46,8 +46,8 @@ interface IncompleteReplica {
    */
   readonly needsRecopy?: boolean
   /**
-   * Whether the log had leader epochs that the cluster metadata had not reached. Set only if the log must be copied
-   * again.
+   * Whether the log had leader epochs later than the partition's epoch in the cluster metadata. Set only if the log
+   * must be copied again from the leader.
    */
   readonly hasUnknownEpochs?: boolean
 }
@@ -68,7 +68,10 @@ export class IncompleteReplicas implements MetadataPublisher {
   readonly #options: IncompleteReplicasOptions
   readonly #replicas: Map<string, IncompleteReplica>
   readonly #writes: SerialExecutor
-  /** A queued write of the incomplete replicas file. Until it starts, it also covers later changes. */
+  /**
+   * The queued write of the file that lists replicas that may lack committed records. Changes made before the write
+   * starts are included in it.
+   */
   #nextWrite: Promise<void> | undefined
   #isClosed: boolean
 
@@ -117,8 +120,9 @@ export class IncompleteReplicas implements MetadataPublisher {
   }
 
   /**
-   * Whether the controller could elect one of the replicas that have lost records as leader, without comparing
-   * logs. The broker must then register as if it had shut down uncleanly, which takes it out of every ISR and ELR.
+   * Whether any replica on this broker that has lost records is still in its ISR or ELR, so that the controller
+   * could elect it without comparing logs. If so, the broker must register as if it had shut down uncleanly, which
+   * takes it out of every ISR and ELR.
    */
   isAnyElectable({ topics }: MetadataImage): boolean {
     const { nodeId } = this.#options
@@ -128,7 +132,7 @@ export class IncompleteReplicas implements MetadataPublisher {
     })
   }
 
-  /** Marks a replica as incomplete. Resolves once that is recorded on disk. */
+  /** Marks a replica as possibly lacking committed records. Resolves once that is recorded on disk. */
   add(topicId: Uuid, partition: number, needsRecopy: boolean): Promise<void> {
     const hasUnknownEpochs = needsRecopy && this.hasUnknownEpochs(topicId, partition)
     const replica = {
@@ -143,8 +147,9 @@ export class IncompleteReplicas implements MetadataPublisher {
   }
 
   /**
-   * Subscribe this list to metadata updates only after the broker has registered. Until then, an ISR that includes
-   * this broker refers to its previous incarnation.
+   * Drops replicas from the list of those that have lost records, once they rejoin the ISR or are reassigned.
+   * Subscribe to metadata updates only after the broker has registered: until then, an ISR that includes this
+   * broker refers to its previous process.
    */
   publish({ topics: changes }: MetadataDelta, { topics }: MetadataImage): void {
     const { count } = this
@@ -236,8 +241,8 @@ export class IncompleteReplicas implements MetadataPublisher {
   }
 
   /**
-   * Runs `work` in each online log directory. Disk errors are only logged, because a full or failing disk must not
-   * keep the broker from replicating the records that it has lost.
+   * Runs the callback for each online log directory. Disk errors are only logged, because a full or failing disk
+   * must not keep the broker from replicating the records that it has lost.
    */
   async #inEachDirectory(action: string, work: (path: string) => Promise<void>): Promise<void> {
     for (const { path } of this.#onlineDirectories()) {

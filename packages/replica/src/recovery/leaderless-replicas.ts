@@ -46,23 +46,24 @@ export function replicaLogEnd(
 }
 
 /**
- * The replicas on this broker whose partition has no leader. Heartbeats report their logs, and the controller
- * elects the most complete one. Subscribe it to the metadata after the replica manager.
+ * Tracks the replicas on this broker whose partition has no leader. Heartbeats report the state of their logs, so
+ * that the controller can elect the most complete one. Subscribe this object to the metadata after the replica
+ * manager.
  *
  * | replica | report |
  * | --- | --- |
  * | its log is being opened, or a write is in flight | none yet |
  * | its log is idle | last leader epoch, log end offset, and whether it is intact |
- * | its disk was replaced, or it has only strays or future logs | no log, not intact |
+ * | its disk was replaced, or it has only `-stray` or `-future` logs | no log, not intact |
  * | offline for another reason, so its records may return | none |
  */
 export class LeaderlessReplicas implements MetadataPublisher {
   readonly name = 'leaderless replicas'
   readonly #options: LeaderlessReplicasOptions
   readonly #leaderless: Map<LocalPartition, PartitionImage>
-  /** Leaderless partitions that have not been announced to the broker for its next heartbeat yet. */
+  /** Leaderless partitions for which no heartbeat has been requested yet to report their replicas to the controller. */
   readonly #unannounced: Set<LocalPartition>
-  /** Replicas that have only strays or future logs, keyed by topic ID and partition. */
+  /** Replicas whose only data on disk is in `-stray` or `-future` directories, keyed by topic ID and partition. */
   readonly #withOnlyLeftovers: ReadonlySet<string>
   #timer: Timer | undefined
 

@@ -35,8 +35,8 @@ export interface TruncatedRecordsOptions {
 export interface KeptRecords {
   readonly path: string
   /**
-   * The first truncated offset that was not saved to the file: the old log end offset, unless saving had to stop
-   * early.
+   * The offset at which the saved copy of the truncated records ends. This is the log end offset before the
+   * truncation, unless saving had to stop early.
    */
   readonly endOffset: Offset
 }
@@ -90,8 +90,8 @@ export class TruncatedRecords {
   }
 
   /**
-   * Copies the log's batches from offset `from` on. Returns undefined if `isCancelled` became true, or after a disk
-   * error, which is logged.
+   * Saves the log's batches from the given offset on to a file, before they are truncated. Returns undefined if the
+   * operation was cancelled, or after a disk error, which is logged.
    */
   keep(
     log: PartitionLog,
@@ -154,7 +154,10 @@ export class TruncatedRecords {
     return { path, endOffset: copied.endOffset }
   }
 
-  /** The copy stops early at the size limit, at a corrupt batch or on a full disk. What was copied so far is kept. */
+  /**
+   * Copies the batches that are about to be truncated to a file. Copying stops early at the size limit, at a
+   * corrupt batch or on a full disk, and what was copied so far is kept.
+   */
   async #copy(
     log: PartitionLog,
     from: Offset,
@@ -231,8 +234,8 @@ export class TruncatedRecords {
 }
 
 /**
- * Returns the base offset of the batch that contains `at`, because a truncation in the middle of a batch removes
- * all of it.
+ * Returns the base offset of the batch that contains the given offset. A truncation in the middle of a batch
+ * removes the whole batch.
  */
 async function batchStart(log: PartitionLog, at: Offset): Promise<Offset> {
   const read = await readBatches(log, at, 1)

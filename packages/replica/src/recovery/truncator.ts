@@ -11,9 +11,9 @@ export interface TruncatorOptions {
 
 /**
  * Truncates followers' logs to match their leaders'. After a clean failover, this removes only records that were
- * never acknowledged to an acks=all producer. Otherwise acknowledged records may be lost, so they are copied first
- * and the truncation is logged as an error. The high watermark alone cannot distinguish the two cases, because
- * after a crash it is seconds old.
+ * never acknowledged to an acks=all producer. Otherwise acknowledged records may be lost, so they are saved to a
+ * file first and the truncation is logged as an error. The follower's high watermark alone cannot distinguish the
+ * two cases, because after a crash it is restored from a checkpoint that is seconds old.
  */
 export class Truncator {
   /** Number of truncations since the broker started that may have removed acknowledged records. */
@@ -26,8 +26,9 @@ export class Truncator {
   }
 
   /**
-   * Truncates a follower's log at `at`, first saving the removed records if they may have been acknowledged. Leaves
-   * the log unchanged if `isCancelled` becomes true while they are being saved. Rejects like `truncateTo`.
+   * Truncates a follower's log to the given offset. If the records to be removed may have been acknowledged, they
+   * are first saved to a file. If the operation is cancelled while they are being saved, the log stays unchanged.
+   * Rejects with the same errors as `truncateTo`.
    */
   async truncate(
     {

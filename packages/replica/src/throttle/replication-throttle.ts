@@ -1,9 +1,15 @@
 import type { Clock } from '@samsa/base'
 
-/** A throttled caller rechecks at least this often, because rates and throttled replica lists can change. */
+/**
+ * A throttled fetch rechecks the replication throttle at least this often, because the rate and the list of
+ * throttled replicas can change.
+ */
 export const RECHECK_MS_MAX = 100
 
-/** A caller may transfer at once as many bytes as the throttled rate allows in this time, plus any saved credit. */
+/**
+ * The replication throttle lets one transfer have as many bytes as the throttled rate allows in this time, plus any
+ * quota saved up earlier.
+ */
 const GRANT_MS = 50
 /**
  * The throttle saves unused quota as credit for at most this long, to make up for time spent on round trips and
@@ -15,15 +21,16 @@ const GRACE_MS = 20
 /** After this long without any caller, the replication throttle resets and drops its saved credit. */
 const IDLE_MS = 1000
 /**
- * In-sync replicas may overdraw the throttle by at most this much time at the throttled rate, about Apache Kafka's
- * quota window.
+ * In-sync replicas are never delayed, so their traffic can put the replication throttle into debt. The debt is
+ * capped at the bytes that the throttled rate allows in this time, which is about Apache Kafka's quota window.
  */
 const COUNTED_MS_MAX = 10_000
 
 /**
- * A node's leader or follower replication throttle (KIP-73): a token bucket that fills at the configured rate, and
- * a queue of callers that wait for a grant. Apache Kafka measures the rate over a window, which lets a whole
- * window's worth through when a copy starts; a bucket that starts empty does not.
+ * A node's leader or follower replication throttle (KIP-73). It is a token bucket that fills at the configured
+ * rate, with a queue of callers that wait for quota. The bucket starts empty, which avoids a burst when a replica
+ * starts copying. Apache Kafka instead measures the rate over a window, and so lets a whole window's worth of bytes
+ * through at the start.
  */
 export class ReplicationThrottle<Taker> {
   readonly #clock: Pick<Clock, 'monotonicMs'>
@@ -35,14 +42,14 @@ export class ReplicationThrottle<Taker> {
   #balancedAtMs: number
   #lastCallMs: number
   /**
-   * Whether any throttled bytes have been transferred yet. Time before that, such as for connecting, earns no
-   * credit, because the credit would cause a burst.
+   * Whether any throttled bytes have been transferred yet. Until then, for example while a follower connects, the
+   * throttle saves up no unused quota, because that would cause a burst.
    */
   #hasBegun: boolean
   /**
-   * Size of the latest batch that was larger than the throttle allows at once. After such a batch, a follower with
-   * its own throttle pauses for as long as the batch takes at the throttled rate. This throttle does not reset
-   * during that pause, and saves the unused quota for the next batch.
+   * Size of the latest batch that was larger than the throttle allows at once. After receiving such a batch, a
+   * follower that is itself throttled stops fetching for as long as the batch takes at the throttled rate. The
+   * leader's throttle must not treat that pause as idleness, and instead saves the unused quota for the next batch.
    */
   #batchBytes: number
 
@@ -94,8 +101,8 @@ export class ReplicationThrottle<Taker> {
   }
 
   /**
-   * Queues a caller whose next batch is larger than the throttle allows at once. Its turn comes when `bytes` of
-   * credit have accumulated.
+   * Queues a caller whose next batch is larger than the replication throttle allows at once. The caller may send
+   * the batch once enough quota has accumulated.
    */
   saveFor(taker: Taker, bytes: number): void {
     this.#dropLate(taker)
@@ -122,7 +129,10 @@ export class ReplicationThrottle<Taker> {
     this.#balanceBytes -= bytes
   }
 
-  /** Charges the throttle for the bytes of in-sync replicas, which never wait for it. */
+  /**
+   * Counts bytes transferred for in-sync replicas against the throttled rate, although those replicas are never
+   * delayed.
+   */
   count(bytes: number): void {
     this.#update()
     const floorBytes = Math.min(this.#balanceBytes, -COUNTED_MS_MAX * this.#bytesPerMs)
@@ -130,8 +140,8 @@ export class ReplicationThrottle<Taker> {
   }
 
   /**
-   * Removes the first caller in the throttle's queue if another caller is served instead, because it has missed its
-   * turn.
+   * If a caller other than the first in the throttle's queue is being served, removes the first, which has missed
+   * its turn.
    */
   #dropLate(taker: Taker): void {
     const [next = taker] = this.#queue.keys()

@@ -4,7 +4,7 @@ import type { Offset } from '@samsa/base'
 export interface CommitWaiter {
   readonly awaitedOffset: Offset
   onCommitted(): void
-  /** Reports that the awaited offset will not be committed on this node. */
+  /** Reports that the append can no longer be committed under this node's leadership. */
   onFailed(errorCode: number): void
 }
 

@@ -28,8 +28,8 @@ export class DeleteRecordsWaiters {
   }
 
   /**
-   * Waits for the low watermark to reach `upTo`. At `deadlineMs` (monotonic), completes with REQUEST_TIMED_OUT and
-   * the low watermark given here.
+   * Waits for the partition's low watermark to reach the requested offset. If the deadline (monotonic) passes
+   * first, completes with REQUEST_TIMED_OUT and the low watermark from the start of the wait.
    */
   wait(
     upTo: Offset,

@@ -6,7 +6,6 @@ import { assert } from '@samsa/base'
  * idle session costs an append nothing.
  */
 export abstract class Watcher {
-  /** The list that currently contains this watcher. */
   list: WatchList | undefined
   previous: Watcher | undefined
   next: Watcher | undefined
@@ -23,7 +22,6 @@ export abstract class Watcher {
    */
   abstract onChange(): void
 
-  /** Removes the watcher from its list, if any. */
   unwatch(): void {
     this.list?.remove(this)
   }

@@ -8,7 +8,7 @@ const slowly: ClusterOptions = {
   logLimits: { writeNowBytesMax: 0 },
 }
 
-/** Runs `meanwhile` at many different moments while a follower is writing or truncating its log. */
+/** Runs the callback at many different moments while a follower is writing or truncating its log. */
 async function atAnyMoment(meanwhile: (cluster: Cluster) => Promise<void>): Promise<void> {
   for (let delayMs = 0; delayMs < 60; delayMs += 2) {
     const scenario = async (cluster: Cluster): Promise<void> => {
@@ -43,7 +43,8 @@ test('once a log is released, replication neither appends to it nor truncates it
     expect(await follower!.content()).toEqual(content)
     expect(partition.highWatermark).toBe(highWatermark)
   })
-  // Check that both cases occurred: some runs had to wait for replication to release the log, and others did not.
+  // Check that the test covered both cases: runs in which the follower fetcher was still using the log when it was
+  // stopped, and runs in which it was not.
   expect(waits).toContain(0)
   expect(Math.max(...waits)).toBeGreaterThan(3)
 })

@@ -50,7 +50,8 @@ class ResponseCorrupter {
     const { records } = partition
     if (what > 4 || records === null || records.sizeBytes === 0) return
     const bytes = Buffer.concat(records.pieces)
-    // Corrupt only the last bytes, because the CRC does not cover the start of a batch.
+    // Corrupt only the last bytes of the records. The CRC does not cover the start of a batch, so the follower
+    // might not detect a change there.
     const at = bytes.length - 1 - random.integer(40)
     bytes[at]! ^= 1 + random.integer(255)
     partition.records = recordsOf(bytes.subarray(0, bytes.length - random.integer(20)))
@@ -70,8 +71,8 @@ test('whatever a leader responds, the follower gets its log once the responses a
         await pass(10)
       }
       corrupter.isOver = true
-      // Write one more record to advance the high watermark. If the test corrupted that offset in a response, the
-      // leader resends it only when it changes.
+      // Write one more record so that the high watermark advances. The test may have corrupted the high watermark
+      // in a response, and the leader sends it again only when it changes.
       for (const partition of leader.partitions) await leader.write(1, partition)
       for (const [index, { log }] of leader.partitions.entries()) {
         const own = follower.partitions[index]!
@@ -81,8 +82,8 @@ test('whatever a leader responds, the follower gets its log once the responses a
         // logs from that offset on.
         expect(await follower.content(own)).toEqual(content.slice(own.log.logStartOffset))
       }
-      // Allow logged truncation errors: a corrupted response that claims a shorter leader log makes the follower
-      // truncate.
+      // The test tolerates error messages about truncation, because a corrupted response that claims a shorter
+      // leader log makes the follower truncate.
       expect(logger.lines.filter((line) => /^error (?!truncated log)/.test(line))).toEqual([])
     }
     try {

@@ -40,7 +40,10 @@ test('committed records are on every electable replica, whatever is delayed', ()
   )
 })
 
-/** Returns the invariant that a step violated, if any. The epoch and high watermark are from before the step. */
+/**
+ * Returns the invariant that the latest simulation step violated, if any. The leader epoch and high watermark
+ * arguments are the values from before that step.
+ */
 function problemOf(
   model: LeaderModel,
   epoch: number,

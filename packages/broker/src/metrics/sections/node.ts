@@ -2,7 +2,7 @@ import type { Scrape } from '../scrape.ts'
 import { type MetricFamily, section, type MetricsSection, unlabeledSection } from '../section.ts'
 import type { NodeStage, WatchedNode } from '../watched-node.ts'
 
-/** Maps each stage of a node to Apache Kafka's BrokerState number. */
+/** Maps each stage of a node's startup and shutdown to Apache Kafka's BrokerState number. */
 const brokerStates: Readonly<Record<NodeStage, number>> = {
   'opening directories': 1,
   'reading metadata': 1,

@@ -47,7 +47,8 @@ const tokens = gauge<Row>(
 
 function rowsOf(quotas: NodeQuotas, kind: Kind): Iterable<Row> {
   const nowMs = quotas.nowMs()
-  // Shortened label values can collide, and Prometheus rejects duplicate series.
+  // Deduplicate the rows by their labels. Long user names and client IDs are shortened and can then collide, and
+  // Prometheus rejects duplicate series.
   const rows = new Map<string, Row>()
   for (const meter of quotas[kind.quota].meters(nowMs).slice(-GROUPS_MAX)) {
     const { clientId = '', user = '' } = meter.group

@@ -16,7 +16,10 @@ interface Api {
   readonly metrics: ApiMetrics
 }
 
-/** Fetch is also reported as FetchConsumer, as in Apache Kafka. Follower fetches are not counted separately. */
+/**
+ * Lists the request metrics of each API. Fetch is also listed under Apache Kafka's name FetchConsumer, although the
+ * counts include follower fetches.
+ */
 function* apisOf({ node }: Scrape): Generator<Api> {
   for (const metrics of node.requests?.all() ?? []) {
     yield { request: metrics.name, metrics }

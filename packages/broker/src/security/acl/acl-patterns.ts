@@ -29,7 +29,10 @@ export class AclPatterns {
   #ranges: PrefixTable<Set<Acl>, true> | undefined = undefined
   readonly #whole: AclPatterns
 
-  /** Creates an empty set of ACLs. If a larger set (`whole`) is given, it must always contain all ACLs of this set. */
+  /**
+   * Creates an empty set of ACLs. The optional argument is a larger set, which must always contain all ACLs of this
+   * one.
+   */
   constructor(whole?: AclPatterns) {
     this.#whole = whole ?? this
   }
@@ -60,7 +63,7 @@ export class AclPatterns {
     return this.#literal.has(name) || this.#currentRanges().get(name) === true
   }
 
-  /** The ACL that decides an operation on the resource of that name. */
+  /** Finds the ACL that allows or denies an operation on the named resource. */
   find(name: string, operation: number): Acl | undefined {
     const prefixed = this.findPrefixed(name, operation)
     const literal = this.#literal.get(name)

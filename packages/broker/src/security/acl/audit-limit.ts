@@ -5,8 +5,8 @@ const CLIENT_LINES_MAX = 100
 const NODE_LINES_MAX = 1000
 
 /**
- * Limits the denials that are logged: one request may name a million resources, and each line blocks the event
- * loop. Each client has its own share, so that one cannot hide the denials of others.
+ * Limits how many authorization denials are logged: one request may name a million resources, and writing each line
+ * blocks the event loop. Each client has its own limit, so that one cannot crowd out the denials of others.
  */
 export class AuditLimit {
   readonly #clock: Pick<Clock, 'monotonicMs'>

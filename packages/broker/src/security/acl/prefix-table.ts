@@ -4,14 +4,14 @@
  */
 export class PrefixTable<Given, Merged> {
   /**
-   * The first name of each range of resource names, sorted. `#values[i]` applies from `#starts[i]` up to the next
-   * range.
+   * The table divides all resource names into ranges that have the same matching prefixes. This array holds the
+   * first name of each range, sorted. The next one holds each range's value at the same index.
    */
   readonly #starts: string[]
   readonly #values: (Merged | undefined)[]
   /**
-   * Caches where each smaller table's name ranges start in this table. A smaller table has a subset of this table's
-   * prefixes; see `getThrough`.
+   * A cache for `getThrough`. For each table that has a subset of this table's prefixes, it holds the positions in
+   * this table at which that table's name ranges start.
    */
   readonly #positions: WeakMap<object, readonly number[]> = new WeakMap()
   /** The resource name from the most recent search and the index of its range, cached for the next lookup. */
@@ -43,9 +43,8 @@ export class PrefixTable<Given, Merged> {
   }
 
   /**
-   * Looks up a resource name like `get`, but does the string search in a larger table (`whole`) that has all of
-   * this table's prefixes. Several tables can then share one string search, and each adds only a much cheaper
-   * numeric search.
+   * Looks up a resource name, using a larger table that has all of this table's prefixes for the string search.
+   * Several tables can then share one string search, and each adds only a much cheaper numeric search.
    */
   getThrough(whole: PrefixTable<Given, unknown>, name: string): Merged | undefined {
     let positions = whole.#positions.get(this)

@@ -25,8 +25,8 @@ export interface EarlySources {
 
 /**
  * Reads the SCRAM credentials for a controller that has not joined its quorum. Controllers must authenticate to
- * each other before they learn what is committed, so each uses its whole local log or, in a new cluster, its
- * bootstrap records.
+ * each other before they can learn which metadata is committed. Each therefore reads its whole local metadata log
+ * or, in a new cluster, its bootstrap records.
  */
 export async function readEarlyCredentials(
   sources: EarlySources,

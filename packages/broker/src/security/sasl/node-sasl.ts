@@ -178,8 +178,8 @@ export class NodeSasl {
   }
 
   /**
-   * Builds the node's own login. A single node never connects to others, so, as in Apache Kafka, it can start
-   * without credentials.
+   * Builds the SASL login that this node uses to connect to other nodes. As in Apache Kafka, a single-node cluster
+   * can start without credentials, because it makes no such connections.
    */
   #loginOf(config: MechanismConfig): SaslLogin {
     try {

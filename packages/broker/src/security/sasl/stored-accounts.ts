@@ -15,15 +15,16 @@ import {
 
 export type StoredCredentials = Pick<MetadataImage, 'scramCredentials' | 'delegationTokens'> & {
   /**
-   * Wall-clock time at which sessions authenticated with these credentials expire. Set only until the node has joined
-   * the metadata quorum: it uses SCRAM credentials read at startup, which may have been changed or deleted since.
+   * Wall-clock time at which sessions authenticated with these credentials expire. Set only until the node has
+   * joined the metadata quorum. Until then the node uses SCRAM credentials that it read at startup, and they may
+   * have been changed or deleted since.
    */
   readonly trustedUntilMs?: number
 }
 
 const SECRET_BYTES = 32
 const SALT_BYTES = 24
-/** Kafka's tools write a random number in base 36 as the salt. */
+/** Matches the SCRAM salts that Kafka's tools generate: a random number written in base 36. */
 const BASE_36 = /^[0-9a-z]+$/
 
 /** Looks up SCRAM users and delegation tokens in the cluster metadata. */
@@ -32,10 +33,12 @@ export class StoredAccounts implements ScramAccounts {
   readonly #tokenSecret: string | null
   /** Random secret that prevents an attacker from computing the salts of decoy accounts. */
   readonly #secret: Uint8Array
-  /** SCRAM keys of each token, derived at its first login and dropped with its record. */
+  /**
+   * The SCRAM keys of each delegation token. They are derived at the token's first login, and dropped together with
+   * its metadata record.
+   */
   readonly #tokenKeys: WeakMap<DelegationTokenRecord, Partial<Record<string, ScramCredential>>>
 
-  /** `tokenSecret` is the value of `delegation.token.secret.key`. */
   constructor(stored: () => StoredCredentials, tokenSecret: string | null, random: Random) {
     this.#stored = stored
     this.#tokenSecret = tokenSecret

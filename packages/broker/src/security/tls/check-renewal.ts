@@ -4,8 +4,9 @@ import { SecurityConfigError, subjectName } from '@samsa/security'
 import { storeKey, type TlsEnds, handshakeError } from './tls-ends.ts'
 
 /**
- * Rejects with `SecurityConfigError` if a running node must not switch from `old` to `next`: its principal would
- * change, a subject alternative name would be lost, or updated nodes could not connect to the others.
+ * Checks that a running node can safely switch to new TLS settings. Rejects with `SecurityConfigError` if the
+ * node's principal would change, a subject alternative name would be lost, or updated nodes could not connect to
+ * the others.
  */
 export async function checkRenewal(
   old: TlsEnds,
@@ -37,8 +38,8 @@ function namesError(
 }
 
 /**
- * Rejects a renewed certificate chain if the direct issuer's certificate is expired or not yet valid, unless the
- * old chain had the same problem. Most peers need the issuer's certificate.
+ * Rejects a renewed certificate chain if the direct issuer's certificate, which most peers need, is expired or not
+ * yet valid. The chain is accepted if the old one had the same problem.
  */
 function issuerError(old: TlsEnds, next: TlsEnds): string | undefined {
   const [before, after] = [old, next].map(({ outOfDateIssuers }) =>
@@ -71,7 +72,10 @@ function subjectOf(certificate: X509Certificate): string {
   return JSON.stringify(subjectName(certificate.raw) ?? certificate.subject)
 }
 
-/** Splitting on commas is safe, because Node.js escapes commas within a name. */
+/**
+ * Returns a certificate's subject alternative names. Splitting on commas is safe, because Node.js escapes commas
+ * within a name.
+ */
 function alternativeNames({ subjectAltName }: X509Certificate): ReadonlySet<string> {
   return new Set(subjectAltName?.split(', '))
 }

@@ -8,8 +8,8 @@ import { staticStoreFallbacks, tlsPropertiesOf, type TlsUse } from './tls-uses.t
 
 const DAY_MS = 86_400_000
 /**
- * Warn this long before a certificate expires. For a short-lived certificate, warn when only `NEAR_SHARE` of its
- * lifetime is left.
+ * How long before a certificate expires a warning is logged. For a short-lived certificate, the warning comes
+ * later, when only the fraction of its lifetime given below is left.
  */
 const NEAR_MS = 14 * DAY_MS
 const NEAR_SHARE = 0.1
@@ -49,9 +49,9 @@ export class ListenerCertificates {
   }
 
   /**
-   * Loads the settings at startup, without renewal checks. If a dynamically configured store is unusable, falls
-   * back to the static one, because dynamic configs can only be corrected on a running node. Rejects with
-   * `SecurityConfigError`.
+   * Loads the listener's TLS settings at startup, without the compatibility checks that a reload makes. If a
+   * dynamically configured keystore or truststore is unusable, the static one is used instead, because dynamic
+   * configs can only be corrected on a running node. Rejects with `SecurityConfigError`.
    */
   async load(layers: ConfigLayers): Promise<void> {
     const { clock, door } = this.#options
@@ -93,7 +93,10 @@ export class ListenerCertificates {
     )
   }
 
-  /** Rejects with `SecurityConfigError` if `renew` would reject these settings. */
+  /**
+   * Checks proposed TLS settings without applying them. Rejects with `SecurityConfigError` if the listener could
+   * not switch to them.
+   */
   async validate(layers: ConfigLayers): Promise<void> {
     const inputs = await this.#changedInputs(layers)
     if (inputs !== undefined) await this.#readRenewed(inputs)

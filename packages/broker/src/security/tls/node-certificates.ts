@@ -101,8 +101,8 @@ export class NodeCertificates implements MetadataPublisher {
   }
 
   /**
-   * Returns why the node cannot use `layers`, in which `keys` have changed, or undefined if the TLS settings are
-   * valid.
+   * Validates the TLS settings in a proposed configuration, given the changed config keys. Returns why the node
+   * cannot use them, or undefined if they are valid.
    */
   async validateConfig(layers: ConfigLayers, keys: readonly string[]): Promise<string | undefined> {
     try {

@@ -45,8 +45,9 @@ export async function readTlsEnds(
   const identity = (server ?? client)?.identity
   const chain = identity?.chain.map((pem) => new X509Certificate(pem)) ?? []
   const outOfDate = identity === undefined ? [] : outOfDateIssuers(identity, nowMs)
-  // Ignore the chain from the first out-of-date CA certificate above the direct issuer, typically a cross-signed
-  // root. Its expiry time would hide that of the certificates that peers really need.
+  // When computing the chain's expiry time, ignore the first out-of-date CA certificate above the direct issuer,
+  // and everything above it. That is typically a cross-signed root, which peers do not need, and its date would
+  // hide the expiry of the certificates that they do need.
   const needed = chain.slice(0, outOfDate.find(({ index }) => index > 1)?.index)
   // Skip root certificates, because peers use their own copy.
   const checked = needed.filter(({ issuer, subject }, index) => index === 0 || issuer !== subject)
@@ -67,8 +68,8 @@ export async function handshakeError(
   if (server?.identity === undefined || client === undefined) return undefined
   const reason = await checkWithOpenSsl(door, server, client)
   if (reason === undefined || client.trusted === undefined) return reason
-  // Samsa's own explanation of why the certificate is untrusted names the certificate, so prefer it to OpenSSL's
-  // error.
+  // Prefer Samsa's own explanation of why the certificate is untrusted, because unlike OpenSSL's error it names the
+  // certificate.
   return whyUntrusted(server.identity, client.trusted, 'server', nowMs) ?? reason
 }
 

@@ -27,7 +27,10 @@ export class TlsInputs implements SecurityProperties {
     return this.#properties.nameOf(key)
   }
 
-  /** Reads each file once, so that the server's and the client's settings come from the same bytes. */
+  /**
+   * Reads a keystore or truststore file and caches it, so that a listener's server and client TLS settings come
+   * from the same bytes.
+   */
   readFile(path: string): Promise<Uint8Array> {
     const content = this.#files.get(path) ?? this.#disk.readFile(path, STORE_BYTES_MAX)
     this.#files.set(path, content)

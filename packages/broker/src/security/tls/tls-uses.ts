@@ -34,7 +34,10 @@ export function tlsPropertiesOf(layers: ConfigLayers, use: TlsUse): SecurityProp
   return { ...properties, get: (key) => (key === CLIENT_AUTH ? 'none' : properties.get(key)) }
 }
 
-/** The node's configs without some of the dynamic keystore or truststore settings, so that the static ones apply. */
+/**
+ * A fallback for an unusable dynamic keystore or truststore: the node's configs with that store's dynamic settings
+ * removed, so that the static ones apply.
+ */
 export interface StoreFallback {
   readonly stores: string
   readonly layers: ConfigLayers
@@ -47,8 +50,9 @@ const storeKeys = {
 
 /**
  * Lists the configurations to try if a dynamically configured keystore or truststore is unusable, smallest change
- * first. Each reverts to static stores but keeps the other dynamic configs, so that `ssl.client.auth` is not
- * weakened. A truststore is never replaced by the public CAs.
+ * first. Each reverts to the static keystore, truststore or both, but keeps the other dynamic configs, so that
+ * `ssl.client.auth` is not weakened. A fallback that would leave no truststore is omitted, because the node would
+ * then trust the public CAs.
  */
 export function staticStoreFallbacks(layers: ConfigLayers, use: TlsUse): StoreFallback[] {
   const choices = [['keystore'], ['truststore'], ['keystore', 'truststore']] as const

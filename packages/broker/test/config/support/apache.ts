@@ -78,7 +78,6 @@ export interface TopicsStep {
 }
 
 interface Session<Step> {
-  /** The node's static configuration. */
   readonly properties: string
   readonly steps: readonly Step[]
 }

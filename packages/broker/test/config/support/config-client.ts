@@ -49,7 +49,10 @@ export interface ConfigClientOptions {
   readonly cluster?: Cluster
 }
 
-/** Sends encoded requests to the config handlers. Controller decisions commit immediately. */
+/**
+ * A test client that sends encoded requests to the config handlers. The test controller commits every change
+ * immediately.
+ */
 export class ConfigClient {
   readonly cluster: Cluster
   readonly config: LayeredNodeConfig

@@ -46,7 +46,7 @@ export class AdminNode implements Disposable {
     const config = new LayeredNodeConfig(startupWith(options.properties), silentLogger)
     this.bench.loader.subscribe(config)
     const { data } = options
-    // Do not share the test controller's clock, because that clock runs every pending timer.
+    // Do not share the test controller's clock, because it would also run this node's pending timers.
     const clock = data?.clock ?? new FrozenClock()
     if (data !== undefined) this.bench.loader.subscribe(data.replicas)
     const self = new InnerConnection('CONTROLLER', THIS_NODE)
@@ -68,7 +68,7 @@ export class AdminNode implements Disposable {
       replicas: data?.replicas ?? (nothingHosted as ReplicaManager),
       topicCreationFailures: new TopicCreationFailureLog(clock, silentLogger),
     }
-    // The admin request handlers use no other services.
+    // The cast is safe, because the admin request handlers use only the services built above.
     this.services = services as AnyServices
     const inner = new InnerRequests(new HandlerTable(controllerHandlers), services as AnyServices)
     this.client = new TestClient(this.services, options.handlers ?? brokerHandlers)

@@ -21,7 +21,10 @@ const tools: BatchTools = { checksum: createChecksum(), compression: createCompr
 const STEP_MS = 50
 const STEP_TURNS = 4
 
-/** An admin node with a group coordinator, on in-memory partitions and a manual clock. */
+/**
+ * A test node that serves admin and group requests. Its group coordinator runs on in-memory partitions and a manual
+ * clock.
+ */
 export class GroupNode implements SessionWorld, Disposable {
   readonly clock: ManualClock
   readonly groups: RunningGroupCoordinator

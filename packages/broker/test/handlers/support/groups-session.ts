@@ -59,15 +59,12 @@ export interface SessionClient {
 }
 
 export interface SessionWorld {
-  /** Opens a connection with this client id. */
   client(clientId: string): SessionClient
-  /** Advances time by `ms`. */
   wait(ms: number): Promise<void>
 }
 
 const JOIN_MS = 400
 const UUIDS = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
-/** A topic id that does not exist. */
 const UNKNOWN_ID = 'MAAAAAAAQ_-AAAAAAAAAAA' as Uuid
 
 export class GroupsSession {
@@ -125,7 +122,7 @@ export class GroupsSession {
       await this.#world.wait(200)
       if ((await find(0, 0, 'g')).errorCode === 0) break
     }
-    // The partitions of `__consumer_offsets` may still be loading.
+    // Give the group coordinator time to load the partitions of `__consumer_offsets`.
     await this.#world.wait(1000)
     for (const version of [0, 1, 2, 3]) this.#say(`v${version}`, await find(version, 0, 'g'))
     for (const version of [4, 5, 6]) this.#say(`v${version}`, await find(version, 0, 'g', ''))
@@ -605,7 +602,8 @@ function masked(key: string, value: unknown): unknown {
 
 function bytesOf(value: unknown): Uint8Array | undefined {
   if (value instanceof Uint8Array) return value
-  // During JSON serialization, a Buffer has already been converted by its `toJSON` method.
+  // `JSON.stringify` passes a Buffer to its replacer as `{ type: 'Buffer', data }`, so convert that form back to
+  // bytes.
   const { type, data } = (value ?? {}) as { readonly type?: unknown; readonly data?: unknown }
   return type === 'Buffer' ? Uint8Array.from(data as number[]) : undefined
 }

@@ -72,7 +72,7 @@ export interface SceneOptions {
   readonly keepsTrace?: boolean
 }
 
-/** Two simulated replicas: one sends requests, and the other handles them with `raft`. */
+/** A simulation with two Raft replicas: one sends requests, and the other handles them. */
 export class Scene {
   readonly simulation: Simulation
   readonly asker: SimHost

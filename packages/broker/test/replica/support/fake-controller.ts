@@ -49,7 +49,10 @@ export class FakeController implements BrokersController {
     )
   }
 
-  /** Accepts the pending AlterPartition request. `other` overrides fields of each partition's result. */
+  /**
+   * Makes the fake controller accept the pending AlterPartition request. The argument overrides fields in each
+   * partition's result.
+   */
   respond(other: Partial<AlterPartitionResponseTopicPartition> = {}): void {
     const { request, completion } = this.#last()
     const topics = request.topics.map(({ topicId, partitions }) => ({

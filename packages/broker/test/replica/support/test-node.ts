@@ -78,7 +78,7 @@ export interface TestNodeOptions {
   readonly fetchLimits?: Partial<FetchLimits>
   readonly logLimits?: Partial<LogLimits>
   readonly slotsMax?: number
-  /** The replication implementation. If absent, no partition is followed. */
+  /** Replicates partitions from their leaders. If absent, the test node replicates nothing. */
   readonly followers?: Followers
   /** The controller for ISR changes. If absent, the ISR changes only through the metadata. */
   readonly controller?: BrokersController
@@ -88,7 +88,6 @@ export interface TestNodeOptions {
   readonly places?: PartitionAssignments
 }
 
-/** A topic to create. */
 export interface TopicPlan {
   readonly partitions?: number
   readonly configs?: Readonly<Record<string, string>>
@@ -99,8 +98,8 @@ export interface TopicPlan {
 }
 
 /**
- * The data path of a node: real logs in a temporary directory, a manual clock, and metadata that the test
- * publishes. `dispose` checks that no lease is leaked.
+ * A test node for Produce and Fetch: real logs in a temporary directory, a manual clock, and metadata that the test
+ * publishes. Disposing of it checks that no pooled buffer was leaked.
  */
 export class TestNode implements AsyncDisposable {
   readonly clock: ManualClock

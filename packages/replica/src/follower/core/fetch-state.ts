@@ -35,15 +35,21 @@ export interface FetchState {
 
 /** The action that the follower's fetch state machine asks its caller to perform. */
 export type FetchEffect =
-  /** The log has everything the leader sent, so the response's high watermark and log start offset apply. */
+  /**
+   * Applies the high watermark and log start offset from the Fetch response, because the follower's log already has
+   * everything that the leader sent.
+   */
   | { readonly kind: 'keepUp' }
   | ({ readonly kind: 'append' } & Omit<FetchedBatches, 'fault'>)
   | { readonly kind: 'truncate'; readonly to: Offset }
-  /** Deletes the whole log and restarts it at `at`. */
+  /** Deletes the follower's whole log and restarts it at the given offset. */
   | { readonly kind: 'restart'; readonly at: Offset }
   /** Requests the leader's log start and end offsets. */
   | { readonly kind: 'locate' }
-  /** Backs off for `ms`. `warning` is the problem to log; '' if it was already logged or is not worth logging. */
+  /**
+   * Pauses fetching for the given time. The warning to log is '' if the problem was already logged or is not worth
+   * logging.
+   */
   | { readonly kind: 'pause'; readonly ms: number; readonly warning: string }
 
 export interface FetchStep {
@@ -83,8 +89,8 @@ const transientErrors: ReadonlySet<number> = new Set([
 const PERSISTENT_FAILURES = 7
 
 /**
- * Handles a response for a log that changed after the request was sent, because appends from this node's time as
- * leader were still in flight. The response may no longer apply.
+ * Handles a Fetch response that may no longer apply, because the follower's log changed after the request was sent.
+ * That happens if appends from this node's time as partition leader were still in flight.
  */
 export function onLogChanged(state: FetchState, params: FollowerFetchParams): FetchStep {
   return failed(state, '', params)
@@ -131,8 +137,8 @@ function onRecords(
     params.checksum,
   )
   if (bytes.length > 0) return written(state, { kind: 'append', bytes, restartOffset, hasGap })
-  // If no batch was accepted and none was invalid, the response had only part of a batch, because other partitions
-  // used up its size limit.
+  // No batch was accepted. If none was invalid either, this is not an error: the response had only part of a batch,
+  // because other partitions used up its size limit.
   return fault === '' ? KEPT_UP : failed(state, fault, params)
 }
 
@@ -174,8 +180,8 @@ const STILL_ELECTABLE =
   "The follower must copy the partition's log again, but this broker must first leave the ISR and the ELR."
 
 /**
- * Backs off when the log must be discarded and copied again but this broker is still in the ISR or ELR. No warning
- * is logged at first, because the local metadata may just be stale.
+ * Backs off when the follower's log must be discarded and copied again, which is not allowed while this broker is
+ * in the ISR or ELR. No warning is logged at first, because this broker's metadata may just be stale.
  */
 export function onRecopyBlocked(state: FetchState, params: FollowerFetchParams): FetchStep {
   return failed(state, state.failures < PERSISTENT_FAILURES ? '' : STILL_ELECTABLE, params)

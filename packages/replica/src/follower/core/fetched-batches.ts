@@ -2,7 +2,10 @@ import { BrokerError, type LeaderEpoch, NO_OFFSET, type Offset } from '@samsa/ba
 import { type BatchView, BatchWalker, type Checksum, ensureValid, MAGIC_V2 } from '@samsa/protocol'
 import type { FollowerLog } from './truncation.ts'
 
-/** The most offsets that a segment can span. A new segment starts at the log end offset. */
+/**
+ * The most offsets that a log segment can span, counted from its base offset. A new segment's base offset is the
+ * log end offset.
+ */
 const SEGMENT_OFFSETS_MAX = 0x7fffffff
 
 /** The batches from a leader's response that continue the follower's log. */
@@ -10,8 +13,9 @@ export interface FetchedBatches {
   /** The usable part of the fetched bytes: whole batches, in order, each with a valid checksum. */
   readonly bytes: Uint8Array
   /**
-   * The offset at which the empty log must restart for these batches; −1 if they simply follow. A restart is needed
-   * if the leader's log starts in the middle of a batch, which is sent whole, or after a very large compaction gap.
+   * The offset at which the follower's empty log must restart before these batches are appended; −1 if no restart
+   * is needed. One is needed after a very large compaction gap, or if the leader's log starts in the middle of a
+   * batch, because the leader sends that whole batch.
    */
   readonly restartOffset: Offset
   /** Whether compaction has removed records before or inside one of the batches. */

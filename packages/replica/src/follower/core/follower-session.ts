@@ -27,8 +27,9 @@ export interface SessionMember {
   readonly topicId: Uuid
   readonly index: number
   /**
-   * A token that is replaced whenever a response for the partition was not applied. The partition is then removed
-   * from the fetch session and added again, because the leader would not otherwise resend the same information.
+   * An opaque object that is replaced whenever the follower did not apply a Fetch response for this partition. When
+   * it changes, the partition is removed from the fetch session and added again, because the leader would not
+   * otherwise resend the same information.
    */
   readonly resendToken: object
   /** The position to fetch from; undefined while the partition should not be fetched. */
@@ -146,8 +147,8 @@ export class FollowerSession<Member extends SessionMember> {
   }
 
   /**
-   * Processes the response to the last request, and continues or restarts the session accordingly. Returns what is
-   * wrong with the response as a whole, or '' if it is usable.
+   * Processes the response to the last Fetch request, and continues or restarts the fetch session accordingly.
+   * Returns an error message if the response as a whole is unusable, and '' otherwise.
    */
   take(response: FetchResponse): string {
     const { errorCode, responses, sessionId, throttleTimeMs } = response
@@ -196,8 +197,8 @@ export class FollowerSession<Member extends SessionMember> {
   }
 
   /**
-   * Removes partitions from the fetch session, unless they have been added again since, and returns them as the
-   * request's forgotten topics.
+   * Removes the given partitions from the fetch session and returns them as the Fetch request's forgotten topics. A
+   * partition that was added back in the meantime stays in the session.
    */
   #forget(left: readonly Member[]): FetchRequestForgottenTopic[] {
     const forgotten = new Map<Uuid, FetchRequestForgottenTopic>()

@@ -3,17 +3,22 @@ import type { NodeId } from '@samsa/base'
 /** What a follower does with fetched batches from a range that its leader has compacted. */
 export type GapDecision =
   | 'append'
-  /** The leader may have removed tombstones for values in this log, so discard the log and copy it again. */
+  /**
+   * The follower discards its log and copies it again, because the leader may have compacted away tombstones for
+   * keys that the follower's log still contains.
+   */
   | 'recopy'
   /**
-   * Copying the log has taken too long for `delete.retention.ms` twice in a row. Continue with a warning, or the
-   * copy would never finish. Returned only once.
+   * The follower has twice in a row been too slow to copy the log before tombstones could expire
+   * (`delete.retention.ms`). It continues with a warning, because otherwise the copy would never finish. This
+   * result is returned only once.
    */
   | 'append and warn'
 
 /**
- * The facts needed to decide whether an offset gap in fetched batches may hide a tombstone. Times are wall-clock,
- * like delete horizons, because a monotonic clock stops while the machine is suspended.
+ * The facts needed to decide whether an offset gap in fetched batches may hide a tombstone that the leader has
+ * compacted away. Times are wall-clock, like Kafka's delete horizons, because a monotonic clock stops while the
+ * machine is suspended.
  */
 export interface Gap {
   readonly nowMs: number
@@ -49,8 +54,9 @@ interface Copy {
  */
 export class TombstoneWindow {
   /**
-   * A time no later than when the follower sent its current Fetch request. The response's arrival time cannot be
-   * used, because this process may have been paused.
+   * A lower bound on when the follower sent its current Fetch request, and so on when the leader built the
+   * response. The response's arrival time cannot be used instead, because this process may have been paused in
+   * between.
    */
   #requestedMs: number
   #caughtUpMs: number
@@ -65,8 +71,8 @@ export class TombstoneWindow {
   }
 
   /**
-   * Resets the state before the first fetch in a leader epoch. Having caught up with the previous leader does not
-   * count, because it may have responded long after it was deposed.
+   * Resets the follower's tombstone tracking before its first fetch in a leader epoch. The time at which it last
+   * caught up is forgotten, because the previous leader may have responded long after it lost leadership.
    */
   onStart(nowMs: number): void {
     this.#caughtUpMs = -Infinity
@@ -74,8 +80,9 @@ export class TombstoneWindow {
   }
 
   /**
-   * Records which leader the next append comes from. If the leader changes while an empty log is being filled, the
-   * start time of that copy no longer counts, because the new leader may have compacted much earlier.
+   * Records which partition leader the next append comes from. While a follower copies a partition from scratch,
+   * the copy's start time shows whether it can have missed a tombstone. A leader change invalidates that time,
+   * because the new leader may have compacted much earlier.
    */
   onRecords(leader: NodeId, isLogEmpty: boolean): void {
     if (isLogEmpty) {
@@ -102,7 +109,10 @@ export class TombstoneWindow {
     this.#caughtUpMs = -Infinity
   }
 
-  /** Decides how to handle a gap in the fetched batches. Call it for a non-empty log, after `onRecords`. */
+  /**
+   * Decides how to handle an offset gap in the fetched batches, where the leader may have compacted away a
+   * tombstone. Call it for a non-empty log, after `onRecords`.
+   */
   decide({ deleteRetentionMs, lastTimestampMs, nowMs }: Gap): GapDecision {
     const copy = this.#copy
     const isRecent = (sinceMs: number): boolean =>

@@ -14,9 +14,9 @@ export interface EpochEnd {
 }
 
 /**
- * Returns the offset to which a follower truncates when the leader reports diverging logs (KIP-101, KIP-279,
- * KIP-595). After the end of that epoch, the leader has only newer epochs. Before it, the follower may still have
- * an epoch unknown to the leader, which its next fetch detects.
+ * Returns the offset to which a follower truncates when the leader reports a diverging epoch (KIP-101, KIP-279,
+ * KIP-595). This is the end of that epoch on the leader or on the follower, whichever is lower. The remaining log
+ * may still have an epoch that the leader does not know, which the next fetch detects.
  */
 export function truncationOffset(log: FollowerLog, { epoch, endOffset }: EpochEnd): Offset {
   const own = log.endOffsetForEpoch(epoch)
@@ -36,9 +36,10 @@ export type Realignment =
   | { readonly kind: 'restart'; readonly at: Offset }
 
 /**
- * Decides what to do after OFFSET_OUT_OF_RANGE. If the leader's log ends earlier, it was elected with fewer
- * records, and the follower truncates. If it starts later, it has deleted the next records, and the follower
- * restarts there. Returns undefined if the log end offset is in range by now.
+ * Decides what a follower does after OFFSET_OUT_OF_RANGE. If the leader's log ends before the follower's, the
+ * leader was elected with fewer records, and the follower truncates. If the leader's log starts after the
+ * follower's end, the follower restarts its log at that start offset. Returns undefined if the follower's log end
+ * offset is in range by now.
  */
 export function realignment(log: FollowerLog, leader: LeaderRange): Realignment | undefined {
   const { logEndOffset } = log

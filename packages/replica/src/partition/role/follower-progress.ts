@@ -69,8 +69,9 @@ export function progressAfterFetch(
 }
 
 /**
- * A follower that has reached the leader's log end offset as of its previous fetch counts as caught up at that
- * time. Otherwise a follower of a busy partition, which always has new records, would never be in sync.
+ * Returns when a follower was last caught up. If it has now reached the offset at which the leader's log ended
+ * during its previous fetch, it counts as caught up at the time of that fetch. Otherwise a follower of a busy
+ * partition, which always has new records, would never be in sync.
  */
 function caughtUpMs(known: FollowerProgress, fetch: FollowerFetch): number {
   const { at, brokerEpoch, logEndOffset, nowMs } = fetch

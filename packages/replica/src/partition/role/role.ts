@@ -17,8 +17,9 @@ export interface Following {
 export interface InSyncProposal {
   readonly inSync: readonly NodeId[]
   /**
-   * The followers' progress when the proposal was created. Every retry sends their broker epochs from that time
-   * (KIP-903), because a broker that has re-registered since may have lost records.
+   * The followers' progress, including their broker epochs, when the ISR change was first proposed. Every retry
+   * sends these same epochs (KIP-903), so that the controller rejects a broker that has re-registered since and may
+   * have lost records.
    */
   readonly followers: readonly FollowerProgress[]
 }
@@ -54,9 +55,9 @@ export const unassigned: Following = {
 }
 
 /**
- * Computes the role that committed metadata gives to `self`. A leader keeps its followers' progress only if no
- * other node can have led in between, since their logs might have been truncated. A pending ISR proposal ends with
- * the next partition epoch.
+ * Computes this node's role for a partition from committed metadata. A leader keeps its record of the followers'
+ * progress only if no other node can have led in between, because their logs might have been truncated then. A
+ * pending ISR proposal is dropped when the partition epoch advances.
  */
 export function roleOf(image: PartitionImage, self: NodeId, before: ReplicaRole): ReplicaRole {
   const { addingReplicas, leader, leaderEpoch: epoch, partitionEpoch, replicas } = image

@@ -3,9 +3,9 @@ import { type Brokers, isEligible, isLive } from './follower-progress.ts'
 import { isMaximallyInSync, type Leading } from './role.ts'
 
 /**
- * Returns the smallest log end offset among the ISR, the proposed ISR members, and eligible followers that have
- * caught up since `caughtUpSinceMs`. If the high watermark did not wait for that last group, they might never reach
- * it and join.
+ * Returns the offset up to which the high watermark may advance: the smallest log end offset among the ISR, the
+ * proposed ISR members, and recently caught-up followers that may join the ISR. The last group is included because
+ * a follower must reach the high watermark to join, and might never do so otherwise.
  */
 export function committedEndOf(
   role: Leading,

@@ -8,14 +8,13 @@ import { ModelLog } from './model-log.ts'
 
 const EPOCH = leaderEpoch(5)
 
-/** Builds a batch of two records. */
 function batchAt(baseOffset: number, epoch = 5): Buffer {
   const record = { key: null, value: Buffer.from('value'), timestamp: 1000 }
   const bytes = buildBatch(tools, { baseOffset, leaderEpoch: epoch }, [record, record])
   return Buffer.from(bytes)
 }
 
-/** Runs `checkFetched` on the concatenated buffers, for a follower log that ends at offset 10. */
+/** Validates the concatenated buffers as fetched batches, for a follower log that ends at offset 10. */
 function check(...pieces: readonly Uint8Array[]): FetchedBatches {
   const log = new ModelLog()
   for (let count = 10; count > 0; count--) log.append(4, '')

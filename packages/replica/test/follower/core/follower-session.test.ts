@@ -37,7 +37,7 @@ const memberAt = (place: number, from: number): Member => ({
   resendToken: {},
 })
 
-/** Builds a response for a request's partitions, unless `init` overrides them. */
+/** Builds a Fetch response that lists the request's partitions. The second argument overrides response fields. */
 function answer(request: SessionRequest, init: Partial<FetchResponse> = {}): FetchResponse {
   const responses = request.topics.map(({ partitions, topicId }) => {
     const results = partitions.map(({ partition: partitionIndex }) =>

@@ -6,7 +6,10 @@ import { ModelLog } from './model-log.ts'
 
 const REPLICAS = 3
 
-/** A partition's leader epochs: which replica led, how much it wrote, and how often the others fetched. */
+/**
+ * Generates a random history of leader epochs for a partition. Each epoch says which replica led, how much it
+ * wrote, and how often the others fetched.
+ */
 const epochs = fc.array(
   fc.record({
     leader: fc.nat(REPLICAS - 1),
@@ -97,8 +100,8 @@ test('a log is truncated to the earlier of the two ends of the common epoch', ()
   expect(cut(1, 2)).toBe(2)
   expect(cut(1, 9)).toBe(4)
   expect(cut(3, 5)).toBe(5)
-  // In the next two cases, the leader reports an epoch that the follower's log lacks, and an epoch older than all
-  // of the follower's.
+  // The next two cases have a diverging epoch that the follower's log lacks: first one between two of its epochs,
+  // then one older than all of them.
   expect(cut(2, 9)).toBe(4)
   expect(cut(0, 9)).toBe(0)
   expect(cut(4, 5)).toBe(5)

@@ -2,7 +2,6 @@ import type { Clock, LogFields, Logger, LogLevel } from '@samsa/base'
 import { Simulation, type SimulationSettings } from '@samsa/testkit'
 import { TestBroker, type TestBrokerOptions } from './test-broker.ts'
 
-/** A logger that records its lines. */
 export class RecordingLogger implements Logger {
   readonly lines: string[] = []
   /** The structured fields of each logged line. */

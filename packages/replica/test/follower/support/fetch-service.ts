@@ -211,7 +211,7 @@ export class FetchService {
 
 const isUrgent = ({ partitions }: FetchResponseTopic): boolean => partitions.some(isUrgentPartition)
 
-/** Whether a partition's result completes a parked fetch immediately. */
+/** Whether a partition's Fetch result makes this test leader respond immediately instead of waiting for data. */
 function isUrgentPartition(answer: FetchResponseTopicPartition): boolean {
   const { divergingEpoch, errorCode, records } = answer
   return errorCode !== 0 || divergingEpoch.epoch >= 0 || (records?.sizeBytes ?? 0) > 0

@@ -9,7 +9,6 @@ import {
   Writer,
 } from '@samsa/protocol'
 
-/** A decoded request. */
 export interface DecodedRequest {
   readonly api: AnyApi
   readonly version: number

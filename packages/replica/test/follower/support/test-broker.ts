@@ -235,7 +235,10 @@ export class TestBroker {
     })
   }
 
-  /** Becomes leader. A record is committed once `followersCount` followers have it. */
+  /**
+   * Makes this test broker the leader of all its partitions. A record is committed once the given number of
+   * followers have it.
+   */
   lead(epoch: number, followersCount = 1): void {
     for (const partition of this.partitions) {
       partition.followersCount = followersCount
