@@ -8,7 +8,7 @@ const CHECK_MS = 600_000
 /** Config that expires committed offsets after one day. Expiry is checked every ten minutes. */
 const dailyExpiry = { 'offsets.retention.minutes': 1440 }
 
-/** Advances the test clock by `ms`, plus enough time for the next offset expiry check to run. */
+/** Advances the test clock by the given time, plus enough for the next offset expiry check to run. */
 async function pass(bench: GroupBench, ms: number): Promise<void> {
   await bench.clock.advance(ms + CHECK_MS)
 }

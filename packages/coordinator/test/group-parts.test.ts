@@ -25,7 +25,7 @@ test('a tie is broken the same way regardless of vote order', () => {
   expect(new Set(names.map(javaHash)).size).toBe(names.length)
   expect(mostVotes(new Map(votes))).toBe(mostVotes(new Map(votes.toReversed())))
   expect(mostVotes(new Map([...votes, ['range', 2]]))).toBe('range')
-  // With one vote for each of these two protocols, Apache Kafka 4.3.1 was observed to choose `rr`.
+  // Apache Kafka 4.3.1 was observed to choose the protocol `rr` when `rr` and `range` had one vote each.
   expect(
     mostVotes(
       new Map([

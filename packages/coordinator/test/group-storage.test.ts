@@ -180,7 +180,7 @@ test('a group whose records exceed the load buffer is loaded, as are the other g
   expect(bench.sync('big', leader, 1, assign).now.errorCode).toBe(0)
   const values = Array.from({ length: 1000 }, (_, index) => index)
   const committed = bench.commit('big', { id: leader, gen: 1, values, metadata: 'm'.repeat(1024) })
-  // 1,000 offsets of 1 KB do not fit in one batch, so the member commits fewer at a time.
+  // 1,000 offsets of 1 KB each do not fit in one batch, so that commit fails and the test retries with fewer.
   expect(new Set(committed.now)).toEqual(new Set([ErrorCode.UNKNOWN_SERVER_ERROR]))
   for (const half of [values.slice(0, 500), values.slice(0, 500)]) {
     const part = bench.commit('big', {

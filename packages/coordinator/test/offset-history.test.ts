@@ -119,7 +119,10 @@ class History {
     this.#fetches.push({ call, atLeast: this.#known, atMost: this.#value })
   }
 
-  /** Checks the completed offset commits and fetches. Later fetches must not return an offset below theirs. */
+  /**
+   * Checks the responses to completed offset commits and offset fetches. Once an offset has been acknowledged or
+   * fetched, no later fetch may return a lower one.
+   */
   #collectResponses(): void {
     for (const { call, value } of this.#commits) {
       if (call.value?.[0] === 0) this.#known = Math.max(this.#known, value)

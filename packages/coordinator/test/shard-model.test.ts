@@ -28,7 +28,7 @@ type Event =
   | { readonly kind: 'refused'; readonly errorCode: number }
   /** The simulated followers replicate this many more batches of the coordinator's log. */
   | { readonly kind: 'replicated'; readonly batches: number }
-  /** Leadership moves to another node. */
+  /** The partition's leadership moves to another node. */
   | { readonly kind: 'lost' | 'closed' }
 
 const operation: fc.Arbitrary<Operation> = fc.oneof(
@@ -126,7 +126,10 @@ class Model {
     return this.committedCount
   }
 
-  /** Rolls the model's log back to its first `count` records, and fails the operations that wrote later ones. */
+  /**
+   * Rolls back the reference model's log to the given number of records, and fails the operations that wrote the
+   * discarded records.
+   */
   undone(count: number, errorCode: number): void {
     const failed = this.pending.filter(({ end }) => end > count)
     this.pending = this.pending.filter(({ end }) => end <= count)
@@ -170,8 +173,8 @@ function increments(state: TextState, keys: readonly number[]): TextRecord[] {
 }
 
 /**
- * Builds a write operation that also collects its records in `records`. The model treats a transaction marker as a
- * record.
+ * Builds a write operation that also adds its records to the given array. The reference model treats a transaction
+ * marker as a record.
  */
 function operationOf(
   given: Operation,
@@ -203,7 +206,7 @@ function transactionOf(given: Operation): BatchTransaction | undefined {
   return { ...producer, end: { isCommitted: given.isCommitted, coordinatorEpoch: 0 } }
 }
 
-/** A shard and its model, which receive the same events. */
+/** A real coordinator partition and its reference model, which receive the same events. */
 class World {
   readonly #log = new ScriptedLog(BATCH_BYTES_MAX)
   readonly #shard = textShard(this.#log).shard
@@ -252,8 +255,8 @@ class World {
   }
 
   /**
-   * Simulates the end of partition leadership and closes the shard. If the log reports an error, only operations
-   * that are waiting for a commit get that error.
+   * Simulates the end of partition leadership and closes the coordinator partition. If the log reports an error,
+   * only operations that are waiting for a commit get that error.
    */
   #end(kind: 'lost' | 'closed'): void {
     const model = this.#model

@@ -48,7 +48,7 @@ test('a timeline map matches a full copy per epoch, at every readable epoch', ()
       const registry = new SnapshotRegistry(0)
       const map = new TimelineMap<number, number>(registry)
       const model = new Model()
-      // Epoch 0 is committed, so writing starts in epoch 1.
+      // The registry starts with epoch 0 committed, so the test writes from epoch 1.
       model.next()
       registry.begin(1)
       for (const next of steps) {

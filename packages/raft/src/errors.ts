@@ -69,7 +69,7 @@ export class RaftFileFormatError extends BrokerError {
   }
 }
 
-/** This node does not match the voters named in its directory or config. */
+/** This node is not among the KRaft voters that its metadata log directory or its config names. */
 export class RaftVotersError extends BrokerError {
   override readonly name = 'RaftVotersError'
   readonly code = 'RAFT_VOTERS'

@@ -6,7 +6,7 @@ import type { SnapshotStream } from './snapshot/snapshot.ts'
 
 /** The quorum leader and its epoch. */
 export interface LeaderAndEpoch {
-  /** −1 if there is no known leader. */
+  /** The KRaft leader's node ID; −1 if it is unknown. */
   readonly leaderId: NodeId
   readonly epoch: LeaderEpoch
 }
@@ -40,7 +40,10 @@ export interface ReplicaState {
    * the current time.
    */
   readonly lastFetchMs: number
-  /** When the replica was last fully caught up, in the same form as `lastFetchMs`. */
+  /**
+   * Time at which the replica was last fully caught up, in milliseconds since the Unix epoch; −1 if it never was.
+   * For the leader, the current time.
+   */
   readonly lastCaughtUpMs: number
 }
 
@@ -52,8 +55,9 @@ export interface RaftListener {
   /** Receives committed batches in order. The first one starts where the previous call ended. */
   handleCommit(batches: readonly CommittedBatch[]): void
   /**
-   * Replaces all state with the snapshot's. Commits continue after its last offset. Its records are read from the
-   * file and are available during the call, or until the returned promise settles.
+   * Replaces the listener's whole state with a snapshot. Later commits continue after the snapshot's last offset.
+   * The snapshot's records are read from its file, so they are available only during the call, or until the
+   * returned promise settles.
    */
   handleLoadSnapshot(snapshot: SnapshotStream): Promise<void> | void
   /**

@@ -6,9 +6,9 @@ export type RaftOutcome =
   | { readonly failure: SendFailure; readonly response?: never }
 
 /**
- * Sends requests to other replicas of the metadata log. Requests to one replica may be reordered. `done` is called
- * once per request, never synchronously, and no later than the request timeout. The failure `unsupported` means
- * that the peer has no API version that can express the request.
+ * Sends requests to other replicas of the metadata log. Requests to one replica may be reordered. Each request's
+ * callback is called once, never synchronously, and no later than the request timeout. The failure `unsupported`
+ * means that the peer has no API version that can express the request.
  */
 export interface RaftTransport {
   send(to: Peer, request: RaftRequest, done: (outcome: RaftOutcome) => void): void
@@ -16,7 +16,10 @@ export interface RaftTransport {
   close(): void
 }
 
-/** Handles requests from other replicas. `respond` is called at most once, possibly much later. */
+/**
+ * Handles requests from other replicas of the metadata log. The response callback is called at most once, possibly
+ * much later.
+ */
 export interface RaftService {
   handle(request: RaftRequest, respond: (response: RaftResponse) => void): void
 }

@@ -43,7 +43,7 @@ const kinds: Readonly<Record<string, string>> = {
   voters: 'KRaftVoters',
 }
 
-/** Lists the records as the dump does, without the message fields. */
+/** Lists each record's offset, type and version, for comparison with the output of kafka-dump-log. */
 function listed(batches: readonly CommittedBatch[]) {
   return batches.flatMap(({ baseOffset, records, controlRecords }) => [
     ...records.map(({ type, version }, index) => {

@@ -16,7 +16,7 @@ import { configOf } from './core/support/memory-config.ts'
 
 const { endpoints: leaderEndpoints } = configOf(2)
 const leader = { epoch: leaderEpoch(5), leaderId: nodeId(2), leaderEndpoints }
-/** With this seed the replica contacts its bootstrap server first. */
+/** With this random seed, the replica contacts its bootstrap server first. */
 const SEED = 2
 /** In this test, the leader is also the replica's bootstrap server. */
 const config = configOf(1, 0, [2])

@@ -14,7 +14,10 @@ const staticVoters = [1, 2, 3].map((id) => ({
 }))
 const leader = { epoch, leaderId: nodeId(2), leaderEndpoints: staticVoters[1]!.endpoints }
 
-/** Sends a vote request from another voter whose log ends at `end`, in epoch 5 unless it is empty. */
+/**
+ * Sends a vote request from another voter with the given log end offset. That voter's last record, if it has any,
+ * is in epoch 5.
+ */
 async function requestVote(
   raft: RaftNode,
   id: number,
@@ -30,8 +33,8 @@ async function requestVote(
 }
 
 /**
- * A fake leader with three committed records. It returns one record per fetch, and stops responding at the offset
- * `end`.
+ * A fake leader with three committed records. It returns one record per fetch, and stops responding at the given
+ * offset.
  */
 function leadingUpTo({ doors: { clock } }: Workshop, end: number): RaftTransport {
   return {

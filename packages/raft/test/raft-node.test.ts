@@ -32,7 +32,6 @@ const topic = (name: string): MetadataRecord =>
 const namesOf = (records: readonly MetadataRecord[]): string[] =>
   records.map(({ message }) => (message as { name: string }).name)
 
-/** Waits until everything below `end` is committed. */
 async function committed({ raft }: Started, end: number): Promise<void> {
   await expect.poll(() => raft.highWatermark()).toBeGreaterThanOrEqual(end)
 }

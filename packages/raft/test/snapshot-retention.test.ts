@@ -22,7 +22,6 @@ async function lead(workshop: Workshop, retention: SnapshotRetention): Promise<S
   return workshop.lead(workshop.doors.disk, { retention }, config)
 }
 
-/** Appends `count` batches and waits until they are committed. */
 async function append({ raft, listener }: Started, count: number): Promise<void> {
   const { epoch } = raft.leaderAndEpoch()
   for (let index = 0; index < count; index++) raft.append(epoch, records(`t-${index}`))

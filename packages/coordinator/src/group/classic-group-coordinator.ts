@@ -55,7 +55,10 @@ import { isGroupIdTooLong, validateMemberSizes } from './text-limits.ts'
 /** Initial buffer size, enough for the records of a typical write. The writer grows as needed. */
 const WRITER_CHUNK_BYTES = 16 * 1024
 
-/** Routes client requests to the shard that owns the group, and passes metadata changes to the shards. */
+/**
+ * Routes each client request to the coordinator partition that owns its group, and passes metadata changes to all
+ * coordinator partitions.
+ */
 export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   readonly name = 'groups'
   readonly #options: GroupCoordinatorOptions
@@ -228,8 +231,8 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   }
 
   /**
-   * A follower learns the high watermark late. After it becomes leader, a read at its high watermark may miss
-   * offset commits that were already acknowledged.
+   * Whether the group's offsets at the high watermark may be outdated. A new partition leader's high watermark can
+   * lag behind the old leader's, so a read at it may miss offset commits that were already acknowledged.
    */
   #mayHaveStaleOffsets(partition: number, groupId: string): boolean {
     const shard = this.#runtime.shard(partition)
@@ -259,7 +262,10 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     )
   }
 
-  /** Lists the groups of all shards on this node. Returns COORDINATOR_LOAD_IN_PROGRESS while any shard is loading. */
+  /**
+   * Lists the groups of all `__consumer_offsets` partitions that this node leads. Returns
+   * COORDINATOR_LOAD_IN_PROGRESS while any of them is loading.
+   */
   listGroups(request: ListGroupsRequest): ListGroupsResponse {
     if (this.#isClosed)
       return listGroupsResponse({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE })

@@ -91,8 +91,8 @@ export function listGroups(
 }
 
 /**
- * Returns the group state to report to clients; undefined if the group has no members. An uncommitted group record
- * may still be lost, so until it commits the `committed` state is reported.
+ * Returns the group state to report to clients; undefined if the group has no members. While a newer group record
+ * is uncommitted and may still be lost, the last committed state is reported.
  */
 function visibleGroup(
   shard: GroupShard,

@@ -53,11 +53,15 @@ export interface GroupCoordinator extends MetadataPublisher {
   /** `members` must list the leaving members, even for old versions that carry a single member id in the request. */
   leaveGroup(request: LeaveGroupRequest): Admission<LeaveGroupResponse>
 
-  /** The request's topics must exist and have both a name and an id (the zero id before v10). */
+  /**
+   * Commits a group's offsets. Each topic in the request must exist and have both a name and an ID (the zero ID
+   * before v10).
+   */
   commitOffsets(request: OffsetCommitRequest, client: GroupClient): Admission<OffsetCommitResponse>
   /**
-   * Null `topics` fetches all offsets of the group. With `requireStable`, the response waits for pending writes.
-   * Topics must have both a name and an id (the zero id if the client sent none).
+   * Fetches a group's offsets for the given topics, or for all topics if the list is null. With `requireStable`,
+   * the response waits for pending writes. Each topic must have both a name and an ID (the zero ID if the client
+   * sent none).
    */
   fetchOffsets(
     group: OffsetFetchRequestGroup,

@@ -13,8 +13,8 @@ const TURN_RECORDS_MAX = 1000
 type GroupVisitor = (groupId: string, nowMs: number) => CoordinatorRecord[]
 
 /**
- * Runs long jobs over all groups of a shard, a few groups per event loop turn. Each group is processed in the state
- * it has at that moment. The records may span several batches.
+ * Runs long jobs over all groups of a `__consumer_offsets` partition, a few groups per event loop turn. Each group
+ * is processed in the state it has at that moment. The records may span several batches.
  */
 export class GroupJobs implements DeletedTopicsCleaner {
   readonly #clock: Clock

@@ -27,7 +27,7 @@ export const STREAMS_GROUP_KEY = 17
 
 /** A group's state according to its latest record. */
 export interface StoredGroup {
-  /** Null for a group that has never had members and only stores offsets. */
+  /** The group's protocol type; null for a group that has never had members and only stores offsets. */
   readonly protocolType: string | null
   readonly generation: number
   readonly protocol: string | null
@@ -53,7 +53,7 @@ export interface StoredMember {
 export interface CommittedOffset {
   /** The committed offset. A bigint, because clients may commit any int64 value. */
   readonly committedOffset: bigint
-  /** −1 if the client sent no leader epoch. */
+  /** The leader epoch that the client committed with the offset; −1 if it sent none. */
   readonly leaderEpoch: number
   readonly metadata: string
   readonly commitTimestampMs: number

@@ -6,7 +6,7 @@ const TEXT_BYTES_MAX = 32_767
 const MEMBER_ID_SUFFIX_BYTES = 37
 const UTF8_BYTES_MAX = 3
 
-/** Flexible request versions allow group ids that are too long to store in a record. */
+/** Whether a group ID is too long to store in a record. Flexible request versions can carry such IDs. */
 export function isGroupIdTooLong(groupId: string): boolean {
   return !fits(groupId, TEXT_BYTES_MAX)
 }

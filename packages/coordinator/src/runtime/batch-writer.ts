@@ -4,7 +4,7 @@ import type { AppendOutcome } from './coordinator-log.ts'
 import type { BatchTransaction, CoordinatorRecord } from './operation.ts'
 import type { BatchPart } from './batch-parts.ts'
 
-/** The log that a shard writes its records to. */
+/** The log that a coordinator partition writes its records to. */
 export interface BatchLog {
   /** Largest batch that the log accepts (`max.message.bytes`). */
   readonly batchBytesMax: number
@@ -19,7 +19,7 @@ export interface BatchLog {
 }
 
 export interface BatchListener {
-  /** A batch was appended, and the log end offset is now `epoch`. */
+  /** Reports that a batch was appended, with the new log end offset. */
   onWritten(epoch: number): void
   onRejected(errorCode: number): void
   /** A batch was appended at an unexpected offset, because another writer appended before it. */
@@ -32,8 +32,8 @@ interface QueuedPart extends BatchPart {
 }
 
 /**
- * Appends a shard's records to its log, one batch at a time. Records added during an append accumulate for the next
- * batch.
+ * Appends a coordinator partition's records to its log, one batch at a time. Records added during an append
+ * accumulate for the next batch.
  */
 export class BatchWriter {
   leaderEpoch: LeaderEpoch
@@ -62,8 +62,8 @@ export class BatchWriter {
   }
 
   /**
-   * Queues records that fit in one batch. `epoch` is the log end offset after them, unless an earlier batch is
-   * rejected.
+   * Queues records that fit in one batch. The caller passes the log end offset that they will produce if no earlier
+   * batch is rejected.
    */
   add({ records, bytesMax, transaction }: BatchPart, epoch: number): void {
     this.#queued.push({ records, bytesMax, transaction, epoch })

@@ -29,13 +29,16 @@ export interface CoordinatorLog {
    * or the ISR is too small.
    */
   appendLocal(batch: Uint8Array, expectedLeaderEpoch: LeaderEpoch): Completion<AppendOutcome>
-  /** Notifies `waiter` exactly once, immediately if the high watermark has already reached its offset. */
+  /** Notifies a waiter exactly once, immediately if the high watermark has already reached its offset. */
   whenCommitted(waiter: CommitWaiter): void
 }
 
-/** Receives leadership changes of a coordinator's topic, so that the coordinator can load and unload shards. */
+/**
+ * Receives the partition leadership changes of a coordinator's topic, so that the coordinator can load and unload
+ * those partitions.
+ */
 export interface CoordinatorLeadership {
-  /** This node leads the partition and its log is open. Called again for every new leader epoch. */
+  /** Reports that this node leads the partition and has opened its log. Called again for every new leader epoch. */
   onLeader(log: CoordinatorLog): void
   /**
    * This node no longer leads the partition: leadership moved, the partition was deleted, or its log directory

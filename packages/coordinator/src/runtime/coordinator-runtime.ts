@@ -29,17 +29,17 @@ export interface CoordinatorRuntimeOptions<State extends ShardState> {
   readonly factory: ShardFactory<State>
 }
 
-/** A shard and the partition that stores its state. */
+/** A coordinator partition's in-memory state and its log. */
 interface ShardEntry<State extends ShardState> {
   readonly log: CoordinatorLog
   readonly shard: Shard<State>
-  /** Set after a failed load. The shard is closed, and this timer retries the load with a new shard. */
+  /** The timer that retries loading the coordinator partition from scratch; set only after a failed load. */
   retry: Timer | undefined
 }
 
 /**
- * Manages a coordinator's shards on this node, one per partition of its topic that the node leads. Group,
- * transaction and share coordinators differ only in `State`.
+ * Manages the partitions of a coordinator's topic that this node leads, with one `Shard` for each. Group,
+ * transaction and share coordinators differ only in the type of their state.
  */
 export class CoordinatorRuntime<State extends ShardState> {
   readonly #options: CoordinatorRuntimeOptions<State>
@@ -51,8 +51,8 @@ export class CoordinatorRuntime<State extends ShardState> {
   }
 
   /**
-   * Loads a shard for a partition that this node now leads. If the node also led the previous epoch with the same
-   * log, the existing shard continues without a reload.
+   * Loads a coordinator partition that this node now leads. If the node also led the previous epoch with the same
+   * log, it keeps the loaded state instead.
    */
   onLeader(log: CoordinatorLog): void {
     const { partition, leaderEpoch } = log
@@ -104,8 +104,8 @@ export class CoordinatorRuntime<State extends ShardState> {
   }
 
   /**
-   * Reloads the shard to pick up records from another writer. Admin tools may produce to the topic with the client
-   * id `__admin_client`.
+   * Reloads the coordinator partition to pick up records from another writer. Admin tools may produce to the
+   * coordinator's topic with the client ID `__admin_client`.
    */
   #reload(log: CoordinatorLog): void {
     const fields = { partition: this.#nameOf(log.partition) }
@@ -122,7 +122,7 @@ export class CoordinatorRuntime<State extends ShardState> {
     return `${this.#options.topic}-${partition}`
   }
 
-  /** Closes the shard of a partition that this node no longer leads. */
+  /** Closes a coordinator partition that this node no longer leads. */
   onResigned(partition: number): void {
     const entry = this.#shards.get(partition)
     if (entry === undefined) return
@@ -135,24 +135,30 @@ export class CoordinatorRuntime<State extends ShardState> {
     for (const partition of [...this.#shards.keys()]) this.onResigned(partition)
   }
 
-  /** Returns a partition's shard in any state; undefined if this node does not lead the partition. */
+  /**
+   * Returns a coordinator partition, even if it is still loading or closed; undefined if this node does not lead
+   * it.
+   */
   shard(partition: number): Shard<State> | undefined {
     return this.#shards.get(partition)?.shard
   }
 
-  /** Returns a copy of the list, because an operation on one shard may close others. */
+  /**
+   * Returns the active coordinator partitions. The list is a copy, because an operation on one partition may close
+   * others.
+   */
   activeShards(): readonly Shard<State>[] {
     return [...this.#shards.values()].map(({ shard }) => shard).filter(({ isActive }) => isActive)
   }
 
-  /** True while at least one shard is loading, which would make a listing incomplete. */
+  /** True while at least one coordinator partition is loading, which would make a list of groups incomplete. */
   get isLoading(): boolean {
     return [...this.#shards.values()].some(
       ({ shard }) => shard.errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
     )
   }
 
-  /** Passes a metadata change to the active shards. Shards that are still loading are skipped. */
+  /** Passes a metadata change to the active coordinator partitions. Those that are still loading are skipped. */
   onMetadata(delta: MetadataDelta, image: MetadataImage): void {
     for (const { state } of this.activeShards()) state.onMetadata(delta, image)
   }
@@ -168,7 +174,10 @@ export class CoordinatorRuntime<State extends ShardState> {
     return shard.write(operation)
   }
 
-  /** Reads the committed state. Returns the error response if the shard is not on this node or is still loading. */
+  /**
+   * Reads a coordinator partition's committed state. Returns the error response if this node does not lead the
+   * partition or is still loading it.
+   */
   read<Response>(
     partition: number,
     readState: (state: State, committedEpoch: number) => Response,

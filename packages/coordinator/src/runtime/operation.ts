@@ -61,14 +61,14 @@ export interface WriteResult<Response> {
   onFailed?(errorCode: number): void
 }
 
-/** One change to a shard. Runs synchronously against the latest state. */
+/** One change to a coordinator partition's state. Runs synchronously against the latest state. */
 export interface WriteOperation<State, Response> {
   /** Operation name for logs and metrics. */
   readonly name: string
   decide(state: State, nowMs: number): WriteResult<Response>
   /**
-   * Builds the error response for a shard that is not on this node, is still loading, or failed to write the
-   * records.
+   * Builds the operation's error response. Used if this node does not lead the coordinator partition, is still
+   * loading it, or failed to write the records.
    */
   errorResponse(errorCode: number): Response
 }
@@ -84,11 +84,11 @@ export interface ShardState {
   /** Applies a transaction marker, which commits or discards the transaction's records. The rules of `replay` apply. */
   replayMarker(producerId: number, isCommitted: boolean): void
   /**
-   * Called after the whole log is loaded, including uncommitted records, to start timers. Yields to end an event
-   * loop turn. The shard accepts operations once the iteration finishes.
+   * Starts the coordinator partition's timers once its whole log is loaded, including uncommitted records. Each
+   * `yield` lets the event loop run. The partition accepts operations once the iteration finishes.
    */
   onLoaded(): Iterable<void>
-  /** Called on cluster metadata changes, only while the shard is active. */
+  /** Called on cluster metadata changes, but only while the coordinator partition is active. */
   onMetadata(delta: MetadataDelta, image: MetadataImage): void
   /** Called when this node stops being the coordinator, to fail parked requests and cancel timers. */
   onClosed(): void
@@ -96,7 +96,7 @@ export interface ShardState {
 
 export type ShardFactory<State extends ShardState> = (context: ShardContext<State>) => State
 
-/** The services that a shard provides to its coordinator state. */
+/** The services that the coordinator runtime provides to the state of one partition. */
 export interface ShardContext<State extends ShardState> {
   readonly registry: SnapshotRegistry
   readonly partition: number

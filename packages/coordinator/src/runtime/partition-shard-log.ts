@@ -7,7 +7,7 @@ import type { ShardLog } from './shard.ts'
 /** A batch builder keeps its largest buffer, so it is discarded after building a batch above this size. */
 const BUILDER_BYTES_MAX = 64 * 1024
 
-/** Writes a shard's records as batches to its partition, such as `__consumer_offsets-3`. */
+/** Writes a coordinator's records as batches to one partition, such as `__consumer_offsets-3`. */
 export class PartitionShardLog implements ShardLog {
   readonly #partition: CoordinatorLog
   readonly #tools: BatchTools

@@ -38,8 +38,8 @@ export class PendingOperations {
   }
 
   /**
-   * Adds a write operation that takes effect and responds once the log is committed up to the offset `epoch`. If
-   * its response is a `Completion`, the operation sends that response itself.
+   * Adds a write operation that takes effect and responds once the log is committed up to the given offset. An
+   * operation with a delayed response (a `Completion`) sends that response itself.
    */
   add<State, Response>(
     epoch: number,
@@ -76,10 +76,7 @@ export class PendingOperations {
     return { effect, response: completion }
   }
 
-  /**
-   * Completes the waiting operations whose records are committed, now that the log is committed up to the offset
-   * `epoch`.
-   */
+  /** Completes the waiting operations whose records end at or before the given committed log offset. */
   committed(epoch: number): void {
     let count = 0
     while (
@@ -93,7 +90,7 @@ export class PendingOperations {
   }
 
   /**
-   * Fails the waiting operations whose records end after the log offset `epoch`, because those records were rolled
+   * Fails the waiting operations whose records end after the given log offset, because those records were rolled
    * back.
    */
   failAfter(epoch: number, errorCode: number): void {

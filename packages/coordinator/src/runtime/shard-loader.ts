@@ -15,8 +15,8 @@ import type { CoordinatorLog } from './coordinator-log.ts'
 import type { CoordinatorRecord, CoordinatorRecordPosition } from './operation.ts'
 
 /**
- * The result of loading a shard. `loaded`: replayed to the log end. `abandoned`: leadership was lost, and the log
- * may have been truncated. `failed`: the log could not be read.
+ * The result of loading a coordinator partition. `loaded`: replayed to the log end. `abandoned`: leadership was
+ * lost, and the log may have been truncated. `failed`: the log could not be read.
  */
 export type LoadOutcome =
   | { readonly kind: 'loaded'; readonly recordsCount: number; readonly endOffset: Offset }
@@ -28,13 +28,13 @@ export interface LoadOptions {
   readonly clock: Clock
   /** Bytes per read. A larger batch is still read whole. */
   readonly readBytesMax: number
-  /** Called before each batch. The records replayed until the next call have offsets below `nextOffset`. */
+  /** Called before each batch is replayed, with the offset that follows the batch. */
   onBatch(nextOffset: Offset): void
   replay(record: CoordinatorRecord, position: CoordinatorRecordPosition): void
   replayMarker(producerId: number, isCommitted: boolean): void
   /** Called with the offset range of a corrupt batch that was skipped. */
   onSkipped(from: Offset, to: Offset): void
-  /** Returns false once the shard is closed, which stops the load. */
+  /** Returns false once the coordinator partition is closed, which stops loading it. */
   isWanted(): boolean
 }
 

@@ -36,7 +36,10 @@ export interface ShardServices {
   readonly logger: Logger
   /** How long a response waits for its records to commit (`offsets.commit.timeout.ms`). */
   readonly commitTimeoutMs: () => number
-  /** Called when another writer has appended to the log. The state lacks those records and must be reloaded. */
+  /**
+   * Called when another writer has appended to the partition's log. The coordinator's state lacks those records and
+   * must be reloaded.
+   */
   readonly onUnexpectedOffset: () => void
 }
 
@@ -71,12 +74,12 @@ export class Shard<State extends ShardState> {
   readonly #waiting: PendingOperations
   readonly #commitWaiter: { awaitedOffset: Offset } & CommitWaiter
   #phase: 'loading' | 'starting' | 'active' | 'closed'
-  /** The log end offset, based on what this shard has loaded and appended. */
+  /** The coordinator partition's log end offset, based on the records loaded and appended so far. */
   #writtenEpoch: number
   /** The log end offset when loading finished. */
   #loadedEpoch: number
   #isCommitting: boolean
-  /** True while the shard is waiting for the log to report that the high watermark has advanced. */
+  /** True while the coordinator partition is waiting for its log to report that the high watermark has advanced. */
   #isAwaitingCommit: boolean
 
   constructor(
@@ -131,14 +134,14 @@ export class Shard<State extends ShardState> {
   }
 
   /**
-   * True while some loaded records are above the high watermark. The previous partition leader may have
-   * acknowledged them.
+   * True while some of the records loaded from the log are above the high watermark. The previous partition leader
+   * may already have acknowledged them to clients.
    */
   get hasUncommittedLoad(): boolean {
     return this.registry.committedEpoch < this.#loadedEpoch
   }
 
-  /** NONE if the shard is active, else the error code for operations. */
+  /** The error code that operations get now; NONE if the coordinator partition is active. */
   get errorCode(): number {
     if (this.#phase === 'active') return ErrorCode.NONE
     return this.#phase === 'closed'
@@ -152,7 +155,7 @@ export class Shard<State extends ShardState> {
   }
 
   /**
-   * Prepares to replay loaded records that end at `nextOffset`. They count as committed once the high watermark
+   * Prepares to replay records from the log up to the given offset. They count as committed once the high watermark
    * reaches that offset.
    */
   beginLoaded(nextOffset: Offset): void {
@@ -174,7 +177,10 @@ export class Shard<State extends ShardState> {
     this.state.replayMarker(producerId, isCommitted)
   }
 
-  /** Activates the shard after the whole log is loaded. Yields to end an event loop turn. */
+  /**
+   * Activates this coordinator partition after its whole log is loaded. This is a generator, so that the work can
+   * be spread over several event loop turns.
+   */
   *start(endOffset: Offset): Generator<void, void> {
     if (this.#phase !== 'loading') return
     this.beginLoaded(endOffset)
@@ -184,7 +190,7 @@ export class Shard<State extends ShardState> {
     if (this.#phase === 'starting') this.#phase = 'active'
   }
 
-  /** Closes the shard. Operations that are waiting for a commit fail with `errorCode`. */
+  /** Closes the coordinator partition. Operations that are waiting for a commit fail with the given error code. */
   close(errorCode: number = ErrorCode.NOT_COORDINATOR): void {
     if (this.#phase === 'closed') return
     const hasStarted = this.#phase !== 'loading'
@@ -248,9 +254,9 @@ export class Shard<State extends ShardState> {
   }
 
   /**
-   * Marks records as committed once they are both appended and below the high watermark, and waits for the
-   * remaining ones. Sending a response may synchronously start more operations; their responses are sent
-   * afterwards.
+   * Marks records as committed once they are both appended and below the high watermark, and responds to the
+   * operations that wrote them. Waits for the high watermark if records remain. A response may synchronously start
+   * more operations, whose responses are sent afterwards.
    */
   #commit(): void {
     if (this.#isCommitting) return

@@ -1,16 +1,16 @@
 import { assert } from '@samsa/base'
 
-/** State that can be read at an older epoch and reverted to one. */
+/** State that can be read at an older version and reverted to one. */
 export interface Revertible {
-  /** Undoes every change to `key` made after `epoch`. */
+  /** Undoes every change made to a key after the given version. */
   revertKey(key: unknown, epoch: number): void
-  /** Discards the undo history of `key` up to and including `epoch`, which is committed. */
+  /** Discards a key's undo history up to and including the given version, which is committed. */
   forgetKey(key: unknown, epoch: number): void
 }
 
 /**
- * The keys that versioned maps changed in one epoch: `keys[i]` changed in the map `owners[i]`. Each pair appears
- * once.
+ * The keys that changed in one version of the coordinator's state: `keys[i]` changed in the map `owners[i]`. Each
+ * pair appears once.
  */
 interface Step {
   readonly epoch: number
@@ -19,11 +19,11 @@ interface Step {
 }
 
 /**
- * Versions a coordinator shard's durable state. Every change belongs to an epoch, which here means the log offset
- * after the change's last record. Readers see the committed epoch while later epochs are pending, and a failed
- * write can be rolled back.
+ * Versions a coordinator partition's durable state. A change's version, called its epoch, is the log offset after
+ * its last record. Readers see the committed version while later ones are pending, and a failed write can be rolled
+ * back.
  *
- * A change belongs to the epoch set by `begin`. Undo history is kept in ascending order, for epochs above
+ * A change gets the version set by `begin`. Undo history is kept in ascending order, for versions above
  * `committedEpoch` and up to `writingEpoch`. None is kept for changes made during loading, which are already
  * committed.
  */
@@ -42,12 +42,12 @@ export class SnapshotRegistry {
     return this.#committedEpoch
   }
 
-  /** The epoch that new changes belong to. */
+  /** The version under which new changes to the coordinator's state are recorded. It is a log offset. */
   get writingEpoch(): number {
     return this.#writingEpoch
   }
 
-  /** Assigns subsequent changes to `epoch`, which must not decrease. */
+  /** Records subsequent state changes under the given version, which is a log offset and must not decrease. */
   begin(epoch: number): void {
     assert(
       epoch >= this.#writingEpoch,
@@ -57,7 +57,7 @@ export class SnapshotRegistry {
   }
 
   /**
-   * Records that a versioned map is about to change `key` for the first time in the current epoch, so that the
+   * Records that a versioned map is about to change a key for the first time in the current version, so that the
    * change can be committed or undone later.
    */
   touch(owner: Revertible, key: unknown): void {
@@ -67,7 +67,10 @@ export class SnapshotRegistry {
     step.keys.push(key)
   }
 
-  /** Marks everything up to `epoch` as committed and visible to readers of the committed state. */
+  /**
+   * Marks all state changes up to the given version as committed, which makes them visible to readers of the
+   * committed state.
+   */
   commit(epoch: number): void {
     assert(
       epoch >= this.#committedEpoch,
@@ -87,7 +90,7 @@ export class SnapshotRegistry {
     this.#steps.splice(0, count)
   }
 
-  /** Undoes all changes after `epoch`, which must not be below the committed epoch. */
+  /** Undoes all state changes after the given version, which must not be below the committed one. */
   revert(epoch: number): void {
     assert(
       epoch >= this.#committedEpoch,

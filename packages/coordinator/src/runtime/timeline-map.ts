@@ -1,15 +1,15 @@
 import type { Revertible, SnapshotRegistry } from './snapshot-registry.ts'
 
-/** A key's value before its first change in `epoch`; `undefined` if the key was absent. */
+/** An undo entry: a key's value before its first change in a given version, or `undefined` if the key was absent. */
 interface Past<Value> {
   readonly epoch: number
   readonly before: Value | undefined
 }
 
 /**
- * A versioned map. Writes and plain reads use the latest state; the `…At` methods read an older epoch. Values must
- * be immutable, because an older epoch may still refer to them. Reading the latest state costs the same as a Map,
- * and a key has history only while it has uncommitted changes.
+ * A versioned map. Writes and plain reads use the latest state; the `…At` methods read an older version. Values
+ * must be immutable, because an older version may still refer to them. Reading the latest state costs the same as a
+ * Map, and a key has history only while it has uncommitted changes.
  */
 export class TimelineMap<
   Key,
@@ -60,13 +60,13 @@ export class TimelineMap<
     return this.#latest.values()
   }
 
-  /** Returns the value as of `epoch`, which must not be below the committed epoch. */
+  /** Returns a key's value as of the given version, which must not be below the committed one. */
   getAt(key: Key, epoch: number): Value | undefined {
     const past = this.#past.get(key)?.find((entry) => entry.epoch > epoch)
     return past === undefined ? this.#latest.get(key) : past.before
   }
 
-  /** Iterates over the entries as of `epoch`, including those deleted since. */
+  /** Iterates over the entries as of the given version, including those deleted since. */
   *entriesAt(epoch: number): IterableIterator<[Key, Value]> {
     for (const key of this.#latest.keys()) {
       const value = this.getAt(key, epoch)
@@ -92,7 +92,7 @@ export class TimelineMap<
   forgetKey(key: unknown, epoch: number): void {
     const past = this.#past.get(key as Key)
     if (past === undefined) return
-    // Fast path: a key's undo history is in epoch order, so if its last entry is committed, all of it can be
+    // Fast path: a key's undo history is in version order, so if its last entry is committed, all of it can be
     // dropped.
     if ((past.at(-1) as Past<Value>).epoch <= epoch) this.#past.delete(key as Key)
     else

@@ -10,7 +10,7 @@ import {
 import { mapCompletion } from '../group/completions.ts'
 
 export interface NextProducerId {
-  /** NONE, or COORDINATOR_LOAD_IN_PROGRESS if the controller did not respond. */
+  /** The error code: NONE, or COORDINATOR_LOAD_IN_PROGRESS if the controller did not respond. */
   readonly errorCode: number
   readonly producerId: ProducerId
 }
@@ -69,7 +69,7 @@ export class ProducerIdAllocator implements ProducerIds {
   readonly #waiting: Completion<NextProducerId>[]
   #next: number
   #end: number
-  /** The producer id at which the next block is requested. */
+  /** Once this producer ID is handed out, the next block of IDs is requested from the controller. */
   #prefetchAt: number
   #prefetched: ProducerIdsBlock | undefined
   #isRequesting: boolean

@@ -68,7 +68,7 @@ function configOf(numbers: Readonly<Record<string, number>>): NodeConfig {
     },
     topics: { of: () => ({ maxMessageBytes: BATCH_BYTES_MAX }) },
   }
-  // The group coordinator reads no other configs.
+  // This partial config is enough, because the group coordinator reads no other settings.
   return config as unknown as NodeConfig
 }
 
@@ -105,7 +105,7 @@ export const topicIdOf = (seed: number): Uuid =>
 /** Each partition leader in a test generates IDs from its own range of this size. */
 const IDS_EACH = 1_000_000
 
-/** Holds a response; `value` is undefined while it is pending. */
+/** Lets a test inspect a response that may still be pending. */
 export class Call<Response> {
   value: Response | undefined
 
@@ -160,7 +160,7 @@ export class GroupBench {
     this.coordinator = this.#create()
   }
 
-  /** Starts a coordinator and waits for it to load, unless `isLoading` is set. */
+  /** Starts a group coordinator for a test. By default, waits until the coordinator has loaded its partition. */
   static async start(
     numbers: Readonly<Record<string, number>> = {},
     options: { readonly partition?: MemoryPartition; readonly isLoading?: boolean } = {},
@@ -186,8 +186,8 @@ export class GroupBench {
   }
 
   /**
-   * Starts a new coordinator as after SIGKILL, with only the log of `partition`. Pass the result of `failedOver` to
-   * simulate another node.
+   * Simulates a restart after SIGKILL: starts a new coordinator that has only the partition's log. To simulate a
+   * move to another node, pass the result of `failedOver`.
    */
   async restart(partition: MemoryPartition = this.partition.reopened()): Promise<void> {
     this.coordinator.close()
@@ -262,7 +262,7 @@ export class GroupBench {
     return new Call(this.coordinator.leaveGroup(leaveGroupRequest({ groupId, members })).response)
   }
 
-  /** Commits `values` as the offsets of partitions 0, 1, … of a topic. Returns the error codes. */
+  /** Commits the given offsets for partitions 0, 1, … of a topic. Returns the error codes. */
   commit(
     groupId: string,
     options: {
@@ -305,7 +305,10 @@ export class GroupBench {
     )
   }
 
-  /** Deletes the offsets of a topic's first `count` partitions. Returns the error codes, starting with the group's. */
+  /**
+   * Deletes the offsets of a topic's first few partitions. Returns the group's error code, followed by those of the
+   * partitions.
+   */
   forget(groupId: string, topic: string, count: number = 1): Call<number[]> {
     const partitions = Array.from({ length: count }, (_, partitionIndex) =>
       offsetDeleteRequestTopicPartition({ partitionIndex }),

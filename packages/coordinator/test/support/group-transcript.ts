@@ -58,7 +58,7 @@ function subscription(topics: readonly string[]): Uint8Array {
   return Uint8Array.from([0, 0, 0, 0, 0, topics.length, ...parts])
 }
 
-/** Runs one group in isolation, without a shard, clock or timer wheel. */
+/** Runs one group's state machine in isolation, without a coordinator, clock or timers. */
 class Run {
   group: ClassicGroup = new ClassicGroup('g', 0)
   nowMs = 0

@@ -67,8 +67,8 @@ export class MemoryPartition implements CoordinatorLog {
   }
 
   /**
-   * Returns the partition after a failover. The new leader has all committed batches and at most `uncommitted`
-   * more. `known` is its high watermark, which may lag.
+   * Simulates a failover and returns the new leader's copy of the partition. The copy has all committed batches.
+   * The options limit its number of uncommitted batches and set its high watermark, which may lag.
    */
   failedOver(
     options: { readonly uncommitted?: number; readonly known?: number } = {},
@@ -173,8 +173,8 @@ export class MemoryPartition implements CoordinatorLog {
       }
       const isFirst = pieces.length === 0
       if (sizeBytes + batch.bytes.length > maxBytes && !(isFirst && minOneBatch)) break
-      // Return a copy of the batch, which is overwritten when the read is released. This exposes code that keeps
-      // using the buffer.
+      // Return a copy of the batch and overwrite it when the caller releases the buffer. This exposes code that
+      // keeps using a released buffer.
       pieces.push(Uint8Array.from(batch.bytes))
       sizeBytes += batch.bytes.length
       nextOffset = batch.nextOffset

@@ -25,7 +25,7 @@ export const textOf = ({ key, value }: CoordinatorRecord): TextRecord => ({
   value: value === null ? null : Buffer.from(value).toString(),
 })
 
-/** A shard log whose appends and commits are controlled by the test. */
+/** A fake log for a coordinator partition, whose appends and commits are controlled by the test. */
 export class ScriptedLog implements ShardLog {
   batchBytesMax: number
   /** The appended batches, in order. A marker has no records. */

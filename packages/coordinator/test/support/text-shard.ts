@@ -11,7 +11,7 @@ import { TimelineMap } from '../../src/runtime/timeline-map.ts'
 import { ManualClock } from '@samsa/testkit/by-hand'
 import { ScriptedLog, textOf } from './scripted-log.ts'
 
-/** A minimal shard state: strings by key. */
+/** A minimal coordinator state for tests: strings by key. */
 export class TextState implements ShardState {
   readonly texts: TimelineMap<string, string>
   readonly context: ShardContext<TextState>
@@ -58,7 +58,7 @@ export class TextState implements ShardState {
   }
 }
 
-/** Runs all of the shard's startup steps synchronously. */
+/** Runs all of the coordinator partition's startup steps synchronously. */
 export function start(shard: Shard<TextState>, endOffset: number = 0): void {
   for (const _turn of shard.start(offset(endOffset))) continue
 }
@@ -70,7 +70,7 @@ export interface TextShard {
   readonly log: ScriptedLog
   readonly clock: ManualClock
   readonly wheel: Wheel
-  /** Returns how often the shard has requested a reload. */
+  /** Returns how many times the coordinator partition has asked to be reloaded from its log. */
   readonly outOfStep: () => number
 }
 
@@ -93,7 +93,7 @@ export function textShard(
   return { shard, log, clock, wheel, outOfStep: () => outOfStepCount }
 }
 
-/** The outcome of an operation; `value` is undefined while it is pending. */
+/** The outcome of a write operation in a test. Its value is undefined until the response arrives. */
 export interface OperationOutcome {
   readonly name: string
   value: string | undefined
@@ -102,8 +102,8 @@ export interface OperationOutcome {
 }
 
 /**
- * Submits a write operation to the shard and tracks its outcome. Adds the operation's name to `responded` when its
- * response arrives.
+ * Submits a write operation to the coordinator partition and tracks its outcome. When the response arrives, adds
+ * the operation's name to the given list.
  */
 export function submitOperation(
   shard: Shard<TextState>,

@@ -53,7 +53,7 @@ export interface ActiveControllerOptions {
   /** Detects dead brokers before their sessions time out. Shared with the heartbeat handler. */
   readonly failureDetector?: BrokerFailureDetector
   /**
-   * Rules for the controller's periodic tasks, which stop on `resign`; absent if no other node follows this
+   * Settings for the controller's periodic tasks, which stop when it resigns. Absent if no other node follows this
    * controller.
    */
   readonly periodicTasks?: PeriodicTaskRules
@@ -118,14 +118,15 @@ export class ActiveController implements Controller, LoadedController {
     image: MetadataImage,
     isInTransaction: boolean,
   ): void {
-    // Resign even if this node also leads the new epoch, because its uncommitted records may be lost.
+    // Resign even if this node also leads the new epoch, because the controller's uncommitted records may have been
+    // lost.
     this.resign()
     if (leaderId === this.#options.raft.nodeId) this.lead(image, epoch, isInTransaction)
   }
 
   /**
-   * Activates the controller in `epoch`. `image` contains all previously committed records except those of an open
-   * metadata transaction.
+   * Activates the controller in the given KRaft leader epoch. The metadata image must contain all previously
+   * committed records, except those of an open metadata transaction.
    */
   lead(image: MetadataImage, epoch: LeaderEpoch, isInTransaction: boolean): void {
     assert(this.#log === undefined, 'an active controller must resign before it is activated again')
@@ -198,7 +199,8 @@ export class ActiveController implements Controller, LoadedController {
       failureDetector.follow(image.cluster)
     const log = this.#log
     if (log === undefined) return
-    // A later KRaft leader may have overwritten this controller's records at the same offsets.
+    // If the metadata image is from a later epoch, a newer KRaft leader may have overwritten this controller's
+    // records. Resign instead of reporting them as committed.
     if (image.leaderEpoch > log.epoch) return this.resign()
     if (image.offset >= (this.#uncommittedOffset ?? Infinity)) this.#uncommittedOffset = undefined
     while (this.#waiters.length > 0 && this.#waiters[0]!.lastOffset <= image.offset) {
@@ -353,7 +355,6 @@ export class ActiveController implements Controller, LoadedController {
   }
 }
 
-/** Creates a pending request result that takes effect and gets its response at the same time. */
 function createPendingAdmission<Response>(): {
   readonly admission: Admission<Response>
   readonly settle: (response: Response) => void

@@ -42,7 +42,7 @@ const FIRST: ScanPosition = { topic: '', partition: 0 }
 
 interface PartitionChanges {
   readonly records: MetadataRecord[]
-  /** The position at which to resume; undefined once all partitions have been scanned. */
+  /** The position at which the partition scan resumes; undefined once the scan is complete. */
   readonly next: ScanPosition | undefined
 }
 
@@ -55,10 +55,11 @@ export function isServedBy(brokerId: NodeId): (partition: PartitionImage) => boo
 }
 
 /**
- * Removes a broker from its partitions' ISRs and leaderships, then writes the final records that `last` returns. If
- * the controller crashes in between, the next controller fences the broker when its session times out. Partitions
- * are updated over several event loop turns, during which the broker may gain new ones, so the scan repeats until
- * it covers all partitions in one turn.
+ * Removes a broker from its partitions' ISRs and leaderships, then writes the caller's final records. If the
+ * controller crashes in between, the next controller fences the broker when its session times out.
+ *
+ * The partitions are updated over several event loop turns, during which the broker may gain new ones. The scan
+ * therefore repeats until it covers all partitions in one turn.
  */
 export function updatePartitionsThenWrite<Response>(
   name: string,
@@ -81,9 +82,9 @@ export function updatePartitionsThenWrite<Response>(
 }
 
 /**
- * Writes a broker's state change, then updates the affected partitions over several event loop turns. The `eventIn`
- * callback runs in each turn. The metadata image that it gets includes the state change only from the second turn
- * on.
+ * Writes a broker's state change, then updates the affected partitions over several event loop turns. The callback
+ * gets the current metadata image in each turn. In the first turn, that image does not include the state change
+ * yet.
  */
 export function writeThenUpdatePartitions(
   name: string,
@@ -107,8 +108,8 @@ export function writeThenUpdatePartitions(
 }
 
 /**
- * Computes the next chunk of partition change records for a broker state change, resuming the partition scan at
- * `from`. Returns none if no state change is given.
+ * Computes the next chunk of partition change records for a broker state change, resuming the partition scan at the
+ * given position. Returns none if no state change is given.
  */
 function partitionChanges(
   image: MetadataImage,

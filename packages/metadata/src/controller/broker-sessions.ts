@@ -71,8 +71,8 @@ export class BrokerSessions {
   }
 
   /**
-   * Starts a session for every unfenced broker when the controller on node `self` becomes active. The broker `self`
-   * runs in this same process, so its registration may be left over from an earlier process.
+   * Starts a session for every unfenced broker when this controller becomes active. The session of this node's own
+   * broker is marked as replaceable, because its registration may date from before this process started.
    */
   begin({ brokers }: ClusterImage, self: NodeId, nowMs: number): void {
     this.clear()
@@ -92,8 +92,8 @@ export class BrokerSessions {
   }
 
   /**
-   * Records a heartbeat. `endOffset` is the last metadata log offset after the heartbeat was handled.
-   * `writtenOffset` is the same offset, but set only if the heartbeat wrote records.
+   * Records a broker's heartbeat in its session. The caller passes the last metadata log offset after the heartbeat
+   * was handled, and passes it again as the written offset if the heartbeat wrote records.
    */
   recordHeartbeat(
     heartbeat: BrokerHeartbeatInfo,
@@ -121,7 +121,10 @@ export class BrokerSessions {
     })
   }
 
-  /** Replaces the logs that the broker reported before. */
+  /**
+   * Stores the log ends that a broker's heartbeat reports for its leaderless partitions, replacing its earlier
+   * report.
+   */
   recordLeaderlessLogs(
     { brokerId, brokerEpoch, leaderlessLogs }: BrokerHeartbeatInfo,
     nowMs: number,
@@ -147,7 +150,7 @@ export class BrokerSessions {
     return longest
   }
 
-  /** Extends all sessions after this process stalled for `stallMs` and could not receive heartbeats. */
+  /** Extends all broker sessions by the time that this process was stalled and could not receive heartbeats. */
   extendAfterStall(stallMs: number, nowMs: number): void {
     for (const [id, session] of this.#sessions) {
       this.#sessions.set(id, {

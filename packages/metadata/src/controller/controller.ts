@@ -7,8 +7,8 @@ import type { BrokerSessionsReader, BrokerHeartbeatInfo } from './broker-session
 export type { MetadataRecord } from '@samsa/raft'
 
 /**
- * Fields common to a controller operation's final and partial results. The metadata changes only when the records
- * are replayed.
+ * Fields shared by the final and partial results of a controller operation. An operation only returns records; the
+ * metadata changes when they are replayed.
  */
 interface DecisionBase {
   readonly records: readonly MetadataRecord[]
@@ -80,8 +80,8 @@ export interface ControllerSums {
 export interface Controller {
   readonly sums: Readonly<ControllerSums>
   /**
-   * Runs operations in order. `effect` and `response` complete when the records are committed and in the node's
-   * metadata image. An operation without records waits only for earlier writes.
+   * Runs controller operations in order. An operation takes effect and gets its response once its records are
+   * committed and in the node's metadata image. An operation without records waits only for earlier writes.
    *
    * Responds with NOT_CONTROLLER if this node is not the active controller or loses leadership before the commit.
    * In the second case the records may still have been committed.

@@ -27,7 +27,7 @@ export interface ElectionTargetState {
 }
 
 export interface PartitionElection {
-  /** −1 if no replica can lead. */
+  /** The elected partition leader; −1 if no replica can lead. */
   readonly leader: NodeId
   readonly isUnclean: boolean
 }

@@ -8,8 +8,8 @@ import { isActive } from './placement/new-partition.ts'
 import { uncleanRecoveryScope } from './unclean-recovery.ts'
 
 /**
- * Returns a partition's leader election rules, as a `PartitionChange` that changes nothing yet. Pass `partition` to
- * start from a state other than the one in the metadata image.
+ * Looks up a partition's leader election rules, and returns them in a `PartitionChange` that changes nothing yet.
+ * The partition's state comes from the metadata image, unless one is passed in.
  */
 export type PartitionRulesLookup = (
   topic: TopicImage,

@@ -26,8 +26,8 @@ export function isReassigning({ addingReplicas, removingReplicas }: PartitionIma
 }
 
 /**
- * Computes the reassignment of a partition to the `target` replicas. If the target adds no new replica, the current
- * reassignment's adding replicas are kept, because tools resubmit their plan to change the throttle.
+ * Computes the reassignment of a partition to the target replicas. Tools resubmit their plan just to change the
+ * throttle, so if the target has no new replica, any replicas that are already being added keep that status.
  */
 export function startReassignment(
   { replicas: current, addingReplicas }: PartitionImage,
@@ -57,8 +57,8 @@ export function maybeCompleteReassignment(current: AssignmentAndIsr): Assignment
 }
 
 /**
- * Cancels a reassignment by dropping its adding replicas. `isUnclean` is true if only those were in the ISR, so
- * that an out-of-sync replica must lead.
+ * Cancels a reassignment by dropping the replicas that it was adding. If no other replica was in the ISR, an
+ * out-of-sync replica must lead, and the result is marked as unclean.
  */
 export function revertReassignment(
   partition: PartitionImage,

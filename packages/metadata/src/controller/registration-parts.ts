@@ -35,7 +35,7 @@ export function featuresOf(features: readonly RequestFeature[]): readonly Featur
   )
 }
 
-/** Returns null if every endpoint has a usable address and security protocol. */
+/** Validates the address and security protocol of each endpoint. Returns null if all are valid. */
 export function validateEndpoints(endpoints: readonly EndpointImage[]): ApiError | null {
   for (const { name, host, port, securityProtocol } of endpoints) {
     if (host === '' || port === 0) {

@@ -20,7 +20,10 @@ export class TokenIssuer {
     this.#fingerprints = new WeakMap()
   }
 
-  /** Returns undefined if `delegation.token.secret.key` is not set. */
+  /**
+   * Creates the delegation token issuer from the node's config; undefined if `delegation.token.secret.key` is not
+   * set.
+   */
   static of(config: Pick<NodeConfig, 'number' | 'text'>): TokenIssuer | undefined {
     const secretKey = config.text('delegation.token.secret.key')
     return secretKey === '' ? undefined : new TokenIssuer(secretKey, config)

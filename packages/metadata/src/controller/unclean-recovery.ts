@@ -31,7 +31,7 @@ export interface RecoveryInput {
   /** The smallest number of replicas that can have acknowledged a committed write. */
   readonly minInsyncReplicas: number
   readonly allowsUncleanElection: boolean
-  /** `samsa.unclean.recovery.timeout.ms` has passed since the first report. */
+  /** True if `samsa.unclean.recovery.timeout.ms` has passed since the first replica reported its log. */
   readonly isOverdue: boolean
 }
 
@@ -87,7 +87,10 @@ export function uncleanRecoveryScope(
     replicas.every((id) => supportsRecovery(cluster.brokers.get(id)))
 }
 
-/** An unregistered node is not running, so it does not prevent unclean recovery. */
+/**
+ * Whether a node supports unclean recovery. An unregistered node counts as supporting it, because it is not
+ * running.
+ */
 function supportsRecovery(
   node: { readonly features: readonly { readonly name: string }[] } | undefined,
 ): boolean {

@@ -64,7 +64,10 @@ function on<Message>(
   return [schema.type ?? -1, replay as Replay<unknown>]
 }
 
-/** The caller handles metadata transactions, so begin, end and abort records must never reach the builder. */
+/**
+ * Throws for a metadata transaction's begin, end or abort record. The caller handles those records, so they must
+ * never reach the delta builder.
+ */
 function outsideOfBuilder(_builder: DeltaBuilder, _message: unknown, offset: number): never {
   throw new MetadataReplayError(offset, 'unexpected metadata transaction record')
 }

@@ -14,6 +14,6 @@ export interface MetadataDelta {
 export interface TopicsDelta {
   /** New or changed topics in their new state, with the indexes of the changed partitions. */
   readonly changed: readonly { topic: TopicImage; partitions: readonly number[] }[]
-  /** Deleted topics. A recreated topic appears in both lists, with different ids. */
+  /** The deleted topics. A topic that was deleted and recreated is also listed as changed, under its new ID. */
   readonly deleted: readonly { name: string; id: Uuid }[]
 }

@@ -58,8 +58,8 @@ export function defaultLevels(metadataVersion: number): ReadonlyMap<string, numb
 }
 
 /**
- * Throws `FeatureLevelError` for an unsupported finalized level, unless `tolerates` is set. Always throws
- * `MetadataVersionError` for an unsupported `metadata.version`.
+ * Checks that this release supports every finalized feature level. Throws `MetadataVersionError` for
+ * `metadata.version`. Throws `FeatureLevelError` for any other feature, unless unsupported levels are tolerated.
  */
 export function checkFeatures(features: FeaturesImage, tolerates: boolean): void {
   for (const [name, level] of features.levels) {

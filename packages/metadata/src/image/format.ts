@@ -89,7 +89,7 @@ export interface FormatOptions {
    * same path.
    */
   readonly givenUp?: readonly string[]
-  /** Called with the paths to be formatted, before anything is written. May reject to abort. */
+  /** A hook that gets the paths to be formatted before anything is written. It can abort formatting by rejecting. */
   readonly prepare?: (paths: readonly string[]) => Promise<void>
 }
 
@@ -117,8 +117,8 @@ export async function formatDirectories(options: FormatOptions): Promise<FormatR
   checkOptions(options)
   const { disk, metadataDirectory, isMetadataChosen: isChosen = false, tools } = options
   const { givenUp = [] } = options
-  // A node that is formatted as the only voter would start an empty cluster, so it cannot recover a lost metadata
-  // log from other voters.
+  // If this node is being formatted as the only voter, it would start an empty cluster instead of fetching a lost
+  // metadata log from other voters. So treat it as having no other voters.
   const staysAlone =
     options.initialVoters?.length === 1 &&
     (await inspectLogDirectory(disk, metadataDirectory)).meta === null

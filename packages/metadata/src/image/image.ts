@@ -105,7 +105,7 @@ export interface TopicsImage {
   byId(id: Uuid): TopicImage | undefined
   /** All topics, in unspecified order. */
   values(): Iterable<TopicImage>
-  /** Topics sorted by name, starting at the first name ≥ `from`. Used for paginated responses. */
+  /** Iterates over the topics sorted by name, skipping names below the given one. Used for paginated responses. */
   ascending(from: string): Iterable<TopicImage>
   /**
    * Returns a topic whose name equals `name` when `.` and `_` are treated alike, as they are in metric names. An

@@ -1,4 +1,7 @@
-/** Maximum number of interned lists. The cache is cleared at this size, which only costs memory. */
+/**
+ * Maximum number of distinct lists in the deduplication cache. A full cache is cleared, which is harmless: some
+ * equal lists are then no longer shared.
+ */
 const LISTS_MAX = 65_536
 
 /**

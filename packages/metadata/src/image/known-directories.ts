@@ -32,7 +32,10 @@ export function formatKnownDirectories({ metadataLogDir, paths }: KnownDirectori
   ].join('\n')
 }
 
-/** Returns undefined if the file cannot be parsed. It is only a hint, and correctness does not depend on it. */
+/**
+ * Parses `directories.properties`. Returns undefined if it is malformed, because the file is only a hint and
+ * correctness does not depend on it.
+ */
 export function parseKnownDirectories(text: string): KnownDirectories | undefined {
   const parsed = parseProperties(text)
   const metadataLogDir = parsed.ok ? parsed.value.get(METADATA_KEY) : undefined
@@ -45,7 +48,7 @@ export function parseKnownDirectories(text: string): KnownDirectories | undefine
   return { metadataLogDir, paths }
 }
 
-/** Returns undefined if the file is missing or unreadable. */
+/** Reads `directories.properties`; undefined if the file is missing or unreadable. */
 export async function readKnownDirectories(
   disk: Disk,
   directory: string,

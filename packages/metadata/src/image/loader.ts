@@ -17,8 +17,8 @@ import { MetadataReplay, type MetadataStep } from './replay.ts'
 const SLICE_RECORDS_MAX = 1000
 const SLICE_MS_MAX = 5
 /**
- * Replay also yields to the event loop after the batch that brings the unpublished records to this count, because
- * publishers process a metadata delta in one turn.
+ * Metadata replay yields to the event loop, at the end of a batch, once this many records are unpublished. This
+ * limits the size of a metadata delta, which publishers must process in a single turn.
  */
 const DELTA_RECORDS = 500
 /** Metadata replay checks its time budget once per this many records. */
@@ -41,8 +41,8 @@ export interface LoadedController {
   /** Called after all publishers have received the new metadata image. */
   published(image: MetadataImage): void
   /**
-   * Called when the quorum leader changes. `image` contains everything that earlier leaders committed, except the
-   * records of an open metadata transaction.
+   * Called when the KRaft leader changes. The metadata image contains everything that earlier leaders committed,
+   * except the records of an open metadata transaction.
    */
   leaderChanged(leader: LeaderAndEpoch, image: MetadataImage, isInTransaction: boolean): void
 }
@@ -79,7 +79,10 @@ export class MetadataLoader implements RaftListener, MetadataReader {
   /** Append timestamps of the last fully replayed batch and of the last batch in the image. */
   #replayedTimestampMs: number
   #imageTimestampMs: number
-  /** Number of records in the first queued batch that earlier event loop turns have replayed. */
+  /**
+   * How many records of the first queued batch have already been replayed. A large batch takes several event loop
+   * turns.
+   */
   #replayedOfFirst: number
   /** Number of records replayed since the publishers were last notified. */
   #unpublishedRecords: number
@@ -124,7 +127,10 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     publisher.publish(deltaBetween(emptyImage, this.#image), this.#image)
   }
 
-  /** Sets the single controller, which is notified after all publishers. Call this before the first leader change. */
+  /**
+   * Sets the KRaft controller that the loader notifies after all metadata publishers. Call this before the first
+   * leader change.
+   */
   setController(controller: LoadedController): void {
     this.#controller = controller
   }

@@ -30,10 +30,10 @@ export interface MetadataSettings {
 }
 
 /**
- * Checks, before anything is written, that the metadata log is in the configured directory. A new first entry in
- * `log.dirs`, a changed order or an unmounted disk would otherwise start an empty cluster and orphan the data in
- * the other directories. `found` lists all configured directories. Returns the other metadata logs that the config
- * deliberately ignores. Rejects with `MetadataPlaceError` or `DiskError`.
+ * Checks, before anything is written, that the metadata log is in the configured directory. Without this check, a
+ * reordered `log.dirs` or an unmounted disk would start an empty cluster and orphan the data in the other
+ * directories. Returns any other metadata logs that the config deliberately ignores. Rejects with
+ * `MetadataPlaceError` or `DiskError`.
  */
 export async function checkMetadataLocation(
   disk: Disk,
@@ -91,8 +91,8 @@ async function checkDiskGivenUp(
 }
 
 /**
- * Whether a directory is formatted for the same cluster and node. Other directories are rejected by the identity
- * check.
+ * Whether a log directory is formatted for the same cluster and node as the metadata log directory. A separate
+ * check rejects directories that are not.
  */
 function isSameNode({ meta }: StorageInfo, own: StorageInfo | undefined): boolean {
   if (meta === null) return false

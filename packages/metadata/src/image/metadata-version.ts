@@ -19,7 +19,7 @@ const CORDONED_DIRECTORIES = 30
 /** The `metadata.version` levels that added record types or record fields. */
 const NEW_METADATA: readonly number[] = [8, 11, 13, 14, 15, 17, 23, 30]
 
-/** Whether a downgrade from level `from` to level `to` could lose metadata. */
+/** Whether a downgrade between these two `metadata.version` levels could lose metadata. */
 export const losesMetadata = (from: number, to: number): boolean =>
   NEW_METADATA.some((level) => level <= from && level > to)
 
@@ -32,7 +32,10 @@ export const hasDirectoryAssignment = (level: number): boolean => level >= DIREC
 export const hasEligibleLeaderReplicas = (level: number): boolean =>
   level >= ELIGIBLE_LEADER_REPLICAS
 export const hasCordonedDirectories = (level: number): boolean => level >= CORDONED_DIRECTORIES
-/** KAFKA-15021: brokers at these levels miss an ISR shrink unless the leader epoch changes. */
+/**
+ * Whether an ISR shrink must bump the leader epoch. At old `metadata.version` levels, brokers miss the shrink
+ * otherwise (KAFKA-15021).
+ */
 export const bumpsLeaderEpochOnIsrShrink = (level: number): boolean =>
   level < NO_EPOCH_BUMP_ON_ISR_SHRINK
 

@@ -61,8 +61,8 @@ async function reconstructMetaProperties(
   const last = [...survey.lastPaths].find(([, at]) => at === disk.absolutePath(path))?.[0]
   const nodeId = sibling?.nodeId ?? voter?.voterId
   if (nodeId === undefined) return undefined
-  // Prefer the directory's old ID. With a new ID, the node would serve the directory's partitions only if it is the
-  // metadata directory or the user declares the old ID lost.
+  // Suggest the log directory's old ID if it is known. With a new ID, the node would not serve the directory's
+  // partitions, unless this is the metadata log directory or the user declares the old ID lost.
   const id = [voter?.voterDirectoryId, last].find(isFree) ?? newDirectoryId(random)
   const cluster = sibling === undefined ? UNKNOWN_CLUSTER : `cluster.id=${sibling?.clusterId}`
   return ['version=1', cluster, `node.id=${nodeId}`, `directory.id=${id}`]
@@ -86,8 +86,8 @@ async function loneVoterIn(disk: Disk, path: string, tools: BatchTools) {
 }
 
 /**
- * Whether a directory without `meta.properties` holds this node's metadata log and nothing else, because an
- * operator moved the log to its own disk. Rejects with `DiskError`.
+ * Whether a directory without `meta.properties` holds this node's metadata log and nothing else. That happens when
+ * an administrator moves the log to its own disk. Rejects with `DiskError`.
  */
 export async function holdsMovedMetadata(
   path: string,

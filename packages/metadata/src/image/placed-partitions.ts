@@ -29,7 +29,6 @@ export class PlacedPartitions implements PartitionAssignments {
   readonly #nodeId: NodeId
   readonly #known: ReadonlySet<Uuid>
 
-  /** `known` has the ids of this node's log directories that contain partitions. */
   constructor(
     image: MetadataImage,
     nodeId: NodeId,
@@ -52,8 +51,8 @@ export class PlacedPartitions implements PartitionAssignments {
   }
 
   /**
-   * Before `metadata.version` 3.7, brokers registered no directories. For such a broker, every directory counts as
-   * known.
+   * Whether a log directory ID belongs to this broker. Before `metadata.version` 3.7, brokers registered no
+   * directories, so for such a broker every ID counts as known.
    */
   knows(directoryId: Uuid): boolean {
     const broker = this.#image.cluster.brokers.get(this.#nodeId)

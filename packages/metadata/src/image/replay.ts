@@ -43,8 +43,8 @@ export class MetadataReplay {
   #earlierSteps: MetadataStep[]
 
   /**
-   * `isInTransaction` is true if a metadata transaction is open at the offset of `image`. The image excludes that
-   * transaction's records.
+   * Starts replay from a metadata image. If a metadata transaction is open at the image's offset, the caller must
+   * say so, because the image excludes that transaction's records.
    */
   constructor(image: MetadataImage, interner: ListInterner, isInTransaction: boolean = false) {
     this.#interner = interner

@@ -11,7 +11,10 @@ interface Leaf<Value> {
 
 interface Branch<Value> {
   readonly isLeaf: false
-  /** The smallest key under each child. The first may be stale after a deletion, which is harmless. */
+  /**
+   * The smallest key in each child's subtree. The first entry may be a key that has since been deleted, which is
+   * harmless.
+   */
   readonly keys: readonly string[]
   readonly children: readonly Node<Value>[]
 }
@@ -70,7 +73,7 @@ export class SortedMap<Value> {
     return map
   }
 
-  /** Iterates in ascending order, starting at the first key ≥ `from`. */
+  /** Iterates over the entries in ascending key order, skipping keys below the given one. */
   *entries(from: string = ''): Generator<[key: string, value: Value], void, undefined> {
     yield* entriesOf(this.#root, from)
   }
@@ -137,7 +140,7 @@ function splitBranch<Value>(children: readonly Node<Value>[]): Node<Value>[] {
   return [branchOf(children.slice(0, half)), branchOf(children.slice(half))]
 }
 
-/** Returns a copy of the node without `key`, which must be present. */
+/** Returns a copy of the B+ tree node without the given key, which must be present. */
 function removed<Value>(node: Node<Value>, key: string): Node<Value> {
   const index = node.isLeaf ? firstNotBelow(node.keys, key) : childAt(node.keys, key)
   if (node.isLeaf) {

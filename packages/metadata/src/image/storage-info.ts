@@ -11,7 +11,7 @@ const SEGMENT_FILE = /^\d{20}\.log$/
 export interface StorageInfo {
   readonly path: string
   readonly exists: boolean
-  /** Null if the directory is not formatted. */
+  /** The content of `meta.properties`; null if the directory is not formatted. */
   readonly meta: MetaProperties | null
   /**
    * The metadata log in this directory; undefined if there is none, or only the initial files written by

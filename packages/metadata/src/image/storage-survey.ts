@@ -7,8 +7,8 @@ export interface StorageSurvey {
   /** The result of inspecting each configured log directory. */
   readonly found: readonly StorageInfo[]
   /**
-   * The `directory.id` by path of directories that were formatted at the node's last run but are not now. Their
-   * disks may be lost or just unmounted.
+   * Log directories that were formatted at the node's last run but are not now, as a map from path to
+   * `directory.id`. Their disks may be lost or just unmounted.
    */
   readonly unavailable: ReadonlyMap<string, Uuid>
   /**

@@ -48,7 +48,10 @@ export class SortedTopicsImage implements TopicsImage {
     return hasCollisionCharacter(name) ? this.#alike.get(collisionKey(name))?.[0] : undefined
   }
 
-  /** Applies `deleted` first and then `changed`, so that a recreated topic is kept. */
+  /**
+   * Returns a copy with the given topics changed and deleted. Deletions are applied first, so that a recreated
+   * topic is kept.
+   */
   with(changed: readonly TopicImage[], deleted: readonly TopicImage[]): SortedTopicsImage {
     let byName = this.#byName
     let byId = this.#byId

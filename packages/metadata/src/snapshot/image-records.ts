@@ -49,8 +49,8 @@ export function* imageRecords(image: MetadataImage): Generator<MetadataRecord> {
   const { cluster, features, nextProducerId, zkMigration } = image
   const level = features.metadataVersion
   yield* featureRecordsOf(features)
-  // Sort by id. Otherwise the position of a re-registered broker would depend on how records were grouped into
-  // deltas.
+  // Sort the brokers by ID, so that snapshots are deterministic. Otherwise a re-registered broker's position would
+  // depend on how its records were grouped during replay.
   const brokers = [...cluster.brokers.values()].sort((one, other) => one.id - other.id)
   for (const broker of brokers) yield brokerRecord(broker, level)
   if (hasControllerRegistration(level)) {

@@ -116,8 +116,8 @@ export class SnapshotGenerator implements RaftListener {
   }
 
   /**
-   * Writes a snapshot, and returns false if none was written. That loses nothing, and the next commit checks again
-   * whether one is due.
+   * Writes a metadata snapshot, and returns false if none was written. A skipped snapshot is harmless, because the
+   * next commit checks again whether one is due.
    */
   async #write(): Promise<boolean> {
     const { clock, loader, logger } = this.#options

@@ -110,7 +110,8 @@ test('a replica may join the ISR only if its broker is active and its broker epo
     }),
   )
   expect(ask(replaced, { newIsrWithEpochs: known })).toMatchObject(ineligible)
-  // Before version 3, or if the leader does not know a replica's broker epoch, only its id is checked.
+  // Only the replica's broker ID is checked if the partition leader does not know its broker epoch, or if the
+  // AlterPartition version is below 3.
   known[2]!.brokerEpoch = -1
   expect(ask(replaced, { newIsrWithEpochs: known })).toMatchObject({ isr: [1, 2, 3] })
   expect(ask(scene(), { newIsrWithEpochs: [], newIsr: [1, 3] })).toMatchObject({ isr: [1, 3] })

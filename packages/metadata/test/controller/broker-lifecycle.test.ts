@@ -57,8 +57,8 @@ function register(bench: ControllerBench, brokerId: number, incarnation: number)
 }
 
 /**
- * Assigns all of a broker's replicas to its log directory number `index`, or to the reserved "lost" directory if it
- * has no such directory.
+ * Assigns all of a broker's replicas to its log directory with the given index, or to the reserved "lost" directory
+ * ID if it has no such directory.
  */
 function place(bench: ControllerBench, brokerId: number, index: number): void {
   const directoryId = directoriesOf(brokerId)[index] ?? LOST_DIRECTORY

@@ -178,7 +178,8 @@ function expectSound({ cluster: { brokers }, topics }: MetadataImage, usesElr: b
       expect(new Set(replicas).size).toBe(replicas.length)
       expect(replicas).toEqual(expect.arrayContaining([...isr, ...elr]))
       expect(isr.filter((id) => elr.includes(id))).toEqual([])
-      // An ISR of at least the minimum size commits records that other replicas lack, so the ELR must be empty.
+      // Once the ISR has at least the minimum size, it can commit records that other replicas lack, so the ELR must
+      // be empty.
       if (isr.length >= MIN_IN_SYNC_MAX) expect(elr).toEqual([])
       if (!usesElr) expect([elr, isr.length > 0]).toEqual([[], true])
       if (leader === NO_NODE_ID) continue
@@ -207,7 +208,7 @@ test.each([false, true])(
           const operation = operationOf(before, given)
           if (operation === undefined) continue
           expect(before.topics.size).toBe(TOPICS.length)
-          // `run` also checks that replaying the log gives the same metadata image.
+          // The test controller also checks that replaying the log gives the same metadata image.
           bench.run(operation)
           if (given.kind.startsWith('stale')) expect(bench.image.offset).toBe(before.offset)
           expectSound(bench.image, usesElr)

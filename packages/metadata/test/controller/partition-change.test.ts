@@ -25,10 +25,7 @@ function partitionOf(fields: Partial<PartitionImage> = {}): PartitionImage {
   }
 }
 
-/**
- * Builds a partition change record and returns the fields that it changes. Brokers 1 to 3 are active unless `up`
- * lists the active brokers.
- */
+/** Builds a partition change record and returns the fields that it changes. By default, brokers 1 to 3 are active. */
 function changed(
   partition: PartitionImage,
   fields: Partial<PartitionChange> & { readonly up?: readonly number[] } = {},
@@ -209,7 +206,7 @@ test('only acceptable replicas are elected, and a clean election uses only the I
         leader: before,
       })
       const targetIsr = it.target.filter((id) => it.isr.includes(id))
-      // Assume that a replica leaves the ISR only because its broker is not active.
+      // The test assumes that a replica leaves the ISR only because its broker is not active.
       const up = it.up.filter((id) => !it.isr.includes(id) || targetIsr.includes(id))
       const record = changed(partition, {
         targetIsr,

@@ -37,8 +37,8 @@ function withPartitions(): ControllerBench {
 }
 
 /**
- * Runs an operation one event loop turn at a time, calling `meanwhile` after the first turn. Returns the most
- * records written in one turn.
+ * Runs a controller operation one event loop turn at a time, with an optional callback after the first turn.
+ * Returns the largest number of records written in any turn.
  */
 function recordsPerTurn(
   bench: ControllerBench,

@@ -17,7 +17,7 @@ const rules: PeriodicTaskRules = {
   removeTokensEveryMs: 1000,
 }
 
-/** Creates partitions of one topic on the first brokers, with the state in `fields`. */
+/** Creates a topic whose partitions are on brokers 1 and 2 and have the given state. */
 function withPartitions(
   scene: TimedController,
   count: number,
@@ -92,7 +92,7 @@ test('no-op records are written only while the log is idle', async () => {
   expect(noOps()).toBe(0)
   await scene.pass(1)
   expect(noOps()).toBe(1)
-  // The next no-op record waits until this one is committed.
+  // The interval until the next no-op record starts only once the previous one is committed.
   await scene.pass(500)
   await scene.pass(500)
   expect(noOps()).toBe(3)

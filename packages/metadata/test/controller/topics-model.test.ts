@@ -48,7 +48,10 @@ const command = fc.record({
 
 type Command = typeof command extends fc.Arbitrary<infer It> ? It : never
 
-/** Runs a command against the controller and the model. Returns both sets of error codes by topic. */
+/**
+ * Runs a command against both the real controller and the reference model, and returns the error codes of each by
+ * topic.
+ */
 function step(bench: ControllerBench, model: Model, given: Command) {
   const { kind, partitions, replicas, validateOnly } = given
   const expected = new Map<string, number>()

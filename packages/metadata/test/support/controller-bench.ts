@@ -32,7 +32,7 @@ export class ControllerBench {
   readonly controller: ActiveController
   readonly clock: FrozenClock
 
-  /** `given` is the content of the controller's server.properties. */
+  /** Creates a test controller from a `metadata.version` level and the content of its server.properties. */
   constructor(metadataVersion: number = 30, given: Readonly<Record<string, string>> = {}) {
     this.raft = new MemoryRaft()
     this.clock = new FrozenClock()

@@ -93,7 +93,7 @@ export function registration(
   return metadataRecord(registerBrokerRecordSchema, record)
 }
 
-/** `fenced`: −1 unfences the broker, 1 fences it. */
+/** Builds a record that fences (1) or unfences (−1) a broker. */
 export function fencing(brokerId: number, brokerEpoch: number, fenced: 1 | -1): MetadataRecord {
   const record = brokerRegistrationChangeRecord({ brokerId, brokerEpoch, fenced })
   return metadataRecord(brokerRegistrationChangeRecordSchema, record, 0)

@@ -13,8 +13,8 @@ export interface ClusterCa {
    */
   readonly identity: TlsIdentity | undefined
   /**
-   * The CA's own certificate. For an intermediate CA, its issuers are not trusted, since that would admit
-   * everything else they have signed.
+   * The CA's own certificate. If this is an intermediate CA, the CAs above it are not trusted, because that would
+   * also admit every other certificate that they have signed.
    */
   readonly certificate: X509Certificate
   /** Certificates of the CA's earlier keys that are still trusted. */

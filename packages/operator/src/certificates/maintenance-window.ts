@@ -9,7 +9,7 @@ import { DAY_MS } from './pem.ts'
 interface Field {
   readonly min: number
   readonly max: number
-  /** Space-separated names for the cron field's values, such as `JAN FEB`. The first name stands for `min`. */
+  /** Space-separated names for the cron field's values, such as `JAN FEB`, starting with the lowest value. */
   readonly names?: string
 }
 

@@ -154,8 +154,8 @@ function shownHashes(issued: readonly Issued[]): Map<string, string> {
 }
 
 /**
- * Keeps the existing certificate if it is still usable, otherwise issues a new one. `isTrusted`: all pods trust the
- * CA's current key.
+ * Keeps the existing certificate if it is still usable, otherwise issues a new one. The last argument is true if
+ * all pods trust the CA's current key.
  */
 function issue(
   input: CertificateInput,

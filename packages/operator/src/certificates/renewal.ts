@@ -10,7 +10,7 @@ export interface Renewal {
   readonly isInWindow: boolean
 }
 
-/** Reads and validates a CA's validity and renewal periods. `path` names the spec field in the error message. */
+/** Reads and validates a CA's validity and renewal periods. An error message names the spec field by the given path. */
 export function lifetimeOf(
   spec: CaSpec | undefined,
   path: string,

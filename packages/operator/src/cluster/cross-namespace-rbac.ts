@@ -46,7 +46,8 @@ export async function removeCrossNamespaceRbac(
       const isElsewhere = namespace !== undefined && namespace !== cluster.namespace
       if (!(error instanceof KubeError) || !isElsewhere) throw error
       const isGone = error.status === httpStatus.forbidden || error.status === httpStatus.notFound
-      // Rethrow to get a retry: once the `Kafka` is deleted, nothing else triggers another reconciliation.
+      // If the `Kafka` has been deleted, rethrow the error so that the cleanup is retried. Nothing else would
+      // trigger another reconciliation.
       if (isDeleted && !isGone) throw error
       context.logger.log('warn', 'cannot remove unused role bindings', {
         namespace,

@@ -18,8 +18,8 @@ export interface ClusterHealth {
 const IN_SYNC_MIN = 'min.insync.replicas'
 
 /**
- * Fetches the cluster's health. A broker's copy of the metadata may be stale, so this describes the quorum first,
- * then queries the first of `brokers` that has reached the metadata high watermark.
+ * Fetches the cluster's health. A broker's copy of the metadata may be stale, so this first gets the metadata high
+ * watermark from the KRaft quorum, then queries the first of the given brokers that has reached it.
  */
 export async function fetchHealth(
   queryCluster: QueryCluster,

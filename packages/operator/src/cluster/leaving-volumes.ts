@@ -16,8 +16,8 @@ import type { ClusterPass } from './cluster-pass.ts'
 const GIVE_UP = `discard the data by annotating the Kafka with ${annotation.skipScaleDownCheck}=true`
 
 /**
- * Returns why the volumes removed from a pool's spec must be kept; undefined if they can be dropped. `keptIds`: the
- * nodes that remain in the pool.
+ * Returns why the volumes removed from a pool's spec must be kept; undefined if they can be dropped. The caller
+ * passes the IDs of the nodes that remain in the pool.
  */
 export async function volumeObstacleOf(
   pass: ClusterPass,

@@ -7,7 +7,7 @@ import type { KafkaListener, ListenerStatus } from '../resources/kafka.ts'
 import { awaitAll } from './await-all.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
-/** Builds `status.listeners`. `certificates` has the certificates that clients must trust, by TLS listener name. */
+/** Builds `status.listeners`, including the certificates that clients of each TLS listener must trust. */
 export async function listenerStatusOf(
   pass: ClusterPass,
   plan: ClusterPlan,

@@ -8,7 +8,10 @@ import type { ClusterAdmin } from './cluster-pass.ts'
 import type { LiveRecord } from './live-record.ts'
 
 const ALL_BROKERS = { type: 'broker', name: '' } as const
-/** Kafka does not allow removing this config (KIP-966), so the operator sets it to its default instead. */
+/**
+ * Kafka does not allow removing the cluster-wide `min.insync.replicas` (KIP-966), so the operator resets it to its
+ * default instead.
+ */
 const IN_SYNC_MIN = 'min.insync.replicas'
 
 export interface LiveConfigInput {

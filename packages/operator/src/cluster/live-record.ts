@@ -19,7 +19,7 @@ export interface LiveRecord {
 
 export interface RecordedLive {
   readonly record: LiveRecord
-  /** Stores a new record of the managed configs and quotas, unless it is unchanged. */
+  /** Updates the stored list of configs and quotas that the operator manages, unless it is unchanged. */
   readonly replace: (next: LiveRecord) => Promise<void>
 }
 

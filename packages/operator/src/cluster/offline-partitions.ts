@@ -58,7 +58,7 @@ export async function warnOfOfflinePartitions(
   }
 }
 
-/** Builds the warnings about offline partitions. `live`: the IDs of the unfenced brokers. */
+/** Builds the warnings about offline partitions, given the IDs of the unfenced brokers. */
 export function offlineWarningsOf(
   topics: readonly TopicDescription[],
   live: ReadonlySet<number>,

@@ -1,6 +1,6 @@
 /**
- * Strimzi creates objects with the same names from the same resources, so the two operators must never manage the
- * same cluster.
+ * Strimzi's operator and Samsa's create Kubernetes objects with the same names from the same resources, so they
+ * must never manage the same cluster.
  */
 import type { KubeApi } from '../kube/api.ts'
 import { claimKind, type Kind, podKind } from '../kube/kinds.ts'
@@ -92,8 +92,8 @@ async function listOperatorPods(
     const isElsewhere = namespace !== undefined && namespace !== metadata.namespace
     if (!(error instanceof KubeError) || !isElsewhere) throw error
     const isGone = error.status === httpStatus.forbidden || error.status === httpStatus.notFound
-    // After a transient error, a conflicting operator may be running undetected in the namespace that could not be
-    // listed. So fail the reconciliation, unless this operator already manages the cluster.
+    // If listing a namespace failed with a transient error, a conflicting operator may be running there undetected.
+    // Fail the reconciliation, unless this operator already manages the cluster.
     if (isGone || isRunByUs) return []
     throw error
   }

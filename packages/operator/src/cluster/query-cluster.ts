@@ -25,7 +25,7 @@ export interface QueryFailure {
   readonly isLockedOut?: boolean
 }
 
-/** Runs an admin query against the first reachable broker in `brokers`. */
+/** Runs an admin query against the first of the given brokers that is reachable. */
 export type QueryCluster = <Value>(
   brokers: readonly BrokerPod[],
   query: (admin: ClusterAdmin) => Promise<Value>,

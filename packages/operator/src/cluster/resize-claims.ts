@@ -7,8 +7,8 @@ import type { ClusterPass } from './cluster-pass.ts'
 const NAMED_CLAIMS_MAX = 5
 
 /**
- * Expands the PVCs that can be expanded, and returns the desired PVCs with their actual sizes. Applying them then
- * never fails on a size that was raised manually or that Kubernetes rejects.
+ * Expands the PVCs that can be expanded, and returns the desired PVCs with their actual sizes. The result is
+ * therefore safe to apply even if a user enlarged a PVC manually or Kubernetes rejected an expansion.
  */
 export async function resizeClaims(
   pass: ClusterPass,

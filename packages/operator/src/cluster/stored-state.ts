@@ -9,13 +9,13 @@ import type { ClusterPass } from './cluster-pass.ts'
 
 export interface StoredState<Value> {
   readonly found: Value
-  /** Stores the new value in the annotation, unless it is unchanged. */
+  /** Writes operator state to its StrimziPodSet annotation, unless it is unchanged. */
   readonly write: (next: Value) => Promise<void>
 }
 
 /**
- * Loads operator state from the annotation `name`, which belongs on the first KRaft controller's StrimziPodSet. If
- * that controller is now in another pool, moves the annotation there.
+ * Loads operator state from an annotation on the first KRaft controller's StrimziPodSet. If that controller is now
+ * in another pool, moves the annotation there.
  */
 export async function loadStoredState<Value extends object>(
   { context, inventory }: ClusterPass,

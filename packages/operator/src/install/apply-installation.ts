@@ -32,8 +32,8 @@ export async function applyInstallation(
   const definitions = unpackDefinitions()
   for (const definition of definitions) {
     const live = await liveDefinition(doors.api, definitionNameOf(definition.kind))
-    // Keep the existing storage version. Once objects are stored in a version that the previous CRDs lack, those
-    // CRDs cannot be restored.
+    // Keep each CRD's existing storage version, so that the previous CRDs can be restored. That becomes impossible
+    // once objects are stored in a version that they lack.
     const stored = live?.spec.versions.find(
       ({ name, storage }) => storage && definition.versions.includes(name),
     )

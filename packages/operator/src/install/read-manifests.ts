@@ -30,8 +30,8 @@ export interface Manifest {
 type LocationAt = (offset: number) => string
 
 /**
- * Parses YAML or JSON manifests as kubectl does. `source` names the input in error messages. Throws
- * `InvalidResourceError`.
+ * Parses YAML or JSON manifests as kubectl does. Throws `InvalidResourceError`, whose message includes the given
+ * name of the input.
  */
 export function readManifests(text: string, source: string): KubeObject[] {
   return readLocatedManifests(text, source).map(({ object }) => object)

@@ -84,8 +84,8 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
 }
 
 /**
- * Records the cluster's object names in `owners`. Throws `InvalidResourceError` if another cluster already uses one
- * of them.
+ * Reserves the names of a cluster's Kubernetes objects. Throws `InvalidResourceError` if another cluster already
+ * uses one of them.
  */
 function reserveNames(
   owners: Map<string, string>,

@@ -37,8 +37,8 @@ function rules(verbs: readonly string[], kinds: readonly Kind[], subresource = '
 }
 
 /**
- * The operator's namespaced RBAC rules. It can grant only permissions that it has, so the rules for topics, users
- * and updating Secrets are there for the Entity Operator.
+ * The Cluster Operator's namespaced RBAC rules. They include the Entity Operator's permissions for topics, users
+ * and updating Secrets, because Kubernetes lets the Cluster Operator grant only permissions that it has itself.
  */
 function namespacedRules(): Fields[] {
   const withStatus = [kafkaKind, nodePoolKind, topicKind, userKind, podSetKind]
@@ -89,7 +89,8 @@ export function rolesOf({ namespace, watch = [namespace] }: InstallSettings): De
       roleRef: { apiGroup: kind.group, kind: kind.name, name: metadata.name },
       subjects: [{ kind: serviceAccountKind.name, name: OPERATOR_NAME, namespace }],
     }
-    // The name includes the namespace, so that operators in different namespaces do not share a binding.
+    // The ClusterRoleBinding's name includes the operator's namespace, so that operators in different namespaces do
+    // not share one.
     return within === undefined
       ? installed(clusterRoleBindingKind, { name: `${metadata.name}-${namespace}` }, content)
       : installed(roleBindingKind, { name: metadata.name, namespace: within }, content)

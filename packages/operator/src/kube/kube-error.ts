@@ -1,7 +1,7 @@
 import { BrokerError } from '@samsa/base'
 
 export const httpStatus = {
-  /** Not an HTTP status: no response was received. */
+  /** A placeholder status for a request that got no HTTP response. */
   none: 0,
   forbidden: 403,
   notFound: 404,

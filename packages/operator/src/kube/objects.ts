@@ -178,7 +178,7 @@ export function isPodReady({ metadata, status }: Pod): boolean {
   return status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') ?? false
 }
 
-/** Builds an owner reference, so that Kubernetes garbage-collects the object when `owner` is deleted. */
+/** Builds an owner reference, so that Kubernetes garbage-collects an object when its owner is deleted. */
 export function ownerReferenceTo(owner: KubeObject, isController = false): OwnerReference {
   const { apiVersion, kind, metadata } = owner
   const { name, uid = '' } = metadata

@@ -20,7 +20,8 @@ export function checkAuthorization({ authorization }: KafkaClusterSpec): void {
         `Java classes. Use the type simple, or ${STANDARD_AUTHORIZER}.`,
     )
   }
-  // `super.users` has no way to escape its separator or a placeholder.
+  // Reject names that contain `;` or `${`. In `super.users` these start a new entry or a config provider
+  // placeholder, and cannot be escaped.
   const user = superUsers.find((name) => /;|\$\{/.test(name))
   if (user === undefined) return
   throw new InvalidResourceError(

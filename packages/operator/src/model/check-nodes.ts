@@ -5,7 +5,7 @@ import { userConfigOf } from './user-config.ts'
 import { dataVolumesOf, isPersistent, keepsMetadata } from './volumes.ts'
 
 /**
- * Validates the planned KRaft controllers. `isFixed` is true if the set of controllers is not allowed to change
+ * Validates the planned KRaft controllers. If the quorum is marked as fixed, the set of controllers must not change
  * yet.
  */
 export function checkQuorum(
@@ -65,8 +65,8 @@ const WARNED_IF_UNSET = [
 ] as const
 
 /**
- * Validates replication settings against the broker count. `awaitsNodes`: the plan omits nodes that will be added
- * later.
+ * Validates replication settings against the broker count. A setting may exceed that count if more nodes are
+ * waiting to be added.
  */
 export function checkReplication(
   { nodes, spec }: ClusterPlan,

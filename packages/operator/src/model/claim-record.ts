@@ -1,6 +1,6 @@
 /**
- * Builds the backup of a StrimziPodSet's state that is stored on each of its PVCs. The set can be deleted, manually
- * or with its `Kafka`, but the volumes are usable only by the same nodes of the same cluster.
+ * Builds the backup of a StrimziPodSet's state that is stored on each of its PVCs. The PVCs can outlive the
+ * StrimziPodSet, and only the same Kafka nodes of the same cluster can reuse their data.
  */
 import type { PersistentVolumeClaim } from '../kube/objects.ts'
 import { annotation, label } from '../resources/labels.ts'

@@ -48,8 +48,8 @@ export function allowedUrlProperties(properties: readonly Property[]): Property[
 }
 
 /**
- * Validates custom authentication. Returns a problem that would stop a node from starting, as the end of a sentence
- * about the listener.
+ * Validates a listener's `custom` authentication. If it would stop a node from starting, returns the reason, worded
+ * to follow the listener's name in an error message.
  */
 export function customFaultOf(listener: KafkaListener, warn: Warn): string | undefined {
   if (listener.authentication?.type !== 'custom') return undefined

@@ -56,7 +56,10 @@ export function entityVolumesOf(plan: ClusterPlan): Named[] {
   ]
 }
 
-/** Builds the container of one entity operator. `annotations`: the pod's certificate annotations. */
+/**
+ * Builds the Topic Operator's or User Operator's container in the Entity Operator pod, given the pod's certificate
+ * annotations.
+ */
 export function entityContainerOf(
   plan: ClusterPlan,
   entity: Entity,

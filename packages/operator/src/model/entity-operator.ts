@@ -101,7 +101,8 @@ function buildRbac(plan: ClusterPlan, grants: readonly Grant[]): DesiredObject[]
     subjects: [{ kind: serviceAccountKind.name, name, namespace: plan.namespace }],
   }
   return [...Map.groupBy(grants, ({ namespace }) => namespace)].flatMap(([namespace, here]) => {
-    // Kubernetes would delete an object whose owner is in another namespace.
+    // Omit the owner reference in other namespaces, because Kubernetes would delete an object whose owner is in a
+    // different namespace.
     const crossNamespace =
       namespace === plan.namespace ? {} : { namespace, ownerReferences: undefined }
     const placed = (section: string, own: string): ObjectMeta => ({

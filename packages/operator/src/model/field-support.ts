@@ -32,7 +32,7 @@ export const refused = (why: string): FieldSupport => ({ outcome: 'refused', why
 export const section = (fields: FieldSupportMap): FieldSupport => ({ ...honoured, fields })
 export const listOf = (items: FieldSupport): FieldSupport => ({ ...honoured, items })
 
-/** Gives the same support table entry to all fields in `names`, a whitespace-separated list. */
+/** Marks several fields as having the same level of operator support. The field names are separated by whitespace. */
 export function all(names: string, support: FieldSupport = honoured): FieldSupportMap {
   return Object.fromEntries(names.split(/\s+/).map((name) => [name, support]))
 }

@@ -52,7 +52,10 @@ function leaving({ nodeIds, spec }: PoolPlan, role: NodeRole, ids: readonly numb
   return ids.filter((id) => !spec.roles.includes(role) || !nodeIds.includes(id))
 }
 
-/** Returns the pool with the nodes `ids` kept in the given role, even if its spec removes them. */
+/**
+ * Returns a copy of the pool's plan in which the given nodes keep the given role, even if the pool's spec removes
+ * them.
+ */
 function keeping(pool: PoolPlan, role: NodeRole, ids: readonly number[]): PoolPlan {
   if (leaving(pool, role, ids).length === 0) return pool
   const nodeIds = [...new Set([...pool.nodeIds, ...ids])].sort((one, other) => one - other)
@@ -61,8 +64,8 @@ function keeping(pool: PoolPlan, role: NodeRole, ids: readonly number[]): PoolPl
 }
 
 /**
- * Removes from a pool's plan the controllers that are not in `controllerIds`, so that none is added yet.
- * `brokerIds` are the pool's current brokers.
+ * Limits a pool's plan to the given controllers, so that no controller is added yet. If one of the pool's current
+ * brokers would become a controller, the pool keeps only the broker role instead.
  */
 function withOnly(
   pool: PoolPlan,

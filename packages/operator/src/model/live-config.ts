@@ -34,7 +34,7 @@ export function keysWithoutRestart(spec: KafkaClusterSpec, node: NodePlan): Read
 }
 
 /**
- * Returns the effective value of `key` if it is not in a node's file: its default, or a synonym in coarser units
+ * Returns the value that a config has if it is not in a node's file: its default, or a synonym in coarser units
  * such as `log.retention.hours`.
  */
 export function valueWithout(key: string, spec: KafkaClusterSpec): string | undefined {

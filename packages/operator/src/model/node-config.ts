@@ -23,9 +23,9 @@ const VOTERS = 'controller.quorum.voters'
 export const LOST_LOG_DIRS = 'samsa.lost.log.dirs'
 
 /**
- * Builds each node's ConfigMap, which is named after its pod and read by `samsa operator start-node`. Nodes in
- * `givingUp` are configured to discard their lost log directories at their next start; this setting alone does not
- * trigger a restart.
+ * Builds each node's ConfigMap, which is named after its pod and read by `samsa operator start-node`. The nodes
+ * with the given IDs are configured to discard their lost log directories at their next start. That setting alone
+ * does not trigger a restart.
  */
 export function nodeConfigMapsOf(
   plan: ClusterPlan,

@@ -3,7 +3,7 @@ import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { Warn } from './plan.ts'
 import type { WantedPool } from './wanted-pools.ts'
 
-/** An inclusive range of node IDs. `from` may be greater than `to`. */
+/** An inclusive range of node IDs, in ascending or descending order. */
 type Range = readonly [from: number, to: number]
 
 /** Maximum replicas per pool: a StrimziPodSet contains all its pods and must fit in one Kubernetes object. */
@@ -12,7 +12,8 @@ const NODE_ID_MAX = 2 ** 31 - 1
 
 /**
  * Adjusts a pool's node IDs to `spec.replicas` and returns them in ascending order. Adds the lowest free IDs or
- * removes the highest, unless the pool's annotations specify others. New IDs are also added to `taken`.
+ * removes the highest, unless the pool's annotations specify others. New IDs are also added to the set of IDs in
+ * use.
  */
 export function scaledNodeIds(
   pool: WantedPool,

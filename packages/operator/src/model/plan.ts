@@ -31,7 +31,7 @@ export interface ClusterInput {
   readonly occupiedStorage?: ReadonlyMap<string, string>
   /** Controllers that must be kept regardless of their pool's spec, because they may still be voters. */
   readonly heldVoters?: ReadonlySet<number>
-  /** True if no controller may be added, because the quorum is or may be static. */
+  /** True if the KRaft quorum is or may be static, in which case no controller may be added. */
   readonly isQuorumFixed?: boolean
   readonly settings: ModelSettings
 }
@@ -58,7 +58,10 @@ export interface PoolPlan {
   readonly name: string
   /** The pool's resource; undefined for a pool that the operator generated. */
   readonly resource: KafkaNodePool | undefined
-  /** The effective spec: with defaults from the Kafka, and without rejected changes. */
+  /**
+   * The node pool's effective spec. It includes defaults from the `Kafka` resource and leaves out changes that the
+   * operator rejected.
+   */
   readonly spec: NodePoolSpec
   readonly nodeIds: readonly number[]
 }

@@ -56,9 +56,9 @@ export function rememberedPools(
 }
 
 /**
- * Returns the pod names of the KRaft controllers; empty for a new cluster. Every StrimziPodSet lists all
- * controllers in an annotation, because other sets may not exist yet. For a set's own pods, its spec overrides
- * these lists.
+ * Returns the pod names of the KRaft controllers; empty for a new cluster. Each StrimziPodSet lists all of the
+ * cluster's controllers in an annotation, because the other StrimziPodSets may not exist yet. If a pod's own
+ * StrimziPodSet exists, its spec decides instead of those annotations.
  */
 export function rememberedVoters(
   podSets: readonly StrimziPodSet[],

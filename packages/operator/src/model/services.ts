@@ -54,7 +54,7 @@ function brokersService(plan: ClusterPlan, listeners: readonly KafkaListener[]):
     spec: {
       type: 'ClusterIP',
       clusterIP: 'None',
-      // Nodes must be able to resolve each other before they become ready.
+      // Kafka nodes must be able to resolve each other's DNS names before their pods are ready.
       publishNotReadyAddresses: true,
       selector: selectorLabels(plan, 'kafka'),
       ports: [controlPlanePort, replicationPort, ...listeners.map(listenerPort)].map(servicePort),

@@ -15,7 +15,7 @@ const LEVELS: readonly string[] =
 
 const OLDEST_FEATURE_LEVEL = 17
 
-/** Returns the feature level of a version returned by `planMetadataVersion`. */
+/** Converts a validated `metadata.version` name, such as `4.3-IV0`, to its feature level. */
 export function featureLevelOf(metadataVersion: string): number {
   return OLDEST_FEATURE_LEVEL + LEVELS.indexOf(metadataVersion)
 }

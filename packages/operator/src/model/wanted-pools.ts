@@ -9,8 +9,8 @@ export type WantedPool = Omit<PoolPlan, 'nodeIds'>
 const REPLICAS_DEFAULT = 3
 
 /**
- * Returns the declared pools. If a `Kafka` that predates node pools has no controllers, adds an implicit pool.
- * `running`: the names of the pools that have a StrimziPodSet.
+ * Returns the declared node pools. If a `Kafka` that predates node pools has no controllers, adds an implicit pool.
+ * The caller passes the names of the pools that already have a StrimziPodSet.
  */
 export function wantedPools(
   { kafka, pools }: ClusterInput,

@@ -138,7 +138,8 @@ export class HttpKubeApi implements KubeApi {
     try {
       return await this.#write('set the status of', call)
     } catch (error) {
-      // A failed JSON patch `test` and a schema violation both return 422, so check the UID to distinguish them.
+      // The API server returns 422 both for a failed UID precondition (a JSON patch `test`) and for a schema
+      // violation. Read the object's UID to distinguish them.
       if (!hasStatus(error, httpStatus.invalid)) throw error
       if ((await this.get(kind, metadata))?.metadata.uid === metadata.uid) throw error
       throw new KubeError(httpStatus.notFound, `${subjectOf(call)} was deleted concurrently.`)

@@ -12,8 +12,8 @@ export interface KubeStatus {
 }
 
 /**
- * Parses a response body. Throws `KubeError` with the server's message for an error status. `what` describes the
- * request, such as `list pods`.
+ * Parses a response body. For an error status, throws `KubeError` with the server's message and the request's
+ * description, such as `list pods`.
  */
 export function bodyOf(response: KubeResponse, what: string): unknown {
   ensureSuccess(response, what)

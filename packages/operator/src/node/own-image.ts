@@ -6,8 +6,8 @@ import { SettingsError } from '../runtime/settings-error.ts'
 const REMEDY = "Set Samsa's image with SAMSA_IMAGE or --image."
 
 /**
- * Returns the image of the operator's own container. `name` is undefined outside a pod. Rejects with
- * `SettingsError`.
+ * Returns the image of the operator's own container, given the name of its pod. Rejects with `SettingsError` if it
+ * cannot be determined, as when the operator runs outside a pod.
  */
 export async function ownImage(api: KubeApi, name: ObjectName | undefined): Promise<string> {
   if (name === undefined)
@@ -23,7 +23,10 @@ export async function ownImage(api: KubeApi, name: ObjectName | undefined): Prom
   return own.image
 }
 
-/** Identifies the operator's container by its variables, because a service mesh may inject its own container first. */
+/**
+ * Identifies the operator's container by its `STRIMZI_` environment variables. Its position is not reliable,
+ * because a service mesh may inject its own container first.
+ */
 function isOperator(container: Container): boolean {
   const variables = (container['env'] ?? []) as readonly { readonly name: string }[]
   return variables.some(({ name }) => name.startsWith('STRIMZI_'))

@@ -43,8 +43,8 @@ export class ProxyAgent extends Agent {
     const socket = dial(this.#proxy, options)
     const abort = (): void => void socket.destroy(new Error('aborted'))
     options.tunnelSignal?.addEventListener('abort', abort)
-    // The handshake reports errors only while it awaits a read. An error between two reads must not crash the
-    // process.
+    // The proxy handshake listens for socket errors only while it awaits a read. Ignore errors between reads, which
+    // would otherwise crash the process.
     socket.on('error', () => {})
     const target = { host: options.host ?? '', port: Number(options.port) }
     const handshake = this.#proxy.protocol.startsWith('socks') ? openSocksTunnel : openHttpTunnel
@@ -63,7 +63,7 @@ function dial(proxy: URL, { ca, rejectUnauthorized }: RequestOptions): Socket {
   const host = proxy.hostname.replace(/^\[|\]$/g, '')
   const port = Number(proxy.port || proxyPorts[proxy.protocol])
   if (proxy.protocol !== 'https:') return connect({ host, port })
-  // kubectl verifies a proxy with the cluster's CA.
+  // Also trust the cluster's CA when verifying the proxy's certificate, as kubectl does.
   const trusted = ca === undefined ? {} : { ca: [ca, ...rootCertificates].flat() }
   const name = isIP(host) === 0 ? { servername: host } : {}
   return connectTls({ host, port, rejectUnauthorized, ...trusted, ...name })

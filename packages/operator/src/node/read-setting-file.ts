@@ -1,7 +1,10 @@
 import { readFile } from 'node:fs/promises'
 import { SettingsError } from '../runtime/settings-error.ts'
 
-/** Reads a file that a setting refers to. Rejects with a `SettingsError` that describes the file as `what`. */
+/**
+ * Reads a file that a setting refers to. Rejects with a `SettingsError` that includes the given description of the
+ * file.
+ */
 export async function readSettingFile(path: string, what: string): Promise<string> {
   try {
     return await readFile(path, 'utf8')

@@ -10,10 +10,10 @@ const METADATA_LOG = '__cluster_metadata-0'
 const IN_TRANSIT = 'metadata-in-transit'
 
 /**
- * Moves the metadata log from another of `logDirs` to `target`, and returns its previous directory. A complete log
- * exists in one of the two at all times, because a voter that lost it could help elect a leader that lacks
- * committed records. If a crash leaves it in both, the copies are identical, since the node never starts before the
- * old one is deleted.
+ * Moves the metadata log to the target directory from another log directory, and returns its previous directory. A
+ * complete log exists in one of the two at all times, because a voter that lost it could help elect a leader that
+ * lacks committed records. If a crash leaves it in both, the copies are identical, since the node never starts
+ * before the old one is deleted.
  */
 export async function moveMetadataLog(
   logDirs: readonly string[],

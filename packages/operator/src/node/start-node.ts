@@ -46,7 +46,8 @@ export async function prepareVolumes(volumes: NodeVolumes, logger: Logger): Prom
     await writeFile(join(volume, MARKER), text, { flush: true })
     await sync(volume)
   }
-  // Pods start only after their volumes are mounted, so an empty volume is always a new disk.
+  // Format every empty volume. It cannot be just an unmounted disk, because a pod starts only after its volumes are
+  // mounted.
   for (const directory of logDirs) if (!isFormatted(directory)) await format(directory)
   const from = await moveMetadataLog(logDirs, metadataLogDir)
   if (from !== undefined) logger.log('info', 'moved the metadata log', { from, to: metadataLogDir })

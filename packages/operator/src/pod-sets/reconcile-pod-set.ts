@@ -62,7 +62,7 @@ async function reconcilePod(
   if (live.metadata.deletionTimestamp !== undefined) return undefined
   const phase = live.status?.phase
   if (listed === undefined || phase === 'Failed' || phase === 'Succeeded') {
-    // The deletion triggers another reconciliation, which recreates the pod if it is still listed.
+    // Deleting the pod triggers another reconciliation, which recreates it if the StrimziPodSet still lists it.
     await api.delete(podKind, live.metadata)
     return undefined
   }

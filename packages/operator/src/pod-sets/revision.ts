@@ -1,7 +1,7 @@
 import type { Pod } from '../kube/objects.ts'
 import { annotation } from '../resources/labels.ts'
 
-/** Whether the `live` pod was created from the StrimziPodSet's current definition. */
+/** Whether an existing pod was created from the StrimziPodSet's current definition. */
 export function isPodCurrent(live: Pod, listed: Pod): boolean {
   return revisionOf(live) === revisionOf(listed)
 }

@@ -14,8 +14,8 @@ export function configText(value: unknown): string | undefined {
 }
 
 /**
- * Formats a number. JSON parsing rounds Java's `Long.MAX_VALUE`, often used for "never", out of range, so it is
- * restored here.
+ * Formats a number as a config value. Java's `Long.MAX_VALUE` is often used for "never", but JSON parsing rounds it
+ * up beyond the range of a long, so its exact digits are restored here.
  */
 function numberText(value: number): string {
   if (value === LONG_BOUND) return '9223372036854775807'

@@ -62,8 +62,8 @@ export const annotation = {
   /** Annotation that the user sets on a pod, to restart it and discard its lost log directories. */
   giveUpLostVolumes: 'samsa/give-up-lost-volumes',
   /**
-   * Annotation on a node's ConfigMap: its `server.config` discards lost log directories. Removed once the new pod
-   * is ready.
+   * Annotation on a node's ConfigMap. It marks that the node's `server.config` is set to discard lost log
+   * directories, and is removed once the new pod is ready.
    */
   givingUp: 'samsa/giving-up-lost-volumes',
   /** Annotation with the digest of the object as the operator last applied it. */

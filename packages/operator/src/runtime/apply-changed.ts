@@ -6,8 +6,9 @@ import { annotation } from '../resources/labels.ts'
 import { digestOf } from './digest.ts'
 
 /**
- * Applies `desired` unless `live` already matches it, so that an idle reconciliation writes nothing. A digest
- * annotation detects fields removed from `desired`; a field comparison detects changes by other writers.
+ * Applies an object unless the live object already matches it, so that an idle reconciliation writes nothing. A
+ * digest annotation detects fields that are no longer desired, and a field comparison detects changes by other
+ * writers.
  */
 export async function applyChanged<Of extends KubeObject>(
   api: KubeApi,
@@ -27,8 +28,8 @@ export async function applyChanged<Of extends KubeObject>(
 const quantityFields: readonly string[] = ['requests', 'limits', 'sizeLimit']
 
 /**
- * Whether `live` contains everything in `wanted`. Allows for the API server adding defaults, omitting empty, zero
- * or false values, and normalizing quantities.
+ * Whether the live object has every desired value. The comparison allows for the API server adding defaults,
+ * normalizing quantities, and omitting empty, zero or false values.
  */
 function isWithin(wanted: unknown, live: unknown, isQuantity = false): boolean {
   if (wanted === undefined || wanted === null) return true

@@ -1,7 +1,7 @@
 /** Maximum concurrent Kubernetes calls in one batch. */
 const AT_ONCE_MAX = 8
 
-/** Runs `act` for each item with limited concurrency. `act` must catch its own errors. */
+/** Runs a callback for each item with limited concurrency. The callback must catch its own errors. */
 export async function forEachLimited<Item>(
   items: readonly Item[],
   act: (item: Item) => Promise<void>,

@@ -18,7 +18,10 @@ export interface InformerOptions<Of extends KubeObject, Kept extends KubeObject>
   readonly scope: ListScope
   /** Strips a watched object down to the fields that are kept in the cache. */
   readonly keep: (object: Of) => Kept
-  /** Called after the cache is updated. `previous` is undefined for a new object, and `current` for a deleted one. */
+  /**
+   * Called with an object's previous and current state after the cache is updated. The previous state is undefined
+   * for a new object, and the current state for a deleted one.
+   */
   readonly onChange: (current: Kept | undefined, previous: Kept | undefined) => void
   /**
    * Receives an object's last state when a DELETED watch event arrives, after `onChange`. Not called for an object

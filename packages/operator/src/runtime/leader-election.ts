@@ -30,7 +30,10 @@ export class LeaderElection {
   #holder: string | undefined
   #attempt: Promise<void>
   #startedAttempts = 0
-  /** Sequence number of the latest attempt to acquire or renew the Lease that found out who holds it. */
+  /**
+   * Attempts to acquire or renew the Lease are numbered. This is the number of the latest attempt that learned who
+   * holds the Lease.
+   */
   #latestResolvedAttempt = 0
   #retry: Timer | undefined
   #deadline: Timer | undefined
@@ -74,7 +77,8 @@ export class LeaderElection {
     // response arrives.
     const untilMs = clock.monotonicMs() + renewMsMax
     const attempt = ++this.#startedAttempts
-    // Schedule the next attempt to claim the Lease without cancelling this one, which may still succeed first.
+    // Schedule the next attempt to claim the Lease now, in case this one hangs. This attempt is not cancelled,
+    // because it may still succeed first.
     this.#retryAfter(Math.max(retryMs, Math.floor(renewMsMax / ATTEMPTS_PER_RENEWAL)))
     const holder = await this.#claim.claim().catch((error: unknown) => {
       if (!hasStatus(error, httpStatus.conflict)) this.#warn('acquire or renew', error)

@@ -26,7 +26,7 @@ export async function measured<Result>(
   }
 }
 
-/** Registers the `strimzi_resources` gauge. `count` is called on each scrape. */
+/** Registers the `strimzi_resources` gauge, whose value is read from the callback on each scrape. */
 export function countResources(
   { metrics }: OperatorContext,
   kind: string,

@@ -74,8 +74,8 @@ export function claimsOn(
 }
 
 /**
- * Whether deleting a KafkaTopic also deletes its topic. If another KafkaTopic refers to the same topic, it inherits
- * the topic and its records instead.
+ * Whether deleting a KafkaTopic also deletes its topic in Kafka. The topic is kept if another KafkaTopic refers to
+ * it.
  */
 export function takesTopic(deleted: KafkaTopic, others: readonly KafkaTopic[]): boolean {
   const isWanted = others.some((one) => isManaged(one) && !isDeleted(one))

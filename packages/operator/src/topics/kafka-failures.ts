@@ -28,7 +28,7 @@ export function resultOfError(error: ClientError): TopicResult {
     problems: [{ reason: 'KafkaError', message }],
     shouldRetry,
   })
-  // The operator is stopping, which is not a Kafka problem.
+  // The Kafka client was closed because the operator is stopping, so do not report a Kafka problem.
   if (error.code === 'CLIENT_CLOSED') return { problems: [], shouldRetry: true }
   if (!(error instanceof RejectedError)) return failed(KAFKA_UNREACHABLE, true)
   const { errorName, reason } = error

@@ -36,8 +36,8 @@ export async function reconcileTopics(
 ): Promise<BatchResult> {
   const { context, resources, usesFinalizers, alterableConfigs } = work
   const writes = new TopicWrites(context, (resource) => resources.written(resource))
-  // Collect the topics that await deletion in the same synchronous step that reads their KafkaTopics. If a
-  // KafkaTopic is recreated later, the old topic is then deleted before that resource is reconciled, never after.
+  // Read the pending topic deletions and the current KafkaTopics without an `await` in between. If a KafkaTopic is
+  // recreated, this ensures that its old topic is deleted before the new resource is reconciled, never after.
   const abandoned = topics.filter((topic) => work.abandoned.delete(topic))
   const claims = topics.flatMap((topic) =>
     claimsOn(topic, resources.claiming(topic), usesFinalizers),

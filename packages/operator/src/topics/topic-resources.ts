@@ -20,8 +20,8 @@ export class TopicResources {
   #count = 0
 
   /**
-   * `wake` is called with the topic name when a change needs reconciliation. The operator's own writes do not
-   * trigger it.
+   * The callback gets a topic's name when one of its KafkaTopics changes and needs reconciliation. The operator's
+   * own writes do not trigger it.
    */
   constructor(selector: string, usesFinalizers: boolean, wake: (topic: string) => void) {
     this.#selector = selector
@@ -56,8 +56,8 @@ export class TopicResources {
   }
 
   /**
-   * Updates the index from a watch event. `before` is the KafkaTopic in the previous event. Resource versions go
-   * backwards only if the API server was restored from a backup.
+   * Updates the KafkaTopic index from a watch event. If the resource version is lower than in the previous event,
+   * the API server was restored from a backup, so the indexed entry is replaced even though it looks newer.
    */
   watched(current: KafkaTopic, before: KafkaTopic | undefined): void {
     if (before !== undefined && isOlder(current, before)) this.remove(current.metadata.name)

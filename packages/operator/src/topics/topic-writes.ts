@@ -20,7 +20,7 @@ export class TopicWrites {
     this.#onWritten = onWritten
   }
 
-  /** Runs `write` for each KafkaTopic, skipping those whose topic already had a failed write. */
+  /** Runs a Kubernetes API write for each KafkaTopic, skipping those whose topic already had a failed write. */
   async forEach(
     claims: readonly TopicClaim[],
     write: (claim: TopicClaim) => Promise<void>,

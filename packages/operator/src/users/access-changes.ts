@@ -3,7 +3,7 @@ import type { Acl, QuotaChange } from '@samsa/client'
 import { canonicalJson } from '../runtime/digest.ts'
 import type { Access } from './access.ts'
 
-/** The ACLs, quotas and credentials that Kafka has for `name` and `CN=name`. */
+/** The ACLs, quotas and credentials that Kafka has for one KafkaUser's name, with or without the `CN=` prefix. */
 export interface LiveAccess {
   readonly acls: Acl[]
   /** Quotas by username. */
@@ -23,7 +23,10 @@ export function nothingLive(): LiveAccess {
   return { acls: [], quotas: new Map(), credentials: [] }
 }
 
-/** Computes the changes for one user. `knownPassword`: the password that its current credential is known to match. */
+/**
+ * Computes the changes to one user's ACLs, quotas and SCRAM credential. The credential is left alone only if it is
+ * known to match the desired password.
+ */
 export function changesOf(
   wanted: Access,
   live: LiveAccess,

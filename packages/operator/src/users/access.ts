@@ -4,9 +4,12 @@ import { quotaKeys } from '../resources/quota-keys.ts'
 import type { AclRule, KafkaUser } from '../resources/user.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 
-/** The desired ACLs, quotas and password of one user, who authenticates as `name` or `CN=name`. */
+/**
+ * The desired ACLs, quotas and password of one KafkaUser. Its Kafka username is the resource's name, prefixed with
+ * `CN=` for TLS.
+ */
 export interface Access {
-  /** The Kafka username that the ACLs and quotas apply to: `name` or `CN=name`. */
+  /** The Kafka username that the ACLs and quotas apply to: the KafkaUser's name, prefixed with `CN=` for TLS. */
   readonly username: string
   readonly acls: readonly Acl[]
   /** Quotas by Kafka quota key. */

@@ -96,8 +96,8 @@ async function converge(
 }
 
 /**
- * Given user names that have no KafkaUser, returns those that have ACLs, quotas or credentials in Kafka and are not
- * exempt from removal.
+ * Selects the Kafka users to clean up, among names that have no KafkaUser resource. A user is selected if it has
+ * ACLs, quotas or credentials in Kafka and is not exempt from removal.
  */
 export function removable(
   { ignoredUsers, ownUser }: UserOperatorSettings,

@@ -126,7 +126,7 @@ class Cluster {
 
   /**
    * Reconciles until nothing changes, checking throughout that the nodes and the operator trust each other's
-   * certificates. With `isKilled`, each reconciliation stops after its first write.
+   * certificates. Optionally simulates an operator crash after the first write of each reconciliation.
    */
   async settle({ isKilled = false } = {}): Promise<void> {
     const { api } = this.context

@@ -75,7 +75,7 @@ export class Story extends ClusterWorld {
     return this.status()?.conditions?.find(({ type }) => type !== 'Warning')
   }
 
-  /** Returns all API writes made while `act` runs. */
+  /** Runs an action and returns the Kubernetes API writes made in the meantime. */
   async writesOf(act: () => Promise<void>): Promise<string[]> {
     const before = this.api.writes.length
     await act()

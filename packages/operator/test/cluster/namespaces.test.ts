@@ -7,7 +7,7 @@ import { startPodSetController } from '../../src/pod-sets/pod-set-controller.ts'
 import { interceptedApi } from '../support/intercepted-api.ts'
 import { kafka, namespace, pool, Story } from './fixture.ts'
 
-/** Wraps the API so that list calls in namespace `b` fail with `status`. */
+/** Wraps the Kubernetes API so that list calls in namespace `b` fail with the given HTTP status. */
 function failingInB(api: KubeApi, status: number): KubeApi {
   return {
     ...interceptedApi(api, () => {}),

@@ -176,8 +176,8 @@ function hasEffect(field: Field): boolean {
   const given = path.reduce((tree, step) => (tree as Record<string, unknown>)?.[step], specs)
   const made = new Set<string | undefined>([undefined])
   const samples = SAMPLES[path.at(-1)!] ?? samplesOf(schema!)
-  // The test compares each sample value with omitting the field. A list item cannot be omitted without leaving a
-  // hole, so compare with a placeholder item instead.
+  // The test checks that setting a field renders different objects than omitting it. Omitting a list item would
+  // leave a hole, so use a placeholder item as the baseline.
   const first = given ?? (path.at(-1) === 0 ? { name: 'other' } : undefined)
   return [first, ...samples].some(
     (value) => made.add(madeOf(withValue(specs, path, value))).size > 2,

@@ -17,7 +17,7 @@ const SOCKS_LOGIN = ['\x05\x02', '\x01\x00', '\x05\x00\x00\x01\x7f\x00\x00\x01\x
 
 /**
  * Starts a test API server behind a proxy on loopback. The proxy responds to each handshake message with the next
- * of `replies`, and then forwards traffic to that server only. An empty reply closes the connection; undefined
+ * scripted reply, and then forwards traffic to that server only. An empty reply closes the connection; undefined
  * leaves it hanging.
  */
 async function behindProxy(

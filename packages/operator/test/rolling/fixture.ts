@@ -4,7 +4,7 @@ import { cluster, type Story } from '../cluster/fixture.ts'
 
 const ROUNDS_MAX = 60
 
-/** Returns the pods that are deleted while `act` runs, in order. */
+/** Runs an action and returns the names of the pods that it caused to be deleted, in order. */
 export async function restartsOf(story: Story, act: () => Promise<void>): Promise<string[]> {
   const writes = await story.writesOf(act)
   return writes.flatMap((write) => /^delete Pod kafka\/(.*)/.exec(write)?.[1] ?? [])
@@ -19,7 +19,10 @@ export function warningOf(story: Story, reason: string): Condition['message'] {
   return story.status()?.conditions?.find((condition) => condition.reason === reason)?.message
 }
 
-/** Advances time until `holds` is true, for changes that cause no write to the API server. */
+/**
+ * Advances the test clock until the predicate is true. Use this to wait for changes that cause no write to the API
+ * server.
+ */
 export async function until(story: Story, holds: () => boolean): Promise<void> {
   for (let rounds = 0; !holds(); rounds++) {
     if (rounds === ROUNDS_MAX)

@@ -14,7 +14,7 @@ const broker: Traits = { isController: false }
 const controller: Traits = { isBroker: false }
 const silence = failure({ message: 'No response.' })
 
-/** Builds nodes that are ready, need a restart and have both roles, unless `traits` override that. */
+/** Builds test nodes. By default, each is ready, needs a restart and is both broker and controller. */
 function nodesOf(...traits: readonly Traits[]): RollNode[] {
   const usual = { isBroker: true, isController: true, state: 'ready', since: '0' } as const
   return traits.map((own, id) => ({

@@ -8,8 +8,8 @@ import { cluster, kafka, pool, Story } from '../cluster/fixture.ts'
 import { changeSpec, restartsOf, until, warningOf } from './fixture.ts'
 
 /**
- * In these cases, a node ID may have a suffix: `1-` is lagging; `1+` has a new directory ID and has just fetched.
- * Node 0 is the KRaft leader.
+ * Notation for these test cases: `1-` means that node 1 is lagging, and `1+` that it has a new directory ID and has
+ * just fetched. Node 0 is the KRaft leader.
  */
 test.for<[string, string, string, number[], string | RegExp]>([
   ['a controller that has caught up is added', '0', '1- 2', [0, 1, 2], 'add 2'],

@@ -5,8 +5,8 @@ import { applyChanged } from '../../src/runtime/apply-changed.ts'
 import { MemoryApi } from '../support/index.ts'
 
 /**
- * Whether applying the spec `wanted` causes an API write, if the object was created with the spec `before` and now
- * has the spec `live`.
+ * Whether applying an object causes an API write. The arguments are the spec that the object was created with, its
+ * live spec, and its desired spec.
  */
 async function isWritten(before: object, live: object, wanted: object): Promise<boolean> {
   const api = new MemoryApi(new ManualClock())

@@ -16,9 +16,10 @@ export type KillPolicy = (call: Call) => boolean
 export const neverDies: KillPolicy = () => false
 
 /**
- * A kill policy that kills the operator once before each distinct API call. Each repetition of a write counts as a
- * new call. With `'once'`, a repeated read does not, since a kill before a read leaves the same state as the last
- * write. With `'after each write'`, reads count as new again after every write.
+ * Creates a test policy that kills the operator once before each API call, and lets the retry through. A write that
+ * is repeated later triggers another kill. A repeated read does so only in the mode `'after each write'`, and only
+ * if there was a write in between. The mode `'once'` skips those kills, because they leave the same state as the
+ * last write did.
  */
 export function diesBeforeEveryCall(reads: 'once' | 'after each write'): KillPolicy {
   const writesDue = new Set<string>()

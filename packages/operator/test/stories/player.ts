@@ -20,7 +20,7 @@ export class Player {
     this.stage = stage
   }
 
-  /** Runs the test scenarios that `story` depends on, unless they have already run, so that a test can run alone. */
+  /** Runs a test scenario's prerequisite scenarios, unless they have already run, so that a test can run alone. */
   async prepare({ after }: Story): Promise<void> {
     if (after === undefined || this.#played.has(after)) return
     await this.prepare(after)
@@ -39,8 +39,8 @@ export class Player {
 }
 
 /**
- * Waits until the cluster is ready and `holds` is true. On timeout, the error includes the conditions of the
- * `Kafka`.
+ * Waits until the cluster is ready and the given predicate is true. On timeout, the error includes the status
+ * conditions of the `Kafka`.
  */
 export async function awaitOrder(
   stage: Stage,
@@ -55,7 +55,7 @@ export async function awaitOrder(
   }
 }
 
-/** Counts how often each pod was replaced while `act` ran. */
+/** Runs an action and counts how often each pod was replaced in the meantime. */
 export async function restartsDuring(
   { api, namespace }: Stage,
   act: () => Promise<unknown>,

@@ -18,7 +18,7 @@ export interface Stage {
   /** The test's own API client. Unlike the operator's, its calls are not counted or interrupted. */
   readonly api: KubeApi
   readonly namespace: string
-  /** Resolves when `holds` is true and the operator is idle. */
+  /** Resolves when the predicate is true and the operator is idle. */
   readonly until: (what: string, holds: () => Promise<boolean>) => Promise<void>
   /** Returns the value of a config key on each of these brokers. */
   valuesOf(brokers: readonly Pod[], key: string, kind: ConfigKind): Promise<(string | undefined)[]>

@@ -11,7 +11,7 @@ export interface Story {
   readonly name: string
   /** The test scenario that must run before this one. */
   readonly after?: Story
-  /** The expected restart count for each of the first three nodes. */
+  /** How many times the test scenario is expected to restart each of the first three Kafka nodes. */
   readonly restarts: number
   /** Expected restart counts of other nodes, by pod name. */
   readonly otherRestarts?: Readonly<Record<string, number>>

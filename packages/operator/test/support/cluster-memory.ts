@@ -52,8 +52,8 @@ export class ClusterMemory {
   /** Nodes whose copy of the metadata is stale. They report all replicas as in sync. */
   readonly lagging: Set<number> = new Set()
   /**
-   * Simulated brokers that lead only the partitions that no other replica can lead, until the next preferred leader
-   * election.
+   * Simulated brokers that have lost their partition leaderships. Until the next preferred leader election, they
+   * lead a partition only if no other replica can.
    */
   readonly displaced: Set<number> = new Set()
   /** The cluster-wide dynamic broker configs. */

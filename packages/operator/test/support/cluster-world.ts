@@ -27,7 +27,7 @@ export class ClusterWorld {
   readonly kafka: SimulatedKafka = new SimulatedKafka(this.api, this.clock)
   #controllers: readonly ResourceController[] = []
 
-  /** Starts the operator. A test can pass a wrapped `api` to make calls fail. */
+  /** Starts the operator. A test can pass a wrapped Kubernetes API to make calls fail. */
   startOperator(options: Partial<ClusterOperatorOptions> = {}, api: KubeApi = this.api): void {
     const context = { ...this.context, api: this.kafka.guarded(api) }
     const all: ClusterOperatorOptions = {

@@ -20,7 +20,7 @@ const manifests = fileURLToPath(new URL('../model/manifests/', import.meta.url))
 
 export const outcomesPath: string = join(manifests, 'outcomes.txt')
 
-/** Loads Strimzi's example manifests from `reference`, the directory named by SAMSA_REFERENCE. */
+/** Loads Strimzi's example manifests from the directory named by SAMSA_REFERENCE. */
 export function strimziExamples(reference: string): Example[] {
   return RELEASES.flatMap((release) => {
     const folder = join(reference, 'strimzi', release, 'examples')
@@ -54,7 +54,10 @@ export function madeOutcome(warnings: readonly { readonly reason?: string | unde
   return reasons.length === 0 ? 'made' : `made: ${reasons.join(' ')}`
 }
 
-/** Formats the outcome of a rejected cluster, with the message up to its first comma. */
+/**
+ * Formats the outcome for a `Kafka` resource that the operator rejected. The error message is cut off at its first
+ * comma.
+ */
 export function refusedOutcome(reason: string, message: string): string {
   return `refused: ${reason}: ${message.split(', ')[0]}`
 }

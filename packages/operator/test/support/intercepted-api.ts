@@ -2,8 +2,8 @@ import type { KubeApi } from '../../src/kube/api.ts'
 import type { Kind } from '../../src/kube/kinds.ts'
 
 /**
- * Calls `before` for each request except watches, with a description such as `apply Service`. If it throws, the
- * request fails without reaching the server.
+ * Wraps the Kubernetes API so that a callback runs before each request other than a watch. The callback gets a
+ * description such as `apply Service`. If it throws, the request fails without reaching the server.
  */
 export function interceptedApi(api: KubeApi, before: (request: string) => void): KubeApi {
   const send = async <Answer>(verb: string, kind: Kind, call: () => Promise<Answer>) => {

@@ -46,8 +46,8 @@ export class MemoryApi implements KubeApi {
   }
 
   /**
-   * Ends all watches. If `forgets` is true, resuming a watch from an older resource version then fails with 410
-   * Gone.
+   * Ends all watches. Optionally drops the event history too, so that resuming a watch from an older resource
+   * version fails with 410 Gone.
    */
   endWatches({ forgets = false }: { readonly forgets?: boolean } = {}): void {
     if (forgets) [this.#history, this.#forgottenVersion] = [[], ++this.#version]
@@ -203,7 +203,10 @@ function merged(target: unknown, patch: unknown): unknown {
   return result
 }
 
-/** Returns `live` without the fields that are in `before` but not in `now`. */
+/**
+ * Removes the fields that the previous server-side apply set and the current one omits. Returns a copy of the live
+ * object.
+ */
 function without(live: Fields, before: unknown, now: unknown): Fields {
   if (!isFields(before)) return live
   const entries = Object.entries(live).flatMap(([key, value]): [string, unknown][] => {

@@ -137,7 +137,8 @@ export class SimulatedKafka {
       brokers.filter((broker) => broker.host === host && port === ports.replication),
     )
     const memory = this.memoryOf({ name, namespace })
-    // If all controllers have new volumes, the quorum restarts with the static voters from their config files.
+    // In this simulation, if all controllers have new volumes, the quorum restarts with the static voters from
+    // their config files.
     const isNew = ({ id, directoryId, isUp }: SimulatedNode): boolean =>
       isUp && memory.voters?.get(id) !== directoryId
     if (nodes.filter(({ isController }) => isController).every(isNew)) memory.voters = undefined

@@ -11,8 +11,8 @@ export class SimulatedNetwork {
   readonly withheld: Set<string> = new Set()
   readonly #api: KubeApi
   /**
-   * The number from which each Service's node port and address are derived, by Service UID, so that they stay the
-   * same.
+   * A number for each Service, by UID. Its simulated node port and address are derived from that number, so they
+   * never change.
    */
   readonly #numbers = new Map<string | undefined, number>()
 

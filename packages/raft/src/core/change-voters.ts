@@ -69,7 +69,10 @@ export function onAddRaftVoter(
   })
 }
 
-/** Handles the new voter's supported `kraft.version` range. `response` is undefined if the request failed. */
+/**
+ * Continues adding a voter once it has reported its supported `kraft.version` range. The response is undefined if
+ * the ApiVersions request failed.
+ */
 export function onApiVersionsResponse(
   context: StepContext,
   peerId: number,
@@ -218,7 +221,7 @@ function endChange(context: StepContext, result: ChangeResult): void {
 }
 
 /**
- * Advances the pending voter change once its VotersRecord is in the log at `offset`. The new voter set takes effect
+ * Advances the pending voter change once its VotersRecord is in the log. The new voter set takes effect
  * immediately.
  */
 export function onVotersAppended(context: StepContext, offset: Offset): void {
@@ -240,7 +243,8 @@ export function proceedWithChange(context: StepContext, { change }: Leader): voi
   if (change.deadlineMs > context.nowMs) return
   const message = 'The voter change was not committed in time. It may still be committed.'
   const late: ChangeResult = { error: 'REQUEST_TIMED_OUT', message }
-  // An appended voters record stays in the log and blocks further changes until it is committed.
+  // If the VotersRecord is already appended, the timeout only fails the request. The record stays in the log and
+  // blocks further voter changes until it is committed.
   if (change.stage === 'asked') endChange(context, late)
   else respondToChange(context, late)
 }

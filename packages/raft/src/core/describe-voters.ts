@@ -113,8 +113,8 @@ export function describeSelf(context: StepContext, role: Follower): boolean {
   const request = descriptionDue(context)
   if (request !== undefined) {
     const peer = leaderPeer(context)
-    // Only one request to the leader may be in flight, and that is almost always a fetch. The voter update is then
-    // sent after the fetch response arrives.
+    // Only one request to the leader may be in flight, and a fetch almost always is. In that case the voter update
+    // is sent after the fetch response arrives.
     if (peer === undefined || !trySend(context, peer, request)) return false
   }
   const updateDeadlineMs = nowMs + PERIOD_FETCH_TIMEOUTS * config.fetchTimeoutMs

@@ -8,7 +8,7 @@ import type { VoterSet } from './voter-set.ts'
 /** The election state that must survive a crash, stored in `quorum-state`. */
 export interface Election {
   readonly epoch: LeaderEpoch
-  /** −1 if the leader is unknown. */
+  /** The KRaft leader's node ID; −1 if it is unknown. */
   readonly leaderId: NodeId
   /** −1 if this replica has not voted in the epoch. */
   readonly votedId: NodeId
@@ -21,7 +21,7 @@ export interface Election {
  * with the `settled` event.
  */
 export type RaftEffect =
-  /** Writes the election state. All later effects wait until it is synced to disk. */
+  /** Writes the election state. All later Raft actions wait until it is synced to disk. */
   | { readonly kind: 'persist'; readonly election: Election }
   | {
       readonly kind: 'send'
@@ -30,7 +30,7 @@ export type RaftEffect =
       readonly request: RaftRequest
     }
   | { readonly kind: 'reply'; readonly to: InboundId; readonly response: RaftResponse }
-  /** Responds to a fetch with the log's records from `from` up to `upTo`. */
+  /** Responds to a Fetch request with the log's records in the given offset range. */
   | {
       readonly kind: 'replyRecords'
       readonly to: InboundId
@@ -47,8 +47,8 @@ export type RaftEffect =
       readonly bytesMax: number
     }
   /**
-   * Starts a leader epoch by appending a LeaderChange record. If `voters` is set, the batch also has the voter set
-   * and `kraft.version`.
+   * Starts a leader epoch by appending a LeaderChange record. If a voter set is given, the batch also records that
+   * set and `kraft.version`.
    */
   | {
       readonly kind: 'lead'

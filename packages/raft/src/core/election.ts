@@ -19,7 +19,8 @@ import { majorityOf, voterOf } from './voter-set.ts'
 export function requestVotes(context: StepContext, role: Candidate | Prospective): void {
   const { epoch, log } = context.state
   for (const { id, directoryId } of context.voters) {
-    // Skip this node's own id, which the voter set may list with an earlier directory.
+    // Do not request a vote from this node's own ID. The voter set may list it with an earlier directory ID, as if
+    // it were another replica.
     if (role.granted.includes(id) || id === context.config.self.id) continue
     if (role.name === 'candidate' && role.rejected.includes(id)) continue
     const peer = voterPeer(context, id)
@@ -111,8 +112,8 @@ function backoffMs(context: StepContext): number {
 export function abandonElection(context: StepContext): void {
   const { epoch, leaderEndpoints, leaderId, role } = context.state
   if (role.name === 'candidate') return toProspective(context)
-  // A voter goes back to following its known leader, which other voters may still reach. A removed voter searches
-  // for a new leader.
+  // After a failed pre-vote, a voter goes back to following its known leader, which the other voters may still be
+  // able to reach. A voter that was removed from the quorum searches for a new leader instead.
   const isLeaderKnown = leaderId !== NO_NODE_ID && leaderId !== context.config.self.id
   if (isLeaderKnown && leaderEndpoints.length > 0 && context.isVoter) {
     toFollower(context, epoch, leaderId, leaderEndpoints)

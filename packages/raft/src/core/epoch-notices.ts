@@ -78,8 +78,8 @@ function noticeError(
 }
 
 /**
- * Returns the delay before this replica starts an election. The first successor starts immediately, the delay
- * doubles for each later one, and unlisted replicas wait longest.
+ * Returns how long this replica waits to start an election after the leader resigns. The leader's first preferred
+ * successor starts immediately, the delay doubles for each later one, and all other replicas wait longest.
  */
 function successorDelayMs(context: StepContext, successors: readonly ReplicaKey[]): number {
   const { electionBackoffMsMax, self } = context.config

@@ -16,23 +16,24 @@ export type RaftEvent =
   /** Triggers a check of all deadlines, whether or not one has passed. */
   | { readonly kind: 'tick' }
   /**
-   * This process was stalled for at least `forMs`, so the lack of messages during that time does not mean that
-   * other replicas are down.
+   * Reports that this process was stalled for at least the given time. The lack of messages during a stall does not
+   * mean that other replicas are down.
    */
   | { readonly kind: 'stalled'; readonly forMs: number }
   | { readonly kind: 'request'; readonly from: InboundId; readonly request: RaftRequest }
   | { readonly kind: 'response'; readonly to: OutboundId; readonly response: RaftResponse }
   | { readonly kind: 'failed'; readonly to: OutboundId; readonly failure: SendFailure }
   /**
-   * The records that this replica appended as leader can now be read from its log, up to `endOffset`. If it has
-   * since stepped down, this event arrives before the `settled` event that completes the step-down.
+   * Reports that the records that this replica appended as leader can now be read from its log, up to the given
+   * offset. If the replica has since stepped down, this event arrives before the event that reports the step-down
+   * as complete.
    */
   | {
       readonly kind: 'written'
       readonly endOffset: Offset
       readonly voters: readonly VotersChange[]
     }
-  /** The leader's log is synced to disk up to `offset`. */
+  /** Reports that the leader's log is synced to disk up to the given offset. */
   | { readonly kind: 'flushed'; readonly offset: Offset }
   /** A change to the log has finished and is synced to disk. No other log change is in flight. */
   | {

@@ -130,7 +130,8 @@ function truncate(context: StepContext, end: OffsetAndEpoch): void {
   const truncated = truncatedLog(log, endOffset)
   // A truncation may remove no records at all, only an epoch that this replica started but never wrote to.
   const isTruncated = endOffset < log.endOffset || truncated.epochs.length < log.epochs.length
-  // Nothing to truncate. Back off, because an immediate retry would get the same response.
+  // The leader reported a divergence, but there is nothing to truncate. Back off, because an immediate retry would
+  // get the same response.
   if (!isTruncated) return backOff(context, leaderId)
   occupyLog(context)
   context.update({ log: truncated, voters: truncatedVoters(voters, endOffset) })
@@ -197,7 +198,8 @@ export function onFetchSnapshotResponse(
     position !== positionBytes ||
     bytes.length === 0
   ) {
-    // The leader has probably deleted this snapshot. Its next fetch response names a newer one.
+    // Abandon the snapshot download, because the leader has probably deleted that snapshot. Its next fetch response
+    // names a newer one.
     context.update({ role: { ...role, snapshot: null } })
     if (error === 'NONE') backOff(context, leaderId)
     return

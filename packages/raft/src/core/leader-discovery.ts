@@ -6,7 +6,10 @@ import { voterOf } from './voter-set.ts'
 
 /** A Raft epoch that a real quorum never reaches: that would take one election per second for 34 years. */
 const PLAUSIBLE_EPOCH_MAX = 2 ** 30
-/** How far another replica's epoch may be ahead of this one's, if it exceeds `PLAUSIBLE_EPOCH_MAX`. */
+/**
+ * Once another replica's epoch exceeds `PLAUSIBLE_EPOCH_MAX`, it is accepted only if it is at most this far ahead
+ * of the local epoch.
+ */
 const EPOCHS_AHEAD_MAX = 1000
 
 /**
@@ -32,9 +35,9 @@ export function handleLeaderInfo(context: StepContext, info: LeaderInfo): boolea
 }
 
 /**
- * Describes the conflict if a response shows that this replica's epoch has had two leaders. Only a response from
- * one of those two counts, and only for a replica without a live leader. That way the stale replica stops and the
- * running majority continues.
+ * Checks whether a response shows that two nodes have led this replica's epoch, and describes the conflict if so.
+ * The response must come from one of those two nodes, and this replica must have no live leader. These conditions
+ * ensure that only a stale replica stops, while the running majority continues.
  */
 export function conflictingLeader(
   { nowMs, state }: StepContext,
@@ -55,7 +58,10 @@ export function conflictingLeader(
   return `node ${leaderId} leads epoch ${epoch} of the metadata quorum, but this node recorded node ${known} as the leader of that epoch`
 }
 
-/** Follows the leader named in `info` if it is from a later epoch, or if no leader is known in the current one. */
+/**
+ * Follows the leader that another replica has named, if that leader is from a later epoch or no leader is known in
+ * the current one.
+ */
 export function updateLeader(context: StepContext, info: Omit<LeaderInfo, 'error'>): void {
   const { epoch, leaderId } = info
   const { state, config } = context

@@ -62,8 +62,9 @@ export function backOff(context: StepContext, peerId: NodeId, waitMsMin = 0): vo
 }
 
 /**
- * Abandons requests in flight, because their responses mean nothing in a new role. Also clears the backoff of
- * `newLeaderId`, which may stem from a vote that it just rejected.
+ * Abandons the requests in flight when this replica changes its Raft role, because their responses no longer
+ * matter. Also clears the retry backoff for the new leader, which may have started when that node rejected a vote
+ * request.
  */
 export function abandonRequests(
   links: readonly PeerLink[],

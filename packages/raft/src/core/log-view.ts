@@ -67,7 +67,7 @@ export function endOfEpoch(log: LogView, epoch: LeaderEpoch): OffsetAndEpoch {
 /** How a follower's fetch position relates to the leader's log. */
 export type FetchPositionResult =
   | { readonly kind: 'valid' }
-  /** The logs match at most up to `end`, so the follower must truncate. */
+  /** The follower's log diverges from the leader's at or before the given offset, so the follower must truncate it. */
   | { readonly kind: 'diverging'; readonly end: OffsetAndEpoch }
   /**
    * The leader no longer has the records that the follower needs, so the follower must load this snapshot
@@ -93,7 +93,10 @@ export function positionOf(log: LogView, from: OffsetAndEpoch): FetchPositionRes
   return { kind: 'diverging', end }
 }
 
-/** Returns the offset to which a follower truncates when the leader reports the diverging epoch `end`. */
+/**
+ * Returns the offset to which a follower truncates its log, given the diverging epoch and end offset that the
+ * leader reported.
+ */
 export function truncationOffset(log: LogView, end: OffsetAndEpoch): Offset {
   const own = endOfEpoch(log, end.epoch)
   const shared = own.epoch === end.epoch ? Math.min(own.offset, end.offset) : own.offset

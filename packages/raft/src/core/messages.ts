@@ -34,7 +34,10 @@ export interface VoteRequest {
   readonly voter: ReplicaKey | null
   /** End of the candidate's log. */
   readonly logEnd: OffsetAndEpoch
-  /** A pre-vote only checks whether the vote would be granted. `epoch` is then the candidate's current epoch. */
+  /**
+   * A pre-vote only checks whether the vote would be granted. It carries the candidate's current epoch, not the
+   * next one.
+   */
   readonly isPreVote: boolean
 }
 
@@ -127,7 +130,7 @@ export type RaftRequest =
 export interface LeaderInfo {
   readonly error: RaftError
   readonly epoch: LeaderEpoch
-  /** −1 if the leader is unknown. */
+  /** The KRaft leader's node ID; −1 if it is unknown. */
   readonly leaderId: NodeId
   readonly leaderEndpoints: readonly VoterEndpoint[]
 }
@@ -147,7 +150,7 @@ export interface EndQuorumEpochResponse extends LeaderInfo {
 
 export interface FetchResponse extends LeaderInfo {
   readonly api: 'Fetch'
-  /** −1 if the high watermark is unknown. */
+  /** The leader's high watermark; −1 if it is unknown. */
   readonly highWatermark: Offset
   readonly logStartOffset: Offset
   /** Set if the logs diverge: the highest position at which they may still match. The response then has no records. */

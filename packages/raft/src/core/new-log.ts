@@ -9,11 +9,12 @@ import { isOnlyVoter, isVoter } from './voter-set.ts'
 
 /**
  * A voter whose log started empty (first start, replaced disk, reformat) may have lost records that it once
- * acknowledged. Until it has caught up with a leader, it votes only after all other voters have reported their log
- * ends in the same epoch, and only for a candidate whose log is at least as up to date as all of theirs. That
- * candidate has every committed record that survives on any disk. The reports stay valid because they come in
- * pre-vote requests: a voter that requests pre-votes in an epoch no longer acknowledges records of earlier epochs,
- * and never leads that epoch.
+ * acknowledged. Until it has caught up with a leader, its vote is therefore restricted. All other voters must first
+ * report their log ends in the same epoch, and the candidate's log must be at least as up to date as each of those.
+ * Such a candidate has every committed record that survives on any disk.
+ *
+ * Voters report their log ends in pre-vote requests. A report stays valid, because a voter that requests pre-votes
+ * in an epoch no longer acknowledges records of earlier epochs, and never leads that epoch.
  */
 
 /** Whether nothing was ever written to the log. The snapshot written by formatting (offset 0) does not count. */
@@ -34,8 +35,8 @@ export function isKnownOnlyVoter(history: VoterHistory, self: ReplicaKey, isNew:
 }
 
 /**
- * Whether this replica may vote for a candidate, including itself, whose log ends at `end`. This restricts only a
- * replica that may have lost its log.
+ * Whether this replica may vote for a candidate, including itself, with the given log end. Always true unless this
+ * replica may have lost its log.
  */
 export function mayVoteForLog({ config, state }: StepContext, end: OffsetAndEpoch): boolean {
   const { newLog, voters } = state
@@ -63,7 +64,8 @@ export function recordLogEnd(
   const ends = [...reported.filter((one) => one.id !== id), { id, end }]
   context.update({
     newLog: { ...newLog, epoch, ends },
-    // Clear the voter's backoff. It is running and may be waiting for this replica's log end.
+    // The voter that sent this report is running, and may be waiting for this replica's log end, so clear the retry
+    // backoff for it.
     links: links.filter(({ peerId, requestId }) => peerId !== id || requestId !== 0),
   })
   if (unreportedVoters(config, context.state).length > 0) return false

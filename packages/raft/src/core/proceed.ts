@@ -64,8 +64,8 @@ function proceedInRole(context: StepContext): void {
 }
 
 /**
- * Whether this replica is the only voter and can elect itself now. It waits while it has a live leader, which leads
- * until the removal of the other voters is committed and may have more records.
+ * Whether this replica is the only voter and can elect itself now. It must wait while it still follows a live
+ * leader: a leader that removes itself keeps leading until the removal is committed, and may have more records.
  */
 function canElectSelf(context: StepContext): boolean {
   const { config, state, voters } = context
@@ -149,8 +149,8 @@ function checkQuorumDeadlineMs(config: RaftConfig, { voters }: RaftState, role: 
 /** Returns the time of the next deadline; infinite if there is none. */
 export function nextDeadlineMs(config: RaftConfig, state: RaftState, nowMs: number): number {
   let nextMs = Infinity
-  // Ignore deadlines that have already passed. The action for such a deadline is blocked on a response, a retry
-  // backoff or a log write, so it needs no timer of its own.
+  // Ignore deadlines that have already passed, which need no timer. Their actions are waiting for a response, a
+  // retry backoff or a log write, and run when that finishes.
   const due = (ms: number): void => {
     if (ms > nowMs && ms < nextMs) nextMs = ms
   }

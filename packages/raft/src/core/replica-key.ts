@@ -7,7 +7,10 @@ export interface ReplicaKey {
   readonly directoryId: Uuid
 }
 
-/** Whether `replica` matches `known`. Only node ids are compared if `known` has no directory id. */
+/**
+ * Whether a replica matches a known node ID and directory ID. If the known directory ID is all zeros, only the node
+ * IDs are compared.
+ */
 export function isReplica(known: ReplicaKey, replica: ReplicaKey): boolean {
   if (known.id !== replica.id) return false
   return known.directoryId === ZERO_UUID || known.directoryId === replica.directoryId

@@ -11,7 +11,7 @@ import { voterOf } from './voter-set.ts'
 export interface StoredReplicaState {
   /** The persisted epoch, leader and vote from the `quorum-state` file; undefined if the file does not exist. */
   readonly election: Election | undefined
-  /** The log, fully synced to disk. */
+  /** The metadata log as found at startup. All of it is synced to disk. */
   readonly log: LogView
   /** True if the log started empty and has not caught up with a leader yet. */
   readonly isNew: boolean
@@ -30,7 +30,7 @@ export function initialState(
 ): RaftState {
   const { log, voters } = storedState
   const logEpoch = lastEpochOf(log)
-  // Ignore a stored election from an epoch older than the log's last epoch.
+  // Ignore the vote and leader in `quorum-state` if the log already has records from a later epoch.
   const stored = storedState.election?.epoch ?? leaderEpoch(0)
   const election = stored >= logEpoch ? storedState.election : undefined
   const epoch: LeaderEpoch = leaderEpoch(Math.max(stored, logEpoch))

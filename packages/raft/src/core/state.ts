@@ -118,7 +118,7 @@ export interface ParkedFetch {
 /** A voter change in progress. Only one is allowed at a time, so that consecutive majorities always overlap. */
 export interface PendingVoterChange {
   readonly api: 'AddRaftVoter' | 'RemoveRaftVoter' | 'UpdateRaftVoter'
-  /** The request to respond to; null once the response is sent. */
+  /** The ID of the voter change request that awaits a response; null once the response is sent. */
   readonly from: InboundId | null
   readonly voter: Voter
   /**
@@ -144,7 +144,7 @@ export interface Resigned {
  * acknowledged.
  */
 export interface NewLog {
-  /** The epoch in which the other voters reported the log ends in `ends`. */
+  /** The epoch in which the other voters reported their log ends. */
   readonly epoch: LeaderEpoch
   readonly ends: readonly { readonly id: NodeId; readonly end: OffsetAndEpoch }[]
   /** The highest log end of all other voters; null until all have reported in the same epoch. */
@@ -164,10 +164,10 @@ export interface PeerLink {
 /** The complete state of the Raft core. Immutable: each step returns a new one. */
 export interface RaftState {
   readonly epoch: LeaderEpoch
-  /** −1 if the leader is unknown. This replica's own id while it is leader or resigned. */
+  /** The KRaft leader's node ID; −1 if it is unknown. A leader that has resigned still has its own ID here. */
   readonly leaderId: NodeId
   readonly leaderEndpoints: readonly VoterEndpoint[]
-  /** The candidate that this replica voted for in `epoch`. */
+  /** The candidate that this replica voted for in the current epoch. */
   readonly voted: ReplicaKey | null
   readonly role: RaftRole
   readonly log: LogView
@@ -176,7 +176,10 @@ export interface RaftState {
    * caught up.
    */
   readonly newLog: NewLog | null
-  /** True while an effect is changing the log. The replica neither fetches nor starts an election until it finishes. */
+  /**
+   * True while a change to the log, such as a truncation, is in progress. The replica neither fetches nor starts an
+   * election until it finishes.
+   */
   readonly isLogBusy: boolean
   readonly voters: VoterHistory
   /** All records below this offset are committed; −1 until a high watermark is known. */

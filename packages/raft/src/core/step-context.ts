@@ -8,15 +8,15 @@ import type { RaftState } from './state.ts'
 import { isElectable, latestVoters } from './voter-history.ts'
 import { isVoter, type VoterSet } from './voter-set.ts'
 
-/** The result of applying an event: the new state and its effects. */
+/** The result of applying a Raft event: the replica's new state and the actions to perform. */
 export interface Step {
   readonly state: RaftState
   readonly effects: readonly RaftEffect[]
 }
 
 /**
- * Accumulates the state and effects of one Raft step; internal to the core. `finish` derives further effects by
- * comparing the old and new state, so that no transition can omit them.
+ * Accumulates the new state and the requested actions while the Raft core handles one event. At the end, further
+ * actions are derived by comparing the old and new state, so that no transition can omit them.
  */
 export class StepContext {
   readonly config: RaftConfig
@@ -43,7 +43,10 @@ export class StepContext {
     return isVoter(this.voters, this.config.self)
   }
 
-  /** Whether this replica may be elected, regardless of whether its log is being changed. */
+  /**
+   * Whether this replica is eligible to become the KRaft leader. A log change in progress is not taken into
+   * account.
+   */
   get isElectable(): boolean {
     const { highWatermark, voters } = this.state
     return isElectable(voters, highWatermark, this.config.self)
@@ -71,7 +74,7 @@ export class StepContext {
     return { error, epoch, leaderId, leaderEndpoints }
   }
 
-  /** Returns a random integer in 0 … `below` − 1 from the state's xorshift generator. */
+  /** Returns a random non-negative integer below the given limit, from the xorshift generator in the Raft state. */
   random(below: number): number {
     let next = this.state.random
     next ^= next << 13

@@ -130,7 +130,8 @@ function onResponse(context: StepContext, to: OutboundId, response: RaftResponse
       return onApiVersionsResponse(context, peerId, response)
     case 'AddRaftVoter':
     case 'RemoveRaftVoter':
-      // Ignore the response. This replica learns the outcome of a voter change from the log.
+      // Ignore the response to AddRaftVoter or RemoveRaftVoter. This replica learns the outcome of a voter change
+      // from the log.
       return
   }
 }
@@ -159,9 +160,9 @@ function onFailed(context: StepContext, to: OutboundId, failure: SendFailure): v
 }
 
 /**
- * Extends deadlines by the time that this process was stalled, because it could not receive messages. They are not
- * reset, or a process that stalls repeatedly would never time out. Nothing expires in this step, so that buffered
- * socket data is read first.
+ * Extends the Raft timeouts by the time that this process was stalled and could not receive messages. Restarting
+ * the timeouts instead would let a process that stalls repeatedly never time out. No timeout expires in this step,
+ * so that buffered socket data is read first.
  */
 function onStalled(context: StepContext, forMs: number): void {
   const { config, nowMs, voters } = context
@@ -187,8 +188,8 @@ function onWritten(context: StepContext, { endOffset, voters }: EventOf<'written
   const last = voters.at(-1)
   // Voters records take effect once they are in the log, even if this replica no longer leads.
   if (last !== undefined) context.update({ voters: withChanges(history, voters) })
-  // A replica that is no longer the leader gets its log end offset later, from the `settled` event that completes
-  // its step-down.
+  // If this replica is no longer the leader, do not update its log end offset yet. That happens when its step-down
+  // completes.
   if (role.name !== 'leader') return
   context.update({ log: { ...log, endOffset } })
   if (last === undefined) return
@@ -221,8 +222,8 @@ function onSettled(context: StepContext, event: EventOf<'settled'>): void {
   })
   if (event.voters.length > 0) onVotersFetched(context)
   if (!isRejected) return
-  // Use the maximum backoff. The rejected fetch response reset the failure count, but the next response may be just
-  // as large and unusable.
+  // The fetched data was invalid, and the next response may be just as large and unusable. Use the maximum backoff
+  // explicitly, because receiving a response has reset the failure count.
   backOff(context, leaderId, RETRY_BACKOFF_MS_MAX)
   const { role } = context.state
   // Discard the progress of any snapshot download.

@@ -24,8 +24,8 @@ function become(context: StepContext, role: RaftRole, changes: Partial<RaftState
 }
 
 /**
- * Becomes unattached in a later epoch, or in the current one without a leader. `leaderId` is set if the leader is
- * known but its address is not.
+ * Enters the unattached role, in which a replica follows no leader, in the current or a later epoch. A leader ID is
+ * passed if the leader is known but its address is not.
  */
 export function toUnattached(
   context: StepContext,
@@ -122,7 +122,10 @@ function ownVote(context: StepContext): readonly NodeId[] {
   return isVoter && mayVoteForLog(context, endOf(state.log)) ? [config.self.id] : []
 }
 
-/** Becomes leader. Nothing more counts as committed until a record of the new epoch is (Raft, 5.4.2). */
+/**
+ * Becomes the KRaft leader. The high watermark does not advance until a record of the new epoch is on a majority
+ * (Raft, 5.4.2).
+ */
 export function toLeader(context: StepContext): void {
   const { config, state } = context
   assert(state.role.name === 'candidate', 'only a candidate can become leader')

@@ -24,7 +24,8 @@ export function onVote(context: StepContext, from: InboundId, request: VoteReque
   }
 
   const isLastReport = isPreVote && recordLogEnd(context, candidate, logEnd)
-  // All other voters have now reported their log ends, so this replica may vote for itself. Restart its pre-vote.
+  // A replica whose log started empty may vote for itself only after all other voters have reported their log ends.
+  // This was the last report, so restart the pre-vote.
   if (isLastReport && context.state.role.name === 'prospective') toProspective(context)
 
   const isUpToDate = isAtLeast(logEnd, endOf(context.state.log)) && mayVoteForLog(context, logEnd)
@@ -46,9 +47,9 @@ function mayVote({ state }: StepContext, { candidate }: VoteRequest): boolean {
 }
 
 /**
- * A follower that has fetched from its leader recently rejects pre-votes (KIP-996), so a partitioned replica cannot
- * force an election. The deadline is checked because an observer stays a follower after its leader times out, and
- * may have become a voter without knowing.
+ * A follower that has recently fetched from its leader rejects pre-votes (KIP-996), so that a partitioned replica
+ * cannot force an election. The role alone does not prove recent contact, so the fetch deadline is checked too: an
+ * observer stays a follower after its leader times out, and may have become a voter without knowing.
  */
 function mayGrantPreVote({ nowMs, state }: StepContext): boolean {
   const { role } = state

@@ -17,7 +17,7 @@ export interface QuorumAppendQueueOptions {
   readonly lingerMs: number
   /** Called when batches are readable. Followers may sync them before this node does. */
   readonly onWritten: (batches: readonly CommittedBatch[]) => void
-  /** Called when all records below `end` are synced to disk. */
+  /** Called with an offset when all records below it are synced to disk. */
   readonly onFlushed: (end: Offset) => void
   /** Called once if a write or sync fails. Nothing is written afterwards. */
   readonly onFailed: (error: Error) => void
@@ -37,7 +37,7 @@ export interface QuorumAppendQueueOptions {
 export class QuorumAppendQueue {
   readonly #options: QuorumAppendQueueOptions
   #waiting: PendingBatch[]
-  /** Number of batch groups that are being written or synced. */
+  /** Number of log writes that have started but are not synced yet. Each write may contain several batches. */
   #inFlight: number
   #isWriting: boolean
   #isOver: boolean
@@ -121,7 +121,7 @@ export class QuorumAppendQueue {
     const { log, onWritten } = this.#options
     const batches = group.map(({ batch }) => batch)
     const end = offset(batches.at(-1)!.lastOffset + 1)
-    // Start the sync first, because `onWritten` may append more batches immediately.
+    // Start the fsync before reporting the write, because the callback may append more batches immediately.
     const flushed = log.flush('quorum')
     this.#guarded(() => onWritten(batches))
     flushed.then(

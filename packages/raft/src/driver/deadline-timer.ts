@@ -41,8 +41,8 @@ export class DeadlineTimer {
   }
 
   /**
-   * Returns how long the process was stalled, or 0. Needed because after a stall, other events may run before this
-   * timer fires.
+   * Returns how long the process was stalled, judging by how overdue this timer is, or 0. Callers need this because
+   * other events may run before the timer fires after a stall.
    */
   stallMs(nowMs: number): number {
     const lateMs = nowMs - this.#firesMs
@@ -61,7 +61,8 @@ export class DeadlineTimer {
     const stallMs = this.stallMs(nowMs)
     this.#timer = undefined
     this.#firesMs = Infinity
-    // Report a process stall first, so that it does not make deadlines expire.
+    // Report a process stall before checking the deadline, so that the Raft core can extend its timeouts by the
+    // lost time.
     if (stallMs > 0) return this.#onDue({ kind: 'stalled', forMs: stallMs })
     if (this.#deadlineMs > nowMs) return this.set(this.#deadlineMs)
     this.#clock.afterIo(() => {

@@ -49,7 +49,10 @@ export interface EffectRunnerOptions {
 
 type EffectOf<Kind extends RaftEffect['kind']> = Extract<RaftEffect, { readonly kind: Kind }>
 
-/** Performs the Raft core's effects in order. Effects after a `persist` wait until it is synced to disk. */
+/**
+ * Performs the actions that the Raft core requests, in order. After a write of the election state, later actions
+ * wait until that write is synced to disk.
+ */
 export class EffectRunner {
   readonly #options: EffectRunnerOptions
   readonly #comparison: LogComparison
@@ -150,7 +153,8 @@ export class EffectRunner {
         return onReply(effect.to, effect.response)
       case 'replyRecords':
         return log.read(effect.from, effect.upTo, effect.bytesMax, (records) => {
-          // Report a failed read as an error. After an empty success, the follower would retry immediately.
+          // Report a failed log read as an error. If it were sent as a successful empty response, the follower
+          // would retry immediately.
           const what =
             records === undefined ? ({ error: 'UNKNOWN_SERVER_ERROR' } as const) : { records }
           onReply(effect.to, { ...effect.response, ...what })
@@ -262,7 +266,10 @@ export class EffectRunner {
     this.#settled({ voters, isRejected })
   }
 
-  /** Warns once per offset, because the same data is fetched repeatedly. */
+  /**
+   * Logs a warning that data fetched from the leader was rejected. Logs only once per offset, because the same data
+   * is fetched repeatedly.
+   */
   #logRejection(): void {
     const { log, logger } = this.#options
     const { endOffset } = log.view

@@ -9,7 +9,7 @@ export interface ListenerFeedOptions {
   readonly clock: Clock
   readonly log: PartitionLog
   readonly tools: BatchTools
-  /** Passes the newest snapshot on disk to `deliver`. Does nothing if there is none. */
+  /** Passes the newest snapshot on disk to the callback. Does nothing if there is none. */
   readonly loadSnapshot: (deliver: (snapshot: SnapshotStream) => Promise<void>) => Promise<void>
   /**
    * Whether the given KRaft leader is already known to be outdated, in which case another leader change will
@@ -20,7 +20,7 @@ export interface ListenerFeedOptions {
   readonly onFailed: (error: Error) => void
 }
 
-/** A leader change that is held until all records before `after` are delivered. */
+/** A leader change that listeners are not notified of until they have received all records below a given offset. */
 interface PendingLeaderChange {
   readonly leader: LeaderAndEpoch
   readonly after: Offset
@@ -88,15 +88,15 @@ export class ListenerFeed {
     this.#cachedBytes = 0
   }
 
-  /** Marks all records below `end` as committed. */
+  /** Marks all records below the given offset as committed. */
   commit(end: Offset): void {
     if (end > this.#committed) this.#committed = end
     this.#proceed()
   }
 
   /**
-   * Queues a leader change for the listeners, to be delivered after all records below the offset `after`. It
-   * replaces any leader change that is still queued.
+   * Queues a leader change for the listeners, to be delivered after all records below the given offset. It replaces
+   * any leader change that is still queued.
    */
   changeLeader(leader: LeaderAndEpoch, after: Offset): void {
     this.#leaderChange = { leader, after }
@@ -150,7 +150,10 @@ export class ListenerFeed {
     this.#deliver(ready)
   }
 
-  /** Removes and returns the first `count` cached batches, or all of them if `count` is negative. */
+  /**
+   * Removes and returns the given number of batches from the front of the cache, or all of them if the number is
+   * negative.
+   */
   #drop(count: number): readonly CommittedBatch[] {
     if (count === 0) return []
     const dropped = this.#cached.splice(0, count < 0 ? this.#cached.length : count)

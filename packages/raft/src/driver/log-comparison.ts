@@ -38,7 +38,10 @@ export class LogComparison {
     this.#comparedEpoch = NO_LEADER_EPOCH
   }
 
-  /** Like `RaftTransport.send`, but calls `onConflict` instead of `done` if the logs differ. */
+  /**
+   * Sends a Raft request. Before passing on a new leader's first fetch response, compares the two logs. If they
+   * conflict, reports the conflict instead of the response.
+   */
   send(to: Peer, request: RaftRequest, done: (outcome: RaftOutcome) => void): void {
     if (request.api !== 'Fetch' || request.epoch === this.#comparedEpoch) {
       return this.#transport.send(to, request, done)
@@ -96,7 +99,7 @@ function firstBatchOf(bytes: Uint8Array | undefined): BatchView | undefined {
   try {
     return walker.next() ? walker.batch : undefined
   } catch (error) {
-    // A corrupt batch is not evidence of a conflict.
+    // A corrupt batch does not prove that the two logs conflict, so ignore it.
     if (error instanceof BrokerError) return undefined
     throw error
   }

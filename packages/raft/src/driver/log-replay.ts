@@ -10,8 +10,8 @@ import { inTurns, type Steps, nextTurn } from '../steps.ts'
 const SLICE_BYTES = 65_536
 
 /**
- * Reads the metadata log from `start` to `end`, one slice per event loop turn, until `handle` returns false.
- * `handle` gets each slice's batches in order, without records below `start`.
+ * Reads an offset range of the metadata log, one chunk per event loop turn. The callback gets each chunk's batches
+ * in order, without any records below the start offset, and can return false to stop reading.
  */
 export function readCommitted(
   log: PartitionLog,
@@ -26,7 +26,10 @@ export function readCommitted(
   })
 }
 
-/** Like `readCommitted`, but without decoding. The bytes are valid until `handle` finishes. */
+/**
+ * Reads committed batches like `readCommitted`, but without decoding them. The bytes are valid only until the
+ * callback finishes.
+ */
 export async function readSlices(
   log: PartitionLog,
   start: Offset,
@@ -93,7 +96,10 @@ function* batchesOf(
   return batches
 }
 
-/** Drops a batch's records below `start`, because a snapshot may end in the middle of a batch. */
+/**
+ * Drops a batch's records below the given offset. Replay starts at the end of a snapshot, which may be in the
+ * middle of a batch.
+ */
 function from(start: Offset, batch: CommittedBatch): CommittedBatch {
   const skipped = start - batch.baseOffset
   if (skipped <= 0) return batch

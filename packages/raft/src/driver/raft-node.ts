@@ -157,7 +157,7 @@ export class RaftNode implements RaftClient, RaftService {
     this.#isStarted = false
     this.#isOver = false
     this.#led = Promise.withResolvers<void>()
-    // Avoid an unhandled rejection if no caller awaits this. `onFailure` reports the error too.
+    // Avoid an unhandled rejection if no caller awaits this promise. The failure callback reports the same error.
     this.#led.promise.catch(() => undefined)
     this.#caughtUp = Promise.withResolvers<void>()
     this.#caughtUp.promise.catch(() => undefined)
@@ -170,8 +170,9 @@ export class RaftNode implements RaftClient, RaftService {
   }
 
   /**
-   * True if the metadata log was moved here from another log directory of this node. Apache Kafka treats such a log
-   * as written by two different quorums, until a snapshot covers the record of the move.
+   * True if the metadata log was moved here from another log directory of this node, which changes this voter's
+   * directory ID. Apache Kafka treats such a log as written by two different quorums until a snapshot covers the
+   * record of that change.
    */
   get hasMoved(): boolean {
     return this.#hasMoved
@@ -280,9 +281,10 @@ export class RaftNode implements RaftClient, RaftService {
     if (endOffset < log.logEndOffset) await this.#log.truncate(endOffset)
     const isMarked = await isMarkedNew(disk, log.path)
     // A node that has lost its metadata log cannot assume that it is the only voter. The snapshot written by
-    // formatting shows only that it once was.
+    // formatting shows only the initial voters, and others may have been added since.
     const isLone = config.hasLostLog !== true && isKnownOnlyVoter(history, config.self, isMarked)
-    // A single voter has no leader to catch up with, so it needs no `new-log` marker file.
+    // The only voter of a quorum has no leader to catch up with, so it needs no marker file saying that its log is
+    // still catching up.
     const isFirst = !isMarked && !isLone && isEmptyLog(this.#log.view)
     if (isFirst) await markNew(disk, log.path)
     const election = await readQuorumState(disk, log.path)
@@ -385,7 +387,8 @@ export class RaftNode implements RaftClient, RaftService {
     const { kraftVersion, voters } = votersBelow(this.state.voters, content.id.offset)
     const record = kraftVersion === 0 ? null : votersRecordOf(voters)
     const { log } = this.#options
-    // Records can be committed by other voters before this node has synced them.
+    // Sync the log up to the snapshot's offset first, because other voters can commit records before this node has
+    // synced them.
     if (log.recoveryPoint < content.id.offset) await log.flush('flush')
     await this.#snapshots.write({ ...content, kraftVersion, voters: record })
     await this.#refreshSnapshots()
@@ -434,8 +437,8 @@ export class RaftNode implements RaftClient, RaftService {
   }
 
   /**
-   * Whether a leader change names this replica for an epoch that it no longer leads. A controller activated by that
-   * change could not append.
+   * Whether a leader change notification is outdated: it names this replica as leader of an epoch that the replica
+   * no longer leads. Such a notification must not activate the controller, which could not append.
    */
   #isPast({ epoch, leaderId }: LeaderAndEpoch): boolean {
     if (leaderId !== this.nodeId) return false

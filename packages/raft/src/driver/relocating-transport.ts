@@ -20,10 +20,11 @@ interface Relocation {
 }
 
 /**
- * Finds dynamic voters at the configured addresses if they are not at those in the metadata log. Only a leader can
- * correct the log, so without this no leader could be elected after a majority changed address.
+ * Finds voters of a dynamic quorum that have changed address. If a voter is not at its address in the metadata log,
+ * the configured addresses are tried. Without this, no leader could be elected after a majority has moved, because
+ * only a leader can correct the addresses in the log.
  *
- * Only requests that name their recipient by node id and directory id are redirected. Any other replica rejects
+ * Only requests that name their recipient by node ID and directory ID are redirected. Any other replica rejects
  * those with INVALID_VOTER_KEY, so a vote is never counted for the wrong voter.
  */
 export class RelocatingTransport implements RaftTransport {
@@ -87,8 +88,9 @@ function namesRecipient(request: RaftRequest): boolean {
 }
 
 /**
- * Whether a request seems to have gone to the wrong address. A replica that reaches itself gets INVALID_REQUEST.
- * FENCED_LEADER_EPOCH is inconclusive, because the epoch is checked before the recipient.
+ * Whether a request seems to have gone to the wrong address. Almost any failure counts, including the
+ * INVALID_REQUEST that a replica gets when it reaches itself. FENCED_LEADER_EPOCH does not, because a replica
+ * checks the epoch before it checks that it is the intended recipient.
  */
 function isWrongAddress({ response }: RaftOutcome): boolean {
   return response?.error !== 'NONE' && response?.error !== 'FENCED_LEADER_EPOCH'

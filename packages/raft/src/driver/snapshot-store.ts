@@ -43,7 +43,7 @@ export interface KeptSnapshot {
  */
 export class SnapshotStore {
   readonly #options: SnapshotStoreOptions
-  /** The header of the snapshot that was last validated by `check`. */
+  /** The header of the most recently validated snapshot. */
   #checked: SnapshotHead | undefined
 
   constructor(options: SnapshotStoreOptions) {
@@ -61,8 +61,8 @@ export class SnapshotStore {
   }
 
   /**
-   * Passes the newest snapshot to `deliver`, keeping its file open until that finishes. Does nothing if there is no
-   * snapshot. Rejects with the same errors as `check`.
+   * Passes the newest snapshot to the callback, and keeps its file open until the callback finishes. Does nothing
+   * if there is no snapshot. Rejects with `RaftFileFormatError`, `MetadataBatchError` or `DiskError`.
    */
   async readNewest(deliver: (snapshot: SnapshotStream) => Promise<void>): Promise<void> {
     const { disk, log } = this.#options

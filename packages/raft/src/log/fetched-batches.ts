@@ -16,9 +16,9 @@ export interface FetchedBatches {
 }
 
 /**
- * Validates fetched batches, which are untrusted. They must continue the log at `start` with epochs from
- * `lastEpoch` to `leaderEpoch`. Stops at the first corrupt, incomplete or out-of-order batch. Throws
- * `MetadataBatchError` for a control record from a newer release.
+ * Validates batches fetched from the leader, which are untrusted. Their offsets must continue the local log, and
+ * their epochs must lie between the log's last epoch and the leader's epoch. Stops at the first corrupt, incomplete
+ * or out-of-order batch. Throws `MetadataBatchError` for a control record from a newer release.
  */
 export function checkFetched(
   bytes: Uint8Array,

@@ -108,8 +108,8 @@ export class MetadataLog {
   }
 
   /**
-   * Reads whole batches from `from` up to `upTo`. The result is empty if the offset is no longer in the log, and
-   * undefined if the read fails.
+   * Reads the whole batches in an offset range. The result is empty if the start offset is no longer in the log,
+   * and undefined if the read fails.
    */
   read(
     from: Offset,

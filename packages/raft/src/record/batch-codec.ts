@@ -80,8 +80,8 @@ function* controlRecordsOf(
 }
 
 /**
- * Verifies and decodes a batch. The result shares no memory with the view. `source` names the file in errors.
- * Throws `MetadataBatchError`, whose cause is a `MetadataRecordError` if the record is from a newer release.
+ * Verifies and decodes a batch. The result shares no memory with the input. Throws `MetadataBatchError`, which
+ * names the given source file. Its cause is a `MetadataRecordError` if a record is from a newer release.
  */
 export function decodeBatch(batch: BatchView, source: string, tools: BatchTools): CommittedBatch {
   return atOnce(batchSteps(batch, source, tools))

@@ -14,7 +14,7 @@ export interface MetadataRecord {
   /** The record type id, as in `record-types`. For example, 2 is TopicRecord. */
   readonly type: number
   readonly version: number
-  /** The decoded message of that record type. */
+  /** The record's decoded fields, whose shape depends on the record type. */
   readonly message: unknown
 }
 

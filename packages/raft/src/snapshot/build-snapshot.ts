@@ -23,7 +23,7 @@ export function buildSnapshot(
 
 /**
  * Yields the batches of a `.checkpoint` file. Offsets start at 0 within the file. Every batch has the snapshot's
- * epoch and the timestamp `nowMs`.
+ * epoch and the given timestamp.
  */
 export function* snapshotBatches(
   tools: BatchTools,

@@ -58,7 +58,7 @@ export class SnapshotFrame {
   }
 
   /**
-   * Records the control records of the snapshot's next batch. Must be called for every batch, even one that has
+   * Collects the control records of the snapshot's next batch. Must be called for every batch, even one that has
    * none. Throws `RaftFileFormatError`.
    */
   add(controlRecords: readonly ControlRecord[]): void {
@@ -69,8 +69,8 @@ export class SnapshotFrame {
   }
 
   /**
-   * Returns the snapshot's ID and header after checking that the snapshot is complete. `restBytes` is the number of
-   * bytes after the last whole batch. Throws `RaftFileFormatError`.
+   * Returns the snapshot's ID and header. Throws `RaftFileFormatError` if the snapshot is incomplete, which
+   * includes having bytes left over after the last whole batch.
    */
   head(restBytes: number): SnapshotHead {
     const controls = this.#controls

@@ -1,6 +1,6 @@
 import { leaderEpoch, type LeaderEpoch, offset, type Offset } from '@samsa/base'
 
-/** Identifies the log prefix that a snapshot covers: all records below `offset`, the last of them in `epoch`. */
+/** Identifies the log prefix that a snapshot covers, by its end offset (exclusive) and the epoch of its last record. */
 export interface SnapshotId {
   readonly offset: Offset
   readonly epoch: LeaderEpoch

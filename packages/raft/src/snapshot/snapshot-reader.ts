@@ -34,8 +34,8 @@ export class SnapshotReader {
   }
 
   /**
-   * Opens the snapshot for `work`. It stays readable even if the file is renamed or deleted. Rejects with
-   * `DiskError`.
+   * Opens a snapshot for the duration of a callback. It stays readable even if the file is renamed or deleted.
+   * Rejects with `DiskError`.
    */
   static async use<Result>(
     source: SnapshotSource,
@@ -84,8 +84,8 @@ export class SnapshotReader {
   }
 
   /**
-   * Returns a lazy iterable over a validated snapshot's records. Reads are synchronous, because `check` has just
-   * loaded the file into the page cache. Iteration throws the same errors as `check`.
+   * Returns a lazy iterable over a validated snapshot's records. Reads are synchronous, because validation has just
+   * loaded the file into the page cache. Iteration throws the same errors as validation.
    */
   async records(): Promise<Iterable<MetadataRecord>> {
     const sizeBytes = await this.#source.disk.sizeOf(this.#file)
@@ -133,7 +133,10 @@ class Slices {
     return this.#memory.subarray(0, sizeBytes)
   }
 
-  /** Yields the whole batches in the `count` bytes that were read. Throws `RaftFileFormatError`. */
+  /**
+   * Yields the complete batches in the bytes that were just read from the snapshot file. Throws
+   * `RaftFileFormatError`.
+   */
   *batchesIn(room: Uint8Array, count: number, path: string): Generator<BatchView, void, void> {
     const walker = new BatchWalker(room.subarray(0, count))
     yield* batchesOf(walker, path)

@@ -7,15 +7,19 @@ const DATA_LOST_FILE = 'data-lost'
 const DATA_LOST_BYTES_MAX = 65_536
 
 /**
- * Throws `RaftDataLostError` until an operator removes the marker file. A restarted node does not know the high
- * watermark, so it would follow the leader and truncate the last copy of the committed records.
+ * Throws `RaftDataLostError` while the `data-lost` marker file exists, which an administrator must remove. Without
+ * this check, a restarted node would follow the leader and truncate the last copy of committed records, because it
+ * no longer knows the high watermark.
  */
 export async function checkNothingLost(disk: Disk, directory: string): Promise<void> {
   const why = await readTextFile(disk, `${directory}/${DATA_LOST_FILE}`, DATA_LOST_BYTES_MAX)
   if (why !== undefined) throw new RaftDataLostError(directory, why.trim(), DATA_LOST_FILE)
 }
 
-/** Writes and syncs the data loss marker. Resolves to the error that the node stops with, and never rejects. */
+/**
+ * Writes and syncs the marker file that records the loss of committed metadata. Resolves to the error that the node
+ * then stops with, and never rejects.
+ */
 export async function markDataLost(
   disk: Disk,
   directory: string,

@@ -27,7 +27,7 @@ export interface QuorumState {
   readonly leaderEpoch: LeaderEpoch
   /** −1 if no leader is known. */
   readonly leaderId: NodeId
-  /** −1 if the replica has not voted in this epoch or is the leader. */
+  /** The ID of the candidate that this replica voted for in this epoch; −1 if it has not voted or is the leader. */
   readonly votedId: NodeId
   /** The directory id of the candidate that this replica voted for; all zeros if unknown. */
   readonly votedDirectoryId: Uuid

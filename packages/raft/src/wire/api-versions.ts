@@ -34,7 +34,7 @@ export const apiVersionsWire: OutboundApi<
     return {
       api: 'ApiVersions',
       error: raftErrorOf(errorCode),
-      // A node that does not list the feature supports only static voters.
+      // A node that does not list `kraft.version` supports only version 0, with static voters.
       kraftVersionMin: feature?.minVersion ?? 0,
       kraftVersionMax: feature?.maxVersion ?? 0,
     }

@@ -105,8 +105,8 @@ export const fetchSnapshotWire: WireApi<
       snapshot: readId(snapshotId),
       sizeBytes: size,
       position,
-      // The snapshot chunk is the first piece, because the decoder always returns a records field as a single
-      // buffer.
+      // The decoder always returns a records field as a single buffer, so the first buffer is the whole snapshot
+      // chunk.
       bytes: unalignedRecords.pieces[0] ?? EMPTY_BYTES,
     }
   },

@@ -115,7 +115,7 @@ export const fetchWire: WireApi<
       logStartOffset: offset(logStartOffset),
       diverging,
       snapshot,
-      // The batches are the first piece, because the decoder always returns a records field as a single buffer.
+      // The decoder always returns a records field as a single buffer, so the first buffer has all the batches.
       records: partition.records?.pieces[0] ?? EMPTY_BYTES,
     }
   },

@@ -65,8 +65,8 @@ function corrected(
 }
 
 /**
- * Returns what went wrong, or undefined if the follower ends up fetching from the end of the prefix that it shares
- * with the leader.
+ * Replicates a leader's log to a follower. The follower must end up fetching from the end of their common prefix.
+ * Returns a description of the failure, or undefined on success.
  */
 function problemOf(leader: Leader, start: Follower): string | undefined {
   const { committedEnd, records } = leader

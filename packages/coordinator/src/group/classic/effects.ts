@@ -6,7 +6,10 @@ import type { MemberSettings } from './member.ts'
 /** State of the initial rebalance delay, which is extended while new members keep joining. */
 export interface InitialDelay {
   readonly delayMs: number
-  /** How much of the rebalance timeout will be left for further extensions when this delay ends. */
+  /**
+   * How much longer the initial rebalance delay may be extended after its current period. The rebalance timeout
+   * limits the total.
+   */
   readonly remainingMs: number
 }
 
@@ -27,8 +30,8 @@ export type AfterStore =
       readonly oldMemberId: string
       readonly oldSettings: MemberSettings
       /**
-       * The group leader's member id before the static member got its new id. A client that cannot skip the
-       * assignment (KIP-814) is sent this as the leader id.
+       * The group leader's member ID before the static member got its new ID. A client that cannot skip the
+       * assignment (KIP-814) is sent this old ID, so that it does not see itself as the group leader.
        */
       readonly oldLeaderId: string | null
       readonly canSkipAssignment: boolean
@@ -75,7 +78,7 @@ export interface GroupSettings {
   readonly groupSizeMax: number
 }
 
-/** One step of the group state machine: its inputs and the effects it has produced. */
+/** One step of the group state machine: its inputs and the side effects it has produced. */
 export interface GroupStep {
   readonly nowMs: number
   readonly settings: GroupSettings

@@ -3,8 +3,8 @@ import type { ClassicGroup } from './classic-group.ts'
 import { validateGeneration } from './validate-member.ts'
 
 /**
- * Returns the error code for a member's heartbeat. After NONE or REBALANCE_IN_PROGRESS the caller extends the
- * session, so a heartbeat needs no effect list.
+ * Returns the error code for a member's heartbeat, without side effects. The caller extends the member's session
+ * after NONE or REBALANCE_IN_PROGRESS.
  */
 export function heartbeat(
   group: ClassicGroup,

@@ -7,7 +7,7 @@ import { joinErrorResponse } from './responses.ts'
 
 /** A JoinGroup request from a new or existing member. */
 export interface JoinCommand extends MemberIdentity, MemberSettings {
-  /** Empty if the member has no id yet; it then gets `newMemberId`. */
+  /** Empty if the member has no ID yet. The coordinator then assigns it `newMemberId`. */
   readonly memberId: string
   readonly newMemberId: string
   readonly protocolType: string

@@ -34,8 +34,8 @@ function hasRoom(group: ClassicGroup, memberId: string, step: GroupStep): boolea
     case 'Dead':
       return true
     case 'PreparingRebalance':
-      // Count only members that have rejoined. If `group.max.size` was lowered, the last ones to rejoin are
-      // removed.
+      // Only members that have rejoined count toward `group.max.size`. If that limit was lowered, the last members
+      // to rejoin are removed.
       return (
         group.members.get(memberId)?.awaitingJoin !== undefined ||
         group.awaitingJoinCount < groupSizeMax
@@ -91,7 +91,8 @@ function joinWithId(group: ClassicGroup, command: JoinCommand, step: GroupStep):
     case 'PreparingRebalance':
       return rejoin(group, member, command, 'rejoined', step)
     case 'CompletingRebalance':
-      // The response to the member's earlier JoinGroup may have been lost.
+      // If the member's protocols are unchanged, it may have lost the response to its earlier JoinGroup, so send
+      // that response again.
       if (member.hasSameProtocols(command.protocols))
         return respondWithCurrentGeneration(group, command, step)
       return rejoin(group, member, command, 'rejoined with changed metadata', step)

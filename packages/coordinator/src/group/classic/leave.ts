@@ -5,7 +5,7 @@ import { completeJoinIfReady, rebalance, removeMember } from './rebalance.ts'
 import { validateMember } from './validate-member.ts'
 
 export interface LeavingMember {
-  /** Empty if an administrator removes a static member by its group instance id. */
+  /** The member ID. Empty if an administrator identifies a static member only by its group instance ID. */
   readonly memberId: string
   readonly groupInstanceId: string | null
 }

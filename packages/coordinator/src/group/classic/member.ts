@@ -33,8 +33,8 @@ export class Member implements MemberIdentity {
   protocols: readonly MemberProtocol[]
   assignment: Uint8Array
   /**
-   * True until the member's first JoinGroup response. A new member has no id to heartbeat with, so its session can
-   * expire while it waits.
+   * True until the member's first JoinGroup response. Until then the client has no member ID for heartbeats, so its
+   * session can expire while it waits for the rebalance.
    */
   isNew: boolean
   /** The parked JoinGroup request, waiting for the other members to join. */

@@ -66,8 +66,8 @@ export function onJoinTimeout(
 }
 
 /**
- * Starts the next generation, deferred until the group's first record is committed. Dynamic members that have not
- * rejoined are removed; static members stay until their session expires.
+ * Starts the group's next generation. For a new group, this waits until its first group record is committed.
+ * Dynamic members that have not rejoined are removed; static members stay until their session expires.
  */
 export function completeJoin(group: ClassicGroup, step: GroupStep): void {
   step.effects.push({ kind: 'endJoinTimer' })

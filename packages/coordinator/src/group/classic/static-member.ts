@@ -33,7 +33,8 @@ export function replaceStaticMember(
   extendSession(member, step)
   const reason = `static member ${member.groupInstanceId} rejoined as ${member.memberId}`
   if (group.state === 'CompletingRebalance') {
-    // The group leader may know only the old member ID, so its assignment would omit the new one.
+    // Restart the rebalance. The group leader may know only the static member's old ID, so its assignment would
+    // omit the new one.
     prepareRebalance(group, `${reason}${reasonSuffix(command)}`, step)
   } else if (group.state !== 'Stable') completeJoinIfReady(group, step)
   else if (group.selectProtocol() !== group.protocol) {
@@ -74,7 +75,8 @@ export function onMemberIdStored(
   if (after.canSkipAssignment) {
     response.skipAssignment = group.isLeader(after.memberId)
   } else {
-    // A client without KIP-814 cannot skip the assignment, so it must not learn that it is the group leader.
+    // A client that does not support KIP-814 cannot be asked to skip computing the assignment, so it must not learn
+    // that it is the group leader.
     response.leader = after.oldLeaderId ?? ''
     response.members = []
   }

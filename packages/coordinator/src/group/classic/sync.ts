@@ -99,7 +99,10 @@ export function onStoreCompleted(
   }
 }
 
-/** The group's first record is committed. The initial rebalance delay may already have ended. */
+/**
+ * Continues after a new group's first record has committed. If the join phase ended in the meantime, starts the
+ * generation now.
+ */
 function onCreated(group: ClassicGroup, step: GroupStep): void {
   const isDue = group.isJoinDue
   group.isJoinDue = false

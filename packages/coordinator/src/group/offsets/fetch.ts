@@ -13,8 +13,8 @@ import type { GroupShard } from '../shard/group-shard.ts'
 /** Which version of the offsets an OffsetFetch request reads. */
 export interface OffsetFetchView {
   /**
-   * Which version of the stored offsets to read: the epoch of the committed state, or `LATEST` to include
-   * uncommitted writes if the response waits until they commit.
+   * Which version of the stored offsets to read. Either the committed version, or `LATEST` to include uncommitted
+   * writes, in which case the response must wait until they commit.
    */
   readonly epoch: number
   /** KIP-447: report offsets of open transactions as UNSTABLE_OFFSET_COMMIT. */

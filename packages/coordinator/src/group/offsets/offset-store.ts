@@ -12,12 +12,12 @@ export interface OffsetEntry {
   readonly stored: StoredOffset
 }
 
-/** Epoch value that reads the latest state, including uncommitted changes. */
+/** A special version that reads the coordinator's latest state, including uncommitted changes. */
 export const LATEST: number = Infinity
 
 /**
- * Committed offsets by group, topic and partition, versioned by the shard's snapshot registry. An `epoch` argument
- * is the committed epoch or `LATEST`.
+ * Committed offsets by group, topic and partition. The store is versioned: reads that take an `epoch` accept either
+ * the committed version or `LATEST`.
  */
 export class OffsetStore {
   readonly #registry: SnapshotRegistry
@@ -86,7 +86,7 @@ export class OffsetStore {
     }
   }
 
-  /** Whether the group's latest offsets differ from those at `epoch`. */
+  /** Whether the group's offsets have changed since the given version of the coordinator's state. */
   hasChangedSince(groupId: string, epoch: number): boolean {
     const differ = (one: number, other: number): boolean =>
       [...this.entries(groupId, one)].some(

@@ -31,7 +31,7 @@ export class OpenTransactions {
     offsets.set(groupId, topic, partition, stored)
   }
 
-  /** An offset tombstone also deletes pending transactional offsets of the partition. */
+  /** Deletes a partition's pending offsets from all open transactions. Called for an offset tombstone. */
   delete(groupId: string, topic: string, partition: number): void {
     for (const offsets of this.#byProducer.values()) offsets.delete(groupId, topic, partition)
   }

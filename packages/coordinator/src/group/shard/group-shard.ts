@@ -62,7 +62,7 @@ export interface GroupShardOptions {
   readonly wheel: Wheel
   readonly logger: Logger
   readonly settings: GroupSettings
-  /** Buffer for encoding records. Shards may share one. */
+  /** Buffer for encoding records. Several coordinator partitions may share one. */
   readonly writer: Writer
   readonly topicsCleaner: DeletedTopicsCleaner
 }
@@ -318,9 +318,9 @@ export class GroupShard implements ShardState {
   }
 
   /**
-   * Delays a response to a group member until the group record that it depends on is committed. That record is
-   * either the group's first or one left by the previous partition leader. Removes the response from the pending
-   * side effects and returns it, for the caller to send after the commit.
+   * Delays a response to a group member until the group record that it depends on is committed. This applies to a
+   * new group's first record and to records left by the previous partition leader. Instead of being sent with the
+   * other side effects, the response is returned for the caller to send after the commit.
    */
   #deferResponse<Response>(
     { effects }: GroupStep,

@@ -10,7 +10,10 @@ export interface TimerListener {
 
 interface Session {
   deadlineMs: number
-  /** When the timer fires: at or before the session deadline. */
+  /**
+   * The time for which the session timer is set. It may be earlier than the session's deadline, because heartbeats
+   * extend only the deadline.
+   */
   timerMs: number
   timer: Timer
 }

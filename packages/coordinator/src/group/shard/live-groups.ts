@@ -22,22 +22,22 @@ export interface LiveGroupsOptions {
   readonly logger: Logger
   readonly settings: GroupSettings
   readonly writer: Writer
-  /** Runs a group state change, triggered by a timer or a completed write, as a shard operation. */
+  /** Runs a group state change, triggered by a timer or a completed write, as a coordinator write operation. */
   submit(name: string, decide: () => WriteResult<void>): void
   /** Returns the committed group; undefined if the group has an uncommitted record. */
   settled(groupId: string): StoredGroup | undefined
 }
 
 /**
- * The in-memory state of a shard: groups with members, their parked requests and their timers. Executes the effects
- * of group state changes. Groups without members have no entry.
+ * The in-memory state of one `__consumer_offsets` partition: its groups that have members, with their parked
+ * requests and timers. Also performs the side effects of group state changes.
  */
 export class LiveGroups {
   readonly #options: LiveGroupsOptions
   readonly #groups: Map<string, LiveGroup>
   /**
-   * Effects in the order they were produced. Queued because sending a response may synchronously trigger the next
-   * request.
+   * The pending side effects of group state changes, in order. They are queued because sending a response may
+   * synchronously trigger the next request.
    */
   #queue: { readonly live: LiveGroup; readonly effect: GroupEffect }[]
   #isPerforming: boolean
@@ -91,8 +91,8 @@ export class LiveGroups {
   }
 
   /**
-   * Converts a group state change into a shard write: the group record to store, if any, and the side effects to
-   * run.
+   * Converts a group state change into a coordinator write operation: the group record to store, if any, and the
+   * side effects to run.
    */
   decided<Response>(
     live: LiveGroup,
@@ -118,7 +118,7 @@ export class LiveGroups {
     this.#perform(live, effects)
   }
 
-  /** Unloads all groups because the shard has moved to another node. */
+  /** Unloads all groups because their `__consumer_offsets` partition has moved to another node. */
   unload(): void {
     for (const live of [...this.#groups.values()]) {
       const step = this.newStep()
@@ -190,7 +190,10 @@ export class LiveGroups {
     }
   }
 
-  /** Drops a group's in-memory state once the group is dead, or is empty and its committed record says the same. */
+  /**
+   * Drops a group's in-memory state once the group is dead, or once it has no members both in memory and in its
+   * committed group record.
+   */
   #forgetIfIdle({ group }: LiveGroup): void {
     const { groupId } = group
     if (group.state === 'Dead') return this.drop(groupId)

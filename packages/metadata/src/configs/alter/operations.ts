@@ -129,7 +129,6 @@ export function fullAlteration(changes: readonly ConfigChange[]): ConfigAlterati
   }
 }
 
-/** Returns a copy of `current` with the changes applied. */
 export function applyChanges(
   current: ReadonlyMap<string, string>,
   changes: NewConfigValues,

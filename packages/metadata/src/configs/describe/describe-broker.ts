@@ -12,8 +12,8 @@ import {
 import { describeEntry, selectNames, type DescribedConfig, type DescribeOptions } from './entry.ts'
 
 /**
- * Returns a config's values by priority, starting at the first one set under exactly this name. Skipped entries
- * belong to higher-priority synonyms.
+ * Returns a config's values from all sources, highest priority first. Leading values that were set under a synonym,
+ * and not under this exact name, are skipped.
  */
 function valuesFrom(layers: ConfigLayers, name: string): SetValue[] {
   const values = valuesOf(layers, name)

@@ -46,7 +46,10 @@ export const clientMetricsKind: NamedResourceKind = {
   others: () => [],
 }
 
-/** Builds the DescribeConfigs entries for a resource with the overrides `own`: all configs, sorted by name. */
+/**
+ * Builds the DescribeConfigs entries for a resource from its config overrides. The result includes inherited
+ * configs and is sorted by name.
+ */
 export function describeNamed(
   kind: NamedResourceKind,
   layers: ConfigLayers,

@@ -23,7 +23,7 @@ export interface DescribeOptions {
 /** One config to include in a DescribeConfigs response. */
 export interface DescribedConfig {
   readonly name: string
-  /** Undefined for an unknown config name. Its value is then treated as sensitive. */
+  /** The config's definition; undefined for an unknown config, whose value is then treated as sensitive. */
   readonly key: ConfigKey | undefined
   readonly value: string | null
   readonly isReadOnly: boolean

@@ -89,7 +89,7 @@ export function alterClientQuotasErrorResponse(
   })
 }
 
-/** Sorts an entity's parts by type. If a type appears twice, the last one wins. */
+/** Sorts the components of a quota entity by entity type. If a type appears twice, the last one wins. */
 function normalized(parts: QuotaEntity): QuotaEntity {
   const names = new Map(parts.map(({ entityType, entityName }) => [entityType, entityName]))
   return [...names]
@@ -116,8 +116,8 @@ function entityProblem(entity: QuotaEntity): string | null {
 }
 
 /**
- * Validates an IP entity. Host names are not resolved, but a quota that Apache Kafka stored under a host name can
- * still be removed.
+ * Validates the address of an IP quota entity. Host names are rejected, except to remove a quota that Apache Kafka
+ * stored under a host name.
  */
 function ipProblem(
   entity: QuotaEntity,

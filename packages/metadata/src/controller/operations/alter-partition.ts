@@ -155,7 +155,8 @@ class IsrUpdater {
   /** Returns an error code if the request's leader or epochs do not match the partition's current state. */
   #validateState(partition: PartitionImage, requested: RequestPartition): number | null {
     const { leader, leaderEpoch, partitionEpoch } = partition
-    // An epoch that is ahead of this controller's means that the broker has heard from a newer active controller.
+    // If the request has a newer leader epoch or partition epoch than this controller knows, a newer active
+    // controller must exist.
     if (requested.leaderEpoch > leaderEpoch || requested.partitionEpoch > partitionEpoch) {
       return ErrorCode.NOT_CONTROLLER
     }
@@ -195,7 +196,8 @@ function validateIsr(
   const isLeaderInSync = ids.has(leader)
   const isRecovering = requested.leaderRecoveryState === RECOVERING
   const isStateKnown = isRecovering || requested.leaderRecoveryState === RECOVERED
-  // Only an election can start leader recovery, and the ISR contains only the leader until recovery ends.
+  // A leader may report RECOVERING only if an unclean election has put the partition in that state, and only with
+  // itself as the sole ISR member.
   const isStatePossible = !isRecovering || (leaderRecoveryState === RECOVERING && ids.size === 1)
   return areReplicas && isLeaderInSync && isStateKnown && isStatePossible
     ? null
@@ -206,7 +208,10 @@ function errorResult(partitionIndex: number, errorCode: number): ResponsePartiti
   return alterPartitionResponseTopicPartition({ partitionIndex, errorCode })
 }
 
-/** Builds the response from the partition's state after applying `change`, if any. The leader is unchanged. */
+/**
+ * Builds a partition's AlterPartition response entry from its state after the optional change record. The change
+ * must keep the same leader.
+ */
 function stateOf(
   partitionIndex: number,
   partition: PartitionImage,

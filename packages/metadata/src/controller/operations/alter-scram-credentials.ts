@@ -97,7 +97,7 @@ function validate(change: Change, { features, scramCredentials }: MetadataImage)
   }
   if (change.iterations < SCRAM_ITERATIONS_MIN) return unacceptable('Too few iterations')
   if (change.iterations > SCRAM_ITERATIONS_MAX) return unacceptable('Too many iterations')
-  // Anyone could derive the keys of an empty salted password.
+  // Reject an empty salted password, because anyone could derive the SCRAM keys from it.
   return change.saltedPassword.length === 0
     ? unacceptable('Salted password must not be empty')
     : null

@@ -48,7 +48,8 @@ export function brokerHeartbeat(
       }
       const state = stateOf(context.sessions, broker)
       const lost = lostDirectories(broker, request)
-      // A broker without log directories cannot serve anything. Apache Kafka's brokers exit in this case.
+      // Fence a broker that has lost all its log directories, because it cannot serve anything. Apache Kafka's
+      // brokers exit in this case.
       const hasLostAll = lost.length > 0 && lost.length === broker.directories.length
       const wanted = hasLostAll ? { ...request, wantFence: true } : request
       const next = nextState(state, image, context.sessions, broker, wanted)
@@ -144,7 +145,8 @@ function nextState(
     case 'unfenced':
       if (wantFence) return wantShutDown ? 'shutdown now' : 'fenced'
       if (!wantShutDown) return 'unfenced'
-      // If a previous controller started the controlled shutdown, other brokers may not know the new leaders yet.
+      // A broker that leads no partitions must still wait if a previous controller started its controlled shutdown,
+      // because other brokers may not know the new partition leaders yet.
       return broker.inControlledShutdown || isLeading(image, broker.id)
         ? 'controlled shutdown'
         : 'shutdown now'

@@ -109,12 +109,12 @@ function isAlive(
 ): boolean {
   const session = sessions.get(before.id, before.epoch)
   if (session === undefined || session.isReplaceable) return false
-  // A matching epoch comes from the clean shutdown marker. A broker writes that marker last, so its earlier process
-  // has exited.
+  // A broker reads its previous epoch from the clean shutdown marker, which is the last thing that a stopping
+  // broker writes. If that epoch matches the registration, the earlier process has therefore exited.
   if (previousBrokerEpoch === before.epoch) return false
-  // After a power outage, a broker restarts while its old session is still open. If it has the same directory ids,
-  // it is the same broker, unless its directories are copies of a running broker's. A running broker would soon
-  // send a heartbeat, so wait only that long instead of the whole session timeout.
+  // After a power outage, a broker restarts while its old session is still open. Matching directory IDs show that
+  // it is the same broker, unless the directories were copied from a broker that is still running. Such a broker
+  // would soon send a heartbeat, so wait only for one heartbeat instead of the whole session timeout.
   const isSuccessor = logDirs.some((id) => before.directories.includes(id))
   return (
     session.hasHeartbeat ||

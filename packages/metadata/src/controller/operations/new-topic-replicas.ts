@@ -42,7 +42,7 @@ export function newTopicReplicas(
 const unplaceable = (factor: number): string =>
   `Unable to replicate the partition ${factor} time(s)`
 
-/** Places the replicas of `count` partitions. Fails if a partition would have no active broker to lead it. */
+/** Places the replicas of a number of new partitions. Fails if a partition would have no active broker to lead it. */
 export function placeAll(
   count: number,
   replicationFactor: number,

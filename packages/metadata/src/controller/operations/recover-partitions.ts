@@ -65,13 +65,16 @@ export function recoverPartitions(
   return from(0, [])
 }
 
-/** Maximum number of leader epochs to skip. Each takes one record, and a damaged log could report any epoch. */
+/**
+ * Limit on how far unclean recovery may raise a partition's leader epoch. Each increment takes one record, and a
+ * damaged log could report any epoch.
+ */
 const SKIPPED_EPOCHS_MAX = 1000
 
 /**
  * Returns records that raise a leaderless partition's leader epoch to the highest epoch in its replicas' logs. A
- * log's epoch is higher only after the quorum has lost metadata. Followers reject batches with a higher epoch than
- * their leader's.
+ * log can be ahead like this only if the KRaft quorum has lost metadata. Without these records, followers would
+ * reject batches whose epoch is higher than their leader's.
  */
 export function skipUsedEpochs(
   { metadataVersion, partition, partitionId, topicId }: PartitionChange,
@@ -133,7 +136,8 @@ function recover(
 ): Omit<RecoveryOutcome, 'name'> {
   const firstReportMs = Math.min(...replicas.map(({ log }) => log?.sinceMs ?? monotonicMs))
   const waitedMs = monotonicMs - firstReportMs
-  // Do not count replicas that a reassignment is adding: before it began, fewer were enough to acknowledge a write.
+  // Exclude replicas that a reassignment is adding from the replication factor. It caps the minimum ISR, and writes
+  // from before the reassignment needed only the lower number of acknowledgements.
   const originalCount = partition.replicas.length - partition.addingReplicas.length
   const isOverdue = waitedMs >= timeoutMs
   const plan = planRecovery({

@@ -57,8 +57,8 @@ export function registerBroker(registration: BrokerRegistration): ControllerOper
 }
 
 /**
- * Builds the RegisterBrokerRecord. `same` is the existing registration if the same broker process is registering
- * again.
+ * Builds the RegisterBrokerRecord. If the same broker process is registering again, its existing registration is
+ * passed in too.
  */
 function registrationRecord(
   registration: BrokerRegistration,

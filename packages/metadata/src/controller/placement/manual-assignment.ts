@@ -10,9 +10,9 @@ const invalidAssignment = (message: string): ApiError => ({
 })
 
 /**
- * Validates a client's manual replica assignment for one partition; undefined if valid. A broker whose directories
- * are all cordoned is allowed, because cordons apply only to automatic placement (KIP-1066). `replicationFactor` is
- * that of the topic's other partitions, or undefined for the first.
+ * Validates a client's manual replica assignment for one partition, and returns undefined if it is valid. The
+ * replication factor to match is that of the topic's other partitions, if there are any. A broker whose directories
+ * are all cordoned is allowed, because cordons apply only to automatic placement (KIP-1066).
  */
 export function validateManualAssignment(
   cluster: ClusterImage,

@@ -4,7 +4,7 @@ import { hasUncordonedDirectory } from '../../image/directory-ids.ts'
 import type { BrokerRegistrationImage, ClusterImage } from '../../image/image.ts'
 import type { ApiError } from '../api-error.ts'
 
-/** Returns a random integer in `0 … below − 1`. */
+/** Returns a random non-negative integer below the given limit. */
 export type RandomInteger = (below: number) => number
 
 /**
@@ -63,7 +63,8 @@ export class StripedPlacer {
       this.validate(replicationFactor) === undefined,
       'the replication factor must be validated before placement',
     )
-    // Shuffle after one partition per unfenced broker, or the same replica lists would repeat.
+    // Reshuffle the brokers after placing as many partitions as there are unfenced brokers. Otherwise the same
+    // replica lists would repeat.
     if (this.#roundsSinceShuffle === this.#unfencedCount) this.#shuffle()
     const first = this.#firstRack % this.#racks.length
     const leaderRack = this.#leaderRack(first)
@@ -84,7 +85,10 @@ export class StripedPlacer {
     return replicas
   }
 
-  /** Returns the first rack at or after `first` that has an unfenced broker. */
+  /**
+   * Returns the index of the next rack that has an unfenced broker, starting at the given index and wrapping
+   * around.
+   */
   #leaderRack(first: number): number {
     let rack = first
     while (!this.#racks[rack]!.hasUnfenced) rack = (rack + 1) % this.#racks.length

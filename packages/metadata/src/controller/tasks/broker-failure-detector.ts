@@ -14,8 +14,8 @@ const RECONNECT_MS_MAX = 100
 /** Interval between probes of a missing broker, until it reconnects or is fenced. */
 const DIAL_AGAIN_MS = 500
 /**
- * After a controller failover, a broker that refuses connections is probed again after this multiple of the probe's
- * duration. A live broker needs that time to contact the new active controller.
+ * After a controller failover, a live broker needs time to contact the new active controller. If it refuses a
+ * probe, the controller therefore waits this many times the probe's duration and then probes it again.
  */
 const FAILOVER_GRACE_DIALS = 3
 /** Backoff for probing a broker that has never been reached. A broker may register before it listens. */
@@ -164,7 +164,10 @@ export class BrokerFailureDetector {
     this.#registered.delete(broker.brokerId)
   }
 
-  /** Probes the broker's listeners unless it opens a heartbeat connection within `withinMs`. */
+  /**
+   * Waits the given time for a broker to open a heartbeat connection. If it does not, probes its listeners to find
+   * out whether it has died.
+   */
   #expect(broker: RegisteredBroker, withinMs: number): void {
     if (this.#isAbsent(broker)) this.#dialIn(broker, withinMs)
   }
@@ -201,8 +204,8 @@ export class BrokerFailureDetector {
     const sinceMs = clock.monotonicMs()
     const results = await this.#dialAddresses(broker)
     const isForgotten = this.#registered.get(broker.brokerId) !== broker
-    // Discard the results if the broker was removed or a newer probe was scheduled. They may predate its
-    // disconnect.
+    // Discard the probe results if the broker was removed or a newer probe was scheduled, because they may date
+    // from before the broker disconnected.
     if (isForgotten || broker.timer !== undefined || broker.dials !== dials) return
     if (this.#isAbsent(broker)) {
       if (!isProvenDead(broker.wasReached, results)) return this.#dialIn(broker, DIAL_AGAIN_MS)

@@ -30,7 +30,7 @@ export interface PeriodicTasksOptions {
   lastWriteMs(): number
   /** Whether other nodes replicate the metadata log, even if they have not registered. */
   hasFollowers(): boolean
-  /** Submits an operation. Calls `done` once it has committed or failed. */
+  /** Submits a controller operation, and calls back once it has committed or failed. */
   run(operation: ControllerOperation<void>, done: () => void): void
 }
 

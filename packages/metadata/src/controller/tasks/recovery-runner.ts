@@ -17,8 +17,8 @@ export interface RecoveryRunnerOptions {
   readonly clock: Clock
   readonly rules: RecoveryRules
   /**
-   * Submits an unclean recovery operation to the controller. `done` gets undefined if this node is no longer the
-   * active controller.
+   * Submits an unclean recovery operation to the controller. The callback gets the outcomes, or undefined if this
+   * node is no longer the active controller.
    */
   run(
     operation: ControllerOperation<readonly RecoveryOutcome[]>,

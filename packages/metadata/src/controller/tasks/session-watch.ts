@@ -61,7 +61,7 @@ export class SessionWatch {
     this.#endAfterIo()
   }
 
-  /** Expires sessions one at a time until none is overdue. */
+  /** Expires broker sessions one at a time until none is overdue. */
   #endAfterIo(): void {
     const { clock, sessions, timeoutMs } = this.#options
     if (sessions.oldestExpired(timeoutMs, clock.monotonicMs()) === undefined)

@@ -38,8 +38,8 @@ export async function drainBrokers(
   await record.add('emptied', leaving)
   const reached = leaving.filter((id) => running.has(id) && unfenced.some((it) => it.nodeId === id))
   await setCordons(admin, record, new Map(reached.map((id) => [id, WHOLE_BROKER])))
-  // Have the controller reject replication factor changes, because the broker's metadata may be stale and still
-  // list the extra replicas of a finished reassignment.
+  // Have the controller reject reassignments that change the replication factor. They could be planned by mistake,
+  // because the queried broker may still list the extra replicas of a finished reassignment.
   const options = { allowsReplicationFactorChange: false }
   const outcomes =
     next.moves.length === 0 ? [] : await admin.alterPartitionReassignments(next.moves, options)

@@ -22,7 +22,7 @@ export interface ReassignmentView {
   /** Names of the partitions that have no leader. */
   readonly leaderless: ReadonlySet<string>
   readonly unfenced: readonly PlacedBroker[]
-  /** IDs of the brokers that remain in the cluster. `leaving` has those being removed. */
+  /** IDs of the brokers that remain in the cluster. */
   readonly staying: readonly number[]
   readonly leaving: readonly number[]
 }

@@ -16,9 +16,11 @@ export function controllersOf({ nodes }: ClusterPlan): NodePlan[] {
 }
 
 /**
- * Upgrades the quorum to dynamic, once all nodes use the new image. A static quorum survives losing all disks but
- * one; a dynamic one survives losing only a minority. So controllers on ephemeral storage stay static, and a quorum
- * of two stays static until its voters must change.
+ * Upgrades the KRaft quorum from static to dynamic, once all nodes use the new container image.
+ *
+ * A static quorum survives losing all disks but one, whereas a dynamic quorum needs a majority of its disks.
+ * Controllers on ephemeral storage therefore stay static, and a quorum of two stays static until its voters must
+ * change.
  */
 export async function makeQuorumDynamic(
   { context, findings }: ClusterPass,

@@ -9,8 +9,8 @@ import { caughtUpOf } from '../quorum/caught-up.ts'
 import type { RollNode } from './roll-nodes.ts'
 
 /**
- * Checks that the KRaft quorum keeps a majority while the node restarts. A voter that has been behind for
- * `lagMsMax` does not count.
+ * Checks that the KRaft quorum keeps a majority while the node restarts. A voter that has lagged for longer than
+ * the given limit does not count.
  */
 export function quorumObstacle(
   node: RollNode,

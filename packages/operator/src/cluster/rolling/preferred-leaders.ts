@@ -5,7 +5,7 @@ import type { ClusterHealth } from '../health.ts'
 import type { RollNode } from './roll-nodes.ts'
 
 /**
- * Runs a preferred leader election for the partitions of `brokers`. A failure does not stop the rolling restart,
+ * Runs a preferred leader election for the given brokers' partitions. A failure does not stop the rolling restart,
  * because the controller does the same within `leader.imbalance.check.interval.seconds`.
  */
 export async function restorePreferredLeaders(

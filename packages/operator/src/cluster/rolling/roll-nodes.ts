@@ -49,7 +49,10 @@ export function observedNodesOf(inventory: Inventory, sets: readonly StrimziPodS
   return rollNodesOf({ listed, pods, claims })
 }
 
-/** Returns the nodes sorted by ID. The state is never `recovering`, which requires querying the node. */
+/**
+ * Returns each Kafka node's rolling restart state, sorted by node ID. It never reports log recovery, which can be
+ * detected only by querying the node.
+ */
 export function rollNodesOf({ listed, pods, claims }: RollObjects): RollNode[] {
   const byName = (all: readonly Pod[]) => new Map(all.map((pod) => [pod.metadata.name, pod]))
   const live = byName(pods.filter(({ metadata }) => metadata.labels?.[label.controllerName]))

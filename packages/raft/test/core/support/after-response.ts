@@ -15,8 +15,8 @@ const history = initialVoters(voters, kraftVersion)
 const leader = { epoch: leaderEpoch(5), leaderId: nodeId(2) } as const
 
 /**
- * Returns a replica's effects when its leader sends this fetch response. `highWatermark` defaults to that after a
- * restart, which comes from the snapshots.
+ * Returns the actions that a follower takes when its leader sends the given fetch response. By default, the
+ * follower's high watermark comes from its snapshots, as after a restart.
  */
 export function afterResponse(
   log: LogView,

@@ -12,7 +12,10 @@ const CAUGHT_UP_MS_MAX = 30_000
 /** How soon an isolated leader must resign: one and a half fetch timeouts, plus time for messages in flight. */
 const SILENT_LEADER_MS_MAX = 3500
 
-/** Whether a voter leads a majority and has committed in its epoch. */
+/**
+ * Whether the quorum has a leader that a majority of the voters follows and that has committed a record in its own
+ * epoch.
+ */
 function isLed({ leader, replicas }: MemoryQuorum): boolean {
   if (leader === undefined) return false
   const { epoch, highWatermark, role, voters: history } = leader.state

@@ -117,8 +117,9 @@ export class Faults {
   }
 
   /**
-   * Wipes one disk at a time. With a new directory id the node is a different replica and must be added as a voter.
-   * With static voters or the same directory id, the others still rely on the records that it lost.
+   * Wipes a replica's simulated disk, but never two at a time. If the node gets a new directory ID, it is a
+   * different replica and must be added as a voter again. With static voters or an unchanged directory ID, the
+   * other voters assume that it still has the lost records.
    */
   #wipe(replica: MemoryReplica): void {
     const quorum = this.#quorum
@@ -141,8 +142,8 @@ export class Faults {
     // After an upgrade to `kraft.version` 1, the voters in the log may differ from the static voters that a
     // replacement disk is formatted with.
     const areStatic = sets.every((set) => set === replica.formatted.voters)
-    // When checking that a majority survives the disk wipe, count this replica as a voter. It may be about to
-    // become one, and the others would then wait for its lost disk.
+    // Before wiping this replica's disk, check that a majority would survive even if the replica were a voter. It
+    // may be about to become one, and the other voters would then wait for its lost disk.
     const own = { ...self, endpoints: [], kraftVersionMin: 0, kraftVersionMax: 1 }
     const isLasting = (set: VoterSet): boolean =>
       isMajorityLeft(quorum, isDynamic && !hasVote(set, own) ? [...set, own] : set, replica)
@@ -161,7 +162,7 @@ export class Faults {
     quorum.after(random.fraction() * 5000, () => quorum.start(replica))
   }
 
-  /** Injects the fault at a random time within `ms`, unless fault injection has ended by then. */
+  /** Injects a fault after a random delay up to the given limit, unless fault injection has ended by then. */
   #soon(ms: number, fault: () => void): void {
     this.#quorum.after(this.#quorum.random.fraction() * ms, () => {
       if (!this.#isOver) fault()
@@ -206,7 +207,7 @@ export class Faults {
   }
 }
 
-/** Whether a majority of `voters`, not counting `gone`, still has intact disks. */
+/** Whether a majority of the voters would still have intact disks if the given replica were lost too. */
 export function isMajorityLeft(
   { replicas }: MemoryQuorum,
   voters: VoterSet,

@@ -19,7 +19,7 @@ interface LostDisk {
   readonly log: MemoryLog
 }
 
-/** Returns the epoch that an effect sends to other replicas, which must already be persisted. */
+/** Returns the epoch in a replica's outgoing message, or 0 if there is none. That epoch must already be persisted. */
 function epochSent(effect: RaftEffect): number {
   if (effect.kind === 'send' && 'epoch' in effect.request) return effect.request.epoch
   if (!('response' in effect) || !('epoch' in effect.response)) return 0
@@ -35,7 +35,10 @@ function epochReceived({ config }: MemoryReplica, event: RaftEvent): number {
   return isNotice && request.leaderId !== config.self.id ? request.epoch : 0
 }
 
-/** Apache Kafka's followers exit if a leader reports a high watermark below their own. */
+/**
+ * Checks that a leader never reports a high watermark below the follower's own, because an Apache Kafka follower
+ * would exit.
+ */
 function checkReceivedHighWatermark(
   { name }: MemoryReplica,
   { epoch, highWatermark: known }: RaftState,
@@ -71,8 +74,8 @@ export class Invariants {
   readonly #replicas: readonly MemoryReplica[]
   readonly #leaders: Map<number, string>
   /**
-   * Every log entry that any replica has ever reported as committed, by offset. `#prefixes` identifies the log's
-   * content up to each of them.
+   * Every log entry that any replica has ever reported as committed, by offset. For each entry, `#prefixes` has a
+   * number that identifies the log up to that entry.
    */
   readonly #committed: Entry[]
   readonly #prefixes: number[]
@@ -81,7 +84,7 @@ export class Invariants {
   #voters: VoterSet
   readonly #epochs: Map<MemoryReplica, number>
   readonly #lost: LostDisk[]
-  /** The vote of each disk in each epoch. */
+  /** The candidate that each replica voted for, by directory ID and epoch. */
   readonly #votes: Map<string, string>
 
   constructor(replicas: readonly MemoryReplica[], { voters }: Formatted) {
@@ -105,7 +108,7 @@ export class Invariants {
     return this.#voters
   }
 
-  /** Called after a step, before its effects run. */
+  /** Checks the Raft invariants after a replica has processed an event, before it acts on the result. */
   onStep(replica: MemoryReplica, { before, effects, event }: StepTaken): void {
     const { epoch, highWatermark, role } = replica.state
     if (highWatermark < before.highWatermark) {
@@ -130,7 +133,7 @@ export class Invariants {
     }
   }
 
-  /** Checks a Raft effect just before it runs. The state that it depends on must already be persisted. */
+  /** Checks a replica's action just before it runs. Any state that the action depends on must already be persisted. */
   onEffect(replica: MemoryReplica, effect: RaftEffect): void {
     if (effect.kind === 'fail') throw new Error(`${replica.name} fails: ${effect.reason}`)
     if (effect.kind === 'lead') {
@@ -187,7 +190,8 @@ export class Invariants {
       throw new Error(`${other} and ${replica.name} both lead in epoch ${epoch}`)
     }
     this.#leaders.set(epoch, replica.name)
-    // The leader's process may have stalled since its election while other leaders committed in later epochs.
+    // A leader must have every record committed in earlier epochs. Records from later epochs are exempt, because
+    // other leaders may have committed them while this one's process was stalled.
     const later = this.#committedIn.findIndex((its) => its >= epoch)
     const end = later < 0 ? this.committedEnd : later
     if (replica.log.end < end) {
@@ -231,7 +235,7 @@ export class Invariants {
     )
   }
 
-  /** A replica must use the latest voter set in its log, committed or not. */
+  /** Checks that a replica uses the latest voter set in its log, committed or not. */
   #checkKnownVoters({ formatted, log, name, state }: MemoryReplica): void {
     if (state.isLogBusy || state.log.endOffset !== log.end) return
     const known = namesOf(latestVoters(state.voters).voters)
@@ -257,7 +261,8 @@ export class Invariants {
     // A static voter that gains a directory ID is still the same voter.
     const removed = committed.filter((voter) => !voters.some((one) => isMeant(voter, one)))
     if (added.length + removed.length === 0) return
-    // A leader must commit in its epoch first, or an earlier leader's voter change may still be pending.
+    // A leader may change the voters only after committing a record in its own epoch. Until then, an earlier
+    // leader's voter change may still be pending.
     if (role.name === 'leader' && highWatermark <= role.epochStartOffset) {
       throw new Error(`${name} changed voters before committing in epoch ${state.epoch}`)
     }
@@ -269,7 +274,10 @@ export class Invariants {
     )
   }
 
-  /** A new voter may be needed for a majority, so it must have caught up with this leader once. */
+  /**
+   * Checks that a new voter has caught up with this leader at least once, because the quorum may need it for a
+   * majority.
+   */
   #checkCaughtUp(name: string, role: RaftRole, voter: ReplicaKey): void {
     const its = this.#replicas.find(({ config }) => isMeant(voter, config.self))
     // No replica matches the new voter if its disk was replaced after the AddRaftVoter request.

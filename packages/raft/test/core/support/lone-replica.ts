@@ -18,7 +18,7 @@ import { HostileMessages } from './hostile-messages.ts'
 import { configOf, formattedFor } from './memory-config.ts'
 
 /**
- * The kinds of Raft effect that change the log. Their completion is reported to the Raft core with a `settled`
+ * The kinds of Raft action that change the log. Their completion is reported to the Raft core with a `settled`
  * event.
  */
 const CHANGES_LOG: ReadonlySet<string> = new Set([

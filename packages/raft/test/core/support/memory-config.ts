@@ -2,7 +2,7 @@ import { nodeId, uuid, ZERO_UUID } from '@samsa/base'
 import { defaultTimeouts, type RaftConfig, type Voter } from '../../../src/core/index.ts'
 import type { Formatted } from './memory-replica.ts'
 
-/** The config of node `id` with disk number `disk`. `peers` are its bootstrap servers. */
+/** Builds a test node's Raft config from its ID, its disk number and the IDs of its bootstrap servers. */
 export function configOf(id: number, disk = 0, peers: readonly number[] = []): RaftConfig {
   const directory = `${String(id).padStart(10, 'd')}${String(disk).padStart(11, 'l')}A`
   return {

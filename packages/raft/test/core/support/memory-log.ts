@@ -68,7 +68,10 @@ export class MemoryLog {
     return this.#entries[this.#voters.at(-1) ?? -1]?.voters
   }
 
-  /** Returns a number that identifies the log's content below `end`. Identical prefixes get the same number. */
+  /**
+   * Returns a number that identifies the log's content below the given offset. Identical prefixes get the same
+   * number.
+   */
   prefix(end: number): number {
     return end === 0 ? 0 : (this.#numbers[end - 1] ?? -1)
   }
@@ -108,7 +111,7 @@ export class MemoryLog {
     this.flush()
   }
 
-  /** Takes a snapshot of all entries below `end`, and optionally moves the log start there. */
+  /** Takes a snapshot at the given offset, and optionally moves the log start offset there. */
   takeSnapshot(end: number, isCut: boolean): void {
     const id = { offset: offset(end), epoch: leaderEpoch(this.#entries[end - 1]!.epoch) }
     this.#snapshots = isCut ? [id] : [...this.#snapshots, id]
@@ -154,7 +157,7 @@ export class MemoryLog {
   }
 }
 
-/** Extracts the voter changes from entries that begin at offset `start`. */
+/** Extracts the voter set changes from log entries that begin at the given offset. */
 export function votersIn(entries: readonly Entry[], start: number): readonly VotersChange[] {
   return entries.flatMap(({ kraftVersion, voters }, index) => {
     if (voters === undefined && kraftVersion === undefined) return []

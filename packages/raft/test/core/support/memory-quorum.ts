@@ -103,7 +103,7 @@ export class MemoryQuorum implements World {
     this.sometimes.note('a leader restarts and resigns', isResigned)
   }
 
-  /** Stops a replica. After a power failure, only `fractionKept` of its unflushed entries survive. */
+  /** Stops a replica. To simulate a power failure, pass the fraction of its unflushed entries that survive. */
   stop(replica: MemoryReplica, fractionKept = 1): void {
     this.#frozen.delete(replica)
     replica.stop(fractionKept)
@@ -121,7 +121,10 @@ export class MemoryQuorum implements World {
     return this.#frozen.has(replica)
   }
 
-  /** Stalls the process and queues its events, for `forMs` or until it is thawed. */
+  /**
+   * Stalls a replica's simulated process and queues its events, until the given time has passed or the test resumes
+   * it.
+   */
   freeze(replica: MemoryReplica, forMs: number = Infinity): void {
     if (!replica.isRunning || this.isFrozen(replica)) return
     const frozen: Frozen = { sinceMs: this.nowMs(), waiting: [] }
@@ -222,7 +225,7 @@ export class MemoryQuorum implements World {
     )
   }
 
-  /** Runs until `isDone` or for `forMs`. Returns whether it is done. */
+  /** Runs the simulation until the predicate is true or the time is up. Returns whether the predicate became true. */
   run(forMs: number, isDone: () => boolean = () => false): boolean {
     return this.#time.run(forMs, isDone)
   }
@@ -234,8 +237,8 @@ export class MemoryQuorum implements World {
   }
 
   /**
-   * Runs `work` unless the replica has stopped or restarted since. It is deferred while the replica's process is
-   * stalled.
+   * Runs a callback for a replica, unless the replica has stopped or restarted in the meantime. The callback is
+   * deferred while the replica's process is stalled.
    */
   #reach(replica: MemoryReplica, life: number, work: () => void): void {
     if (!replica.isRunning || replica.incarnation !== life) return

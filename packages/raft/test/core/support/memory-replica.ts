@@ -23,13 +23,16 @@ import type { Prefixes } from './prefixes.ts'
 export interface World {
   readonly prefixes: Prefixes
   nowMs(replica: MemoryReplica): number
-  /** Runs `work` after a simulated disk delay, never synchronously. */
+  /** Runs a callback after a simulated disk delay, never synchronously. */
   afterDisk(replica: MemoryReplica, work: () => void): void
   send(from: MemoryReplica, id: number, to: Peer, request: RaftRequest): void
   reply(from: MemoryReplica, to: number, response: RaftResponse): void
-  /** Called after a replica has processed an event, with its previous state and the effects that it emitted. */
+  /**
+   * Called after a replica has processed an event, with its previous state and the actions that its Raft core
+   * requested.
+   */
   onStep(replica: MemoryReplica, taken: StepTaken): void
-  /** Called just before a replica performs each Raft effect. */
+  /** Called just before a replica performs each action that its Raft core requested. */
   onEffect(replica: MemoryReplica, effect: RaftEffect): void
 }
 
@@ -52,7 +55,7 @@ const bytesOf = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value
 const valueOf = <Value>(bytes: Uint8Array): Value =>
   JSON.parse(Buffer.from(bytes).toString()) as Value
 
-/** The Raft core with an in-memory log, which performs effects as the real driver does. */
+/** A simulated replica: the Raft core with an in-memory log. It performs the core's actions as a real node does. */
 export class MemoryReplica {
   readonly name: string
   readonly world: World
@@ -105,7 +108,7 @@ export class MemoryReplica {
     this.handle({ kind: 'tick' })
   }
 
-  /** Stops the replica. After a power failure, only `fractionKept` of its unflushed entries survive. */
+  /** Stops the replica. To simulate a power failure, pass the fraction of its unflushed entries that survive. */
   stop(fractionKept = 1): void {
     this.isRunning = false
     this.incarnation += 1
@@ -140,13 +143,17 @@ export class MemoryReplica {
   /** Appends one batch as the controller does. Returns false if this replica is not the leader. */
   append(...values: readonly string[]): boolean {
     const { epoch, role } = this.state
-    // The epoch's first record must be the leader change.
+    // Reject the append while the LeaderChange record is still queued, because that must be the epoch's first
+    // record.
     if (role.name !== 'leader' || this.#queue.some(({ kind }) => kind === 'lead')) return false
     this.#appendOwn(values.map((value) => ({ epoch, value })))
     return true
   }
 
-  /** Takes a snapshot at `behind` entries below the high watermark, and optionally moves the log start there. */
+  /**
+   * Takes a snapshot at the high watermark, or the given number of entries below it. Optionally moves the log start
+   * offset there.
+   */
   takeSnapshot(isCut: boolean, behind = 0): boolean {
     const end = this.state.highWatermark - behind
     const { isLogBusy, log } = this.state

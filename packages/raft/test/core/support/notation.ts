@@ -67,7 +67,7 @@ export function textOfRequest(request: RaftRequest): string {
   }
 }
 
-/** Formats a response. Pass `api` to label it with a more specific request name, such as `PreVote`. */
+/** Formats a response, optionally labeled with a more specific request name such as `PreVote`. */
 export function textOfResponse(response: RaftResponse, api: string = response.api): string {
   const { error } = response
   if (response.api === 'ApiVersions') {
@@ -108,7 +108,10 @@ export function apiOf(request: RaftRequest): string {
   return request.api === 'Vote' && request.isPreVote ? 'PreVote' : request.api
 }
 
-/** Describes an effect. Returns undefined for messages, which the network logs. */
+/**
+ * Describes a Raft action for a test transcript. Returns undefined for messages, which the simulated network logs
+ * instead.
+ */
 export function textOfEffect(effect: RaftEffect): string | undefined {
   switch (effect.kind) {
     case 'persist': {

@@ -13,9 +13,9 @@ export class Prefixes {
   }
 
   /**
-   * Returns the number that identifies the log prefix ending with `entry` at `offset`. `before` identifies the
-   * prefix without that entry. Throws if Raft's log matching property is violated: same epoch at an offset, but
-   * different prefixes.
+   * Given the number that identifies a log prefix, returns the number for that prefix plus one more entry. Throws
+   * if Raft's log matching property is violated, that is, if two different prefixes end at the same offset in the
+   * same epoch.
    */
   numberOf(
     before: number,

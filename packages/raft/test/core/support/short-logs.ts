@@ -28,8 +28,8 @@ const place = (records: Epochs, end: number): OffsetAndEpoch => ({
 
 /**
  * Enumerates the states that a log with these records can be in: with zero, one or two snapshots of committed
- * records, and starting at offset 0 or at the older snapshot. `begun` is a last epoch that has no records, or 0 for
- * none.
+ * records, and starting at offset 0 or at the older snapshot. Optionally, the log ends with an epoch that has no
+ * records.
  */
 export function viewsOf(records: Epochs, committedEnd: number, begun = 0): readonly LogView[] {
   const endOffset = offset(records.length)

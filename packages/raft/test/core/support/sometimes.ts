@@ -55,8 +55,8 @@ export class Sometimes {
   }
 
   /**
-   * Counts the rare events in one step of a replica. `isOneGone` is true if some replica is stopped, stalled or
-   * isolated.
+   * Counts the rare situations, such as a stalled process resuming, that occur while a simulated replica processes
+   * one event. The last argument is true if some replica is stopped, stalled or isolated.
    */
   onStep(replica: MemoryReplica, taken: StepTaken, isOneGone: boolean): void {
     this.#noteEvent(taken.event, taken.before)

@@ -46,7 +46,7 @@ export class VirtualTime {
     heap[at] = added
   }
 
-  /** Runs until `isDone` or for `forMs`. Returns whether it is done. */
+  /** Advances virtual time until the predicate is true or the time is up. Returns whether the predicate became true. */
   run(forMs: number, isDone: () => boolean): boolean {
     const untilMs = this.#nowMs + forMs
     while (!isDone()) {

@@ -30,12 +30,12 @@ const int32 = fc.integer({ min: -1, max: 0x7fffffff })
 const int64 = fc.maxSafeInteger().map((value) => Math.max(value, -1))
 const epoch = int32.map(leaderEpoch)
 const id = fc.integer({ min: 0, max: 0x7fffffff }).map(nodeId)
-/** Generates requested response sizes up to the limit at which they would be capped. */
+/** Generates the maximum response size for a request. It stays within the size that the leader would cap it to. */
 const bytesMax = fc.integer({ min: 0, max: 1_048_576 })
 
 const key: fc.Arbitrary<ReplicaKey> = fc.record({ id, directoryId })
 const point: fc.Arbitrary<OffsetAndEpoch> = fc.record({ offset: int64.map(offset), epoch })
-/** −1 in both fields means "not set". */
+/** Generates an optional log position. It is never negative, because the wire format uses −1 for "not set". */
 const foundPoint = fc.option(
   fc.record({ offset: fc.nat().map(offset), epoch: fc.nat().map(leaderEpoch) }),
 )

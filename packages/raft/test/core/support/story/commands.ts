@@ -14,8 +14,8 @@ interface Command {
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven']
 
 /**
- * Parses a scenario's first command, such as `three voters and one observer`, or `three voters by the log` for
- * dynamic voters. The voters' logs count as intact unless they are `three new voters`.
+ * Parses a scenario's first command, such as `three voters and one observer`. The suffix `by the log` selects a
+ * dynamic quorum. The voters' logs count as intact, unless the command says `new voters`.
  */
 export function begin(text: string): StoryWorld | undefined {
   const found = /^(\w+)( new)? voters?( by the log)?(?: and (\w+) observers?)?$/.exec(text)

@@ -35,7 +35,7 @@ export class InFlight {
     return this.#take(({ from, to }) => !this.held.has(`${from}>${to}`))
   }
 
-  /** Takes the first message on a path such as `n1>n2`, optionally of one API. */
+  /** Removes and returns the first message in flight on a network path such as `n1>n2`, optionally only for one API. */
   on(path: string, api: string | undefined): Message {
     const found = this.#take(
       (message) =>

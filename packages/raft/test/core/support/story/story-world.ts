@@ -21,7 +21,6 @@ interface Unanswered {
   readonly fail: () => void
 }
 
-/** Formats an address. Scenario transcripts print it only if no replica listens on it. */
 const addressOf = ({ host, port }: Peer): string => `${host}:${port}`
 
 /** Maximum number of messages delivered in a row before the scenario fails as an endless loop. */
@@ -81,7 +80,7 @@ export class StoryWorld implements World {
     this.lines.push(`${who} ${what}`)
   }
 
-  /** Advances only this replica's clock, up to `untilMs`. */
+  /** Advances only this replica's clock, up to the given time. */
   passTime(replica: MemoryReplica, untilMs: number): void {
     for (;;) {
       const { config, name, state } = replica
@@ -101,7 +100,7 @@ export class StoryWorld implements World {
     }
   }
 
-  /** Advances all clocks by `forMs`, delivering messages along the way. */
+  /** Advances all replicas' clocks by the given time, delivering messages along the way. */
   passTimeForAll(forMs: number): void {
     for (let passedMs = 0; passedMs < forMs; passedMs += STEP_MS) {
       for (const replica of this.replicas) {
@@ -130,8 +129,8 @@ export class StoryWorld implements World {
   }
 
   /**
-   * Delivers messages, except those that the scenario is holding back, until none are left or `isDone` returns
-   * true.
+   * Delivers messages until none are left or the optional predicate is true. Messages that the test scenario is
+   * holding back are skipped.
    */
   deliverAll(isDone: () => boolean = () => false): void {
     for (let count = 0; count < MESSAGES_MAX; count++) {
