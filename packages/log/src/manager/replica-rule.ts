@@ -51,8 +51,7 @@ export type ReplicaDecision<Log> =
  *
  * | directories with the partition's name | condition | outcome |
  * | --- | --- | --- |
- * | one is in the assigned log directory | it is the only replica, and another directory has records that it lacks
- * | rivals |
+ * | one is in the assigned log directory | it is the only replica, and another directory has records that it lacks | rivals |
  * | | otherwise | use it |
  * | one, in another log directory | the assigned one is unavailable; not imported, not held elsewhere | away |
  * | | otherwise | use it |

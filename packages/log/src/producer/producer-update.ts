@@ -31,8 +31,7 @@ const PRODUCER_EPOCH_MAX = 0x7fff
  * | --- | --- | --- |
  * | epoch e | epoch < e | INVALID_PRODUCER_EPOCH |
  * | epoch e, transaction open | epoch e, version 0 or 1 | accepted |
- * | epoch e, transaction open | epoch e, version 2 | INVALID_PRODUCER_EPOCH: a late marker of an earlier
- * transaction |
+ * | epoch e, transaction open | epoch e, version 2 | INVALID_PRODUCER_EPOCH: a late marker of an earlier transaction |
  * | epoch e, none open | epoch e | accepted: a retry by a coordinator that got no response |
  * | epoch e | epoch > e | accepted |
  * | coordinator epoch c | coordinator epoch < c | TRANSACTION_COORDINATOR_FENCED |

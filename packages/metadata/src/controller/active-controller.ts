@@ -81,8 +81,7 @@ interface Waiter {
  * | state | `lead` | `submit` | `published` | `resign` |
  * | --- | --- | --- | --- | --- |
  * | inactive | becomes active | NOT_CONTROLLER | – | – |
- * | active | – | runs, appends, waits | completes operations up to that offset | becomes inactive; waiting
- * operations get NOT_CONTROLLER |
+ * | active | – | runs, appends, waits | completes operations up to that offset | becomes inactive; waiting operations get NOT_CONTROLLER |
  *
  * A failed write stops the node, and waiting operations get no response.
  */

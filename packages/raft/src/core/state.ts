@@ -12,14 +12,10 @@ import type { Voter, VoterEndpoint } from './voter-set.ts'
  *
  * | role | behavior | next roles |
  * | --- | --- | --- |
- * | unattached | has no leader; waits for one or for the election timeout | prospective on timeout; follower when
- * it learns of a leader |
- * | prospective | requests pre-votes in its current epoch | candidate with a majority; otherwise follower of its
- * previous leader, or unattached |
- * | candidate | requests votes in a new epoch, having voted for itself | leader with a majority; prospective on
- * timeout |
- * | leader | appends, tracks replica progress, commits | resigned if a majority stops fetching, on request, or once
- * removed from the voters |
+ * | unattached | has no leader; waits for one or for the election timeout | prospective on timeout; follower when it learns of a leader |
+ * | prospective | requests pre-votes in its current epoch | candidate with a majority; otherwise follower of its previous leader, or unattached |
+ * | candidate | requests votes in a new epoch, having voted for itself | leader with a majority; prospective on timeout |
+ * | leader | appends, tracks replica progress, commits | resigned if a majority stops fetching, on request, or once removed from the voters |
  * | follower | fetches from the leader | prospective if the leader times out, is down or resigns |
  * | resigned | notifies the voters to elect a new leader | unattached in the next epoch |
  *

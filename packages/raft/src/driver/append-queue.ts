@@ -30,8 +30,7 @@ export interface QuorumAppendQueueOptions {
  * | state | add | group is synced | linger ends | write or sync fails | stop |
  * | --- | --- | --- | --- | --- | --- |
  * | idle | writing | – | – | – | stopped |
- * | writing | queued | writing if any are queued, else idle | queued batches are written too | failed | queued
- * batches are dropped; stopped once the group ends |
+ * | writing | queued | writing if any are queued, else idle | queued batches are written too | failed | queued batches are dropped; stopped once the group ends |
  * | failed, stopped | dropped | – | – | – | – |
  */
 export class QuorumAppendQueue {

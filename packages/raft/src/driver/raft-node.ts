@@ -99,8 +99,7 @@ export interface RaftNodeOptions {
  *
  * | phase | call | result |
  * | --- | --- | --- |
- * | created | `load` | listeners have the newest snapshot, or the whole log on a single voter; the log is changed
- * only to recover from a crash |
+ * | created | `load` | listeners have the newest snapshot, or the whole log on a single voter; the log is changed only to recover from a crash |
  * | loaded | `start` | the replica votes, follows or leads |
  * | started | `append` | see `RaftClient`; allowed only on the leader |
  * | any | `close` | the replica stops participating |

@@ -32,8 +32,7 @@ export interface SessionStore {
  * | --- | --- |
  * | 0 | full fetch, in a new session if the cache has room; the session named in the request ends |
  * | −1 | full fetch without a session; the session named in the request ends |
- * | other | incremental fetch, or FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH or
- * FETCH_SESSION_TOPIC_ID_ERROR |
+ * | other | incremental fetch, or FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH or FETCH_SESSION_TOPIC_ID_ERROR |
  */
 export function openFetch(
   store: SessionStore,

@@ -6,10 +6,8 @@ import { assert } from '@samsa/base'
  * | state | meaning | next states |
  * | --- | --- | --- |
  * | Empty | no members; may have offsets and pending member ids | PreparingRebalance: a member joins · Dead |
- * | PreparingRebalance | waiting for all members to (re)join | CompletingRebalance: all joined, or timeout · Empty:
- * all left · Dead |
- * | CompletingRebalance | waiting for the leader's assignments | Stable: assignments stored · PreparingRebalance: a
- * member joins, leaves, expires or misses the sync, or the write failed · Dead |
+ * | PreparingRebalance | waiting for all members to (re)join | CompletingRebalance: all joined, or timeout · Empty: all left · Dead |
+ * | CompletingRebalance | waiting for the leader's assignments | Stable: assignments stored · PreparingRebalance: a member joins, leaves, expires or misses the sync, or the write failed · Dead |
  * | Stable | every member has its assignment | PreparingRebalance: a member joins, leaves or expires · Dead |
  * | Dead | deleted, or moved to another coordinator | – |
  */

@@ -48,8 +48,7 @@ interface PeriodicTask {
  *
  * | task | when |
  * | --- | --- |
- * | `electLeaderless` | immediately, because the previous controller may have stopped during elections; then every
- * `unclean.leader.election.interval.ms` |
+ * | `electLeaderless` | immediately, because the previous controller may have stopped during elections; then every `unclean.leader.election.interval.ms` |
  * | `electPreferredLeaders` | every `leader.imbalance.check.interval.seconds` |
  * | `writeNoOp` | after `metadata.max.idle.interval.ms` without a write, so that followers can measure their lag |
  * | `removeExpiredTokens` | every `delegation.token.expiry.check.interval.ms`, once a token exists |

@@ -43,11 +43,9 @@ interface Copy {
  *
  * | point in time | reason |
  * | --- | --- |
- * | when the follower last had all committed records, in this leader epoch | the leader compacts only committed
- * records |
+ * | when the follower last had all committed records, in this leader epoch | the leader compacts only committed records |
  * | the timestamp of the follower's last batch | later batches were written after it; this survives a restart |
- * | the start of a copy into an empty log, from one leader | that leader still had each copied value after the
- * start |
+ * | the start of a copy into an empty log, from one leader | that leader still had each copied value after the start |
  *
  * Only half of that time is used. The rest allows for clock skew, for timestamps ahead of the clock, and for a
  * cleaning that sets its delete horizon long before it ends.
