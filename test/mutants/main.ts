@@ -45,6 +45,7 @@ const storageSuites: readonly Suite[] = [
     name: 'corruption sweep',
     args: ['test/sim/storage/sweep-corruption.ts', '--cases', '500', '--bail'],
   },
+  { name: 'log recovery tests', args: vitest('packages/log/test/recovery.test.ts') },
   {
     name: 'more storage crashes',
     args: ['test/sim/storage/crash-log.ts', '--stride', '7', '--seed', '2', '--bail'],
@@ -131,12 +132,7 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
   if (operationsMutants.includes(mutant))
     return [likeliestSuite === rates.name ? rates : reassigningCluster]
   if (controllerMutants.includes(mutant) || replicationMutants.includes(mutant)) {
-    const suites = [
-      ...modelSuites.filter(({ pathPattern }) => pathPattern.test(file)),
-      simulatedCluster,
-    ]
-    const rank = ({ name }: Suite): number => (name === likeliestSuite ? 0 : 1)
-    return suites.sort((one, other) => rank(one) - rank(other))
+    return [...modelSuites.filter(({ pathPattern }) => pathPattern.test(file)), simulatedCluster]
   }
   if (file.startsWith('packages/raft/src/core/')) return [...quorumSuites, simulatedQuorum]
   return file.startsWith('packages/raft/')
@@ -223,7 +219,9 @@ for (const mutant of chosen) {
   const { name } = mutant
   const startMs = performance.now()
   let failureMessage: string | undefined
-  const suite = suitesFor(mutant).find((one) => {
+  const rank = (suite: Suite): number => (suite.name === mutant.likeliestSuite ? 0 : 1)
+  const suites = suitesFor(mutant).toSorted((one, other) => rank(one) - rank(other))
+  const suite = suites.find((one) => {
     failureMessage = runSuite(one, name)
     return failureMessage !== undefined && passesWithoutMutant(one, failureMessage)
   })

@@ -22,12 +22,15 @@ export const storageMutants: readonly Mutant[] = [
     file: `${log}/recovery/load-log.ts`,
     find: "if (reason !== '') await this.#removeSegmentsAfter(index, reason, recovered.truncatedBytes)",
     replace: '',
+    likeliestSuite: 'corruption sweep',
   },
   {
     name: 'recovery-skips-the-crc-check',
     file: `${log}/recovery/recover-segment.ts`,
     find: "if (!batch.isValid(this.#environment.checksum)) return 'the CRC is wrong'",
     replace: '',
+    // Reads verify the CRC too, so the randomized suites never see the corrupt batch that recovery has kept.
+    likeliestSuite: 'log recovery tests',
   },
   {
     name: 'clean-shutdown-marker-stays',
