@@ -20,7 +20,7 @@ checkout, run it as \`npx -y pnpm@12 samsa\`. \`samsa COMMAND --help\` prints th
 
 ### Confirmation and dry runs
 
-Not every destructive command asks for confirmation, and no command asks if there is no terminal, as in a script.
+Only some destructive \`samsa\` commands ask for confirmation, and only on a terminal, never in a script.
 
 | Commands | Confirmation | \`--dry-run\` |
 | --- | --- | --- |
@@ -32,8 +32,8 @@ Not every destructive command asks for confirmation, and no command asks if ther
 
 ## Connecting to a secured cluster
 
-Pass a client properties file with \`--command-config FILE\` or \`SAMSA_COMMAND_CONFIG\`. It has the same format as for
-Kafka's own tools:
+To connect \`samsa\` to a secured cluster, pass a client properties file with \`--command-config FILE\` or
+\`SAMSA_COMMAND_CONFIG\`. It has Kafka's format:
 
 \`\`\`properties
 security.protocol=SASL_SSL
@@ -43,9 +43,9 @@ sasl.mechanism=SCRAM-SHA-512
 sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="alice" password="secret";
 \`\`\`
 
-Commands read \`security.protocol\`, [\`ssl.*\`](security/keystores.md), \`sasl.*\`, \`client.id\` and \`bootstrap.servers\` from
-the file. They ignore other keys, such as \`acks\` or \`group.id\`: use the command's options instead. To try it,
-\`samsa dev --tls --user alice\` starts a secured node and writes such a file.
+From a \`--command-config\` file, commands read only \`security.protocol\`, [\`ssl.*\`](security/keystores.md),
+\`sasl.*\`, \`client.id\` and \`bootstrap.servers\`. For settings such as \`acks\` or \`group.id\`, use the command's
+options. \`samsa dev --tls --user alice\` starts a secured node and writes a sample file.
 
 ## Equivalents of Kafka's tools
 

@@ -12,8 +12,8 @@ Samsa uses Kafka's config keys, defaults and validation. A broker reads these so
 4. Dynamic configs for all brokers.
 5. Dynamic configs for this broker.
 
-\`samsa broker start\` uses all five; \`samsa dev\` skips the file and the environment. Topics and groups have their own
-configs, and inherit the broker's value for any that they do not set.
+Unlike \`samsa broker start\`, \`samsa dev\` reads no broker configs from a file or the environment. Topics and groups
+inherit the broker's value for any config that they do not set.
 
 ## Changing configs at runtime
 
@@ -23,16 +23,16 @@ samsa config alter --broker-defaults message.max.bytes=2000000
 samsa config alter --broker-logger 1 kafka.request.logger=DEBUG
 \`\`\`
 
-Dynamic changes take effect immediately and survive a restart, except for logger levels. In the tables below, *dynamic*
-keys can be changed this way, and *restart* keys are read only at startup. A default that is a key name refers to that
-broker config. \`samsa config explain KEY\` describes any key, including those not listed here.
+\`samsa config alter\` changes the keys marked *dynamic* immediately. The changes survive a restart, except for logger
+levels. Keys marked *restart* are read only at startup. Some keys default to the value of the broker config shown.
+\`samsa config explain KEY\` describes any key, including those not listed here.
 `
 
 const foot = (count: number): string => `
 ## Keys that have no effect
 
-Samsa validates, stores and describes ${count} more Kafka keys, but does not use them. \`samsa config explain\` lists them,
-and a node logs those that are set when it starts. A key that Kafka does not have either is ignored with a warning.
+Samsa validates, stores and describes ${count} of Kafka's config keys without using them. \`samsa config explain\` lists
+them, and a starting node logs any that you have set. Unknown keys are ignored with a warning.
 
 This page is generated from \`packages/config/src/keys/\` by \`pnpm generate\`.
 `

@@ -44,20 +44,20 @@ This page compares Samsa with Apache Kafka 4.3.1.
 | Kerberos, tiered storage, custom Java classes (login modules, authorizers, principal builders) | The node does not start if they are configured. |
 | Message formats 0 and 1 (before Kafka 0.11) | Producers cannot write them. In existing segments they can be read but are not replicated, and [log recovery](formats/segment.md#recovery-after-an-unclean-shutdown) fails with \`LOG_OLD_FORMAT\` if it finds one. |
 
-Metadata records of every type are replayed and kept, including those of planned features.
+Samsa keeps all KRaft metadata records, even those of features that it does not support.
 
 ## APIs
 
-The table shows the versions that Samsa supports on broker and controller listeners. **Planned** means that Kafka
-supports the API on that listener and Samsa does not yet; **–** means that Kafka does not either. An unsupported API is
-not advertised in ApiVersions, and a request for it closes the connection, as in Kafka.
+Samsa supports these API versions on broker and controller listeners. An API is **planned** if only Apache Kafka
+supports it on that listener, and marked **–** if neither does. As in Kafka, ApiVersions omits unsupported APIs, and a
+request for one closes the connection.
 
 | Key | API | Kafka 4.3.1 | Broker | Controller |
 | --- | --- | --- | --- | --- |
 `
 
 const tail = `
-This page is generated from the handler tables by \`pnpm generate\`.
+This page is generated from Samsa's request handlers by \`pnpm generate\`.
 `
 
 function range([min, max]: readonly [number, number]): string {

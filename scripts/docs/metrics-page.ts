@@ -5,8 +5,8 @@ export const METRICS_PAGE = 'docs/metrics.md'
 const head = `# Metrics and health checks
 
 Set \`samsa.http.address\` to serve Prometheus metrics and health probes over HTTP. The container image uses port 9404.
-\`samsa dev\` uses 9404 on localhost or, with \`--port 0\`, a free port that it prints at startup. The port is open from
-before the logs are loaded until the node has stopped.
+\`samsa dev\` uses 9404 on localhost or, with \`--port 0\`, a free port that it prints at startup. The port is also open
+during log recovery and shutdown.
 
 | Path | Response |
 | --- | --- |
@@ -20,14 +20,15 @@ before the logs are loaded until the node has stopped.
 curl localhost:9404/readyz
 \`\`\`
 
-During log recovery after a crash, the response shows the progress:
+During log recovery after a crash, \`/readyz\` shows the progress:
 
 \`\`\`text
 {"status":"starting","reason":"loading logs: 12 of 400, 73400320 bytes checked","logs":{"found":400,"loaded":12,"checkedBytes":73400320}}
 \`\`\`
 
-A ready node also reports the quorum, cluster-wide partition counts and any offline log directories. None of these makes
-it unready. Without a majority of the voters, \`leader\` is null and the counts are the last known values.
+On a ready node, \`/readyz\` also reports the KRaft quorum, offline and under-replicated partitions, and offline log
+directories. These do not affect readiness. If the quorum has no majority, \`leader\` is null and the partition counts
+may be stale.
 
 \`\`\`text
 {"status":"ready","quorum":{"state":"follower","leader":1,"epoch":3},"offlinePartitions":0,"underReplicatedPartitions":52}
@@ -39,7 +40,7 @@ Samsa ships no dashboards of its own. Its metric names, labels and units are tho
 exporter and its usual rules, so you can reuse existing Kafka dashboards and alerts. Samsa's tests check the series that
 Strimzi's Kafka and KRaft dashboards query. Panels that need one of the [missing metrics](#missing-metrics) stay empty.
 
-Strimzi's dashboards select series by labels that its Kubernetes setup adds. Elsewhere, add them in the scrape config:
+Strimzi's dashboards filter by Kubernetes labels. Outside Kubernetes, add these labels in the Prometheus scrape config:
 
 \`\`\`yaml
 # prometheus.yml
@@ -63,8 +64,8 @@ scrape_configs:
 - Quantiles cover the last one to two minutes, or the time between two scrapes if that is longer.
 - Garbage collection and event loop delay are measured from the first scrape.
 
-With 4,000 partitions, a scrape has 40,000 series (3.1 MB) and uses 30 ms of event loop time, in slices of at most 1 ms
-(\`pnpm bench micro scrape\`, 2 AMD cores).
+With 4,000 partitions, a Prometheus scrape returns 40,000 series (3.1 MB). It takes 30 ms, but blocks requests for at
+most 1 ms at a time (\`pnpm bench micro scrape\`, 2 AMD cores).
 `
 
 /** Series that Kafka dashboards query but Samsa does not expose. */
