@@ -1,6 +1,6 @@
 /**
- * `pnpm test`: runs the static checks, then the test groups, lightest first, each with a time limit. `pnpm test
- * check unit e2e` runs only the named groups.
+ * `pnpm test`: runs the static checks, then the test groups, each with a time limit. The simulations run in the
+ * background from the start. `pnpm test check unit e2e` runs only the named groups.
  *
  * The last line is `N passed, N failed, N skipped`, in which a check counts as one test. Exits with 1 if anything
  * failed.
