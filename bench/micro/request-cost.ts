@@ -45,8 +45,8 @@ export async function measureRequestCost(
 }
 
 /**
- * Returns the heap bytes per request, from event loop turns without a garbage collection. GC performance entries
- * arrive between turns.
+ * Returns the heap bytes allocated per request. Event loop turns in which a garbage collection ran are left out;
+ * Node reports those collections between turns.
  */
 async function heapBytesOf(turn: RequestTurn): Promise<number> {
   let collections = 0

@@ -9,7 +9,7 @@ export interface SecurityBenchPlan {
   readonly stormPerSecond: number
 }
 
-/** Returns the brokers in run order. The order is reversed in every other round. */
+/** Returns the brokers in the order in which the benchmark measures them. Every other round reverses the order. */
 export function interleaveRounds({ rounds, sides }: SecurityBenchPlan): readonly SecuredBroker[] {
   return Array.from({ length: rounds }, (_, round) =>
     round % 2 === 0 ? sides : sides.toReversed(),

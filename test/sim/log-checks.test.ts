@@ -12,8 +12,8 @@ const BROKER = 4
 const CORRUPT_MESSAGE = 2
 const VALUE_BYTES = 200_000
 /**
- * Time to wait for the background corruption check, which runs every ten minutes. With default settings, it
- * finishes within a second here.
+ * Time to wait for the background corruption check. A check starts every ten minutes, and takes under a second on
+ * these small logs.
  */
 const PASS_MS = 601_000
 

@@ -131,7 +131,7 @@ export async function readReportedState(server: SampleServer): Promise<ReportedS
   }
 }
 
-/** Lists ACLs, credentials, quotas and tokens with the tools. */
+/** Uses Apache Kafka's command-line tools to list ACLs, credentials, quotas and tokens. */
 export function securityOf(server: SampleServer): Promise<LinesByKey> {
   return runCommands(server, security)
 }

@@ -23,8 +23,8 @@ export interface SweepCase {
 export interface SweepOutcome {
   readonly classification: Classification
   /**
-   * The reason for the classification: a startup error, a warning, why Apache Kafka accepts the corruption too, or
-   * how the records differ.
+   * Details of what happened with the corrupted files, such as the startup error, a warning, or how the records
+   * differ.
    */
   readonly why: string
 }

@@ -15,8 +15,8 @@ export interface OpeningWait<Response> {
 /**
  * Delays the response to a topic or partition creation until the new partitions that this node leads are open. The
  * client can then produce to them immediately; otherwise an acks=0 producer would lose records without seeing an
- * error. If a log cannot be opened, the topic is deleted or the timeout expires, the response is sent unchanged,
- * because the creation is already committed. As in Apache Kafka, the connection's next request waits too.
+ * error. The creation is already committed, so the response is sent unchanged even if a log cannot be opened, if
+ * the topic is deleted, or if the timeout expires. As in Apache Kafka, the connection's next request waits too.
  */
 export function respondOnceOpen<Response>(
   admission: Admission<Response>,

@@ -44,7 +44,7 @@ function from(name: string, host = '127.0.0.1', listener = 'CONTROLLER'): Author
   }
 }
 
-/** An authorizer fed from a metadata image, and the same ACLs as a plain list. */
+/** An authorizer loaded from a metadata image, together with a plain list of its ACLs. */
 class Store {
   readonly authorizer: StandardAuthorizer
   acls: Acl[] = []

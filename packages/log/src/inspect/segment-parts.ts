@@ -28,8 +28,8 @@ export type SegmentFault = 'torn' | 'header' | 'format' | 'crc' | 'offsets'
 /** One batch of a segment file, or a byte range that cannot be read as batches. */
 export interface SegmentPart {
   /**
-   * A view of the batch, valid only until the scan continues. It is meaningless if the range has a fault other than
-   * `crc` or `offsets`.
+   * A view of the batch, valid only until the scan continues. Do not use it if the bytes are damaged in any way
+   * other than a wrong CRC or wrong offsets.
    */
   readonly batch: BatchView
   /** File position at which this batch or unreadable range starts. */

@@ -19,7 +19,7 @@ const PREFIX_BYTES = 4
 export class FrameReader {
   /** Maximum size of a request frame. A change affects only frames whose size prefix has not been read yet. */
   frameBytesMax: number
-  /** Allocates memory for request frames. It may be replaced between frames. */
+  /** Allocates memory for request frames. The allocator may be replaced between frames. */
   memory: FrameMemory
   readonly #prefix: Uint8Array
   #prefixBytes: number

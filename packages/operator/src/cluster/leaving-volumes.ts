@@ -62,8 +62,8 @@ export async function volumeObstacleOf(
 }
 
 /**
- * Whether all PVCs of a volume are Pending, as with a missing storage class. Such a volume holds no data, and its
- * pod cannot start to report that.
+ * Whether all PVCs of a volume are Pending, as with a missing storage class. Such a volume holds no data. The pod
+ * cannot start, so the broker cannot confirm that the volume is empty.
  */
 function isUnbound(
   { inventory }: ClusterPass,

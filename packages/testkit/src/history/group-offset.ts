@@ -11,8 +11,8 @@ interface Commit {
    */
   doneAt: number
   /**
-   * Index of the first client operation by which this offset commit is known to have been overwritten by a later
-   * one; −1 until then.
+   * Position in the client history from which this offset commit is known to be overwritten by a later commit; -1
+   * until then.
    */
   replacedAt: number
 }
