@@ -1,9 +1,10 @@
 /**
- * `pnpm mutants [NAME…]`: injects one bug at a time and runs the general-purpose suites until one of them fails.
- * Prints one row per mutant, and exits with 1 if a mutant survives. The names `controller`, `replication`,
+ * `pnpm mutants [NAME…]`: injects each bug and runs the suites for its area until one of them fails, one mutant per
+ * core. Prints one row per mutant, and exits with 1 if a mutant survives. The names `controller`, `replication`,
  * `operations` and `recovery` select all mutants of that area.
  */
-import { spawnSync } from 'node:child_process'
+import { execFile } from 'node:child_process'
+import { availableParallelism } from 'node:os'
 import process from 'node:process'
 import { fileURLToPath } from 'node:url'
 import { controllerMutants } from './controller-mutants.ts'
@@ -46,6 +47,7 @@ const storageSuites: readonly Suite[] = [
     args: ['test/sim/storage/sweep-corruption.ts', '--cases', '500', '--bail'],
   },
   { name: 'log recovery tests', args: vitest('packages/log/test/recovery.test.ts') },
+  { name: 'log cleaner tests', args: vitest('packages/log/test/clean/cleaner.test.ts') },
   {
     name: 'more storage crashes',
     args: ['test/sim/storage/crash-log.ts', '--stride', '7', '--seed', '2', '--bail'],
@@ -125,7 +127,7 @@ const modelSuites = models.map(([pathPattern, name, file]) => ({
   args: vitest(file),
 }))
 
-/** Returns the general-purpose test suites that cover the code with the injected bug, in the order to run them. */
+/** Returns the test suites that cover the code with the injected bug, in the order to run them. */
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
   if (recoveryMutants.includes(mutant)) return recoverySuites
@@ -141,11 +143,10 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
 }
 
 /** Runs a test suite with a bug (mutant) injected. Returns the suite's failure message, or undefined if it passes. */
-function runSuite({ args }: Suite, mutant: string): string | undefined {
+async function runSuite({ args }: Suite, mutant: string): Promise<string | undefined> {
   const { NODE_OPTIONS: options = '' } = process.env
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+  const execOptions = {
     cwd: root,
-    encoding: 'utf8',
     timeout: SUITE_MS_MAX,
     env: {
       // Use Node's compile cache, because each test run loads the same hundreds of files. The cache is keyed by
@@ -155,6 +156,11 @@ function runSuite({ args }: Suite, mutant: string): string | undefined {
       NODE_OPTIONS: `${options} --import ${hook}`.trim(),
       SAMSA_MUTANT: mutant,
     },
+  }
+  const [status, stdout, stderr] = await new Promise<[number | null, string, string]>((resolve) => {
+    const child = execFile(process.execPath, args, execOptions, (_, out, err) =>
+      resolve([child.exitCode, out, err]),
+    )
   })
   if (status === 0) return undefined
   if (/SyntaxError|ReferenceError/.test(stderr))
@@ -196,40 +202,49 @@ for (const mutant of chosen) applyMutant(mutant)
  * Whether each test suite passes without an injected bug; checked only after the suite has failed. A suite that
  * always fails does not count as catching a bug.
  */
-const baselineResults = new Map<string, boolean>()
+const baselineResults = new Map<string, Promise<string | undefined>>()
 
 /** Whether a test suite passes without an injected bug. If `failure` names a seed, only that seed is run. */
-function passesWithoutMutant({ name, args }: Suite, failure: string): boolean {
+async function passesWithoutMutant({ name, args }: Suite, failure: string): Promise<boolean> {
   const seed = /^seed (\d+)/.exec(failure)?.[1]
   const suite = {
     name,
     args: seed === undefined ? args : [...args, '--seed', seed, '--seeds', '1'],
   }
   const key = suite.args.join(' ')
-  const known = baselineResults.get(key)
-  if (known !== undefined) return known
-  const failureMessage = runSuite(suite, '')
+  if (!baselineResults.has(key)) baselineResults.set(key, runSuite(suite, ''))
+  const failureMessage = await baselineResults.get(key)
   if (failureMessage !== undefined) print(`"${name}" fails without a mutant: ${failureMessage}`)
-  baselineResults.set(key, failureMessage === undefined)
   return failureMessage === undefined
 }
 
-let survivors = 0
-for (const mutant of chosen) {
-  const { name } = mutant
-  const startMs = performance.now()
-  let failureMessage: string | undefined
+/** Returns the first suite that catches a mutant, and its failure message; undefined if the mutant survives. */
+async function tryMutant(
+  mutant: Mutant,
+): Promise<readonly [suite: string, failure: string] | undefined> {
   const rank = (suite: Suite): number => (suite.name === mutant.likeliestSuite ? 0 : 1)
-  const suites = suitesFor(mutant).toSorted((one, other) => rank(one) - rank(other))
-  const suite = suites.find((one) => {
-    failureMessage = runSuite(one, name)
-    return failureMessage !== undefined && passesWithoutMutant(one, failureMessage)
-  })
-  if (suite === undefined) survivors += 1
-  const seconds = ((performance.now() - startMs) / 1000).toFixed(0)
-  print(
-    `${name.padEnd(40)} ${(suite?.name ?? 'SURVIVED').padEnd(30)} ${seconds.padStart(4)} s  ${failureMessage ?? ''}`,
-  )
+  for (const suite of suitesFor(mutant).toSorted((one, other) => rank(one) - rank(other))) {
+    const failure = await runSuite(suite, mutant.name)
+    if (failure !== undefined && (await passesWithoutMutant(suite, failure)))
+      return [suite.name, failure]
+  }
+  return undefined
 }
+
+let survivors = 0
+const queue = chosen.values()
+
+async function work(): Promise<void> {
+  for (const mutant of queue) {
+    const startMs = performance.now()
+    const caught = await tryMutant(mutant)
+    if (caught === undefined) survivors += 1
+    const [suite, failure] = caught ?? ['SURVIVED', '']
+    const seconds = ((performance.now() - startMs) / 1000).toFixed(0)
+    print(`${mutant.name.padEnd(40)} ${suite.padEnd(30)} ${seconds.padStart(4)} s  ${failure}`)
+  }
+}
+
+await Promise.all(Array.from({ length: availableParallelism() }, work))
 print(`${chosen.length} mutants, ${chosen.length - survivors} caught, ${survivors} survived`)
 process.exitCode = survivors === 0 ? 0 : 1

@@ -129,6 +129,7 @@ export const storageMutants: readonly Mutant[] = [
     find: 'const keepIfEmpty = batch.nextOffset === rules.endOffset || isLastOfProducer(batch, rules)',
     replace:
       'const keepIfEmpty = batch.nextOffset === rules.endOffset && isLastOfProducer(batch, rules)',
+    likeliestSuite: 'log cleaner tests',
   },
   {
     name: 'tombstone-dropped-too-soon',
