@@ -55,7 +55,7 @@ function readOutcome(group: TestGroup, file: string, exitCode: number): TestCoun
   return { ...reported, failed: 1 }
 }
 
-/** A background group runs at the lowest priority, and prints its output once `foreground` has finished. */
+/** A background group runs at low priority, and prints its output once `foreground` has finished. */
 async function runGroup(
   group: TestGroup,
   directory: string,
@@ -96,6 +96,7 @@ async function main(wanted: readonly string[]): Promise<void> {
   const isWanted = (name: string) => wanted.length === 0 || wanted.includes(name)
   const directory = mkdtempSync(join(tmpdir(), 'samsa-test-'))
   const selected = listGroups(root).filter(({ name }) => isWanted(name))
+  // A group that is run by itself shows its output as it goes.
   const background = wanted.length === 1 ? [] : selected.filter(({ isSimulated }) => isSimulated)
   try {
     const foreground = runInOrder([

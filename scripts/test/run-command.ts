@@ -19,7 +19,7 @@ export interface CommandOptions {
   readonly root: string
   readonly minutesMax: number
   readonly output: 'show' | 'capture' | { readonly file: string }
-  /** Runs the command, and all processes that it starts, at the lowest priority. */
+  /** Runs the command, and all processes that it starts, at low priority. */
   readonly isLowPriority?: boolean
   readonly environment?: Readonly<Record<string, string>>
 }
@@ -36,11 +36,12 @@ function environment(options: CommandOptions): NodeJS.ProcessEnv {
 }
 
 function lowerPriority(pid: number): void {
-  const lowest = constants.priority.PRIORITY_LOW
+  // Not the lowest priority, at which a busy machine would starve the command until its own timeouts expire.
+  const low = constants.priority.PRIORITY_BELOW_NORMAL
   try {
-    setPriority(pid, lowest)
+    setPriority(pid, low)
     // Linux divides CPU time among sessions first, and the command has a session of its own.
-    writeFileSync(`/proc/${pid}/autogroup`, String(lowest))
+    writeFileSync(`/proc/${pid}/autogroup`, String(low))
   } catch {
     // The autogroup file exists only on Linux.
   }
