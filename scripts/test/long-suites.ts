@@ -9,8 +9,11 @@ export interface LongSuite {
   /** A script of the root package.json, then its arguments. */
   readonly script: readonly [string, ...string[]]
   readonly requires?: readonly Requirement[]
-  /** The suite runs in virtual time, so it can use the CPU while the other suites wait. */
-  readonly isSimulated?: true
+  /**
+   * A simulated suite runs in virtual time, so it can use the CPU while a suite with real processes waits. A latency
+   * suite needs an idle machine.
+   */
+  readonly kind: 'simulated' | 'real' | 'latency'
 }
 
 function variable(name: string): Requirement {
@@ -54,36 +57,51 @@ const registry = succeeds(
  * about an hour. Run a suite's own script for a longer campaign.
  */
 export const longSuites: readonly LongSuite[] = [
-  { name: 'fuzz-codecs', script: ['fuzz:codecs'], isSimulated: true },
-  { name: 'sim-crash', script: ['crash:log', '--stride', '19'], isSimulated: true },
-  { name: 'sim-corruption', script: ['sweep:corruption'], isSimulated: true },
-  { name: 'sim-raft', script: ['survive:quorum'], isSimulated: true },
-  { name: 'sim-quorum', script: ['sim', '--seeds', '50'], isSimulated: true },
-  { name: 'sim-cluster', script: ['sim:cluster', '--seeds', '50'], isSimulated: true },
+  { name: 'fuzz-codecs', kind: 'simulated', script: ['fuzz:codecs'] },
+  { name: 'sim-crash', kind: 'simulated', script: ['crash:log', '--stride', '19'] },
+  { name: 'sim-corruption', kind: 'simulated', script: ['sweep:corruption'] },
+  { name: 'sim-raft', kind: 'simulated', script: ['survive:quorum'] },
+  { name: 'sim-quorum', kind: 'simulated', script: ['sim', '--seeds', '50'] },
+  { name: 'sim-cluster', kind: 'simulated', script: ['sim:cluster', '--seeds', '50'] },
   {
     name: 'sim-reassignments',
+    kind: 'simulated',
     script: ['sim:cluster', '--moves', '--seeds', '50'],
-    isSimulated: true,
   },
   {
     name: 'sim-disasters',
+    kind: 'simulated',
     script: ['sim:cluster', '--disasters', '--seeds', '200'],
-    isSimulated: true,
   },
-  { name: 'mutants', script: ['mutants'], isSimulated: true },
+  { name: 'mutants', kind: 'simulated', script: ['mutants'] },
 
-  { name: 'apache-comparisons', script: ['compat:apache'], requires: [apacheKafka] },
-  { name: 'apache-tools', script: ['compat:tools'], requires: [apacheKafka] },
-  { name: 'apache-operations', script: ['compat:operations'], requires: [apacheKafka] },
-  { name: 'apache-migration', script: ['compat:migration'], requires: [apacheKafka] },
-  { name: 'upgrade', script: ['compat:upgrade'], requires: [gitHistory] },
-  { name: 'install', script: ['install:test'], requires: [registry] },
-  { name: 'chaos-kill', script: ['chaos:kill'] },
-  { name: 'chaos-compaction', script: ['chaos:compact', '2'] },
-  { name: 'chaos-failover', script: ['chaos:cluster', '10'] },
-  { name: 'chaos-outage', script: ['chaos:outage', '--rounds', '6'] },
-  { name: 'chaos-reassignments', script: ['chaos', '--minutes', '2'], requires: [namespaces] },
-  { name: 'chaos-clients', script: ['chaos:load'] },
-  { name: 'docker', script: ['docker:test'], requires: docker },
-  { name: 'kubernetes', script: ['operator:test'], requires: [...kubernetes, ...docker, root] },
+  { name: 'apache-comparisons', kind: 'real', script: ['compat:apache'], requires: [apacheKafka] },
+  { name: 'apache-tools', kind: 'real', script: ['compat:tools'], requires: [apacheKafka] },
+  {
+    name: 'apache-operations',
+    kind: 'real',
+    script: ['compat:operations'],
+    requires: [apacheKafka],
+  },
+  { name: 'apache-migration', kind: 'real', script: ['compat:migration'], requires: [apacheKafka] },
+  { name: 'upgrade', kind: 'real', script: ['compat:upgrade'], requires: [gitHistory] },
+  { name: 'install', kind: 'real', script: ['install:test'], requires: [registry] },
+  { name: 'chaos-kill', kind: 'real', script: ['chaos:kill'] },
+  { name: 'chaos-compaction', kind: 'real', script: ['chaos:compact', '2'] },
+  { name: 'chaos-failover', kind: 'real', script: ['chaos:cluster', '10'] },
+  { name: 'chaos-outage', kind: 'real', script: ['chaos:outage', '--rounds', '6'] },
+  {
+    name: 'chaos-reassignments',
+    kind: 'real',
+    script: ['chaos', '--minutes', '2'],
+    requires: [namespaces],
+  },
+  { name: 'chaos-clients', kind: 'latency', script: ['chaos:load'] },
+  { name: 'docker', kind: 'real', script: ['docker:test'], requires: docker },
+  {
+    name: 'kubernetes',
+    kind: 'real',
+    script: ['operator:test'],
+    requires: [...kubernetes, ...docker, root],
+  },
 ]

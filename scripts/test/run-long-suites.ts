@@ -35,24 +35,23 @@ export function reasonToSkip({ requires = [] }: LongSuite): string | undefined {
 }
 
 /**
- * Runs the suites that use real processes one at a time, and the simulated suites in parallel with them at the
- * lowest priority. Returns the results in the order of `suites`.
+ * Runs the suites with real processes one at a time, and beside them the simulated ones at low priority. Suites that
+ * measure latency run last, alone. Returns the results in the order of `suites`.
  */
 export async function runLongSuites(
   suites: readonly LongSuite[],
   options: RunOptions,
 ): Promise<SuiteResult[]> {
   const results = new Map<LongSuite, SuiteResult>()
-  const lanes = Map.groupBy(suites, ({ isSimulated }) => isSimulated === true)
-  await Promise.all(
-    lanes.values().map(async (lane) => {
-      for (const suite of lane) {
-        const result = await runSuite(suite, options)
-        results.set(suite, result)
-        options.report(`[${results.size}/${suites.length}] ${suite.name} ${result.status}`)
-      }
-    }),
-  )
+  async function runAll(kind: LongSuite['kind']): Promise<void> {
+    for (const suite of suites.filter((candidate) => candidate.kind === kind)) {
+      const result = await runSuite(suite, options)
+      results.set(suite, result)
+      options.report(`[${results.size}/${suites.length}] ${suite.name} ${result.status}`)
+    }
+  }
+  await Promise.all([runAll('real'), runAll('simulated')])
+  await runAll('latency')
   return suites.map((suite) => results.get(suite)!)
 }
 
@@ -68,7 +67,7 @@ async function runSuite(suite: LongSuite, options: RunOptions): Promise<SuiteRes
     root: options.root,
     minutesMax: SUITE_MINUTES_MAX,
     output: { file: logFile },
-    isLowPriority: suite.isSimulated === true,
+    isLowPriority: suite.kind === 'simulated',
   })
   const detail =
     exitCode === TIMED_OUT

@@ -47,6 +47,17 @@ test('the table has a row for each suite, and a failure does not stop the later 
   expect(status).toBe(1)
 })
 
+test('a suite that measures latency starts only after all others have finished', () => {
+  const scripts = { 'chaos:load': 'echo', 'docker:test': 'echo', mutants: 'echo' }
+  const { lines } = runFull(scripts, 'chaos-clients', 'docker', 'mutants')
+  const started = lines.findIndex((line) => line.startsWith('chaos-clients started'))
+  expect(lines.slice(started - 1, started + 2).map((line) => line.slice(0, 5))).toEqual([
+    '[2/3]',
+    'chaos',
+    '[3/3]',
+  ])
+})
+
 test('a run in which every suite is skipped fails', () => {
   const { status, lines } = runFull({}, 'apache')
   expect([status, lines.at(-1)]).toEqual([1, '0 passed, 0 failed, 4 skipped'])
