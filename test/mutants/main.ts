@@ -67,6 +67,11 @@ const quorumSuites: readonly Suite[] = [
   },
 ]
 
+const raftStories: Suite = {
+  name: 'Raft stories',
+  args: vitest('packages/raft/test/core/stories.test.ts'),
+}
+
 const simulatedQuorum: Suite = {
   name: 'quorum simulation',
   args: ['test/sim/quorum/main.ts', '--seeds', '8', '--bail'],
@@ -136,7 +141,8 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
   if (controllerMutants.includes(mutant) || replicationMutants.includes(mutant)) {
     return [...modelSuites.filter(({ pathPattern }) => pathPattern.test(file)), simulatedCluster]
   }
-  if (file.startsWith('packages/raft/src/core/')) return [...quorumSuites, simulatedQuorum]
+  if (file.startsWith('packages/raft/src/core/'))
+    return [...quorumSuites, simulatedQuorum, raftStories]
   return file.startsWith('packages/raft/')
     ? [simulatedQuorum, powerCuts]
     : [...storageSuites, powerCuts]

@@ -29,6 +29,7 @@ export const raftMutants: readonly Mutant[] = [
     file: 'packages/log/src/partition/log.ts',
     find: "if (this.topicId === METADATA_TOPIC_ID) await this.#flusher.flush('quorum')",
     replace: '',
+    likeliestSuite: 'quorum simulation, power loss',
   },
   {
     name: 'voters-of-a-fetched-snapshot-are-ignored',
@@ -60,6 +61,7 @@ export const raftMutants: readonly Mutant[] = [
     file: `${driver}/raft-node.ts`,
     find: "await log.flush('quorum')",
     replace: '',
+    likeliestSuite: 'quorum simulation, power loss',
   },
   {
     name: 'fetched-snapshot-is-not-synced',
@@ -175,6 +177,7 @@ export const raftMutants: readonly Mutant[] = [
     file: `${core}/step.ts`,
     find: 'if (last !== undefined) context.update(',
     replace: "if (last !== undefined && role.name === 'leader') context.update(",
+    likeliestSuite: 'Raft stories',
   },
   {
     name: 'lone-voter-leads-beside-its-leader',
@@ -309,6 +312,7 @@ export const raftMutants: readonly Mutant[] = [
     file: `${core}/start.ts`,
     find: 'newLog: storedState.isNew ? initialNewLog : null',
     replace: 'newLog: storedState.isNew && log.endOffset === 0 ? initialNewLog : null',
+    likeliestSuite: 'Raft stories',
   },
   {
     name: 'new-disk-votes-for-a-shorter-log',
