@@ -78,7 +78,10 @@ test.for([
   [{ users: ['a b'] }, 'a user name must start with'],
   [{ users: { alice: '' } }, 'a password must be'],
   [{ users: ['alice'], sasl: false }, 'with sasl: false'],
-  [{ tls: true, configs: { listeners: 'PLAINTEXT://127.0.0.1:0' } }, 'listeners cannot be set'],
+  [
+    { tls: true, configs: { listeners: 'PLAINTEXT://127.0.0.1:0' } },
+    'listeners cannot be overridden',
+  ],
   [{ acls: true, configs: { 'super.users': 'User:a' } }, 'User:ANONYMOUS'],
 ] as const)('%j is rejected', async ([options, message]) => {
   await expect(startKafka(options as KafkaOptions)).rejects.toThrow(message)

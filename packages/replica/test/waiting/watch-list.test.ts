@@ -34,7 +34,7 @@ test('watchers are notified once, in order, and then leave the list', () => {
 test('a watcher can watch only one partition', () => {
   const watcher = new Named(0, [])
   new WatchList().add(watcher)
-  expect(() => new WatchList().add(watcher)).toThrow('one partition')
+  expect(() => new WatchList().add(watcher)).toThrow('two watch lists')
 })
 
 test('after any adds and removes, exactly the watchers in the list are notified, in arrival order', () => {
