@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { longSuites } from './test/long-suites.ts'
+import { formatSummary } from './test/outcome.ts'
 import { formatTable, isSelectedBy, reasonToSkip, runLongSuites } from './test/run-long-suites.ts'
 
 function print(line: string): void {
@@ -39,7 +40,8 @@ if (args.includes('--list')) {
     report: print,
   })
   const { passed = [], failed = [], skipped = [] } = Object.groupBy(results, ({ status }) => status)
-  print(`\n${formatTable(results)}\n`)
-  print(`${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped`)
+  const counts = { passed: passed.length, failed: failed.length, skipped: skipped.length }
+  print(`\n${formatTable(results)}`)
+  process.stdout.write(formatSummary({ ...counts, skips: [] }))
   process.exitCode = failed.length > 0 || passed.length === 0 ? 1 : 0
 }

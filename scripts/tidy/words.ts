@@ -108,8 +108,14 @@ const avoidedWordCounts: Readonly<Record<string, number>> = {}
 /** Matches one word, also inside an identifier: `hasUnsentHighWatermark` has four words. */
 const WORD = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g
 
+/** Matches an avoided word anywhere, even inside another word, so that most files need not be split into words. */
+const MAYBE_AVOIDED = new RegExp(
+  avoidedWords.map(([{ source }]) => source.slice(1, -1)).join('|'),
+  'i',
+)
+
 function findAvoidedWords({ path, text }: TextFile): TidyProblem[] {
-  if (!/told|whoever|anew|complaint|verdict|patience|fate|mend/i.test(text)) return []
+  if (!MAYBE_AVOIDED.test(text)) return []
   return text.split('\n').flatMap((content, index) =>
     (content.match(WORD) ?? []).flatMap((word) => {
       const avoided = avoidedWords.find(([pattern]) => pattern.test(word.toLowerCase()))

@@ -205,8 +205,8 @@ if (chosen.length < new Set(wanted).size) {
 for (const mutant of chosen) applyMutant(mutant)
 
 /**
- * Whether each test suite passes without an injected bug; checked only after the suite has failed. A suite that
- * always fails does not count as catching a bug.
+ * Each test suite's failure message without an injected bug, or undefined if it passes. A suite that always fails
+ * does not count as catching a bug.
  */
 const baselineResults = new Map<string, Promise<string | undefined>>()
 
