@@ -16,6 +16,7 @@ const allowed: ResourceUsage = {
   strayFiles: 0,
 }
 const SETTLED_MS_MAX = 20_000
+const PERIODIC_TASK_MS_MAX = 500
 
 interface Addresses {
   readonly address: Address
@@ -47,7 +48,8 @@ export class MeasuredNode {
 
   /** Records the current resource usage as the baseline for `expectHealthyWithoutLeaks`. */
   async recordBaseline(): Promise<void> {
-    this.#baseline = await this.#measure('collected')
+    const usage = await this.#measure('collected')
+    this.#baseline = { ...usage, timers: await this.#idleTimers(usage.timers) }
   }
 
   /** Growth of the process's resident memory since the baseline, including uncollected garbage. */
@@ -89,6 +91,19 @@ export class MeasuredNode {
     const exited = once(this.#process, 'exit')
     this.#process.send({ ask: 'stop' } satisfies MeasuredMessage)
     await exited
+  }
+
+  /**
+   * A periodic task has no timer while it runs. A baseline taken at that moment would be one timer short, and the
+   * task's next timer would look like a leak. So a count below the previous baseline's gets time to come back.
+   */
+  async #idleTimers(counted: number): Promise<number> {
+    const previous = this.#baseline?.timers ?? 0
+    const deadlineMs = performance.now() + PERIODIC_TASK_MS_MAX
+    let highest = counted
+    while (highest < previous && performance.now() < deadlineMs)
+      highest = Math.max(highest, (await this.#measure('holdings')).timers)
+    return highest
   }
 
   #excess(now: ResourceUsage): string {
