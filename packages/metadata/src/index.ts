@@ -123,6 +123,7 @@ export {
   METADATA_VERSION,
   registeredFeatures,
   supportedFeatures,
+  TRANSACTION_VERSION,
 } from './image/features.ts'
 export {
   AlreadyFormattedError,

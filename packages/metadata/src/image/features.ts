@@ -9,9 +9,11 @@ import {
 export const METADATA_VERSION = 'metadata.version'
 export const KRAFT_VERSION = 'kraft.version'
 export const ELIGIBLE_LEADER_REPLICAS_VERSION = 'eligible.leader.replicas.version'
-
-/** The `metadata.version` level (4.1-IV0) from which new clusters have ELR enabled by default. */
-const NEW_CLUSTERS_HAVE_ELIGIBLE_LEADER_REPLICAS = 26
+/**
+ * Transactions work at every level. Level 1 selects the flexible format of `__transaction_state` records, and
+ * level 2 the protocol of KIP-890, which bumps the producer epoch in every transaction.
+ */
+export const TRANSACTION_VERSION = 'transaction.version'
 
 export interface FeatureRange {
   readonly name: string
@@ -19,15 +21,29 @@ export interface FeatureRange {
   readonly max: number
 }
 
+interface OptionalFeature {
+  readonly name: string
+  /** The highest level that this release supports, which is also the default level. */
+  readonly max: number
+  /** The `metadata.version` from which Apache Kafka enables the feature in new clusters. */
+  readonly defaultFrom: number
+}
+
+/** The implemented features that can be raised from level 0 and lowered again. */
+const optionalFeatures: readonly OptionalFeature[] = [
+  { name: ELIGIBLE_LEADER_REPLICAS_VERSION, max: 1, defaultFrom: 26 }, // 4.1-IV0
+  { name: TRANSACTION_VERSION, max: 2, defaultFrom: 24 }, // 4.0-IV2
+]
+
 /**
- * The features that this release supports, as listed in ApiVersions. Features whose levels above 0 are not
- * implemented are omitted (group.version, transaction.version, share.version, streams.version).
+ * The features that this release supports, as listed in ApiVersions, sorted by name. A feature whose levels above 0
+ * are not implemented is omitted.
  */
 export const supportedFeatures: readonly FeatureRange[] = [
-  { name: ELIGIBLE_LEADER_REPLICAS_VERSION, min: 0, max: 1 },
   { name: KRAFT_VERSION, min: 0, max: 1 },
   { name: METADATA_VERSION, min: METADATA_VERSION_MIN, max: METADATA_VERSION_MAX },
-]
+  ...optionalFeatures.map(({ name, max }) => ({ name, min: 0, max })),
+].toSorted((one, other) => (one.name < other.name ? -1 : 1))
 
 /**
  * Pseudo-feature that marks a node as supporting unclean recovery. It is never finalized and not listed in
@@ -44,7 +60,7 @@ export const registeredFeatures: readonly FeatureRange[] = [
 /** The features of Kafka 4.3, other than `metadata.version`. */
 export const knownFeatures: readonly string[] = [
   KRAFT_VERSION,
-  'transaction.version',
+  TRANSACTION_VERSION,
   'group.version',
   ELIGIBLE_LEADER_REPLICAS_VERSION,
   'share.version',
@@ -53,8 +69,8 @@ export const knownFeatures: readonly string[] = [
 
 /** Returns the default feature levels of a new cluster at this `metadata.version`, as in Apache Kafka. */
 export function defaultLevels(metadataVersion: number): ReadonlyMap<string, number> {
-  const isEligible = metadataVersion >= NEW_CLUSTERS_HAVE_ELIGIBLE_LEADER_REPLICAS
-  return new Map(isEligible ? [[ELIGIBLE_LEADER_REPLICAS_VERSION, 1]] : [])
+  const enabled = optionalFeatures.filter(({ defaultFrom }) => metadataVersion >= defaultFrom)
+  return new Map(enabled.map(({ name, max }) => [name, max]))
 }
 
 /**
