@@ -3,7 +3,7 @@ import type { Int64 } from '@samsa/protocol'
 import { Cluster } from '../cluster/cluster.ts'
 import { ClientError } from '../errors.ts'
 import { CoordinatorLink } from '../group/coordinator-link.ts'
-import { GroupOffsets, type OffsetToCommit } from '../group/group-offsets.ts'
+import { type GroupMetadata, GroupOffsets, type OffsetToCommit } from '../group/group-offsets.ts'
 import { Membership } from '../group/membership.ts'
 import { PartitionCounts } from '../group/partition-counts.ts'
 import type { ConsumedRecord } from './fetched-records.ts'
@@ -31,6 +31,7 @@ const WAIT_MS_MAX = 60_000
 const TIMER_MS_MAX = 2 ** 31 - 1
 
 interface Group {
+  readonly groupId: string
   readonly membership: Membership
   readonly offsets: GroupOffsets
 }
@@ -81,6 +82,12 @@ export class Consumer {
   /** The group generation that this member last joined; -1 if it is not a member. */
   get generation(): number {
     return this.#group?.membership.identity.generationId ?? -1
+  }
+
+  /** This consumer's identity in its group, for the producer's `sendOffsetsToTransaction`. It changes in a rebalance. */
+  groupMetadata(): GroupMetadata {
+    const { groupId, membership } = this.#groupOrThrow()
+    return { groupId, ...membership.identity }
   }
 
   /** Lists a topic's partitions, for `assign`. The request may auto-create the topic. */
@@ -486,6 +493,7 @@ function createGroup(
   if (groupId === undefined) return undefined
   const link = new CoordinatorLink(cluster, groupId)
   return {
+    groupId,
     membership: new Membership(cluster, settings, groupId, link, onOut),
     offsets: new GroupOffsets(cluster, groupId, link),
   }

@@ -43,6 +43,11 @@ export interface CommitIdentity {
   readonly groupInstanceId: string | null
 }
 
+/** Identifies a member to its group coordinator, which rejects a transactional commit from a former member (KIP-447). */
+export interface GroupMetadata extends CommitIdentity {
+  readonly groupId: string
+}
+
 /** Commits and fetches a group's offsets. */
 export class GroupOffsets {
   readonly #cluster: Cluster
