@@ -5,22 +5,26 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { ensureNoError, isRetriable } from '../cluster/retry.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
 
-const KEY_TYPE_GROUP = 0
+/** FindCoordinator's key types. The key is a group ID or a transactional ID. */
+const keyTypes = { group: 0, transaction: 1 } as const
+export type CoordinatorType = keyof typeof keyTypes
 
-/** Finds a group's coordinator, and finds it again after it has moved. */
+/** Finds the coordinator of a group or a transactional ID, and finds it again after it has moved. */
 export class CoordinatorLink {
   readonly #cluster: Cluster
-  readonly #groupId: string
+  readonly #key: string
+  readonly #type: CoordinatorType
   #address: Address | undefined
 
-  constructor(cluster: Cluster, groupId: string) {
+  constructor(cluster: Cluster, key: string, type: CoordinatorType = 'group') {
     this.#cluster = cluster
-    this.#groupId = groupId
+    this.#key = key
+    this.#type = type
     this.#address = undefined
   }
 
   /**
-   * Connects to the group coordinator. JoinGroup and SyncGroup need their own connection (purpose `group`), because
+   * Connects to the coordinator. JoinGroup and SyncGroup need their own connection (purpose `group`), because
    * they wait for other members and would block heartbeats and commits.
    */
   async connection(purpose: ConnectionPurpose): Promise<ClientConnection> {
@@ -41,10 +45,10 @@ export class CoordinatorLink {
 
   async #find(): Promise<Address> {
     const connection = await this.#cluster.anyBroker()
-    const request = findCoordinatorRequest({ key: this.#groupId, keyType: KEY_TYPE_GROUP })
+    const request = findCoordinatorRequest({ key: this.#key, keyType: keyTypes[this.#type] })
     const version = connection.versionOf(findCoordinatorApi, 3)
     const { errorCode, host, port } = await connection.send(findCoordinatorApi, version, request)
-    ensureNoError(`FindCoordinator for group ${this.#groupId}`, errorCode)
+    ensureNoError(`FindCoordinator for ${this.#type} ${this.#key}`, errorCode)
     return { host, port }
   }
 }
