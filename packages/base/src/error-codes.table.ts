@@ -35,6 +35,10 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     remedy:
       'Check that the broker is running and listening on the address that the client connected to, then retry.',
   },
+  CLIENT_INVALID_STATE: {
+    meaning: "The producer's transaction state does not allow the call.",
+    remedy: 'The error message says which method to call first.',
+  },
   CLIENT_NOT_DELIVERED: {
     meaning: 'Only some of the records that were sent together were written.',
     remedy: 'The error lists each failed record and its cause.',
@@ -50,6 +54,24 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   CLIENT_TIMED_OUT: {
     meaning: 'The request timed out. It may still have been processed.',
     remedy: "Check the broker's load and the network, or increase the timeout.",
+  },
+  CLIENT_TRANSACTION_ABORTABLE: {
+    meaning: 'A transaction has failed and cannot be committed.',
+    remedy: 'Abort the transaction, then repeat its work in a new one.',
+  },
+  CLIENT_TRANSACTION_ABORTED: {
+    meaning: 'The application aborted a transaction before one of its writes was acknowledged.',
+    remedy: 'If the write is still needed, repeat it in a new transaction.',
+  },
+  CLIENT_TRANSACTION_FATAL: {
+    meaning:
+      'A transactional producer cannot continue, usually because a newer producer with the same transactional ID has fenced it. A commit that fails with this error may have succeeded.',
+    remedy:
+      'Close the producer. Unless another instance has taken over, create a new producer and resume from the committed offsets.',
+  },
+  CLIENT_TRANSACTION_OUTCOME_UNKNOWN: {
+    meaning: 'The commit of a transaction timed out. It may have succeeded.',
+    remedy: 'Commit again, or close the producer. The transaction can no longer be aborted.',
   },
   CLIENT_UNSUPPORTED: {
     meaning: 'The broker and the client have no version of the API in common.',

@@ -11,6 +11,11 @@ import { BrokerError } from '@samsa/base'
  * | `CLIENT_CLOSED` | the client was closed before the operation finished |
  * | `CLIENT_NO_OFFSET` | a partition has no committed offset, and `offsetReset` is `none` |
  * | `CLIENT_REFUSED` | the broker returned an error that a retry will not fix |
+ * | `CLIENT_INVALID_STATE` | the producer's transaction state does not allow the call; nothing has changed |
+ * | `CLIENT_TRANSACTION_ABORTABLE` | the transaction has failed; abort it, then begin another |
+ * | `CLIENT_TRANSACTION_ABORTED` | the application aborted the transaction before this write was acknowledged |
+ * | `CLIENT_TRANSACTION_FATAL` | the producer is fenced or cannot continue for another reason; close it |
+ * | `CLIENT_TRANSACTION_OUTCOME_UNKNOWN` | the commit timed out and may have succeeded; commit again or close |
  */
 export type ClientFailure =
   | 'CLIENT_AUTHENTICATION_FAILED'
@@ -21,6 +26,11 @@ export type ClientFailure =
   | 'CLIENT_CLOSED'
   | 'CLIENT_NO_OFFSET'
   | 'CLIENT_REFUSED'
+  | 'CLIENT_INVALID_STATE'
+  | 'CLIENT_TRANSACTION_ABORTABLE'
+  | 'CLIENT_TRANSACTION_ABORTED'
+  | 'CLIENT_TRANSACTION_FATAL'
+  | 'CLIENT_TRANSACTION_OUTCOME_UNKNOWN'
 
 /** A failed client operation. */
 export class ClientError extends BrokerError {

@@ -1,8 +1,11 @@
 import { addressText } from '@samsa/base'
-import { errorMeaning, errorName } from '@samsa/protocol'
+import { ErrorCode, errorMeaning, errorName } from '@samsa/protocol'
 import { ClientError } from '../errors.ts'
 import { backOffMs } from './back-off.ts'
 import type { ClusterSettings } from './options.ts'
+
+/** CONCURRENT_TRANSACTIONS lasts only until the previous transaction's markers are written, so retry it sooner. */
+const CONCURRENT_TRANSACTIONS_BACKOFF_MS = 5
 
 /** Converts a broker's error code to a `ClientError`. The code determines whether it is retriable. */
 export function errorFromCode(what: string, errorCode: number): ClientError {
@@ -28,7 +31,12 @@ export function isRetriable(error: unknown): error is ClientError {
     case 'CLIENT_AUTHENTICATION_FAILED':
     case 'CLIENT_BAD_RESPONSE':
     case 'CLIENT_CLOSED':
+    case 'CLIENT_INVALID_STATE':
     case 'CLIENT_NO_OFFSET':
+    case 'CLIENT_TRANSACTION_ABORTABLE':
+    case 'CLIENT_TRANSACTION_ABORTED':
+    case 'CLIENT_TRANSACTION_FATAL':
+    case 'CLIENT_TRANSACTION_OUTCOME_UNKNOWN':
     case 'CLIENT_UNSUPPORTED':
       return false
   }
@@ -60,7 +68,7 @@ export async function withRetries<Value>(
       } catch (error) {
         if (!isRetriable(error)) throw error
         progress.failed(error)
-        const waitMs = retryWaitMs(failures, settings)
+        const waitMs = retryWaitMs(failures, settings, error.errorCode)
         if (clock.monotonicMs() + waitMs >= deadline) {
           const message = `${what}: timed out after ${operationMsMax} ms; ${error.message}`
           throw new ClientError('CLIENT_TIMED_OUT', message, error.errorCode, { cause: error })
@@ -73,10 +81,15 @@ export async function withRetries<Value>(
   }
 }
 
-/** The backoff before the next retry, after `failures` consecutive failures. */
+/** The backoff before the next retry, after `failures` consecutive failures of which the last had `errorCode`. */
 export function retryWaitMs(
   failures: number,
   { retryBackoffMs, retryBackoffMsMax, random }: ClusterSettings,
+  errorCode: number = ErrorCode.NONE,
 ): number {
-  return backOffMs(failures, retryBackoffMs, retryBackoffMsMax, random)
+  const firstMs =
+    errorCode === ErrorCode.CONCURRENT_TRANSACTIONS
+      ? Math.min(retryBackoffMs, CONCURRENT_TRANSACTIONS_BACKOFF_MS)
+      : retryBackoffMs
+  return backOffMs(failures, firstMs, retryBackoffMsMax, random)
 }

@@ -33,6 +33,13 @@ export interface ClientConnectionOptions {
   readonly onThrottle?: (throttleMs: number) => void
 }
 
+/** The cluster's feature levels, as one broker reported them (KIP-584). */
+export interface FinalizedFeatures {
+  /** Higher for newer levels; -1 if the broker has reported none. */
+  readonly epoch: number
+  readonly levels: ReadonlyMap<string, number>
+}
+
 interface Pending {
   readonly timer: Timer | undefined
   fail(error: ClientError): void
@@ -79,6 +86,7 @@ export class ClientConnection {
   readonly #inFlight: InFlight[]
   readonly #unwritten: Set<OneWay>
   readonly #ranges: Map<number, readonly [min: number, max: number]>
+  #features: FinalizedFeatures
   /** Requests held back during authentication; undefined at other times. */
   #held: Held[] | undefined
   /** When to re-authenticate, on the monotonic clock; Infinity if the session does not expire. */
@@ -99,6 +107,7 @@ export class ClientConnection {
     this.#inFlight = []
     this.#unwritten = new Set()
     this.#ranges = new Map()
+    this.#features = { epoch: -1, levels: new Map() }
     this.#held = undefined
     this.#renewAtMs = Infinity
     this.#lastCorrelationId = 0
@@ -130,6 +139,11 @@ export class ClientConnection {
 
   get inFlight(): number {
     return this.#inFlight.length + (this.#held?.length ?? 0)
+  }
+
+  /** The feature levels in the last ApiVersions response. */
+  get features(): FinalizedFeatures {
+    return this.#features
   }
 
   /** Called once when the connection closes, for any reason. */
@@ -232,7 +246,7 @@ export class ClientConnection {
         onClose: (error) => this.#end(this.#lost(reasonOf(error), error)),
       })
     })
-    await this.#negotiate()
+    await this.fetchApiVersions()
     const login = this.#options.security?.login
     if (login !== undefined) await this.#logIn(login)
   }
@@ -260,7 +274,8 @@ export class ClientConnection {
     for (const { frame, request } of held) this.#write(frame, request)
   }
 
-  async #negotiate(): Promise<void> {
+  /** Reads the broker's API versions and feature levels. A new connection does this before it is ready. */
+  async fetchApiVersions(): Promise<void> {
     const request = apiVersionsRequest({
       clientSoftwareName: SOFTWARE_NAME,
       clientSoftwareVersion: SOFTWARE_VERSION,
@@ -278,6 +293,8 @@ export class ClientConnection {
     for (const { apiKey, minVersion, maxVersion } of response.apiKeys) {
       this.#ranges.set(apiKey, [minVersion, maxVersion])
     }
+    const levels = new Map(response.finalizedFeatures.map((one) => [one.name, one.maxVersionLevel]))
+    this.#features = { epoch: response.finalizedFeaturesEpoch, levels }
   }
 
   #deadline(apiName: string, responseMsMax: number): Timer | undefined {

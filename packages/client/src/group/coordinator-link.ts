@@ -40,7 +40,10 @@ export class CoordinatorLink {
   /** Forgets the coordinator if the error suggests that it has moved. */
   onError(error: unknown): void {
     if (!isRetriable(error)) return
-    if (error.errorCode !== ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) this.#address = undefined
+    const isBusy =
+      error.errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ||
+      error.errorCode === ErrorCode.CONCURRENT_TRANSACTIONS
+    if (!isBusy) this.#address = undefined
   }
 
   async #find(): Promise<Address> {

@@ -10,6 +10,13 @@ export interface ProducerOptions extends ClusterOptions {
   readonly acks?: Acks
   /** Kafka's `enable.idempotence`. Requires acks=-1, and is then on by default. */
   readonly isIdempotent?: boolean
+  /**
+   * Kafka's `transactional.id`. If set, records can be sent only in transactions, and `initTransactions` fences
+   * earlier producers with the same ID. Requires idempotence.
+   */
+  readonly transactionalId?: string | undefined
+  /** The time after which the coordinator aborts an open transaction. Defaults to 60 seconds. */
+  readonly transactionTimeoutMs?: number | undefined
   /** The compression codec, by name or as a `CODEC_…` constant. Defaults to none. */
   readonly codec?: CodecName | number
   /** How long a batch that is not full waits for more records. */
@@ -31,6 +38,8 @@ export interface ProducerSettings {
   readonly tools: BatchTools
   readonly acks: Acks
   readonly isIdempotent: boolean
+  readonly transactionalId: string | null
+  readonly transactionTimeoutMs: number
   readonly codec: number
   readonly lingerMs: number
   readonly batchBytesMax: number
@@ -46,6 +55,8 @@ export function producerSettings(options: ProducerOptions): ProducerSettings {
     tools: options.tools,
     acks,
     isIdempotent: options.isIdempotent ?? acks === -1,
+    transactionalId: options.transactionalId ?? null,
+    transactionTimeoutMs: options.transactionTimeoutMs ?? 60_000,
     codec: typeof options.codec === 'string' ? codecOfName(options.codec)! : (options.codec ?? 0),
     lingerMs: options.lingerMs ?? 5,
     batchBytesMax: options.batchBytesMax ?? 65_536,

@@ -45,7 +45,10 @@ export class PartitionQueue {
     this.topic = topic
     this.partition = partition
     this.#settings = settings
-    this.#builder = new BatchBuilder(settings.tools, { codec: settings.codec })
+    this.#builder = new BatchBuilder(settings.tools, {
+      codec: settings.codec,
+      isTransactional: settings.transactionalId !== null,
+    })
     this.#built = []
     this.#batchBytesMax = settings.batchBytesMax
     this.#open = undefined

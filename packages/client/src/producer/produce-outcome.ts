@@ -42,6 +42,11 @@ const rejectedBeforeAppend: ReadonlySet<number> = new Set([
   ErrorCode.POLICY_VIOLATION,
   ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
   ErrorCode.INVALID_RECORD,
+  ErrorCode.CONCURRENT_TRANSACTIONS,
+  ErrorCode.INVALID_PRODUCER_ID_MAPPING,
+  ErrorCode.INVALID_TXN_STATE,
+  ErrorCode.TRANSACTION_ABORTABLE,
+  ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
 ])
 
 export function classifyProduceError(

@@ -5,6 +5,7 @@ import {
   produceRequestTopicPartition,
   recordsOf,
 } from '@samsa/protocol'
+import type { ProducerSettings } from './options.ts'
 import type { PartitionQueue } from './partition-queue.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 
@@ -16,7 +17,7 @@ export interface InFlightBatch {
 
 export function buildProduceRequest(
   sendings: readonly InFlightBatch[],
-  acks: number,
+  { acks, transactionalId }: ProducerSettings,
   timeoutMs: number,
 ): ProduceRequest {
   const topics = new Map<string, ReturnType<typeof produceRequestTopic>>()
@@ -29,5 +30,5 @@ export function buildProduceRequest(
     const records = recordsOf(batch.bytes)
     topic.partitionData.push(produceRequestTopicPartition({ index: queue.partition, records }))
   }
-  return produceRequest({ acks, timeoutMs, topicData: [...topics.values()] })
+  return produceRequest({ transactionalId, acks, timeoutMs, topicData: [...topics.values()] })
 }

@@ -2,6 +2,7 @@ import { missingPartitionText } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import { Cluster } from '../cluster/cluster.ts'
 import { ClientError } from '../errors.ts'
+import type { OffsetToCommit } from '../group/group-offsets.ts'
 import type { Delivery, RecordPosition } from './delivery.ts'
 import { DeliveryError, type FailedRecord, UnconfirmedWriteError } from './delivery-error.ts'
 import { Partitioner } from './partitioner.ts'
@@ -10,6 +11,8 @@ import { PartitionQueue, upperBoundOf } from './partition-queue.ts'
 import { newRecordOf, type ProducerRecord } from './producer-record.ts'
 import { Sender } from './sender.ts'
 import { TopicLane } from './topic-lane.ts'
+import { TransactionManager } from './transaction-manager.ts'
+import { type GroupMetadata, TransactionRequests } from './transaction-requests.ts'
 
 /** Identifies a record that was appended to a batch. */
 interface Receipt {
@@ -30,13 +33,14 @@ type Appended = Receipt | ClientError
 
 /**
  * Batches records and sends them to the leaders. Records of one partition keep the order of their `send` calls,
- * even across retries. With acks=all each is written exactly once during the producer's lifetime (KIP-98 without
- * transactions).
+ * even across retries. With acks=all each is written exactly once during the producer's lifetime (KIP-98). With a
+ * `transactionalId`, records and consumer offsets are written in transactions.
  */
 export class Producer {
   readonly #cluster: Cluster
   readonly #settings: ProducerSettings
   readonly #partitioner: Partitioner
+  readonly #transactions: TransactionManager | undefined
   readonly #sender: Sender
   readonly #lanes: Map<string, TopicLane>
   #roomWaiters: (() => void)[]
@@ -51,8 +55,9 @@ export class Producer {
     if (this.#settings.isIdempotent && this.#settings.acks !== -1) {
       throw new ClientError('CLIENT_UNSUPPORTED', 'an idempotent producer requires acks -1.')
     }
+    this.#transactions = this.#createTransactionManager()
     this.#partitioner = new Partitioner(options.random, this.#settings.batchBytesMax)
-    this.#sender = new Sender(this.#cluster, this.#settings, (delivery) =>
+    this.#sender = new Sender(this.#cluster, this.#settings, this.#transactions, (delivery) =>
       this.#onSettled(delivery),
     )
     this.#lanes = new Map()
@@ -68,6 +73,7 @@ export class Producer {
    */
   async send(record: ProducerRecord): Promise<RecordPosition> {
     this.#ensureOpen()
+    this.#transactions?.ensureOpen()
     const lane = this.#laneOf(record.topic)
     const receipt =
       lane.isFree && this.#isReady(lane)
@@ -84,6 +90,7 @@ export class Producer {
    */
   async sendAll(records: readonly ProducerRecord[]): Promise<readonly RecordPosition[]> {
     this.#ensureOpen()
+    this.#transactions?.ensureOpen()
     const receipts = await this.#appendByTopic(records)
     const positions: (RecordPosition | undefined)[] = []
     const failed: FailedRecord[] = []
@@ -107,11 +114,49 @@ export class Producer {
     await Promise.all([...this.#lanes.values()].map((lane) => this.#flushLane(lane)))
   }
 
-  /** Flushes, then closes the connections. */
+  /**
+   * Gets a producer ID, fences earlier producers with the same transactional ID and ends their open transaction.
+   * Call this once, before the first transaction. It may be called again if it fails.
+   */
+  async initTransactions(): Promise<void> {
+    await this.#transactionManager().init()
+  }
+
+  /** Opens a transaction. The coordinator starts the transaction timeout with the first write. */
+  beginTransaction(): void {
+    this.#transactionManager().begin()
+  }
+
+  /** Commits a consumer's offsets as part of the transaction. They take effect only if the transaction commits. */
+  async sendOffsetsToTransaction(
+    offsets: readonly OffsetToCommit[],
+    groupMetadata: GroupMetadata,
+  ): Promise<void> {
+    await this.#transactionManager().sendOffsets(offsets, groupMetadata)
+  }
+
+  /**
+   * Delivers the transaction's records and offsets, then commits. Rejects with CLIENT_TRANSACTION_ABORTABLE (abort),
+   * CLIENT_TRANSACTION_OUTCOME_UNKNOWN (commit again) or CLIENT_TRANSACTION_FATAL (close the producer).
+   */
+  async commitTransaction(): Promise<void> {
+    await this.#transactionManager().commit()
+  }
+
+  /**
+   * Fails the records that are not in flight, waits for the others, and aborts the transaction. Rejects with
+   * CLIENT_TIMED_OUT (abort again) or CLIENT_TRANSACTION_FATAL (close the producer).
+   */
+  async abortTransaction(): Promise<void> {
+    await this.#transactionManager().abort()
+  }
+
+  /** Flushes, aborts an open transaction, then closes the connections. */
   async close(): Promise<void> {
     if (this.#isClosing) return
     this.#isClosing = true
     await this.flush()
+    if (this.#transactions !== undefined) await this.#transactions.close()
     this.#end()
   }
 
@@ -134,6 +179,31 @@ export class Producer {
 
   #ensureOpen(): void {
     if (this.#isClosing) throw closed()
+  }
+
+  #createTransactionManager(): TransactionManager | undefined {
+    const { transactionalId, transactionTimeoutMs, isIdempotent } = this.#settings
+    if (transactionalId === null) return undefined
+    if (!isIdempotent) {
+      const what = 'a transactional producer requires idempotence and acks -1.'
+      throw new ClientError('CLIENT_UNSUPPORTED', what)
+    }
+    return new TransactionManager(
+      new TransactionRequests(this.#cluster, transactionalId, transactionTimeoutMs),
+      { flush: () => this.flush(), wake: () => this.#sender.wake() },
+    )
+  }
+
+  #transactionManager(): TransactionManager {
+    this.#ensureOpen()
+    if (this.#transactions !== undefined) return this.#transactions
+    const what = 'the producer is not transactional. Create it with the option transactionalId.'
+    throw new ClientError('CLIENT_INVALID_STATE', what)
+  }
+
+  /** Returns the error for a record that cannot be added to a batch. Such a record also fails its transaction. */
+  #rejectRecord(error: ClientError): ClientError {
+    return this.#transactions?.onRecordsFailed(error, false) ?? error
   }
 
   #laneOf(topic: string): TopicLane {
@@ -174,6 +244,7 @@ export class Producer {
     }
     for (;;) {
       if (this.#isClosed) throw closed()
+      if (this.#transactions?.error !== undefined) throw this.#transactions.error
       if (metadata.topic(topic) === undefined) await this.#cluster.topic(topic)
       else if (!this.#hasRoom) await new Promise<void>((resolve) => this.#roomWaiters.push(resolve))
       else return
@@ -226,8 +297,9 @@ export class Producer {
       }
     } catch (error) {
       if (!(error instanceof ClientError)) throw error
-      lane.dismiss(error)
-      while (appended.length < records.length) appended.push(error)
+      const rejection = this.#rejectRecord(error)
+      lane.dismiss(rejection)
+      while (appended.length < records.length) appended.push(rejection)
     } finally {
       lane.leave()
     }
@@ -235,6 +307,7 @@ export class Producer {
   }
 
   #append(lane: TopicLane, record: ProducerRecord, now: Now): Appended {
+    if (this.#transactions?.error !== undefined) return this.#transactions.error
     const { partitions } = this.#cluster.metadata.topic(lane.topic)!
     const written = newRecordOf(record, now.wallMs)
     const bytes = upperBoundOf(written)
@@ -242,7 +315,9 @@ export class Producer {
       record.partition ?? this.#partitioner.partitionOf(lane.topic, written.key, bytes, partitions)
     if (!(partition >= 0 && partition < partitions.length)) {
       const what = missingPartitionText(lane.topic, partitions.length, partition)
-      return new ClientError('CLIENT_REFUSED', what, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+      return this.#rejectRecord(
+        new ClientError('CLIENT_REFUSED', what, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
+      )
     }
     const queue = (lane.queues[partition] ??= new PartitionQueue(
       lane.topic,

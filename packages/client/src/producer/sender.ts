@@ -15,22 +15,26 @@ import { classifyProduceError } from './produce-outcome.ts'
 import { buildProduceRequest, type InFlightBatch } from './produce-request.ts'
 import type { ProducerBatch, ProducerIdentity } from './producer-batch.ts'
 import { newProducerIdentity, nextEpochOf } from './producer-identity.ts'
+import type { TransactionManager } from './transaction-manager.ts'
 
 /**
  * Sends ready batches to their partitions' leaders and handles the responses.
  *
  * If a batch fails but may be in the log, it is unknown which sequence numbers the broker has seen. Later batches
  * then use the next producer epoch, so that they cannot be mistaken for duplicates of the failed batch, and the
- * failed batch cannot be appended after them (KIP-360).
+ * failed batch cannot be appended after them (KIP-360). In a transaction, a failed batch fails the transaction
+ * instead, and the abort bumps the epoch.
  */
 export class Sender {
   readonly #cluster: Cluster
   readonly #settings: ProducerSettings
+  readonly #transactions: TransactionManager | undefined
   readonly #onSettled: (delivery: Delivery) => void
   /** The partition queues that have undelivered records. */
   readonly #active: Set<PartitionQueue>
   /** The number of in-flight requests by node ID. */
   readonly #inFlight: Map<number, number>
+  /** The producer ID and epoch of an idempotent producer without transactions. */
   #identity: ProducerIdentity | undefined
   #isObtainingIdentity: boolean
   #isWoken: boolean
@@ -42,10 +46,12 @@ export class Sender {
   constructor(
     cluster: Cluster,
     settings: ProducerSettings,
+    transactions: TransactionManager | undefined,
     onSettled: (delivery: Delivery) => void,
   ) {
     this.#cluster = cluster
     this.#settings = settings
+    this.#transactions = transactions
     this.#onSettled = onSettled
     this.#active = new Set()
     this.#inFlight = new Map()
@@ -123,19 +129,39 @@ export class Sender {
       return (leader === undefined ? bootstrap : [leader]).map(addressText)
     })
     this.#active.add(queue)
+    this.#transactions?.addPartition(queue)
   }
 
   #pump(): void {
     if (this.#isAborted) return
     const nowMs = this.#cluster.settings.clock.monotonicMs()
+    if (this.#transactions?.error !== undefined) this.#failIdleQueues(this.#transactions.error)
     this.#expire()
-    if (this.#active.size === 0) return
-    if (this.#settings.isIdempotent && this.#identity === undefined) return this.#obtainIdentity()
+    if (this.#active.size === 0 || this.#transactions?.error !== undefined) return
+    if (this.#settings.isIdempotent && this.#currentIdentity === undefined) {
+      return this.#obtainIdentity()
+    }
     const byLeader = new Map<number, PartitionQueue[]>()
     for (const queue of this.#active) {
-      if (queue.isReady(nowMs)) this.#assignToLeader(queue, byLeader, nowMs)
+      if (!queue.isReady(nowMs) || this.#transactions?.includes(queue) === false) continue
+      this.#assignToLeader(queue, byLeader, nowMs)
     }
     for (const [nodeId, queues] of byLeader) this.#sendTo(nodeId, queues)
+  }
+
+  get #currentIdentity(): ProducerIdentity | undefined {
+    return this.#transactions?.session?.identity ?? this.#identity
+  }
+
+  /**
+   * Fails the batches of every partition that has none in flight. An abort waits for the others, so that its marker
+   * follows them in the log.
+   */
+  #failIdleQueues(error: ClientError): void {
+    for (const queue of this.#active) {
+      if (queue.inFlight !== undefined) continue
+      for (const batch of queue.drain()) this.#fail(batch, error)
+    }
   }
 
   #assignToLeader(
@@ -149,7 +175,7 @@ export class Sender {
       queue.lastError = errorFromCode(queue.name, errorCode || ErrorCode.LEADER_NOT_AVAILABLE)
       queue.progress?.failed(queue.lastError)
       queue.failures++
-      queue.retryAtMs = nowMs + this.#scheduleRetry(queue.failures)
+      queue.retryAtMs = nowMs + this.#scheduleRetry(queue.failures, queue.lastError)
       return
     }
     const queues = byLeader.get(nodeId)
@@ -162,7 +188,7 @@ export class Sender {
     let bytes = 0
     for (const queue of queues) {
       if ((this.#inFlight.get(nodeId) ?? 0) >= this.#settings.inFlightMax) return
-      const batch = queue.take(this.#settings.isIdempotent ? this.#identity : undefined)
+      const batch = queue.take(this.#currentIdentity)
       if (batch === undefined) continue
       if (bytes > 0 && bytes + batch.bytes.length > this.#settings.requestBytesMax) {
         this.#launch(nodeId, sendings)
@@ -187,11 +213,13 @@ export class Sender {
   async #request(nodeId: number, sendings: readonly InFlightBatch[]): Promise<void> {
     const { acks } = this.#settings
     const { requestMsMax } = this.#cluster.settings
+    // From v12 on, Produce adds the partition to the transaction, which only transaction.version 2 allows.
+    const versionMax = this.#transactions?.session?.isV2 === false ? 11 : 12
     let isSent = false
     try {
       const connection = await this.#cluster.broker(nodeId, 'produce')
-      const version = connection.versionOf(produceApi, 12)
-      const request = buildProduceRequest(sendings, acks, requestMsMax)
+      const version = connection.versionOf(produceApi, versionMax)
+      const request = buildProduceRequest(sendings, this.#settings, requestMsMax)
       if (acks === 0) {
         await connection.sendOnly(produceApi, version, request)
         for (const sending of sendings) {
@@ -230,7 +258,8 @@ export class Sender {
       case 'delivered':
         return this.#succeed(sending, result.baseOffset)
       case 'newIdentity':
-        if (!this.#settings.isIdempotent) return this.#giveUp(sending, error)
+        if (!this.#settings.isIdempotent || this.#transactions !== undefined)
+          return this.#giveUp(sending, error)
         if (batch.identity === this.#identity) this.#identity = undefined
         return this.#retry(sending, error)
       case 'split':
@@ -262,7 +291,7 @@ export class Sender {
   #retry({ queue, batch }: InFlightBatch, error: ClientError): void {
     queue.progress?.failed(error)
     queue.lastError = error
-    const waitMs = this.#scheduleRetry(queue.failures + 1)
+    const waitMs = this.#scheduleRetry(queue.failures + 1, error)
     queue.onRetry(batch, this.#cluster.settings.clock.monotonicMs() + waitMs)
   }
 
@@ -270,9 +299,10 @@ export class Sender {
    * Schedules a retry and refreshes the metadata to find the current leader. A failed refresh is repeated with the
    * next retry.
    */
-  #scheduleRetry(failures: number): number {
-    const waitMs = retryWaitMs(failures, this.#cluster.settings)
-    void this.#cluster.refresh().catch(() => {})
+  #scheduleRetry(failures: number, { errorCode }: ClientError): number {
+    const waitMs = retryWaitMs(failures, this.#cluster.settings, errorCode)
+    if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS)
+      void this.#cluster.refresh().catch(() => {})
     this.#cluster.settings.timers.after(waitMs + 1, () => this.#wakeAfterTimers())
     return waitMs
   }
@@ -302,7 +332,7 @@ export class Sender {
     if (batch.isUncertain && batch.identity === this.#identity) {
       this.#identity = nextEpochOf(this.#identity)
     }
-    batch.fail(error)
+    batch.fail(this.#transactions?.onRecordsFailed(error, batch.identity !== undefined) ?? error)
     this.#settle(batch)
   }
 

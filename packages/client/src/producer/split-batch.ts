@@ -20,7 +20,10 @@ export function splitBatch(batch: ProducerBatch, tools: BatchTools): SplitBatch 
   const payload = decompressPayload(view, tools.compression)
   const cursor = new RecordCursor().begin(view, payload)
   const partBytesMax = RECORD_BATCH_OVERHEAD + Math.ceil(payload.length / 2)
-  const builder = new BatchBuilder(tools, { codec: view.codec })
+  const builder = new BatchBuilder(tools, {
+    codec: view.codec,
+    isTransactional: view.isTransactional,
+  })
   const parts: ProducerBatch[] = []
   let firstIndex = batch.firstIndex
   const close = (): void => {

@@ -1,0 +1,273 @@
+import type { TopicPartition } from '@samsa/base'
+import { ErrorCode } from '@samsa/protocol'
+import { ClientError } from '../errors.ts'
+import type { OffsetToCommit } from '../group/group-offsets.ts'
+import type {
+  GroupMetadata,
+  TransactionRequests,
+  TransactionSession,
+} from './transaction-requests.ts'
+import {
+  isFatal,
+  nextTransactionState,
+  stateAdvice,
+  type TransactionCall,
+  type TransactionEvent,
+  type TransactionState,
+  type TransactionStep,
+} from './transaction-state.ts'
+
+/** The producer's buffered records, as far as transactions need them. */
+export interface TransactionRecords {
+  /** Resolves when all records sent so far are delivered or have failed. */
+  flush(): Promise<void>
+  /** Notifies the sender that partitions have been added or that the transaction has failed. */
+  wake(): void
+}
+
+/** Drives the state machine of `transaction-state.ts`: sends each step's requests, and classifies their errors. */
+export class TransactionManager {
+  readonly #requests: TransactionRequests
+  readonly #records: TransactionRecords
+  /** The partitions that the coordinator has added, compared by reference. Unused with transaction.version 2. */
+  readonly #added: Set<TopicPartition>
+  readonly #toAdd: Set<TopicPartition>
+  /** The steps that must finish before EndTxn. These promises never reject. */
+  readonly #pending: Set<Promise<unknown>>
+  #state: TransactionState
+  #session: TransactionSession | undefined
+  #error: ClientError | undefined
+  /** Whether the coordinator has the transaction; `maybe` if a request that would start it has not succeeded. */
+  #started: 'no' | 'maybe' | 'yes'
+  /** Whether the next transaction needs a new epoch, to fence lost requests and to restart the sequence numbers. */
+  #needsEpochBump: boolean
+  #isAddingPartitions: boolean
+
+  constructor(requests: TransactionRequests, records: TransactionRecords) {
+    this.#requests = requests
+    this.#records = records
+    this.#added = new Set()
+    this.#toAdd = new Set()
+    this.#pending = new Set()
+    this.#state = 'uninitialized'
+    this.#session = undefined
+    this.#error = undefined
+    this.#started = 'no'
+    this.#needsEpochBump = false
+    this.#isAddingPartitions = false
+  }
+
+  /** Undefined until transactions are initialized. */
+  get session(): TransactionSession | undefined {
+    return this.#session
+  }
+
+  /** Set once the transaction can no longer commit. Its remaining records fail with this error. */
+  get error(): ClientError | undefined {
+    return this.#error
+  }
+
+  async init(): Promise<void> {
+    this.#call('init', 'initTransactions')
+    try {
+      const identity = await this.#requests.initProducerId()
+      this.#session = { identity, isV2: this.#requests.isV2Finalized }
+      this.#apply('succeeded')
+    } catch (error) {
+      this.#apply('failed')
+      throw error
+    }
+  }
+
+  begin(): void {
+    this.#call('begin', 'beginTransaction')
+    this.#requests.refreshFeatures()
+  }
+
+  /** Throws unless records may be sent now. */
+  ensureOpen(): void {
+    this.#call('write', 'send')
+  }
+
+  /** Adds a partition to the transaction. Pass the same object for a partition every time. */
+  addPartition(partition: TopicPartition): void {
+    if (this.#started === 'no') this.#started = 'maybe'
+    if (this.includes(partition)) return
+    this.#toAdd.add(partition)
+    if (this.#isAddingPartitions) return
+    this.#isAddingPartitions = true
+    // Wait for a microtask, so that the partitions of records that are sent together share a request.
+    this.#track(Promise.resolve().then(() => this.#addPartitions()))
+  }
+
+  /** Whether the partition's batches may be sent. */
+  includes(partition: TopicPartition): boolean {
+    return this.#session!.isV2 || this.#added.has(partition)
+  }
+
+  /** Fails the transaction because records were not delivered. Returns the error to report for those records. */
+  onRecordsFailed(error: ClientError, hadSequence: boolean): ClientError {
+    if (hadSequence) this.#needsEpochBump = true
+    return this.#fail(error, 'produce')
+  }
+
+  async sendOffsets(offsets: readonly OffsetToCommit[], group: GroupMetadata): Promise<void> {
+    this.#call('write', 'sendOffsetsToTransaction')
+    if (offsets.length > 0) await this.#track(this.#sendOffsets(offsets, group))
+  }
+
+  async commit(): Promise<void> {
+    this.#call('commit', 'commitTransaction')
+    await this.#track(this.#end('commit', [...this.#pending]))
+  }
+
+  async abort(): Promise<void> {
+    this.#call('abort', 'abortTransaction')
+    this.#error ??= new ClientError(
+      'CLIENT_TRANSACTION_ABORTED',
+      'the transaction was aborted before the write was acknowledged.',
+    )
+    await this.#track(this.#end('abort', [...this.#pending]))
+  }
+
+  /**
+   * Waits for pending calls, then aborts an open transaction, which would otherwise block read_committed consumers
+   * until its timeout. Never rejects: if the abort fails, the coordinator aborts at the timeout.
+   */
+  async close(): Promise<void> {
+    await Promise.all(this.#pending)
+    if (this.#state === 'open' || this.#state === 'abortable') await this.abort().catch(() => {})
+  }
+
+  #call(call: TransactionCall, method: string): void {
+    if (nextTransactionState(this.#state, call) !== undefined) return this.#apply(call)
+    if (this.#state === 'abortable' || this.#state === 'fatal') throw this.#error!
+    throw new ClientError('CLIENT_INVALID_STATE', `${method}(): ${stateAdvice[this.#state]}`)
+  }
+
+  #apply(event: TransactionEvent): void {
+    this.#state = nextTransactionState(this.#state, event) ?? this.#state
+  }
+
+  #track(step: Promise<void>): Promise<void> {
+    const settled: Promise<unknown> = step.catch(() => {}).then(() => this.#pending.delete(settled))
+    this.#pending.add(settled)
+    return step
+  }
+
+  #throwIfFailed(): void {
+    if (this.#error !== undefined) throw this.#error
+  }
+
+  async #addPartitions(): Promise<void> {
+    try {
+      while (this.#toAdd.size > 0) {
+        const partitions = [...this.#toAdd]
+        await this.#requests.addPartitions(this.#session!, partitions, () => this.#throwIfFailed())
+        this.#started = 'yes'
+        for (const partition of partitions) {
+          this.#toAdd.delete(partition)
+          this.#added.add(partition)
+        }
+        this.#records.wake()
+      }
+    } catch (error) {
+      this.#needsEpochBump = true
+      this.#fail(error as ClientError, 'addPartitions')
+    } finally {
+      this.#isAddingPartitions = false
+    }
+  }
+
+  async #sendOffsets(offsets: readonly OffsetToCommit[], group: GroupMetadata): Promise<void> {
+    const session = this.#session!
+    const beforeAttempt = (): void => this.#throwIfFailed()
+    if (this.#started === 'no') this.#started = 'maybe'
+    try {
+      if (!session.isV2) {
+        await this.#requests.addOffsets(session, group.groupId, beforeAttempt)
+        this.#started = 'yes'
+      }
+      await this.#requests.commitOffsets(session, offsets, group, beforeAttempt)
+    } catch (error) {
+      this.#needsEpochBump = true
+      throw this.#fail(error as ClientError, 'sendOffsets')
+    }
+  }
+
+  /** Ends the transaction. A call after a timeout continues with the request that timed out. */
+  async #end(step: 'commit' | 'abort', earlierSteps: readonly Promise<unknown>[]): Promise<void> {
+    await Promise.all([this.#records.flush(), ...earlierSteps])
+    if (step === 'commit' || this.#state === 'fatal') this.#throwIfFailed()
+    try {
+      if (this.#started !== 'no') await this.#sendEndTxn(step)
+      await this.#prepareNextSession()
+    } catch (error) {
+      throw this.#onEndFailed(error as ClientError, step)
+    }
+    this.#added.clear()
+    this.#toAdd.clear()
+    if (this.#state !== 'fatal') this.#error = undefined
+    this.#apply('succeeded')
+  }
+
+  async #sendEndTxn(step: 'commit' | 'abort'): Promise<void> {
+    const session = this.#session!
+    try {
+      const identity = await this.#requests.endTransaction(session, step === 'commit')
+      if (identity !== undefined) {
+        this.#session = { ...session, identity }
+        this.#needsEpochBump = false
+      }
+    } catch (error) {
+      // Before transaction.version 2, the coordinator rejects the abort of a transaction that never reached it.
+      const mayBeUnknown = step === 'abort' && !session.isV2 && this.#started === 'maybe'
+      if (!mayBeUnknown || (error as ClientError).errorCode !== ErrorCode.INVALID_TXN_STATE) {
+        throw error
+      }
+    }
+    this.#started = 'no'
+  }
+
+  async #prepareNextSession(): Promise<void> {
+    const isV2 = this.#requests.isV2Finalized
+    let { identity } = this.#session!
+    // With transaction.version 2 a write can start a transaction, so late writes of the old protocol must be fenced.
+    if (isV2 && !this.#session!.isV2) this.#needsEpochBump = true
+    if (this.#needsEpochBump) identity = await this.#requests.initProducerId(identity)
+    this.#needsEpochBump = false
+    this.#session = { identity, isV2 }
+  }
+
+  #onEndFailed(error: ClientError, step: 'commit' | 'abort'): ClientError {
+    if (error.code !== 'CLIENT_TIMED_OUT') {
+      this.#needsEpochBump = true
+      return this.#fail(error, this.#started === 'no' ? 'bumpEpoch' : step)
+    }
+    this.#apply('timedOut')
+    const code = step === 'commit' ? 'CLIENT_TRANSACTION_OUTCOME_UNKNOWN' : error.code
+    const message = `${stateAdvice[this.#state]} ${error.message}`
+    return new ClientError(code, message, error.errorCode, { cause: error })
+  }
+
+  /** Moves to `abortable` or `fatal`, and returns the error for the caller. The first error of each kind is kept. */
+  #fail(error: ClientError, step: TransactionStep): ClientError {
+    if (this.#state === 'fatal') return this.#error!
+    const options = { cause: error }
+    if (error.code === 'CLIENT_CLOSED') {
+      this.#state = 'fatal'
+      this.#error = error
+    } else if (error !== this.#error && isFatal(error, step)) {
+      this.#state = 'fatal'
+      const message = `${stateAdvice.fatal} ${error.message}`
+      this.#error = new ClientError('CLIENT_TRANSACTION_FATAL', message, error.errorCode, options)
+    } else if (this.#error === undefined) {
+      this.#apply('failed')
+      const code = 'CLIENT_TRANSACTION_ABORTABLE'
+      const message = `${stateAdvice.abortable} ${error.message}`
+      this.#error = new ClientError(code, message, error.errorCode, options)
+    }
+    this.#records.wake()
+    return this.#error
+  }
+}

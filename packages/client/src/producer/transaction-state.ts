@@ -1,0 +1,107 @@
+/**
+ * The states of a transactional producer. A dash is a call that is rejected in that state.
+ *
+ * | state | init | begin | write | commit | abort | succeeded | timedOut | failed |
+ * | --- | --- | --- | --- | --- | --- | --- | --- | --- |
+ * | uninitialized | initializing | - | - | - | - | | | |
+ * | initializing | - | - | - | - | - | ready | | uninitialized |
+ * | ready | - | open | - | - | - | | | |
+ * | open | - | - | open | committing | aborting | | | abortable |
+ * | abortable | - | - | - | - | aborting | | | |
+ * | committing | - | - | - | - | - | ready | commitTimedOut | abortable |
+ * | commitTimedOut | - | - | - | committing | - | | | |
+ * | aborting | - | - | - | - | - | ready | abortTimedOut | |
+ * | abortTimedOut | - | - | - | - | aborting | | | |
+ * | fatal | - | - | - | - | - | | | |
+ *
+ * `write` is sending records or offsets. A fatal error, such as PRODUCER_FENCED, leads from any state to `fatal`.
+ */
+import { ErrorCode } from '@samsa/protocol'
+import type { ClientError } from '../errors.ts'
+
+export type TransactionState =
+  | 'uninitialized'
+  | 'initializing'
+  | 'ready'
+  | 'open'
+  | 'abortable'
+  | 'committing'
+  | 'commitTimedOut'
+  | 'aborting'
+  | 'abortTimedOut'
+  | 'fatal'
+
+export type TransactionCall = 'init' | 'begin' | 'write' | 'commit' | 'abort'
+export type TransactionEvent = TransactionCall | 'succeeded' | 'timedOut' | 'failed'
+
+type Transitions = Readonly<Partial<Record<TransactionEvent, TransactionState>>>
+
+const transitions: Readonly<Record<TransactionState, Transitions>> = {
+  uninitialized: { init: 'initializing' },
+  initializing: { succeeded: 'ready', failed: 'uninitialized' },
+  ready: { begin: 'open' },
+  open: { write: 'open', commit: 'committing', abort: 'aborting', failed: 'abortable' },
+  abortable: { abort: 'aborting' },
+  committing: { succeeded: 'ready', timedOut: 'commitTimedOut', failed: 'abortable' },
+  commitTimedOut: { commit: 'committing' },
+  aborting: { succeeded: 'ready', timedOut: 'abortTimedOut' },
+  abortTimedOut: { abort: 'aborting' },
+  fatal: {},
+}
+
+/** The state after an event; undefined if the event does not apply in this state. */
+export function nextTransactionState(
+  state: TransactionState,
+  event: TransactionEvent,
+): TransactionState | undefined {
+  return transitions[state][event]
+}
+
+/** The error message for a call that the state does not allow. */
+export const stateAdvice: Readonly<Record<TransactionState, string>> = {
+  uninitialized: 'transactions are not initialized. Call initTransactions() first.',
+  initializing: 'initTransactions() has not finished. Wait for it.',
+  ready: 'the producer is initialized and has no open transaction. Call beginTransaction().',
+  open: 'a transaction is open. Commit or abort it first.',
+  abortable: 'the transaction has failed. Call abortTransaction().',
+  committing: 'commitTransaction() has not finished. Wait for it.',
+  commitTimedOut:
+    'the commit timed out and may have succeeded. Call commitTransaction() again, or close the producer.',
+  aborting: 'abortTransaction() has not finished. Wait for it.',
+  abortTimedOut: 'the abort timed out. Call abortTransaction() again, or close the producer.',
+  fatal: 'the producer cannot continue. Close it.',
+}
+
+/** The step of a transaction that failed. */
+export type TransactionStep =
+  | 'produce'
+  | 'addPartitions'
+  | 'sendOffsets'
+  | 'commit'
+  | 'abort'
+  | 'bumpEpoch'
+
+/** Whether an error ends the producer. After any other error, the transaction can be aborted and a new one begun. */
+export function isFatal({ code, errorCode }: ClientError, step: TransactionStep): boolean {
+  if (code === 'CLIENT_AUTHENTICATION_FAILED' || code === 'CLIENT_UNSUPPORTED') return true
+  // The transaction has already ended, so there is nothing left to abort.
+  if (step === 'bumpEpoch') return true
+  switch (errorCode) {
+    case ErrorCode.PRODUCER_FENCED:
+    case ErrorCode.INVALID_PRODUCER_ID_MAPPING:
+    case ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED:
+    case ErrorCode.CLUSTER_AUTHORIZATION_FAILED:
+    case ErrorCode.UNSUPPORTED_VERSION:
+      return true
+    case ErrorCode.INVALID_PRODUCER_EPOCH:
+    case ErrorCode.INVALID_TXN_STATE:
+      // A partition leader cannot distinguish a fenced producer from a transaction that timed out. The coordinator's
+      // response to the abort decides (KIP-588).
+      return step !== 'produce'
+    case ErrorCode.TRANSACTION_ABORTABLE:
+    case ErrorCode.UNKNOWN_PRODUCER_ID:
+      return step === 'abort'
+    default:
+      return step === 'commit' || step === 'abort'
+  }
+}
