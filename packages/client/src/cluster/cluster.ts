@@ -1,5 +1,12 @@
 import { type Address, addressText } from '@samsa/base'
-import { ErrorCode, metadataApi, metadataRequest, metadataRequestTopic } from '@samsa/protocol'
+import {
+  ErrorCode,
+  metadataApi,
+  metadataRequest,
+  metadataRequestTopic,
+  type MetadataResponse,
+  metadataResponseTopic,
+} from '@samsa/protocol'
 import type { ClientConnection } from '../connection/client-connection.ts'
 import { ClientError } from '../errors.ts'
 import { BrokerConnections, type ConnectionPurpose } from './broker-connections.ts'
@@ -18,6 +25,7 @@ export class Cluster {
   readonly #connections: BrokerConnections
   /** Topics whose metadata is refreshed: all that the client has used. */
   readonly #tracked: Set<string>
+  #onTopics: ((names: readonly string[]) => void) | undefined
   #refreshing: Promise<void> | undefined
   /** When the cached metadata expires, on the monotonic clock. */
   #freshUntilMs: number
@@ -29,6 +37,7 @@ export class Cluster {
     this.metadata = new ClusterMetadata()
     this.#connections = new BrokerConnections(this.settings)
     this.#tracked = new Set()
+    this.#onTopics = undefined
     this.#refreshing = undefined
     this.#freshUntilMs = 0
     this.#incomplete = 0
@@ -84,6 +93,17 @@ export class Cluster {
     await this.refresh()
   }
 
+  /**
+   * While a listener is set, every refresh requests all topics and passes it the names of the non-internal ones. Such a
+   * request never auto-creates a topic, so deleted topics stay deleted.
+   */
+  watchTopics(listener: ((names: readonly string[]) => void) | undefined): void {
+    this.#onTopics = listener
+    if (listener !== undefined) return
+    // The next refresh names the tracked topics again, and would recreate the deleted ones.
+    for (const name of this.#tracked) if (this.metadata.topic(name) === undefined) this.forget(name)
+  }
+
   forget(name: string): void {
     this.#tracked.delete(name)
     this.metadata.forget(name)
@@ -132,15 +152,31 @@ export class Cluster {
     this.#incomplete++
     try {
       const connection = await this.anyBroker()
-      const topics = [...this.#tracked].map((name) => metadataRequestTopic({ name }))
+      const isForAll = this.#onTopics !== undefined
+      const topics = isForAll
+        ? null
+        : [...this.#tracked].map((name) => metadataRequestTopic({ name }))
       const version = connection.versionOf(metadataApi, 12)
       const { allowsTopicCreation: allowAutoTopicCreation } = this.settings
       const request = metadataRequest({ topics, allowAutoTopicCreation })
-      this.metadata.apply(await connection.send(metadataApi, version, request))
-      if (this.#hasAll()) this.#incomplete = 0
+      const response = await connection.send(metadataApi, version, request)
+      if (isForAll) this.#applyAllTopics(response)
+      else this.metadata.apply(response)
+      if (isForAll || this.#hasAll()) this.#incomplete = 0
     } finally {
       this.#freshUntilMs = this.settings.clock.monotonicMs() + this.#ageMsMax()
     }
+  }
+
+  /** Caches only the tracked topics. A response for all topics omits a deleted topic instead of reporting an error. */
+  #applyAllTopics(response: MetadataResponse): void {
+    const byName = new Map(response.topics.map((topic) => [topic.name, topic]))
+    const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    const topics = [...this.#tracked].map(
+      (name) => byName.get(name) ?? metadataResponseTopic({ name, errorCode }),
+    )
+    this.metadata.apply({ ...response, topics })
+    this.#onTopics?.(response.topics.filter((it) => !it.isInternal).map(({ name }) => name ?? ''))
   }
 
   #ageMsMax(): number {

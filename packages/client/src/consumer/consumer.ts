@@ -11,6 +11,7 @@ import { Fetcher } from './fetcher.ts'
 import { EARLIEST, LATEST, offsetsFor } from './list-offsets.ts'
 import { type ConsumerOptions, type ConsumerSettings, consumerSettings } from './options.ts'
 import { PartitionState } from './partition-state.ts'
+import { PatternSubscription } from './pattern-subscription.ts'
 
 /** Rebalance callbacks. They run inside `poll`, which waits for them. */
 export interface RebalanceListener {
@@ -47,6 +48,7 @@ export class Consumer {
   readonly #group: Group | undefined
   readonly #fetcher: Fetcher
   #topics: readonly string[]
+  #pattern: PatternSubscription | undefined
   #listener: RebalanceListener
   #states: readonly PartitionState[]
   /** The last known partition count of each topic that was passed to `assignTopics`. */
@@ -56,6 +58,11 @@ export class Consumer {
    * `poll`.
    */
   #joining: Promise<readonly TopicPartition[]> | undefined
+  /**
+   * The pending lookup of the new assignment's committed offsets. It may also outlast a `poll`, because it waits for
+   * open transactions that have sent offsets.
+   */
+  #starting: Promise<readonly PartitionState[]> | undefined
   #wake: (() => void) | undefined
   #isClosed: boolean
 
@@ -67,10 +74,12 @@ export class Consumer {
     this.#fetcher = new Fetcher(this.#cluster, this.#settings, wake)
     this.#group = createGroup(this.#cluster, this.#settings, wake)
     this.#topics = []
+    this.#pattern = undefined
     this.#listener = {}
     this.#states = []
     this.#assignedTopics = undefined
     this.#joining = undefined
+    this.#starting = undefined
     this.#wake = undefined
     this.#isClosed = false
   }
@@ -101,12 +110,13 @@ export class Consumer {
    * committed offset if there is one, otherwise according to `offsetReset`.
    */
   async assign(partitions: readonly TopicPartition[]): Promise<void> {
-    if (this.#topics.length > 0) await this.#group?.membership.leave()
-    this.#topics = []
-    this.#assignedTopics = undefined
+    if (this.#isSubscribed) await this.#group?.membership.leave()
+    this.#clearSubscription()
     this.#joining = undefined
+    this.#starting = undefined
     for (const name of topicsOf(partitions)) await this.#cluster.topic(name)
-    await this.#replaceStates(partitions)
+    this.#dropStates()
+    this.#setStates(await this.#createStates(partitions))
   }
 
   /** Assigns all partitions of these topics. Partitions that are added later are read from their beginning. */
@@ -120,12 +130,36 @@ export class Consumer {
     this.#assignedTopics = new PartitionCounts(new Map(counts))
   }
 
-  /** Subscribes to topics. The consumer joins the group in the next `poll`. */
-  subscribe(topics: readonly string[], listener: RebalanceListener = {}): void {
+  /**
+   * Subscribes to topics by name, or to all non-internal topics that match a pattern now or later. The consumer joins
+   * the group in the next `poll`.
+   */
+  subscribe(topics: readonly string[] | RegExp, listener: RebalanceListener = {}): void {
     this.#groupOrThrow()
-    this.#topics = [...new Set(topics)]
-    this.#assignedTopics = undefined
+    this.#clearSubscription()
+    if (topics instanceof RegExp) {
+      this.#pattern = new PatternSubscription(this.#cluster, topics, () => this.#wake?.())
+    } else this.#topics = [...new Set(topics)]
     this.#listener = listener
+  }
+
+  /**
+   * Stops returning and fetching records of these partitions until `resume` or the next rebalance. Their positions
+   * are kept, and the consumer stays in its group as long as it polls.
+   */
+  pause(partitions: readonly TopicPartition[]): void {
+    for (const state of partitions.map((partition) => this.#stateOf(partition))) state.pause()
+  }
+
+  resume(partitions: readonly TopicPartition[]): void {
+    for (const state of partitions.map((partition) => this.#stateOf(partition))) state.resume()
+    this.#wake?.()
+  }
+
+  get paused(): readonly TopicPartition[] {
+    return this.#states
+      .filter(({ isPaused }) => isPaused)
+      .map(({ topic, partition }) => ({ topic, partition }))
   }
 
   /** Throws CLIENT_REFUSED for an invalid offset. */
@@ -195,12 +229,14 @@ export class Consumer {
       for (;;) {
         this.#ensureOpen()
         this.#keepFresh()
-        if (this.#topics.length > 0 && !(await this.#hasJoined(deadlineMs))) return []
+        if (this.#isSubscribed && !(await this.#hasJoined(deadlineMs))) return []
         this.#addPartitions()
         this.#fetcher.pump()
         const records = this.#take()
         const leftMs = deadlineMs - clock.monotonicMs()
         if (records.length > 0 || leftMs <= 0 || isEnough()) return records
+        // The buffer may have been full of records that were all skipped, which kept the fetcher from sending.
+        this.#fetcher.pump()
         await this.#waitForChange(leftMs)
       }
     } finally {
@@ -210,7 +246,7 @@ export class Consumer {
 
   /**
    * Yields the records from the current positions up to the partitions' current ends: `for await (const records of
-   * consumer.readToEnd()) …`
+   * consumer.readToEnd()) …`. Paused partitions are skipped.
    */
   async *readToEnd(): AsyncGenerator<readonly ConsumedRecord[], void> {
     const partitions = this.assignment
@@ -218,7 +254,7 @@ export class Consumer {
     const isAtEnd = (): boolean =>
       partitions.every((partition, index) => {
         const state = this.#find(partition)
-        return state === undefined || state.position >= ends[index]!
+        return state === undefined || state.isPaused || state.position >= ends[index]!
       })
     while (!isAtEnd()) {
       const records = await this.poll(WAIT_MS_MAX, isAtEnd)
@@ -271,6 +307,17 @@ export class Consumer {
     this.#wake?.()
   }
 
+  get #isSubscribed(): boolean {
+    return this.#topics.length > 0 || this.#pattern !== undefined
+  }
+
+  #clearSubscription(): void {
+    this.#topics = []
+    this.#pattern?.close()
+    this.#pattern = undefined
+    this.#assignedTopics = undefined
+  }
+
   /** Refreshes expired metadata, because brokers do not announce new partitions or leaders. */
   #keepFresh(): void {
     if (this.#cluster.freshForMs > 0) return
@@ -296,29 +343,39 @@ export class Consumer {
     }
     if (added.length === 0) return
     this.#assignedTopics = now
-    this.#states = [...this.#states, ...added]
-    this.#fetcher.states = this.#states
+    this.#setStates([...this.#states, ...added])
   }
 
   /** Joins the group if needed. Returns false if the join has not completed by the deadline. */
   async #hasJoined(deadlineMs: number): Promise<boolean> {
     const { membership } = this.#groupOrThrow()
     if (this.#joining === undefined) {
-      if (!membership.needsJoin(this.#topics)) return true
+      const pattern = this.#pattern
+      const topics =
+        pattern === undefined
+          ? this.#topics
+          : (pattern.topics ?? (await this.#withDeadline(deadlineMs, pattern.load())))
+      if (topics === undefined) return false
+      if (!membership.needsJoin(topics)) return true
       await this.#revokePartitions(membership.isMember)
-      this.#joining = membership.join(this.#topics)
+      this.#joining = membership.join(topics)
     }
     try {
       const assigned = await this.#withDeadline(deadlineMs, this.#joining)
       if (assigned === undefined) return false
+      this.#starting ??= this.#createStates(assigned)
+      const states = await this.#withDeadline(deadlineMs, this.#starting)
+      if (states === undefined) return false
+      this.#setStates(states)
+    } catch (error) {
       // If initializing the newly assigned partitions fails, the next poll retries that without rejoining the
       // group.
-      await this.#replaceStates(assigned)
-    } catch (error) {
+      this.#starting = undefined
       if (!membership.isMember) this.#joining = undefined
       throw error
     }
     this.#joining = undefined
+    this.#starting = undefined
     await this.#listener.onAssigned?.(this.assignment)
     return true
   }
@@ -340,12 +397,15 @@ export class Consumer {
       state.isAssigned = false
       state.clearRetryState()
     }
-    this.#states = []
-    this.#fetcher.states = []
+    this.#setStates([])
   }
 
-  async #replaceStates(partitions: readonly TopicPartition[]): Promise<void> {
-    this.#dropStates()
+  #setStates(states: readonly PartitionState[]): void {
+    this.#states = states
+    this.#fetcher.states = states
+  }
+
+  async #createStates(partitions: readonly TopicPartition[]): Promise<readonly PartitionState[]> {
     const states = partitions.map(({ topic, partition }) => new PartitionState(topic, partition))
     // A group leader with stale metadata may assign a deleted topic. That must not prevent reading the other
     // topics.
@@ -357,8 +417,7 @@ export class Consumer {
       if (offset >= 0 && Number.isSafeInteger(offset)) state.seek(offset, leaderEpoch)
       else this.#applyOffsetReset(state)
     })
-    this.#states = states
-    this.#fetcher.states = states
+    return states
   }
 
   #applyOffsetReset(state: PartitionState): void {

@@ -87,10 +87,11 @@ export class Fetcher {
   /**
    * The next buffered records, skipping any made stale by a seek or unassignment; undefined if there are none.
    * Throws a pending fetch error. A partition's error is thrown on every call until the application seeks in that
-   * partition.
+   * partition or pauses it.
    */
   first(): FetchedRecords | undefined {
-    const failure = this.#failure ?? this.#states.find((state) => state.failure)?.failure
+    const failure =
+      this.#failure ?? this.#states.find((state) => state.failure && !state.isPaused)?.failure
     this.#failure = undefined
     if (failure !== undefined) throw failure
     while (this.#fetched.length > 0 && !this.#fetched[0]!.isCurrent) this.dropFirst()
@@ -122,6 +123,7 @@ export class Fetcher {
         if (state.resetTo !== undefined) this.#resolve(state, state.resetTo)
         continue
       }
+      if (state.isPaused) continue
       const { metadata } = this.#cluster
       const leaderId = metadata.leaderOf(state.topic, state.partition)
       if (leaderId < 0) {

@@ -26,9 +26,10 @@ export class PartitionState implements TopicPartition {
    * clock.
    */
   readReplicaUntilMs: number
-  /** Counts seeks. Data fetched before the latest seek is discarded. */
+  /** Counts seeks and pauses. Data fetched before the latest one is discarded. */
   seeks: number
   isAssigned: boolean
+  isPaused: boolean
   /** Where to start reading (earliest, latest or a timestamp), while the offset for that still has to be looked up. */
   resetTo: OffsetAt | undefined
   highWatermark: number
@@ -56,6 +57,7 @@ export class PartitionState implements TopicPartition {
     this.readReplicaUntilMs = 0
     this.seeks = 0
     this.isAssigned = true
+    this.isPaused = false
     this.resetTo = undefined
     this.highWatermark = -1
     this.failure = undefined
@@ -77,6 +79,20 @@ export class PartitionState implements TopicPartition {
   /** Resets the consumer's position. The new offset is looked up on the broker before the next fetch. */
   reset(at: OffsetAt): void {
     this.#begin(-1, at)
+  }
+
+  /** Discards the prefetched records, which would otherwise fill the buffer and block the other partitions. */
+  pause(): void {
+    this.isPaused = true
+    if (this.fetchOffset < 0) return
+    this.seeks++
+    this.fetchOffset = this.position
+    this.progress?.end()
+    this.progress = undefined
+  }
+
+  resume(): void {
+    this.isPaused = false
   }
 
   /** Marks the partition as failed: keeps its position, but stops fetching until the application seeks. */

@@ -124,7 +124,8 @@ export class Membership {
     if (this.#failure !== undefined) throw this.#failure
     if (this.#state !== 'member') return true
     const isSame =
-      topics.length === this.#topics.length && topics.every((name) => this.#topics.includes(name))
+      topics === this.#topics ||
+      (topics.length === this.#topics.length && topics.every((name) => this.#topics.includes(name)))
     return !isSame || this.#assignedCounts?.differFrom(this.#cluster.metadata) === true
   }
 
