@@ -39,6 +39,13 @@ import {
 } from './configs.ts'
 import { describeGroups, type GroupDescription } from './group-descriptions.ts'
 import { deleteGroups, type GroupFilter, type GroupListing, listGroups } from './groups.ts'
+import {
+  describeOpenTransactions,
+  findHangingTransactions,
+  type HangingOptions,
+  type HangingTransactions,
+  type OpenTransaction,
+} from './hanging-transactions.ts'
 import { groupLag, type PartitionLag } from './lag.ts'
 import {
   alterReplicaLogDirs,
@@ -55,6 +62,12 @@ import {
   type Replica,
 } from './offsets.ts'
 import { type Outcome, type Outcomes, valueOf } from './outcome.ts'
+import {
+  abortTransaction,
+  type ActiveProducer,
+  describeProducers,
+  type TransactionToAbort,
+} from './producers.ts'
 import {
   alterClientQuotas,
   describeClientQuotas,
@@ -89,6 +102,16 @@ import {
   type RecordsToDelete,
 } from './topic-changes.ts'
 import { describeTopics, listTopics, type TopicDescription } from './topics.ts'
+import {
+  describeTransactions,
+  type FencedProducer,
+  type FenceOptions,
+  fenceProducers,
+  listTransactions,
+  type TransactionDescription,
+  type TransactionFilter,
+  type TransactionListing,
+} from './transactions.ts'
 import { addRaftVoter, type NewVoter, removeRaftVoter, type VoterKey } from './voters.ts'
 
 /**
@@ -272,6 +295,53 @@ export class Admin {
     partitions: readonly TopicPartition[],
   ): Promise<readonly Outcome<void>[]> {
     return deleteGroupOffsets(this.#cluster, groupId, partitions)
+  }
+
+  /** Lists the transactional IDs that this client may describe. */
+  listTransactions(filter?: TransactionFilter): Promise<readonly TransactionListing[]> {
+    return listTransactions(this.#cluster, filter)
+  }
+
+  describeTransactions(
+    transactionalIds: readonly string[],
+  ): Promise<Outcomes<TransactionDescription>> {
+    return describeTransactions(this.#cluster, transactionalIds)
+  }
+
+  /** Fences the producers of transactional IDs. Resolves once their open transactions are aborted. */
+  fenceProducers(
+    transactionalIds: readonly string[],
+    options?: FenceOptions,
+  ): Promise<Outcomes<FencedProducer>> {
+    return fenceProducers(this.#cluster, transactionalIds, options)
+  }
+
+  /** Lists the idempotent and transactional producers of partitions. Outcomes are in input order. */
+  describeProducers(
+    partitions: readonly TopicPartition[],
+  ): Promise<readonly Outcome<readonly ActiveProducer[]>[]> {
+    return describeProducers(this.#cluster, partitions)
+  }
+
+  /** Lists a partition's open transactions, and checks which of them are hanging. */
+  describeOpenTransactions(partition: TopicPartition): Promise<readonly OpenTransaction[]> {
+    return describeOpenTransactions(this.#cluster, partition)
+  }
+
+  /** Searches partitions for open transactions that no coordinator will end. */
+  findHangingTransactions(
+    partitions: readonly TopicPartition[],
+    options?: HangingOptions,
+  ): Promise<HangingTransactions> {
+    return findHangingTransactions(this.#cluster, partitions, options)
+  }
+
+  /**
+   * Writes an abort marker to one partition. Use this only for a hanging transaction: any other can still commit in
+   * its other partitions. `fenceProducers` aborts those atomically.
+   */
+  abortTransaction(transaction: TransactionToAbort): Promise<void> {
+    return abortTransaction(this.#cluster, transaction)
   }
 
   /** Lists the SCRAM credentials of all users. */

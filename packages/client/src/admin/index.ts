@@ -21,6 +21,11 @@ export type {
 } from './configs.ts'
 export type { GroupDescription, GroupMember } from './group-descriptions.ts'
 export type { GroupFilter, GroupListing } from './groups.ts'
+export type {
+  HangingOptions,
+  HangingTransactions,
+  OpenTransaction,
+} from './hanging-transactions.ts'
 export type { PartitionLag } from './lag.ts'
 export type { LogDirectory, LogDirsQuery, ReplicaMove, ReplicaSize } from './log-dirs.ts'
 export type { FoundOffset, OffsetAt, OffsetQuery, Replica } from './offsets.ts'
@@ -32,6 +37,7 @@ export {
   planReassignments,
   type PlannedReassignment,
 } from './plan-reassignments.ts'
+export type { ActiveProducer, TransactionToAbort } from './producers.ts'
 export type { EntityQuotas, QuotaChange, QuotaEntity, QuotaFilter } from './quotas.ts'
 export type { NewReassignment, Reassignment, ReassignmentOptions } from './reassignments.ts'
 export { RejectedError } from './rejected-error.ts'
@@ -46,4 +52,11 @@ export type {
   ReplicaAssignment,
 } from './topic-changes.ts'
 export type { PartitionDescription, TopicDescription } from './topics.ts'
+export type {
+  FencedProducer,
+  FenceOptions,
+  TransactionDescription,
+  TransactionFilter,
+  TransactionListing,
+} from './transactions.ts'
 export type { NewVoter, VoterKey } from './voters.ts'

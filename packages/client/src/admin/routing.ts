@@ -63,17 +63,18 @@ export function atLeaders<Item extends TopicPartition>(cluster: Cluster): Locate
   }
 }
 
-const KEY_TYPE_GROUP = 0
+const keyTypes = { group: 0, transaction: 1 } as const
 
-/** Routes each item of an admin request to its group's coordinator. */
+/** Routes each item of an admin request to the coordinator of its group or transactional ID. */
 export function atCoordinators<Item>(
   cluster: Cluster,
-  groupOf: (item: Item) => string,
+  keyOf: (item: Item) => string,
+  keyType: keyof typeof keyTypes = 'group',
 ): Locate<Item> {
   return async (items) => {
-    const groupIds = [...new Set(items.map(groupOf))]
-    const coordinators = await findCoordinators(cluster, groupIds)
-    const found = (item: Item): Coordinator => coordinators.get(groupOf(item)) ?? noCoordinator
+    const keys = [...new Set(items.map(keyOf))]
+    const coordinators = await findCoordinators(cluster, keyTypes[keyType], keys)
+    const found = (item: Item): Coordinator => coordinators.get(keyOf(item)) ?? noCoordinator
     return groupIntoRoutes(
       items,
       (item) => `${found(item).errorCode} ${found(item).address.host}:${found(item).address.port}`,
@@ -98,14 +99,15 @@ const noCoordinator: Coordinator = {
 
 async function findCoordinators(
   cluster: Cluster,
-  groupIds: readonly string[],
+  keyType: number,
+  keys: readonly string[],
 ): Promise<ReadonlyMap<string, Coordinator>> {
   const connection = await cluster.anyBroker()
   const version = connection.versionOf(findCoordinatorApi)
   if (version >= 4) {
     const request = findCoordinatorRequest({
-      keyType: KEY_TYPE_GROUP,
-      coordinatorKeys: [...groupIds],
+      keyType,
+      coordinatorKeys: [...keys],
     })
     const { coordinators } = await connection.send(findCoordinatorApi, version, request)
     return new Map(
@@ -116,8 +118,8 @@ async function findCoordinators(
     )
   }
   const found = new Map<string, Coordinator>()
-  for (const key of groupIds) {
-    const request = findCoordinatorRequest({ key, keyType: KEY_TYPE_GROUP })
+  for (const key of keys) {
+    const request = findCoordinatorRequest({ key, keyType })
     const response = await connection.send(findCoordinatorApi, version, request)
     const { errorCode, host, port } = response
     found.set(key, { errorCode, address: { host, port } })
