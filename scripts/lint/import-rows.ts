@@ -92,7 +92,7 @@ export const importRows: readonly ImportRow[] = [
   },
   {
     files: /^packages\/coordinator\/src\//,
-    may: only('base protocol config metadata'),
+    may: only('base protocol config metadata', 're2js'),
     mayTypes: only('log'),
   },
   {

@@ -6,10 +6,16 @@ export type {
   GroupClient,
   GroupCoordinator,
   GroupCounts,
-  MaybeCompletion,
   RunningGroupCoordinator,
 } from './group/group-coordinator.ts'
-export { allCompletions, mapAdmission, mapCompletion } from './group/completions.ts'
+export {
+  allCompletions,
+  chainCompletion,
+  mapAdmission,
+  mapCompletion,
+  respondInOrder,
+  type MaybeCompletion,
+} from './runtime/completions.ts'
 export { commitErrorResponse } from './group/offsets/commit.ts'
 export { offsetFetchTopicError } from './group/offsets/fetch.ts'
 export {
@@ -19,3 +25,12 @@ export {
   type NextProducerId,
   type ProducerIds,
 } from './transaction/producer-id-allocator.ts'
+export { describeTransactionError } from './transaction/describe.ts'
+export { hasPartition, type PartitionsByTopic } from './transaction/transaction.ts'
+export {
+  TransactionCoordinator,
+  type TransactionalProducer,
+  type TransactionCounts,
+} from './transaction/transaction-coordinator.ts'
+export type { MarkerWriter, TransactionMarker } from './transaction/transaction-shard.ts'
+export { EPOCH_BUMP_VERSION, type ProducerResult } from './transaction/transitions.ts'

@@ -1,7 +1,6 @@
 import { Completion } from '@samsa/base'
 import {
   CLUSTER_METADATA,
-  CONSUMER_OFFSETS,
   type CreateTopicsRequestTopic,
   createTopicsRequestTopic,
   createTopicsRequestTopicConfig,
@@ -13,6 +12,7 @@ import {
 import type { NodeConfig } from '@samsa/config'
 import type { NodeContext, NodeServices } from '../handlers/services.ts'
 import { sendForClient } from '../quorum/forward-request.ts'
+import { type CoordinatorTopic, coordinatorTopics } from './coordinator-topics.ts'
 
 const CREATION_MS_MAX = 30_000
 const LEADER_POLL_MS = 5
@@ -20,7 +20,7 @@ const LEADER_POLL_MS = 5
 const CREATION_VERSION = 7
 
 /**
- * Auto-creates topics with the broker's defaults, and `__consumer_offsets` with its own settings. Other internal
+ * Auto-creates topics with the broker's defaults, and coordinator topics with their own settings. Other internal
  * topics and `__cluster_metadata` are never auto-created. A failure (too few brokers, a name collision) is logged,
  * and the next request tries again. If a client is passed, the creation is authorized as that client, otherwise as
  * this node. Resolves with the topics that exist afterwards.
@@ -33,7 +33,7 @@ export function autoCreateTopics(
   const existing = new Completion<readonly string[]>()
   const { config, logger, topicCreationFailures, toController } = services
   const topics = names
-    .filter((name) => name === CONSUMER_OFFSETS || !isReserved(name))
+    .filter((name) => coordinatorTopicOf(name) !== undefined || !isReserved(name))
     .map((name) => newTopic(name, config))
   if (topics.length === 0) {
     existing.resolve([])
@@ -96,24 +96,23 @@ export function whenTopicsHaveLeaders(
 
 const isReserved = (name: string): boolean => name === CLUSTER_METADATA || isInternalTopic(name)
 
+const coordinatorTopicOf = (name: string): CoordinatorTopic | undefined =>
+  coordinatorTopics.find((topic) => topic.name === name)
+
 function newTopic(name: string, config: NodeConfig): CreateTopicsRequestTopic {
-  if (name !== CONSUMER_OFFSETS) {
+  const stateTopic = coordinatorTopicOf(name)
+  if (stateTopic === undefined) {
     return createTopicsRequestTopic({
       name,
       numPartitions: config.number('num.partitions'),
       replicationFactor: config.number('default.replication.factor'),
     })
   }
-  const configs = {
-    'cleanup.policy': 'compact',
-    'compression.type': 'producer',
-    'segment.bytes': String(config.number('offsets.topic.segment.bytes')),
-  }
   return createTopicsRequestTopic({
     name,
-    numPartitions: config.number('offsets.topic.num.partitions'),
-    replicationFactor: config.number('offsets.topic.replication.factor'),
-    configs: Object.entries(configs).map(([key, value]) =>
+    numPartitions: config.number(stateTopic.partitionsKey),
+    replicationFactor: config.number(stateTopic.replicationFactorKey),
+    configs: Object.entries(stateTopic.topicConfigs(config)).map(([key, value]) =>
       createTopicsRequestTopicConfig({ name: key, value }),
     ),
   })

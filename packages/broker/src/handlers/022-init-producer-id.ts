@@ -1,4 +1,5 @@
-import { respondWith, Completion } from '@samsa/base'
+import { respondWith } from '@samsa/base'
+import { mapCompletion, type NextProducerId, respondInOrder } from '@samsa/coordinator'
 import {
   ErrorCode,
   initProducerIdApi,
@@ -6,21 +7,18 @@ import {
   type InitProducerIdRequest,
   type InitProducerIdResponse,
 } from '@samsa/protocol'
-import { TRANSACTIONS_UNSERVED } from '@samsa/replica'
+import { withOldFencingError } from '../handler-support/fencing-error.ts'
+import { CLUSTER, transactionalIdResource } from '../security/authorizer.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
-import type { NextProducerId } from '@samsa/coordinator'
-import { CLUSTER } from '../security/authorizer.ts'
 
 const NONE = -1
+const PRODUCER_FENCED_SINCE = 4
 
 /**
  * InitProducerId, v0-5. An idempotent producer always gets a new producer id with epoch 0, even if it sends its
- * previous id (KIP-360). An id without an epoch, an epoch without an id, and an empty transactional id are
+ * previous id (KIP-360). A transactional producer gets the next epoch from its transaction coordinator, which first
+ * aborts an open transaction. An id without an epoch, an epoch without an id, and an empty transactional id are
  * INVALID_REQUEST.
- *
- * Transactions are not supported, so a transactional id gets TRANSACTIONAL_ID_AUTHORIZATION_FAILED. It is the only
- * error that the Java client, librdkafka and franz-go all treat as final, instead of retrying (as on coordinator
- * errors) or treating the broker as broken.
  */
 export const initProducerIdHandler: NodeHandler<InitProducerIdRequest, InitProducerIdResponse> = {
   api: initProducerIdApi,
@@ -33,13 +31,20 @@ export const initProducerIdHandler: NodeHandler<InitProducerIdRequest, InitProdu
         initProducerIdResponse({ errorCode, producerId: NONE, producerEpoch: NONE }),
       )
     }
-    const next = context.services.producerIds.next()
-    const response = new Completion<InitProducerIdResponse>()
-    next.whenSettled(
-      (id) => response.resolve(responseOf(id)),
-      (error) => response.reject(error),
+    const { transactionalId, transactionTimeoutMs, producerId, producerEpoch } = request
+    const { producerIds, transactions } = context.services
+    if (transactionalId === null) return respondWith(producerIds.next().map(idempotentResponse))
+    const expected = producerId === NONE ? undefined : { producerId, producerEpoch }
+    const initialized = transactions.initProducerId(transactionalId, transactionTimeoutMs, expected)
+    const knowsProducerFenced = context.version >= PRODUCER_FENCED_SINCE
+    return respondInOrder(
+      mapCompletion(initialized, (result) =>
+        initProducerIdResponse({
+          ...result,
+          errorCode: withOldFencingError(result.errorCode, knowsProducerFenced),
+        }),
+      ),
     )
-    return { effect: undefined, response }
   },
 }
 
@@ -48,22 +53,18 @@ function validateRequest(request: InitProducerIdRequest, context: NodeContext): 
   if (transactionalId === null && !mayProduce(context)) {
     return ErrorCode.CLUSTER_AUTHORIZATION_FAILED
   }
-  if (
-    transactionalId !== null &&
-    !context.may('write', { type: 'transactionalId', name: transactionalId })
-  ) {
+  if (transactionalId !== null && !context.may('write', transactionalIdResource(transactionalId))) {
     return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
   }
-  if ((producerId === NONE) !== (producerEpoch === NONE)) return ErrorCode.INVALID_REQUEST
-  if (transactionalId === null) return ErrorCode.NONE
-  return transactionalId === '' ? ErrorCode.INVALID_REQUEST : TRANSACTIONS_UNSERVED
+  const isPartial = (producerId === NONE) !== (producerEpoch === NONE)
+  return isPartial ? ErrorCode.INVALID_REQUEST : ErrorCode.NONE
 }
 
 function mayProduce(context: NodeContext): boolean {
   return context.may('idempotentWrite', CLUSTER, 'ifAllowed') || context.mayAny('write', 'topic')
 }
 
-function responseOf({ errorCode, producerId }: NextProducerId): InitProducerIdResponse {
+function idempotentResponse({ errorCode, producerId }: NextProducerId): InitProducerIdResponse {
   const producerEpoch = errorCode === ErrorCode.NONE ? 0 : NONE
   return initProducerIdResponse({ errorCode, producerId, producerEpoch })
 }

@@ -16,7 +16,7 @@ import type {
   BrokerFailureDetector,
   TokenIssuer,
 } from '@samsa/metadata'
-import type { GroupCoordinator, ProducerIds } from '@samsa/coordinator'
+import type { GroupCoordinator, ProducerIds, TransactionCoordinator } from '@samsa/coordinator'
 import type {
   FetchSessions,
   IncompleteReplicas,
@@ -82,6 +82,7 @@ export interface NodeServices extends Omit<ControllerServices, 'innerRequests' |
   readonly fetchSessions: FetchSessions
   readonly producerIds: ProducerIds
   readonly groups: GroupCoordinator
+  readonly transactions: TransactionCoordinator
   readonly topicCreationFailures: TopicCreationFailureLog
   readonly toController: ControllerChannel
 }

@@ -21,6 +21,10 @@ import { deleteTopicsHandler } from './020-delete-topics.ts'
 import { deleteRecordsHandler } from './021-delete-records.ts'
 import { initProducerIdHandler } from './022-init-producer-id.ts'
 import { offsetForLeaderEpochHandler } from './023-offset-for-leader-epoch.ts'
+import { addPartitionsToTxnHandler } from './024-add-partitions-to-txn.ts'
+import { addOffsetsToTxnHandler } from './025-add-offsets-to-txn.ts'
+import { endTxnHandler } from './026-end-txn.ts'
+import { writeTxnMarkersHandler } from './027-write-txn-markers.ts'
 import { describeAclsHandler } from './029-describe-acls.ts'
 import { createAclsHandler } from './030-create-acls.ts'
 import { deleteAclsHandler } from './031-delete-acls.ts'
@@ -58,6 +62,8 @@ import { describeProducersHandler } from './061-describe-producers.ts'
 import { brokerRegistrationHandler } from './062-broker-registration.ts'
 import { brokerHeartbeatHandler } from './063-broker-heartbeat.ts'
 import { unregisterBrokerHandler } from './064-unregister-broker.ts'
+import { describeTransactionsHandler } from './065-describe-transactions.ts'
+import { listTransactionsHandler } from './066-list-transactions.ts'
 import { allocateProducerIdsHandler } from './067-allocate-producer-ids.ts'
 import { controllerRegistrationHandler } from './070-controller-registration.ts'
 import { assignReplicasToDirsHandler } from './073-assign-replicas-to-dirs.ts'
@@ -93,6 +99,10 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
   deleteRecordsHandler,
   initProducerIdHandler,
   offsetForLeaderEpochHandler,
+  addPartitionsToTxnHandler,
+  addOffsetsToTxnHandler,
+  endTxnHandler,
+  writeTxnMarkersHandler,
   describeAclsHandler,
   createAclsHandler,
   deleteAclsHandler,
@@ -121,6 +131,8 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
   describeClusterHandler,
   describeProducersHandler,
   unregisterBrokerHandler,
+  describeTransactionsHandler,
+  listTransactionsHandler,
   listConfigResourcesHandler,
   describeTopicPartitionsHandler,
   addRaftVoterHandler,

@@ -1,4 +1,4 @@
-import { CONSUMER_OFFSETS } from '@samsa/protocol'
+import { CONSUMER_OFFSETS, TRANSACTION_STATE } from '@samsa/protocol'
 import type { Address, Offset } from '@samsa/base'
 import { TurnQueue } from '@samsa/base'
 import { selectsByRack } from '@samsa/config'
@@ -8,6 +8,7 @@ import {
   createGroupCoordinator,
   ProducerIdAllocator,
   type RunningGroupCoordinator,
+  TransactionCoordinator,
 } from '@samsa/coordinator'
 import { Dispatcher } from '@samsa/network'
 import {
@@ -26,6 +27,9 @@ import { brokerHandlers } from '../handlers/table.ts'
 import type { ServedParts } from '../metrics/watched-node.ts'
 import { EnvelopeForwarder } from '../quorum/envelope-forwarder.ts'
 import type { LeaderChannel } from '../quorum/leader-channel.ts'
+import { appendMarkers } from '../transactions/append-markers.ts'
+import type { BrokerChannelOptions } from '../transactions/broker-channel.ts'
+import { MarkerSender } from '../transactions/marker-sender.ts'
 import { brokerSettingsOf } from './limits.ts'
 import type { DirectoryReports } from './directory-reports.ts'
 import { Listeners, servedBy, sharedServicesOf } from './listeners.ts'
@@ -45,13 +49,16 @@ export interface BrokerServingOptions {
   readonly partitionsToController: LeaderChannel
 }
 
-/** The client-facing part of a broker: replicas, the group coordinator and the listeners. */
+/** The client-facing part of a broker: replicas, the coordinators and the listeners. */
 export class BrokerServing {
   readonly replicas: LocalReplicaManager
   readonly #followers: RunningFollowers
   readonly #parts: NodeParts
   readonly #options: BrokerServingOptions
   readonly #groups: RunningGroupCoordinator
+  readonly #producerIds: ProducerIdAllocator
+  readonly #markers: MarkerSender
+  readonly #transactions: TransactionCoordinator
   readonly #listeners: Listeners
   readonly #sessions: FetchSessionCache
 
@@ -85,6 +92,24 @@ export class BrokerServing {
       config: nodeConfig,
     })
     this.replicas.subscribe(CONSUMER_OFFSETS, this.#groups)
+    const { toController, brokerEpoch } = options
+    this.#producerIds = new ProducerIdAllocator(
+      blocksThroughChannel(toController, parts.nodeId, brokerEpoch),
+    )
+    const markerServices = { groups: this.#groups, replicas: this.replicas }
+    this.#markers = new MarkerSender(this.#channelOptions(), wheel, (request) =>
+      appendMarkers(request, markerServices),
+    )
+    this.#transactions = new TransactionCoordinator({
+      clock: doors.clock,
+      wheel,
+      logger: loggers.get('kafka.coordinator.transaction'),
+      tools,
+      config: nodeConfig,
+      producerIds: this.#producerIds,
+      markers: this.#markers,
+    })
+    this.replicas.subscribe(TRANSACTION_STATE, this.#transactions)
     this.#sessions = this.#createSessions()
     this.#listeners = this.#createListeners()
   }
@@ -113,22 +138,39 @@ export class BrokerServing {
   }
 
   /**
-   * Subscribes the replica manager and the group coordinator to metadata updates. Resolves when the logs of all
+   * Subscribes the replica manager and the coordinators to metadata updates. Resolves when the logs of all
    * partitions on this node are open.
    */
   async open(): Promise<void> {
     const { reader } = this.#parts.metadata
     reader.subscribe(this.replicas)
     reader.subscribe(this.#groups)
+    reader.subscribe(this.#transactions)
+    reader.subscribe(this.#markers)
     await this.replicas.whenSettled()
   }
 
   async close(): Promise<void> {
     await this.#listeners.close()
+    this.#transactions.close()
+    this.#markers.close()
     this.#groups.close()
     this.#followers.close()
     this.#options.toController.close()
     this.#options.partitionsToController.close()
+  }
+
+  #channelOptions(): BrokerChannelOptions {
+    const { config, doors, loggers, metadata, nodeId, security } = this.#parts
+    return {
+      nodeId,
+      net: doors.net,
+      clock: doors.clock,
+      logger: loggers.get('kafka.coordinator.transaction'),
+      security: security.toListener(config.interBrokerListenerName),
+      listenerName: config.interBrokerListenerName,
+      image: () => metadata.reader.image(),
+    }
   }
 
   #createFollowers(): RunningFollowers {
@@ -205,8 +247,8 @@ export class BrokerServing {
 
   #services(): Omit<NodeServices, 'apiVersions'> {
     const parts = this.#parts
-    const { doors, loggers, nodeId } = parts
-    const { brokerEpoch, logs, recovery, toController } = this.#options
+    const { doors, loggers } = parts
+    const { logs, recovery, toController } = this.#options
     const shared = sharedServicesOf(parts)
     return {
       ...shared,
@@ -215,8 +257,9 @@ export class BrokerServing {
       logs,
       recovery,
       fetchSessions: this.#sessions,
-      producerIds: new ProducerIdAllocator(blocksThroughChannel(toController, nodeId, brokerEpoch)),
+      producerIds: this.#producerIds,
       groups: this.#groups,
+      transactions: this.#transactions,
       topicCreationFailures: new TopicCreationFailureLog(doors.clock, loggers.get('kafka.server')),
       toController,
     }

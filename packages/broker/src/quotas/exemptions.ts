@@ -1,5 +1,6 @@
 import type { AuthorizingContext, ConnectionInfo } from '@samsa/network'
 import {
+  addPartitionsToTxnApi,
   allocateProducerIdsApi,
   alterPartitionApi,
   apiVersionsApi,
@@ -20,6 +21,7 @@ import {
   offsetForLeaderEpochApi,
   updateRaftVoterApi,
   voteApi,
+  writeTxnMarkersApi,
 } from '@samsa/protocol'
 import { replicaIdOf } from '@samsa/replica'
 import { CLUSTER } from '../security/authorizer.ts'
@@ -42,6 +44,7 @@ const clusterApiKeys: ReadonlySet<number> = new Set(
     fetchSnapshotApi,
     updateRaftVoterApi,
     voteApi,
+    writeTxnMarkersApi,
   ].map(({ key }) => key),
 )
 
@@ -73,6 +76,8 @@ function claimsToBeNode({ apiKey, version }: AuthorizingContext, request: unknow
     case listOffsetsApi.key:
     case offsetForLeaderEpochApi.key:
       return (request as { readonly replicaId: number }).replicaId >= 0
+    case addPartitionsToTxnApi.key:
+      return version >= 4
     case createTopicsApi.key:
       return (request as CreateTopicsRequest).topics.every(({ name }) => isInternalTopic(name))
     default:

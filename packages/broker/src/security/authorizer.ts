@@ -7,6 +7,11 @@ export const topicResource = (name: string): Resource => ({ type: 'topic', name 
 
 export const groupResource = (name: string): Resource => ({ type: 'group', name })
 
+export const transactionalIdResource = (name: string): Resource => ({
+  type: 'transactionalId',
+  name,
+})
+
 /** The authorizer used if `authorizer.class.name` is not set. */
 export const allowEverything: Authorizer = {
   isEnabled: false,

@@ -376,6 +376,23 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'ssl.truststore.location': 'File with the trusted certificates. It is reloaded when it changes.',
   'ssl.truststore.password': 'Password of a JKS or PKCS12 truststore.',
   'ssl.truststore.type': 'Format of the truststore: JKS, PKCS12 or PEM.',
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms':
+    'How often the transaction coordinator aborts transactions that have exceeded their timeout.',
+  'transaction.max.timeout.ms':
+    'Longest transaction.timeout.ms that a producer may request. An open transaction holds back read_committed consumers for up to this long.',
+  'transaction.remove.expired.transaction.cleanup.interval.ms':
+    'How often expired transactional ids are removed.',
+  'transaction.state.log.load.buffer.size':
+    'Bytes read at a time when loading transactions from __transaction_state. A record larger than this size is still read.',
+  'transaction.state.log.min.isr':
+    'The min.insync.replicas that __transaction_state is created with.',
+  'transaction.state.log.num.partitions':
+    'Partition count of __transaction_state. It cannot change after the topic is created.',
+  'transaction.state.log.replication.factor':
+    'Replication factor of __transaction_state. The topic is not created, and transactions cannot start, until there are this many brokers.',
+  'transaction.state.log.segment.bytes': 'Segment size of __transaction_state.',
+  'transactional.id.expiration.ms':
+    'How long a transactional id without an open transaction is kept after its last use.',
   'unclean.leader.election.interval.ms':
     'How often the controller tries to elect leaders for leaderless partitions.',
 }

@@ -189,17 +189,8 @@ streams.initial.rebalance.delay.ms | How long a new streams group waits for more
 streams.num.standby.replicas | Standby replicas per task in a streams group.
 streams.session.timeout.ms | Time without a heartbeat after which a member is removed from a streams group.
 telemetry.max.bytes | Largest metrics payload that a client may push.
-transaction.abort.timed.out.transaction.cleanup.interval.ms | How often timed-out transactions are aborted.
-transaction.max.timeout.ms | Longest transaction timeout that a producer may request.
 transaction.partition.verification.enable | Whether to verify that a partition was added to a transaction before writing to it.
-transaction.remove.expired.transaction.cleanup.interval.ms | How often expired transactional ids are removed.
-transaction.state.log.load.buffer.size | Read size when loading the state of transactions.
-transaction.state.log.min.isr | Minimum ISR size of the transaction state topic.
-transaction.state.log.num.partitions | Number of partitions in the transaction state topic.
-transaction.state.log.replication.factor | Replication factor of the transaction state topic.
-transaction.state.log.segment.bytes | Segment size of the transaction state topic.
 transaction.two.phase.commit.enable | Whether transactions may take part in a two-phase commit.
-transactional.id.expiration.ms | How long an unused transactional id is kept.
 unstable.api.versions.enable | Whether unstable API versions are enabled.
 unstable.feature.versions.enable | Whether unstable feature levels can be set.
 `

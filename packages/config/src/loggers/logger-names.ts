@@ -7,6 +7,7 @@ export const loggerNames: readonly string[] = [
   'kafka.authorizer.logger',
   'kafka.controller',
   'kafka.coordinator.group',
+  'kafka.coordinator.transaction',
   'kafka.log',
   'kafka.network',
   'kafka.request.logger',

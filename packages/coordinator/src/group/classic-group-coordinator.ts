@@ -31,6 +31,7 @@ import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
 import type { CoordinatorLog } from '../runtime/coordinator-log.ts'
 import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts'
 import { toCoordinatorError } from '../runtime/coordinator-error.ts'
+import type { BatchTransaction } from '../runtime/operation.ts'
 import { joinErrorResponse, syncErrorResponse } from './classic/responses.ts'
 import { countGroups } from './count-groups.ts'
 import { joinCommand, syncCommand } from './commands.ts'
@@ -40,11 +41,10 @@ import type {
   GroupClient,
   GroupCoordinatorOptions,
   GroupCounts,
-  MaybeCompletion,
   RunningGroupCoordinator,
 } from './group-coordinator.ts'
 import { GroupJobs } from './group-jobs.ts'
-import { allAdmissions, mapAdmission } from './completions.ts'
+import { allAdmissions, mapAdmission, type MaybeCompletion } from '../runtime/completions.ts'
 import { commitOffsets, commitErrorResponse } from './offsets/commit.ts'
 import { deleteOffsets } from './offsets/delete.ts'
 import { fetchOffsets } from './offsets/fetch.ts'
@@ -240,6 +240,17 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     return shard.state.offsets.hasChangedSince(groupId, shard.registry.committedEpoch)
   }
 
+  completeTransaction(
+    partition: number,
+    marker: Required<BatchTransaction>,
+  ): MaybeCompletion<number> {
+    return this.#runtime.write<number>(partition, {
+      name: 'completeTransaction',
+      decide: () => ({ records: [], transaction: marker, response: ErrorCode.NONE }),
+      errorResponse: toMarkerError,
+    }).response
+  }
+
   deleteOffsets(request: OffsetDeleteRequest): Admission<OffsetDeleteResponse> {
     const { groupId } = request
     const errorResponse = (errorCode: number): OffsetDeleteResponse =>
@@ -314,6 +325,18 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
       }
       this.#scheduleExpiry()
     })
+  }
+}
+
+/** A transaction coordinator expects the errors of a partition leader, not those of a group coordinator. */
+function toMarkerError(errorCode: number): number {
+  switch (toCoordinatorError(errorCode)) {
+    case ErrorCode.COORDINATOR_LOAD_IN_PROGRESS:
+    case ErrorCode.COORDINATOR_NOT_AVAILABLE:
+    case ErrorCode.NOT_COORDINATOR:
+      return ErrorCode.NOT_LEADER_OR_FOLLOWER
+    default:
+      return errorCode
   }
 }
 

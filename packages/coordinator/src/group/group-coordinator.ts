@@ -1,4 +1,4 @@
-import type { Admission, Clock, Completion, Logger, Random, Wheel } from '@samsa/base'
+import type { Admission, Clock, Logger, Random, Wheel } from '@samsa/base'
 import type {
   BatchTools,
   DeleteGroupsResponseResult,
@@ -21,7 +21,9 @@ import type {
 } from '@samsa/protocol'
 import type { NodeConfig } from '@samsa/config'
 import type { MetadataPublisher } from '@samsa/metadata'
+import type { MaybeCompletion } from '../runtime/completions.ts'
 import type { CoordinatorLeadership } from '../runtime/coordinator-log.ts'
+import type { BatchTransaction } from '../runtime/operation.ts'
 import type { GroupState } from './classic/group-state.ts'
 
 /** The client that sent a group request. */
@@ -33,9 +35,6 @@ export interface GroupClient {
   /** Remote address of the socket, without the port. */
   readonly host: string
 }
-
-/** A value that is available now or completes later. The completion is rejected only on an internal bug. */
-export type MaybeCompletion<Response> = Response | Completion<Response>
 
 /**
  * Coordinates the groups whose `__consumer_offsets` partition this node leads: classic group membership and
@@ -67,6 +66,15 @@ export interface GroupCoordinator extends MetadataPublisher {
     group: OffsetFetchRequestGroup,
     requireStable: boolean,
   ): MaybeCompletion<OffsetFetchResponseGroup>
+
+  /**
+   * Appends a transaction's marker to a partition of `__consumer_offsets`, which commits or discards its offsets.
+   * Returns the error code for WriteTxnMarkers once the marker is committed.
+   */
+  completeTransaction(
+    partition: number,
+    marker: Required<BatchTransaction>,
+  ): MaybeCompletion<number>
 
   /** Deletes a group's committed offsets. The request's topics must exist. */
   deleteOffsets(request: OffsetDeleteRequest): Admission<OffsetDeleteResponse>

@@ -1,10 +1,8 @@
 import { ErrorCode, type JoinGroupRequest } from '@samsa/protocol'
+import { fits, TEXT_BYTES_MAX } from '../runtime/batch-parts.ts'
 
-/** Maximum size of a string in a record, whose length is an int16. */
-const TEXT_BYTES_MAX = 32_767
 /** Length of the `-` and UUID that are appended to a name to form a member id. */
 const MEMBER_ID_SUFFIX_BYTES = 37
-const UTF8_BYTES_MAX = 3
 
 /** Whether a group ID is too long to store in a record. Flexible request versions can carry such IDs. */
 export function isGroupIdTooLong(groupId: string): boolean {
@@ -19,8 +17,4 @@ export function validateMemberSizes(request: JoinGroupRequest, clientId: string 
   const areProtocolsShort =
     fits(protocolType, TEXT_BYTES_MAX) && protocols.every(({ name }) => fits(name, TEXT_BYTES_MAX))
   return areProtocolsShort ? ErrorCode.NONE : ErrorCode.INCONSISTENT_GROUP_PROTOCOL
-}
-
-function fits(text: string, bytesMax: number): boolean {
-  return text.length * UTF8_BYTES_MAX <= bytesMax || Buffer.byteLength(text) <= bytesMax
 }

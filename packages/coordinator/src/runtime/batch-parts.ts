@@ -6,6 +6,14 @@ const FIXED_BYTES = 3
 /** Maximum varint size of an offset delta, because a batch has fewer than 2^31 records. */
 const OFFSET_DELTA_BYTES_MAX = 5
 
+/** Maximum size of a string in a record, whose length is an int16. Flexible requests can carry longer strings. */
+export const TEXT_BYTES_MAX = 32_767
+const UTF8_BYTES_MAX = 3
+
+export function fits(text: string, bytesMax: number): boolean {
+  return text.length * UTF8_BYTES_MAX <= bytesMax || Buffer.byteLength(text) <= bytesMax
+}
+
 /** Upper bound on a record's size in an uncompressed batch. Exact except for the offset delta. */
 export function recordBytesMax({ key, value }: CoordinatorRecord): number {
   const body =

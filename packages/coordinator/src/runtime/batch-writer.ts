@@ -15,7 +15,11 @@ export interface BatchLog {
     transaction: BatchTransaction | undefined,
   ): Uint8Array
   /** Completes when the batch has been appended or rejected. */
-  append(batch: Uint8Array, leaderEpoch: LeaderEpoch): Completion<AppendOutcome>
+  append(
+    batch: Uint8Array,
+    leaderEpoch: LeaderEpoch,
+    transactionVersion?: number,
+  ): Completion<AppendOutcome>
 }
 
 export interface BatchListener {
@@ -92,7 +96,7 @@ export class BatchWriter {
     const records =
       pieces.length === 1 ? pieces[0]!.records : pieces.flatMap((piece) => piece.records)
     const batch = this.#log.buildBatch(records, this.#clock.wallMs(), transaction)
-    this.#log.append(batch, this.leaderEpoch).whenSettled(
+    this.#log.append(batch, this.leaderEpoch, transaction?.end?.transactionVersion).whenSettled(
       ({ errorCode, lastOffset }) => this.#onAppended(epoch, errorCode, lastOffset),
       (error) => {
         this.#logger.log('error', 'coordinator write failed unexpectedly', { error: error.message })

@@ -26,9 +26,13 @@ export interface CoordinatorLog {
   /**
    * Appends one batch and assigns its offsets. Completes once the batch is in the local log, before it is
    * committed. Returns an error code if the leader epoch has changed, the batch is too large, the disk has failed,
-   * or the ISR is too small.
+   * or the ISR is too small. `transactionVersion` applies to markers only.
    */
-  appendLocal(batch: Uint8Array, expectedLeaderEpoch: LeaderEpoch): Completion<AppendOutcome>
+  appendLocal(
+    batch: Uint8Array,
+    expectedLeaderEpoch: LeaderEpoch,
+    transactionVersion?: number,
+  ): Completion<AppendOutcome>
   /** Notifies a waiter exactly once, immediately if the high watermark has already reached its offset. */
   whenCommitted(waiter: CommitWaiter): void
 }

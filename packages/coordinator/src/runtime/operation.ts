@@ -1,5 +1,6 @@
-import type { Completion } from '@samsa/base'
+import type { Completion, LeaderEpoch } from '@samsa/base'
 import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
+import type { KeyedTimers } from './keyed-timers.ts'
 import type { SnapshotRegistry } from './snapshot-registry.ts'
 
 /** A record in a coordinator's log, with encoded key and value. A null value is a tombstone. */
@@ -27,6 +28,8 @@ export interface TransactionEnd {
   readonly isCommitted: boolean
   /** Epoch of the transaction coordinator that requested the marker. */
   readonly coordinatorEpoch: number
+  /** From version 2, the marker must bump the producer epoch. Defaults to 0. */
+  readonly transactionVersion?: number
 }
 
 /** The result of a write operation. Durable state changes only when its records are replayed. */
@@ -88,6 +91,8 @@ export interface ShardState {
    * `yield` lets the event loop run. The partition accepts operations once the iteration finishes.
    */
   onLoaded(): Iterable<void>
+  /** Called once the partition accepts operations, to resume work that the previous coordinator left unfinished. */
+  onActive?(): void
   /** Called on cluster metadata changes, but only while the coordinator partition is active. */
   onMetadata(delta: MetadataDelta, image: MetadataImage): void
   /** Called when this node stops being the coordinator, to fail parked requests and cancel timers. */
@@ -100,6 +105,9 @@ export type ShardFactory<State extends ShardState> = (context: ShardContext<Stat
 export interface ShardContext<State extends ShardState> {
   readonly registry: SnapshotRegistry
   readonly partition: number
+  readonly timers: KeyedTimers
+  /** Returns the partition's current leader epoch, which is also the coordinator epoch. */
+  leaderEpoch(): LeaderEpoch
   /** Runs an internally triggered write operation, such as a session expiry or rebalance timeout. */
   submit<Response>(operation: WriteOperation<State, Response>): void
 }

@@ -53,8 +53,12 @@ export class PartitionShardLog implements ShardLog {
     return builder.build(transaction === undefined ? undefined : fieldsOf(transaction))
   }
 
-  append(batch: Uint8Array, leaderEpoch: LeaderEpoch): Completion<AppendOutcome> {
-    return this.#partition.appendLocal(batch, leaderEpoch)
+  append(
+    batch: Uint8Array,
+    leaderEpoch: LeaderEpoch,
+    transactionVersion?: number,
+  ): Completion<AppendOutcome> {
+    return this.#partition.appendLocal(batch, leaderEpoch, transactionVersion)
   }
 
   whenCommitted(waiter: CommitWaiter): void {

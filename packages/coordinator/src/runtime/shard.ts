@@ -22,6 +22,7 @@ import type {
 } from './operation.ts'
 import { countOffsets, type BatchPart, splitIntoParts } from './batch-parts.ts'
 import { SnapshotRegistry } from './snapshot-registry.ts'
+import { KeyedTimers } from './keyed-timers.ts'
 import { PendingOperations } from './pending-operations.ts'
 
 export interface ShardLog extends BatchLog {
@@ -72,6 +73,7 @@ export class Shard<State extends ShardState> {
   readonly #log: ShardLog
   readonly #writer: BatchWriter
   readonly #waiting: PendingOperations
+  readonly #timers: KeyedTimers
   readonly #commitWaiter: { awaitedOffset: Offset } & CommitWaiter
   #phase: 'loading' | 'starting' | 'active' | 'closed'
   /** The coordinator partition's log end offset, based on the records loaded and appended so far. */
@@ -101,6 +103,7 @@ export class Shard<State extends ShardState> {
       },
     })
     this.#waiting = new PendingOperations(wheel, () => clock.monotonicMs(), commitTimeoutMs)
+    this.#timers = new KeyedTimers(clock, wheel)
     this.#commitWaiter = {
       awaitedOffset: offset(0),
       onCommitted: () => {
@@ -117,6 +120,8 @@ export class Shard<State extends ShardState> {
     this.state = factory({
       registry: this.registry,
       partition,
+      timers: this.#timers,
+      leaderEpoch: () => this.leaderEpoch,
       submit: (operation) => void this.write(operation),
     })
   }
@@ -187,7 +192,9 @@ export class Shard<State extends ShardState> {
     this.#loadedEpoch = endOffset
     this.#phase = 'starting'
     yield* this.state.onLoaded()
-    if (this.#phase === 'starting') this.#phase = 'active'
+    if (this.#phase !== 'starting') return
+    this.#phase = 'active'
+    this.state.onActive?.()
   }
 
   /** Closes the coordinator partition. Operations that are waiting for a commit fail with the given error code. */
@@ -195,6 +202,7 @@ export class Shard<State extends ShardState> {
     if (this.#phase === 'closed') return
     const hasStarted = this.#phase !== 'loading'
     this.#phase = 'closed'
+    this.#timers.close()
     this.#undoAfter(this.registry.committedEpoch, errorCode)
     this.#waiting.close()
     if (hasStarted) this.state.onClosed()

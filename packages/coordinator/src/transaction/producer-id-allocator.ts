@@ -7,7 +7,7 @@ import {
   noProducerIds,
   type ProducerIdsBlock,
 } from '@samsa/metadata'
-import { mapCompletion } from '../group/completions.ts'
+import { mapCompletion } from '../runtime/completions.ts'
 
 export interface NextProducerId {
   /** The error code: NONE, or COORDINATOR_LOAD_IN_PROGRESS if the controller did not respond. */

@@ -28,8 +28,8 @@ import type {
 } from '@samsa/protocol'
 import type { NodeConfig } from '@samsa/config'
 import { createGroupCoordinator } from '../../src/group/create-group-coordinator.ts'
-import type { MaybeCompletion, RunningGroupCoordinator } from '../../src/group/group-coordinator.ts'
-import { mapCompletion } from '../../src/group/completions.ts'
+import type { RunningGroupCoordinator } from '../../src/group/group-coordinator.ts'
+import { mapCompletion, type MaybeCompletion } from '../../src/runtime/completions.ts'
 import {
   emptyImage,
   type MetadataDelta,

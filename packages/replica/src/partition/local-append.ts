@@ -32,8 +32,9 @@ export function appendLocal(
   partition: LocalAppendTarget,
   batch: Uint8Array,
   expectedLeaderEpoch: LeaderEpoch,
+  transactionVersion: number,
 ): Completion<InternalAppend> {
-  const append = new LocalAppend(partition, batch, expectedLeaderEpoch)
+  const append = new LocalAppend(partition, batch, expectedLeaderEpoch, transactionVersion)
   partition.submit(append)
   return append.completion
 }
@@ -44,12 +45,19 @@ class LocalAppend implements AppendEntry, AppendSlot {
   readonly isReady = true
   readonly leaderEpoch: LeaderEpoch
   readonly bytes: Uint8Array
+  readonly transactionVersion: number
   readonly completion: Completion<InternalAppend>
   readonly #partition: LocalAppendTarget
 
-  constructor(partition: LocalAppendTarget, bytes: Uint8Array, leaderEpoch: LeaderEpoch) {
+  constructor(
+    partition: LocalAppendTarget,
+    bytes: Uint8Array,
+    leaderEpoch: LeaderEpoch,
+    transactionVersion: number,
+  ) {
     this.leaderEpoch = leaderEpoch
     this.bytes = bytes
+    this.transactionVersion = transactionVersion
     this.completion = new Completion()
     this.#partition = partition
   }

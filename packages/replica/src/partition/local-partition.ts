@@ -457,8 +457,12 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return isGone ? this.#stopErrorCode : errorCode
   }
 
-  appendLocal(batch: Uint8Array, expectedLeaderEpoch: LeaderEpoch): Completion<InternalAppend> {
-    return appendLocal(this, batch, expectedLeaderEpoch)
+  appendLocal(
+    batch: Uint8Array,
+    leaderEpoch: LeaderEpoch,
+    transactionVersion = 0,
+  ): Completion<InternalAppend> {
+    return appendLocal(this, batch, leaderEpoch, transactionVersion)
   }
 
   #computeErrorCode(): number {

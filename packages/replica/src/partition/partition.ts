@@ -15,13 +15,20 @@ export interface Partition {
   /**
    * Appends one batch that a coordinator on this node has built and validated. The log assigns the offsets. Settles
    * once the batch is in the local log or is rejected; use `whenCommitted` to wait for its commit.
+   * `transactionVersion` applies to commit and abort markers only.
    */
-  appendLocal(batch: Uint8Array, expectedLeaderEpoch: LeaderEpoch): Completion<InternalAppend>
+  appendLocal(
+    batch: Uint8Array,
+    expectedLeaderEpoch: LeaderEpoch,
+    transactionVersion?: number,
+  ): Completion<InternalAppend>
   /**
    * Notifies `waiter` once, possibly synchronously, when the high watermark reaches its offset or can no longer do
    * so under this leader.
    */
   whenCommitted(waiter: CommitWaiter): void
+  /** Removes a waiter that has timed out. */
+  forgetCommit(waiter: CommitWaiter): void
 }
 
 export interface InternalAppend {

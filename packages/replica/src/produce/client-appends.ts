@@ -21,6 +21,7 @@ export class ClientAppends {
   readonly clock: Clock
   readonly wheel: Wheel
   readonly logger: Logger
+  readonly tools: BatchTools
   readonly validator: BatchValidator
   readonly postponed: PostponedBatches
   /** Number of Produce requests whose records are written and waiting for replication. */
@@ -33,6 +34,7 @@ export class ClientAppends {
     this.clock = options.clock
     this.wheel = options.wheel
     this.logger = options.logger
+    this.tools = options.tools
     this.validator = new BatchValidator(options.tools, options.compute)
     this.postponed = new PostponedBatches(options.clock)
     this.waitingCount = 0

@@ -1,5 +1,7 @@
 import { type Admission, Completion } from '@samsa/base'
-import type { MaybeCompletion } from './group-coordinator.ts'
+
+/** A value that is available now or completes later. The completion is rejected only on an internal bug. */
+export type MaybeCompletion<Response> = Response | Completion<Response>
 
 /** Transforms a value now if it is available, or else when its `Completion` resolves. */
 export function mapCompletion<From, To>(
@@ -13,6 +15,40 @@ export function mapCompletion<From, To>(
     (error) => changed.reject(error),
   )
   return changed
+}
+
+/** Like `mapCompletion`, for a next step that may itself complete later. */
+export function chainCompletion<From, To>(
+  input: MaybeCompletion<From>,
+  next: (value: From) => MaybeCompletion<To>,
+): MaybeCompletion<To> {
+  if (!(input instanceof Completion)) return next(input)
+  const chained = new Completion<To>()
+  const fail = (error: Error): void => chained.reject(error)
+  input.whenSettled((value) => {
+    const result = next(value)
+    if (result instanceof Completion) result.whenSettled((last) => chained.resolve(last), fail)
+    else chained.resolve(result)
+  }, fail)
+  return chained
+}
+
+/** Wraps the response to a request that holds back the connection's next request until that response is ready. */
+export function respondInOrder<Response>(result: MaybeCompletion<Response>): Admission<Response> {
+  if (!(result instanceof Completion)) return { effect: undefined, response: result }
+  const effect = new Completion<void>()
+  const response = new Completion<Response>()
+  result.whenSettled(
+    (value) => {
+      response.resolve(value)
+      effect.resolve()
+    },
+    (error) => {
+      response.reject(error)
+      effect.resolve()
+    },
+  )
+  return { effect, response }
 }
 
 /** Combines several asynchronous results into one array, in input order, that completes when all of them have. */

@@ -1,0 +1,37 @@
+import { respondWith } from '@samsa/base'
+import { allCompletions, describeTransactionError, mapCompletion } from '@samsa/coordinator'
+import {
+  describeTransactionsApi,
+  type DescribeTransactionsRequest,
+  type DescribeTransactionsResponse,
+  describeTransactionsResponse,
+  ErrorCode,
+} from '@samsa/protocol'
+import { topicResource, transactionalIdResource } from '../security/authorizer.ts'
+import type { NodeHandler } from './services.ts'
+
+/** DescribeTransactions, v0 (KIP-664). Omits the topics that the client may not describe. */
+export const describeTransactionsHandler: NodeHandler<
+  DescribeTransactionsRequest,
+  DescribeTransactionsResponse
+> = {
+  api: describeTransactionsApi,
+  versions: [0, 0],
+
+  admit({ transactionalIds }, context) {
+    const states = transactionalIds.map((id) => {
+      if (!context.may('describe', transactionalIdResource(id))) {
+        return describeTransactionError(id, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
+      }
+      return mapCompletion(context.services.transactions.describe(id), (state) => ({
+        ...state,
+        topics: state.topics.filter(({ topic }) => context.may('describe', topicResource(topic))),
+      }))
+    })
+    return respondWith(
+      mapCompletion(allCompletions(states), (transactionStates) =>
+        describeTransactionsResponse({ transactionStates }),
+      ),
+    )
+  },
+}

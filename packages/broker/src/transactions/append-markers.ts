@@ -1,0 +1,116 @@
+import { Completion, type Offset } from '@samsa/base'
+import {
+  allCompletions,
+  chainCompletion,
+  mapCompletion,
+  type MaybeCompletion,
+} from '@samsa/coordinator'
+import {
+  buildEndMarker,
+  CONSUMER_OFFSETS,
+  ErrorCode,
+  type WriteTxnMarkersRequest,
+  type WriteTxnMarkersRequestMarker,
+  type WriteTxnMarkersResponse,
+} from '@samsa/protocol'
+import type { Partition } from '@samsa/replica'
+import type { NodeServices } from '../handlers/services.ts'
+
+/** Below the coordinator's request timeout, so that one slow partition does not cost it the connection. */
+const COMMIT_MS_MAX = 20_000
+
+export type MarkerServices = Pick<NodeServices, 'groups' | 'replicas'>
+
+type PartitionResult = (
+  marker: WriteTxnMarkersRequestMarker,
+  topic: string,
+  partition: number,
+) => MaybeCompletion<number>
+
+/** Appends commit and abort markers to partitions that this node leads, and responds once they are committed. */
+export function appendMarkers(
+  request: WriteTxnMarkersRequest,
+  services: MarkerServices,
+): MaybeCompletion<WriteTxnMarkersResponse> {
+  return markersResponse(request, (marker, topic, partition) =>
+    appendMarker(marker, topic, partition, services),
+  )
+}
+
+/** Builds a WriteTxnMarkers response from the error code of each partition. */
+export function markersResponse(
+  request: WriteTxnMarkersRequest,
+  resultOf: PartitionResult,
+): MaybeCompletion<WriteTxnMarkersResponse> {
+  const pending: MaybeCompletion<void>[] = []
+  const markers = request.markers.map((marker) => ({
+    producerId: marker.producerId,
+    topics: marker.topics.map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: partitionIndexes.map((partitionIndex) => {
+        const result = {
+          partitionIndex,
+          errorCode: ErrorCode.NONE as number,
+          unknownTaggedFields: null,
+        }
+        const written = resultOf(marker, name, partitionIndex)
+        pending.push(mapCompletion(written, (errorCode) => void (result.errorCode = errorCode)))
+        return result
+      }),
+      unknownTaggedFields: null,
+    })),
+    unknownTaggedFields: null,
+  }))
+  return mapCompletion(allCompletions(pending), () => ({ markers, unknownTaggedFields: null }))
+}
+
+function appendMarker(
+  marker: WriteTxnMarkersRequestMarker,
+  topic: string,
+  index: number,
+  services: MarkerServices,
+): MaybeCompletion<number> {
+  const { groups, replicas } = services
+  const { producerId, producerEpoch, coordinatorEpoch, transactionVersion } = marker
+  const partition = replicas.partition(topic, index)
+  if (partition === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+  // A control batch without a producer would end no transaction, and consumers could not parse it.
+  if (producerId < 0 || producerEpoch < 0) return ErrorCode.INVALID_PRODUCER_EPOCH
+  const isCommitted = marker.transactionResult
+  if (topic === CONSUMER_OFFSETS) {
+    const end = { isCommitted, coordinatorEpoch, transactionVersion }
+    return groups.completeTransaction(index, { producerId, producerEpoch, end })
+  }
+  const { clock, tools } = replicas.appends
+  const outcome = isCommitted ? 'commit' : 'abort'
+  const producer = { producerId, producerEpoch }
+  const batch = buildEndMarker(tools, outcome, coordinatorEpoch, clock.wallMs(), producer)
+  const appended = partition.appendLocal(batch, partition.leaderEpoch, transactionVersion)
+  return chainCompletion(appended, ({ errorCode, lastOffset }) =>
+    errorCode === ErrorCode.NONE ? whenCommitted(partition, lastOffset, services) : errorCode,
+  )
+}
+
+function whenCommitted(
+  partition: Partition,
+  lastOffset: Offset,
+  { replicas }: MarkerServices,
+): Completion<number> {
+  const { clock, wheel } = replicas.appends
+  const result = new Completion<number>()
+  const settle = (errorCode: number): void => {
+    timer.cancel()
+    result.resolve(errorCode)
+  }
+  const waiter = {
+    awaitedOffset: (lastOffset + 1) as Offset,
+    onCommitted: () => settle(ErrorCode.NONE),
+    onFailed: settle,
+  }
+  const timer = wheel.schedule(clock.monotonicMs() + COMMIT_MS_MAX, () => {
+    partition.forgetCommit(waiter)
+    result.resolve(ErrorCode.REQUEST_TIMED_OUT)
+  })
+  partition.whenCommitted(waiter)
+  return result
+}

@@ -1,0 +1,195 @@
+import { type Clock, Completion, type Logger, type Net, type NodeId } from '@samsa/base'
+import { ClientConnection, ClientError } from '@samsa/client/connection'
+import type { MaybeCompletion } from '@samsa/coordinator'
+import type { MetadataImage } from '@samsa/metadata'
+import type { Api } from '@samsa/protocol'
+import type { ClientSecurity } from '@samsa/security'
+
+/** What a node needs to reach other brokers. All its channels share one. */
+export interface BrokerChannelOptions {
+  readonly nodeId: NodeId
+  readonly net: Net
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly security: ClientSecurity | undefined
+  /** `inter.broker.listener.name` */
+  readonly listenerName: string
+  image(): MetadataImage
+}
+
+/** How a channel combines items, such as transaction markers, into the requests of one API. */
+export interface BatchedApi<Item, Request, Response> {
+  readonly api: Api<Request, Response>
+  /** Items with the same key never share a request. */
+  keyOf(item: Item): string | number
+  buildRequest(items: readonly Item[]): Request
+  /** Handles a request that is addressed to this node, without a connection. */
+  handleLocally(request: Request): MaybeCompletion<Response>
+  /** The response is undefined if the broker was unreachable or did not respond. It may have run the request. */
+  onResponse(items: readonly Item[], response: Response | undefined): void
+}
+
+/** While this many requests are in flight to a broker, new items collect for the next one. */
+const IN_FLIGHT_MAX = 5
+const REQUEST_ITEMS_MAX = 1000
+const REQUEST_MS_MAX = 30_000
+const RESPONSE_BYTES_MAX = 100 * 1024 * 1024
+/** An unreachable broker is logged only after this long. A normal failover or restart is shorter. */
+const WARN_AFTER_MS = 5000
+
+interface Destination<Item> {
+  readonly nodeId: NodeId
+  queued: Item[]
+  inFlight: number
+  connection: ClientConnection | undefined
+  /** Monotonic time of the first failure since the last response; Infinity once the failure has been logged. */
+  failingSinceMs: number | undefined
+}
+
+/**
+ * Sends one API's requests to other brokers, by node id. The items of one event loop turn share a request. Each
+ * channel has its own connections, so that a slow response of one API never delays another API. The caller retries,
+ * because it may have to pick another broker.
+ */
+export class BrokerChannel<Item, Request, Response> {
+  readonly #options: BrokerChannelOptions
+  readonly #batched: BatchedApi<Item, Request, Response>
+  readonly #destinations: Map<NodeId, Destination<Item>>
+  #isFlushScheduled: boolean
+  #isClosed: boolean
+
+  constructor(options: BrokerChannelOptions, batched: BatchedApi<Item, Request, Response>) {
+    this.#options = options
+    this.#batched = batched
+    this.#destinations = new Map()
+    this.#isFlushScheduled = false
+    this.#isClosed = false
+  }
+
+  /** Queues an item. `onResponse` reports it exactly once, and never synchronously. */
+  send(nodeId: NodeId, item: Item): void {
+    let destination = this.#destinations.get(nodeId)
+    if (destination === undefined) {
+      destination = {
+        nodeId,
+        queued: [],
+        inFlight: 0,
+        connection: undefined,
+        failingSinceMs: undefined,
+      }
+      this.#destinations.set(nodeId, destination)
+    }
+    destination.queued.push(item)
+    if (this.#isFlushScheduled) return
+    this.#isFlushScheduled = true
+    this.#options.clock.endOfTurn(() => {
+      this.#isFlushScheduled = false
+      for (const each of this.#destinations.values()) this.#flush(each)
+    })
+  }
+
+  /**
+   * Fails the requests to brokers that the controller has fenced. Such a broker leads no partition, and a host that
+   * has died does not close its connections.
+   */
+  dropFencedBrokers(): void {
+    const { brokers } = this.#options.image().cluster
+    for (const { nodeId, connection } of this.#destinations.values()) {
+      if (brokers.get(nodeId)?.isFenced !== false) connection?.close()
+    }
+  }
+
+  /** Fails the items that are queued or in flight to other brokers, and all later ones. */
+  close(): void {
+    this.#isClosed = true
+    for (const { connection } of this.#destinations.values()) connection?.close()
+  }
+
+  #flush(destination: Destination<Item>): void {
+    if (destination.nodeId === this.#options.nodeId && !this.#isClosed) {
+      for (const item of destination.queued.splice(0)) this.#handleLocally(item)
+      return
+    }
+    while (destination.queued.length > 0 && destination.inFlight < IN_FLIGHT_MAX) {
+      void this.#sendRequest(destination, this.#takeItems(destination))
+    }
+  }
+
+  /** Each local item gets its own request: batching would save nothing and make it wait for the slowest. */
+  #handleLocally(item: Item): void {
+    const batched = this.#batched
+    const items = [item]
+    const response = batched.handleLocally(batched.buildRequest(items))
+    if (!(response instanceof Completion)) return batched.onResponse(items, response)
+    response.whenSettled(
+      (settled) => batched.onResponse(items, settled),
+      (error) => {
+        this.#options.logger.log('error', `local ${batched.api.name} request failed`, { error })
+        batched.onResponse(items, undefined)
+      },
+    )
+  }
+
+  #takeItems(destination: Destination<Item>): Item[] {
+    const taken = new Map<string | number, Item>()
+    const rest: Item[] = []
+    for (const item of destination.queued) {
+      const key = this.#batched.keyOf(item)
+      if (taken.size < REQUEST_ITEMS_MAX && !taken.has(key)) taken.set(key, item)
+      else rest.push(item)
+    }
+    destination.queued = rest
+    return [...taken.values()]
+  }
+
+  async #sendRequest(destination: Destination<Item>, items: readonly Item[]): Promise<void> {
+    const batched = this.#batched
+    let response: Response | undefined
+    destination.inFlight++
+    try {
+      const connection = await this.#connect(destination)
+      const version = connection.versionOf(batched.api)
+      response = await connection.send(batched.api, version, batched.buildRequest(items))
+      destination.failingSinceMs = undefined
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error
+      this.#noteFailure(destination, error.message)
+    }
+    destination.inFlight--
+    batched.onResponse(items, response)
+    this.#flush(destination)
+  }
+
+  async #connect(destination: Destination<Item>): Promise<ClientConnection> {
+    const { nodeId, net, clock, security, listenerName } = this.#options
+    if (destination.connection?.isOpen !== true) {
+      const broker = this.#options.image().cluster.brokers.get(destination.nodeId)
+      const address = broker?.endpoints.find(({ name }) => name === listenerName)
+      if (this.#isClosed || address === undefined) {
+        const reason = `broker ${destination.nodeId} has no address for the listener ${listenerName}.`
+        throw new ClientError('CLIENT_DISCONNECTED', reason)
+      }
+      destination.connection = ClientConnection.dial(address, {
+        net,
+        clock,
+        security,
+        clientId: `broker-${nodeId}-txn`,
+        requestMsMax: REQUEST_MS_MAX,
+        responseBytesMax: RESPONSE_BYTES_MAX,
+      })
+    }
+    const { connection } = destination
+    await connection.ready
+    return connection
+  }
+
+  #noteFailure(destination: Destination<Item>, reason: string): void {
+    const { clock, logger } = this.#options
+    const nowMs = clock.monotonicMs()
+    destination.failingSinceMs ??= nowMs
+    if (this.#isClosed || nowMs - destination.failingSinceMs < WARN_AFTER_MS) return
+    destination.failingSinceMs = Infinity
+    const fields = { broker: destination.nodeId, reason }
+    logger.log('warn', `cannot send ${this.#batched.api.name} to another broker`, fields)
+  }
+}

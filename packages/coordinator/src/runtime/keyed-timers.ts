@@ -1,0 +1,42 @@
+import type { Clock, Timer, Wheel } from '@samsa/base'
+
+/** The timers of one coordinator partition, at most one per key. Closing the partition cancels them all. */
+export class KeyedTimers {
+  readonly #clock: Clock
+  readonly #wheel: Wheel
+  readonly #timers: Map<string, Timer>
+  #isClosed: boolean
+
+  constructor(clock: Clock, wheel: Wheel) {
+    this.#clock = clock
+    this.#wheel = wheel
+    this.#timers = new Map()
+    this.#isClosed = false
+  }
+
+  has(key: string): boolean {
+    return this.#timers.has(key)
+  }
+
+  /** Starts the key's timer, replacing a pending one. Does nothing once the partition is closed. */
+  set(key: string, delayMs: number, callback: () => void): void {
+    if (this.#isClosed) return
+    this.#timers.get(key)?.cancel()
+    const timer = this.#wheel.schedule(this.#clock.monotonicMs() + delayMs, () => {
+      this.#timers.delete(key)
+      callback()
+    })
+    this.#timers.set(key, timer)
+  }
+
+  cancel(key: string): void {
+    this.#timers.get(key)?.cancel()
+    this.#timers.delete(key)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    for (const timer of this.#timers.values()) timer.cancel()
+    this.#timers.clear()
+  }
+}

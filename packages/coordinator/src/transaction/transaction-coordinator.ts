@@ -1,0 +1,311 @@
+import type { Clock, Completion, Logger, Wheel } from '@samsa/base'
+import type { NodeConfig } from '@samsa/config'
+import {
+  type MetadataDelta,
+  type MetadataImage,
+  type MetadataPublisher,
+  TRANSACTION_VERSION,
+} from '@samsa/metadata'
+import {
+  type BatchTools,
+  type DescribeTransactionsResponseTransactionState,
+  ErrorCode,
+  type ListTransactionsRequest,
+  type ListTransactionsResponse,
+  listTransactionsResponse,
+  partitionForGroup,
+  TRANSACTION_STATE,
+  Writer,
+} from '@samsa/protocol'
+import { fits, TEXT_BYTES_MAX } from '../runtime/batch-parts.ts'
+import { chainCompletion, type MaybeCompletion } from '../runtime/completions.ts'
+import { toCoordinatorError } from '../runtime/coordinator-error.ts'
+import type { CoordinatorLeadership, CoordinatorLog } from '../runtime/coordinator-log.ts'
+import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts'
+import type { WriteResult } from '../runtime/operation.ts'
+import { describeTransaction, describeTransactionError, listTransactions } from './describe.ts'
+import type { ProducerIds } from './producer-id-allocator.ts'
+import type { PartitionsByTopic, ProducerIdAndEpoch, Transaction } from './transaction.ts'
+import { type MarkerWriter, TransactionShard } from './transaction-shard.ts'
+import {
+  addPartitions,
+  endTransaction,
+  failedVerification,
+  fenceProducer,
+  initProducer,
+  type ProducerResult,
+  resultOf,
+  type Transition,
+  type Verification,
+  verifyProducer,
+} from './transitions.ts'
+
+/** How long a write to `__transaction_state` may wait for its commit. Apache Kafka uses the transaction's timeout. */
+const COMMIT_MS_MAX = 5000
+const WRITER_CHUNK_BYTES = 16 * 1024
+const NO_COMPRESSION = 0
+/** Apache Kafka stores this timeout for two-phase commits (KIP-939), which only their owner may end. */
+const NO_TIMEOUT_MS = 0x7fffffff
+
+export interface TransactionalProducer extends ProducerIdAndEpoch {
+  readonly transactionalId: string
+}
+
+export interface TransactionCoordinatorOptions {
+  readonly clock: Clock
+  readonly wheel: Wheel
+  readonly config: NodeConfig
+  readonly logger: Logger
+  readonly tools: BatchTools
+  readonly producerIds: ProducerIds
+  readonly markers: MarkerWriter
+}
+
+/** Counts for the partitions that this node has loaded. */
+export interface TransactionCounts {
+  readonly transactionalIds: number
+  readonly ongoing: number
+  /** Transactions whose outcome is decided and whose markers are being written. */
+  readonly prepared: number
+}
+
+/** What a request has obtained in its earlier attempts. */
+interface Attempt {
+  readonly spareProducerId: number
+  readonly hasWaited: boolean
+}
+
+const FIRST_ATTEMPT: Attempt = { spareProducerId: -1, hasWaited: false }
+
+/**
+ * Coordinates the transactional ids whose `__transaction_state` partition this node leads. Handlers authorize the
+ * client before calling. Every failure is an error code in the result.
+ */
+export class TransactionCoordinator implements MetadataPublisher, CoordinatorLeadership {
+  readonly name = 'transactions'
+  readonly #options: TransactionCoordinatorOptions
+  readonly #runtime: CoordinatorRuntime<TransactionShard>
+  #partitionsCount: number
+  #featureLevel: number
+  #isClosed: boolean
+
+  constructor(options: TransactionCoordinatorOptions) {
+    const { clock, wheel, config, logger, tools, markers } = options
+    const writer = new Writer({ chunkBytes: WRITER_CHUNK_BYTES })
+    this.#options = options
+    this.#runtime = new CoordinatorRuntime<TransactionShard>({
+      topic: TRANSACTION_STATE,
+      clock,
+      wheel,
+      logger,
+      tools,
+      loadReadBytesMax: config.number('transaction.state.log.load.buffer.size'),
+      codec: NO_COMPRESSION,
+      commitTimeoutMsNow: () => COMMIT_MS_MAX,
+      batchBytesMaxNow: () => config.topics.of(TRANSACTION_STATE).maxMessageBytes,
+      factory: (context) =>
+        new TransactionShard(context, {
+          writer,
+          markers,
+          timeoutCheckMs: config.number(
+            'transaction.abort.timed.out.transaction.cleanup.interval.ms',
+          ),
+          expiryCheckMs: config.number(
+            'transaction.remove.expired.transaction.cleanup.interval.ms',
+          ),
+          expirationMs: config.number('transactional.id.expiration.ms'),
+          featureLevel: () => this.#featureLevel,
+          abortIfTimedOut: (id, transaction) => this.#abortIfTimedOut(id, transaction),
+        }),
+    })
+    this.#partitionsCount = config.number('transaction.state.log.num.partitions')
+    this.#featureLevel = 0
+    this.#isClosed = false
+  }
+
+  publish(_delta: MetadataDelta, { topics, features }: MetadataImage): void {
+    this.#partitionsCount =
+      topics.byName(TRANSACTION_STATE)?.partitions.length ?? this.#partitionsCount
+    this.#featureLevel = features.levels.get(TRANSACTION_VERSION) ?? 0
+  }
+
+  onLeader(log: CoordinatorLog): void {
+    if (!this.#isClosed) this.#runtime.onLeader(log)
+  }
+
+  onResigned({ partition }: Pick<CoordinatorLog, 'partition'>): void {
+    this.#runtime.onResigned(partition)
+  }
+
+  /** Resigns every partition. Pending and later requests get NOT_COORDINATOR. */
+  close(): void {
+    this.#isClosed = true
+    this.#runtime.close()
+  }
+
+  /** Returns the `__transaction_state` partition that stores the transactional id. */
+  partitionFor(transactionalId: string): number {
+    return partitionForGroup(transactionalId, this.#partitionsCount)
+  }
+
+  /** `expected` is the identity of a producer that asks for an epoch bump; undefined for a new producer. */
+  initProducerId(
+    transactionalId: string,
+    timeoutMs: number,
+    expected: ProducerIdAndEpoch | undefined,
+  ): MaybeCompletion<ProducerResult> {
+    const timeoutMsMax = this.#options.config.number('transaction.max.timeout.ms')
+    if (isValidId(transactionalId) && (timeoutMs <= 0 || timeoutMs > timeoutMsMax)) {
+      return resultOf(ErrorCode.INVALID_TRANSACTION_TIMEOUT)
+    }
+    return this.#run('initProducerId', transactionalId, (current, context) =>
+      initProducer(current, timeoutMs, expected, context),
+    )
+  }
+
+  /** The partitions must exist. `clientTransactionVersion` is 2 if a broker adds them for the producer, else 0. */
+  addPartitions(
+    producer: TransactionalProducer,
+    partitions: PartitionsByTopic,
+    clientTransactionVersion: number,
+  ): MaybeCompletion<ProducerResult> {
+    return this.#run('addPartitions', producer.transactionalId, (current, context) =>
+      addPartitions(current, producer, partitions, clientTransactionVersion, context),
+    )
+  }
+
+  /** Returns the partitions of the producer's ongoing transaction, once that state is committed. */
+  verifyPartitions(producer: TransactionalProducer): MaybeCompletion<Verification> {
+    const { transactionalId } = producer
+    if (!isValidId(transactionalId)) return failedVerification(ErrorCode.INVALID_REQUEST)
+    return this.#runtime.write(this.partitionFor(transactionalId), {
+      name: 'verifyPartitions',
+      decide: ({ transactions }) => ({
+        records: [],
+        response: verifyProducer(transactions.get(transactionalId), producer),
+      }),
+      errorResponse: (errorCode) => failedVerification(toCoordinatorError(errorCode)),
+    }).response
+  }
+
+  /** With `clientTransactionVersion` 2, the result has the identity for the producer's next transaction. */
+  endTransaction(
+    producer: TransactionalProducer,
+    isCommit: boolean,
+    clientTransactionVersion: number,
+  ): MaybeCompletion<ProducerResult> {
+    return this.#run('endTransaction', producer.transactionalId, (current, context) =>
+      endTransaction(current, producer, isCommit, clientTransactionVersion, context),
+    )
+  }
+
+  /**
+   * Describes a transactional id once its latest state is committed. The state at the high watermark would not do:
+   * after a failover it can lack an ongoing transaction, which tools would then report as hanging.
+   */
+  describe(transactionalId: string): MaybeCompletion<DescribeTransactionsResponseTransactionState> {
+    if (transactionalId === '') return describeTransactionError('', ErrorCode.INVALID_REQUEST)
+    return this.#runtime.write(this.partitionFor(transactionalId), {
+      name: 'describeTransaction',
+      decide: ({ transactions }) => ({
+        records: [],
+        response: describeTransaction(transactionalId, transactions.get(transactionalId)),
+      }),
+      errorResponse: (errorCode) =>
+        describeTransactionError(transactionalId, toCoordinatorError(errorCode)),
+    }).response
+  }
+
+  /** Lists the committed state of all partitions. Returns COORDINATOR_LOAD_IN_PROGRESS while that is incomplete. */
+  list(request: ListTransactionsRequest): ListTransactionsResponse {
+    const shards = this.#runtime.activeShards()
+    if (this.#isClosed) {
+      return listTransactionsResponse({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE })
+    }
+    if (this.#runtime.isLoading || shards.some((shard) => shard.hasUncommittedLoad)) {
+      return listTransactionsResponse({ errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS })
+    }
+    const all = shards
+      .values()
+      .flatMap(({ state, registry }) => state.transactions.entriesAt(registry.committedEpoch))
+    return listTransactions(all, request, this.#options.clock.wallMs())
+  }
+
+  counts(): TransactionCounts {
+    const shards = this.#runtime.activeShards().map(({ state }) => state)
+    const open = shards.flatMap((shard) => shard.openTransactions())
+    const ongoing = open.filter(([, { state }]) => state === 'Ongoing').length
+    return {
+      transactionalIds: shards.reduce((sum, { transactions }) => sum + transactions.size, 0),
+      ongoing,
+      prepared: open.length - ongoing,
+    }
+  }
+
+  #abortIfTimedOut(transactionalId: string, ongoing: Transaction): void {
+    const { clock, logger } = this.#options
+    const { producerId, startMs, timeoutMs } = ongoing
+    if (timeoutMs === NO_TIMEOUT_MS || startMs + timeoutMs >= clock.wallMs()) return
+    // If this attempt fails or the transaction changes meanwhile, the next check sees to it.
+    const aborted = this.#run('abortTimedOut', transactionalId, (current, context) =>
+      current === ongoing
+        ? fenceProducer(current, resultOf(ErrorCode.NONE), context)
+        : { kind: 'respond', result: resultOf(ErrorCode.CONCURRENT_TRANSACTIONS) },
+    )
+    chainCompletion(aborted, ({ errorCode }) => {
+      if (errorCode !== ErrorCode.NONE) return
+      const fields = { transactionalId, producerId, timeoutMs }
+      logger.log('info', 'aborted a transaction that exceeded transaction.timeout.ms', fields)
+    })
+  }
+
+  /** Runs a transition, and runs it again once it has a new producer id or the previous transaction is complete. */
+  #run(
+    name: string,
+    transactionalId: string,
+    transition: Transition,
+    attempt: Attempt = FIRST_ATTEMPT,
+  ): MaybeCompletion<ProducerResult> {
+    if (!isValidId(transactionalId)) return resultOf(ErrorCode.INVALID_REQUEST)
+    let retry: Completion<Attempt | ProducerResult> | undefined
+    const decide = (shard: TransactionShard, nowMs: number): WriteResult<ProducerResult> => {
+      const { spareProducerId, hasWaited } = attempt
+      const context = { nowMs, featureLevel: this.#featureLevel, spareProducerId }
+      const decision = transition(shard.transactions.get(transactionalId), context)
+      if (decision.kind === 'respond') {
+        const { next, result } = decision
+        if (next === undefined) return { records: [], response: result }
+        return shard.store(transactionalId, next, result)
+      }
+      if (decision.kind === 'needsProducerId') retry = this.#withProducerId(attempt)
+      else if (!hasWaited) {
+        const completed = shard.whenCompleted(transactionalId, nowMs)
+        retry = completed?.map(() => ({ spareProducerId, hasWaited: true }))
+      }
+      return { records: [], response: resultOf(ErrorCode.CONCURRENT_TRANSACTIONS) }
+    }
+    const { response } = this.#runtime.write(this.partitionFor(transactionalId), {
+      name,
+      decide,
+      errorResponse: (errorCode) => resultOf(toCoordinatorError(errorCode)),
+    })
+    if (retry === undefined) return response
+    return chainCompletion(retry, (next) =>
+      'errorCode' in next ? next : this.#run(name, transactionalId, transition, next),
+    )
+  }
+
+  #withProducerId({ hasWaited }: Attempt): Completion<Attempt | ProducerResult> {
+    return this.#options.producerIds
+      .next()
+      .map(({ errorCode, producerId }) =>
+        errorCode === ErrorCode.NONE
+          ? { spareProducerId: producerId, hasWaited }
+          : resultOf(errorCode),
+      )
+  }
+}
+
+function isValidId(transactionalId: string): boolean {
+  return transactionalId !== '' && fits(transactionalId, TEXT_BYTES_MAX)
+}

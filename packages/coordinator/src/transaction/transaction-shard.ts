@@ -1,0 +1,297 @@
+import { Completion } from '@samsa/base'
+import { ErrorCode, type Writer } from '@samsa/protocol'
+import type {
+  CoordinatorRecord,
+  ShardContext,
+  ShardState,
+  WriteResult,
+} from '../runtime/operation.ts'
+import { TimelineMap } from '../runtime/timeline-map.ts'
+import {
+  decodeTransaction,
+  decodeTransactionalId,
+  isIdle,
+  isPrepared,
+  type PartitionsByTopic,
+  type ProducerIdAndEpoch,
+  type Transaction,
+  transactionRecord,
+  transactionTombstone,
+} from './transaction.ts'
+import { completeTransaction } from './transitions.ts'
+
+/** The commit or abort marker that ends a transaction in each of its partitions. */
+export interface TransactionMarker extends ProducerIdAndEpoch {
+  readonly transactionalId: string
+  readonly isCommit: boolean
+  readonly transactionVersion: number
+  readonly partitions: PartitionsByTopic
+  /** Returns the current coordinator epoch, which can rise while the markers are being retried. */
+  coordinatorEpoch(): number
+}
+
+/** Writes transaction markers through the partition leaders. */
+export interface MarkerWriter {
+  /**
+   * Retries until the marker is committed in every partition that still exists, then calls `onWritten`, never
+   * synchronously. Returns a function that stops the retries.
+   */
+  write(marker: TransactionMarker, onWritten: () => void): () => void
+}
+
+export interface TransactionShardOptions {
+  /** Buffer for encoding records. Several coordinator partitions may share one. */
+  readonly writer: Writer
+  readonly markers: MarkerWriter
+  /** How often open transactions are checked for their timeout. */
+  readonly timeoutCheckMs: number
+  readonly expiryCheckMs: number
+  /** How long an unused transactional id is kept. */
+  readonly expirationMs: number
+  /** Returns the cluster's `transaction.version`. */
+  featureLevel(): number
+  /** Aborts an ongoing transaction if it has timed out. */
+  abortIfTimedOut(transactionalId: string, transaction: Transaction): void
+}
+
+/** Backoff before continuing to complete a transaction after a write to `__transaction_state` has failed. */
+const RETRY_MS = 100
+/**
+ * How long after the end of a transaction the producer's next request waits for the markers. Later requests get
+ * CONCURRENT_TRANSACTIONS at once, so that a stuck transaction does not delay others in the same request.
+ */
+const WAIT_MS_MAX = 200
+/** Maximum number of transactional ids that are checked for expiry in one event loop turn. */
+const TURN_IDS_MAX = 1000
+const TIMEOUT_TIMER = 'timeouts'
+const EXPIRY_TIMER = 'expiry'
+
+/** A prepared transaction whose markers have been sent. */
+interface Ending {
+  areMarkersWritten: boolean
+  readonly cancel: () => void
+}
+
+/**
+ * The transactional ids of one `__transaction_state` partition.
+ *
+ * Durable state, changed only by `replay`: `transactions`. In-memory state: the markers being written, the requests
+ * that wait for them, and the ids that may have an open transaction.
+ */
+export class TransactionShard implements ShardState {
+  readonly transactions: TimelineMap<string, Transaction>
+  readonly #context: ShardContext<TransactionShard>
+  readonly #options: TransactionShardOptions
+  /** Includes every id that is not idle, in the latest or the committed state. Others are removed lazily. */
+  readonly #open: Set<string>
+  readonly #endings: Map<Transaction, Ending>
+  readonly #waiting: Map<string, Completion<void>[]>
+  /**
+   * The latest record written here, with the state that it encodes. Replaying it keeps that state, which has fields
+   * that the record cannot store.
+   */
+  #written: { readonly record: CoordinatorRecord; readonly transaction: Transaction } | undefined
+
+  constructor(context: ShardContext<TransactionShard>, options: TransactionShardOptions) {
+    this.transactions = new TimelineMap(context.registry)
+    this.#context = context
+    this.#options = options
+    this.#open = new Set()
+    this.#endings = new Map()
+    this.#waiting = new Map()
+    this.#written = undefined
+  }
+
+  replay(record: CoordinatorRecord): void {
+    const id = decodeTransactionalId(record.key)
+    if (id === undefined) return
+    if (record.value === null) return void this.transactions.delete(id)
+    const transaction =
+      this.#written?.record === record ? this.#written.transaction : decodeTransaction(record.value)
+    this.transactions.set(id, transaction)
+    if (!isIdle(transaction)) this.#open.add(id)
+  }
+
+  /** `__transaction_state` is never part of a transaction. */
+  replayMarker(): void {}
+
+  onLoaded(): Iterable<void> {
+    return []
+  }
+
+  onActive(): void {
+    for (const [id, transaction] of this.openTransactions()) {
+      if (isPrepared(transaction)) this.#resumeEnding(id)
+    }
+    this.#scheduleTimeoutCheck()
+    this.#scheduleExpiry()
+  }
+
+  /** Topic changes need no action here: the marker writer skips deleted partitions. */
+  onMetadata(): void {}
+
+  onClosed(): void {
+    for (const { cancel } of this.#endings.values()) cancel()
+    this.#endings.clear()
+    for (const id of [...this.#waiting.keys()]) this.#wake(id)
+  }
+
+  /** Returns the transactions that are ongoing or prepared. */
+  openTransactions(): [transactionalId: string, Transaction][] {
+    const { committedEpoch } = this.#context.registry
+    const open: [string, Transaction][] = []
+    for (const id of this.#open) {
+      const latest = this.transactions.get(id)
+      if (latest !== undefined && !isIdle(latest)) open.push([id, latest])
+      // An uncommitted change may still be rolled back to an open transaction.
+      else if (latest === this.transactions.getAt(id, committedEpoch)) this.#open.delete(id)
+    }
+    return open
+  }
+
+  /** Stores a transactional id's next state. If that decides an outcome, the markers follow once it is committed. */
+  store<Response>(id: string, next: Transaction, response: Response): WriteResult<Response> {
+    const { featureLevel, writer } = this.#options
+    const record = transactionRecord(id, next, featureLevel(), writer)
+    this.#written = { record, transaction: next }
+    const onDecided = (): void => this.#scheduleTimeoutCheck()
+    if (!isPrepared(next)) return { records: [record], response, onDecided }
+    return { records: [record], response, onDecided, ...this.#endOnceCommitted(id, next) }
+  }
+
+  /**
+   * Returns a completion that settles when the prepared transaction completes, or soon. Returns undefined if its
+   * markers are already overdue. Waiting here spares the producer a retry backoff after every commit.
+   */
+  whenCompleted(id: string, nowMs: number): Completion<void> | undefined {
+    const leftMs = (this.transactions.get(id)?.updatedMs ?? 0) + WAIT_MS_MAX - nowMs
+    if (leftMs <= 0) return undefined
+    const completed = new Completion<void>()
+    const waiting = this.#waiting.get(id)
+    if (waiting !== undefined) waiting.push(completed)
+    else {
+      this.#waiting.set(id, [completed])
+      this.#context.timers.set(`wait ${id}`, Math.min(leftMs, WAIT_MS_MAX), () => this.#wake(id))
+    }
+    return completed
+  }
+
+  #wake(id: string): void {
+    const waiting = this.#waiting.get(id)
+    if (waiting === undefined) return
+    this.#waiting.delete(id)
+    this.#context.timers.cancel(`wait ${id}`)
+    for (const completed of waiting) completed.resolve()
+  }
+
+  /**
+   * Markers must wait for the commit of the decision: otherwise the next coordinator might not have the decision,
+   * and abort a transaction that some partitions have committed.
+   */
+  #endOnceCommitted(
+    id: string,
+    prepared: Transaction,
+  ): Pick<WriteResult<unknown>, 'onCommitted' | 'onFailed'> {
+    return {
+      onCommitted: () => this.#writeMarkers(id, prepared),
+      onFailed: () => this.#resumeLater(id),
+    }
+  }
+
+  /** A failed write was either rolled back, or timed out and may still commit. The state shows which. */
+  #resumeLater(id: string): void {
+    this.#context.timers.set(`resume ${id}`, RETRY_MS, () => this.#resumeEnding(id))
+  }
+
+  #resumeEnding(id: string): void {
+    this.#submit('resumeTransactionEnd', () => {
+      const current = this.transactions.get(id)
+      const nothing = { records: [], response: undefined }
+      if (current !== undefined && isPrepared(current)) {
+        return { ...nothing, ...this.#endOnceCommitted(id, current) }
+      }
+      // The completion may be uncommitted, and be rolled back yet.
+      return { ...nothing, onFailed: () => this.#resumeLater(id) }
+    })
+  }
+
+  #writeMarkers(id: string, prepared: Transaction): void {
+    if (this.transactions.get(id) !== prepared) return
+    const known = this.#endings.get(prepared)
+    if (known !== undefined) {
+      if (known.areMarkersWritten) this.#complete(id, prepared)
+      return
+    }
+    const marker: TransactionMarker = {
+      transactionalId: id,
+      producerId: prepared.producerId,
+      producerEpoch: prepared.producerEpoch,
+      isCommit: prepared.state === 'PrepareCommit',
+      transactionVersion: prepared.clientTransactionVersion,
+      partitions: prepared.partitions,
+      coordinatorEpoch: () => this.#context.leaderEpoch(),
+    }
+    const ending: Ending = {
+      areMarkersWritten: false,
+      cancel: this.#options.markers.write(marker, () => {
+        ending.areMarkersWritten = true
+        this.#complete(id, prepared)
+      }),
+    }
+    this.#endings.set(prepared, ending)
+  }
+
+  #complete(id: string, prepared: Transaction): void {
+    this.#submit('completeTransaction', (nowMs) => ({
+      ...this.store(id, completeTransaction(prepared, nowMs), undefined),
+      onDecided: () => this.#wake(id),
+      onCommitted: () => this.#endings.delete(prepared),
+      onFailed: (errorCode) => {
+        // After a timeout the record is still in the log. Otherwise the markers need not be written again.
+        if (errorCode === ErrorCode.REQUEST_TIMED_OUT) this.#endings.delete(prepared)
+        this.#resumeLater(id)
+      },
+    }))
+  }
+
+  /** The timer runs only while a transaction may be open, so an idle partition costs nothing. */
+  #scheduleTimeoutCheck(): void {
+    const { timers } = this.#context
+    if (this.#open.size === 0 || timers.has(TIMEOUT_TIMER)) return
+    timers.set(TIMEOUT_TIMER, this.#options.timeoutCheckMs, () => {
+      for (const [id, transaction] of this.openTransactions()) {
+        if (transaction.state === 'Ongoing') this.#options.abortIfTimedOut(id, transaction)
+      }
+      this.#scheduleTimeoutCheck()
+    })
+  }
+
+  #scheduleExpiry(): void {
+    this.#context.timers.set(EXPIRY_TIMER, this.#options.expiryCheckMs, () =>
+      this.#expire([...this.transactions.keys()]),
+    )
+  }
+
+  #expire(ids: string[]): void {
+    const { expirationMs, writer } = this.#options
+    const slice = ids.splice(-TURN_IDS_MAX)
+    this.#submit('expireTransactionalIds', (nowMs) => {
+      const expired = slice.filter((id) => {
+        const current = this.transactions.get(id)
+        return current !== undefined && isIdle(current) && current.updatedMs <= nowMs - expirationMs
+      })
+      const records = expired.map((id) => transactionTombstone(id, writer))
+      return { records, response: undefined, isAtomic: false }
+    })
+    if (ids.length === 0) this.#scheduleExpiry()
+    else this.#context.timers.set(EXPIRY_TIMER, 0, () => this.#expire(ids))
+  }
+
+  #submit(name: string, decide: (nowMs: number) => WriteResult<undefined>): void {
+    this.#context.submit({
+      name,
+      decide: (_shard, nowMs) => decide(nowMs),
+      errorResponse: () => undefined,
+    })
+  }
+}
