@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { classifyProduceError } from '../src/producer/produce-outcome.ts'
 import { producerSettings } from '../src/producer/options.ts'
 import { PartitionQueue, upperBoundOf } from '../src/producer/partition-queue.ts'
-import type { ProducerBatch } from '../src/producer/producer-batch.ts'
+import type { ProducerBatch, ProducerIdentity } from '../src/producer/producer-batch.ts'
 
 const tools = {
   checksum: createChecksum({ native: undefined }),
@@ -30,56 +30,116 @@ const sequencesOf = (batch: ProducerBatch): [number, number, number] => {
   return [view.producerId, view.baseSequence, view.recordsCount]
 }
 
+const LEADER = 1
+
+function take(
+  queue: PartitionQueue,
+  current: ProducerIdentity = identity,
+  leaderId: number = LEADER,
+  nowMs: number = 0,
+): ProducerBatch | undefined {
+  const batch = queue.peek(current, leaderId, nowMs)
+  if (batch !== undefined) queue.take(batch, current, leaderId)
+  return batch
+}
+
+function takeAll(queue: PartitionQueue, current: ProducerIdentity = identity): ProducerBatch[] {
+  const batch = take(queue, current)
+  return batch === undefined ? [] : [batch, ...takeAll(queue, current)]
+}
+
+/** Returns a queue of ten batches with two records each. The first has been acknowledged. */
+function acknowledgedQueue(): PartitionQueue {
+  const queue = newQueue(350)
+  append(queue, 20)
+  take(queue)
+  queue.onDelivered(LEADER, 0)
+  return queue
+}
+
+const baseSequenceOf = (batch: ProducerBatch): number => sequencesOf(batch)[1]
+
 describe('partition queue', () => {
-  test('sequence numbers continue after a delivered batch', () => {
-    const queue = newQueue()
-    append(queue, 3)
-    const first = queue.take(identity)!
-    expect(sequencesOf(first)).toEqual([7, 0, 3])
-    queue.onDelivered(first)
-    append(queue, 2)
-    expect(sequencesOf(queue.take(identity)!)).toEqual([7, 3, 2])
+  test('the first batch is sent alone, and then five are in flight with consecutive sequence numbers', () => {
+    const queue = newQueue(350)
+    append(queue, 20)
+    expect(takeAll(queue).map(sequencesOf)).toEqual([[7, 0, 2]])
+    queue.onDelivered(LEADER, 0)
+    expect(takeAll(queue).map(baseSequenceOf)).toEqual([2, 4, 6, 8, 10])
+    queue.onDelivered(LEADER, 0)
+    expect(takeAll(queue).map(baseSequenceOf)).toEqual([12])
   })
 
-  test('only one batch is in flight, and a retried batch is sent first and unchanged', () => {
-    const queue = newQueue(300)
-    append(queue, 6)
-    const first = queue.take(identity)!
-    expect(queue.isReady(0)).toBe(false)
+  test.each([
+    ['to another leader', identity, 2, 0],
+    ['with another producer ID', { producerId: 8, producerEpoch: 0 }, LEADER, 0],
+    ['after a long pause', identity, LEADER, 60_000],
+  ])('a batch %s is sent alone, because the leader may accept any sequence', (_name, ...to) => {
+    const queue = acknowledgedQueue()
+    expect(take(queue, ...to)).toBeDefined()
+    expect(take(queue, ...to)).toBeUndefined()
+  })
+
+  test('a new epoch waits for the batches of the old one, and restarts the sequence numbers', () => {
+    const queue = acknowledgedQueue()
+    const bumped = { producerId: 7, producerEpoch: 1 }
+    take(queue)
+    expect(takeAll(queue, bumped)).toEqual([])
+    queue.onDelivered(LEADER, 0)
+    expect(takeAll(queue, bumped).map(baseSequenceOf)).toEqual([0, 2, 4, 6, 8])
+  })
+
+  test('a retry waits for the backoff and for later batches, and is sent alone and unchanged', () => {
+    const queue = acknowledgedQueue()
+    const [first, second] = [take(queue)!, take(queue)!]
     const bytes = Buffer.from(first.bytes)
-    first.isUncertain = true
-    queue.onRetry(first, 10)
-    expect([queue.isReady(9), queue.isReady(10)]).toEqual([false, true])
-    const again = queue.take({ producerId: 8, producerEpoch: 0 })!
-    expect(again).toBe(first)
-    expect(Buffer.from(again.bytes)).toEqual(bytes)
+    const other = { producerId: 8, producerEpoch: 0 }
+    queue.onRetry(10)
+    expect(take(queue, other, LEADER, 10)).toBeUndefined()
+    queue.onDeferred(second, false)
+    expect(take(queue, other, LEADER, 9)).toBeUndefined()
+    expect(take(queue, other, LEADER, 10)).toBe(first)
+    expect(take(queue, other, LEADER, 10)).toBeUndefined()
+    expect(Buffer.from(first.bytes)).toEqual(bytes)
   })
 
-  test('the next batch reuses the sequence numbers of a rejected batch', () => {
-    const queue = newQueue(300)
-    append(queue, 4)
-    const first = queue.take(identity)!
-    queue.onFailed()
-    expect(sequencesOf(queue.take(identity)!)[1]).toBe(sequencesOf(first)[1])
+  test('the parts of a split batch keep its sequence numbers', () => {
+    const queue = acknowledgedQueue()
+    const [, second] = [take(queue), take(queue)!]
+    queue.onTooLarge()
+    queue.onDeferred(second, false)
+    expect(takeAll(queue).map(sequencesOf)).toEqual([[7, 2, 1]])
+    queue.onDelivered(LEADER, 0)
+    expect(takeAll(queue).map(baseSequenceOf)).toEqual([3, 4, 6, 8, 10])
   })
 
-  test('sequence numbers restart at 0 for a new producer ID', () => {
-    const queue = newQueue()
-    append(queue, 3)
-    queue.onDelivered(queue.take(identity)!)
-    append(queue, 1)
-    expect(sequencesOf(queue.take({ producerId: 8, producerEpoch: 0 })!)).toEqual([8, 0, 1])
+  test.each([
+    [true, [8, 2, 2]],
+    [false, [7, 6, 2]],
+  ])('an unconfirmed batch is renumbered only after a permanent gap (%s)', (leavesGap, header) => {
+    const queue = acknowledgedQueue()
+    const [, , third] = [take(queue), take(queue), take(queue)!]
+    const other = { producerId: 8, producerEpoch: 0 }
+    third.isUncertain = true
+    queue.onFailed(leavesGap)
+    queue.onSequenceRejected(0)
+    queue.onDeferred(third, false)
+    expect(sequencesOf(take(queue, other)!)).toEqual([8, 0, 2])
+    queue.onDelivered(LEADER, 0)
+    expect(sequencesOf(take(queue, other)!)).toEqual(header)
   })
 
-  test('no batch exceeds the size limit, unless a single record does', () => {
+  test('without idempotence one batch is in flight, and none exceeds the size limit', () => {
     const queue = newQueue(500)
     append(queue, 20)
     let records = 0
-    for (let batch = queue.take(undefined); batch !== undefined; batch = queue.take(undefined)) {
+    while (!queue.isEmpty) {
+      const batch = queue.peek(undefined, LEADER, 0)!
+      queue.take(batch, undefined, LEADER)
+      expect(queue.peek(undefined, LEADER, 0)).toBeUndefined()
       expect(batch.bytes.length).toBeLessThanOrEqual(500)
       records += batch.recordsCount
-      queue.onDelivered(batch)
-      queue.isDue = queue.hasOpenBatch
+      queue.onDelivered(LEADER, 0)
     }
     expect(records).toBe(20)
   })

@@ -1,7 +1,7 @@
 import type { Clock, Net } from '@samsa/base'
 import type { RunningNode } from '@samsa/broker'
 import { Admin, type ConsumedRecord, Consumer, type ProducerOptions } from '@samsa/client'
-import { type SimHost, Simulation } from '@samsa/testkit'
+import { type SimHost, Simulation, type SimulationSettings } from '@samsa/testkit'
 import { formatHost, simulatedTools, startSimulatedNode } from './simulated-node.ts'
 
 /** A running simulated node, and a host for Samsa's own clients. */
@@ -20,8 +20,9 @@ export function inClientWorld<Value>(
   seed: number,
   body: (world: ClientWorld) => Promise<Value>,
   overrides: readonly string[] = [],
+  settings: Partial<SimulationSettings> = {},
 ): Promise<Value> {
-  const simulation = new Simulation({ seed })
+  const simulation = new Simulation({ seed, settings })
   const host = simulation.host('node')
   const { net: clientNet, clock, random } = simulation.host('client').doors
   const tools = simulatedTools()

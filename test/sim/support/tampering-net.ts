@@ -32,6 +32,8 @@ export interface Exchange {
 export interface TamperingRules {
   /** Decides how to tamper with a request. Called just before the request is sent. */
   onRequest?(exchange: Exchange): Tampering
+  /** Called with a copy of each request's bytes, which is sent instead. May modify the bytes in place. */
+  rewriteRequest?(exchange: Exchange, frame: Buffer): void
   /** Called with each response before the client gets it. May modify the response in place. */
   onResponse?(exchange: Exchange, response: unknown): void
 }
@@ -110,11 +112,13 @@ class TamperedSocket implements Socket {
 
   /** Tampers with an outgoing request. Relies on the client writing exactly one request per call. */
   write(pieces: readonly Uint8Array[], done: (error: NetError | null) => void): void {
-    const request = parsedRequest(Buffer.concat(pieces))
+    const frame = Buffer.concat(pieces)
+    const request = parsedRequest(frame)
     const tampering = this.#rules.onRequest?.(request) ?? 'pass'
     if (tampering === 'loseRequest') return this.#socket.destroy()
     this.#inFlight.push({ ...request, tampering })
-    this.#socket.write(pieces, done)
+    this.#rules.rewriteRequest?.(request, frame)
+    this.#socket.write([frame], done)
   }
 
   sendFile(): number {

@@ -23,7 +23,10 @@ export interface ProducerOptions extends ClusterOptions {
   readonly lingerMs?: number
   readonly batchBytesMax?: number
   readonly requestBytesMax?: number
-  /** The maximum number of in-flight requests per broker. */
+  /**
+   * The maximum number of in-flight requests per broker. A partition has at most five batches in flight, or one
+   * without idempotence.
+   */
   readonly inFlightMax?: number
   /**
    * The delivery timeout, measured from the `send` call. Time during which brokers throttle the client does not

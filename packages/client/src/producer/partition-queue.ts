@@ -7,28 +7,52 @@ import type { ProducerSettings } from './options.ts'
 import { ProducerBatch, type ProducerIdentity } from './producer-batch.ts'
 import { splitBatch } from './split-batch.ts'
 
-const SEQUENCES = 2 ** 31
+/** A broker recognizes a duplicate only among a producer's last five batches in a partition. */
+const BATCHES_IN_FLIGHT_MAX = 5
+/** How long an acknowledgement proves that the leader has state for the producer. Idle producers' state expires. */
+const PRODUCER_STATE_TRUSTED_MS = 30_000
 /** An upper bound for the bytes that a record needs besides its key, value and headers. */
 const RECORD_OVERHEAD_BYTES_MAX = 40
 const HEADER_OVERHEAD_BYTES_MAX = 10
 
+/** A partition leader that has acknowledged a batch, and therefore checks that producer ID's sequence numbers. */
+interface CheckingLeader {
+  readonly leaderId: number
+  readonly producerId: number
+  /** On the monotonic clock. */
+  readonly untilMs: number
+}
+
 /**
- * One partition's batches, in log order. Only one batch is in flight at a time, so a retried batch keeps its
- * position and sequence numbers. Records that arrive in the meantime go into the next batch.
+ * One partition's batches, in log order. These rules keep that order and prevent duplicates:
+ *
+ * 1. A broker without state for a producer accepts any sequence number, so a batch could overtake an earlier one that
+ *    was rejected. More than one batch is therefore in flight only if the leader has just acknowledged a batch with
+ *    the same producer ID, which never happens without idempotence.
+ * 2. Only the oldest batch is delivered or failed. After an attempt fails, sending resumes with the oldest batch once
+ *    none is in flight.
+ * 3. A batch is resent unchanged. It gets new sequence numbers only if it cannot be in the log, and only with a new
+ *    producer ID or epoch.
  */
 export class PartitionQueue {
   readonly topic: string
   readonly partition: number
   readonly #settings: ProducerSettings
   readonly #builder: BatchBuilder
-  readonly #built: ProducerBatch[]
+  /** The closed batches, including those in flight. */
+  readonly #batches: ProducerBatch[]
   #batchBytesMax: number
   #open: Delivery | undefined
+  #inFlightCount: number
+  /** The producer ID and epoch to which `#nextSequence` belongs. */
   #identity: ProducerIdentity | undefined
   #nextSequence: number
+  #checkingLeader: CheckingLeader | undefined
+  /** The producer ID and epoch whose sequence numbers have a permanent gap before the oldest batch. */
+  #gapIdentity: ProducerIdentity | undefined
+  #mustResetSequences: boolean
   /** Whether the batch that is being filled should be sent without waiting for more records. */
   isDue: boolean
-  inFlight: ProducerBatch | undefined
   /** The number of consecutive failed attempts to send to this partition. */
   failures: number
   /** The error of the last failed attempt to send to this partition. */
@@ -49,13 +73,16 @@ export class PartitionQueue {
       codec: settings.codec,
       isTransactional: settings.transactionalId !== null,
     })
-    this.#built = []
+    this.#batches = []
     this.#batchBytesMax = settings.batchBytesMax
     this.#open = undefined
+    this.#inFlightCount = 0
     this.#identity = undefined
     this.#nextSequence = 0
+    this.#checkingLeader = undefined
+    this.#gapIdentity = undefined
+    this.#mustResetSequences = false
     this.isDue = false
-    this.inFlight = undefined
     this.failures = 0
     this.lastError = undefined
     this.retryAtMs = 0
@@ -67,22 +94,31 @@ export class PartitionQueue {
   }
 
   get isEmpty(): boolean {
-    return this.inFlight === undefined && this.#built.length === 0 && this.#open === undefined
+    return this.#batches.length === 0 && this.#open === undefined
   }
 
   get hasOpenBatch(): boolean {
     return this.#open !== undefined
   }
 
-  /** Whether one of this partition's batches can be sent now. */
-  isReady(nowMs: number): boolean {
-    if (this.inFlight !== undefined || nowMs < this.retryAtMs) return false
-    return this.hasWork
+  get inFlightCount(): number {
+    return this.#inFlightCount
   }
 
-  /** Whether a batch is complete and only waits to be sent. */
+  /** Whether a complete batch is waiting, and the limit on in-flight batches allows sending it. */
   get hasWork(): boolean {
-    return this.#built.length > 0 || (this.isDue && this.#open !== undefined)
+    const inFlightMax = this.#checkingLeader === undefined ? 1 : BATCHES_IN_FLIGHT_MAX
+    if (this.#inFlightCount >= inFlightMax) return false
+    return this.#batches.length > this.#inFlightCount || (this.isDue && this.#open !== undefined)
+  }
+
+  isOldest(batch: ProducerBatch): boolean {
+    return this.#batches[0] === batch
+  }
+
+  /** Whether an earlier batch with the same producer epoch has failed and will never be appended. */
+  followsGap({ identity }: ProducerBatch): boolean {
+    return identity !== undefined && identity === this.#gapIdentity
   }
 
   /**
@@ -103,95 +139,159 @@ export class PartitionQueue {
   }
 
   /**
-   * Takes the next batch to send, with its producer ID, epoch and sequence set if the producer is idempotent.
-   * Undefined if there is none.
+   * The batch that may be sent to this leader now, if any. `identity` is the producer's current ID and epoch, or
+   * undefined without idempotence.
    */
-  take(identity: ProducerIdentity | undefined): ProducerBatch | undefined {
-    if (this.#built.length === 0 && this.isDue) this.#close()
-    const batch = this.#built.shift()
-    if (batch === undefined) return undefined
-    this.inFlight = batch
-    if (identity === undefined || batch.isUncertain) return batch
+  peek(
+    identity: ProducerIdentity | undefined,
+    leaderId: number,
+    nowMs: number,
+  ): ProducerBatch | undefined {
+    if (!this.hasWork || nowMs < this.retryAtMs) return undefined
+    if (this.#inFlightCount > 0 && !this.#mayPipeline(identity, leaderId, nowMs)) return undefined
+    if (this.#batches.length === this.#inFlightCount) this.#close()
+    return this.#batches[this.#inFlightCount]
+  }
+
+  /** Marks the batch from `peek` as in flight, and gives it sequence numbers if it needs them. */
+  take(batch: ProducerBatch, identity: ProducerIdentity | undefined, leaderId: number): void {
+    if (this.#mustResetSequences) this.#resetSequences()
+    if (leaderId !== this.#checkingLeader?.leaderId) this.#checkingLeader = undefined
+    batch.isInFlight = true
+    this.#inFlightCount++
+    if (identity === undefined || batch.identity !== undefined) return
     if (this.#identity !== identity) {
       this.#identity = identity
       this.#nextSequence = 0
     }
-    batch.stamp(identity, this.#nextSequence, this.#settings.tools.checksum)
-    return batch
+    this.#nextSequence = batch.stamp(identity, this.#nextSequence, this.#settings.tools.checksum)
   }
 
-  /** Advances the sequence number past an acknowledged batch. */
-  onDelivered(batch: ProducerBatch): void {
-    this.#onDone()
-    if (batch.identity === this.#identity) {
-      this.#nextSequence = (this.#nextSequence + batch.recordsCount) % SEQUENCES
+  /** Removes the oldest batch, which this leader has acknowledged. */
+  onDelivered(leaderId: number, nowMs: number): void {
+    const { identity } = this.#removeOldest()
+    this.#gapIdentity = undefined
+    if (identity === undefined) return
+    const untilMs = nowMs + PRODUCER_STATE_TRUSTED_MS
+    this.#checkingLeader = { leaderId, producerId: identity.producerId, untilMs }
+  }
+
+  /** Keeps the oldest batch for another attempt. */
+  onRetry(retryAtMs: number): void {
+    this.#endAttempt(this.#batches[0]!)
+    this.#checkingLeader = undefined
+    this.failures++
+    this.retryAtMs = retryAtMs
+  }
+
+  /** Like `onRetry`, but the batches that cannot be in the log get new sequence numbers before the next attempt. */
+  onSequenceRejected(retryAtMs: number): void {
+    this.onRetry(retryAtMs)
+    this.#mustResetSequences = true
+  }
+
+  /** Keeps a batch whose attempt has ended while an earlier batch is unresolved. It is resent after that one. */
+  onDeferred(batch: ProducerBatch, isAppended: boolean): void {
+    this.#endAttempt(batch)
+    this.#checkingLeader = undefined
+    if (!isAppended) return
+    // The earlier batches are in the log too, or they have been overtaken. New sequence numbers would duplicate them
+    // in the first case and reorder them in the second.
+    this.#gapIdentity = undefined
+    for (const earlier of this.#batches.slice(0, this.#batches.indexOf(batch))) {
+      earlier.isUncertain = true
     }
   }
 
-  /** Puts a failed batch back at the front of the queue. A batch that may have been appended is resent unchanged. */
-  onRetry(batch: ProducerBatch, retryAtMs: number): void {
-    this.inFlight = undefined
-    this.failures++
-    this.retryAtMs = retryAtMs
-    this.#built.unshift(batch)
-  }
-
-  /**
-   * Splits a batch that was too large, puts the parts at the front of the queue, and lowers the size limit for
-   * later batches.
-   */
-  onTooLarge(batch: ProducerBatch): void {
-    this.#onDone()
-    const { parts, partBytesMax } = splitBatch(batch, this.#settings.tools)
-    this.#built.unshift(...parts)
+  /** Replaces the oldest batch, which was too large, with its parts, and lowers the size limit for later batches. */
+  onTooLarge(): void {
+    const { parts, partBytesMax } = splitBatch(this.#removeOldest(), this.#settings.tools)
+    this.#checkingLeader = undefined
+    this.#batches.unshift(...parts)
     this.#batchBytesMax = Math.min(this.#batchBytesMax, partBytesMax)
   }
 
-  onFailed(): void {
-    this.#onDone()
+  /** Removes the oldest batch, which has failed. `leavesGap` means that no attempt at it can ever be appended. */
+  onFailed(leavesGap: boolean): void {
+    const { identity } = this.#removeOldest()
+    this.#checkingLeader = undefined
+    if (leavesGap) this.#gapIdentity = identity
   }
 
   /** The pending produce results of all undelivered batches. */
   deliveries(): readonly Delivery[] {
-    const built = this.#built.map(({ delivery }) => delivery)
-    const open = this.#open === undefined ? [] : [this.#open]
-    const inFlight = this.inFlight === undefined ? [] : [this.inFlight.delivery]
-    return [...inFlight, ...built, ...open]
+    const closed = this.#batches.map(({ delivery }) => delivery)
+    return this.#open === undefined ? closed : [...closed, this.#open]
   }
 
-  /** Removes and returns all batches that are not in flight, so that the caller can fail them. */
+  /** Removes and returns all batches, so that the caller can fail them. */
   drain(): readonly ProducerBatch[] {
     this.#close()
-    return this.#built.splice(0)
+    const batches = this.#batches.splice(0)
+    for (const batch of batches) this.#abandon(batch)
+    return batches
   }
 
   /** The delivery deadline of the oldest batch; Infinity if the queue is empty. */
   get expiresAtMs(): number {
-    const first = (this.inFlight ?? this.#built[0])?.delivery ?? this.#open
+    const first = this.#batches[0]?.delivery ?? this.#open
     return first?.expiresAtMs ?? Number.POSITIVE_INFINITY
   }
 
-  /** Removes and returns the oldest batch, even if it is in flight. */
-  dropFirst(): ProducerBatch | undefined {
-    const { inFlight } = this
-    if (inFlight !== undefined) {
-      this.#onDone()
-      return inFlight
-    }
-    if (this.#built.length === 0) this.#close()
-    return this.#built.shift()
+  /** Removes and returns the oldest batch, even if it is in flight. The queue must not be empty. */
+  dropOldest(): ProducerBatch {
+    if (this.#batches.length === 0) this.#close()
+    const batch = this.#batches.shift()!
+    this.#abandon(batch)
+    if (!batch.isUncertain && batch.identity !== undefined) this.#gapIdentity = batch.identity
+    return batch
   }
 
-  #onDone(): void {
-    this.inFlight = undefined
+  /** Whether the next batch may be sent while earlier ones are in flight. */
+  #mayPipeline(identity: ProducerIdentity | undefined, leaderId: number, nowMs: number): boolean {
+    const leader = this.#checkingLeader
+    if (leader?.leaderId !== leaderId || nowMs >= leader.untilMs) return false
+    const nextIdentity = this.#batches[this.#inFlightCount]?.identity ?? identity
+    if (nextIdentity?.producerId !== leader.producerId) return false
+    for (let index = 0; index < this.#inFlightCount; index++) {
+      const earlier = this.#batches[index]!
+      if (!earlier.isInFlight || earlier.identity !== nextIdentity) return false
+    }
+    return true
+  }
+
+  #resetSequences(): void {
+    this.#mustResetSequences = false
+    for (const batch of this.#batches) {
+      if (this.followsGap(batch)) batch.isUncertain = false
+      if (!batch.isUncertain) batch.identity = undefined
+    }
+  }
+
+  #removeOldest(): ProducerBatch {
+    const batch = this.#batches.shift()!
+    this.#endAttempt(batch)
     this.failures = 0
     this.retryAtMs = 0
+    return batch
+  }
+
+  #abandon(batch: ProducerBatch): void {
+    this.#checkingLeader = undefined
+    if (!batch.isInFlight) return
+    batch.isUncertain = true
+    this.#endAttempt(batch)
+  }
+
+  #endAttempt(batch: ProducerBatch): void {
+    batch.isInFlight = false
+    this.#inFlightCount--
   }
 
   #close(): void {
     const open = this.#open
     if (open === undefined) return
-    this.#built.push(new ProducerBatch(this.#builder.build(), open.recordsCount, open, 0))
+    this.#batches.push(new ProducerBatch(this.#builder.build(), open.recordsCount, open, 0))
     this.#open = undefined
     this.isDue = false
   }

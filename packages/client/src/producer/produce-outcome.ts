@@ -9,9 +9,9 @@ import type { ProducerBatch } from './producer-batch.ts'
  * | `delivered` | is in the log | are used up |
  * | `retry` | was not appended and is resent | are kept |
  * | `retryUncertain` | may have been appended and is resent unchanged | are kept |
- * | `newIdentity` | was not appended: the broker no longer knows this producer | restart at 0 |
+ * | `newIdentity` | was not appended: the broker expects other sequence numbers | restart at 0 |
  * | `split` | was too large and is resent in parts | are kept |
- * | `failed` | was rejected and not appended | are kept |
+ * | `failed` | was rejected and not appended | are never reused |
  * | `failedUncertain` | failed but may have been appended | may be used up, and are never reused |
  */
 export type ProduceOutcome =
@@ -48,6 +48,15 @@ const rejectedBeforeAppend: ReadonlySet<number> = new Set([
   ErrorCode.TRANSACTION_ABORTABLE,
   ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
 ])
+
+/** Whether the leader rejects the batch for its contents, so that it also rejects a delayed earlier attempt. */
+export function isInvalidBatch(errorCode: number): boolean {
+  return (
+    errorCode === ErrorCode.MESSAGE_TOO_LARGE ||
+    errorCode === ErrorCode.RECORD_LIST_TOO_LARGE ||
+    errorCode === ErrorCode.INVALID_RECORD
+  )
+}
 
 export function classifyProduceError(
   errorCode: number,

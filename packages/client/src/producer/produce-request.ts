@@ -13,6 +13,7 @@ import type { ProducerBatch } from './producer-batch.ts'
 export interface InFlightBatch {
   readonly queue: PartitionQueue
   readonly batch: ProducerBatch
+  readonly leaderId: number
 }
 
 export function buildProduceRequest(

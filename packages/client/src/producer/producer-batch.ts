@@ -9,6 +9,8 @@ import type { ClientError } from '../errors.ts'
 import { UnconfirmedWriteError } from './delivery-error.ts'
 import type { Delivery } from './delivery.ts'
 
+const SEQUENCES = 2 ** 31
+
 /** A producer ID and epoch. Sequence numbers restart at 0 for each new identity. */
 export interface ProducerIdentity {
   readonly producerId: number
@@ -25,7 +27,10 @@ export class ProducerBatch {
   readonly firstIndex: number
   /** Whether an earlier attempt to send this batch may have appended it to the log. */
   isUncertain: boolean
+  isInFlight: boolean
+  /** The producer ID and epoch in the batch; undefined while the batch has no sequence numbers. */
   identity: ProducerIdentity | undefined
+  baseSequence: number
 
   constructor(bytes: Uint8Array, recordsCount: number, delivery: Delivery, firstIndex: number) {
     this.bytes = bytes
@@ -33,17 +38,24 @@ export class ProducerBatch {
     this.delivery = delivery
     this.firstIndex = firstIndex
     this.isUncertain = false
+    this.isInFlight = false
     this.identity = undefined
+    this.baseSequence = -1
   }
 
-  /** Writes the producer ID, epoch and base sequence into the batch, and updates its CRC. */
-  stamp(identity: ProducerIdentity, baseSequence: number, checksum: Checksum): void {
+  /**
+   * Writes the producer ID, epoch and base sequence into the batch, and updates its CRC. Returns the sequence
+   * number that follows the batch.
+   */
+  stamp(identity: ProducerIdentity, baseSequence: number, checksum: Checksum): number {
     const view = new DataView(this.bytes.buffer, this.bytes.byteOffset, this.bytes.byteLength)
     view.setBigInt64(PRODUCER_ID_OFFSET, BigInt(identity.producerId))
     view.setInt16(PRODUCER_EPOCH_OFFSET, identity.producerEpoch)
     view.setInt32(BASE_SEQUENCE_OFFSET, baseSequence)
     patchCrc(this.bytes, 0, checksum)
     this.identity = identity
+    this.baseSequence = baseSequence
+    return (baseSequence + this.recordsCount) % SEQUENCES
   }
 
   succeed(baseOffset: number): void {

@@ -2,7 +2,7 @@ import { missingPartitionText } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import { Cluster } from '../cluster/cluster.ts'
 import { ClientError } from '../errors.ts'
-import type { OffsetToCommit } from '../group/group-offsets.ts'
+import type { GroupMetadata, OffsetToCommit } from '../group/group-offsets.ts'
 import type { Delivery, RecordPosition } from './delivery.ts'
 import { DeliveryError, type FailedRecord, UnconfirmedWriteError } from './delivery-error.ts'
 import { Partitioner } from './partitioner.ts'
@@ -12,7 +12,7 @@ import { newRecordOf, type ProducerRecord } from './producer-record.ts'
 import { Sender } from './sender.ts'
 import { TopicLane } from './topic-lane.ts'
 import { TransactionManager } from './transaction-manager.ts'
-import { type GroupMetadata, TransactionRequests } from './transaction-requests.ts'
+import { TransactionRequests } from './transaction-requests.ts'
 
 /** Identifies a record that was appended to a batch. */
 interface Receipt {

@@ -11,7 +11,7 @@ import { ClientError } from '../errors.ts'
 import type { Delivery } from './delivery.ts'
 import type { ProducerSettings } from './options.ts'
 import type { PartitionQueue } from './partition-queue.ts'
-import { classifyProduceError } from './produce-outcome.ts'
+import { classifyProduceError, isInvalidBatch } from './produce-outcome.ts'
 import { buildProduceRequest, type InFlightBatch } from './produce-request.ts'
 import type { ProducerBatch, ProducerIdentity } from './producer-batch.ts'
 import { newProducerIdentity, nextEpochOf } from './producer-identity.ts'
@@ -20,10 +20,10 @@ import type { TransactionManager } from './transaction-manager.ts'
 /**
  * Sends ready batches to their partitions' leaders and handles the responses.
  *
- * If a batch fails but may be in the log, it is unknown which sequence numbers the broker has seen. Later batches
- * then use the next producer epoch, so that they cannot be mistaken for duplicates of the failed batch, and the
- * failed batch cannot be appended after them (KIP-360). In a transaction, a failed batch fails the transaction
- * instead, and the abort bumps the epoch.
+ * A batch that fails has used sequence numbers that the broker may or may not have seen. Later batches then use the
+ * next producer epoch, so that they cannot be mistaken for duplicates of the failed batch, and the failed batch cannot
+ * be appended after them (KIP-360). In a transaction, a failed batch fails the transaction, and the abort bumps the
+ * epoch.
  */
 export class Sender {
   readonly #cluster: Cluster
@@ -76,7 +76,7 @@ export class Sender {
         this.#wakeAfterTimers()
       })
     } else if (lingerMs === 0) queue.isDue = true
-    if (queue.hasWork && queue.inFlight === undefined) this.wake()
+    if (queue.hasWork) this.wake()
   }
 
   /** Schedules sending as a microtask, so that records sent synchronously share a batch. */
@@ -111,10 +111,6 @@ export class Sender {
       'the producer was closed before a response arrived.',
     )
     for (const queue of this.#active) {
-      if (queue.inFlight !== undefined) {
-        queue.inFlight.isUncertain = true
-        this.#fail(queue.dropFirst()!, error)
-      }
       for (const batch of queue.drain()) this.#fail(batch, error)
       queue.progress?.end()
     }
@@ -143,10 +139,11 @@ export class Sender {
     }
     const byLeader = new Map<number, PartitionQueue[]>()
     for (const queue of this.#active) {
-      if (!queue.isReady(nowMs) || this.#transactions?.includes(queue) === false) continue
-      this.#assignToLeader(queue, byLeader, nowMs)
+      if (!queue.hasWork || nowMs < queue.retryAtMs) continue
+      if (this.#transactions?.includes(queue) !== false)
+        this.#assignToLeader(queue, byLeader, nowMs)
     }
-    for (const [nodeId, queues] of byLeader) this.#sendTo(nodeId, queues)
+    for (const [nodeId, queues] of byLeader) this.#sendTo(nodeId, queues, nowMs)
   }
 
   get #currentIdentity(): ProducerIdentity | undefined {
@@ -154,12 +151,12 @@ export class Sender {
   }
 
   /**
-   * Fails the batches of every partition that has none in flight. An abort waits for the others, so that its marker
-   * follows them in the log.
+   * Fails the batches of every partition that has none in flight. The other partitions wait for their responses, so
+   * that a transaction's abort marker follows their batches in the log.
    */
   #failIdleQueues(error: ClientError): void {
     for (const queue of this.#active) {
-      if (queue.inFlight !== undefined) continue
+      if (queue.inFlightCount > 0) continue
       for (const batch of queue.drain()) this.#fail(batch, error)
     }
   }
@@ -171,6 +168,8 @@ export class Sender {
   ): void {
     const nodeId = this.#cluster.metadata.leaderOf(queue.topic, queue.partition)
     if (nodeId < 0) {
+      // The responses to the batches in flight decide what happens next.
+      if (queue.inFlightCount > 0) return
       const errorCode = this.#cluster.metadata.errorOf(queue.topic)
       queue.lastError = errorFromCode(queue.name, errorCode || ErrorCode.LEADER_NOT_AVAILABLE)
       queue.progress?.failed(queue.lastError)
@@ -183,22 +182,29 @@ export class Sender {
     else queues.push(queue)
   }
 
-  #sendTo(nodeId: number, queues: readonly PartitionQueue[]): void {
-    let sendings: InFlightBatch[] = []
-    let bytes = 0
-    for (const queue of queues) {
-      if ((this.#inFlight.get(nodeId) ?? 0) >= this.#settings.inFlightMax) return
-      const batch = queue.take(this.#currentIdentity)
-      if (batch === undefined) continue
-      if (bytes > 0 && bytes + batch.bytes.length > this.#settings.requestBytesMax) {
-        this.#launch(nodeId, sendings)
-        sendings = []
-        bytes = 0
+  /** Fills requests from the queues in rotation. A request can hold only one batch per partition. */
+  #sendTo(leaderId: number, queues: readonly PartitionQueue[], nowMs: number): void {
+    const identity = this.#currentIdentity
+    const { inFlightMax, requestBytesMax } = this.#settings
+    let next = 0
+    while ((this.#inFlight.get(leaderId) ?? 0) < inFlightMax) {
+      const sendings: InFlightBatch[] = []
+      let bytes = 0
+      for (let left = queues.length; left > 0; left--, next++) {
+        const queue = queues[next % queues.length]!
+        const batch = queue.peek(identity, leaderId, nowMs)
+        if (batch === undefined) continue
+        if (bytes > 0 && bytes + batch.bytes.length > requestBytesMax) break
+        queue.take(batch, identity, leaderId)
+        sendings.push({ queue, batch, leaderId })
+        bytes += batch.bytes.length
+        // Move the queue to the end, so that a few busy partitions cannot take all of the broker's requests.
+        this.#active.delete(queue)
+        this.#active.add(queue)
       }
-      sendings.push({ queue, batch })
-      bytes += batch.bytes.length
+      if (sendings.length === 0) return
+      this.#launch(leaderId, sendings)
     }
-    if (sendings.length > 0) this.#launch(nodeId, sendings)
   }
 
   #launch(nodeId: number, sendings: readonly InFlightBatch[]): void {
@@ -223,7 +229,7 @@ export class Sender {
       if (acks === 0) {
         await connection.sendOnly(produceApi, version, request)
         for (const sending of sendings) {
-          if (sending.queue.inFlight === sending.batch) this.#succeed(sending, -1)
+          if (sending.batch.isInFlight) this.#succeed(sending, -1)
         }
         return
       }
@@ -251,19 +257,22 @@ export class Sender {
 
   #onPartitionResponse(sending: InFlightBatch, result: ProduceResponseTopicPartition): void {
     const { queue, batch } = sending
-    if (queue.inFlight !== batch) return
-    if (result.errorCode === ErrorCode.NONE) return this.#succeed(sending, result.baseOffset)
-    const error = errorFromCode(`Produce to ${queue.name}`, result.errorCode)
-    switch (classifyProduceError(result.errorCode, batch)) {
+    const { errorCode, baseOffset } = result
+    if (!batch.isInFlight) return
+    if (!queue.isOldest(batch)) return this.#defer(sending, errorCode)
+    if (errorCode === ErrorCode.NONE) return this.#succeed(sending, baseOffset)
+    if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && queue.followsGap(batch)) {
+      // The leader checks sequence numbers, so no attempt at this batch can have passed the gap.
+      batch.isUncertain = false
+    }
+    const error = errorFromCode(`Produce to ${queue.name}`, errorCode)
+    switch (classifyProduceError(errorCode, batch)) {
       case 'delivered':
-        return this.#succeed(sending, result.baseOffset)
+        return this.#succeed(sending, baseOffset)
       case 'newIdentity':
-        if (!this.#settings.isIdempotent || this.#transactions !== undefined)
-          return this.#giveUp(sending, error)
-        if (batch.identity === this.#identity) this.#identity = undefined
-        return this.#retry(sending, error)
+        return this.#onSequenceRejected(sending, error)
       case 'split':
-        return queue.onTooLarge(batch)
+        return queue.onTooLarge()
       case 'retryUncertain':
         batch.isUncertain = true
         return this.#retry(sending, error)
@@ -277,22 +286,49 @@ export class Sender {
     }
   }
 
+  /** Handles the response for a batch whose predecessor must be resent first. */
+  #defer({ queue, batch }: InFlightBatch, errorCode: number): void {
+    const outcome = classifyProduceError(errorCode, batch)
+    const isAppended = outcome === 'delivered'
+    if (isAppended || outcome === 'retryUncertain' || outcome === 'failedUncertain') {
+      batch.isUncertain = true
+    }
+    queue.onDeferred(batch, isAppended)
+  }
+
+  #onSequenceRejected(sending: InFlightBatch, error: ClientError): void {
+    const { queue, batch } = sending
+    if (!this.#settings.isIdempotent || this.#transactions !== undefined) {
+      return this.#giveUp(sending, error)
+    }
+    if (batch.identity === this.#identity) this.#identity = undefined
+    // A gap explains the error, so there is no reason to back off.
+    queue.onSequenceRejected(queue.followsGap(batch) ? 0 : this.#backOff(queue, error))
+  }
+
   /**
    * Retries or fails a batch whose request got no response. Without idempotence a retry may duplicate the batch, as
    * with any client.
    */
   #onLost(sending: InFlightBatch, error: ClientError, isSent: boolean): void {
-    if (sending.queue.inFlight !== sending.batch) return
-    if (isSent) sending.batch.isUncertain = true
-    if (isRetriable(error)) this.#retry(sending, error)
+    const { queue, batch } = sending
+    if (!batch.isInFlight) return
+    if (isSent) batch.isUncertain = true
+    if (!queue.isOldest(batch)) queue.onDeferred(batch, false)
+    else if (isRetriable(error)) this.#retry(sending, error)
     else this.#giveUp(sending, error)
   }
 
-  #retry({ queue, batch }: InFlightBatch, error: ClientError): void {
+  #retry({ queue }: InFlightBatch, error: ClientError): void {
+    queue.onRetry(this.#backOff(queue, error))
+  }
+
+  /** Records a failed attempt, and returns the time of the next one. */
+  #backOff(queue: PartitionQueue, error: ClientError): number {
     queue.progress?.failed(error)
     queue.lastError = error
     const waitMs = this.#scheduleRetry(queue.failures + 1, error)
-    queue.onRetry(batch, this.#cluster.settings.clock.monotonicMs() + waitMs)
+    return this.#cluster.settings.clock.monotonicMs() + waitMs
   }
 
   /**
@@ -307,8 +343,8 @@ export class Sender {
     return waitMs
   }
 
-  #succeed({ queue, batch }: InFlightBatch, baseOffset: number): void {
-    queue.onDelivered(batch)
+  #succeed({ queue, batch, leaderId }: InFlightBatch, baseOffset: number): void {
+    queue.onDelivered(leaderId, this.#cluster.settings.clock.monotonicMs())
     queue.progress?.succeeded()
     this.#deactivateIfEmpty(queue)
     batch.succeed(baseOffset)
@@ -316,7 +352,7 @@ export class Sender {
   }
 
   #giveUp({ queue, batch }: InFlightBatch, error: ClientError): void {
-    queue.onFailed()
+    queue.onFailed(!batch.isUncertain || isInvalidBatch(error.errorCode))
     queue.progress?.succeeded()
     this.#deactivateIfEmpty(queue)
     this.#fail(batch, error)
@@ -329,9 +365,7 @@ export class Sender {
   }
 
   #fail(batch: ProducerBatch, error: ClientError): void {
-    if (batch.isUncertain && batch.identity === this.#identity) {
-      this.#identity = nextEpochOf(this.#identity)
-    }
+    if (batch.identity === this.#identity) this.#identity = nextEpochOf(this.#identity)
     batch.fail(this.#transactions?.onRecordsFailed(error, batch.identity !== undefined) ?? error)
     this.#settle(batch)
   }
@@ -360,11 +394,8 @@ export class Sender {
     let nextMs = Number.POSITIVE_INFINITY
     for (const queue of this.#active) {
       while (queue.expiresAtMs <= nowMs) {
-        const isInFlight = queue.inFlight !== undefined
         const error = this.#timeoutError(queue)
-        const batch = queue.dropFirst()!
-        if (isInFlight) batch.isUncertain = true
-        this.#fail(batch, error)
+        this.#fail(queue.dropOldest(), error)
       }
       nextMs = Math.min(nextMs, queue.expiresAtMs)
       this.#deactivateIfEmpty(queue)
@@ -388,9 +419,7 @@ export class Sender {
         // After a retriable error, leave the batches queued for the next attempt. They expire at their own delivery
         // deadlines.
         if (isRetriable(error) || this.#isAborted) return
-        for (const queue of this.#active) {
-          for (const batch of queue.drain()) this.#fail(batch, error as ClientError)
-        }
+        this.#failIdleQueues(error as ClientError)
       })
       .finally(() => {
         this.#isObtainingIdentity = false

@@ -14,7 +14,10 @@ export interface SplitBatch {
   readonly partBytesMax: number
 }
 
-/** Splits a batch into two or more batches of about half the size. The batch must have at least two records. */
+/**
+ * Splits a batch into two or more batches of about half the size. The batch must have at least two records. Every
+ * record keeps its sequence number, so later batches that have already been sent stay valid.
+ */
 export function splitBatch(batch: ProducerBatch, tools: BatchTools): SplitBatch {
   const view = new BatchView(batch.bytes)
   const payload = decompressPayload(view, tools.compression)
@@ -38,5 +41,9 @@ export function splitBatch(batch: ProducerBatch, tools: BatchTools): SplitBatch 
     builder.append({ key, value, headers, timestamp })
   }
   close()
+  if (batch.identity !== undefined) {
+    let sequence = batch.baseSequence
+    for (const part of parts) sequence = part.stamp(batch.identity, sequence, tools.checksum)
+  }
   return { parts, partBytesMax }
 }

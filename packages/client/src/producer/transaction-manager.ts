@@ -1,12 +1,8 @@
 import type { TopicPartition } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import { ClientError } from '../errors.ts'
-import type { OffsetToCommit } from '../group/group-offsets.ts'
-import type {
-  GroupMetadata,
-  TransactionRequests,
-  TransactionSession,
-} from './transaction-requests.ts'
+import type { GroupMetadata, OffsetToCommit } from '../group/group-offsets.ts'
+import type { TransactionRequests, TransactionSession } from './transaction-requests.ts'
 import {
   isFatal,
   nextTransactionState,
@@ -97,7 +93,7 @@ export class TransactionManager {
     if (this.#isAddingPartitions) return
     this.#isAddingPartitions = true
     // Wait for a microtask, so that the partitions of records that are sent together share a request.
-    this.#track(Promise.resolve().then(() => this.#addPartitions()))
+    void this.#track(Promise.resolve().then(() => this.#addPartitions()))
   }
 
   /** Whether the partition's batches may be sent. */
@@ -142,7 +138,10 @@ export class TransactionManager {
   #call(call: TransactionCall, method: string): void {
     if (nextTransactionState(this.#state, call) !== undefined) return this.#apply(call)
     if (this.#state === 'abortable' || this.#state === 'fatal') throw this.#error!
-    throw new ClientError('CLIENT_INVALID_STATE', `${method}(): ${stateAdvice[this.#state]}`)
+    throw new ClientError(
+      'CLIENT_INVALID_STATE',
+      `${method}() is not allowed now. ${stateAdvice[this.#state]}`,
+    )
   }
 
   #apply(event: TransactionEvent): void {
@@ -246,8 +245,13 @@ export class TransactionManager {
     }
     this.#apply('timedOut')
     const code = step === 'commit' ? 'CLIENT_TRANSACTION_OUTCOME_UNKNOWN' : error.code
-    const message = `${stateAdvice[this.#state]} ${error.message}`
+    const message = this.#describe(error)
     return new ClientError(code, message, error.errorCode, { cause: error })
+  }
+
+  /** Adds to an error's message what the caller must do in the current state. */
+  #describe({ message }: ClientError): string {
+    return `${message} ${stateAdvice[this.#state]}`
   }
 
   /** Moves to `abortable` or `fatal`, and returns the error for the caller. The first error of each kind is kept. */
@@ -259,12 +263,12 @@ export class TransactionManager {
       this.#error = error
     } else if (error !== this.#error && isFatal(error, step)) {
       this.#state = 'fatal'
-      const message = `${stateAdvice.fatal} ${error.message}`
+      const message = this.#describe(error)
       this.#error = new ClientError('CLIENT_TRANSACTION_FATAL', message, error.errorCode, options)
     } else if (this.#error === undefined) {
       this.#apply('failed')
       const code = 'CLIENT_TRANSACTION_ABORTABLE'
-      const message = `${stateAdvice.abortable} ${error.message}`
+      const message = this.#describe(error)
       this.#error = new ClientError(code, message, error.errorCode, options)
     }
     this.#records.wake()

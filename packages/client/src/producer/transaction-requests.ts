@@ -19,21 +19,8 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { ensureNoError, withRetries } from '../cluster/retry.ts'
 import type { ClientConnection, FinalizedFeatures } from '../connection/client-connection.ts'
 import { CoordinatorLink } from '../group/coordinator-link.ts'
-import type { OffsetToCommit } from '../group/group-offsets.ts'
+import type { GroupMetadata, OffsetToCommit } from '../group/group-offsets.ts'
 import type { ProducerIdentity } from './producer-batch.ts'
-
-/**
- * The group member whose offsets a transaction commits, from `Consumer.groupMetadata()`. The group coordinator
- * rejects the offsets if the member has been replaced (KIP-447).
- */
-export interface GroupMetadata {
-  readonly groupId: string
-  /** The generation or member epoch; -1 for a consumer that is not a member. */
-  readonly generationId: number
-  /** Empty for a consumer that is not a member. */
-  readonly memberId: string
-  readonly groupInstanceId: string | null
-}
 
 /** The producer ID, epoch and protocol that all requests of one transaction use. */
 export interface TransactionSession {

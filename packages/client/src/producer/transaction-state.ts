@@ -57,19 +57,19 @@ export function nextTransactionState(
   return transitions[state][event]
 }
 
-/** The error message for a call that the state does not allow. */
+/** For error messages: each state's meaning, and what the caller must do next. */
 export const stateAdvice: Readonly<Record<TransactionState, string>> = {
-  uninitialized: 'transactions are not initialized. Call initTransactions() first.',
+  uninitialized: 'Transactions are not initialized. Call initTransactions() first.',
   initializing: 'initTransactions() has not finished. Wait for it.',
-  ready: 'the producer is initialized and has no open transaction. Call beginTransaction().',
-  open: 'a transaction is open. Commit or abort it first.',
-  abortable: 'the transaction has failed. Call abortTransaction().',
+  ready: 'The producer is initialized and has no open transaction. Call beginTransaction().',
+  open: 'A transaction is open. Commit or abort it first.',
+  abortable: 'The transaction has failed. Call abortTransaction().',
   committing: 'commitTransaction() has not finished. Wait for it.',
   commitTimedOut:
-    'the commit timed out and may have succeeded. Call commitTransaction() again, or close the producer.',
+    'The commit timed out and may have succeeded. Call commitTransaction() again, or close the producer.',
   aborting: 'abortTransaction() has not finished. Wait for it.',
-  abortTimedOut: 'the abort timed out. Call abortTransaction() again, or close the producer.',
-  fatal: 'the producer cannot continue. Close it.',
+  abortTimedOut: 'The abort timed out. Call abortTransaction() again, or close the producer.',
+  fatal: 'The producer cannot continue. Close it.',
 }
 
 /** The step of a transaction that failed. */
