@@ -85,11 +85,15 @@ export class DevCluster implements RunningService {
     const givingUp = new AbortController()
     const either = AbortSignal.any([signal, givingUp.signal])
     const starting = configs.map((config, index) =>
-      startNodeThread({ config, logger, mayLackHttp: true, signal: either }).catch(
-        (error: unknown) => {
-          givingUp.abort(explainStartFailure(error, config, options.port + index))
-        },
-      ),
+      startNodeThread({
+        config,
+        logger,
+        mayLackHttp: true,
+        raisesLevels: true,
+        signal: either,
+      }).catch((error: unknown) => {
+        givingUp.abort(explainStartFailure(error, config, options.port + index))
+      }),
     )
     const nodes = (await Promise.all(starting)).filter((node) => node !== undefined)
     if (givingUp.signal.aborted) {

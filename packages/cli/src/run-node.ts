@@ -16,6 +16,8 @@ export interface RunNodeOptions {
   readonly portOption?: number
   /** If the port of `samsa.http.address` is in use, log a warning and run without HTTP. */
   readonly mayLackHttp?: boolean
+  /** Raise the feature levels of a directory from an older release. */
+  readonly raisesLevels?: boolean
   /** Extra setup to run before the node counts as ready. */
   readonly prepare?: (node: RunningNode) => Promise<void> | undefined
   /** Callback that runs when the node is ready, meaning that it has responded to an ApiVersions request. */
@@ -33,13 +35,21 @@ export function runNode(options: RunNodeOptions): Promise<number> {
     mayLackHttp = false,
     onStopped,
     portOption,
+    raisesLevels = false,
     readyFile,
   } = options
   return runUntilStopped({
     logger,
     async start(signal) {
       try {
-        return await startRealNode({ config, logger, loggerLevels, mayLackHttp, signal })
+        return await startRealNode({
+          config,
+          logger,
+          loggerLevels,
+          mayLackHttp,
+          raisesLevels,
+          signal,
+        })
       } catch (error) {
         throw explainStartFailure(error, config, portOption)
       }

@@ -4,11 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
-import { Admin, valueOf } from '@samsa/client'
+import { Admin, RejectedError, valueOf } from '@samsa/client'
+import { ErrorCode } from '@samsa/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Failures } from '../src/admin/failures.ts'
 import { parseAddresses } from '../src/broker-options.ts'
 import { findCommand } from '../src/command-tree.ts'
+import { explainOldNode } from '../src/commands/cluster-levels.ts'
 import { DevCluster } from '../src/dev-cluster.ts'
 import { waitForNewReplicas } from '../src/moves/wait-for-new-replicas.ts'
 import { planRound } from '../src/moves/plan-round.ts'
@@ -184,4 +186,39 @@ test('a feature is downgraded and upgraded, and a dry run or a declined prompt c
   const raise = `cluster upgrade --feature ${name}=1 --dry-run`
   expect(await json(raise)).toEqual([{ name, levelBefore: 0, level: 1 }])
   expect((await samsa('cluster upgrade')).stdout).toBe('Nothing to change.\n')
+})
+
+async function lowerTransactionVersion(): Promise<void> {
+  await json('cluster downgrade --feature transaction.version=0')
+  await Promise.all(
+    cluster.bootstrap
+      .split(',')
+      .map((address) =>
+        expect
+          .poll(async () => (await samsa(`cluster upgrade --dry-run -b ${address}`)).stdout)
+          .toBe('Would change transaction.version from 0 to 2.\n'),
+      ),
+  )
+}
+
+test('cluster upgrade raises transaction.version, unless --feature names other features', async () => {
+  await lowerTransactionVersion()
+  const raised = [{ name: 'transaction.version', levelBefore: 0, level: 2 }]
+  expect(await json('cluster upgrade --feature metadata.version=30')).toEqual([])
+  expect(await json('cluster upgrade --release-version 4.3 --dry-run')).toEqual(raised)
+  expect(await json('cluster upgrade')).toEqual(raised)
+})
+
+test.for([
+  ['2', 'Broker 4 does not support this feature.', 'run "samsa broker unregister 4"'],
+  [
+    '2',
+    'Local controller 1 only supports versions 0-1',
+    'controller 1 is too old for transaction.version 2',
+  ],
+  ['3', 'Local controller 1 only supports versions 0-2', 'INVALID_UPDATE_VERSION'],
+] as const)('level %s rejected with "%s" is explained', ([level, reason, explanation]) => {
+  const message = `Invalid update version ${level} for feature transaction.version. ${reason}`
+  const error = new RejectedError('UpdateFeatures', ErrorCode.INVALID_UPDATE_VERSION, message)
+  expect(String(explainOldNode(error))).toContain(explanation)
 })

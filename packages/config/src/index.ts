@@ -74,3 +74,14 @@ export {
   type SaslConfig,
   usesSasl,
 } from './static/read-sasl.ts'
+export {
+  defaultLevels,
+  describeUnsupportedLevels,
+  ELIGIBLE_LEADER_REPLICAS_VERSION,
+  findUnsupportedLevels,
+  formatLoweringCommand,
+  optionalFeatures,
+  TRANSACTION_VERSION,
+  type UnsupportedLevel,
+  upgradeLevels,
+} from './optional-features.ts'

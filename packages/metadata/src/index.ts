@@ -102,6 +102,7 @@ export { unregisterBroker } from './controller/operations/unregister-broker.ts'
 export { updateFeatures } from './controller/operations/update-features.ts'
 export { isReassigning } from './controller/reassignment.ts'
 export type { ApiError } from './controller/api-error.ts'
+export { checkLevelSupported } from './controller/feature-support.ts'
 export { TokenIssuer } from './controller/token-issuer.ts'
 export { MetadataDeltaBuilder } from './delta/delta-builder.ts'
 export { featureRecords, readBootstrap, writeBootstrap } from './image/bootstrap.ts'
@@ -116,7 +117,6 @@ export { emptyImage } from './image/empty-image.ts'
 export { FeatureLevelError, MetadataVersionError } from './image/errors.ts'
 export {
   checkFeatures,
-  defaultLevels,
   finalizedFeaturesOf,
   knownFeatures,
   KRAFT_VERSION,

@@ -33,13 +33,13 @@ export const startNode: typeof api.startNode = async (options = {}) => {
   for (const { key, source, message } of config.warnings) {
     logger.log('warn', message, { key, source })
   }
-  return new EmbeddedNode(await withStartAdvice(start(config, options.clusterId, logger)), config)
+  return new EmbeddedNode(await withStartAdvice(start(config, options, logger)), config)
 }
 
 /** Starts the node. New directories are created and formatted only after the other start checks have passed. */
 async function start(
   config: StaticConfig,
-  clusterId: string | undefined,
+  { clusterId, configs = {}, propertiesFile }: api.NodeOptions,
   logger: Logger,
 ): Promise<RunningNode> {
   if (clusterId === undefined && (await needsClusterId(config))) {
@@ -53,7 +53,11 @@ async function start(
     for (const path of paths) await mkdir(path, { recursive: true })
   }
   await formatStorage({ config, clusterId, ignoreFormatted: true, prepare })
-  return startRealNode({ config, logger })
+  // A node with its own quorum settings may be part of a cluster that is being upgraded one node at a time.
+  const isStandalone =
+    propertiesFile === undefined &&
+    !Object.keys(configs).some((key) => /^controller\.quorum\.(voters|bootstrap)/.test(key))
+  return startRealNode({ config, logger, raisesLevels: isStandalone })
 }
 
 /** Returns the text of the node's `server.properties`. */

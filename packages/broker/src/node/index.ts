@@ -8,7 +8,8 @@ export { startNodeThread } from './node-thread.ts'
 export { runNodeThread } from './run-node-thread.ts'
 export { createRealDoors } from './real-doors.ts'
 export { startRealNode, type RealNodeOptions } from './real-node.ts'
-export { releaseLevel } from '@samsa/metadata'
+export { upgradeLevels } from '@samsa/config'
+export { releaseLevel, supportedFeatures } from '@samsa/metadata'
 export {
   clusterIdAmong,
   describeStorage,

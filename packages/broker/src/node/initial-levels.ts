@@ -1,11 +1,5 @@
-import type { StaticConfig } from '@samsa/config'
-import {
-  defaultLevels,
-  FormatOptionError,
-  knownFeatures,
-  KRAFT_VERSION,
-  supportedFeatures,
-} from '@samsa/metadata'
+import { defaultLevels, type StaticConfig } from '@samsa/config'
+import { FormatOptionError, knownFeatures, KRAFT_VERSION, supportedFeatures } from '@samsa/metadata'
 
 /** The feature levels that formatting writes, including the `--feature` overrides. Throws `FormatOptionError`. */
 export function initialLevels(

@@ -39,6 +39,7 @@ import { StandardAuthorizer } from '../security/acl/standard-authorizer.ts'
 import { allowEverything } from '../security/authorizer.ts'
 import { BrokerPart } from './broker-part.ts'
 import { ControllerServing } from './controller-serving.ts'
+import { raiseLevels, reportLowLevels } from './level-upgrade.ts'
 import { NodeHttp } from './node-http.ts'
 import type { NodeParts } from './node-parts.ts'
 import { NodeSecurity } from './node-security.ts'
@@ -61,11 +62,12 @@ export interface NodeAssemblyOptions {
   readonly intercept: Interceptor | undefined
   /** Whether to start without HTTP, instead of failing, if the port of `samsa.http.address` is in use. */
   readonly mayLackHttp: boolean
+  readonly raisesLevels: boolean
   readonly processStats: ProcessStats | undefined
   readonly closeDoors: () => Promise<void>
 }
 
-/** Timeout for a ControllerRegistration request. */
+/** Timeout for a ControllerRegistration or UpdateFeatures request. */
 const REGISTRATION_MS_MAX = 5000
 
 /**
@@ -83,7 +85,7 @@ export class NodeAssembly implements RunningNode {
   readonly #watched: WatchedNode
   readonly #authorizer: StandardAuthorizer | undefined
   readonly #http: NodeHttp | undefined
-  /** Monitors that log quorum problems until the node stops. */
+  /** Background work that ends when the node starts to shut down, such as monitors that log quorum problems. */
   readonly #reports: { close(): void }[]
   #clusterId: string
   #survey: NodeSurvey | undefined
@@ -211,7 +213,17 @@ export class NodeAssembly implements RunningNode {
       await this.#broker.start()
       throwIfAborted()
     }
+    await this.#checkLevels(parts, controller)
     this.#watched.stage = 'serving'
+  }
+
+  async #checkLevels(parts: NodeParts, controller: ControllerServing): Promise<void> {
+    if (this.#options.raisesLevels) {
+      const channel = this.#openChannel(parts, controller, REGISTRATION_MS_MAX)
+      this.#reports.push(channel)
+      await raiseLevels(parts, channel)
+    }
+    reportLowLevels(parts.metadata.reader.image(), this.#loggers.get('kafka.server'))
   }
 
   /** Performs a controlled shutdown, which is skipped with a warning if the metadata log has failed. */

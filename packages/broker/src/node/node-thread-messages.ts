@@ -6,6 +6,7 @@ export interface NodeThreadData {
   readonly config: StaticConfig
   readonly logLevel: LogLevel
   readonly mayLackHttp: boolean
+  readonly raisesLevels: boolean
 }
 
 /** A command from the parent thread to the node's thread. */

@@ -41,7 +41,13 @@ class NodeThread implements RunningNode {
   readonly #ended: PromiseWithResolvers<void>
   #node: ServingNode | undefined
 
-  constructor({ config, logger, mayLackHttp = false, signal }: RealNodeOptions) {
+  constructor({
+    config,
+    logger,
+    mayLackHttp = false,
+    raisesLevels = false,
+    signal,
+  }: RealNodeOptions) {
     this.#logger = logger.child({ node: config.nodeId })
     this.#serving = Promise.withResolvers<void>()
     this.#failed = Promise.withResolvers<Error>()
@@ -51,7 +57,7 @@ class NodeThread implements RunningNode {
     this.failed = this.#failed.promise
     this.#node = undefined
     const logLevel = logLevels.find((level) => logger.isEnabled(level)) ?? 'fatal'
-    const workerData: NodeThreadData = { config, logLevel, mayLackHttp }
+    const workerData: NodeThreadData = { config, logLevel, mayLackHttp, raisesLevels }
     this.#worker = new Worker(workerUrl(), { workerData })
     this.#worker.on('message', (event: NodeThreadEvent) => this.#onEvent(event))
     this.#worker.on('error', (error) => this.#onThreadEnd(error as Error))

@@ -13,6 +13,7 @@ export interface RealNodeOptions {
   /** The remaining options are passed on to `startNode`; see `StartNodeOptions`. */
   readonly loggerLevels?: ReadonlyMap<string, LogLevel> | undefined
   readonly mayLackHttp?: boolean
+  readonly raisesLevels?: boolean
   readonly signal?: AbortSignal
 }
 

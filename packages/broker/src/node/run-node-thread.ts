@@ -53,7 +53,7 @@ export function runNodeThread(): void {
 async function run(
   port: MessagePort,
   post: PostEvent,
-  { config, logLevel, mayLackHttp }: NodeThreadData,
+  { logLevel, ...options }: NodeThreadData,
 ): Promise<void> {
   /** Resolves with the parent thread's command to end the node, either cleanly or as in a crash. */
   const ending = Promise.withResolvers<Exclude<NodeThreadCommand, 'leave'>>()
@@ -65,7 +65,7 @@ async function run(
     ending.resolve(command)
   })
   const logger = threadLogger(post, logLevel)
-  const node = await startRealNode({ config, logger, mayLackHttp, signal: starting.signal })
+  const node = await startRealNode({ ...options, logger, signal: starting.signal })
   const { addresses, clusterId, httpAddress, logDirs, nodeId } = node
   post({ kind: 'serving', node: { addresses, clusterId, httpAddress, logDirs, nodeId } })
   void node.failed.then((error) => post({ kind: 'failed', error: serialize(error) }))

@@ -25,6 +25,11 @@ export interface StartNodeOptions {
    * use.
    */
   readonly mayLackHttp?: boolean
+  /**
+   * Whether to raise the feature levels of data from an older release. Only for clusters whose nodes all start
+   * together, because the older release can no longer run afterwards.
+   */
+  readonly raisesLevels?: boolean
   /** Source of the process metrics. Without it, `/metrics` omits them. */
   readonly processStats?: ProcessStats
   /** Lets tests of Kafka clients replace or modify this node's responses. */
@@ -60,6 +65,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     openFilesMax: options.openFilesMax ?? Infinity,
     intercept: options.intercept,
     mayLackHttp: options.mayLackHttp ?? false,
+    raisesLevels: options.raisesLevels ?? false,
     processStats: options.processStats,
     closeDoors: options.closeDoors ?? (() => Promise.resolve()),
   })

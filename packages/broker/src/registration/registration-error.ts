@@ -1,5 +1,10 @@
 import { BrokerError, type NodeId, type Uuid } from '@samsa/base'
-import { type EndpointImage, type MetadataImage, supportedFeatures } from '@samsa/metadata'
+import {
+  describeUnsupportedLevels,
+  findUnsupportedLevels,
+  formatLoweringCommand,
+} from '@samsa/config'
+import type { EndpointImage, MetadataImage } from '@samsa/metadata'
 import { ErrorCode, errorName } from '@samsa/protocol'
 import { LACKS_CLUSTER_ACTION } from '../security/authorizer.ts'
 
@@ -69,11 +74,9 @@ function explainInvalidRegistration(
 }
 
 function explainUnsupportedFeature({ features }: MetadataImage): string {
-  for (const [name, level] of features.levels) {
-    const { min = 0, max = 0 } = supportedFeatures.find((it) => it.name === name) ?? {}
-    if (level >= min && level <= max) continue
-    const remedy = level > max ? 'Lower' : 'Raise'
-    return `the cluster has finalized ${name} at level ${level}, and this release supports ${min} to ${max}. ${remedy} the level with kafka-features.`
+  const levels = findUnsupportedLevels(features.levels)
+  if (levels.length === 0) {
+    return 'the cluster has finalized features that this release does not support. Lower their levels with kafka-features.'
   }
-  return 'the cluster has finalized features that this release does not support. Lower their levels with kafka-features.'
+  return `the cluster has ${describeUnsupportedLevels(levels)}, which this release does not support. Run "${formatLoweringCommand(levels)}".`
 }

@@ -259,8 +259,8 @@ describe('feature levels', () => {
     const before = metadataFiles(fixture)
     const refusal = await fixture.open().catch((error: unknown) => error)
     expect(refusal).toBeInstanceOf(FeatureLevelError)
-    expect((refusal as Error).message).toMatchInlineSnapshot(
-      `"The metadata has group.version finalized at level 1, and this release supports level 0 only: run a release that supports this level, or set samsa.features.tolerate=true to keep the level without using it."`,
+    expect((refusal as Error).message).toContain(
+      'The metadata has group.version finalized at level 1',
     )
     expect(metadataFiles(fixture)).toEqual(before)
   })

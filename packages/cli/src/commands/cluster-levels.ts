@@ -1,7 +1,9 @@
-import type { FeatureDescription } from '@samsa/client'
+import { supportedFeatures, upgradeLevels } from '@samsa/broker/server'
+import { type FeatureDescription, RejectedError } from '@samsa/client'
 import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
+import { CommandError } from '../command-error.ts'
 import { parseFeatureLevels, METADATA_VERSION } from '../feature-levels.ts'
 import { command, ExitCode, type Command, type CommandInput } from '../frame/command.ts'
 import { text, texts, type ValuesOf } from '../frame/option.ts'
@@ -29,7 +31,7 @@ const levelOptions = {
   feature: texts({
     short: 'f',
     value: 'NAME=LEVEL',
-    about: 'set the level of a feature, such as eligible.leader.replicas.version',
+    about: 'set the level of a feature, such as transaction.version',
   }),
   ...confirmationOptions,
   ...outputOption,
@@ -39,7 +41,8 @@ const levelOptions = {
 export const clusterUpgradeCommand: Command = command({
   options: levelOptions,
   notes: `Without --release-version or --feature, raises metadata.version to the highest level of the responding broker.
-Every registered node must support the level. Most upgrades cannot be undone, so on a terminal the command asks for
+Then, and with --release-version, it also raises transaction.version to Apache Kafka's default for that release.
+Every registered node must support the levels. Most upgrades cannot be undone, so on a terminal the command asks for
 confirmation.`,
   examples: [
     { line: 'samsa cluster upgrade' },
@@ -66,12 +69,16 @@ async function run(
   if (isDowngrade && wanted.size === 0) {
     throw new UsageError('specify what to downgrade: --release-version or --feature.')
   }
+  const raisesDefaults =
+    !isDowngrade && (wanted.size === 0 || options['release-version'] !== undefined)
   const validateOnly = options['dry-run']
   const changed = await withAdmin(terminal, options, async (admin) => {
-    const changes = planChanges(wanted, await admin.describeFeatures())
+    const changes = planChanges(wanted, await admin.describeFeatures(), raisesDefaults)
     if (changes.length === 0) return changes
     const updates = changes.map(({ name, level }) => ({ name, level, isDowngrade }))
-    await admin.updateFeatures(updates, { validateOnly: true })
+    await admin.updateFeatures(updates, { validateOnly: true }).catch((error: unknown) => {
+      throw explainOldNode(error)
+    })
     if (validateOnly) return changes
     await confirmOrThrow(terminal, `Change ${changes.map(changeText).join(', ')}?`, options.yes)
     await admin.updateFeatures(updates)
@@ -86,15 +93,41 @@ async function run(
   return ExitCode.done
 }
 
+/** Lists the levels that change. With `raisesDefaults`, adds those that go with the target `metadata.version`. */
 function planChanges(
   wanted: ReadonlyMap<string, number>,
   features: readonly FeatureDescription[],
+  raisesDefaults: boolean,
 ): readonly Changed[] {
   const known = new Map(features.map((feature) => [feature.name, feature]))
-  const newest = [METADATA_VERSION, known.get(METADATA_VERSION)?.levelMax ?? 0] as const
-  return (wanted.size === 0 ? [newest] : [...wanted])
-    .map(([name, level]) => ({ name, levelBefore: known.get(name)?.level ?? 0, level }))
+  const levelOf = (name: string): number => known.get(name)?.level ?? 0
+  const target = wanted.get(METADATA_VERSION) ?? known.get(METADATA_VERSION)?.levelMax ?? 0
+  const raised = [...upgradeLevels(target)].filter(([name, level]) => level > levelOf(name))
+  const levels = raisesDefaults
+    ? new Map([[METADATA_VERSION, target], ...raised, ...wanted])
+    : wanted
+  return [...levels]
+    .map(([name, level]) => ({ name, levelBefore: levelOf(name), level }))
     .filter(({ name, level, levelBefore }) => level !== levelBefore || !known.has(name))
+}
+
+/** Kafka's message for a node that lacks a level. The error code, INVALID_UPDATE_VERSION, has many other causes. */
+const UNSUPPORTED_BY_NODE =
+  /version (\d+) for feature (\S+)\. (?:Local )?(broker|controller) (\d+) (?:does not support|only supports)/i
+
+/** Adds the remedy if a node lacks a level that this release supports. Returns any other error unchanged. */
+export function explainOldNode(error: unknown): unknown {
+  const found = error instanceof RejectedError ? UNSUPPORTED_BY_NODE.exec(error.reason) : null
+  const [, level, name, role = '', id] = found ?? []
+  const range = supportedFeatures.find((feature) => feature.name === name)
+  if (range === undefined || Number(level) < range.min || Number(level) > range.max) return error
+  const node = `${role.toLowerCase()} ${id}`
+  const ifGone = node.startsWith('broker')
+    ? ` If the broker is permanently gone, run "samsa broker unregister ${id}".`
+    : ''
+  return new CommandError(
+    `${node} is too old for ${name} ${level}, so no level was changed. Restart it with this release, then try again.${ifGone}`,
+  )
 }
 
 function changeText({ name, levelBefore, level }: Changed): string {

@@ -116,6 +116,7 @@ without TLS or authentication.`,
       readyFile,
       portOption: clientPort,
       mayLackHttp: true,
+      raisesLevels: true,
       prepare: (node) => security?.finish([node]),
       onReady: (node, startupMs) =>
         process.stdout.write(greeting(node, config, startupMs, security)),

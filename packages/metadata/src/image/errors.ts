@@ -1,4 +1,9 @@
 import { BrokerError } from '@samsa/base'
+import {
+  describeUnsupportedLevels,
+  formatLoweringCommand,
+  type UnsupportedLevel,
+} from '@samsa/config'
 
 /** A committed metadata record contradicts earlier records, so the log or a snapshot is damaged. */
 export class MetadataReplayError extends BrokerError {
@@ -16,22 +21,17 @@ export class MetadataReplayError extends BrokerError {
   }
 }
 
-/** The metadata has a finalized feature level that this release does not support. */
+/** The metadata has finalized feature levels that this release does not support. */
 export class FeatureLevelError extends BrokerError {
   override readonly name = 'FeatureLevelError'
   readonly code = 'FEATURE_LEVEL'
-  readonly feature: string
-  readonly level: number
 
-  constructor(feature: string, level: number, min: number, max: number) {
+  constructor(levels: readonly UnsupportedLevel[]) {
     super(
-      `The metadata has ${feature} finalized at level ${level}, and this release supports ${
-        min === max ? `level ${min} only` : `levels ${min} to ${max}`
-      }: run a release that supports this level, or set samsa.features.tolerate=true to keep the level ` +
-        'without using it.',
+      `The metadata has ${describeUnsupportedLevels(levels)}, which this release does not support. While the ` +
+        `cluster runs its previous software, run "${formatLoweringCommand(levels)}". Or set ` +
+        'samsa.features.tolerate=true to keep the levels without using them.',
     )
-    this.feature = feature
-    this.level = level
   }
 }
 

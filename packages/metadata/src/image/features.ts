@@ -1,3 +1,9 @@
+import {
+  ELIGIBLE_LEADER_REPLICAS_VERSION,
+  findUnsupportedLevels,
+  optionalFeatures,
+  TRANSACTION_VERSION,
+} from '@samsa/config'
 import { FeatureLevelError, MetadataVersionError } from './errors.ts'
 import type { FeaturesImage, MetadataImage } from './image.ts'
 import {
@@ -8,32 +14,13 @@ import {
 
 export const METADATA_VERSION = 'metadata.version'
 export const KRAFT_VERSION = 'kraft.version'
-export const ELIGIBLE_LEADER_REPLICAS_VERSION = 'eligible.leader.replicas.version'
-/**
- * Transactions work at every level. Level 1 selects the flexible format of `__transaction_state` records, and
- * level 2 the protocol of KIP-890, which bumps the producer epoch in every transaction.
- */
-export const TRANSACTION_VERSION = 'transaction.version'
+export { ELIGIBLE_LEADER_REPLICAS_VERSION, TRANSACTION_VERSION }
 
 export interface FeatureRange {
   readonly name: string
   readonly min: number
   readonly max: number
 }
-
-interface OptionalFeature {
-  readonly name: string
-  /** The highest level that this release supports, which is also the default level. */
-  readonly max: number
-  /** The `metadata.version` from which Apache Kafka enables the feature in new clusters. */
-  readonly defaultFrom: number
-}
-
-/** The implemented features that can be raised from level 0 and lowered again. */
-const optionalFeatures: readonly OptionalFeature[] = [
-  { name: ELIGIBLE_LEADER_REPLICAS_VERSION, max: 1, defaultFrom: 26 }, // 4.1-IV0
-  { name: TRANSACTION_VERSION, max: 2, defaultFrom: 24 }, // 4.0-IV2
-]
 
 /**
  * The features that this release supports, as listed in ApiVersions, sorted by name. A feature whose levels above 0
@@ -67,26 +54,18 @@ export const knownFeatures: readonly string[] = [
   'streams.version',
 ]
 
-/** Returns the default feature levels of a new cluster at this `metadata.version`, as in Apache Kafka. */
-export function defaultLevels(metadataVersion: number): ReadonlyMap<string, number> {
-  const enabled = optionalFeatures.filter(({ defaultFrom }) => metadataVersion >= defaultFrom)
-  return new Map(enabled.map(({ name, max }) => [name, max]))
-}
-
 /**
  * Checks that this release supports every finalized feature level. Throws `MetadataVersionError` for
- * `metadata.version`. Throws `FeatureLevelError` for any other feature, unless unsupported levels are tolerated.
+ * `metadata.version`. Throws `FeatureLevelError` for the features that can be lowered, unless unsupported levels are tolerated.
  */
 export function checkFeatures(features: FeaturesImage, tolerates: boolean): void {
-  for (const [name, level] of features.levels) {
-    const { min, max } = supportedFeatures.find((range) => range.name === name) ?? NOT_SUPPORTED
-    if (level >= min && level <= max) continue
-    if (name === METADATA_VERSION) throw new MetadataVersionError(level, min, max)
-    if (!tolerates) throw new FeatureLevelError(name, level, min, max)
+  const level = features.levels.get(METADATA_VERSION)
+  if (level !== undefined && (level < METADATA_VERSION_MIN || level > METADATA_VERSION_MAX)) {
+    throw new MetadataVersionError(level, METADATA_VERSION_MIN, METADATA_VERSION_MAX)
   }
+  const unsupported = findUnsupportedLevels(features.levels)
+  if (unsupported.length > 0 && !tolerates) throw new FeatureLevelError(unsupported)
 }
-
-const NOT_SUPPORTED: { readonly min: number; readonly max: number } = { min: 0, max: 0 }
 
 /** Returns Kafka's error message if the feature level needs a higher `metadata.version`, else null. */
 export function checkFeatureDependency(

@@ -1,3 +1,4 @@
+import { defaultLevels, upgradeLevels } from '@samsa/config'
 import { describe, expect, test } from 'vitest'
 import { FeatureLevelError, MetadataVersionError } from '../../src/image/errors.ts'
 import { checkFeatures, supportedFeatures } from '../../src/image/features.ts'
@@ -22,23 +23,22 @@ describe('a directory', () => {
       checkFeatures(features({ 'metadata.version': level, 'kraft.version': 1 }), false)
     }
     checkFeatures(
-      features({ 'metadata.version': 30, 'eligible.leader.replicas.version': 1 }),
+      features({
+        'metadata.version': 30,
+        'eligible.leader.replicas.version': 1,
+        'transaction.version': 2,
+      }),
       false,
     )
     expect(supportedFeatures.map(({ name }) => name)).toEqual([
       'eligible.leader.replicas.version',
       'kraft.version',
       'metadata.version',
+      'transaction.version',
     ])
   })
 
-  const unfinished = [
-    'group.version',
-    'transaction.version',
-    'share.version',
-    'streams.version',
-    'never.heard.of.version',
-  ]
+  const unfinished = ['group.version', 'share.version', 'streams.version', 'never.heard.of.version']
 
   test.each(unfinished)(
     'with %s above 0 is rejected with a message that names the feature',
@@ -46,13 +46,27 @@ describe('a directory', () => {
       const given = features({ 'metadata.version': 30, [name]: 1 })
       expect(() => checkFeatures(given, false)).toThrow(FeatureLevelError)
       expect(() => checkFeatures(given, false)).toThrow(
-        `The metadata has ${name} finalized at level 1, and this release supports level 0 only: ` +
-          'run a release that supports this level, or set samsa.features.tolerate=true to keep the level ' +
-          'without using it.',
+        `${name} finalized at level 1, which this release does not support`,
       )
       checkFeatures(given, true)
     },
   )
+
+  test.each([
+    [
+      { 'streams.version': 1, 'transaction.version': 2, 'share.version': 1, 'other.version': 0 },
+      'disable --feature share.version --feature streams.version',
+    ],
+    [
+      { 'transaction.version': 3, 'share.version': 1 },
+      'downgrade --feature share.version=0 --feature transaction.version=2',
+    ],
+  ])('with the levels %j is rejected with the one command that lowers them', (levels, command) => {
+    const given = features({ 'metadata.version': 30, 'kraft.version': 1, ...levels })
+    expect(() => checkFeatures(given, false)).toThrow(
+      `"kafka-features --bootstrap-server HOST:PORT ${command}"`,
+    )
+  })
 
   test('with an unsupported metadata.version is rejected regardless of settings', () => {
     for (const level of [6, 31, 1]) {
@@ -62,6 +76,15 @@ describe('a directory', () => {
       }
     }
   })
+})
+
+test("a new cluster gets Apache Kafka's default levels, and an upgrade leaves ELR alone", () => {
+  expect([23, 24, 26].map((level) => Object.fromEntries(defaultLevels(level)))).toEqual([
+    {},
+    { 'transaction.version': 2 },
+    { 'transaction.version': 2, 'eligible.leader.replicas.version': 1 },
+  ])
+  expect([...upgradeLevels(30)]).toEqual([['transaction.version', 2]])
 })
 
 test('record versions follow metadata.version, as in Apache Kafka 4.3', () => {

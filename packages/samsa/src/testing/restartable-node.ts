@@ -129,7 +129,15 @@ export class RestartableNode {
       if (formatted === undefined)
         await formatNode({ config, doors, tools, clusterId: this.#clusterId })
       const intercept = this.#interceptor()
-      const node = await startNode({ config, doors, tools, logger, intercept, signal })
+      const node = await startNode({
+        config,
+        doors,
+        tools,
+        logger,
+        intercept,
+        signal,
+        raisesLevels: true,
+      })
       nodeAddresses.recordPorts(this.id, node.addresses)
       return node
     } catch (error) {

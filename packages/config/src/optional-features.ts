@@ -1,0 +1,84 @@
+/** The features whose levels (KIP-584) nodes, the CLI and the operator must agree on. */
+
+export const ELIGIBLE_LEADER_REPLICAS_VERSION = 'eligible.leader.replicas.version'
+/**
+ * Transactions work at every level. Level 1 selects the flexible format of `__transaction_state` records, and
+ * level 2 the protocol of KIP-890, which bumps the producer epoch in every transaction.
+ */
+export const TRANSACTION_VERSION = 'transaction.version'
+
+export interface OptionalFeature {
+  readonly name: string
+  /** The highest level that this release supports, which is also the default level. */
+  readonly max: number
+  /** The `metadata.version` from which Apache Kafka enables the feature in new clusters. */
+  readonly defaultFrom: number
+  /** Whether an upgrade raises the feature without being asked for it by name. */
+  readonly isRaisedOnUpgrade: boolean
+}
+
+/** The implemented features that can be raised from level 0 and lowered again. */
+export const optionalFeatures: readonly OptionalFeature[] = [
+  // Enabling ELR deletes per-broker `min.insync.replicas` configs, so an administrator must request it.
+  { name: ELIGIBLE_LEADER_REPLICAS_VERSION, max: 1, defaultFrom: 26, isRaisedOnUpgrade: false },
+  { name: TRANSACTION_VERSION, max: 2, defaultFrom: 24, isRaisedOnUpgrade: true },
+]
+
+/** Returns the default feature levels of a new cluster at this `metadata.version`, as in Apache Kafka. */
+export function defaultLevels(metadataVersion: number): ReadonlyMap<string, number> {
+  return levelsAt(metadataVersion, optionalFeatures)
+}
+
+/** Returns the levels that an upgrade raises an existing cluster to at this `metadata.version`. */
+export function upgradeLevels(metadataVersion: number): ReadonlyMap<string, number> {
+  const raised = optionalFeatures.filter(({ isRaisedOnUpgrade }) => isRaisedOnUpgrade)
+  return levelsAt(metadataVersion, raised)
+}
+
+function levelsAt(
+  metadataVersion: number,
+  features: readonly OptionalFeature[],
+): ReadonlyMap<string, number> {
+  const enabled = features.filter(({ defaultFrom }) => metadataVersion >= defaultFrom)
+  return new Map(enabled.map(({ name, max }) => [name, max]))
+}
+
+/** A finalized feature level above the highest that this release supports. */
+export interface UnsupportedLevel {
+  readonly name: string
+  readonly level: number
+  readonly max: number
+}
+
+/**
+ * Finds the levels that must be lowered before Samsa can run, sorted by name. Skips `metadata.version` and
+ * `kraft.version`, which cannot generally be lowered.
+ */
+export function findUnsupportedLevels(
+  levels: Iterable<readonly [name: string, level: number]>,
+): UnsupportedLevel[] {
+  return [...levels]
+    .filter(([name]) => name !== 'metadata.version' && name !== 'kraft.version')
+    .map(([name, level]) => {
+      const max = optionalFeatures.find((feature) => feature.name === name)?.max ?? 0
+      return { name, level, max }
+    })
+    .filter(({ level, max }) => level > max)
+    .sort((one, other) => (one.name < other.name ? -1 : 1))
+}
+
+/** Lists levels for a message, such as "share.version finalized at level 1". */
+export function describeUnsupportedLevels(levels: readonly UnsupportedLevel[]): string {
+  return levels.map(({ name, level }) => `${name} finalized at level ${level}`).join(', ')
+}
+
+/** Returns the one command that lowers exactly these features, each to the highest level that Samsa supports. */
+export function formatLoweringCommand(
+  levels: readonly UnsupportedLevel[],
+  bootstrap = 'HOST:PORT',
+): string {
+  const action = levels.every(({ max }) => max === 0)
+    ? ['disable', ...levels.map(({ name }) => name)]
+    : ['downgrade', ...levels.map(({ name, max }) => `${name}=${max}`)]
+  return `kafka-features --bootstrap-server ${bootstrap} ${action.join(' --feature ')}`
+}

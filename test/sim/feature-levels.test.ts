@@ -1,0 +1,78 @@
+import { entryLogger } from '@samsa/base'
+import { clusterNodeProperties, formatNode, loadStaticConfig, startNode } from '@samsa/broker'
+import { Admin } from '@samsa/client'
+import { TRANSACTION_VERSION } from '@samsa/metadata'
+import { Simulation } from '@samsa/testkit'
+import { expect, test } from 'vitest'
+import { DATA, simulatedTools } from './support/simulated-node.ts'
+
+const tools = simulatedTools()
+/** The levels that a release without transactions formatted a directory with. */
+const OLDER = new Map([[TRANSACTION_VERSION, 0]])
+const NOTICE = 'run "samsa cluster upgrade --feature transaction.version=2"'
+
+interface Start {
+  readonly features?: ReadonlyMap<string, number>
+  readonly raisesLevels: boolean
+  /** The level to set before the cluster stops. */
+  readonly lowerTo?: number
+}
+
+/** Starts and stops a cluster once per entry. Returns `transaction.version` and the number of notices of each start. */
+async function runStarts(nodeCount: number, starts: readonly Start[]): Promise<unknown[]> {
+  const simulation = new Simulation({ seed: 1 })
+  const places = Array.from({ length: nodeCount }, (_, at) => {
+    return { id: at + 1, host: `n${at + 1}`, logDir: DATA, port: 9092, controllerPort: 9093 }
+  })
+  const hosts = places.map(({ host }) => simulation.host(host))
+  const { doors: clientDoors } = simulation.host('client')
+  const results: unknown[] = []
+  await simulation.complete(async () => {
+    for (const { features = new Map<string, number>(), lowerTo, raisesLevels } of starts) {
+      const lines: string[] = []
+      const logger = entryLogger('info', ({ message }) => lines.push(message))
+      const starting = places.map(async (place, at) => {
+        const loaded = loadStaticConfig({ propertiesText: clusterNodeProperties(place, places) })
+        if (!loaded.ok) throw loaded.failure[0]!
+        const options = { config: loaded.value, doors: hosts[at]!.doors, tools }
+        await formatNode({ ...options, clusterId: 'levels', features, ignoresFormatted: true })
+        return startNode({ ...options, logger, raisesLevels })
+      })
+      const nodes = await Promise.all(starting)
+      const bootstrap = [{ host: 'n1', port: 9092 }]
+      const admin = new Admin({ ...clientDoors, bootstrap, clientId: 'test' })
+      const found = (await admin.describeFeatures()).find(
+        ({ name }) => name === TRANSACTION_VERSION,
+      )
+      results.push([found?.level, lines.filter((line) => line.includes(NOTICE)).length])
+      if (lowerTo !== undefined) {
+        await admin.updateFeatures([
+          { name: TRANSACTION_VERSION, level: lowerTo, isDowngrade: true },
+        ])
+      }
+      admin.close()
+      await Promise.all(nodes.map((node) => node.leave()))
+      await Promise.all(nodes.map((node) => node.stop()))
+    }
+  })
+  return results
+}
+
+test.for([1, 3])(
+  'an older cluster of %i nodes logs the upgrade command, and only a development start raises its level',
+  async (nodeCount) => {
+    const starts = [{ features: OLDER, raisesLevels: false }, { raisesLevels: true }]
+    expect(await runStarts(nodeCount, starts)).toEqual([
+      [0, nodeCount],
+      [2, 0],
+    ])
+  },
+)
+
+test('a new cluster has transaction.version 2, and a development start keeps a lowered level', async () => {
+  const starts = [{ raisesLevels: false, lowerTo: 0 }, { raisesLevels: true }]
+  expect(await runStarts(1, starts)).toEqual([
+    [2, 0],
+    [0, 1],
+  ])
+})
