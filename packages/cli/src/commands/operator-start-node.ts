@@ -25,7 +25,7 @@ export const operatorStartNodeCommand: Command = command({
     'log-level': logLevelOption('info'),
     logger: loggerLevelsOption,
   },
-  notes: `Formats new volumes, and rejects volumes of Apache Kafka or of another cluster. KAFKA_* environment variables are
+  notes: `Formats new volumes, and rejects volumes of another cluster. KAFKA_* environment variables are
 ignored, because Kubernetes sets such variables for Services.`,
 
   async run({ options }) {

@@ -18,6 +18,12 @@ export function caSecretNames(cluster: string, roles: readonly CaRole[] = ROLES)
   return roles.flatMap((role) => [caKeySecretName(cluster, role), caCertSecretName(cluster, role)])
 }
 
+/** Lists the Secrets of the CAs that the operator generates, as opposed to those that the user provides. */
+export function generatedCaSecretNames({ name, spec }: ClusterPlan): string[] {
+  const generated = ROLES.filter((it) => spec[`${it}Ca`]?.generateCertificateAuthority !== false)
+  return caSecretNames(name, generated)
+}
+
 /** Lists the objects that later steps create, so that a name conflict is detected before the first write. */
 export function listPlannedObjects(plan: ClusterPlan): ObjectRef[] {
   const { name: cluster, namespace, spec } = plan
@@ -25,12 +31,11 @@ export function listPlannedObjects(plan: ClusterPlan): ObjectRef[] {
     names.map((name) => ({ kind, name: { name, namespace } }))
   const pods = plan.nodes.map(({ podName }) => podName)
   const podSets = plan.pools.map((pool) => podSetName(cluster, pool.name))
-  const generated = ROLES.filter((it) => spec[`${it}Ca`]?.generateCertificateAuthority !== false)
   return [
     ...at(podSetKind, podSets),
     ...at(deploymentKind, spec.entityOperator === undefined ? [] : [entityOperatorName(cluster)]),
     ...[podKind, configMapKind, secretKind].flatMap((kind) => at(kind, pods)),
-    ...at(secretKind, caSecretNames(cluster, generated)),
+    ...at(secretKind, generatedCaSecretNames(plan)),
     ...at(secretKind, [trustBundleName(cluster), componentSecretName(cluster, 'cluster-operator')]),
   ]
 }

@@ -64,8 +64,17 @@ export function isOwn(cluster: string, { metadata }: KubeObject): boolean {
 }
 
 /** Lists all objects that the operator has created for a cluster in its namespace. */
-export async function listOwn(api: KubeApi, cluster: ClusterName): Promise<DesiredObject[]> {
-  const scope = { namespace: cluster.namespace, labels: selectorOf(ownLabels(cluster.name)) }
+export function listOwn(api: KubeApi, cluster: ClusterName): Promise<DesiredObject[]> {
+  return listObjects(api, cluster.namespace, ownLabels(cluster.name))
+}
+
+/** Lists the objects with these labels, of all kinds that a cluster consists of. */
+export async function listObjects(
+  api: KubeApi,
+  namespace: string,
+  labels: Labels,
+): Promise<DesiredObject[]> {
+  const scope = { namespace, labels: selectorOf(labels) }
   const lists = listedKinds.map(async (kind) => {
     const { items } = await api.list(kind, scope)
     return items.map((object) => ({ kind, object }))

@@ -9,7 +9,7 @@ import type { Condition, KubeObject, Pod } from '../kube/objects.ts'
 import { selectorOf, selects } from '../kube/selector.ts'
 import type { Kafka } from '../resources/kafka.ts'
 import { kafkaKind, podSetKind } from '../resources/kinds.ts'
-import { label } from '../resources/labels.ts'
+import { annotation, label } from '../resources/labels.ts'
 import { notReady, type Warning, warningCondition } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import { writeStatus } from '../runtime/write-status.ts'
@@ -25,6 +25,8 @@ const NAMED_MAX = 3
 export interface OperatorConflict extends Warning {
   /** Whether the conflicting operator, such as Strimzi's, may still be writing the `Kafka` status. */
   readonly sharesStatus: boolean
+  /** True if Strimzi created the cluster and no Strimzi operator was found running it. */
+  readonly canTakeOver?: boolean
 }
 
 interface Variable {
@@ -53,26 +55,21 @@ export async function findOperatorConflict(
     ...options.namespaces.map((namespace) => listOperatorPods(api, namespace, kafka, isRunByUs)),
   ])
   const other = (pods.flat() as Pod[]).find((pod) => !isOurs(pod, options) && manages(pod, kafka))
-  const volumes =
-    claims.length === 0
-      ? ''
-      : `The volumes ${namesOf(claims)} were written by Apache Kafka. Samsa leaves them unchanged because it ` +
-        'does not support transactions or the new group protocols. Create a Kafka with another name, and ' +
-        'mirror the topics into it.'
   if (other !== undefined) {
-    const message = `The Samsa operator does not reconcile this cluster while another operator manages it. ${howToStop(other)} ${volumes}`
-    return { reason: OTHER_OPERATOR, message: message.trim(), sharesStatus: true }
+    const message = `The Samsa operator does not reconcile this cluster while another operator manages it. ${howToStop(other)}`
+    return { reason: OTHER_OPERATOR, message, sharesStatus: true }
   }
   if (sets.length > 0) {
     const message =
       `The Samsa operator does not reconcile this cluster because Strimzi created it (StrimziPodSet ${namesOf(sets)}). ` +
-      (volumes ||
-        "To replace it with an empty cluster, stop Strimzi's Cluster Operator, then delete the Kafka and apply it again.")
-    return { reason: OTHER_OPERATOR, message, sharesStatus: true }
+      `To take it over with its data, stop Strimzi's Cluster Operator, then annotate the Kafka with ${annotation.takeOver}=true.`
+    return { reason: OTHER_OPERATOR, message, sharesStatus: true, canTakeOver: true }
   }
-  return claims.length === 0
-    ? undefined
-    : { reason: APACHE_VOLUMES, message: volumes, sharesStatus: false }
+  if (claims.length === 0) return undefined
+  const message =
+    `The volumes ${namesOf(claims)} were written by Apache Kafka, and the operator takes over only a running ` +
+    'cluster. To keep the data, start the cluster with Strimzi first. To start empty, delete the PersistentVolumeClaims.'
+  return { reason: APACHE_VOLUMES, message, sharesStatus: false }
 }
 
 /**

@@ -1,5 +1,6 @@
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import type { Kafka } from '../resources/kafka.ts'
+import { annotation } from '../resources/labels.ts'
 import { isPaused, ready } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
@@ -17,7 +18,9 @@ import { reportKafka, reportPause } from './kafka-status.ts'
 import { type ClusterName, listOwn, listPools } from './observe.ts'
 import { findOperatorConflict, reportOperatorConflict } from './other-operator.ts'
 import { reportPools } from './pool-status.ts'
+import { isAnnotated } from './rolling/roll-nodes.ts'
 import { runSteps } from './steps.ts'
+import { takeOver } from './takeover.ts'
 
 const POLL_MS = 500
 const IN_PROGRESS_POLL_MS = 2000
@@ -43,11 +46,16 @@ export async function reconcileCluster(
     const { api } = context
     const [pools, own] = await Promise.all([listPools(api, cluster), listOwn(api, cluster)])
     const obstacle = await findOperatorConflict(api, options, cluster, kafka, own.length > 0)
+    const pass = { ...start, pools, schedule, inventory: new Inventory(api, cluster.name, own) }
+    if (obstacle?.canTakeOver === true && isAnnotated(kafka.metadata, annotation.takeOver)) {
+      findings.step = 'takeover'
+      await takeOver(pass)
+      return { againMs: POLL_MS }
+    }
     if (obstacle !== undefined) {
       await reportOperatorConflict(context, kafka, obstacle)
       return { againMs: Math.min(options.resyncMs, RECHECK_MS) }
     }
-    const pass = { ...start, pools, schedule, inventory: new Inventory(api, cluster.name, own) }
     const wait = await runSteps(pass).catch(async (error: unknown) => {
       if (error instanceof InvalidResourceError) await reportPools(pass)
       throw error

@@ -5,9 +5,9 @@ import { awaitBrokers } from './await-brokers.ts'
 import { awaitNodes } from './await-pods.ts'
 import { type ClusterPass, type Plans, createStepRunner, type PassWait } from './cluster-pass.ts'
 import { drain } from './draining/drain.ts'
+import { updateFeatureLevels } from './feature-levels.ts'
 import { recordLive } from './live-record.ts'
 import { applyLiveSettings } from './live-settings.ts'
-import { updateMetadataVersion } from './metadata-version.ts'
 import { changeVoters } from './quorum/change-voters.ts'
 import { makeQuorumDynamic } from './quorum/dynamic-quorum.ts'
 import { finishRoll, advanceRoll, type RollWait } from './rolling/roll.ts'
@@ -41,7 +41,7 @@ export async function reconcileNodes(
   return (
     wait ??
     liveWait ??
-    (await step('metadata version', () => updateMetadataVersion(pass, plan, queryCluster))) ??
+    (await step('feature levels', () => updateFeatureLevels(pass, plan, sets, queryCluster))) ??
     votersWait ??
     step('voters', () => makeQuorumDynamic(pass, plans, queryCluster))
   )

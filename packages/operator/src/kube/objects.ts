@@ -30,6 +30,7 @@ export interface ObjectMeta extends ObjectName {
   readonly annotations?: Labels | undefined
   readonly finalizers?: readonly string[] | undefined
   readonly ownerReferences?: readonly OwnerReference[] | undefined
+  readonly managedFields?: readonly { readonly manager?: string }[] | undefined
 }
 
 export interface KubeObject {

@@ -7,7 +7,7 @@ export const KAFKA_VERSION = '4.3.1'
 
 /** The oldest `metadata.version` that supports everything a `Kafka` can specify: SCRAM and JBOD. */
 const OLDEST = '3.7-IV2'
-const NEWEST = '4.3-IV0'
+export const NEWEST = '4.3-IV0'
 const LEVELS: readonly string[] =
   `${OLDEST} 3.7-IV3 3.7-IV4 3.8-IV0 3.9-IV0 4.0-IV0 4.0-IV1 4.0-IV2 4.0-IV3 4.1-IV0 4.1-IV1 4.2-IV0 4.2-IV1 ${NEWEST}`.split(
     ' ',

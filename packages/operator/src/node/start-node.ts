@@ -11,7 +11,7 @@ import { moveMetadataLog, sync } from './start-node-metadata.ts'
 
 export { configFiles, mountPaths } from '../model/names.ts'
 
-/** A marker file next to `kafka-logN`, showing that Samsa initialized the volume. */
+/** A marker file next to `kafka-logN`, showing that Samsa has used the volume. */
 const MARKER = 'written-by-samsa'
 const META_PROPERTIES = 'meta.properties'
 
@@ -35,14 +35,14 @@ export async function prepareVolumes(volumes: NodeVolumes, logger: Logger): Prom
   for (const directory of logDirs) {
     const volume = dirname(directory)
     const names = await readdir(volume)
-    if (names.includes(MARKER)) await rejectOtherCluster(directory, clusterId)
-    else {
-      await rejectApacheData(volume, names)
-      unmarked.push(volume)
-    }
+    await rejectOtherCluster(directory, clusterId)
+    if (names.includes(MARKER)) continue
+    // Apache Kafka's log directory of the same cluster is used as it is: the cluster was taken over from Strimzi.
+    if (!isFormatted(directory)) await rejectApacheData(volume, names)
+    unmarked.push(volume)
   }
   for (const volume of unmarked) {
-    const text = 'Samsa has written this volume. Without this file it refuses to start on it.\n'
+    const text = 'Samsa has written this volume.\n'
     await writeFile(join(volume, MARKER), text, { flush: true })
     await sync(volume)
   }
@@ -59,9 +59,8 @@ async function rejectApacheData(volume: string, names: readonly string[]): Promi
   for (const name of names.filter((one) => /^kafka-log\d+$/.test(one))) {
     if ((await readdir(join(volume, name))).length === 0) continue
     throw new InvalidResourceError(
-      `${join(volume, name)} was written by Apache Kafka and is left unchanged, because its data may need ` +
-        'transactions or the new group protocols, which Samsa does not support. Run it with Strimzi again, ' +
-        'and copy the topics to a Samsa cluster with another name.',
+      `${join(volume, name)} was written by Apache Kafka and is left unchanged, because it is not a formatted log ` +
+        'directory of this node. Give the node its previous ID, or delete the PersistentVolumeClaim to start empty.',
     )
   }
 }

@@ -57,6 +57,10 @@ export const annotation = {
    * has cordoned.
    */
   drains: 'samsa/drains',
+  /** Annotation on a StrimziPodSet, as JSON: the highest level that each feature of the cluster has had. */
+  featureLevels: 'samsa/feature-levels',
+  /** Annotation that the user sets on a `Kafka`, to let the operator take over the cluster from Strimzi. */
+  takeOver: 'samsa/take-over',
   /** Annotation on a PVC, as JSON: the cluster and the nodes that the volume belongs to. */
   claimRecord: 'samsa/claim-record',
   /** Annotation that the user sets on a pod, to restart it and discard its lost log directories. */

@@ -1,6 +1,7 @@
 import { onTestFinished } from 'vitest'
 import type { ClusterOperatorOptions } from '../../src/cluster/cluster-operator.ts'
 import type { ClusterName } from '../../src/cluster/observe.ts'
+import type { KubeApi } from '../../src/kube/api.ts'
 import type { Kind } from '../../src/kube/kinds.ts'
 import { KubeError } from '../../src/kube/kube-error.ts'
 import type { Condition, Fields, KubeObject } from '../../src/kube/objects.ts'
@@ -30,15 +31,17 @@ export class Story extends ClusterWorld {
   /** Operator requests to fail, such as `apply Service`, with the HTTP status to return. */
   readonly failing: Map<string, number> = new Map()
   readonly requests: string[] = []
+  /** The API that records `requests` and fails those in `failing`. */
+  readonly faultyApi: KubeApi
 
   constructor(options: Partial<ClusterOperatorOptions> = {}) {
     super()
-    const api = interceptedApi(this.api, (request) => {
+    this.faultyApi = interceptedApi(this.api, (request) => {
       this.requests.push(request)
       const status = this.failing.get(request)
       if (status !== undefined) throw new KubeError(status, `no ${request}`)
     })
-    this.startOperator(options, api)
+    this.startOperator(options, this.faultyApi)
     onTestFinished(() => this.stopOperator())
   }
 

@@ -102,13 +102,15 @@ test("values that match Samsa's behavior give no warning", () => {
   expect(warningsOf(ofKafka(kafka))).toEqual([])
 })
 
-test('transaction keys may stay, and the warning says that transactions are not supported yet', () => {
-  const config = { ...kafkaOf().spec?.kafka.config, 'transaction.state.log.min.isr': 2 }
-  expect(warningsOf({ kafka: { config } })).toEqual([
-    expect.stringMatching(
-      /^NoTransactions: Samsa does not support transactions yet.*can stay.*log\.min\.isr\.$/,
-    ),
-  ])
+test('transaction keys cause no warning', () => {
+  const config = {
+    ...kafkaOf().spec?.kafka.config,
+    'transaction.state.log.min.isr': 2,
+    'transaction.state.log.replication.factor': 3,
+    'transaction.max.timeout.ms': 60_000,
+    'transactional.id.expiration.ms': 60_000,
+  }
+  expect(warningsOf({ kafka: { config } })).toEqual([])
 })
 
 test.for<[Labels, string]>([

@@ -50,12 +50,26 @@ test('new volumes are marked, and then formatted once', async () => {
   expect(list('*/*/meta.properties')).toHaveLength(2)
 })
 
-test('if one volume was written by Apache Kafka, no volume is modified', async () => {
-  const { list, prepare } = volumesWith({ 'b/kafka-log0/meta.properties': 'cluster.id=ours' })
-  const before = list()
-  await expect(prepare()).rejects.toThrow('was written by Apache Kafka')
-  expect(list()).toEqual(before)
+test("Apache Kafka's volume of this node is kept, marked and not formatted again", async () => {
+  const meta = 'cluster.id=ours\nnode.id=0'
+  const { list, prepare, read } = volumesWith({ 'b/kafka-log0/meta.properties': meta })
+  await prepare()
+  expect(read('b/kafka-log0/meta.properties')).toBe(meta)
+  expect(list('*/written-by-samsa')).toHaveLength(2)
 })
+
+test.for([
+  ['node', 'b/kafka-log7/meta.properties', 'ours', 'was written by Apache Kafka'],
+  ['cluster', 'b/kafka-log0/meta.properties', 'old', 'belongs to cluster old'],
+] as const)(
+  "if one volume has Apache Kafka's data of another %s, no volume is modified",
+  async ([, path, clusterId, reason]) => {
+    const { list, prepare } = volumesWith({ [path]: `cluster.id=${clusterId}` })
+    const before = list()
+    await expect(prepare()).rejects.toThrow(reason)
+    expect(list()).toEqual(before)
+  },
+)
 
 test('a volume of another cluster is rejected, and the error names its cluster ID', async () => {
   const { prepare } = volumesWith({ ...MARKED, 'a/kafka-log0/meta.properties': 'cluster.id=old' })

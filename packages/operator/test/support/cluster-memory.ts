@@ -38,6 +38,10 @@ export class ClusterMemory {
   leaderEpoch = 0
   /** The feature level of `metadata.version`; undefined until the cluster has started. */
   featureLevel: number | undefined
+  /** The other features that the nodes support, except `kraft.version`. The default is a cluster of an older release. */
+  readonly features: Map<string, { level: number; levelMax: number }> = new Map([
+    ['transaction.version', { level: 0, levelMax: 2 }],
+  ])
   defaultQuotas: Readonly<Record<string, number>> = {}
   readonly topics: Map<string, SimulatedTopic> = new Map()
   readonly registered: Set<number> = new Set()

@@ -47,7 +47,7 @@ function objectsIn(path: string): KubeObject[] {
 
 /**
  * Formats the test outcome for an accepted cluster: `made`, followed by its warning reasons, as in `made:
- * KafkaVersion NoTransactions`.
+ * IgnoredFields KafkaVersion`.
  */
 export function madeOutcome(warnings: readonly { readonly reason?: string | undefined }[]): string {
   const reasons = [...new Set(warnings.map(({ reason }) => reason ?? ''))].sort()

@@ -83,6 +83,12 @@ function quorumAdminOf(
         memory.voters = new Map(up.map(({ id, directoryId }) => [id, directoryId]))
         return
       }
+      const feature = memory.features.get(update!.name)
+      if (feature !== undefined) {
+        if (memory.refusedKeys.has(update!.name)) throw refuse('Not so.')
+        feature.level = update!.level
+        return
+      }
       memory.changes.push('features')
       if (update!.level < memory.featureLevel!) throw refuse('It would lose metadata.')
       memory.featureLevel = update!.level
@@ -137,10 +143,11 @@ function questionsOf(reach: () => Promise<View>): Pick<ClusterAdmin, Question> {
       { entity: { user: null }, quotas: (await reach()).memory.defaultQuotas },
     ],
     async describeFeatures() {
-      const { featureLevel, voters } = (await reach()).memory
+      const { featureLevel, features, voters } = (await reach()).memory
       return [
         { name: KRAFT_VERSION, level: Number(voters !== undefined), levelMin: 0, levelMax: 1 },
         { name: 'metadata.version', level: featureLevel!, levelMin: 7, levelMax: 30 },
+        ...[...features].map(([name, feature]) => ({ name, levelMin: 0, ...feature })),
       ]
     },
   }

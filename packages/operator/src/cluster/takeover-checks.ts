@@ -1,0 +1,95 @@
+import type { TlsSettings } from '@samsa/base'
+import {
+  describeUnsupportedLevels,
+  findUnsupportedLevels,
+  formatLoweringCommand,
+} from '@samsa/config'
+import { retiredIn } from '../certificates/ca.ts'
+import { operatorTlsOf } from '../certificates/operator-tls.ts'
+import { identityOf, parseCertificates } from '../certificates/pem.ts'
+import { secretKind } from '../kube/kinds.ts'
+import { secretText } from '../kube/secret-data.ts'
+import { bootstrapServiceName, caCertSecretName, componentSecretName } from '../model/names.ts'
+import type { ClusterPlan } from '../model/plan.ts'
+import { rememberedVoters } from '../model/remembered-pools.ts'
+import { featureLevelOf, metadataVersionOf, NEWEST } from '../model/versions.ts'
+import type { StrimziPodSet } from '../resources/pod-set.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
+import type { ClusterPass } from './cluster-pass.ts'
+import { brokersOf, createClusterQuery } from './query-cluster.ts'
+
+/** Rejects with `InvalidResourceError` if taking over a Strimzi cluster would stop nodes or cut off clients or data. */
+export async function checkTakeover(
+  pass: ClusterPass,
+  plan: ClusterPlan,
+  podSets: readonly StrimziPodSet[],
+): Promise<void> {
+  if (rememberedVoters(podSets).size === 0) {
+    throw blocked('It has no KRaft controllers. Migrate it from ZooKeeper with Strimzi first.')
+  }
+  checkSpec(plan)
+  const query = createClusterQuery(pass, plan, await readStrimziTls(pass, plan))
+  const response = await query(brokersOf(plan), (admin) => admin.describeFeatures())
+  if (!response.ok) throw blocked(`Its feature levels are unknown. ${response.failure.message}`)
+  const levels = new Map(response.value.map(({ name, level }) => [name, level]))
+  const metadataVersion = levels.get('metadata.version') ?? 0
+  if (metadataVersion > featureLevelOf(NEWEST)) {
+    throw blocked(
+      `Its metadata.version is ${metadataVersionOf(metadataVersion)}, which is newer than ${NEWEST}. Use a newer Samsa release.`,
+    )
+  }
+  const unsupported = findUnsupportedLevels(levels)
+  if (unsupported.length === 0) return
+  const port = plan.listeners[0]?.port ?? 'PORT'
+  const command = formatLoweringCommand(unsupported, `${bootstrapServiceName(plan.name)}:${port}`)
+  throw blocked(
+    `It has ${describeUnsupportedLevels(unsupported)}, which Samsa does not support. Run "${command}".`,
+  )
+}
+
+function checkSpec({ listeners, spec }: ClusterPlan): void {
+  const lost = spec.kafka.listeners.find(({ name }) => !listeners.some((it) => it.name === name))
+  if (lost !== undefined) {
+    throw blocked(
+      `Samsa does not support listener ${lost.name} of type ${lost.type}. Move its clients to another listener, and remove it.`,
+    )
+  }
+  if ('tieredStorage' in spec.kafka) {
+    throw blocked(
+      'Samsa cannot read records in tiered storage. Disable it for all topics, and remove spec.kafka.tieredStorage.',
+    )
+  }
+}
+
+/** Reads the certificate with which Strimzi's Cluster Operator connects to the nodes. */
+async function readStrimziTls(
+  { inventory }: ClusterPass,
+  { name, namespace, spec }: ClusterPlan,
+): Promise<TlsSettings> {
+  const [ownName, caName] = [
+    componentSecretName(name, 'cluster-operator'),
+    caCertSecretName(name, 'cluster'),
+  ]
+  const own = await inventory.find(secretKind, { name: ownName, namespace })
+  const ca = await inventory.find(secretKind, { name: caName, namespace })
+  const chain = parseCertificates(secretText(own, 'cluster-operator.crt'))
+  const identity = identityOf(secretText(own, 'cluster-operator.key'), chain)
+  const trusted = parseCertificates(secretText(ca, 'ca.crt'))
+  if (identity === undefined || trusted.length === 0) {
+    throw blocked(
+      `Secret ${identity === undefined ? ownName : caName} has no usable certificate. Let Strimzi reconcile the cluster first.`,
+    )
+  }
+  const retired = retiredIn(ca)
+  if (retired.length > 0 && spec.clusterCa?.generateCertificateAuthority !== false) {
+    throw blocked(`Secret ${caName} shows a CA key replacement. Let Strimzi finish it first.`)
+  }
+  return operatorTlsOf(identity, [...trusted, ...retired].map(String))
+}
+
+function blocked(reason: string): InvalidResourceError {
+  return new InvalidResourceError(
+    `The cluster cannot be taken over from Strimzi yet. ${reason}`,
+    'TakeoverBlocked',
+  )
+}

@@ -1,0 +1,120 @@
+/**
+ * Takes over a cluster that Strimzi created. Its objects already have the right names, so labeling them as this
+ * operator's is enough: the next reconciliations update them and replace the pods in a rolling restart.
+ */
+import type { KubeApi } from '../kube/api.ts'
+import {
+  claimKind,
+  clusterRoleBindingKind,
+  deploymentKind,
+  type Kind,
+  podKind,
+  roleBindingKind,
+} from '../kube/kinds.ts'
+import type { KubeObject } from '../kube/objects.ts'
+import { needsInitBinding } from '../model/init-container.ts'
+import { selectorLabels } from '../model/metadata.ts'
+import { initBindingName } from '../model/names.ts'
+import { planCluster } from '../model/plan-cluster.ts'
+import type { ClusterPlan, DesiredObject } from '../model/plan.ts'
+import { kafkaKind, nodePoolKind, podSetKind } from '../resources/kinds.ts'
+import { label } from '../resources/labels.ts'
+import { awaitAll } from './await-all.ts'
+import type { ClusterPass } from './cluster-pass.ts'
+import { ofKind } from './inventory.ts'
+import { generatedCaSecretNames } from './needed-names.ts'
+import { isOwn, listObjects } from './observe.ts'
+import { checkTakeover } from './takeover-checks.ts'
+
+/** The field managers under which Strimzi's releases write objects. */
+const STRIMZI_MANAGER = /^(strimzi|fabric8)/
+
+/**
+ * Adopts the objects of a Strimzi cluster. Rejects with `InvalidResourceError`, before any write, if Samsa cannot run
+ * the cluster. The StrimziPodSets are adopted last, so an interrupted takeover is detected and resumed.
+ */
+export async function takeOver(pass: ClusterPass): Promise<void> {
+  const { context, kafka, options, pools } = pass
+  const { api } = context
+  const { name, namespace = '' } = kafka.metadata
+  const all = await listObjects(api, namespace, { [label.cluster]: name, [label.kind]: 'Kafka' })
+  const podSets = ofKind(podSetKind, all).filter((set) => isPartOf(name, 'kafka', set))
+  const { settings } = options
+  const plan = planCluster({ kafka, pools, podSets, occupiedBrokers: new Set(), settings })
+  await checkTakeover(pass, plan, podSets)
+
+  const binding = needsInitBinding(plan)
+    ? await api.get(clusterRoleBindingKind, { name: initBindingName(plan) })
+    : undefined
+  if (binding?.metadata.labels?.[label.cluster] === name) {
+    await adopt(api, clusterRoleBindingKind, binding)
+  }
+  const objects = all.filter((one) => isAdoptable(plan, one))
+  for (const isPodSet of [false, true]) {
+    const wave = objects.filter(({ kind }) => (kind === podSetKind) === isPodSet)
+    await awaitAll(
+      wave.map(({ kind, object }) =>
+        mustBeRecreated(name, kind, object)
+          ? api.delete(kind, object.metadata)
+          : adopt(api, kind, object),
+      ),
+    )
+  }
+  context.logger.log('info', 'took over the cluster from Strimzi', {
+    resource: `${namespace}/${name}`,
+  })
+}
+
+function isPartOf(
+  cluster: string,
+  component: 'kafka' | 'entity-operator',
+  { metadata }: KubeObject,
+): boolean {
+  return metadata.labels?.[label.name] === selectorLabels({ name: cluster }, component)[label.name]
+}
+
+const isClusterResource = ({ kind }: { readonly kind: string }): boolean =>
+  kind === kafkaKind.name || kind === nodePoolKind.name
+
+/**
+ * Whether Strimzi created the object for the nodes, the CAs or the Entity Operator. Labels alone do not show that:
+ * users copy them to their own objects, and an adopted object that the cluster does not need is deleted.
+ */
+function isAdoptable(plan: ClusterPlan, { kind, object }: DesiredObject): boolean {
+  const { labels = {}, name, ownerReferences = [] } = object.metadata
+  if (kind === podKind || kind === claimKind) return isPartOf(plan.name, 'kafka', object)
+  if (/-(cruise-control|kafka-exporter|zookeeper)$/.test(labels[label.name] ?? '')) return false
+  return (
+    isOwn(plan.name, object) ||
+    ownerReferences.some(isClusterResource) ||
+    generatedCaSecretNames(plan).includes(name)
+  )
+}
+
+/**
+ * Applying Samsa's Entity Operator over Strimzi's Deployment would merge their containers and volumes, and the role
+ * of a RoleBinding is immutable.
+ */
+function mustBeRecreated(cluster: string, kind: Kind, object: KubeObject): boolean {
+  const isMerged = kind === deploymentKind || kind === roleBindingKind
+  return isMerged && isPartOf(cluster, 'entity-operator', object)
+}
+
+/**
+ * Labels an object, and removes Strimzi's owner references and field ownership. Server-side apply could not remove
+ * either later: a PVC would be deleted with its pool even after `deleteClaim` is turned off, for example.
+ */
+async function adopt(api: KubeApi, kind: Kind, { metadata }: KubeObject): Promise<void> {
+  const owners = metadata.ownerReferences?.filter((owner) => !isClusterResource(owner)) ?? []
+  const labeled = await api.patch(kind, metadata, {
+    metadata: {
+      labels: { [label.managed]: 'true' },
+      ownerReferences: owners.length === 0 ? null : owners,
+    },
+  })
+  // This needs a second patch: the API server ignores an empty list, and the first patch has added an entry.
+  const { managedFields = [], resourceVersion } = labeled.metadata
+  const kept = managedFields.filter(({ manager = '' }) => !STRIMZI_MANAGER.test(manager))
+  if (kept.length === managedFields.length) return
+  await api.patch(kind, metadata, { metadata: { managedFields: kept, resourceVersion } })
+}

@@ -1,0 +1,156 @@
+import { expect, test } from 'vitest'
+import { isIssuedBy, parseCertificates } from '../../src/certificates/pem.ts'
+import {
+  claimKind,
+  configMapKind,
+  deploymentKind,
+  podKind,
+  roleKind,
+  secretKind,
+  serviceKind,
+} from '../../src/kube/kinds.ts'
+import { secretText } from '../../src/kube/secret-data.ts'
+import { kafkaKind } from '../../src/resources/kinds.ts'
+import { annotation, label } from '../../src/resources/labels.ts'
+import { cluster, kafka, named, Story } from './fixture.ts'
+import { CLUSTER_ID, createStrimziCluster, PODS } from './strimzi-cluster.ts'
+
+const RECHECK_MS = 15_000
+const CONSENT = { metadata: { annotations: { [annotation.takeOver]: 'true' } } }
+
+async function strimziStory(): Promise<Story> {
+  const story = new Story()
+  await createStrimziCluster(story, kafka({ entityOperator: { topicOperator: {} } }))
+  return story
+}
+
+async function requestTakeover(story: Story): Promise<string[]> {
+  await story.api.patch(kafkaKind, cluster, CONSENT)
+  return story.writesOf(async () => {
+    story.startOperator()
+    await story.pass(RECHECK_MS)
+  })
+}
+
+const fileOf = (story: Story, secret: string, file: string): string | undefined =>
+  secretText(
+    story.api.all(secretKind).find(({ metadata }) => metadata.name === secret),
+    file,
+  )
+
+const keptOf = (story: Story) => ({
+  claims: story.api.all(claimKind).map(({ metadata }) => [metadata.name, metadata.uid]),
+  services: story.api.all(serviceKind).map(({ metadata }) => [metadata.name, metadata.uid]),
+  keys: ['cluster', 'clients'].map((role) => fileOf(story, `my-${role}-ca`, 'ca.key')),
+  cas: ['cluster', 'clients'].map((role) => fileOf(story, `my-${role}-ca-cert`, 'ca.crt')),
+})
+
+const imagesOf = (story: Story): unknown[] =>
+  story.api
+    .all(podKind)
+    .filter(({ metadata }) => PODS.includes(metadata.name))
+    .map(({ spec }) => spec.containers[0]?.image)
+
+test('a Strimzi cluster is unchanged until the Kafka is annotated, and the status names the annotation', async () => {
+  const story = await strimziStory()
+  const writes = await story.writesOf(async () => {
+    story.startOperator()
+    await story.pass(RECHECK_MS)
+  })
+  expect(writes).toEqual(['status Kafka kafka/my'])
+  expect(story.status()?.conditions?.at(-1)?.message).toContain('samsa/take-over=true')
+})
+
+test('a takeover restarts each node once, and keeps volumes, Services, cluster ID and CAs', async () => {
+  const story = await strimziStory()
+  const before = keptOf(story)
+  const writes = await requestTakeover(story)
+  expect(story.condition()?.type).toBe('Ready')
+  expect(keptOf(story)).toEqual(before)
+  expect(imagesOf(story)).toEqual(PODS.map(() => 'samsa:test'))
+  expect(writes.filter((it) => it.startsWith('delete Pod kafka/my-dual')).sort()).toEqual(
+    PODS.map((name) => `delete Pod kafka/${name}`),
+  )
+  const { data } = (await story.api.get(configMapKind, named('my-dual-4')))!
+  expect(data?.['cluster.id']).toBe(CLUSTER_ID)
+  expect(data?.['server.config']).toContain('log.dirs=/var/lib/kafka/data/kafka-log4')
+  const [leaf] = parseCertificates(fileOf(story, 'my-dual-4', 'my-dual-4.crt'))
+  expect(isIssuedBy(leaf!, parseCertificates(before.cas[0])[0]!)).toBe(true)
+
+  const { managedFields, ownerReferences } = story.api.all(claimKind)[0]!.metadata
+  expect([managedFields, ownerReferences]).toEqual([[{ manager: 'kubelet' }], undefined])
+  expect(story.names(roleKind)).toEqual(['my-entity-operator'])
+  expect(writes).toContain('delete Deployment kafka/my-entity-operator')
+  const managed = story.api.all(deploymentKind).map((it) => it.metadata.labels?.[label.managed])
+  expect(managed).toEqual(['true', undefined])
+  expect(writes.filter((it) => /of-the-user|exporter/.test(it))).toEqual([])
+  expect(await story.writesOf(() => story.pass(10 * RECHECK_MS))).toEqual([])
+})
+
+test('unsupported feature levels block the takeover, and the status names the command that lowers them', async () => {
+  const story = await strimziStory()
+  const { features } = story.kafka.memoryOf(cluster)
+  const names = ['share.version', 'streams.version']
+  for (const name of names) features.set(name, { level: 1, levelMax: 1 })
+  expect(await requestTakeover(story)).toEqual(['status Kafka kafka/my'])
+  expect(story.condition()).toMatchObject({
+    reason: 'TakeoverBlocked',
+    message: expect.stringContaining(
+      '"kafka-features --bootstrap-server my-kafka-bootstrap:9092 disable --feature share.version --feature streams.version"',
+    ),
+  })
+  for (const name of names) features.get(name)!.level = 0
+  await story.pass(RECHECK_MS)
+  expect(story.condition()?.type).toBe('Ready')
+})
+
+const route = { name: 'out', port: 9094, type: 'route', tls: true } as const
+const plain = { name: 'plain', port: 9092, type: 'internal', tls: false } as const
+
+test.for<[string, (story: Story) => unknown]>([
+  [
+    'listener out of type route',
+    ({ api }) => api.patch(kafkaKind, cluster, { spec: { kafka: { listeners: [plain, route] } } }),
+  ],
+  [
+    'tiered storage',
+    ({ api }) =>
+      api.patch(kafkaKind, cluster, { spec: { kafka: { tieredStorage: { type: 'custom' } } } }),
+  ],
+  ['newer than 4.3-IV0', (story) => (story.kafka.memoryOf(cluster).featureLevel = 31)],
+  [
+    'cannot reach the brokers',
+    ({ api }) => Promise.all(PODS.map((name) => api.delete(podKind, named(name)))),
+  ],
+  [
+    'my-cluster-operator-certs has no usable certificate',
+    ({ api }) => api.delete(secretKind, named('my-cluster-operator-certs')),
+  ],
+  [
+    'CA key replacement',
+    async ({ api }) => {
+      const { data } = (await api.get(secretKind, named('my-clients-ca-cert')))!
+      const old = { 'ca-2026-01-01T00-00-00Z.crt': data?.['ca.crt'] }
+      await api.patch(secretKind, named('my-cluster-ca-cert'), { data: old })
+    },
+  ],
+])('a blocked takeover changes nothing: %s', async ([reason, prepare]) => {
+  const story = await strimziStory()
+  await prepare(story)
+  expect(await requestTakeover(story)).toEqual(['status Kafka kafka/my'])
+  expect(story.condition()?.message).toContain(reason)
+})
+
+test('a takeover that was interrupted is resumed', async () => {
+  const story = await strimziStory()
+  const before = keptOf(story)
+  await story.api.patch(kafkaKind, cluster, CONSENT)
+  story.failing.set('patch Secret', 500)
+  story.startOperator({}, story.faultyApi)
+  await story.settle()
+  expect(story.condition()?.type).toBe('NotReady')
+  expect(imagesOf(story)).not.toContain('samsa:test')
+  story.failing.clear()
+  await story.pass(10 * RECHECK_MS)
+  expect([story.condition()?.type, keptOf(story)]).toEqual(['Ready', before])
+})
