@@ -24,7 +24,7 @@ Only some destructive \`samsa\` commands ask for confirmation, and only on a ter
 
 | Commands | Confirmation | \`--dry-run\` |
 | --- | --- | --- |
-| \`topic delete\`, \`group delete\`, \`user delete\`, \`cluster upgrade\`, \`cluster downgrade\`, \`partition elect --unclean\` | They ask on a terminal, unless you pass \`--yes\`. Without a terminal they proceed. | yes |
+| \`topic delete\`, \`group delete\`, \`transaction abort\`, \`user delete\`, \`cluster upgrade\`, \`cluster downgrade\`, \`partition elect --unclean\` | They ask on a terminal, unless you pass \`--yes\`. Without a terminal they proceed. | yes |
 | \`group reset\` | It asks on a terminal, unless you pass \`--execute\`. Without a terminal it changes nothing unless you pass \`--execute\`. | yes |
 | \`log repair\` | It never asks, and changes nothing unless you pass \`--yes\`. | the default |
 | \`broker fill\`, \`broker empty\`, \`topic alter\`, \`config alter\`, \`partition elect\` without \`--unclean\` | None: they take effect immediately. | yes |
@@ -56,6 +56,8 @@ options. \`samsa dev --tls --user alice\` starts a secured node and writes a sam
 | \`kafka-configs --alter --topic t --add-config k=v\` | \`samsa config alter --topic t k=v\` |
 | \`kafka-consumer-groups --describe --group g\` | \`samsa group describe g\` |
 | \`kafka-consumer-groups --reset-offsets --group g --topic t --to-earliest --execute\` | \`samsa group reset g --topic t --to-earliest --execute\` |
+| \`kafka-transactions list\`, \`describe\`, \`find-hanging\`, \`abort\` | \`samsa transaction list\`, \`describe\`, \`find-hanging\`, \`abort\` |
+| \`kafka-transactions forceTerminateTransaction --transactionalId id\` | \`samsa transaction abort id\` |
 | \`kafka-console-producer\`, \`kafka-console-consumer\` | \`samsa produce\`, \`samsa consume\` |
 | \`kafka-server-start server.properties\` | \`samsa broker start server.properties\` |
 | \`kafka-storage format\`, \`kafka-dump-log\` | \`samsa storage format\`, \`samsa dump\` |

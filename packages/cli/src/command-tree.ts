@@ -86,6 +86,31 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/group-delete.ts')).groupDeleteCommand,
   },
   {
+    words: ['transaction', 'list'],
+    summary: 'list transactional IDs with the state of their transactions',
+    elsewhere: ['kafka-transactions', 'txn list'],
+    load: async () => (await import('./commands/transaction-list.ts')).transactionListCommand,
+  },
+  {
+    words: ['transaction', 'describe'],
+    summary: 'show transactions with their producers and partitions',
+    elsewhere: ['transaction show', 'txn describe'],
+    load: async () =>
+      (await import('./commands/transaction-describe.ts')).transactionDescribeCommand,
+  },
+  {
+    words: ['transaction', 'find-hanging'],
+    summary: 'find open transactions that no coordinator will end',
+    load: async () =>
+      (await import('./commands/transaction-find-hanging.ts')).transactionFindHangingCommand,
+  },
+  {
+    words: ['transaction', 'abort'],
+    summary: 'abort an open or hanging transaction',
+    elsewhere: ['transaction forceTerminateTransaction', 'transaction fence'],
+    load: async () => (await import('./commands/transaction-abort.ts')).transactionAbortCommand,
+  },
+  {
     words: ['config', 'describe'],
     summary: 'show configs of topics, brokers and groups, with their sources',
     elsewhere: ['config get'],

@@ -10,6 +10,7 @@ const remedies: Readonly<Record<string, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: 'Run "samsa topic list" to see all topics.',
   TOPIC_AUTHORIZATION_FAILED: MISSING_ACL_ADVICE,
   GROUP_AUTHORIZATION_FAILED: MISSING_ACL_ADVICE,
+  TRANSACTIONAL_ID_AUTHORIZATION_FAILED: MISSING_ACL_ADVICE,
   CLUSTER_AUTHORIZATION_FAILED: MISSING_ACL_ADVICE,
   TOPIC_ALREADY_EXISTS: 'Use --if-not-exists to skip existing topics.',
   INVALID_CONFIG: 'Run "samsa config explain KEY" to see the valid values.',

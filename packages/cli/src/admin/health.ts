@@ -8,6 +8,11 @@ import type {
 } from '@samsa/client'
 import { formatCount, formatSize } from '../frame/text.ts'
 import { leaderTimeMs } from './quorum-fetch-times.ts'
+import {
+  formatAbortCommand,
+  type HangingTransaction,
+  toHangingTransaction,
+} from './transactions.ts'
 
 /**
  * A file system is reported as nearly full when less than this fraction of it is free. The margin is needed because
@@ -75,6 +80,7 @@ export interface ClusterHealth {
   readonly directories: readonly DirectoryUse[]
   readonly truncations: readonly Truncation[]
   readonly groups: readonly GroupLagSum[]
+  readonly hangingTransactions: readonly HangingTransaction[]
   /** One sentence for each problem that needs attention; empty if the cluster is healthy. */
   readonly problems: readonly string[]
 }
@@ -101,9 +107,11 @@ export async function checkHealth(admin: Admin): Promise<ClusterHealth> {
       return undefined
     }
   }
-  const [cluster, topics, groups, directories] = await Promise.all([
+  const listingTopics = admin.listTopics()
+  const [cluster, topics, hangingTransactions, groups, directories] = await Promise.all([
     admin.describeCluster(),
-    admin.listTopics(),
+    listingTopics,
+    listingTopics.then((all) => fetchHangingTransactions(admin, all)),
     orReport('cannot list consumer groups', fetchGroupLags(admin)),
     fetchDirectories(admin),
   ])
@@ -137,6 +145,7 @@ export async function checkHealth(admin: Admin): Promise<ClusterHealth> {
     directories: directories.found,
     truncations: directories.truncations,
     groups: groups ?? [],
+    hangingTransactions,
     problems: [
       ...truncationProblems(directories.truncations),
       ...offlineBrokerProblems(topics, alive),
@@ -145,6 +154,7 @@ export async function checkHealth(admin: Admin): Promise<ClusterHealth> {
         .map(({ nodeId }) => `voter ${nodeId} of the KRaft quorum is offline`),
       ...offlineProblems(withoutLeader, alive),
       ...underReplicatedProblems(underReplicated),
+      ...hangingProblems(hangingTransactions),
       ...directories.problems,
       ...directories.found.flatMap(directoryProblems),
       ...requestFailures,
@@ -239,7 +249,7 @@ function truncationProblems(truncations: readonly Truncation[]): readonly string
 }
 
 /** Formats a count with the first few names, such as `2 offline partitions (orders-0, orders-1)`. */
-function formatPartitions(partitions: readonly NamedPartition[], noun: string): string {
+function formatPartitions(partitions: readonly { readonly name: string }[], noun: string): string {
   const names = partitions.slice(0, NAMES_MAX).map(({ name }) => name)
   const others = partitions.length > NAMES_MAX ? ', …' : ''
   return `${formatCount(partitions.length, noun)} (${names.join(', ')}${others})`
@@ -255,6 +265,38 @@ function offlineBrokerProblems(
     .filter((nodeId) => !alive.has(nodeId))
     .sort((one, other) => one - other)
     .map((nodeId) => `broker ${nodeId} is offline`)
+}
+
+/**
+ * Searches the online partitions. Failures are not reported: missing ACLs and APIs say nothing about the cluster's
+ * health, and unreachable brokers are reported as problems of their own.
+ */
+async function fetchHangingTransactions(
+  admin: Admin,
+  topics: readonly TopicDescription[],
+): Promise<readonly HangingTransaction[]> {
+  const online = topics.flatMap(({ name: topic, partitions }) =>
+    partitions
+      .filter(({ leaderId }) => leaderId >= 0)
+      .map(({ partition }) => ({ topic, partition })),
+  )
+  try {
+    return (await admin.findHangingTransactions(online)).hanging.map(toHangingTransaction)
+  } catch (error) {
+    if (!(error instanceof BrokerError)) throw error
+    return []
+  }
+}
+
+function hangingProblems(hanging: readonly HangingTransaction[]): readonly string[] {
+  const [first] = hanging
+  if (first === undefined) return []
+  const named = hanging.map(({ topic, partition }) => ({ name: partitionName(topic, partition) }))
+  const advice =
+    hanging.length === 1
+      ? `blocks read_committed consumers. To abort it, run "${formatAbortCommand(first)}"`
+      : 'block read_committed consumers. Run "samsa transaction find-hanging" to see how to abort them'
+  return [`${formatPartitions(named, 'hanging transaction')} ${advice}`]
 }
 
 /** Returns each group's total lag, highest first. */

@@ -44,7 +44,9 @@ A minimal file for a single node, to be started with --format:
   controller.listener.names=CONTROLLER
   controller.quorum.bootstrap.servers=localhost:9093
   log.dirs=/var/lib/samsa
-  offsets.topic.replication.factor=1`,
+  offsets.topic.replication.factor=1
+  transaction.state.log.replication.factor=1
+  transaction.state.log.min.isr=1`,
 
   async run({ words, options }) {
     const file = await readPropertiesFile(words.file)

@@ -2,11 +2,10 @@ import type { Admin } from '@samsa/client'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
-import { type Option, texts } from '../frame/option.ts'
+import { stateOption } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { list, nullable, number, object, string } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
-import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
   'the groups, sorted by ID',
@@ -38,20 +37,9 @@ const knownStates = [
   'Dead',
 ]
 
-/** Matches states case-insensitively and rejects unknown ones, which would otherwise silently list no groups. */
-const stateOption: Option<readonly string[]> = {
-  ...texts({ value: 'STATE', about: 'list only groups in this state', completes: knownStates }),
-  read: (given, label) =>
-    given.map((text) => {
-      const state = knownStates.find((known) => known.toLowerCase() === text.toLowerCase())
-      if (state !== undefined) return state
-      throw new UsageError(`${label} expects one of ${knownStates.join(', ')}, got "${text}".`)
-    }),
-}
-
 export const groupListCommand: Command = command({
   options: {
-    state: stateOption,
+    state: stateOption(knownStates, 'list only groups in this state'),
     ...outputOption,
     ...brokerOptions,
   },

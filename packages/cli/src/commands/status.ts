@@ -1,4 +1,5 @@
 import { type ClusterHealth, checkHealth } from '../admin/health.ts'
+import { hangingShape } from '../admin/transactions.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -73,6 +74,10 @@ const json = object('', {
       state: string('', 'Stable'),
       lag: number('number of records that the group has not consumed yet', 17),
     }),
+  ),
+  hangingTransactions: list(
+    'hanging transactions older than 15 minutes, as far as the user has the ACLs to find them',
+    hangingShape,
   ),
 })
 

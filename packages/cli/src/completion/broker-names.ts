@@ -1,7 +1,7 @@
 import type { Admin } from '@samsa/client'
 import { type ConnectionArgs, brokerOptions } from '../broker-options.ts'
 import type { Command } from '../frame/command.ts'
-import type { OptionMap } from '../frame/option.ts'
+import type { BrokerNames, OptionMap } from '../frame/option.ts'
 import { parseCommandLine } from '../frame/parse.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import type { CompletionCandidate } from './candidates.ts'
@@ -9,9 +9,9 @@ import type { CompletionCandidate } from './candidates.ts'
 /** The timeout for fetching names from the broker, which is the longest that a user should wait after pressing Tab. */
 const COMPLETION_MS_MAX = 700
 
-/** Fetches topic or group names from the broker on the command line. Returns none if the request fails or times out. */
+/** Fetches topic names, group IDs or transactional IDs from the broker on the command line. Returns none if the request fails or times out. */
 export async function fetchNameCandidates(
-  what: 'topic' | 'group',
+  what: BrokerNames,
   options: OptionMap,
   words: readonly string[],
   environment: Terminal['environment'],
@@ -39,8 +39,10 @@ export async function fetchNameCandidates(
   }
 }
 
-async function listNames(admin: Admin, what: 'topic' | 'group'): Promise<readonly string[]> {
+async function listNames(admin: Admin, what: BrokerNames): Promise<readonly string[]> {
   if (what === 'group') return (await admin.listGroups()).map(({ groupId }) => groupId)
+  if (what === 'transaction')
+    return (await admin.listTransactions()).map((it) => it.transactionalId)
   return (await admin.listTopics()).filter((it) => !it.isInternal).map(({ name }) => name)
 }
 

@@ -25,6 +25,19 @@ export function parseDurationMs(text: string): number | undefined {
   return Math.round(sumMs)
 }
 
+/** Formats a duration in its two largest units, as the options accept it: `250ms`, `45s`, `1h30m`. */
+export function formatDuration(durationMs: number): string {
+  if (durationMs < 1000) return `${Math.max(0, Math.round(durationMs))}ms`
+  const units = ['d', 'h', 'm', 's'].filter((unit) => unitMs[unit]! <= durationMs).slice(0, 2)
+  let leftMs = durationMs
+  const parts = units.map((unit) => {
+    const count = Math.floor(leftMs / unitMs[unit]!)
+    leftMs -= count * unitMs[unit]!
+    return count === 0 ? '' : `${count}${unit}`
+  })
+  return parts.join('')
+}
+
 /** A duration option, whose value is in milliseconds. */
 export function duration<const Spec extends OptionSpec>(
   spec: Spec,

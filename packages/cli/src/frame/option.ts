@@ -1,7 +1,9 @@
 import { UsageError } from './usage-error.ts'
 
 /** The source of shell completions for an option or argument: paths, names fetched from a broker, or a fixed list. */
-export type Completes = 'file' | 'folder' | 'topic' | 'group' | readonly string[]
+export type Completes = 'file' | 'folder' | BrokerNames | readonly string[]
+
+export type BrokerNames = 'topic' | 'group' | 'transaction'
 
 /** An option's declaration: its names, help text and default. */
 export interface OptionSpec {
@@ -103,6 +105,22 @@ export function oneOf<Choice extends string, const Spec extends OptionSpec>(
     throw new UsageError(`${label} expects ${wanted}, got "${value}".`)
   }
   return valued(spec, parse, choices)
+}
+
+/**
+ * A repeatable filter by state. Matches case-insensitively and rejects unknown states, which would otherwise silently
+ * list nothing.
+ */
+export function stateOption(known: readonly string[], about: string): Option<readonly string[]> {
+  return {
+    ...texts({ value: 'STATE', about, completes: known }),
+    read: (given, label) =>
+      given.map((name) => {
+        const state = known.find((it) => it.toLowerCase() === name.toLowerCase())
+        if (state !== undefined) return state
+        throw new UsageError(`${label} expects one of ${known.join(', ')}, got "${name}".`)
+      }),
+  }
 }
 
 /**
