@@ -1,5 +1,7 @@
 import { brokerHandlers } from '@samsa/broker'
 import {
+  describeTransactionsApi,
+  describeTransactionsRequest,
   ErrorCode,
   fetchApi,
   fetchRequest,
@@ -50,5 +52,12 @@ test('a Fetch error is per partition, with the topics and partitions of the requ
         ],
       },
     ],
+  })
+})
+
+test('a DescribeTransactions error names the transactional IDs of the request', () => {
+  const request = describeTransactionsRequest({ transactionalIds: ['billing'] })
+  expect(buildErrorResponse(describeTransactionsApi, 0, request, error)).toMatchObject({
+    transactionStates: [{ transactionalId: 'billing', errorCode: error.code }],
   })
 })

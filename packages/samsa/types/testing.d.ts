@@ -122,6 +122,11 @@ export interface ReadOptions extends WaitOptions {
   readonly count?: number | undefined
   /** Read only this partition. By default all partitions are read. */
   readonly partition?: number | undefined
+  /**
+   * With `'read_committed'`, records of aborted transactions are skipped, and each partition is read only up to its
+   * first open transaction. Defaults to `'read_uncommitted'`, as in Kafka.
+   */
+  readonly isolationLevel?: 'read_uncommitted' | 'read_committed' | undefined
 }
 
 export interface GroupMember {
@@ -251,7 +256,7 @@ export interface TestKafka {
 
   /**
    * Resolves once the group has no lag in any partition that is assigned to it or for which it has committed an
-   * offset.
+   * offset. Transaction markers and aborted records do not count as lag; records of open transactions do.
    */
   waitForNoLag(groupId: string, options?: WaitOptions): Promise<void>
 
@@ -283,8 +288,8 @@ export interface TestKafka {
 
 /**
  * Starts a Kafka node for a test in this process. By default it listens on a free port of 127.0.0.1, stores data in
- * a temporary directory and logs nothing. When the promise resolves, the topics have leaders and groups can form
- * without delay. Many instances can run side by side.
+ * a temporary directory and logs nothing. When the promise resolves, the topics have leaders, and groups and
+ * transactions can start without delay. Many instances can run side by side.
  *
  * ```js
  * await using kafka = await startKafka({ topics: { orders: 3 } })

@@ -1,17 +1,26 @@
 import { partitionName, type Clock, type TopicPartition } from '@samsa/base'
-import { type GroupDescription, type PartitionLag, valueOf } from '@samsa/client'
+import { type GroupDescription, valueOf } from '@samsa/client'
 import type * as api from '../../types/testing.d.ts'
 import type { InternalClient } from './internal-client.ts'
 import { type CheckResult, waitFor } from './wait.ts'
+
+/** A group's position in a partition, and the offsets between it and the high watermark; null without a leader. */
+interface Progress extends TopicPartition {
+  readonly offset: number
+  readonly lag: number | null
+}
 
 /** Waits for a consumer group to reach a state. */
 export class GroupWaiter {
   readonly #client: InternalClient
   readonly #clock: Clock
+  /** By partition name, the offset of a record that consumers receive. Saves reading the log at every check. */
+  readonly #recordOffsets: Map<string, number>
 
   constructor(client: InternalClient, clock: Clock) {
     this.#client = client
     this.#clock = clock
+    this.#recordOffsets = new Map()
   }
 
   stable(
@@ -62,14 +71,38 @@ export class GroupWaiter {
     const what = `group ${groupId} to reach zero lag`
     return waitFor(this.#clock, what, timeoutMs, async (): Promise<CheckResult<undefined>> => {
       const lags = await this.#lags(groupId)
-      const lagging = lags.filter(({ lag }) => lag !== 0)
+      const lagging = (await Promise.all(lags.map((it) => this.#describeLag(it)))).flatMap(
+        (text) => text ?? [],
+      )
       if (lags.length > 0 && lagging.length === 0) return { found: undefined }
       if (lags.length === 0) {
         const isThere = (await this.#describe(groupId)) !== undefined
         return { seen: isThere ? 'the group has no partitions' : 'no such group' }
       }
-      const lagTexts = lagging.map(({ name, lag }) => `${name}: ${lag ?? 'no leader'}`)
-      return { seen: `lag in ${lagTexts.join(', ')}` }
+      return { seen: `lag in ${lagging.join(', ')}` }
+    })
+  }
+
+  /**
+   * Describes a partition's lag; undefined if only transaction markers and aborted records are left. Many clients
+   * commit the offset after the last record that they received, and so never reach the high watermark.
+   */
+  async #describeLag(progress: Progress): Promise<string | undefined> {
+    const { offset, lag } = progress
+    if (lag === 0) return undefined
+    const name = nameOf(progress)
+    const text = `${name}: ${lag ?? 'no leader'}`
+    if (lag === null || (this.#recordOffsets.get(name) ?? -1) >= offset) return text
+    return this.#client.withConsumer('read_committed', async (consumer) => {
+      await consumer.assign([progress])
+      consumer.seek(progress, offset)
+      for await (const records of consumer.readToEnd()) {
+        this.#recordOffsets.set(name, records.at(-1)!.offset)
+        return text
+      }
+      return consumer.position(progress) >= offset + lag
+        ? undefined
+        : `${text} (a transaction is open)`
     })
   }
 
@@ -79,7 +112,7 @@ export class GroupWaiter {
   }
 
   /** The lag in all partitions that have a committed offset or are assigned to a member. */
-  async #lags(groupId: string): Promise<readonly { name: string; lag: number | null }[]> {
+  async #lags(groupId: string): Promise<readonly Progress[]> {
     const { admin } = this.#client
     const committed = valueOf((await admin.groupLag([groupId])).get(groupId)!)
     const known = new Set(committed.map(nameOf))
@@ -93,9 +126,10 @@ export class GroupWaiter {
     )
     const offsetAt = (index: number): number => valueOf(ends[index]!).offset
     return [
-      ...committed.map((it: PartitionLag) => ({ name: nameOf(it), lag: it.lag })),
+      ...committed.map((it) => ({ ...it, offset: it.committedOffset })),
       ...unread.map((it, index) => ({
-        name: nameOf(it),
+        ...it,
+        offset: offsetAt(2 * index),
         lag: offsetAt(2 * index + 1) - offsetAt(2 * index),
       })),
     ]

@@ -1,6 +1,6 @@
 import type { Address } from '@samsa/base'
 import { NodeNet } from '@samsa/base/node'
-import { Admin, type ClusterOptions, Consumer, Producer } from '@samsa/client'
+import { Admin, type ClusterOptions, Consumer, type IsolationLevel, Producer } from '@samsa/client'
 import type { BatchTools } from '@samsa/protocol'
 import { OWN_CLIENT_ID } from './faults/client-ids.ts'
 import type { TestSettings } from './settings.ts'
@@ -65,8 +65,11 @@ export class InternalClient {
   }
 
   /** Passes the callback a temporary consumer that starts at the earliest offsets. */
-  async withConsumer<Value>(read: (consumer: Consumer) => Promise<Value>): Promise<Value> {
-    const options = { offsetReset: 'earliest', allowsTopicCreation: false } as const
+  async withConsumer<Value>(
+    isolationLevel: IsolationLevel,
+    read: (consumer: Consumer) => Promise<Value>,
+  ): Promise<Value> {
+    const options = { offsetReset: 'earliest', allowsTopicCreation: false, isolationLevel } as const
     const consumer = new Consumer({ ...this.#options, ...options })
     this.#consumers.add(consumer)
     try {

@@ -88,8 +88,9 @@ export class NodeAddresses {
         plainPort: this.plainAddressOf(id).port,
       }) ?? '',
       WAIT_FOR_AUTO_CREATED_TOPICS,
-      // One partition of `__consumer_offsets` is enough for a test's groups, and is created faster.
+      // One partition of each internal topic is enough for a test's groups and transactions, and is created faster.
       'offsets.topic.num.partitions=1',
+      'transaction.state.log.num.partitions=1',
       ...(this.#ids.length === 1 ? [] : singleThreadProperties),
     ].join('\n')
   }

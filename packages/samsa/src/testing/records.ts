@@ -32,10 +32,11 @@ export async function readTopic(
   topic: string,
   options: api.ReadOptions & { readonly timeoutMs: number },
 ): Promise<readonly api.KafkaRecord[]> {
-  const { count, timeoutMs } = options
+  const { count, isolationLevel = 'read_uncommitted', timeoutMs } = options
   const wanted = await partitionsOf(client, clock, topic, options)
+  if (isolationLevel === 'read_committed') await waitForMarkers(client, clock, timeoutMs)
   const records: ConsumedRecord[] = []
-  return client.withConsumer(async (consumer) => {
+  return client.withConsumer(isolationLevel, async (consumer) => {
     const probe = async (): Promise<CheckResult<readonly api.KafkaRecord[]>> => {
       for await (const read of consumer.readToEnd()) records.push(...read)
       if (count === undefined || records.length >= count) return { found: toSortedRecords(records) }
@@ -50,6 +51,24 @@ export async function readTopic(
     const what = count === undefined ? `the end of topic ${topic}` : `${count} records in ${topic}`
     return waitFor(clock, what, timeoutMs, probe)
   })
+}
+
+/**
+ * Waits for the transactions that are ending now. EndTxn returns before the markers are written, so a test that reads
+ * right after its commit would otherwise miss records at random.
+ */
+function waitForMarkers({ admin }: InternalClient, clock: Clock, timeoutMs: number): Promise<void> {
+  let left: readonly string[] | undefined
+  return waitFor(
+    clock,
+    'transaction markers to be written',
+    timeoutMs,
+    async (): Promise<CheckResult<undefined>> => {
+      const ending = await admin.listTransactions({ states: ['PrepareCommit', 'PrepareAbort'] })
+      left = ending.map((it) => it.transactionalId).filter((id) => left?.includes(id) ?? true)
+      return left.length === 0 ? { found: undefined } : { seen: `${left.join(', ')} still ending` }
+    },
+  )
 }
 
 /** Lists the partitions to read. With `count`, first waits for the topic, which the test's client may still create. */

@@ -3,6 +3,7 @@ import type * as api from '../../types/testing.d.ts'
 import { checkInteger, checkText, rejectUnknownOptions } from '../options.ts'
 import type { TestCluster } from './cluster.ts'
 import { findController, findLeader, createTopicsAndWait } from './cluster-view.ts'
+import { OWN_CLIENT_ID } from './faults/client-ids.ts'
 import { GroupWaiter } from './groups.ts'
 import type { InternalClient } from './internal-client.ts'
 import type { RestartableNode } from './restartable-node.ts'
@@ -12,7 +13,8 @@ import { TestNode } from './test-node.ts'
 import { newTopicOf } from './topic-options.ts'
 import { timeoutError, validateTimeout, withTimeout } from './wait.ts'
 
-const readOptions = ['count', 'partition', 'timeoutMs'] as const
+const readOptions = ['count', 'partition', 'isolationLevel', 'timeoutMs'] as const
+const isolationLevels: readonly unknown[] = [undefined, 'read_uncommitted', 'read_committed']
 
 export class TestKafka implements api.TestKafka {
   readonly nodes: readonly TestNode[]
@@ -45,11 +47,12 @@ export class TestKafka implements api.TestKafka {
   /** Creates the topics that must exist before the test starts. */
   async prepare(topics: readonly NewTopic[]): Promise<void> {
     await this.#cluster.withClient(async (client) => {
-      // The first coordinator lookup creates __consumer_offsets. Do it now, so that the test's groups need not
-      // wait.
+      // The first coordinator lookups create __consumer_offsets and __transaction_state. Do them now, so that the
+      // test's groups and transactions need not wait.
       await Promise.all([
         createTopicsAndWait(this.#cluster, client, topics),
         client.admin.listGroupOffsets(['']),
+        client.admin.describeTransactions([OWN_CLIENT_ID]),
       ])
     })
   }
@@ -87,6 +90,11 @@ export class TestKafka implements api.TestKafka {
     checkText('read', 'the topic', topic)
     for (const name of ['count', 'partition'] as const) {
       if (options[name] !== undefined) checkInteger('read', name, options[name])
+    }
+    if (!isolationLevels.includes(options.isolationLevel)) {
+      throw new TypeError(
+        `read: isolationLevel must be 'read_uncommitted' or 'read_committed', not ${String(options.isolationLevel)}.`,
+      )
     }
     const { clock } = this.#cluster.settings
     const limit = { timeoutMs: this.#timeoutOf('read', options) }

@@ -2,7 +2,7 @@
 export const OWN_CLIENT_ID = 'samsa-testing'
 
 /** The client IDs that nodes use for requests to each other. */
-const nodeClientIds = /^(broker-\d+-(fetcher|to-controller)|raft-client-\d+)$/
+const nodeClientIds = /^(broker-\d+-(fetcher|to-controller|txn)|raft-client-\d+)$/
 
 /**
  * Whether this is a client ID that nodes use with each other. The cluster depends on their requests, so an injected

@@ -7,7 +7,7 @@ const sessionErrors = /^(FETCH_SESSION|INVALID_FETCH_SESSION)/
 
 /** Names of the fields that identify an item, such as a topic or partition, in requests and responses. */
 const identities =
-  /^(name|key|index|partition|partitionIndex|topic|topicId|groupId|groupInstanceId|memberId|transactionalId|resourceType|resourceName)$/
+  /^(name|key|index|partition|partitionIndex|topic|topicId|groupId|groupInstanceId|memberId|transactionalId|producerId|resourceType|resourceName)$/
 
 /** Maps a response field to the request fields that hold the same value under another name. */
 const synonyms: Readonly<Record<string, readonly string[]>> = {
@@ -16,10 +16,17 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
 }
 
 /**
- * Names of the response fields that identify a topic, group or key. Used when the request lists those as plain
- * strings rather than structures.
+ * Names of the response fields that identify an item, such as a topic or group. Used when the request lists those as
+ * plain values rather than structures.
  */
-const names: readonly string[] = ['name', 'groupId', 'key', 'topic']
+const names: readonly string[] = [
+  'name',
+  'groupId',
+  'key',
+  'topic',
+  'transactionalId',
+  'partitionIndex',
+]
 
 /**
  * Builds a response in which everything requested fails with one error. Depending on the API, the error is
