@@ -1,10 +1,23 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import process from 'node:process'
-import { BatchWalker, ErrorCode } from '@samsa/protocol'
+import {
+  BatchView,
+  BatchWalker,
+  ErrorCode,
+  openRecords,
+  RecordCursor,
+  Writer,
+} from '@samsa/protocol'
 import { describe, expect, test } from 'vitest'
-import { GroupBench } from './support/group-bench.ts'
+import {
+  decodeTransaction,
+  decodeTransactionalId,
+  transactionRecord,
+} from '../src/transaction/transaction.ts'
+import { Call, GroupBench, tools } from './support/group-bench.ts'
 import { MemoryPartition } from './support/memory-partition.ts'
+import { TransactionBench } from './support/transaction-bench.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT'] || undefined
 const reason = 'SAMSA_PEERS_KIT is not set'
@@ -16,7 +29,7 @@ interface ExpectedGroup {
   readonly offsets: Readonly<Record<string, { readonly offset: number }>>
 }
 
-/** Loads a `__consumer_offsets` partition that Apache Kafka wrote. */
+/** Loads a coordinator's partition that Apache Kafka wrote. */
 function partitionOf(directory: string): MemoryPartition {
   const partition = new MemoryPartition()
   for (const file of readdirSync(directory).filter((name) => name.endsWith('.log'))) {
@@ -65,4 +78,51 @@ describe('data written by Apache Kafka 4.3.1', () => {
       }
     },
   )
+
+  const transactionLogs = (): MemoryPartition[] => {
+    const node = join(kit!, 'data-samples', 'single-clean', 'data', 'node1')
+    const names = readdirSync(node).filter((name) => name.startsWith('__transaction_state-'))
+    return names.map((name) => partitionOf(join(node, name)))
+  }
+
+  test('transactional ids match what Kafka clients report', async ({ skip }) => {
+    skip(kit === undefined, reason)
+    const found: Record<string, unknown> = {}
+    for (const partition of transactionLogs()) {
+      const bench = await TransactionBench.start(2, partition)
+      for (const id of bench.list()) {
+        const described = new Call(bench.coordinator.describe(id)).now
+        found[id] = {
+          epoch: described.producerEpoch,
+          partitions: described.topics
+            .flatMap(({ topic, partitions }) => partitions.map((index) => `${topic}-${index}`))
+            .toSorted(),
+          producer_id: described.producerId,
+          state: described.transactionState,
+          timeout_ms: described.transactionTimeoutMs,
+        }
+      }
+    }
+    const expected = join(kit!, 'data-samples', 'single-clean', 'expect', 'transactions.json')
+    expect(found).toEqual(JSON.parse(readFileSync(expected, 'utf8')))
+  })
+
+  test('transaction records are written with the same bytes', ({ skip }) => {
+    skip(kit === undefined, reason)
+    const batches = transactionLogs().flatMap((partition) => partition.batches)
+    expect(batches.length).toBeGreaterThan(20)
+    for (const batch of batches) {
+      const cursor = openRecords(new BatchView(batch, 0), tools.compression, new RecordCursor())
+      while (cursor.next()) {
+        const [key, value] = [Uint8Array.from(cursor.key!), Uint8Array.from(cursor.value!)]
+        const record = transactionRecord(
+          decodeTransactionalId(key)!,
+          decodeTransaction(value),
+          2,
+          new Writer(),
+        )
+        expect([[...record.key], [...record.value!]]).toEqual([[...key], [...value]])
+      }
+    }
+  })
 })

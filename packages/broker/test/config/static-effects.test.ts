@@ -165,6 +165,7 @@ const quotas = 'test/sim/quotas.test.ts'
 const tokens = 'test/sim/credentials.test.ts'
 const saslConfig = 'packages/config/test/sasl-config.test.ts'
 const oauth = 'packages/security/test/oauth.test.ts'
+const transactions = 'packages/coordinator/test/support/transaction-bench.ts'
 const made = 'packages/broker/test/handlers/metadata.test.ts'
 
 /**
@@ -201,6 +202,15 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'offsets.topic.replication.factor': made,
   'offsets.topic.segment.bytes': made,
   'process.roles': identity,
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': transactions,
+  'transaction.max.timeout.ms': transactions,
+  'transaction.remove.expired.transaction.cleanup.interval.ms': transactions,
+  'transaction.state.log.load.buffer.size': transactions,
+  'transaction.state.log.min.isr': made,
+  'transaction.state.log.num.partitions': made,
+  'transaction.state.log.replication.factor': made,
+  'transaction.state.log.segment.bytes': made,
+  'transactional.id.expiration.ms': transactions,
   'replica.selector.class': 'test/sim/reading-nearby.test.ts',
   'controller.quorum.auto.join.enable': 'test/sim/voters.test.ts',
   'samsa.features.tolerate': 'packages/broker/test/metadata/open-metadata.test.ts',

@@ -195,11 +195,15 @@ describe('a missing topic', () => {
     }
   })
 
-  test('that is internal is created only if it is the offsets topic, with its own settings', async () => {
+  test("that is internal is created only if it is a coordinator's topic, with its own settings", async () => {
     const properties = {
       'offsets.topic.replication.factor': '1',
       'offsets.topic.num.partitions': '4',
       'offsets.topic.segment.bytes': '20000000',
+      'transaction.state.log.replication.factor': '1',
+      'transaction.state.log.num.partitions': '5',
+      'transaction.state.log.min.isr': '1',
+      'transaction.state.log.segment.bytes': '30000000',
     }
     using node = await Node.with({}, { properties })
     await node.metadata(12, ['__consumer_offsets', '__transaction_state', '__cluster_metadata'], {
@@ -208,7 +212,15 @@ describe('a missing topic', () => {
     const { topics, configs } = node.bench.image
     expect([...topics.values()].map(({ name, partitions }) => [name, partitions.length])).toEqual([
       ['__consumer_offsets', 4],
+      ['__transaction_state', 5],
     ])
+    expect(Object.fromEntries(configs.of(2, '__transaction_state'))).toEqual({
+      'cleanup.policy': 'compact',
+      'compression.type': 'uncompressed',
+      'min.insync.replicas': '1',
+      'segment.bytes': '30000000',
+      'unclean.leader.election.enable': 'false',
+    })
     expect(Object.fromEntries(configs.of(2, '__consumer_offsets'))).toEqual({
       'cleanup.policy': 'compact',
       'compression.type': 'producer',
