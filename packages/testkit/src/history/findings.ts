@@ -22,6 +22,10 @@ export const anomalies = {
   'stale-commit':
     'an offset fetch returned an outdated commit, and a later fetch returned the current one',
   'unwritten-commit': 'an offset fetch returned an offset that was never committed',
+  'aborted-read': 'a record was read although its transaction aborted or was never asked to commit',
+  'early-read': "a record was read before its transaction's commit was requested",
+  'torn-transaction': 'only a part of a transaction with an unknown outcome took effect',
+  'uncommitted-offset': 'an offset fetch returned the offset of an open or aborted transaction',
   'sent-twice': 'the test sent a value twice, which makes its history invalid',
 } as const
 

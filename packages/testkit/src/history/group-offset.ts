@@ -3,6 +3,7 @@ import type { Findings } from './findings.ts'
 /** An offset commit that was sent and may be the group's current offset. */
 interface Commit {
   readonly offset: number
+  /** The client that sent the commit, or the name of the commit's transaction. */
   readonly client: string
   readonly sentAt: number
   /**
@@ -44,6 +45,8 @@ export class GroupOffset {
   #commits: Commit[]
   /** For each client with a pending offset fetch, the index of that request in the history of client operations. */
   readonly #pendingFetches: Map<string, number>
+  /** Offsets that only open or aborted transactions have sent, each with the index of its latest `commit`. */
+  readonly #uncommitted: Map<number, number>
   #suspect: SuspectFetch | undefined
   #highest: number
 
@@ -53,8 +56,14 @@ export class GroupOffset {
     // A new group has no committed offset.
     this.#commits = [{ offset: -1, client: '', sentAt: -1, doneAt: -1, replacedAt: -1 }]
     this.#pendingFetches = new Map()
+    this.#uncommitted = new Map()
     this.#suspect = undefined
     this.#highest = -1
+  }
+
+  /** Records an offset that a transaction has sent. No fetch may return it until `commit` is called for it. */
+  sendInTransaction(offset: number, at: number): void {
+    this.#uncommitted.set(offset, at)
   }
 
   commit(client: string, offset: number, at: number): void {
@@ -66,6 +75,7 @@ export class GroupOffset {
     const done = this.#sentBy(client, offset)
     if (done === undefined) return
     done.doneAt = at
+    this.#uncommitted.delete(offset)
     for (const commit of this.#commits) {
       const isBefore = commit.sentAt < 0 || (commit.doneAt >= 0 && commit.doneAt < done.sentAt)
       if (isBefore && commit.replacedAt < 0) commit.replacedAt = at
@@ -84,24 +94,28 @@ export class GroupOffset {
     this.#pendingFetches.set(client, at)
   }
 
-  fetched(client: string, offset: number, at: number): void {
+  /** Returns the client or transaction that committed the fetched offset, if only one can have. */
+  fetched(client: string, offset: number, at: number): string | undefined {
     const startedAt = this.#pendingFetches.get(client)
-    if (startedAt === undefined) return
+    if (startedAt === undefined) return undefined
     this.#pendingFetches.delete(client)
     const current = this.#commits.filter(
       ({ replacedAt }) => replacedAt < 0 || replacedAt > startedAt,
     )
-    const fitting = current.find((commit) => commit.offset === offset)
+    const [fitting, rival] = current.filter((commit) => commit.offset === offset)
     if (fitting !== undefined) {
       // If an earlier offset fetch missed the commit that this one returns, the commit was not lost: report the
       // earlier fetch as stale instead.
       this.#decide(fitting === this.#suspect?.after ? 'stale-commit' : 'lost-commit')
-      return
+      return rival === undefined ? fitting.client : undefined
     }
     const last = current.findLast(({ doneAt }) => doneAt >= 0 && doneAt < startedAt) ?? current[0]!
     const what = `${this.#name}: fetched offset ${offset}, but ${last.offset} was committed`
-    if (offset > this.#highest) this.#findings.add('unwritten-commit', what, last.doneAt, at)
+    const sentAt = this.#uncommitted.get(offset)
+    if (sentAt !== undefined) this.#findings.add('uncommitted-offset', what, sentAt, at)
+    else if (offset > this.#highest) this.#findings.add('unwritten-commit', what, last.doneAt, at)
     else this.#suspect ??= { what, after: last, at }
+    return undefined
   }
 
   /**

@@ -3,6 +3,7 @@ import { GroupOffset } from './group-offset.ts'
 import type { AssignedOperation, GroupOperation, Operation, ReadOperation } from './operation.ts'
 import type { GapRule, PartitionHistory } from './partition-history.ts'
 import { TopicHistory } from './topic-history.ts'
+import { TransactionHistory } from './transaction-history.ts'
 
 export interface HistoryRules {
   /**
@@ -40,9 +41,8 @@ interface Client {
 
 /**
  * Checks the responses that clients received for consistency. Operations are processed one at a time and not
- * retained; memory use is a few numbers per value and one per offset. Checks all guarantees that do not involve
- * transactions. For acks 0 or 1, it checks only that all readers agree on a record's position and that a failed
- * write is never read.
+ * retained; memory use is a few numbers per value and one per offset. For acks 0 or 1, it checks only that all
+ * readers agree on a record's position and that a failed write is never read.
  */
 export class HistoryChecker {
   readonly #findings: Findings
@@ -50,6 +50,7 @@ export class HistoryChecker {
   readonly #topics: Map<string, TopicHistory>
   readonly #clients: Map<string, Client>
   readonly #offsets: Map<string, GroupOffset>
+  readonly #transactions: Map<string, TransactionHistory>
   /**
    * For each group generation, the member that owns each partition, and the index of that assignment in the history
    * of client operations.
@@ -63,6 +64,7 @@ export class HistoryChecker {
     this.#topics = new Map()
     this.#clients = new Map()
     this.#offsets = new Map()
+    this.#transactions = new Map()
     this.#owners = new Map()
     this.#figures = { operations: 0, keptRecords: 0, unreadRecords: 0, reads: 0 }
   }
@@ -70,8 +72,11 @@ export class HistoryChecker {
   add(operation: Operation): void {
     const at = this.#figures.operations++
     switch (operation.kind) {
-      case 'send':
-        return this.#topic(operation.topic).send(operation, at)
+      case 'send': {
+        const { topic, transaction: name } = operation
+        const transaction = name === undefined ? undefined : this.#transaction(name)
+        return this.#topic(topic).send(operation, transaction, at)
+      }
       case 'acknowledged':
       case 'failed':
       case 'unknown':
@@ -98,6 +103,12 @@ export class HistoryChecker {
       case 'offsetAsked':
       case 'offsetFetched':
         return this.#addGroupOperation(operation, at)
+      case 'transactionCommit':
+        return this.#transaction(operation.transaction).requestCommit(at)
+      case 'transactionCommitted':
+        return this.#transaction(operation.transaction).committed(at)
+      case 'transactionAborted':
+        return this.#transaction(operation.transaction).aborted(at)
     }
   }
 
@@ -119,6 +130,14 @@ export class HistoryChecker {
     if (known !== undefined) return known
     const created = new TopicHistory(name, this.#rules.gaps?.[name] ?? 'never', this.#findings)
     this.#topics.set(name, created)
+    return created
+  }
+
+  #transaction(name: string): TransactionHistory {
+    const known = this.#transactions.get(name)
+    if (known !== undefined) return known
+    const created = new TransactionHistory(name, this.#findings)
+    this.#transactions.set(name, created)
     return created
   }
 
@@ -168,18 +187,23 @@ export class HistoryChecker {
   }
 
   #addGroupOperation(operation: GroupOperation, at: number): void {
-    const { client, group, kind, offset = -1, partition, topic } = operation
+    const { client, group, kind, offset = -1, partition, topic, transaction } = operation
     const name = `${group}, ${topic}-${partition}`
     let register = this.#offsets.get(name)
     if (register === undefined) {
       register = new GroupOffset(name, this.#findings)
       this.#offsets.set(name, register)
     }
-    if (kind === 'commit') register.commit(client, offset, at)
+    if (kind === 'commit' && transaction !== undefined) {
+      this.#transaction(transaction).sendOffset(register, offset, at)
+    } else if (kind === 'commit') register.commit(client, offset, at)
     else if (kind === 'committed') register.committed(client, offset, at)
     else if (kind === 'commitFailed') register.commitFailed(client, offset)
     else if (kind === 'offsetAsked') register.fetchStarted(client, at)
-    else register.fetched(client, offset, at)
+    else {
+      const committer = register.fetched(client, offset, at)
+      if (committer !== undefined) this.#transactions.get(committer)?.tookEffect(at)
+    }
   }
 }
 

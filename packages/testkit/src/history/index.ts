@@ -18,5 +18,6 @@ export {
   type ReadOperation,
   type SendOperation,
   type SettledOperation,
+  type TransactionOperation,
 } from './operation.ts'
 export type { GapRule } from './partition-history.ts'

@@ -1,6 +1,6 @@
 /**
  * One client action or response in a history, which lists them in chronological order. Order always matters within
- * a client; between clients it matters only for group offsets.
+ * a client; between clients it matters only for group offsets and transactions.
  *
  * | kind | meaning |
  * | --- | --- |
@@ -15,6 +15,10 @@
  * | `commit` | the client sends an offset commit for its group |
  * | `committed`, `commitFailed` | the commit's outcome; omitted if it is unknown |
  * | `offsetAsked`, `offsetFetched` | an offset fetch request and its response; −1 if there is no offset |
+ * | `transactionCommit` | the producer requests the commit of a transaction, which cannot take effect otherwise |
+ * | `transactionCommitted`, `transactionAborted` | the transaction's outcome; omitted if it is unknown |
+ *
+ * The records of transactions must be read with read_committed, and their offsets fetched with RequireStable.
  */
 export type Operation =
   | SendOperation
@@ -24,6 +28,7 @@ export type Operation =
   | PositionOperation
   | ReadOperation
   | GroupOperation
+  | TransactionOperation
 
 interface ClientOperation {
   /** The name of a client instance; a restarted client has a new name. */
@@ -45,6 +50,8 @@ export interface SendOperation extends PartitionOperation {
   readonly acks: -1 | 0 | 1
   /** Whether the producer is idempotent, so the record must be in the log once and in send order. */
   readonly isIdempotent?: boolean
+  /** The name of the record's transaction. A transactional producer is idempotent. */
+  readonly transaction?: string
 }
 
 export interface AcknowledgedOperation extends PartitionOperation {
@@ -86,12 +93,21 @@ export interface GroupOperation extends PartitionOperation {
   readonly group: string
   /** The offset that was committed or fetched. Absent for a fetch request (`offsetAsked`). */
   readonly offset?: number
+  /** For `commit`: the name of the transaction whose outcome is also the outcome of this offset commit. */
+  readonly transaction?: string
+}
+
+export interface TransactionOperation extends ClientOperation {
+  readonly kind: 'transactionCommit' | 'transactionCommitted' | 'transactionAborted'
+  /** A name that no client and no other transaction in the history has. */
+  readonly transaction: string
 }
 
 const place = { client: 'string', topic: 'string', partition: 'number' }
 const written = { ...place, value: 'string' }
 const reached = { ...place, offset: 'number' }
 const ofGroup = { ...reached, group: 'string' }
+const ofTransaction = { client: 'string', transaction: 'string' }
 
 /** Required fields of each operation kind, with their types. */
 const fields: Readonly<Record<Operation['kind'], Readonly<Record<string, string>>>> = {
@@ -108,6 +124,9 @@ const fields: Readonly<Record<Operation['kind'], Readonly<Record<string, string>
   commitFailed: ofGroup,
   offsetAsked: { ...place, group: 'string' },
   offsetFetched: ofGroup,
+  transactionCommit: ofTransaction,
+  transactionCommitted: ofTransaction,
+  transactionAborted: ofTransaction,
 }
 
 /** Formats an operation as one line of JSON, including the newline. */

@@ -1,6 +1,7 @@
 import type { Findings } from './findings.ts'
 import type { AcknowledgedOperation, SendOperation, SettledOperation } from './operation.ts'
 import { type GapRule, PartitionHistory, textAt } from './partition-history.ts'
+import type { TransactionHistory } from './transaction-history.ts'
 import { Write } from './write.ts'
 
 /** A duplicate: a record value that was read at more than one partition or offset. */
@@ -40,7 +41,11 @@ export class TopicHistory {
     return created
   }
 
-  send({ acks, client, isIdempotent, partition, value }: SendOperation, at: number): void {
+  send(
+    { acks, client, isIdempotent, partition, value }: SendOperation,
+    transaction: TransactionHistory | undefined,
+    at: number,
+  ): void {
     const known = this.#writes.get(value)
     const write = known ?? new Write(value)
     if (write.sentAt >= 0) {
@@ -53,7 +58,8 @@ export class TopicHistory {
     write.client = client
     write.partition = partition
     write.isDurable = acks === -1
-    write.isIdempotent = isIdempotent ?? false
+    write.isIdempotent = isIdempotent ?? transaction !== undefined
+    write.transaction = transaction
     write.sentAt = at
   }
 
@@ -73,6 +79,7 @@ export class TopicHistory {
       write.readPartition = partition
       write.readOffset = offset
       write.readEpoch = epoch
+      write.transaction?.tookEffect(at)
     } else if (write.readOffset !== offset || write.readPartition !== partition) {
       this.#copies.push({ write, where: `${name} at ${offset}`, at })
     } else if (write.readEpoch < 0) {
@@ -136,6 +143,7 @@ export class TopicHistory {
     const what = `${partition.name}: ${textAt(readOffset, write)}`
     if (sentAt < 0) this.#findings.add('unwritten', what, readAt)
     if (write.outcome === 'failed') this.#findings.add('failed-write', what, settledAt, readAt)
+    write.transaction?.checkRead(what, sentAt, readAt)
     const endAt = partition.endBefore(readOffset)
     if (endAt !== undefined) {
       this.#findings.add('vanished', `${what}, but the log ends before that offset`, readAt, endAt)
@@ -163,11 +171,22 @@ export class TopicHistory {
     }
     const missedAt = this.#missedAt(partition, offset, there)
     if (missedAt === undefined) return this.#checkUnread(write, what)
-    this.#findings.add('lost-write', what, sentAt, settledAt, missedAt)
+    this.#reportMissing('lost-write', write, what, missedAt)
+  }
+
+  #reportMissing(
+    name: 'lost-write' | 'unseen',
+    write: Write,
+    what: string,
+    missedAt: number,
+  ): void {
+    const { sentAt, settledAt, transaction } = write
+    if (transaction === undefined) this.#findings.add(name, what, sentAt, settledAt, missedAt)
+    else transaction.reportMissing(name, what, sentAt, missedAt)
   }
 
   #checkUnread(write: Write, what: string): void {
-    const { offset, partition, sentAt, settledAt } = write
+    const { offset, partition, settledAt } = write
     const place = `${partition} ${offset}`
     const rival = this.#unread.get(place)
     if (rival !== undefined) {
@@ -175,7 +194,7 @@ export class TopicHistory {
     } else if (offset >= 0) this.#unread.set(place, write)
     if (this.#gaps === 'compaction') return
     const ended = [...this.partitions.values()].find(({ endedAt }) => endedAt !== undefined)
-    if (ended !== undefined) this.#findings.add('unseen', what, sentAt, settledAt, ended.endedAt!)
+    if (ended !== undefined) this.#reportMissing('unseen', write, what, ended.endedAt!)
   }
 
   /**

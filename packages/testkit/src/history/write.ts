@@ -1,3 +1,5 @@
+import type { TransactionHistory } from './transaction-history.ts'
+
 /** Everything known about one produced record: its producer, the outcome of the send, and where it was read. */
 export class Write {
   readonly value: string
@@ -7,6 +9,7 @@ export class Write {
   /** True if the record was sent with acks=all, so it must not be lost once it is acknowledged. */
   isDurable: boolean
   isIdempotent: boolean
+  transaction: TransactionHistory | undefined
   outcome: 'unknown' | 'acknowledged' | 'failed'
   /** The offset at which the record was acknowledged; −1 if unknown. */
   offset: number
@@ -28,6 +31,7 @@ export class Write {
     this.partition = -1
     this.isDurable = false
     this.isIdempotent = false
+    this.transaction = undefined
     this.outcome = 'unknown'
     this.offset = -1
     this.sentAt = -1
@@ -38,7 +42,9 @@ export class Write {
     this.readEpoch = -1
   }
 
+  /** Whether consumers must be able to read the record. */
   get isKept(): boolean {
+    if (this.transaction !== undefined) return this.transaction.mustHaveCommitted
     return this.outcome === 'acknowledged' && this.isDurable
   }
 }

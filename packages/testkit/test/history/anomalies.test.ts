@@ -10,9 +10,12 @@ import {
   acknowledged,
   assigned,
   commits,
+  commitsTransaction,
   end,
+  ending,
   fetches,
   group,
+  offsetIn,
   position,
   read,
   send,
@@ -20,6 +23,7 @@ import {
   settled,
   TOPIC,
   written,
+  writtenIn,
 } from './steps.ts'
 
 interface AnomalyCase {
@@ -35,7 +39,77 @@ const transactional: HistoryRules = { gaps: { [TOPIC]: 'control' } }
 const first = written('a', 0)
 const two = [...first, ...written('b', 1)]
 
+const oneInTransaction = writtenIn('t', 'a', 0)
+const twoInTransaction = [...oneInTransaction, ...writtenIn('t', 'b', 1)]
+const withOffset = [...oneInTransaction, offsetIn('t', 5)]
+
+const transactionCases: Readonly<Record<string, AnomalyCase>> = {
+  'a record of an aborted transaction is read': {
+    name: 'aborted-read',
+    history: [...oneInTransaction, ending('Commit', 't'), ending('Aborted', 't'), read('a', 0)],
+    proof: [0, 3, 4],
+  },
+  'a record of an abandoned transaction is read': {
+    name: 'aborted-read',
+    history: [...twoInTransaction, position(0), read('a', 0), end(3)],
+    proof: [0, 5],
+  },
+  'a record is read before the commit is requested': {
+    name: 'early-read',
+    history: [...oneInTransaction, read('a', 0), ...commitsTransaction('t')],
+    proof: [0, 2, 3],
+  },
+  'a reader skips a committed transaction': {
+    name: 'lost-write',
+    history: [...oneInTransaction, ...commitsTransaction('t'), position(0), end(2)],
+    proof: [0, 3, 5],
+  },
+  'only one record of a transaction with an unknown outcome is read': {
+    name: 'torn-transaction',
+    history: [...twoInTransaction, ending('Commit', 't'), position(0), read('b', 1), end(3)],
+    proof: [0, 6],
+  },
+  'a record of a transaction is in the log twice': {
+    name: 'duplicate',
+    history: [...oneInTransaction, ...commitsTransaction('t'), read('a', 0), read('a', 1)],
+    proof: [0, 4, 5],
+  },
+  'the offset of an open transaction is fetched': {
+    name: 'uncommitted-offset',
+    history: [...withOffset, ...fetches(5), ...commitsTransaction('t')],
+    proof: [2, 4],
+  },
+  'the offset of an aborted transaction is fetched': {
+    name: 'uncommitted-offset',
+    history: [...withOffset, ending('Commit', 't'), ending('Aborted', 't'), ...fetches(5)],
+    proof: [2, 6],
+  },
+  'an offset is fetched during a commit that then fails': {
+    name: 'uncommitted-offset',
+    history: [...withOffset, ending('Commit', 't'), ...fetches(5), ending('Aborted', 't')],
+    proof: [5, 6],
+  },
+  'the offset of a committed transaction is missing': {
+    name: 'lost-commit',
+    history: [...withOffset, ...commitsTransaction('t'), ...fetches(-1)],
+    proof: [4, 6],
+  },
+  'a transaction with an unknown outcome commits its record but not its offset': {
+    name: 'lost-commit',
+    history: [...withOffset, ending('Commit', 't'), read('a', 0), ...fetches(-1)],
+    proof: [4, 6],
+  },
+  'a transaction with an unknown outcome commits its offset but not its record': {
+    name: 'torn-transaction',
+    history: [...withOffset, ending('Commit', 't'), ...fetches(5), position(0), end(2)],
+    proof: [0, 5, 7],
+  },
+}
+
 const anomalyCases: Readonly<Record<string, AnomalyCase>> = {
+  ...Object.fromEntries(
+    Object.entries(transactionCases).map(([what, it]) => [what, { ...it, rules: transactional }]),
+  ),
   'another record replaced an acknowledged one': {
     name: 'lost-write',
     history: [...first, send('b', 'other'), read('b', 0)],
@@ -223,6 +297,30 @@ test('each anomaly has a test case', () => {
 })
 
 const allowed: Readonly<Record<string, readonly [history: readonly Operation[], HistoryRules?]>> = {
+  'an aborted transaction is skipped and a committed one is read': [
+    [
+      ...[...withOffset, ending('Aborted', 't'), ...fetches(-1)],
+      ...[...writtenIn('u', 'b', 2), offsetIn('u', 5), ...commitsTransaction('u')],
+      ...[position(0), read('b', 2), end(4), ...fetches(5)],
+    ],
+    transactional,
+  ],
+  'a transaction with an unknown outcome has no effect': [
+    [...withOffset, ending('Commit', 't'), position(0), end(2), ...fetches(-1)],
+    transactional,
+  ],
+  'a transaction with an unknown outcome takes effect in full': [
+    [...withOffset, ending('Commit', 't'), ...fetches(-1), read('a', 0), end(2), ...fetches(5)],
+    transactional,
+  ],
+  'a fetched offset may be that of either of two transactions with unknown outcomes': [
+    [
+      ...[...withOffset, ending('Commit', 't')],
+      ...[...writtenIn('u', 'b', 2), offsetIn('u', 5), ending('Commit', 'u'), ...fetches(5)],
+      ...[position(0), read('b', 2), end(4)],
+    ],
+    transactional,
+  ],
   'only the second reader of a record reports its epoch': [
     [...first, read('a', 0), read('a', 0, 'other', 3)],
   ],

@@ -59,3 +59,25 @@ export function commits(offset: number, client = 'reader'): readonly Operation[]
 export function fetches(offset: number, client = 'reader'): readonly Operation[] {
   return [group('offsetAsked', -1, client), group('offsetFetched', offset, client)]
 }
+
+/** Builds two operations: a record's send in a transaction, and its acknowledgement at `offset`. */
+export function writtenIn(
+  transaction: string,
+  value: string,
+  offset: number,
+): readonly Operation[] {
+  const sent = { kind: 'send', client: 'producer', ...place, value, acks: -1, transaction } as const
+  return [sent, acknowledged(value, offset)]
+}
+
+export function offsetIn(transaction: string, offset: number): Operation {
+  return { kind: 'commit', client: 'producer', group: GROUP, ...place, offset, transaction }
+}
+
+export function ending(step: 'Commit' | 'Committed' | 'Aborted', transaction: string): Operation {
+  return { kind: `transaction${step}`, client: 'producer', transaction }
+}
+
+export function commitsTransaction(transaction: string): readonly Operation[] {
+  return [ending('Commit', transaction), ending('Committed', transaction)]
+}

@@ -1,0 +1,88 @@
+import type { Findings } from './findings.ts'
+import type { GroupOffset } from './group-offset.ts'
+
+interface SentOffset {
+  readonly register: GroupOffset
+  readonly offset: number
+  readonly at: number
+}
+
+/**
+ * The outcome of one transaction, as its producer and the consumers saw it. If the producer never learned the
+ * outcome, the first record or offset that becomes visible shows a commit, and all others must then be visible too.
+ */
+export class TransactionHistory {
+  readonly #name: string
+  readonly #findings: Findings
+  readonly #offsets: SentOffset[] = []
+  #outcome: 'unknown' | 'committed' | 'aborted' = 'unknown'
+  /** Indexes, in the history, of the commit request, the outcome, and the first visible effect; −1 for none. */
+  #requestedAt = -1
+  #endedAt = -1
+  #effectAt = -1
+
+  constructor(name: string, findings: Findings) {
+    this.#name = name
+    this.#findings = findings
+  }
+
+  get mustHaveCommitted(): boolean {
+    return this.#outcome === 'committed' || (this.#outcome === 'unknown' && this.#effectAt >= 0)
+  }
+
+  sendOffset(register: GroupOffset, offset: number, at: number): void {
+    this.#offsets.push({ register, offset, at })
+    register.sendInTransaction(offset, at)
+  }
+
+  requestCommit(at: number): void {
+    if (this.#requestedAt >= 0) return
+    this.#requestedAt = at
+    for (const sent of this.#offsets) sent.register.commit(this.#name, sent.offset, sent.at)
+  }
+
+  committed(at: number): void {
+    this.#commitOffsets(at)
+    this.#outcome = 'committed'
+    this.#endedAt = at
+  }
+
+  aborted(at: number): void {
+    this.#outcome = 'aborted'
+    this.#endedAt = at
+    for (const { offset, register } of this.#offsets) register.commitFailed(this.#name, offset)
+    if (this.#effectAt < 0 || this.#offsets.length === 0) return
+    const what = `${this.#name} was visible with its offsets, and then aborted`
+    this.#findings.add('uncommitted-offset', what, this.#effectAt, at)
+  }
+
+  /** Records that a client has read one of the transaction's records or fetched one of its offsets. */
+  tookEffect(at: number): void {
+    if (this.#requestedAt < 0 || this.#effectAt >= 0) return
+    this.#commitOffsets(at)
+    this.#effectAt = at
+  }
+
+  /** Checks that a record of the transaction could be read when it first was. Call at the end of the history. */
+  checkRead(record: string, sentAt: number, readAt: number): void {
+    const what = `${record}, of ${this.#name}`
+    if (this.#outcome === 'aborted' || this.#requestedAt < 0) {
+      this.#findings.add('aborted-read', what, sentAt, this.#endedAt, readAt)
+    } else if (readAt < this.#requestedAt) {
+      this.#findings.add('early-read', what, sentAt, readAt, this.#requestedAt)
+    }
+  }
+
+  /** Reports a record that consumers did not receive although the transaction must have committed. */
+  reportMissing(name: 'lost-write' | 'unseen', record: string, ...proof: readonly number[]): void {
+    const what = `${record}, of ${this.#name}`
+    if (this.#outcome === 'committed') this.#findings.add(name, what, this.#endedAt, ...proof)
+    else this.#findings.add('torn-transaction', what, this.#effectAt, ...proof)
+  }
+
+  /** The offsets count as committed from the first evidence of the commit. */
+  #commitOffsets(at: number): void {
+    if (this.#outcome !== 'unknown' || this.#effectAt >= 0) return
+    for (const { offset, register } of this.#offsets) register.committed(this.#name, offset, at)
+  }
+}
