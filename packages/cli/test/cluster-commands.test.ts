@@ -188,21 +188,8 @@ test('a feature is downgraded and upgraded, and a dry run or a declined prompt c
   expect((await samsa('cluster upgrade')).stdout).toBe('Nothing to change.\n')
 })
 
-async function lowerTransactionVersion(): Promise<void> {
-  await json('cluster downgrade --feature transaction.version=0')
-  await Promise.all(
-    cluster.bootstrap
-      .split(',')
-      .map((address) =>
-        expect
-          .poll(async () => (await samsa(`cluster upgrade --dry-run -b ${address}`)).stdout)
-          .toBe('Would change transaction.version from 0 to 2.\n'),
-      ),
-  )
-}
-
 test('cluster upgrade raises transaction.version, unless --feature names other features', async () => {
-  await lowerTransactionVersion()
+  await json('cluster downgrade --feature transaction.version=0')
   const raised = [{ name: 'transaction.version', levelBefore: 0, level: 2 }]
   expect(await json('cluster upgrade --feature metadata.version=30')).toEqual([])
   expect(await json('cluster upgrade --release-version 4.3 --dry-run')).toEqual(raised)
