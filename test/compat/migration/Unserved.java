@@ -20,7 +20,7 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Consumed;
 
 /**
- * Clients for the features that Samsa does not support: `Unserved BOOTSTRAP DIRECTORY`. Each input line is a command.
+ * Clients for transactions and all group types: `Unserved BOOTSTRAP DIRECTORY`. Each input line is a command.
  * Each output line is its result: the values read, "done", or the exception. Group consumers read until they have seen
  * the value named in the command.
  */

@@ -1,12 +1,5 @@
-import {
-  describeTransactionsApi,
-  describeTransactionsRequest,
-  ErrorCode,
-  initProducerIdApi,
-  initProducerIdRequest,
-} from '@samsa/protocol'
 import { eventually } from '../../support/eventually.ts'
-import { moveLeadership, waitForInSync, withAdmin, withClient } from './cluster-admin.ts'
+import { moveLeadership, waitForInSync, withAdmin } from './cluster-admin.ts'
 import type { MixedCluster } from './mixed-cluster.ts'
 import {
   compareReplicas,
@@ -19,6 +12,7 @@ import {
 import { UnsupportedFeatureClients } from './unserved-clients.ts'
 
 const TOPIC = 'kept'
+const STATE_TOPIC = '__transaction_state'
 const TOLERANT = ['-o', 'samsa.features.tolerate=true']
 
 interface ScenarioContext {
@@ -31,8 +25,8 @@ interface ScenarioContext {
 }
 
 /**
- * Migrates a cluster that uses features Samsa lacks to Samsa and back, against the documented advice. Checks what
- * fails and that no data is lost.
+ * Migrates a cluster that uses transactions and every group type to Samsa and back. Checks that transactions continue
+ * throughout, which groups fail, and that no data is lost.
  */
 export const unserved: Scenario = async (cluster, step) => {
   using clients = await UnsupportedFeatureClients.start(cluster)
@@ -74,7 +68,6 @@ async function useEverything({ clients, cluster, step }: ScenarioContext): Promi
     const groups = await cluster.tool('kafka-groups', '--list')
     const kinds = ['converted +Classic', 'modern +Consumer', 'shared +Share', 'streamed +Streams']
     for (const kind of kinds) expectMatch(groups, new RegExp(kind))
-    expectMatch(await cluster.tool('kafka-transactions', 'list'), /writer/)
     expectMatch(
       await cluster.tool('kafka-features', 'describe'),
       /group\.version.*FinalizedVersionLevel: 1/,
@@ -87,7 +80,10 @@ async function startAtDefaultLevels({ cluster, samsa, step }: ScenarioContext): 
     cluster.start(samsa, 'Samsa', args).then(() => 'the node started', String)
   await cluster.stop(samsa)
   await step('Samsa rejects the default feature levels', async () =>
-    expectMatch(await startError([]), /\S+ finalized at level \d/),
+    expectMatch(
+      await startError([]),
+      /disable --feature group.version --feature share.version --feature streams.version"/,
+    ),
   )
   await step('Apache rejects a Samsa that tolerates them', async () =>
     expectMatch(await startError(TOLERANT), /cannot join the cluster: [^.]+/),
@@ -110,55 +106,36 @@ async function transactBesideSamsa({
   samsa,
   step,
 }: ScenarioContext): Promise<void> {
-  const { port } = cluster.brokers.find(({ id }) => id === apache)!
-  await step('Apache rejects a pre-downgrade transaction ID', async () => {
-    await moveLeadership(cluster, apache)
-    const request = initProducerIdRequest({
-      transactionalId: 'writer',
-      transactionTimeoutMs: 60_000,
-    })
-    await withClient(port, (client) =>
-      eventually('the transactional ID is rejected', async () => {
-        const { errorCode } = await client.send(initProducerIdApi, request)
-        return errorCode === ErrorCode.UNSUPPORTED_VERSION || undefined
-      }),
-    )
-    return 'UNSUPPORTED_VERSION'
-  })
-  await step('Samsa as follower: transactions work', async () => {
-    await waitForResponse(clients, 'init late', 'done')
+  const assign = async (coordinator: number, leader: number): Promise<void> => {
+    await moveLeadership(cluster, coordinator, [STATE_TOPIC])
+    await moveLeadership(cluster, leader, [TOPIC])
+  }
+  await step('Apache coordinates, Samsa leads the partition', async () => {
+    await assign(apache, samsa)
     await clients.do('begin aborted', 'abort', 'begin c', 'commit')
-    await waitForResponse(clients, 'read', 'a b c')
+    return waitForResponse(clients, 'read', 'a b c')
   })
-  await step('Samsa as leader: a commit stays pending', async () => {
+  await step("Samsa commits Apache's open transaction", async () => {
     await clients.do('begin d')
-    await moveLeadership(cluster, samsa, [TOPIC])
+    await assign(samsa, apache)
     await clients.do('commit')
-    await eventually(
-      'the coordinator has tried to write the markers',
-      async () =>
-        (await cluster.logOf(apache, 'Apache')).includes(
-          'TransactionMarkerRequestCompletionHandler',
-        ) || undefined,
-    )
-    await clients.expect('read', 'a b c')
-    const request = describeTransactionsRequest({ transactionalIds: ['late'] })
-    const { transactionStates } = await withClient(port, (it) =>
-      it.send(describeTransactionsApi, request),
-    )
-    return expectMatch(transactionStates[0]!.transactionState, /PrepareCommit/)
+    return waitForResponse(clients, 'read', 'a b c d')
   })
-  await step('Samsa as leader: a transaction cannot write', async () => {
-    await waitForResponse(clients, 'init other', 'done')
-    return clients.expect('begin refused', 'TransactionalIdAuthorizationException')
+  await step("Apache commits Samsa's open transaction", async () => {
+    await clients.do('begin aborted', 'init writer', 'begin e')
+    await assign(apache, samsa)
+    await clients.do('commit')
+    return waitForResponse(clients, 'read', 'a b c d e')
   })
+  await step('a transaction stays open during the migration', () => clients.do('begin f'))
 }
 
 async function testSamsaOnly({ clients, step }: ScenarioContext): Promise<void> {
-  await step('read_committed stops at the open transaction', () => clients.expect('read', 'a b c'))
-  await step('a transactional producer fails', () =>
-    clients.expect('init other', 'TransactionalIdAuthorizationException'),
-  )
+  await step('the open transaction commits on Samsa', async () => {
+    await clients.expect('read', 'a b c d e')
+    await clients.do('commit')
+    return waitForResponse(clients, 'read', 'a b c d e f')
+  })
   await step('a consumer-protocol member fails', () =>
     clients.expect('consume consumer modern c', 'UnsupportedVersionException'),
   )
@@ -166,36 +143,26 @@ async function testSamsaOnly({ clients, step }: ScenarioContext): Promise<void> 
     clients.expect('consume classic modern c', 'InconsistentGroupProtocolException'),
   )
   await step('a member of the converted group continues', () =>
-    clients.expect('consume classic converted c', 'c'),
+    clients.expect('consume classic converted f', 'c d e f'),
   )
+  await step('a transaction stays open during the rollback', () => clients.do('begin g'))
 }
 
-async function verifyEverything({
-  apache,
-  clients,
-  cluster,
-  samsa,
-  step,
-}: ScenarioContext): Promise<void> {
-  await step('a new coordinator completes the commit', async () => {
-    for (const id of [apache, samsa]) await moveLeadership(cluster, id, ['__transaction_state'])
-    return waitForResponse(clients, 'read', 'a b c d')
+async function verifyEverything({ clients, step }: ScenarioContext): Promise<void> {
+  await step('the open transaction commits on Apache', async () => {
+    await clients.do('commit')
+    return waitForResponse(clients, 'read', 'a b c d e f g')
   })
-  await step('transactions and all groups resume', async () => {
-    await clients.do('init writer', 'begin e', 'commit')
+  await step('all groups resume', async () => {
     for (const reader of ['consume consumer modern', 'share shared', 'stream streamed']) {
-      await clients.expect(`${reader} e`, 'b c d e')
+      await clients.expect(`${reader} g`, 'b c d e f g')
     }
-    await clients.expect('consume consumer converted e', 'd e')
+    await clients.expect('consume consumer converted g', 'g')
     return 'each from its previous position'
   })
 }
 
-/**
- * Repeats a command until it returns `response`. Retries are needed because transaction markers are written after
- * the commit response, and because a producer finds its transaction coordinator only if it happens to ask an Apache
- * Kafka broker.
- */
+/** Repeats a command until it returns `response`, because transaction markers are written after the commit response. */
 function waitForResponse(
   clients: UnsupportedFeatureClients,
   command: string,
