@@ -40,6 +40,8 @@ export interface AppendEntry {
    * producer epoch that its marker must have. Defaults to 0.
    */
   readonly transactionVersion?: number
+  /** For a client's batch: the highest base sequence that is accepted if the log has no state for its producer. */
+  readonly firstSequenceMax?: number | undefined
 }
 
 /** The result of an append. The base and last offsets are −1 if `errorCode` is not NONE. */
@@ -237,6 +239,11 @@ export interface PartitionLog {
   flush(syncClass: SyncClass): Promise<Offset>
 
   activeProducers(): readonly ActiveProducer[]
+  /** Returns one producer's state, which excludes queued appends. The object changes with later appends. */
+  activeProducer(producerId: ProducerId): ActiveProducer | undefined
+  readonly producerCount: number
+  /** The timestamp of the latest batch of the oldest open transaction; −1 if no transaction is open. */
+  readonly oldestTransactionTimestamp: number
   /**
    * Returns the last stable offset for this high watermark: the first offset whose transaction is open, or whose
    * marker is not yet below the high watermark. Call it with every new high watermark, which must never decrease.

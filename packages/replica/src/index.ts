@@ -58,7 +58,7 @@ export {
 } from './produce/inspect-request.ts'
 export { type BatchWork, PostponedBatches } from './produce/postponed-batches.ts'
 export { ACKS_ALL, ACKS_LEADER, ACKS_NONE, ProduceOperation } from './produce/produce-operation.ts'
-export { TRANSACTIONS_UNSERVED } from './produce/transactions-unserved.ts'
+export type { TransactionVerifier, VerifiedTransaction } from './produce/transaction-gate.ts'
 export { IncompleteReplicas } from './recovery/incomplete-replicas.ts'
 export { LeaderlessReplicas, replicaLogEnd } from './recovery/leaderless-replicas.ts'
 export { TruncatedRecords } from './recovery/truncated-records.ts'

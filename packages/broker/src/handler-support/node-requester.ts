@@ -2,7 +2,7 @@ import { NO_LEADER_EPOCH, NO_NODE_ID, ZERO_UUID } from '@samsa/base'
 import type { NodeId, Uuid } from '@samsa/base'
 import type { ConnectionInfo } from '@samsa/network'
 import type { CurrentLeader, NodeEndpoints, Requester, TopicResource } from '@samsa/replica'
-import { CLUSTER } from '../security/authorizer.ts'
+import { CLUSTER, transactionalIdResource } from '../security/authorizer.ts'
 import type { NodeContext } from '../handlers/services.ts'
 
 /** Gives the Produce and Fetch code access to the ACLs, quotas and listener of the client that sent a request. */
@@ -29,6 +29,10 @@ export class NodeRequester implements Requester {
 
   mayRead(topic: TopicResource): boolean {
     return this.#context.may('read', topic)
+  }
+
+  mayWriteTransaction(transactionalId: string): boolean {
+    return this.#context.may('write', transactionalIdResource(transactionalId))
   }
 
   mayReplicate(): boolean {

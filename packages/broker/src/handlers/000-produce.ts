@@ -34,9 +34,10 @@ const ADMIN_CLIENT_ID = '__admin_client'
  * Produce, v3-13. v0 is advertised as the minimum because older librdkafka uses it to detect compression support
  * (KAFKA-18659).
  *
- * - Each partition has its own result. Only two things fail the whole request: bytes that cannot be a record batch
- *   (CORRUPT_MESSAGE), and a transactional batch, because transactions are not supported
- *   (TRANSACTIONAL_ID_AUTHORIZATION_FAILED, which Java, librdkafka and franz-go all treat as fatal).
+ * - Each partition has its own result. The whole request fails only for bytes that cannot be a record batch
+ *   (CORRUPT_MESSAGE), or for transactional batches that are unauthorized or come from several producers.
+ * - A transaction's first batch on a partition waits for the transaction coordinator, which confirms that the
+ *   partition is in the transaction or, from v12, adds it (KIP-890).
  * - acks=0: no response; an error closes the connection. acks=1: responds after the local write. acks=all: responds
  *   after the commit, or with REQUEST_TIMED_OUT after `timeoutMs`; with fewer than `min.insync.replicas` in the
  *   ISR, nothing is written and the error is NOT_ENOUGH_REPLICAS.
@@ -51,7 +52,8 @@ export const produceHandler: NodeHandler<ProduceRequest, ProduceResponse> = {
   mayExpectNoResponse: true,
 
   admit(request, context) {
-    const requestError = validateProduceRequest(request)
+    const requester = new NodeRequester(context)
+    const requestError = validateProduceRequest(request, requester)
     if (requestError !== undefined) {
       if (request.acks === ACKS_NONE) return respondWith(CLOSE_CONNECTION)
       return respondWith(errorResponse(request, requestError))
@@ -64,13 +66,15 @@ export const produceHandler: NodeHandler<ProduceRequest, ProduceResponse> = {
       nodeEndpoints: [],
       unknownTaggedFields: null,
     }
-    const { acks, timeoutMs } = request
+    const { acks, timeoutMs, transactionalId } = request
+    const { replicas, verifier } = context.services
     const operation = new ProduceOperation(
-      new NodeRequester(context),
-      context.services.replicas.appends,
+      requester,
+      replicas.appends,
       acks,
       timeoutMs,
       response,
+      transactionalId === null ? undefined : { transactionalId, verifier },
     )
     for (let index = 0; index < topics.length; index++) {
       responses[index] = produceTopic(operation, context, topics[index]!, isKnownAcks(acks))

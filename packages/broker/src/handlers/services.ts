@@ -21,6 +21,7 @@ import type {
   FetchSessions,
   IncompleteReplicas,
   ReplicaManager,
+  TransactionVerifier,
   TruncatedRecords,
 } from '@samsa/replica'
 import type { TopicCreationFailureLog } from '../handler-support/topic-creation-failure-log.ts'
@@ -83,6 +84,7 @@ export interface NodeServices extends Omit<ControllerServices, 'innerRequests' |
   readonly producerIds: ProducerIds
   readonly groups: GroupCoordinator
   readonly transactions: TransactionCoordinator
+  readonly verifier: TransactionVerifier
   readonly topicCreationFailures: TopicCreationFailureLog
   readonly toController: ControllerChannel
 }

@@ -25,6 +25,7 @@ import { addPartitionsToTxnHandler } from './024-add-partitions-to-txn.ts'
 import { addOffsetsToTxnHandler } from './025-add-offsets-to-txn.ts'
 import { endTxnHandler } from './026-end-txn.ts'
 import { writeTxnMarkersHandler } from './027-write-txn-markers.ts'
+import { txnOffsetCommitHandler } from './028-txn-offset-commit.ts'
 import { describeAclsHandler } from './029-describe-acls.ts'
 import { createAclsHandler } from './030-create-acls.ts'
 import { deleteAclsHandler } from './031-delete-acls.ts'
@@ -103,6 +104,7 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
   addOffsetsToTxnHandler,
   endTxnHandler,
   writeTxnMarkersHandler,
+  txnOffsetCommitHandler,
   describeAclsHandler,
   createAclsHandler,
   deleteAclsHandler,

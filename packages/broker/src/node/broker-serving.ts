@@ -30,6 +30,7 @@ import type { LeaderChannel } from '../quorum/leader-channel.ts'
 import { appendMarkers } from '../transactions/append-markers.ts'
 import type { BrokerChannelOptions } from '../transactions/broker-channel.ts'
 import { MarkerSender } from '../transactions/marker-sender.ts'
+import { PartitionVerifier } from '../transactions/partition-verifier.ts'
 import { brokerSettingsOf } from './limits.ts'
 import type { DirectoryReports } from './directory-reports.ts'
 import { Listeners, servedBy, sharedServicesOf } from './listeners.ts'
@@ -59,6 +60,7 @@ export class BrokerServing {
   readonly #producerIds: ProducerIdAllocator
   readonly #markers: MarkerSender
   readonly #transactions: TransactionCoordinator
+  readonly #verifier: PartitionVerifier
   readonly #listeners: Listeners
   readonly #sessions: FetchSessionCache
 
@@ -110,6 +112,12 @@ export class BrokerServing {
       markers: this.#markers,
     })
     this.replicas.subscribe(TRANSACTION_STATE, this.#transactions)
+    this.#verifier = new PartitionVerifier(this.#channelOptions(), {
+      config: nodeConfig,
+      wheel,
+      metadata: parts.metadata.reader,
+      transactions: this.#transactions,
+    })
     this.#sessions = this.#createSessions()
     this.#listeners = this.#createListeners()
   }
@@ -147,6 +155,7 @@ export class BrokerServing {
     reader.subscribe(this.#groups)
     reader.subscribe(this.#transactions)
     reader.subscribe(this.#markers)
+    reader.subscribe(this.#verifier)
     await this.replicas.whenSettled()
   }
 
@@ -154,6 +163,7 @@ export class BrokerServing {
     await this.#listeners.close()
     this.#transactions.close()
     this.#markers.close()
+    this.#verifier.close()
     this.#groups.close()
     this.#followers.close()
     this.#options.toController.close()
@@ -260,6 +270,7 @@ export class BrokerServing {
       producerIds: this.#producerIds,
       groups: this.#groups,
       transactions: this.#transactions,
+      verifier: this.#verifier,
       topicCreationFailures: new TopicCreationFailureLog(doors.clock, loggers.get('kafka.server')),
       toController,
     }

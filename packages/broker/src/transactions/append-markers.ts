@@ -78,6 +78,8 @@ function appendMarker(
   if (producerId < 0 || producerEpoch < 0) return ErrorCode.INVALID_PRODUCER_EPOCH
   const isCommitted = marker.transactionResult
   if (topic === CONSUMER_OFFSETS) {
+    // The marker reaches the partition only after the group coordinator's own queue, which fixes its position.
+    partition.transactions.rejectEndedWrites(marker)
     const end = { isCommitted, coordinatorEpoch, transactionVersion }
     return groups.completeTransaction(index, { producerId, producerEpoch, end })
   }

@@ -80,6 +80,10 @@ export const topicKeysWithoutEffect: readonly string[] = [
  * topic config is accepted but unused.
  */
 export const brokerAbout: Readonly<Record<string, string>> = {
+  'add.partitions.to.txn.retry.backoff.max.ms':
+    "How long a broker keeps trying to add a partition to a transaction while the producer's previous transaction is still completing. After that, the producer gets CONCURRENT_TRANSACTIONS and retries.",
+  'add.partitions.to.txn.retry.backoff.ms':
+    "Pause between attempts to add a partition to a transaction while the producer's previous transaction is still completing.",
   'advertised.listeners':
     'The address advertised to clients for each listener. If unset, a single node advertises the address that the client connected to, and a node in a cluster advertises its host name.',
   'allow.everyone.if.no.acl.found': 'Whether all clients may access a resource that has no ACLs.',
@@ -380,6 +384,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'How often the transaction coordinator aborts transactions that have exceeded their timeout.',
   'transaction.max.timeout.ms':
     'Longest transaction.timeout.ms that a producer may request. An open transaction holds back read_committed consumers for up to this long.',
+  'transaction.partition.verification.enable':
+    'Whether a partition leader checks with the transaction coordinator before it accepts the first write of a transaction. Without the check, a late write can leave a hanging transaction. Producers that use transaction.version 2 are always checked.',
   'transaction.remove.expired.transaction.cleanup.interval.ms':
     'How often expired transactional ids are removed.',
   'transaction.state.log.load.buffer.size':

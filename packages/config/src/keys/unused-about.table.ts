@@ -1,7 +1,5 @@
 /** Descriptions of the keys that Samsa accepts but does not use. Row format: name | description. */
 export const unusedAboutRows: string = `
-add.partitions.to.txn.retry.backoff.max.ms | Longest backoff before retrying to add a partition to a transaction.
-add.partitions.to.txn.retry.backoff.ms | Initial backoff before retrying to add a partition while the previous transaction is still completing.
 alter.config.policy.class.name | Policy class that validates config changes.
 alter.log.dirs.replication.quota.window.num | Number of samples for the quota on moves between log directories.
 alter.log.dirs.replication.quota.window.size.seconds | Length of each sample for the quota on moves between log directories.
@@ -189,7 +187,6 @@ streams.initial.rebalance.delay.ms | How long a new streams group waits for more
 streams.num.standby.replicas | Standby replicas per task in a streams group.
 streams.session.timeout.ms | Time without a heartbeat after which a member is removed from a streams group.
 telemetry.max.bytes | Largest metrics payload that a client may push.
-transaction.partition.verification.enable | Whether to verify that a partition was added to a transaction before writing to it.
 transaction.two.phase.commit.enable | Whether transactions may take part in a two-phase commit.
 unstable.api.versions.enable | Whether unstable API versions are enabled.
 unstable.feature.versions.enable | Whether unstable feature levels can be set.

@@ -25,6 +25,8 @@ import {
   partitionForGroup,
   type SyncGroupRequest,
   type SyncGroupResponse,
+  type TxnOffsetCommitRequest,
+  type TxnOffsetCommitResponse,
   Writer,
 } from '@samsa/protocol'
 import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
@@ -44,11 +46,20 @@ import type {
   RunningGroupCoordinator,
 } from './group-coordinator.ts'
 import { GroupJobs } from './group-jobs.ts'
-import { allAdmissions, mapAdmission, type MaybeCompletion } from '../runtime/completions.ts'
+import {
+  allAdmissions,
+  chainCompletion,
+  mapAdmission,
+  type MaybeCompletion,
+} from '../runtime/completions.ts'
 import { commitOffsets, commitErrorResponse } from './offsets/commit.ts'
 import { deleteOffsets } from './offsets/delete.ts'
 import { fetchOffsets } from './offsets/fetch.ts'
 import { LATEST } from './offsets/offset-store.ts'
+import {
+  commitTransactionalOffsets,
+  transactionalCommitErrorResponse,
+} from './offsets/transactional-commit.ts'
 import { GroupShard } from './shard/group-shard.ts'
 import { isGroupIdTooLong, validateMemberSizes } from './text-limits.ts'
 
@@ -205,6 +216,27 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     })
   }
 
+  commitTransactionalOffsets(
+    request: TxnOffsetCommitRequest,
+    verify: (partition: number) => MaybeCompletion<number>,
+  ): MaybeCompletion<TxnOffsetCommitResponse> {
+    const errorResponse = (errorCode: number): TxnOffsetCommitResponse =>
+      transactionalCommitErrorResponse(request, toTransactionalCommitError(errorCode))
+    const groupIdError = this.#validateGroupId(request.groupId)
+    if (groupIdError !== ErrorCode.NONE) return errorResponse(groupIdError)
+    const partition = this.partitionFor(request.groupId)
+    return chainCompletion(verify(partition), (errorCode) => {
+      if (errorCode !== ErrorCode.NONE) return errorResponse(errorCode)
+      const { offsetMetadataCharactersMax } = this.#config
+      return this.#runtime.write(partition, {
+        name: 'commitTransactionalOffsets',
+        decide: (shard, nowMs) =>
+          commitTransactionalOffsets(shard, request, offsetMetadataCharactersMax, nowMs),
+        errorResponse,
+      }).response
+    })
+  }
+
   fetchOffsets(
     group: OffsetFetchRequestGroup,
     requireStable: boolean,
@@ -326,6 +358,13 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
       this.#scheduleExpiry()
     })
   }
+}
+
+/** If the transaction coordinator was unreachable, the producer should retry without looking up this coordinator. */
+function toTransactionalCommitError(errorCode: number): number {
+  return errorCode === ErrorCode.NETWORK_EXCEPTION
+    ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+    : toCoordinatorError(errorCode)
 }
 
 /** A transaction coordinator expects the errors of a partition leader, not those of a group coordinator. */

@@ -18,6 +18,8 @@ import type {
   OffsetFetchResponseGroup,
   SyncGroupRequest,
   SyncGroupResponse,
+  TxnOffsetCommitRequest,
+  TxnOffsetCommitResponse,
 } from '@samsa/protocol'
 import type { NodeConfig } from '@samsa/config'
 import type { MetadataPublisher } from '@samsa/metadata'
@@ -57,6 +59,15 @@ export interface GroupCoordinator extends MetadataPublisher {
    * before v10).
    */
   commitOffsets(request: OffsetCommitRequest, client: GroupClient): Admission<OffsetCommitResponse>
+  /**
+   * Writes offsets as part of a transaction; the request's topics must exist. `verify` returns NONE once the given
+   * partition of `__consumer_offsets` is known to be in the transaction. The write follows in the same call stack,
+   * so no marker can come in between.
+   */
+  commitTransactionalOffsets(
+    request: TxnOffsetCommitRequest,
+    verify: (partition: number) => MaybeCompletion<number>,
+  ): MaybeCompletion<TxnOffsetCommitResponse>
   /**
    * Fetches a group's offsets for the given topics, or for all topics if the list is null. With `requireStable`,
    * the response waits for pending writes. Each topic must have both a name and an ID (the zero ID if the client

@@ -37,7 +37,8 @@ export class GroupJobs implements DeletedTopicsCleaner {
     shard: GroupShard,
     topics: readonly { readonly name: string; readonly id: Uuid }[],
   ): void {
-    this.#run(shard, 'forgetTopics', shard.offsets.groupIds(), (groupId) =>
+    const groupIds = new Set([...shard.offsets.groupIds(), ...shard.transactions.groupIds()])
+    this.#run(shard, 'forgetTopics', groupIds, (groupId) =>
       topics.flatMap((topic) =>
         forgetTopic(shard, groupId, topic, ({ topicId }) => isOtherTopic(topicId, topic.id)),
       ),

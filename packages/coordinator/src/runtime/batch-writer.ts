@@ -25,7 +25,7 @@ export interface BatchLog {
 export interface BatchListener {
   /** Reports that a batch was appended, with the new log end offset. */
   onWritten(epoch: number): void
-  onRejected(errorCode: number): void
+  onRejected(errorCode: number, transaction: BatchTransaction | undefined): void
   /** A batch was appended at an unexpected offset, because another writer appended before it. */
   onUnexpectedOffset(): void
 }
@@ -91,16 +91,17 @@ export class BatchWriter {
 
   #writeNext(): void {
     const pieces = this.#takeForBatch()
-    const { epoch, transaction } = pieces.at(-1) as QueuedPart
+    const last = pieces.at(-1) as QueuedPart
+    const { transaction } = last
     this.#isWriting = true
     const records =
       pieces.length === 1 ? pieces[0]!.records : pieces.flatMap((piece) => piece.records)
     const batch = this.#log.buildBatch(records, this.#clock.wallMs(), transaction)
     this.#log.append(batch, this.leaderEpoch, transaction?.end?.transactionVersion).whenSettled(
-      ({ errorCode, lastOffset }) => this.#onAppended(epoch, errorCode, lastOffset),
+      ({ errorCode, lastOffset }) => this.#onAppended(last, errorCode, lastOffset),
       (error) => {
         this.#logger.log('error', 'coordinator write failed unexpectedly', { error: error.message })
-        this.#onAppended(epoch, ErrorCode.UNKNOWN_SERVER_ERROR, -1)
+        this.#onAppended(last, ErrorCode.UNKNOWN_SERVER_ERROR, -1)
       },
     )
   }
@@ -123,9 +124,9 @@ export class BatchWriter {
     return this.#queued.splice(0, count)
   }
 
-  #onAppended(epoch: number, errorCode: number, lastOffset: number): void {
+  #onAppended({ epoch, transaction }: QueuedPart, errorCode: number, lastOffset: number): void {
     this.#isWriting = false
-    if (errorCode !== ErrorCode.NONE) this.#listener.onRejected(errorCode)
+    if (errorCode !== ErrorCode.NONE) this.#listener.onRejected(errorCode, transaction)
     else if (lastOffset + 1 === epoch) this.#listener.onWritten(epoch)
     else this.#listener.onUnexpectedOffset()
     this.flush()

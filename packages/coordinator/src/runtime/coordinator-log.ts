@@ -22,7 +22,10 @@ export interface CoordinatorLog {
   readonly leaderEpoch: LeaderEpoch
   /** Records below the high watermark are on all in-sync replicas and survive a leader change. */
   readonly highWatermark: Offset
-  readonly log: Pick<PartitionLog, 'logEndOffset' | 'logStartOffset' | 'name' | 'read'>
+  readonly log: Pick<
+    PartitionLog,
+    'activeProducer' | 'logEndOffset' | 'logStartOffset' | 'name' | 'read'
+  >
   /**
    * Appends one batch and assigns its offsets. Completes once the batch is in the local log, before it is
    * committed. Returns an error code if the leader epoch has changed, the batch is too large, the disk has failed,

@@ -1,4 +1,5 @@
-import type { Completion, LeaderEpoch, Offset } from '@samsa/base'
+import type { Completion, LeaderEpoch, Offset, ProducerId } from '@samsa/base'
+import type { ActiveProducer } from '@samsa/log'
 import { BatchBuilder, type BatchTools, buildEndMarker } from '@samsa/protocol'
 import type { AppendOutcome, CommitWaiter, CoordinatorLog } from './coordinator-log.ts'
 import type { BatchTransaction, CoordinatorRecord } from './operation.ts'
@@ -34,6 +35,10 @@ export class PartitionShardLog implements ShardLog {
 
   get highWatermark(): Offset {
     return this.#partition.highWatermark
+  }
+
+  activeProducer(producerId: ProducerId): ActiveProducer | undefined {
+    return this.#partition.log.activeProducer(producerId)
   }
 
   buildBatch(

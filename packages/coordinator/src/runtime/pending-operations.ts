@@ -1,6 +1,6 @@
 import { type Admission, Completion, type Timer, type Wheel } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
-import type { WriteResult, WriteOperation } from './operation.ts'
+import type { BatchTransaction, WriteResult, WriteOperation } from './operation.ts'
 
 interface PendingOperation {
   /**
@@ -10,6 +10,7 @@ interface PendingOperation {
   readonly epoch: number
   readonly deadlineMs: number
   readonly effect: Completion<void>
+  readonly transaction: BatchTransaction | undefined
   committed(): void
   failed(errorCode: number): void
 }
@@ -46,7 +47,7 @@ export class PendingOperations {
     operation: WriteOperation<State, Response>,
     decided: WriteResult<Response>,
   ): Admission<Response> {
-    const { response } = decided
+    const { response, transaction } = decided
     const effect = new Completion<void>()
     const deadlineMs = this.#nowMs() + this.#timeoutMs()
     if (response instanceof Completion) {
@@ -54,6 +55,7 @@ export class PendingOperations {
         epoch,
         deadlineMs,
         effect,
+        transaction,
         committed: () => decided.onCommitted?.(),
         failed: (errorCode) => decided.onFailed?.(errorCode),
       })
@@ -64,6 +66,7 @@ export class PendingOperations {
       epoch,
       deadlineMs,
       effect,
+      transaction,
       committed: () => {
         decided.onCommitted?.()
         completion.resolve(response)
@@ -93,11 +96,11 @@ export class PendingOperations {
    * Fails the waiting operations whose records end after the given log offset, because those records were rolled
    * back.
    */
-  failAfter(epoch: number, errorCode: number): void {
+  failAfter(epoch: number, errorOf: (transaction: BatchTransaction | undefined) => number): void {
     let from = this.#entries.length
     while (from > 0 && (this.#entries[from - 1] as PendingOperation).epoch > epoch) from--
     const entries = this.#entries.splice(from)
-    for (const entry of entries) entry.failed(errorCode)
+    for (const entry of entries) entry.failed(errorOf(entry.transaction))
     settleEffects(entries)
   }
 

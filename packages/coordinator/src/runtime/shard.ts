@@ -9,10 +9,13 @@ import {
   type Offset,
   type Wheel,
 } from '@samsa/base'
+import type { PartitionLog } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
 import { type BatchLog, BatchWriter } from './batch-writer.ts'
 import type { CommitWaiter } from './coordinator-log.ts'
+import { toCoordinatorError } from './coordinator-error.ts'
 import type {
+  BatchTransaction,
   CoordinatorRecord,
   WriteResult,
   CoordinatorRecordPosition,
@@ -24,8 +27,9 @@ import { countOffsets, type BatchPart, splitIntoParts } from './batch-parts.ts'
 import { SnapshotRegistry } from './snapshot-registry.ts'
 import { KeyedTimers } from './keyed-timers.ts'
 import { PendingOperations } from './pending-operations.ts'
+import { ShardProducers } from './shard-producers.ts'
 
-export interface ShardLog extends BatchLog {
+export interface ShardLog extends BatchLog, Pick<PartitionLog, 'activeProducer'> {
   readonly highWatermark: Offset
   whenCommitted(waiter: CommitWaiter): void
 }
@@ -73,6 +77,7 @@ export class Shard<State extends ShardState> {
   readonly #log: ShardLog
   readonly #writer: BatchWriter
   readonly #waiting: PendingOperations
+  readonly #producers: ShardProducers
   readonly #timers: KeyedTimers
   readonly #commitWaiter: { awaitedOffset: Offset } & CommitWaiter
   #phase: 'loading' | 'starting' | 'active' | 'closed'
@@ -97,12 +102,13 @@ export class Shard<State extends ShardState> {
     this.#log = log
     this.#writer = new BatchWriter(log, leaderEpoch, services, {
       onWritten: (epoch) => this.#written(epoch),
-      onRejected: (errorCode) => this.#onRejected(errorCode),
+      onRejected: (errorCode, transaction) => this.#onRejected(errorCode, transaction),
       onUnexpectedOffset: () => {
         if (!this.isClosed) services.onUnexpectedOffset()
       },
     })
     this.#waiting = new PendingOperations(wheel, () => clock.monotonicMs(), commitTimeoutMs)
+    this.#producers = new ShardProducers(log)
     this.#timers = new KeyedTimers(clock, wheel)
     this.#commitWaiter = {
       awaitedOffset: offset(0),
@@ -203,7 +209,7 @@ export class Shard<State extends ShardState> {
     const hasStarted = this.#phase !== 'loading'
     this.#phase = 'closed'
     this.#timers.close()
-    this.#undoAfter(this.registry.committedEpoch, errorCode)
+    this.#undoAfter(this.registry.committedEpoch, () => errorCode)
     this.#waiting.close()
     if (hasStarted) this.state.onClosed()
   }
@@ -218,8 +224,13 @@ export class Shard<State extends ShardState> {
       return { effect: undefined, response: operation.errorResponse(errorCode) }
     }
     const decided = operation.decide(this.state, this.#clock.wallMs())
+    if (decided.transaction !== undefined) {
+      const producerError = this.#producers.check(decided.transaction)
+      if (producerError !== ErrorCode.NONE)
+        return rejectUnapplied(operation, decided, producerError)
+    }
     const parts = splitIntoParts(decided, this.#log.batchBytesMax)
-    if (parts === undefined) return rejectTooLarge(operation, decided)
+    if (parts === undefined) return rejectUnapplied(operation, decided, ErrorCode.MESSAGE_TOO_LARGE)
     for (const part of parts) this.#apply(part)
     const written = this.#admit(operation, decided)
     decided.onDecided?.()
@@ -237,6 +248,7 @@ export class Shard<State extends ShardState> {
       this.state.replayMarker(producerId, transaction.end.isCommitted)
     }
     for (const record of records) this.state.replay(record, { offset: next++, producerId })
+    if (transaction !== undefined) this.#producers.add(transaction, epoch)
     this.#writer.add(part, epoch)
   }
 
@@ -253,12 +265,21 @@ export class Shard<State extends ShardState> {
   #written(epoch: number): void {
     if (this.isClosed) return
     this.#writtenEpoch = epoch
+    this.#producers.written(epoch)
     this.#commit()
   }
 
-  /** Rolls back all unwritten operations, because they may depend on the rejected batch. */
-  #onRejected(errorCode: number): void {
-    if (!this.isClosed) this.#undoAfter(this.#writtenEpoch, errorCode)
+  /**
+   * Rolls back all unwritten operations, because they may depend on the rejected batch. An error that concerns one
+   * producer goes only to that producer's operation. The others get an error that every client retries.
+   */
+  #onRejected(errorCode: number, rejected: BatchTransaction | undefined): void {
+    if (this.isClosed) return
+    const concernsAll =
+      rejected === undefined || toCoordinatorError(errorCode) === ErrorCode.NOT_COORDINATOR
+    this.#undoAfter(this.#writtenEpoch, (transaction) =>
+      concernsAll || transaction === rejected ? errorCode : ErrorCode.NOT_ENOUGH_REPLICAS,
+    )
   }
 
   /**
@@ -289,24 +310,26 @@ export class Shard<State extends ShardState> {
     this.#log.whenCommitted(this.#commitWaiter)
   }
 
-  #undoAfter(epoch: number, errorCode: number): void {
+  #undoAfter(epoch: number, errorOf: (transaction: BatchTransaction | undefined) => number): void {
+    this.#producers.drop()
     this.#writer.drop()
     this.registry.revert(epoch)
-    this.#waiting.failAfter(epoch, errorCode)
+    this.#waiting.failAfter(epoch, errorOf)
   }
 }
 
-function rejectTooLarge<State, Response>(
+function rejectUnapplied<State, Response>(
   operation: WriteOperation<State, Response>,
   decided: WriteResult<Response>,
+  errorCode: number,
 ): Admission<Response> {
   decided.onDecided?.()
-  decided.onFailed?.(ErrorCode.MESSAGE_TOO_LARGE)
+  decided.onFailed?.(errorCode)
   const { response } = decided
   // If the response is a `Completion`, the operation sends it itself, so do not replace it with an error.
   const isParked = response instanceof Completion
   return {
     effect: undefined,
-    response: isParked ? response : operation.errorResponse(ErrorCode.MESSAGE_TOO_LARGE),
+    response: isParked ? response : operation.errorResponse(errorCode),
   }
 }

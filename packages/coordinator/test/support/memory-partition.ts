@@ -1,6 +1,6 @@
 import { assert, Completion, leaderEpoch, NO_OFFSET, offset } from '@samsa/base'
-import type { LeaderEpoch, Offset } from '@samsa/base'
-import type { LogRead, ReadDone, ReadOptions } from '@samsa/log'
+import type { LeaderEpoch, Offset, ProducerId } from '@samsa/base'
+import type { ActiveProducer, LogRead, ReadDone, ReadOptions } from '@samsa/log'
 import { BatchView, ErrorCode, patchOffsets } from '@samsa/protocol'
 import type {
   AppendOutcome,
@@ -41,6 +41,8 @@ export class MemoryPartition implements CoordinatorLog {
   /** Offset of a corrupt batch; −1 for none. */
   corruptOffset = -1
   logStartOffset = 0
+  /** The log's producer state. Appends do not change it; a test sets it. */
+  readonly producers: Map<ProducerId, ActiveProducer> = new Map()
   readonly #batches: Kept[]
   readonly #watermark: Watermark
   /** End offset of the records committed under earlier partition leaders. This leader's high watermark may be lower. */
@@ -108,6 +110,7 @@ export class MemoryPartition implements CoordinatorLog {
       name: `${this.topic}-${this.partition}`,
       logStartOffset: offset(this.logStartOffset),
       logEndOffset: offset(this.logEndOffset),
+      activeProducer: (producerId) => this.producers.get(producerId),
       read: (from, options, done) => this.#read(from, options, done),
     }
   }

@@ -44,6 +44,10 @@ export class ScriptedLog implements ShardLog {
     this.batchBytesMax = batchBytesMax
   }
 
+  activeProducer(): undefined {
+    return undefined
+  }
+
   get highWatermark(): Offset {
     return this.#watermark.value
   }

@@ -10,19 +10,15 @@ export class QueuedAppend implements AppendEntry {
   readonly leaderEpoch: LeaderEpoch
   readonly bytes: Uint8Array
   readonly transactionVersion: number
+  readonly firstSequenceMax: number | undefined
   readonly done: AppendDone
 
-  constructor(
-    origin: AppendOrigin,
-    epoch: LeaderEpoch,
-    bytes: Uint8Array,
-    transactionVersion: number,
-    done: AppendDone,
-  ) {
-    this.origin = origin
-    this.leaderEpoch = epoch
-    this.bytes = bytes
-    this.transactionVersion = transactionVersion
+  constructor(entry: AppendEntry, done: AppendDone) {
+    this.origin = entry.origin
+    this.leaderEpoch = entry.leaderEpoch
+    this.bytes = entry.bytes
+    this.transactionVersion = entry.transactionVersion ?? 0
+    this.firstSequenceMax = entry.firstSequenceMax
     this.done = done
   }
 }
@@ -53,8 +49,7 @@ export class AppendQueue {
   }
 
   push(entry: AppendEntry, done: AppendDone): void {
-    const { origin, leaderEpoch: epoch, bytes, transactionVersion = 0 } = entry
-    this.entries[this.tail] = new QueuedAppend(origin, epoch, bytes, transactionVersion, done)
+    this.entries[this.tail] = new QueuedAppend(entry, done)
     this.tail += 1
   }
 
@@ -82,4 +77,7 @@ export class AppendQueue {
 }
 
 /** Placeholder for a dequeued append, so that its bytes can be garbage collected. */
-const SETTLED = new QueuedAppend('client', leaderEpoch(-1), new Uint8Array(0), 0, () => {})
+const SETTLED = new QueuedAppend(
+  { origin: 'client', leaderEpoch: leaderEpoch(-1), bytes: new Uint8Array(0) },
+  () => {},
+)

@@ -4,6 +4,7 @@ import {
   METADATA_TOPIC_ID,
   offset,
   type Offset,
+  type ProducerId,
   type SyncClass,
   type Uuid,
 } from '@samsa/base'
@@ -441,6 +442,18 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
 
   activeProducers(): readonly ActiveProducer[] {
     return this.core.producerState.list()
+  }
+
+  activeProducer(producerId: ProducerId): ActiveProducer | undefined {
+    return this.core.producers.get(producerId)
+  }
+
+  get producerCount(): number {
+    return this.core.producers.size
+  }
+
+  get oldestTransactionTimestamp(): number {
+    return this.core.producerState.oldestTransactionTimestamp
   }
 
   lastStableOffset(highWatermark: Offset): Offset {

@@ -4,7 +4,7 @@ import { NO_PRODUCER_EPOCH, NO_SEQUENCE, NO_TIMESTAMP } from '@samsa/protocol'
 /** Batches kept per producer for duplicate detection (KIP-98; at most 5 requests in flight). */
 export const PRODUCER_BATCHES_MAX = 5
 
-const SEQUENCE_MAX = 0x7fffffff
+export const SEQUENCE_MAX = 0x7fffffff
 
 /** Metadata of one batch that an idempotent producer appended to the log. */
 export class ProducerBatch {

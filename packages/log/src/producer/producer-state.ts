@@ -28,6 +28,12 @@ export class ProducerState {
     return this.endOffset > this.snapshotOffset
   }
 
+  /** The timestamp of the latest batch of the oldest open transaction; −1 if no transaction is open. */
+  get oldestTransactionTimestamp(): number {
+    const producerId = this.transactions.oldestProducerId
+    return producerId === undefined ? -1 : (this.producers.get(producerId)?.lastTimestamp ?? -1)
+  }
+
   /**
    * Applies a write's changes to one producer's state. The caller must separately record the transactions that the
    * write starts or ends, in log order.

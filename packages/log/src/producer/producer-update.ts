@@ -1,13 +1,21 @@
 import { NO_OFFSET, type Offset, type ProducerId } from '@samsa/base'
-import { type BatchView, ErrorCode, NO_PRODUCER_EPOCH, NO_SEQUENCE } from '@samsa/protocol'
+import {
+  type BatchView,
+  checkMarker,
+  ErrorCode,
+  NO_PRODUCER_EPOCH,
+  NO_SEQUENCE,
+} from '@samsa/protocol'
 import type { AppendEntry } from '../types.ts'
 import type { EndTransactionMarker } from './control-marker.ts'
-import { findBatch, isNextSequence, ProducerBatch, type ProducerEntry } from './producer-entry.ts'
+import {
+  findBatch,
+  isNextSequence,
+  ProducerBatch,
+  type ProducerEntry,
+  SEQUENCE_MAX,
+} from './producer-entry.ts'
 import type { TransactionStep } from './transactions.ts'
-
-/** From this `transaction.version` on, every transaction marker bumps the producer epoch (KIP-890). */
-const EPOCH_BUMP_VERSION = 2
-const PRODUCER_EPOCH_MAX = 0x7fff
 
 /**
  * The pending changes that one write to the log makes to a producer's entry. The update starts from the entry
@@ -16,7 +24,8 @@ const PRODUCER_EPOCH_MAX = 0x7fff
  *
  * | current state | batch | result |
  * | --- | --- | --- |
- * | none | any sequence | accepted: the state may have expired (KIP-360) |
+ * | none | sequence above the append's `firstSequenceMax` | OUT_OF_ORDER_SEQUENCE_NUMBER |
+ * | none | any other sequence | accepted: the state may have expired (KIP-360) |
  * | epoch e | epoch < e | INVALID_PRODUCER_EPOCH |
  * | epoch e | epoch > e, sequence 0 | accepted; older batches are discarded |
  * | epoch e | epoch > e, other sequence | OUT_OF_ORDER_SEQUENCE_NUMBER |
@@ -25,16 +34,7 @@ const PRODUCER_EPOCH_MAX = 0x7fff
  * | last sequence s | other | OUT_OF_ORDER_SEQUENCE_NUMBER |
  * | transaction open | in sequence, not transactional | INVALID_TXN_STATE |
  *
- * Markers have no sequence number. From `transaction.version` 2 on, they carry a new epoch (KIP-1228):
- *
- * | current state | marker | result |
- * | --- | --- | --- |
- * | epoch e | epoch < e | INVALID_PRODUCER_EPOCH |
- * | epoch e, transaction open | epoch e, version 0 or 1 | accepted |
- * | epoch e, transaction open | epoch e, version 2 | INVALID_PRODUCER_EPOCH: a late marker of an earlier transaction |
- * | epoch e, none open | epoch e | accepted: a retry by a coordinator that got no response |
- * | epoch e | epoch > e | accepted |
- * | coordinator epoch c | coordinator epoch < c | TRANSACTION_COORDINATOR_FENCED |
+ * Markers have no sequence number; `checkMarker` has their rules.
  */
 export class ProducerUpdate {
   readonly producerId: ProducerId
@@ -70,20 +70,24 @@ export class ProducerUpdate {
   }
 
   /** Validates a data batch. Returns the error code, or NONE if it may be appended. */
-  check(batch: BatchView, { origin }: AppendEntry): number {
+  check(batch: BatchView, { origin, firstSequenceMax = SEQUENCE_MAX }: AppendEntry): number {
     if (origin === 'replication') return ErrorCode.NONE
     const { producerEpoch } = batch
     if (producerEpoch < this.#producerEpoch) return ErrorCode.INVALID_PRODUCER_EPOCH
     if (origin === 'client') {
-      const code = this.#checkSequence(producerEpoch, batch.baseSequence)
+      const code = this.#checkSequence(producerEpoch, batch.baseSequence, firstSequenceMax)
       if (code !== ErrorCode.NONE) return code
     }
     const isOutside = this.#transactionFirstOffset !== NO_OFFSET && !batch.isTransactional
     return isOutside ? ErrorCode.INVALID_TXN_STATE : ErrorCode.NONE
   }
 
-  #checkSequence(producerEpoch: number, baseSequence: number): number {
-    if (this.#producerEpoch === NO_PRODUCER_EPOCH) return ErrorCode.NONE
+  #checkSequence(producerEpoch: number, baseSequence: number, firstSequenceMax: number): number {
+    if (this.#producerEpoch === NO_PRODUCER_EPOCH) {
+      return baseSequence <= firstSequenceMax
+        ? ErrorCode.NONE
+        : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
+    }
     if (producerEpoch !== this.#producerEpoch) {
       return baseSequence === 0 ? ErrorCode.NONE : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
     }
@@ -120,27 +124,16 @@ export class ProducerUpdate {
   /** Validates a commit or abort marker. Returns the error code, or NONE if it may be appended. */
   checkMarker(batch: BatchView, marker: EndTransactionMarker, entry: AppendEntry): number {
     if (entry.origin === 'replication') return ErrorCode.NONE
-    const { producerEpoch } = batch
-    const isLate =
-      producerEpoch < this.#producerEpoch ||
-      (producerEpoch === this.#producerEpoch && this.#wantsNewEpoch(entry))
-    if (isLate) return ErrorCode.INVALID_PRODUCER_EPOCH
-    if (marker.coordinatorEpoch < this.#coordinatorEpoch) {
-      return ErrorCode.TRANSACTION_COORDINATOR_FENCED
+    const current = {
+      producerEpoch: this.#producerEpoch,
+      coordinatorEpoch: this.#coordinatorEpoch,
+      hasOpenTransaction: this.#transactionFirstOffset !== NO_OFFSET,
     }
-    return ErrorCode.NONE
-  }
-
-  /**
-   * Whether the marker must bump the producer epoch. As in Apache Kafka, a transaction at the maximum epoch can end
-   * without a bump.
-   */
-  #wantsNewEpoch({ transactionVersion = 0 }: AppendEntry): boolean {
-    return (
-      transactionVersion >= EPOCH_BUMP_VERSION &&
-      this.#transactionFirstOffset !== NO_OFFSET &&
-      this.#producerEpoch !== PRODUCER_EPOCH_MAX
-    )
+    return checkMarker(current, {
+      producerEpoch: batch.producerEpoch,
+      coordinatorEpoch: marker.coordinatorEpoch,
+      transactionVersion: entry.transactionVersion ?? 0,
+    })
   }
 
   /**

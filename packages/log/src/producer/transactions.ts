@@ -40,6 +40,11 @@ export class Transactions {
     this.#ended = []
   }
 
+  /** The producer of the open transaction with the lowest first offset. */
+  get oldestProducerId(): ProducerId | undefined {
+    return this.#open[0]?.producerId
+  }
+
   /**
    * Applies the start or end of a transaction; these must come in log order. Returns the transaction index entry if
    * a transaction is aborted.

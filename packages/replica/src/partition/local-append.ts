@@ -1,7 +1,8 @@
 import { Completion, NO_OFFSET } from '@samsa/base'
 import type { LeaderEpoch } from '@samsa/base'
 import type { AppendEntry, AppendOutcome, PartitionLog } from '@samsa/log'
-import { ErrorCode } from '@samsa/protocol'
+import { BatchView, ErrorCode } from '@samsa/protocol'
+import type { TransactionGate } from '../produce/transaction-gate.ts'
 import type { AppendSlot } from './append-queue.ts'
 import type { InternalAppend } from './partition.ts'
 import type { TopicTraffic } from './topic-traffic.ts'
@@ -14,6 +15,7 @@ export interface LocalAppendTarget {
   readonly isUnderMinInSync: boolean
   readonly log: PartitionLog
   readonly hosted: { readonly traffic: TopicTraffic }
+  readonly transactions: TransactionGate
   submit(slot: AppendSlot): void
   /**
    * Updates the traffic counters and backpressure after an append of `bytes` has left the log's queue, whether or
@@ -35,8 +37,18 @@ export function appendLocal(
   transactionVersion: number,
 ): Completion<InternalAppend> {
   const append = new LocalAppend(partition, batch, expectedLeaderEpoch, transactionVersion)
+  const view = new BatchView(batch)
+  if (!view.isControl) {
+    partition.submit(append)
+    return append.completion
+  }
+  const { producerId, producerEpoch } = view
+  partition.transactions.markerQueued({ producerId, producerEpoch, transactionVersion })
   partition.submit(append)
-  return append.completion
+  return append.completion.map((appended) => {
+    partition.transactions.markerLeft(producerId)
+    return appended
+  })
 }
 
 /** One pending append of a coordinator's batch. */

@@ -13,6 +13,7 @@ import { ErrorCode } from '@samsa/protocol'
 import type { TopicConfig } from '@samsa/config'
 import type { PartitionImage } from '@samsa/metadata'
 import type { FollowedPartition } from '../follower/followers.ts'
+import { TransactionGate } from '../produce/transaction-gate.ts'
 import { type CommitWaiter, CommitWaiters } from '../waiting/commit-waiters.ts'
 import {
   type DeleteRecordsOutcome,
@@ -101,6 +102,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   #waitingForRoom: Completion<void>[]
   readonly #openingWaiters: Set<OpeningWaiter>
   #log: PartitionLog | undefined
+  #transactions: TransactionGate | undefined
   #isOffline: boolean
   #stopErrorCode: number
   /**
@@ -137,6 +139,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#waitingForRoom = []
     this.#openingWaiters = new Set()
     this.#log = undefined
+    this.#transactions = undefined
     this.#isOffline = false
     this.#stopErrorCode = ErrorCode.NONE
     this.#isQueueAwaited = false
@@ -198,6 +201,11 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
       throw new AssertionError(`partition ${this.name} is used before its log is open`)
     }
     return this.#log
+  }
+
+  /** Created on first use, because most partitions never get a transactional write. */
+  get transactions(): TransactionGate {
+    return (this.#transactions ??= new TransactionGate(this))
   }
 
   /** Whether this node is the leader and the ISR is smaller than acks=all requires. */

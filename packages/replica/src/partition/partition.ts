@@ -1,5 +1,6 @@
 import type { Completion, LeaderEpoch, Offset, Uuid } from '@samsa/base'
 import type { PartitionLog } from '@samsa/log'
+import type { TransactionGate } from '../produce/transaction-gate.ts'
 import type { CommitWaiter } from '../waiting/commit-waiters.ts'
 
 /** A replica of a partition on this node. */
@@ -12,6 +13,7 @@ export interface Partition {
   readonly log: PartitionLog
   readonly highWatermark: Offset
   readonly lastStableOffset: Offset
+  readonly transactions: TransactionGate
   /**
    * Appends one batch that a coordinator on this node has built and validated. The log assigns the offsets. Settles
    * once the batch is in the local log or is rejected; use `whenCommitted` to wait for its commit.

@@ -1,4 +1,3 @@
-import { TRANSACTIONS_UNSERVED } from './transactions-unserved.ts'
 import {
   BAD_BATCH_LENGTH,
   batchSizeAt,
@@ -9,6 +8,7 @@ import {
   PARTIAL_BATCH,
   type ProduceRequest,
   type ProduceRequestTopic,
+  RECORD_BATCH_OVERHEAD,
 } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
@@ -23,13 +23,21 @@ export interface ProduceRequestError {
   readonly message: string | null
 }
 
+export interface TransactionAuthorizer {
+  mayWriteTransaction(transactionalId: string): boolean
+}
+
 /**
- * Checks the first batch of every partition in a Produce request. A malformed batch fails the whole request, as it
- * does in Apache Kafka. So does a transactional batch: transactions are not supported yet, so authorization for the
- * transactional ID is always denied.
+ * Checks the first batch of every partition in a Produce request. As in Apache Kafka, the whole request fails if a
+ * batch is malformed, or if its transactional batches are unauthorized or come from several producers.
  */
-export function validateProduceRequest(request: ProduceRequest): ProduceRequestError | undefined {
+export function validateProduceRequest(
+  request: ProduceRequest,
+  authorizer: TransactionAuthorizer,
+): ProduceRequestError | undefined {
   let view: BatchView | undefined
+  let transactional: BatchView | undefined
+  let hasSeveralProducers = false
   for (const topic of request.topicData) {
     for (const { records } of topic.partitionData) {
       const bytes = records?.pieces[0]
@@ -40,15 +48,39 @@ export function validateProduceRequest(request: ProduceRequest): ProduceRequestE
       if (sizeBytes < ATTRIBUTES_END) continue
       view ??= new BatchView(bytes)
       const { magic, attributes } = view.reset(bytes, 0)
-      if (magic === MAGIC_V2 && isTransactional(attributes)) return NO_TRANSACTIONS
+      if (magic !== MAGIC_V2 || !isTransactional(attributes)) continue
+      if (transactional === undefined || !hasProducer(transactional)) {
+        transactional = new BatchView(bytes)
+      } else if (hasProducer(view) && !isSameProducer(view, transactional)) {
+        hasSeveralProducers = true
+      }
     }
   }
-  return undefined
+  if (transactional === undefined) return undefined
+  const { transactionalId } = request
+  if (transactionalId === null || !authorizer.mayWriteTransaction(transactionalId)) {
+    return UNAUTHORIZED
+  }
+  return hasSeveralProducers ? SEVERAL_PRODUCERS : undefined
 }
 
-const NO_TRANSACTIONS: ProduceRequestError = {
-  errorCode: TRANSACTIONS_UNSERVED,
+function hasProducer(batch: BatchView): boolean {
+  return batch.sizeBytes >= RECORD_BATCH_OVERHEAD && batch.hasProducerId
+}
+
+function isSameProducer(one: BatchView, other: BatchView): boolean {
+  return one.producerId === other.producerId && one.producerEpoch === other.producerEpoch
+}
+
+const UNAUTHORIZED: ProduceRequestError = {
+  errorCode: ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
   message: null,
+}
+
+const SEVERAL_PRODUCERS: ProduceRequestError = {
+  errorCode: ErrorCode.INVALID_PRODUCER_ID_MAPPING,
+  message:
+    'The transactional batches of a request must have the same producer id and epoch. Nothing in the request was appended.',
 }
 
 function reason(why: number): string {

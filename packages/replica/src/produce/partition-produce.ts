@@ -40,6 +40,7 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
   leaderEpoch: LeaderEpoch
   bytes: Uint8Array
   awaitedOffset: Offset
+  firstSequenceMax: number | undefined
   readonly #parts: ProduceParts
   readonly #done: AppendDone
   /** Whether the batch was rejected after it had reserved its place in the append order. */
@@ -57,6 +58,7 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     this.leaderEpoch = partition.leaderEpoch
     this.bytes = bytes
     this.awaitedOffset = NO_OFFSET
+    this.firstSequenceMax = undefined
     this.#parts = parts
     this.#done = (outcome) => this.#appended(outcome)
     this.#isRejected = false
@@ -91,6 +93,13 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     }
     this.bytes = outcome.bytes
     partition.submit(this)
+  }
+
+  /** Fails a transactional batch instead of `begin`, because its transaction could not be verified. */
+  rejectUnverified(errorCode: number, message: string | null): void {
+    this.response.errorMessage = message
+    this.#fail(errorCode)
+    this.#parts.partAppended()
   }
 
   /**

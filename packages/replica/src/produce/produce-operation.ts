@@ -17,6 +17,7 @@ import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ClientAppends } from './client-appends.ts'
 import { PartitionProduce, type ProduceParts } from './partition-produce.ts'
 import { FirstTurn } from './postponed-batches.ts'
+import { type ProduceTransaction, verifyBatch } from './transactional-produce.ts'
 
 export const ACKS_NONE = 0
 export const ACKS_LEADER = 1
@@ -31,6 +32,7 @@ export class ProduceOperation implements ProduceParts {
   readonly response: ProduceResponse
   readonly #requester: Requester
   readonly #appends: ClientAppends
+  readonly #transaction: ProduceTransaction | undefined
   readonly #acks: number
   readonly #timeoutMs: number
   readonly #nowMs: number
@@ -53,11 +55,13 @@ export class ProduceOperation implements ProduceParts {
     acks: number,
     timeoutMs: number,
     response: ProduceResponse,
+    transaction: ProduceTransaction | undefined,
   ) {
     this.awaitsCommit = acks === ACKS_ALL
     this.response = response
     this.#requester = requester
     this.#appends = appends
+    this.#transaction = transaction
     this.#acks = acks
     this.#timeoutMs = timeoutMs
     this.#nowMs = appends.clock.wallMs()
@@ -80,9 +84,23 @@ export class ProduceOperation implements ProduceParts {
     const part = new PartitionProduce(this, partition, response, bytes)
     this.#appendsPending++
     const isPostponed = !this.#firstTurn.takes(bytes.length)
-    part.begin(this.#appends, this.#requester.version, this.#nowMs, isPostponed)
+    if (this.#transaction === undefined) this.#begin(part, isPostponed)
+    else this.#beginOnceVerified(part, this.#transaction, isPostponed)
     const room = partition.roomForAppends()
     if (room !== undefined) (this.#rooms ??= []).push(room)
+  }
+
+  #begin(part: PartitionProduce, isPostponed: boolean): void {
+    part.begin(this.#appends, this.#requester.version, this.#nowMs, isPostponed)
+  }
+
+  /** A method of its own, so that `append` allocates no closure context for other requests. */
+  #beginOnceVerified(
+    part: PartitionProduce,
+    transaction: ProduceTransaction,
+    isPostponed: boolean,
+  ): void {
+    verifyBatch(part, transaction, this.#requester.version, () => this.#begin(part, isPostponed))
   }
 
   /**

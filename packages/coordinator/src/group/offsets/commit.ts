@@ -100,7 +100,7 @@ function validateCommitter(
     : ErrorCode.ILLEGAL_GENERATION
 }
 
-function toStore(
+export function toStore(
   partition: OffsetCommitRequestTopicPartition,
   topicId: Uuid,
   nowMs: number,

@@ -56,20 +56,23 @@ export function expireGroup(
   return records
 }
 
-/** Returns tombstones for a group's offsets of a deleted topic. */
+/** Returns tombstones for a group's offsets of a deleted topic, including those of open transactions. */
 export function forgetTopic(
   shard: GroupShard,
   groupId: string,
   topic: { readonly name: string; readonly id: string },
   isOtherTopic: (stored: StoredOffset) => boolean,
 ): CoordinatorRecord[] {
-  const records: CoordinatorRecord[] = []
-  for (const { partition, stored } of shard.offsets.entriesOfTopic(groupId, topic.name)) {
-    // Keep an offset that was committed for a recreated topic with the same name.
-    if (isOtherTopic(stored)) continue
-    records.push(offsetTombstone(groupId, topic.name, partition, shard.writer))
+  const partitions = new Set<number>()
+  for (const offsets of [shard.offsets, shard.transactions]) {
+    for (const { partition, stored } of offsets.entriesOfTopic(groupId, topic.name)) {
+      // Keep an offset that was committed for a recreated topic with the same name.
+      if (!isOtherTopic(stored)) partitions.add(partition)
+    }
   }
-  return records
+  return Array.from(partitions, (partition) =>
+    offsetTombstone(groupId, topic.name, partition, shard.writer),
+  )
 }
 
 function isExpired(

@@ -2,14 +2,13 @@ import type { SnapshotRegistry } from '../../runtime/snapshot-registry.ts'
 import { TimelineMap } from '../../runtime/timeline-map.ts'
 import type { StoredOffset } from '../group-records.ts'
 
-type ByPartition = TimelineMap<number, StoredOffset>
-type ByTopic = TimelineMap<string, ByPartition>
+type ByTopic<Value extends object> = TimelineMap<string, TimelineMap<number, Value>>
 
 /** A committed offset with its topic and partition. */
-export interface OffsetEntry {
+export interface OffsetEntry<Value = StoredOffset> {
   readonly topic: string
   readonly partition: number
-  readonly stored: StoredOffset
+  readonly stored: Value
 }
 
 /** A special version that reads the coordinator's latest state, including uncommitted changes. */
@@ -19,9 +18,9 @@ export const LATEST: number = Infinity
  * Committed offsets by group, topic and partition. The store is versioned: reads that take an `epoch` accept either
  * the committed version or `LATEST`.
  */
-export class OffsetStore {
+export class OffsetStore<Value extends object = StoredOffset> {
   readonly #registry: SnapshotRegistry
-  readonly #groups: TimelineMap<string, ByTopic>
+  readonly #groups: TimelineMap<string, ByTopic<Value>>
 
   constructor(registry: SnapshotRegistry) {
     this.#registry = registry
@@ -50,11 +49,11 @@ export class OffsetStore {
     return this.#groups.has(groupId)
   }
 
-  get(groupId: string, topic: string, partition: number, epoch: number): StoredOffset | undefined {
+  get(groupId: string, topic: string, partition: number, epoch: number): Value | undefined {
     return this.#groups.getAt(groupId, epoch)?.getAt(topic, epoch)?.getAt(partition, epoch)
   }
 
-  set(groupId: string, topic: string, partition: number, stored: StoredOffset): void {
+  set(groupId: string, topic: string, partition: number, stored: Value): void {
     let topics = this.#groups.get(groupId)
     if (topics === undefined) {
       topics = new TimelineMap(this.#registry)
@@ -76,7 +75,7 @@ export class OffsetStore {
     if (topics.size === 0) this.#groups.delete(groupId)
   }
 
-  *entries(groupId: string, epoch: number): Iterable<OffsetEntry> {
+  *entries(groupId: string, epoch: number): Iterable<OffsetEntry<Value>> {
     const topics = this.#groups.getAt(groupId, epoch)
     if (topics === undefined) return
     for (const [topic, partitions] of topics.entriesAt(epoch)) {
@@ -96,7 +95,7 @@ export class OffsetStore {
   }
 
   /** Iterates over a group's latest offsets for one topic. */
-  *entriesOfTopic(groupId: string, topic: string): Iterable<OffsetEntry> {
+  *entriesOfTopic(groupId: string, topic: string): Iterable<OffsetEntry<Value>> {
     const partitions = this.#groups.get(groupId)?.get(topic)
     if (partitions === undefined) return
     for (const [partition, stored] of partitions.entries()) yield { topic, partition, stored }

@@ -1,19 +1,19 @@
 import type { SnapshotRegistry } from '../../runtime/snapshot-registry.ts'
 import { TimelineMap } from '../../runtime/timeline-map.ts'
 import type { StoredOffset } from '../group-records.ts'
-import { LATEST, OffsetStore } from './offset-store.ts'
+import { LATEST, type OffsetEntry, OffsetStore } from './offset-store.ts'
 
-/**
- * Offsets written by open transactions, found when loading a log written by Apache Kafka. They take effect when a
- * commit marker ends the transaction.
- */
+/** Offsets written by open transactions. They take effect when a commit marker ends the transaction. */
 export class OpenTransactions {
   readonly #registry: SnapshotRegistry
   readonly #byProducer: TimelineMap<number, OffsetStore>
+  /** The ids of the producers that have a pending offset, by group, topic and partition. */
+  readonly #producers: OffsetStore<readonly number[]>
 
   constructor(registry: SnapshotRegistry) {
     this.#registry = registry
     this.#byProducer = new TimelineMap(registry)
+    this.#producers = new OffsetStore(registry)
   }
 
   set(
@@ -29,28 +29,44 @@ export class OpenTransactions {
       this.#byProducer.set(producerId, offsets)
     }
     offsets.set(groupId, topic, partition, stored)
+    const producers = this.#producersOf(groupId, topic, partition)
+    if (producers.includes(producerId)) return
+    this.#producers.set(groupId, topic, partition, [...producers, producerId])
   }
 
   /** Deletes a partition's pending offsets from all open transactions. Called for an offset tombstone. */
   delete(groupId: string, topic: string, partition: number): void {
-    for (const offsets of this.#byProducer.values()) offsets.delete(groupId, topic, partition)
+    for (const producerId of this.#producersOf(groupId, topic, partition)) {
+      this.#byProducer.get(producerId)!.delete(groupId, topic, partition)
+    }
+    this.#producers.delete(groupId, topic, partition)
   }
 
   isPending(groupId: string, topic: string, partition: number): boolean {
-    for (const offsets of this.#byProducer.values()) {
-      if (offsets.get(groupId, topic, partition, LATEST) !== undefined) return true
-    }
-    return false
+    return this.#producersOf(groupId, topic, partition).length > 0
   }
 
   hasGroup(groupId: string): boolean {
-    for (const offsets of this.#byProducer.values()) if (offsets.hasOffsets(groupId)) return true
-    return false
+    return this.#producers.hasOffsets(groupId)
   }
 
-  /** Iterates over a group's pending transactional offsets. */
-  *entries(groupId: string): Iterable<{ readonly topic: string; readonly partition: number }> {
-    for (const offsets of this.#byProducer.values()) yield* offsets.entries(groupId, LATEST)
+  groupIds(): Iterable<string> {
+    return this.#producers.groupIds()
+  }
+
+  /** Iterates over the partitions for which a group has pending offsets, once each. */
+  entries(groupId: string): Iterable<{ readonly topic: string; readonly partition: number }> {
+    return this.#producers.entries(groupId, LATEST)
+  }
+
+  /** Iterates over a group's pending offsets for one topic. A partition has one for each transaction. */
+  *entriesOfTopic(groupId: string, topic: string): Iterable<OffsetEntry> {
+    for (const { partition, stored: producers } of this.#producers.entriesOfTopic(groupId, topic)) {
+      for (const producerId of producers) {
+        const stored = this.#byProducer.get(producerId)!.get(groupId, topic, partition, LATEST)!
+        yield { topic, partition, stored }
+      }
+    }
   }
 
   /** Ends a transaction. Its offsets do not overwrite offsets that were committed later in the log. */
@@ -58,9 +74,14 @@ export class OpenTransactions {
     const pending = this.#byProducer.get(producerId)
     if (pending === undefined) return
     this.#byProducer.delete(producerId)
-    if (!isCommitted) return
     for (const groupId of pending.groupIds()) {
       for (const { topic, partition, stored } of pending.entries(groupId, LATEST)) {
+        const others = this.#producersOf(groupId, topic, partition).filter(
+          (id) => id !== producerId,
+        )
+        if (others.length === 0) this.#producers.delete(groupId, topic, partition)
+        else this.#producers.set(groupId, topic, partition, others)
+        if (!isCommitted) continue
         const current = offsets.get(groupId, topic, partition, LATEST)
         if (current === undefined || current.recordOffset < stored.recordOffset) {
           offsets.set(groupId, topic, partition, stored)
@@ -68,4 +89,10 @@ export class OpenTransactions {
       }
     }
   }
+
+  #producersOf(groupId: string, topic: string, partition: number): readonly number[] {
+    return this.#producers.get(groupId, topic, partition, LATEST) ?? NO_PRODUCERS
+  }
 }
+
+const NO_PRODUCERS: readonly number[] = []

@@ -1,0 +1,88 @@
+import { ZERO_UUID } from '@samsa/base'
+import {
+  ErrorCode,
+  type TxnOffsetCommitRequest,
+  type TxnOffsetCommitResponse,
+  txnOffsetCommitResponse,
+} from '@samsa/protocol'
+import type { CoordinatorRecord, WriteResult } from '../../runtime/operation.ts'
+import { validateGeneration } from '../classic/validate-member.ts'
+import { offsetRecord } from '../group-records.ts'
+import type { GroupShard } from '../shard/group-shard.ts'
+import { toStore } from './commit.ts'
+
+const DEFAULT_EXPIRY = -1
+
+/** Writes offsets that stay pending until a marker ends the producer's transaction. */
+export function commitTransactionalOffsets(
+  shard: GroupShard,
+  request: TxnOffsetCommitRequest,
+  metadataCharactersMax: number,
+  nowMs: number,
+): WriteResult<TxnOffsetCommitResponse> {
+  const { groupId, producerId, producerEpoch } = request
+  const commitError = validateCommitter(shard, request)
+  if (commitError !== ErrorCode.NONE) {
+    return { records: [], response: transactionalCommitErrorResponse(request, commitError) }
+  }
+  const records: CoordinatorRecord[] = []
+  const topics = request.topics.map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.map((partition) => {
+      const { partitionIndex, committedMetadata } = partition
+      if ((committedMetadata?.length ?? 0) > metadataCharactersMax) {
+        return {
+          partitionIndex,
+          errorCode: ErrorCode.OFFSET_METADATA_TOO_LARGE,
+          unknownTaggedFields: null,
+        }
+      }
+      // As in Apache Kafka, a transactional offset has no topic ID, because the request has none.
+      const stored = toStore(partition, ZERO_UUID, nowMs, DEFAULT_EXPIRY)
+      records.push(offsetRecord(groupId, name, partitionIndex, stored, shard.writer))
+      return { partitionIndex, errorCode: ErrorCode.NONE, unknownTaggedFields: null }
+    }),
+    unknownTaggedFields: null,
+  }))
+  const transaction = { producerId, producerEpoch }
+  return { records, transaction, response: txnOffsetCommitResponse({ topics }) }
+}
+
+/** Builds a response with the same error for every partition. */
+export function transactionalCommitErrorResponse(
+  request: TxnOffsetCommitRequest,
+  errorCode: number,
+): TxnOffsetCommitResponse {
+  return txnOffsetCommitResponse({
+    topics: request.topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex }) => ({
+        partitionIndex,
+        errorCode,
+        unknownTaggedFields: null,
+      })),
+      unknownTaggedFields: null,
+    })),
+  })
+}
+
+/**
+ * Unlike OffsetCommit, this accepts a commit during a rebalance, and one that names no member of a group that has
+ * members: producers before KIP-447 cannot name one.
+ */
+function validateCommitter(shard: GroupShard, request: TxnOffsetCommitRequest): number {
+  const { groupId, memberId, groupInstanceId, generationId } = request
+  // Possible only with verification disabled. No marker could ever end such a transaction.
+  if (request.producerId < 0) return ErrorCode.INVALID_PRODUCER_ID_MAPPING
+  if (request.producerEpoch < 0) return ErrorCode.INVALID_PRODUCER_EPOCH
+  if (shard.unsupportedGroups.has(groupId)) return ErrorCode.UNKNOWN_MEMBER_ID
+  const group = shard.live.get(groupId)?.group
+  if (group === undefined) {
+    if (generationId < 0) return ErrorCode.NONE
+    return shard.groups.has(groupId) ? ErrorCode.UNKNOWN_MEMBER_ID : ErrorCode.ILLEGAL_GENERATION
+  }
+  if (group.state === 'Dead') return ErrorCode.COORDINATOR_NOT_AVAILABLE
+  const namesMember = memberId !== '' || groupInstanceId !== null
+  if (generationId < 0 && (group.state === 'Empty' || !namesMember)) return ErrorCode.NONE
+  return validateGeneration(group, memberId, groupInstanceId, generationId)
+}

@@ -1,0 +1,73 @@
+import { NO_OFFSET, type ProducerId } from '@samsa/base'
+import type { PartitionLog } from '@samsa/log'
+import { checkMarker, ErrorCode, type ProducerEpochs } from '@samsa/protocol'
+import type { BatchTransaction } from './operation.ts'
+
+interface UnwrittenProducer extends ProducerEpochs {
+  /** The log end offset after the producer's last unwritten batch. */
+  readonly endOffset: number
+}
+
+/**
+ * The producer state that a coordinator's log will have once its queued batches are written. Transactional batches
+ * and markers are checked against it before they are applied in memory. If the log rejected them instead, every
+ * operation queued after them would be rolled back, so a fenced producer could disturb other clients.
+ */
+export class ShardProducers {
+  readonly #log: Pick<PartitionLog, 'activeProducer'>
+  /** Ordered by end offset. */
+  readonly #unwritten: Map<number, UnwrittenProducer>
+
+  constructor(log: Pick<PartitionLog, 'activeProducer'>) {
+    this.#log = log
+    this.#unwritten = new Map()
+  }
+
+  /** Returns the error code with which the log would reject the batch, or NONE. */
+  check({ producerId, producerEpoch, end }: BatchTransaction): number {
+    const current = this.#stateOf(producerId)
+    if (end !== undefined) {
+      const { coordinatorEpoch, transactionVersion = 0 } = end
+      return checkMarker(current, { producerEpoch, coordinatorEpoch, transactionVersion })
+    }
+    return producerEpoch < current.producerEpoch ? ErrorCode.INVALID_PRODUCER_EPOCH : ErrorCode.NONE
+  }
+
+  add({ producerId, producerEpoch, end }: BatchTransaction, endOffset: number): void {
+    const { coordinatorEpoch } = end ?? this.#stateOf(producerId)
+    const hasOpenTransaction = end === undefined
+    this.#unwritten.delete(producerId)
+    this.#unwritten.set(producerId, {
+      producerEpoch,
+      coordinatorEpoch,
+      hasOpenTransaction,
+      endOffset,
+    })
+  }
+
+  /** Forgets the batches up to this log end offset, because the log's own state now includes them. */
+  written(logEndOffset: number): void {
+    if (this.#unwritten.size === 0) return
+    for (const [producerId, { endOffset }] of this.#unwritten) {
+      if (endOffset > logEndOffset) return
+      this.#unwritten.delete(producerId)
+    }
+  }
+
+  /** Forgets all queued batches, which were rolled back. */
+  drop(): void {
+    this.#unwritten.clear()
+  }
+
+  #stateOf(producerId: number): ProducerEpochs {
+    const unwritten = this.#unwritten.get(producerId)
+    if (unwritten !== undefined) return unwritten
+    const known = this.#log.activeProducer(producerId as ProducerId)
+    if (known === undefined) return UNKNOWN_PRODUCER
+    const { producerEpoch, coordinatorEpoch } = known
+    const hasOpenTransaction = known.currentTransactionFirstOffset !== NO_OFFSET
+    return { producerEpoch, coordinatorEpoch, hasOpenTransaction }
+  }
+}
+
+const UNKNOWN_PRODUCER = { producerEpoch: -1, coordinatorEpoch: -1, hasOpenTransaction: false }

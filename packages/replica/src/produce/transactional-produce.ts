@@ -1,0 +1,70 @@
+import {
+  batchSizeAt,
+  BatchView,
+  ErrorCode,
+  errorName,
+  MAGIC_V2,
+  RECORD_BATCH_OVERHEAD,
+} from '@samsa/protocol'
+import type { PartitionProduce } from './partition-produce.ts'
+import {
+  isCoordinatorUnavailable,
+  type TransactionalWrite,
+  type TransactionVerifier,
+} from './transaction-gate.ts'
+
+const ABORTABLE_VERSION = 11
+/** First Produce version in which the broker adds the partition to the transaction (KIP-890). */
+const ADD_PARTITION_VERSION = 12
+
+/** The transactional id of a Produce request. The client is authorized for it if it sent a transactional batch. */
+export interface ProduceTransaction {
+  readonly transactionalId: string
+  readonly verifier: TransactionVerifier
+}
+
+/** Calls `begin` once the batch is known to belong to an ongoing transaction, or else fails its append. */
+export function verifyBatch(
+  part: PartitionProduce,
+  { transactionalId, verifier }: ProduceTransaction,
+  apiVersion: number,
+  begin: () => void,
+): void {
+  const { bytes } = part
+  // The batch is not validated yet. A malformed one goes on to be rejected.
+  if (batchSizeAt(bytes, 0, bytes.length) < RECORD_BATCH_OVERHEAD) return begin()
+  const batch = new BatchView(bytes)
+  if (batch.magic !== MAGIC_V2 || !batch.isTransactional || !batch.hasProducerId) return begin()
+  const addsPartition = apiVersion >= ADD_PARTITION_VERSION
+  const write: TransactionalWrite = {
+    transactionalId,
+    producerId: batch.producerId,
+    producerEpoch: batch.producerEpoch,
+    addsPartition,
+    knowsAbortable: apiVersion >= ABORTABLE_VERSION,
+    onVerified: (errorCode) =>
+      errorCode === ErrorCode.NONE ? begin() : reject(part, errorCode, addsPartition),
+  }
+  const gate = part.partition.transactions
+  if (addsPartition || verifier.isEnabled) {
+    part.firstSequenceMax = gate.limitFirstSequence(write, batch.baseSequence)
+  }
+  gate.admit(write, verifier)
+}
+
+/**
+ * Older producers do not retry a Produce request after a coordinator's error. They all retry NOT_ENOUGH_REPLICAS,
+ * without refreshing their metadata.
+ */
+function reject(part: PartitionProduce, errorCode: number, addsPartition: boolean): void {
+  const isCompleting = errorCode === ErrorCode.CONCURRENT_TRANSACTIONS && !addsPartition
+  if (isCompleting || isCoordinatorUnavailable(errorCode)) {
+    const message = `The transaction coordinator could not verify the transaction (${errorName(errorCode)}). Retry the request.`
+    return part.rejectUnverified(ErrorCode.NOT_ENOUGH_REPLICAS, message)
+  }
+  const isOutside = errorCode === ErrorCode.INVALID_TXN_STATE
+  part.rejectUnverified(errorCode, isOutside ? OUTSIDE_TRANSACTION : null)
+}
+
+const OUTSIDE_TRANSACTION =
+  'The partition is not part of an ongoing transaction of this producer. Abort the transaction.'
