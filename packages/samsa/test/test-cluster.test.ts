@@ -84,6 +84,25 @@ test('committed offsets survive the loss of the coordinator', async () => {
   await kafka.waitForNoLag('readers')
 })
 
+test('a transaction survives the loss of its coordinator, and faults spare its markers', async () => {
+  await kafka.createTopic('atomic', 3)
+  const markers = kafka.fail('WriteTxnMarkers', 'UNKNOWN_SERVER_ERROR')
+  const retry = { initialRetryTime: 5, maxRetryTime: 200, retries: 100 }
+  const writer = clientOf(kafka).producer({ transactionalId: 'writer', retry })
+  await writer.connect()
+  const transaction = await writer.transaction()
+  const messages = [0, 1, 2].map((partition) => ({ partition, value: `${partition}` }))
+  await transaction.send({ topic: 'atomic', messages })
+  const coordinator = await kafka.leaderOf('__transaction_state')
+  await coordinator.kill()
+  await coordinator.start()
+  expect(await kafka.read('atomic', { isolationLevel: 'read_committed' })).toEqual([])
+  await transaction.commit()
+  const records = await kafka.read('atomic', { isolationLevel: 'read_committed' })
+  expect([valuesOf(records), markers.hits]).toEqual([['0', '1', '2'], 0])
+  await writer.disconnect()
+})
+
 test('after a rolling restart, each node serves the records that it missed', async () => {
   await kafka.createTopic('rolled')
   for (const node of kafka.nodes) {

@@ -138,7 +138,7 @@ async function describeOngoing(admin: Admin, id: string): Promise<TransactionDes
   const name = escapeUnprintable(id)
   if (!state.startsWith('Prepare')) {
     throw new CommandError(
-      `${name} has no open transaction: its state is ${state}. Nothing was changed.`,
+      `${name} has no open transaction: its state is ${state}. If consumers are still blocked, run "samsa transaction find-hanging".`,
     )
   }
   const ending = state === 'PrepareCommit' ? 'committed, so it cannot be aborted' : 'aborted'

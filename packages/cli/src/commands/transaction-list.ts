@@ -1,4 +1,4 @@
-import type { Admin, TransactionFilter } from '@samsa/client'
+import type { Admin, RejectedError, TransactionFilter } from '@samsa/client'
 import { measureOpenMs, openStates } from '../admin/transactions.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
@@ -8,6 +8,7 @@ import { integer, stateOption, text } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { list, nullable, number, object, string } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
+import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
   'the transactional IDs, sorted',
@@ -60,7 +61,15 @@ export const transactionListCommand: Command = command({
     const states = state.length === 0 && durationMs !== undefined ? openStates : state
     const producerIds = producerId === undefined ? [] : [producerId]
     const listed = await withAdmin(terminal, options, (admin) =>
-      listTransactions(admin, { states, durationMs, pattern, producerIds }),
+      listTransactions(admin, { states, durationMs, pattern, producerIds }).catch(
+        (error: unknown) => {
+          if ((error as Partial<RejectedError>).errorName !== 'INVALID_REGULAR_EXPRESSION')
+            throw error
+          throw new UsageError(
+            `--match expects a regular expression in RE2 syntax, got "${pattern}".`,
+          )
+        },
+      ),
     )
     if (listed.length === 0) terminal.printMessage('No transactions found.')
     await show(terminal, options.output, json, listed, listText)
