@@ -81,6 +81,7 @@ export {
   findUnsupportedLevels,
   formatLoweringCommand,
   optionalFeatures,
+  GROUP_VERSION,
   TRANSACTION_VERSION,
   type UnsupportedLevel,
   upgradeLevels,

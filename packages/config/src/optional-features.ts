@@ -1,6 +1,8 @@
 /** The features whose levels (KIP-584) nodes, the CLI and the operator must agree on. */
 
 export const ELIGIBLE_LEADER_REPLICAS_VERSION = 'eligible.leader.replicas.version'
+/** Level 1 enables the consumer group protocol (KIP-848). */
+export const GROUP_VERSION = 'group.version'
 /**
  * Transactions work at every level. Level 1 selects the flexible format of `__transaction_state` records, and
  * level 2 the protocol of KIP-890, which bumps the producer epoch in every transaction.
@@ -21,6 +23,7 @@ export interface OptionalFeature {
 export const optionalFeatures: readonly OptionalFeature[] = [
   // Enabling ELR deletes per-broker `min.insync.replicas` configs, so an administrator must request it.
   { name: ELIGIBLE_LEADER_REPLICAS_VERSION, max: 1, defaultFrom: 26, isRaisedOnUpgrade: false },
+  { name: GROUP_VERSION, max: 1, defaultFrom: 22, isRaisedOnUpgrade: true },
   { name: TRANSACTION_VERSION, max: 2, defaultFrom: 24, isRaisedOnUpgrade: true },
 ]
 

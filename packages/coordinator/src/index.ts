@@ -1,4 +1,5 @@
 export { joinErrorResponse, syncErrorResponse } from './group/classic/responses.ts'
+export { describeConsumerGroupError } from './group/consumer/describe.ts'
 export { createGroupCoordinator } from './group/create-group-coordinator.ts'
 export { describeErrorResponse } from './group/describe.ts'
 export { GroupConfig } from './group/group-config.ts'

@@ -44,7 +44,7 @@ function partitionOf(directory: string): MemoryPartition {
 
 describe('data written by Apache Kafka 4.3.1', () => {
   test.for(['single-clean', 'quorum-clean'])(
-    '%s: classic groups and all committed offsets match what Kafka clients report',
+    '%s: groups and all committed offsets match what Kafka clients report',
     async (sample, { skip }) => {
       skip(kit === undefined, reason)
       const root = join(kit!, 'data-samples', sample)
@@ -73,7 +73,9 @@ describe('data written by Apache Kafka 4.3.1', () => {
           expect(bench.groups()).toContain(groupId)
         } else {
           expect(described.errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
-          expect(bench.groups()).not.toContain(groupId)
+          const consumerGroup = bench.coordinator.describeConsumerGroup(groupId)
+          expect(consumerGroup.groupState).toBe(type === 'Consumer' ? state : '')
+          expect(bench.groups().includes(groupId)).toBe(type === 'Consumer')
         }
       }
     },

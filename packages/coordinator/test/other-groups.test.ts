@@ -63,8 +63,8 @@ test('offsets of an open transaction are reported as unstable and do not expire'
 })
 
 test('unsupported group types are left unchanged, and only their offsets are served', async () => {
-  const key = groupRecords.encodeKey(3, { groupId: 'modern' })
-  const value = groupRecords.encodeValue(3, 0, {
+  const key = groupRecords.encodeKey(11, { groupId: 'modern' })
+  const value = groupRecords.encodeValue(11, 0, {
     epoch: 4,
     metadataHash: 0n,
     unknownTaggedFields: null,

@@ -2,13 +2,14 @@ import { Completion, silentLogger, Wheel, ZERO_UUID } from '@samsa/base'
 import { BatchView, ErrorCode, offsetFetchRequestGroup, Writer } from '@samsa/protocol'
 import { ManualClock, until } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
+import { ConsumerEnvironment } from '../src/group/consumer/environment.ts'
 import { offsetRecord } from '../src/group/group-records.ts'
 import { fetchOffsets } from '../src/group/offsets/fetch.ts'
 import { LATEST } from '../src/group/offsets/offset-store.ts'
 import { GroupShard } from '../src/group/shard/group-shard.ts'
 import { CoordinatorRuntime } from '../src/runtime/coordinator-runtime.ts'
 import type { BatchTransaction, CoordinatorRecord } from '../src/runtime/operation.ts'
-import { BATCH_BYTES_MAX, tools } from './support/group-bench.ts'
+import { BATCH_BYTES_MAX, configOf, tools } from './support/group-bench.ts'
 import { MemoryPartition } from './support/memory-partition.ts'
 
 /** Drives transactional offset commits directly through the runtime, because no request handler does yet. */
@@ -39,6 +40,8 @@ class Transactions {
           settings: { initialRebalanceDelayMs: 0, groupSizeMax: 10 },
           writer: this.#writer,
           topicsCleaner: { forgetTopics: () => {} },
+          environment: new ConsumerEnvironment(configOf({}), silentLogger),
+          restoreConsumerGroup: () => {},
         }),
     })
   }

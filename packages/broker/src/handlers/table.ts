@@ -66,6 +66,8 @@ import { unregisterBrokerHandler } from './064-unregister-broker.ts'
 import { describeTransactionsHandler } from './065-describe-transactions.ts'
 import { listTransactionsHandler } from './066-list-transactions.ts'
 import { allocateProducerIdsHandler } from './067-allocate-producer-ids.ts'
+import { consumerGroupHeartbeatHandler } from './068-consumer-group-heartbeat.ts'
+import { consumerGroupDescribeHandler } from './069-consumer-group-describe.ts'
 import { controllerRegistrationHandler } from './070-controller-registration.ts'
 import { assignReplicasToDirsHandler } from './073-assign-replicas-to-dirs.ts'
 import { listConfigResourcesHandler } from './074-list-config-resources.ts'
@@ -135,6 +137,8 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
   unregisterBrokerHandler,
   describeTransactionsHandler,
   listTransactionsHandler,
+  consumerGroupHeartbeatHandler,
+  consumerGroupDescribeHandler,
   listConfigResourcesHandler,
   describeTopicPartitionsHandler,
   addRaftVoterHandler,

@@ -1,8 +1,9 @@
 import type { GroupState } from './classic/group-state.ts'
 import type { GroupCounts } from './group-coordinator.ts'
+import { LATEST } from './offsets/offset-store.ts'
 import type { GroupShard } from './shard/group-shard.ts'
 
-/** Counts groups by state. A stored group that has no in-memory instance counts as Empty. */
+/** Counts groups by state. A classic group that has no in-memory instance counts as Empty. */
 export function countGroups(shards: readonly GroupShard[]): GroupCounts {
   const byState: Record<GroupState, number> = {
     Empty: 0,
@@ -11,16 +12,16 @@ export function countGroups(shards: readonly GroupShard[]): GroupCounts {
     Stable: 0,
     Dead: 0,
   }
+  const consumerByState = { Empty: 0, Assigning: 0, Reconciling: 0, Stable: 0 }
   let offsets = 0
   for (const { groups, live, offsets: committed } of shards) {
-    let stored = groups.size
-    for (const { group } of live.all()) {
-      byState[group.state]++
-      if (groups.has(group.groupId)) stored--
+    for (const { group } of live.all()) byState[group.state]++
+    for (const [groupId, group] of groups.entries()) {
+      if (group.type === 'consumer') consumerByState[group.stateAt(LATEST)]++
+      else if (live.get(groupId) === undefined) byState.Empty++
     }
-    byState.Empty += stored
     offsets += committed.size
   }
   const total = Object.values(byState).reduce((sum, count) => sum + count, 0)
-  return { groups: total, byState, offsets }
+  return { groups: total, byState, consumerByState, offsets }
 }

@@ -1,4 +1,4 @@
-import { ClassicGroupCoordinator } from './classic-group-coordinator.ts'
+import { GroupRouter } from './group-router.ts'
 import type { GroupCoordinatorOptions, RunningGroupCoordinator } from './group-coordinator.ts'
 
 /**
@@ -6,5 +6,5 @@ import type { GroupCoordinatorOptions, RunningGroupCoordinator } from './group-c
  * `__consumer_offsets` (`ReplicaManager.subscribe`), and close it before the timer wheel.
  */
 export function createGroupCoordinator(options: GroupCoordinatorOptions): RunningGroupCoordinator {
-  return new ClassicGroupCoordinator(options)
+  return new GroupRouter(options)
 }

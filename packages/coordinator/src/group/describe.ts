@@ -7,7 +7,7 @@ import {
   type ListGroupsRequest,
   type ListGroupsResponseGroup,
 } from '@samsa/protocol'
-import { ClassicGroup, NO_ASSIGNMENT } from './classic/classic-group.ts'
+import { ClassicGroup, CONSUMER_PROTOCOL_TYPE, NO_ASSIGNMENT } from './classic/classic-group.ts'
 import type { StoredGroup } from './group-records.ts'
 import type { GroupShard } from './shard/group-shard.ts'
 
@@ -16,10 +16,8 @@ import type { GroupShard } from './shard/group-shard.ts'
  * (KIP-1043).
  */
 const GROUP_ID_NOT_FOUND_SINCE = 6
-/** The KIP-848 group type of the groups that this coordinator supports. */
-const CLASSIC = 'classic'
 
-/** Describes a group. Its existence comes from the committed state, its members from the in-memory state. */
+/** Describes a classic group. Its existence comes from the committed state, its members from the in-memory state. */
 export function describeGroup(
   shard: GroupShard,
   groupId: string,
@@ -28,9 +26,7 @@ export function describeGroup(
 ): DescribeGroupsResponseGroup {
   const stored = shard.groups.getAt(groupId, committedEpoch)
   if (stored === undefined) return unknownGroup(groupId, 'not found', version)
-  if (shard.unsupportedGroups.getAt(groupId, committedEpoch) !== undefined) {
-    return unknownGroup(groupId, 'is not a classic group', version)
-  }
+  if (stored.type !== 'classic') return unknownGroup(groupId, 'is not a classic group', version)
   const group = visibleGroup(shard, groupId, stored)
   const protocolType = (group ?? stored).protocolType ?? ''
   if (group === undefined) {
@@ -69,25 +65,31 @@ export function listGroups(
   committedEpoch: number,
 ): ListGroupsResponseGroup[] {
   const types = typesFilter.map((type) => type.toLowerCase())
-  if (types.length > 0 && !types.includes(CLASSIC)) return []
   const states = new Set(statesFilter.map((state) => state.trim().toLowerCase()))
   const listed: ListGroupsResponseGroup[] = []
   for (const [groupId, stored] of shard.groups.entriesAt(committedEpoch)) {
-    if (shard.unsupportedGroups.getAt(groupId, committedEpoch) !== undefined) continue
-    const group = visibleGroup(shard, groupId, stored)
-    const groupState = group?.state ?? 'Empty'
-    if (states.size > 0 && !states.has(groupState.toLowerCase())) continue
-    const { protocolType } = group ?? stored
-    listed.push(
-      listGroupsResponseGroup({
-        groupId,
-        protocolType: protocolType ?? '',
-        groupState,
-        groupType: CLASSIC,
-      }),
-    )
+    if (stored.type === 'unsupported' || (types.length > 0 && !types.includes(stored.type)))
+      continue
+    const summary =
+      stored.type === 'classic'
+        ? summarizeClassic(shard, groupId, stored)
+        : { groupState: stored.stateAt(committedEpoch), protocolType: CONSUMER_PROTOCOL_TYPE }
+    if (states.size > 0 && !states.has(summary.groupState.toLowerCase())) continue
+    listed.push(listGroupsResponseGroup({ groupId, ...summary, groupType: stored.type }))
   }
   return listed
+}
+
+function summarizeClassic(
+  shard: GroupShard,
+  groupId: string,
+  committed: StoredGroup,
+): Pick<ListGroupsResponseGroup, 'groupState' | 'protocolType'> {
+  const group = visibleGroup(shard, groupId, committed)
+  return {
+    groupState: group?.state ?? 'Empty',
+    protocolType: (group ?? committed).protocolType ?? '',
+  }
 }
 
 /**

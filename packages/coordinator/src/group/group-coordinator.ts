@@ -1,6 +1,9 @@
 import type { Admission, Clock, Logger, Random, Wheel } from '@samsa/base'
 import type {
   BatchTools,
+  ConsumerGroupDescribeResponseGroup,
+  ConsumerGroupHeartbeatRequest,
+  ConsumerGroupHeartbeatResponse,
   DeleteGroupsResponseResult,
   DescribeGroupsResponseGroup,
   HeartbeatRequest,
@@ -27,6 +30,7 @@ import type { MaybeCompletion } from '../runtime/completions.ts'
 import type { CoordinatorLeadership } from '../runtime/coordinator-log.ts'
 import type { BatchTransaction } from '../runtime/operation.ts'
 import type { GroupState } from './classic/group-state.ts'
+import type { ConsumerGroupState } from './consumer/consumer-group.ts'
 
 /** The client that sent a group request. */
 export interface GroupClient {
@@ -39,8 +43,8 @@ export interface GroupClient {
 }
 
 /**
- * Coordinates the groups whose `__consumer_offsets` partition this node leads: classic group membership and
- * committed offsets. Handlers authorize the client before calling. Every failure is an error code in the response.
+ * Coordinates the groups whose `__consumer_offsets` partition this node leads: the members of classic and
+ * consumer groups, and committed offsets. Handlers authorize the client before calling. Every failure is an error code in the response.
  * Methods run synchronously, in call order.
  */
 export interface GroupCoordinator extends MetadataPublisher {
@@ -53,6 +57,16 @@ export interface GroupCoordinator extends MetadataPublisher {
   heartbeat(request: HeartbeatRequest): number
   /** `members` must list the leaving members, even for old versions that carry a single member id in the request. */
   leaveGroup(request: LeaveGroupRequest): Admission<LeaveGroupResponse>
+
+  /** Returns why this cluster does not serve the consumer protocol (KIP-848), or undefined if it does. */
+  whyConsumerProtocolIsDisabled(): string | undefined
+  /** A regular expression matches only topics for which `mayDescribe` is true. It may be called after the response. */
+  consumerGroupHeartbeat(
+    request: ConsumerGroupHeartbeatRequest,
+    client: GroupClient,
+    mayDescribe: (topic: string) => boolean,
+  ): Admission<ConsumerGroupHeartbeatResponse>
+  describeConsumerGroup(groupId: string): ConsumerGroupDescribeResponseGroup
 
   /**
    * Commits a group's offsets. Each topic in the request must exist and have both a name and an ID (the zero ID
@@ -98,8 +112,10 @@ export interface GroupCoordinator extends MetadataPublisher {
 
 /** Counts of the groups that this node coordinates, excluding partitions that are still loading. */
 export interface GroupCounts {
+  /** Classic groups, as in Apache Kafka's metric. */
   readonly groups: number
   readonly byState: Readonly<Record<GroupState, number>>
+  readonly consumerByState: Readonly<Record<ConsumerGroupState, number>>
   readonly offsets: number
 }
 

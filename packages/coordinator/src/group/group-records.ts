@@ -21,12 +21,12 @@ export const LEGACY_OFFSET_KEY = 0
 export const OFFSET_KEY = 1
 export const GROUP_KEY = 2
 /** Record key types of the group types that this coordinator does not support. */
-export const CONSUMER_GROUP_KEY = 3
 export const SHARE_GROUP_KEY = 11
 export const STREAMS_GROUP_KEY = 17
 
-/** A group's state according to its latest record. */
+/** A classic group's state according to its latest record. */
 export interface StoredGroup {
+  readonly type: 'classic'
   /** The group's protocol type; null for a group that has never had members and only stores offsets. */
   readonly protocolType: string | null
   readonly generation: number
@@ -70,6 +70,7 @@ export interface StoredOffset extends CommittedOffset {
 
 /** State of a group that was created implicitly by an offset commit. */
 export const OFFSETS_ONLY: StoredGroup = {
+  type: 'classic',
   protocolType: null,
   generation: 0,
   protocol: null,
@@ -157,6 +158,7 @@ function encodeKey<Type extends 1 | 2>(
 
 export function storedGroup(value: GroupMetadataValue): StoredGroup {
   return {
+    type: 'classic',
     protocolType: value.protocolType === '' ? null : value.protocolType,
     generation: value.generation,
     protocol: value.protocol,

@@ -20,13 +20,12 @@ export class KeyedTimers {
 
   /** Starts the key's timer, replacing a pending one. Does nothing once the partition is closed. */
   set(key: string, delayMs: number, callback: () => void): void {
-    if (this.#isClosed) return
-    this.#timers.get(key)?.cancel()
-    const timer = this.#wheel.schedule(this.#clock.monotonicMs() + delayMs, () => {
-      this.#timers.delete(key)
-      callback()
-    })
-    this.#timers.set(key, timer)
+    this.#start('schedule', key, delayMs, callback)
+  }
+
+  /** Like `set`, for a timer that detects a silent client. It is extended after an event loop stall. */
+  setLiveness(key: string, delayMs: number, callback: () => void): void {
+    this.#start('scheduleLiveness', key, delayMs, callback)
   }
 
   cancel(key: string): void {
@@ -38,5 +37,20 @@ export class KeyedTimers {
     this.#isClosed = true
     for (const timer of this.#timers.values()) timer.cancel()
     this.#timers.clear()
+  }
+
+  #start(
+    method: 'schedule' | 'scheduleLiveness',
+    key: string,
+    delayMs: number,
+    callback: () => void,
+  ): void {
+    if (this.#isClosed) return
+    this.#timers.get(key)?.cancel()
+    const timer = this.#wheel[method](this.#clock.monotonicMs() + delayMs, () => {
+      this.#timers.delete(key)
+      callback()
+    })
+    this.#timers.set(key, timer)
   }
 }

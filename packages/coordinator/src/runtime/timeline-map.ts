@@ -48,15 +48,15 @@ export class TimelineMap<
     return this.#latest.delete(key)
   }
 
-  entries(): IterableIterator<[Key, Value]> {
+  entries(): MapIterator<[Key, Value]> {
     return this.#latest.entries()
   }
 
-  keys(): IterableIterator<Key> {
+  keys(): MapIterator<Key> {
     return this.#latest.keys()
   }
 
-  values(): IterableIterator<Value> {
+  values(): MapIterator<Value> {
     return this.#latest.values()
   }
 
@@ -117,5 +117,28 @@ export class TimelineMap<
   #keep(key: Key, past: Past<Value>[]): void {
     if (past.length === 0) this.#past.delete(key)
     else this.#past.set(key, past)
+  }
+}
+
+/** A single versioned value, which must be immutable. */
+export class TimelineValue<Value extends object> {
+  readonly #initial: Value
+  readonly #map: TimelineMap<0, Value>
+
+  constructor(registry: SnapshotRegistry, initial: Value) {
+    this.#initial = initial
+    this.#map = new TimelineMap(registry)
+  }
+
+  get(): Value {
+    return this.#map.get(0) ?? this.#initial
+  }
+
+  getAt(epoch: number): Value {
+    return this.#map.getAt(0, epoch) ?? this.#initial
+  }
+
+  set(value: Value): void {
+    this.#map.set(0, value)
   }
 }

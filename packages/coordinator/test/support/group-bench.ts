@@ -43,6 +43,11 @@ import { MemoryPartition } from './memory-partition.ts'
 export const tools: BatchTools = { checksum: createChecksum(), compression: createCompression() }
 
 const defaults: Readonly<Record<string, number>> = {
+  'group.consumer.assignment.interval.ms': 0,
+  'group.consumer.heartbeat.interval.ms': 5000,
+  'group.consumer.max.size': 2_147_483_647,
+  'group.consumer.regex.refresh.interval.ms': 600_000,
+  'group.consumer.session.timeout.ms': 45_000,
   'group.initial.rebalance.delay.ms': 3000,
   'group.max.session.timeout.ms': 1_800_000,
   'group.max.size': 2_147_483_647,
@@ -59,13 +64,14 @@ const defaults: Readonly<Record<string, number>> = {
 /** The topic's `max.message.bytes`. */
 export const BATCH_BYTES_MAX = 1_048_588
 
-function configOf(numbers: Readonly<Record<string, number>>): NodeConfig {
+export function configOf(numbers: Readonly<Record<string, number>>): NodeConfig {
   const config = {
     number: (key: string): number => {
       const value = numbers[key] ?? defaults[key]
       if (value === undefined) throw new Error(`unexpected config key ${key}`)
       return value
     },
+    list: () => ['uniform', 'range'],
     topics: { of: () => ({ maxMessageBytes: BATCH_BYTES_MAX }) },
   }
   // This partial config is enough, because the group coordinator reads no other settings.

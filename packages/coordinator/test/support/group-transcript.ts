@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import process from 'node:process'
 import { fileURLToPath } from 'node:url'
 import { Completion } from '@samsa/base'
-import { joinGroupResponse, syncGroupResponse } from '@samsa/protocol'
+import { ErrorCode, joinGroupResponse, syncGroupResponse } from '@samsa/protocol'
 import type { JoinGroupResponse, SyncGroupResponse } from '@samsa/protocol'
 import { ClassicGroup } from '../../src/group/classic/classic-group.ts'
 import type {
@@ -127,7 +127,7 @@ class Run {
         return onStoreCompleted(this.group, store.after, error, turn)
       }
       case 'unload':
-        return unloadGroup(this.group, turn)
+        return unloadGroup(this.group, ErrorCode.NOT_COORDINATOR, turn)
       case 'restart':
         this.#stores = []
         this.group = ClassicGroup.from('g', this.#stored!)
@@ -263,7 +263,7 @@ function syncText({ assignment, ...response }: SyncGroupResponse): string {
   return `${differing(response, plain)} assignment=${text(assignment)}`.trimStart()
 }
 
-function storedText({ members, ...group }: StoredGroup): string {
+function storedText({ members, type: _type, ...group }: StoredGroup): string {
   const assigned = members.map(({ memberId, assignment }) => `${memberId}:${text(assignment)}`)
   return `${Object.values(group).map(String).join(' ')} [${assigned.join(' ')}]`
 }

@@ -2,6 +2,7 @@ import {
   ELIGIBLE_LEADER_REPLICAS_VERSION,
   findUnsupportedLevels,
   optionalFeatures,
+  GROUP_VERSION,
   TRANSACTION_VERSION,
 } from '@samsa/config'
 import { FeatureLevelError, MetadataVersionError } from './errors.ts'
@@ -48,7 +49,7 @@ export const registeredFeatures: readonly FeatureRange[] = [
 export const knownFeatures: readonly string[] = [
   KRAFT_VERSION,
   TRANSACTION_VERSION,
-  'group.version',
+  GROUP_VERSION,
   ELIGIBLE_LEADER_REPLICAS_VERSION,
   'share.version',
   'streams.version',

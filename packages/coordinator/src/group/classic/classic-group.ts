@@ -91,6 +91,7 @@ export class ClassicGroup {
   /** Builds the group's stored form with the given assignments. */
   toStored(assignmentOf: (member: Member) => Uint8Array): StoredGroup {
     return {
+      type: 'classic',
       protocolType: this.protocolType,
       generation: this.generation,
       protocol: this.protocol,

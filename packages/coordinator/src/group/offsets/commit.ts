@@ -9,6 +9,7 @@ import {
 } from '@samsa/protocol'
 import type { CoordinatorRecord, WriteResult } from '../../runtime/operation.ts'
 import { validateOffsetCommit } from '../classic/heartbeat.ts'
+import { validateConsumerCommit } from '../consumer/validate-offsets.ts'
 import { type CommittedOffset, offsetRecord } from '../group-records.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 
@@ -88,13 +89,24 @@ function validateCommitter(
   version: number,
 ): number {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request
+  const group = shard.groups.get(groupId)
   // This coordinator does not track the members of unsupported group types.
-  if (shard.unsupportedGroups.has(groupId)) return ErrorCode.UNKNOWN_MEMBER_ID
+  if (group?.type === 'unsupported') return ErrorCode.UNKNOWN_MEMBER_ID
+  if (group?.type === 'consumer') {
+    const { topics } = request
+    return validateConsumerCommit(group, {
+      memberId,
+      groupInstanceId,
+      memberEpoch: generation,
+      version,
+      topics,
+    })
+  }
   const live = shard.live.get(groupId)
   if (live !== undefined)
     return validateOffsetCommit(live.group, memberId, groupInstanceId, generation)
   if (generation < 0) return ErrorCode.NONE
-  if (shard.groups.has(groupId)) return ErrorCode.UNKNOWN_MEMBER_ID
+  if (group !== undefined) return ErrorCode.UNKNOWN_MEMBER_ID
   return version >= GROUP_ID_NOT_FOUND_SINCE
     ? ErrorCode.GROUP_ID_NOT_FOUND
     : ErrorCode.ILLEGAL_GENERATION

@@ -23,8 +23,9 @@ export function deleteOffsets(
     return { records: [], response: offsetDeleteResponse({ errorCode: groupError }) }
   }
   const records: CoordinatorRecord[] = []
+  const subscribed = shard.consumerGroup(groupId)?.subscribedTopics()
   const results = topics.map(({ name, partitions }) => {
-    const isRead = isSubscribed(shard, groupId, name)
+    const isRead = subscribed?.has(name) ?? isSubscribed(shard, groupId, name)
     const errorCode = isRead ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : ErrorCode.NONE
     for (const { partitionIndex } of partitions) {
       if (isRead || !hasOffset(shard, groupId, name, partitionIndex)) continue
@@ -40,9 +41,10 @@ export function deleteOffsets(
 
 function validateOffsetDelete(shard: GroupShard, groupId: string): number {
   if (!shard.groups.has(groupId)) return ErrorCode.GROUP_ID_NOT_FOUND
-  if (shard.unsupportedGroups.has(groupId)) return ErrorCode.NON_EMPTY_GROUP
-  const isEmpty = shard.stateOf(groupId) === 'Empty'
-  const isKnown = isEmpty || shard.live.get(groupId)?.group.isConsumerGroup === true
+  const isKnown =
+    shard.isEmpty(groupId) ||
+    shard.consumerGroup(groupId) !== undefined ||
+    shard.live.get(groupId)?.group.isConsumerGroup === true
   return isKnown ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP
 }
 

@@ -1,6 +1,6 @@
 import type { CoordinatorRecord } from '../../runtime/operation.ts'
 import { CONSUMER_PROTOCOL_TYPE } from '../classic/classic-group.ts'
-import { groupTombstone, offsetTombstone, type StoredOffset } from '../group-records.ts'
+import { offsetTombstone, type StoredOffset } from '../group-records.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 import { LATEST } from './offset-store.ts'
 
@@ -25,8 +25,9 @@ interface ExpiryState {
  * | group | retention is counted from |
  * | --- | --- |
  * | never had members | the commit |
- * | empty | the time it became empty |
- * | stable consumer group with known subscriptions | the commit; subscribed topics never expire |
+ * | consumer group (KIP-848) | the commit; subscribed topics never expire |
+ * | empty classic group | the time it became empty |
+ * | stable classic group with known subscriptions | the commit; subscribed topics never expire |
  * | any other | never expires |
  *
  * An offset committed with its own retention time uses that instead, provided that it may expire at all.
@@ -51,7 +52,7 @@ export function expireGroup(
     } else isOffsetLeft = true
   }
   if (group.isEmpty && !isOffsetLeft && !transactions.hasGroup(groupId)) {
-    records.push(groupTombstone(groupId, writer))
+    records.push(...shard.groupTombstones(groupId))
   }
   return records
 }
@@ -89,7 +90,11 @@ function isExpired(
 
 function expiryStateOf(shard: GroupShard, groupId: string): ExpiryState | undefined {
   const stored = shard.groups.get(groupId)
-  if (stored === undefined || shard.unsupportedGroups.has(groupId)) return undefined
+  if (stored === undefined || stored.type === 'unsupported') return undefined
+  if (stored.type === 'consumer') {
+    const isEmpty = stored.members.size === 0
+    return { isEmpty, topics: stored.subscribedTopics(), retentionStart: byCommit }
+  }
   const group = shard.live.get(groupId)?.group
   const { protocolType, stateTimestampMs } = group ?? stored
   const state = group?.state ?? 'Empty'

@@ -7,6 +7,7 @@ import {
   type OffsetFetchResponseGroupTopic,
   type OffsetFetchResponseGroupTopicPartition,
 } from '@samsa/protocol'
+import { validateConsumerFetch } from '../consumer/validate-offsets.ts'
 import { isOtherTopic, type StoredOffset } from '../group-records.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 
@@ -24,9 +25,15 @@ export interface OffsetFetchView {
 /** Fetches the offsets of one group. An unknown group has no offsets and is not an error. */
 export function fetchOffsets(
   shard: GroupShard,
-  { groupId, topics }: OffsetFetchRequestGroup,
+  { groupId, memberId, memberEpoch, topics }: OffsetFetchRequestGroup,
   view: OffsetFetchView,
 ): OffsetFetchResponseGroup {
+  // The member is checked against the latest state, which has every epoch that a member can know.
+  const group = shard.consumerGroup(groupId)
+  const errorCode = group && validateConsumerFetch(group, memberId, memberEpoch)
+  if (errorCode !== undefined && errorCode !== ErrorCode.NONE) {
+    return offsetFetchResponseGroup({ groupId, errorCode })
+  }
   if (topics === null) {
     return offsetFetchResponseGroup({ groupId, topics: allOffsets(shard, groupId, view) })
   }

@@ -7,6 +7,7 @@ import {
 } from '@samsa/protocol'
 import type { CoordinatorRecord, WriteResult } from '../../runtime/operation.ts'
 import { validateGeneration } from '../classic/validate-member.ts'
+import { validateConsumerCommit } from '../consumer/validate-offsets.ts'
 import { offsetRecord } from '../group-records.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 import { toStore } from './commit.ts'
@@ -75,11 +76,20 @@ function validateCommitter(shard: GroupShard, request: TxnOffsetCommitRequest): 
   // Possible only with verification disabled. No marker could ever end such a transaction.
   if (request.producerId < 0) return ErrorCode.INVALID_PRODUCER_ID_MAPPING
   if (request.producerEpoch < 0) return ErrorCode.INVALID_PRODUCER_EPOCH
-  if (shard.unsupportedGroups.has(groupId)) return ErrorCode.UNKNOWN_MEMBER_ID
+  const stored = shard.groups.get(groupId)
+  if (stored?.type === 'unsupported') return ErrorCode.UNKNOWN_MEMBER_ID
+  if (stored?.type === 'consumer') {
+    const topics = request.topics.map(({ name, partitions }) => ({
+      topicId: shard.environment.image.topics.byName(name)?.id ?? ZERO_UUID,
+      partitions,
+    }))
+    const member = { memberId, groupInstanceId, memberEpoch: generationId }
+    return validateConsumerCommit(stored, { ...member, version: 'transactional', topics })
+  }
   const group = shard.live.get(groupId)?.group
   if (group === undefined) {
     if (generationId < 0) return ErrorCode.NONE
-    return shard.groups.has(groupId) ? ErrorCode.UNKNOWN_MEMBER_ID : ErrorCode.ILLEGAL_GENERATION
+    return stored === undefined ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.UNKNOWN_MEMBER_ID
   }
   if (group.state === 'Dead') return ErrorCode.COORDINATOR_NOT_AVAILABLE
   const namesMember = memberId !== '' || groupInstanceId !== null

@@ -23,7 +23,6 @@ import type { SnapshotRegistry } from '../../runtime/snapshot-registry.ts'
 import { TimelineMap } from '../../runtime/timeline-map.ts'
 import { ClassicGroup } from '../classic/classic-group.ts'
 import type { GroupSettings, GroupStep } from '../classic/effects.ts'
-import type { GroupState } from '../classic/group-state.ts'
 import { heartbeat } from '../classic/heartbeat.ts'
 import type { JoinCommand } from '../classic/join-command.ts'
 import { joinGroup } from '../classic/join.ts'
@@ -31,8 +30,16 @@ import { leaveGroup, unknownMemberResults } from '../classic/leave.ts'
 import { extendSession, prepareRebalance } from '../classic/rebalance.ts'
 import { joinErrorResponse, syncErrorResponse } from '../classic/responses.ts'
 import { syncGroup, type SyncCommand } from '../classic/sync.ts'
+import { ConsumerGroup } from '../consumer/consumer-group.ts'
+import type { ConsumerEnvironment } from '../consumer/environment.ts'
 import {
-  CONSUMER_GROUP_KEY,
+  type ConsumerGroupKey,
+  ConsumerRecords,
+  GROUP_EPOCH_KEY,
+  isConsumerGroupKey,
+  replayConsumerRecord,
+} from '../consumer/records.ts'
+import {
   GROUP_KEY,
   groupTombstone,
   LEGACY_OFFSET_KEY,
@@ -65,7 +72,15 @@ export interface GroupShardOptions {
   /** Buffer for encoding records. Several coordinator partitions may share one. */
   readonly writer: Writer
   readonly topicsCleaner: DeletedTopicsCleaner
+  readonly environment: ConsumerEnvironment
+  /** Starts the member timers of a consumer group that was loaded from the log. */
+  restoreConsumerGroup(shard: GroupShard, group: ConsumerGroup): void
 }
+
+/** A share or streams group from Apache Kafka. Its records stay in the log, and only its offsets are served. */
+const UNSUPPORTED_GROUP = { type: 'unsupported' } as const
+
+export type Group = StoredGroup | ConsumerGroup | typeof UNSUPPORTED_GROUP
 
 /** Maximum number of members restored per event loop turn after a load. */
 const TURN_MEMBERS_MAX = 200
@@ -73,19 +88,19 @@ const TURN_MEMBERS_MAX = 200
 /**
  * The groups of one `__consumer_offsets` partition.
  *
- * Durable state, changed only by `replay`: `groups` (each group's latest record), `offsets` and `transactions`.
- * In-memory state: `live`, the groups that currently have members. A group exists while it is in `groups`.
+ * Durable state, changed only by `replay`: `groups`, `offsets` and `transactions`. In-memory state: `live`, the
+ * classic groups that have members, and the context's timers. A group exists while it is in `groups`, and keeps its
+ * offsets when it changes its type.
  */
 export class GroupShard implements ShardState {
-  readonly groups: TimelineMap<string, StoredGroup>
+  readonly groups: TimelineMap<string, Group>
   readonly offsets: OffsetStore
   readonly transactions: OpenTransactions
   readonly live: LiveGroups
-  /**
-   * Groups of unsupported types (KIP-848 consumer groups, share groups, streams groups). Their records stay in the
-   * log, and only their offsets are served.
-   */
-  readonly unsupportedGroups: TimelineMap<string, true>
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly settings: GroupSettings
+  readonly environment: ConsumerEnvironment
   readonly writer: Writer
   readonly context: ShardContext<GroupShard>
   readonly #registry: SnapshotRegistry
@@ -97,15 +112,28 @@ export class GroupShard implements ShardState {
     this.#registry = registry
     this.#options = options
     this.groups = new TimelineMap(registry)
-    this.unsupportedGroups = new TimelineMap(registry)
+    this.clock = options.clock
+    this.logger = options.logger
+    this.settings = options.settings
+    this.environment = options.environment
     this.offsets = new OffsetStore(registry)
     this.transactions = new OpenTransactions(registry)
     this.writer = options.writer
     this.live = new LiveGroups({
       ...options,
       submit: (name, decide) => context.submit({ name, decide, errorResponse: () => undefined }),
-      settled: (groupId) => (this.#isSettled(groupId) ? this.groups.get(groupId) : undefined),
+      settled: (groupId) => (this.#isSettled(groupId) ? this.classicGroup(groupId) : undefined),
     })
+  }
+
+  classicGroup(groupId: string, epoch: number = LATEST): StoredGroup | undefined {
+    const group = this.groups.getAt(groupId, epoch)
+    return group?.type === 'classic' ? group : undefined
+  }
+
+  consumerGroup(groupId: string): ConsumerGroup | undefined {
+    const group = this.groups.get(groupId)
+    return group?.type === 'consumer' ? group : undefined
   }
 
   replay({ key, value }: CoordinatorRecord, position: CoordinatorRecordPosition): void {
@@ -115,11 +143,9 @@ export class GroupShard implements ShardState {
       this.#replayOffset(decoded.message, value, position)
     } else if (decoded.type === GROUP_KEY) {
       this.#replayGroup(decoded.message.group, value)
-    } else if (
-      decoded.type === CONSUMER_GROUP_KEY ||
-      decoded.type === SHARE_GROUP_KEY ||
-      decoded.type === STREAMS_GROUP_KEY
-    ) {
+    } else if (isConsumerGroupKey(decoded)) {
+      this.#replayConsumer(decoded, value)
+    } else if (decoded.type === SHARE_GROUP_KEY || decoded.type === STREAMS_GROUP_KEY) {
       this.#replayOther(decoded.message.groupId, value)
     }
     // All remaining record types belong to unsupported group types. They are ignored and stay in the log.
@@ -132,9 +158,14 @@ export class GroupShard implements ShardState {
   /** Restores the members of the loaded groups, each with a full session timeout. */
   *onLoaded(): Generator<void, void> {
     let members = 0
-    for (const [groupId, stored] of this.groups.entries()) {
-      this.#restore(groupId, stored)
-      members += stored.members.length
+    for (const [groupId, group] of this.groups.entries()) {
+      if (group.type === 'classic') {
+        this.restoreClassicGroup(groupId)
+        members += group.members.length
+      } else if (group.type === 'consumer') {
+        this.#options.restoreConsumerGroup(this, group)
+        members += group.members.size
+      }
       if (members < TURN_MEMBERS_MAX) continue
       members = 0
       yield
@@ -149,12 +180,13 @@ export class GroupShard implements ShardState {
     this.live.unload()
   }
 
+  /** Joins a classic group. An empty consumer group is replaced with one. */
   join(
     groupId: string,
     command: JoinCommand,
     waiter: Completion<JoinGroupResponse>,
   ): WriteResult<JoinGroupResponse> {
-    if (this.unsupportedGroups.has(groupId)) {
+    if (this.groups.get(groupId)?.type === 'unsupported') {
       return { records: [], response: joinErrorResponse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, '') }
     }
     const step = this.live.newStep()
@@ -167,7 +199,7 @@ export class GroupShard implements ShardState {
     const isNew = !group.isBeingCreated && group.members.size === 0 && !this.#exists(groupId)
     if (isNew) {
       group.isBeingCreated = true
-      const stored = this.groups.get(groupId) ?? OFFSETS_ONLY
+      const stored = this.classicGroup(groupId) ?? OFFSETS_ONLY
       step.effects.push({
         kind: 'store',
         group: { ...stored, stateTimestampMs: step.nowMs },
@@ -176,7 +208,13 @@ export class GroupShard implements ShardState {
     }
     const dependsOnUncommitted = isNew || this.#isStableUncommitted(group)
     joinGroup(group, command, step)
-    return this.live.decided(live, step, this.#deferResponse(step, waiter, dependsOnUncommitted))
+    const decided = this.live.decided(
+      live,
+      step,
+      this.#deferResponse(step, waiter, dependsOnUncommitted),
+    )
+    if (this.consumerGroup(groupId) === undefined) return decided
+    return { ...decided, records: [...this.groupTombstones(groupId), ...decided.records] }
   }
 
   sync(
@@ -231,57 +269,81 @@ export class GroupShard implements ShardState {
   /** Deletes an empty group and all of its offsets. */
   deleteGroup(groupId: string): WriteResult<number> {
     if (!this.groups.has(groupId)) return { records: [], response: ErrorCode.GROUP_ID_NOT_FOUND }
-    if (this.unsupportedGroups.has(groupId) || this.stateOf(groupId) !== 'Empty') {
-      return { records: [], response: ErrorCode.NON_EMPTY_GROUP }
-    }
-    const records = [...this.#offsetTombstones(groupId), groupTombstone(groupId, this.writer)]
+    if (!this.isEmpty(groupId)) return { records: [], response: ErrorCode.NON_EMPTY_GROUP }
+    const records = [...this.#offsetTombstones(groupId), ...this.groupTombstones(groupId)]
     return {
       records,
       response: ErrorCode.NONE,
       onDecided: () => this.live.drop(groupId),
-      onFailed: () => {
-        const stored = this.groups.get(groupId)
-        if (stored !== undefined && this.live.get(groupId) === undefined) {
-          this.#restore(groupId, stored)
-        }
-      },
+      onFailed: () => this.restoreClassicGroup(groupId),
     }
   }
 
-  /** Returns the state of an existing group. */
-  stateOf(groupId: string): GroupState {
-    return this.live.get(groupId)?.group.state ?? 'Empty'
+  /** Whether a group is known to have no members. */
+  isEmpty(groupId: string): boolean {
+    const group = this.groups.get(groupId)
+    if (group?.type === 'consumer') return group.members.size === 0
+    if (group?.type === 'unsupported') return false
+    return (this.live.get(groupId)?.group.state ?? 'Empty') === 'Empty'
   }
 
-  /** Restores members from the group record and restarts their session timers. */
-  #restore(groupId: string, stored: StoredGroup): void {
-    if (stored.members.length === 0) return
-    const live = this.live.add(ClassicGroup.from(groupId, stored))
+  /** Returns the records that delete a group, but not its offsets. */
+  groupTombstones(groupId: string): CoordinatorRecord[] {
+    const group = this.consumerGroup(groupId)
+    if (group === undefined) return [groupTombstone(groupId, this.writer)]
+    return new ConsumerRecords(groupId, this.writer).groupTombstones(group)
+  }
+
+  /** Restores a classic group's members from its record, unless they are in memory already. */
+  restoreClassicGroup(groupId: string): void {
+    const stored = this.classicGroup(groupId)
+    if (stored === undefined || stored.members.length === 0) return
+    if (this.live.get(groupId) !== undefined) return
+    const { groupSizeMax } = this.settings
+    const isTooLarge = stored.members.length > groupSizeMax
+    const reason = `the group has more than ${groupSizeMax} members (group.max.size)`
+    this.startClassicGroup(ClassicGroup.from(groupId, stored), isTooLarge ? reason : undefined)
+  }
+
+  /** Takes a stable classic group into memory and starts its members' sessions. */
+  startClassicGroup(group: ClassicGroup, rebalanceReason: string | undefined): void {
+    const live = this.live.add(group)
     const step = this.live.newStep()
-    for (const member of live.group.members.values()) extendSession(member, step)
-    const { groupSizeMax } = this.#options.settings
-    if (live.group.members.size > groupSizeMax) {
-      prepareRebalance(
-        live.group,
-        `the group has more than ${groupSizeMax} members (group.max.size)`,
-        step,
-      )
-    }
+    for (const member of group.members.values()) extendSession(member, step)
+    if (rebalanceReason !== undefined) prepareRebalance(group, rebalanceReason, step)
     this.live.perform(live, step)
   }
 
   #replayGroup(groupId: string, value: Uint8Array | null): void {
-    if (value === null) {
-      this.groups.delete(groupId)
-      return
-    }
+    if (value === null) return this.#deleteIfType(groupId, 'classic')
     const { message } = groupRecords.decodeValue(GROUP_KEY, value)
     this.groups.set(groupId, storedGroup(message as GroupMetadataValue))
   }
 
+  /** After compaction, any record of a consumer group can be its first, so each one creates the group. */
+  #replayConsumer(key: ConsumerGroupKey, value: Uint8Array | null): void {
+    const { groupId } = key.message
+    if (value === null && key.type === GROUP_EPOCH_KEY)
+      return this.#deleteIfType(groupId, 'consumer')
+    let group = this.consumerGroup(groupId)
+    if (group === undefined) {
+      if (value === null) return
+      group = new ConsumerGroup(this.#registry, groupId)
+      this.groups.set(groupId, group)
+    }
+    replayConsumerRecord(group, key, value)
+  }
+
   #replayOther(groupId: string, value: Uint8Array | null): void {
-    if (value === null) this.unsupportedGroups.delete(groupId)
-    else this.unsupportedGroups.set(groupId, true)
+    if (value === null) this.#deleteIfType(groupId, 'unsupported')
+    else this.groups.set(groupId, UNSUPPORTED_GROUP)
+  }
+
+  /** A group that still has offsets is changing its type. If no record follows, it lives on with only those. */
+  #deleteIfType(groupId: string, type: Group['type']): void {
+    if (this.groups.get(groupId)?.type !== type) return
+    if (this.offsets.hasOffsets(groupId)) this.groups.set(groupId, OFFSETS_ONLY)
+    else this.groups.delete(groupId)
   }
 
   #replayOffset(
@@ -306,15 +368,15 @@ export class GroupShard implements ShardState {
   #open(groupId: string, mayCreate: boolean, nowMs: number): LiveGroup | undefined {
     const live = this.live.get(groupId)
     if (live !== undefined) return live
-    const stored = this.groups.get(groupId)
+    const stored = this.classicGroup(groupId)
     if (stored !== undefined) return this.live.add(ClassicGroup.from(groupId, stored))
     return mayCreate ? this.live.add(new ClassicGroup(groupId, nowMs)) : undefined
   }
 
-  /** Whether the group exists in both the committed and the latest state. */
+  /** Whether the classic group exists in both the committed and the latest state. */
   #exists(groupId: string): boolean {
-    const { committedEpoch } = this.#registry
-    return this.groups.has(groupId) && this.groups.getAt(groupId, committedEpoch) !== undefined
+    const committed = this.classicGroup(groupId, this.#registry.committedEpoch)
+    return committed !== undefined && this.classicGroup(groupId) !== undefined
   }
 
   /**

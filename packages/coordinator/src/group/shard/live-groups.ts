@@ -29,7 +29,7 @@ export interface LiveGroupsOptions {
 }
 
 /**
- * The in-memory state of one `__consumer_offsets` partition: its groups that have members, with their parked
+ * The in-memory state of one `__consumer_offsets` partition: its classic groups that have members, with their parked
  * requests and timers. Also performs the side effects of group state changes.
  */
 export class LiveGroups {
@@ -120,11 +120,19 @@ export class LiveGroups {
 
   /** Unloads all groups because their `__consumer_offsets` partition has moved to another node. */
   unload(): void {
-    for (const live of [...this.#groups.values()]) {
-      const step = this.newStep()
-      unloadGroup(live.group, step)
-      this.perform(live, step)
-    }
+    for (const live of [...this.#groups.values()]) this.#unload(live, ErrorCode.NOT_COORDINATOR)
+  }
+
+  /** Unloads a group that has become a consumer group. Members with a parked request rejoin. */
+  dissolve(groupId: string): void {
+    const live = this.#groups.get(groupId)
+    if (live !== undefined) this.#unload(live, ErrorCode.REBALANCE_IN_PROGRESS)
+  }
+
+  #unload(live: LiveGroup, errorCode: number): void {
+    const step = this.newStep()
+    unloadGroup(live.group, errorCode, step)
+    this.perform(live, step)
   }
 
   #timerEnded(groupId: string, name: string, decide: (step: GroupStep) => void): void {

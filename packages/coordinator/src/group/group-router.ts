@@ -1,6 +1,9 @@
 import { respondWith, type Admission, Completion, type Timer } from '@samsa/base'
 import {
   CONSUMER_OFFSETS,
+  type ConsumerGroupDescribeResponseGroup,
+  type ConsumerGroupHeartbeatRequest,
+  type ConsumerGroupHeartbeatResponse,
   type DeleteGroupsResponseResult,
   deleteGroupsResponseResult,
   type DescribeGroupsResponseGroup,
@@ -33,8 +36,24 @@ import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
 import type { CoordinatorLog } from '../runtime/coordinator-log.ts'
 import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts'
 import { toCoordinatorError } from '../runtime/coordinator-error.ts'
-import type { BatchTransaction } from '../runtime/operation.ts'
+import type { BatchTransaction, WriteOperation } from '../runtime/operation.ts'
 import { joinErrorResponse, syncErrorResponse } from './classic/responses.ts'
+import { formatClientHost } from './client-host.ts'
+import {
+  heartbeatAsClassic,
+  joinAsClassic,
+  leaveAsClassic,
+  syncAsClassic,
+} from './consumer/classic-members.ts'
+import { describeConsumerGroup, describeConsumerGroupError } from './consumer/describe.ts'
+import { ConsumerEnvironment } from './consumer/environment.ts'
+import { Rejection } from './consumer/group-draft.ts'
+import {
+  consumerHeartbeat,
+  heartbeatErrorResponse,
+  validateHeartbeat,
+} from './consumer/heartbeat.ts'
+import { restoreTimers } from './consumer/membership.ts'
 import { countGroups } from './count-groups.ts'
 import { joinCommand, syncCommand } from './commands.ts'
 import { describeGroup, describeErrorResponse, listGroups } from './describe.ts'
@@ -67,15 +86,16 @@ import { isGroupIdTooLong, validateMemberSizes } from './text-limits.ts'
 const WRITER_CHUNK_BYTES = 16 * 1024
 
 /**
- * Routes each client request to the coordinator partition that owns its group, and passes metadata changes to all
- * coordinator partitions.
+ * Routes each client request to the coordinator partition that owns its group, and there to the operation for the
+ * group's type. Passes metadata changes to all coordinator partitions.
  */
-export class ClassicGroupCoordinator implements RunningGroupCoordinator {
+export class GroupRouter implements RunningGroupCoordinator {
   readonly name = 'groups'
   readonly #options: GroupCoordinatorOptions
   readonly #config: GroupConfig
   readonly #runtime: CoordinatorRuntime<GroupShard>
   readonly #jobs: GroupJobs
+  readonly #environment: ConsumerEnvironment
   #partitionsCount: number
   #expiryTimer: Timer | undefined
   #isClosed: boolean
@@ -85,6 +105,8 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     const config = new GroupConfig(options.config)
     const writer = new Writer({ chunkBytes: WRITER_CHUNK_BYTES })
     const jobs = new GroupJobs(clock, logger)
+    const environment = new ConsumerEnvironment(options.config, logger)
+    this.#environment = environment
     this.#options = options
     this.#config = config
     this.#runtime = new CoordinatorRuntime<GroupShard>({
@@ -105,6 +127,8 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
           settings: config,
           writer,
           topicsCleaner: jobs,
+          environment,
+          restoreConsumerGroup: restoreTimers,
         }),
     })
     this.#jobs = jobs
@@ -117,6 +141,7 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   publish(delta: MetadataDelta, image: MetadataImage): void {
     const topic = image.topics.byName(CONSUMER_OFFSETS)
     this.#partitionsCount = topic?.partitions.length ?? this.#config.topicPartitions
+    this.#environment.publish(delta, image)
     this.#runtime.onMetadata(delta, image)
   }
 
@@ -154,9 +179,12 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     if (sizeError !== ErrorCode.NONE) return respondWith(joinErrorResponse(sizeError, memberId))
     const waiter = new Completion<JoinGroupResponse>()
     const command = joinCommand(request, client, this.#options.random, waiter)
-    return this.#runtime.write(this.partitionFor(groupId), {
+    return this.#write(groupId, {
       name: 'joinGroup',
-      decide: (shard) => shard.join(groupId, command, waiter),
+      decide: (shard, nowMs) =>
+        (shard.consumerGroup(groupId)?.members.size ?? 0) > 0
+          ? joinAsClassic(shard, groupId, command, nowMs)
+          : shard.join(groupId, command, waiter),
       errorResponse: (errorCode) => joinErrorResponse(toCoordinatorError(errorCode), ''),
     })
   }
@@ -167,19 +195,24 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     if (errorCode !== ErrorCode.NONE) return respondWith(syncErrorResponse(errorCode))
     const waiter = new Completion<SyncGroupResponse>()
     const command = syncCommand(request, waiter)
-    return this.#runtime.write(this.partitionFor(groupId), {
+    return this.#write(groupId, {
       name: 'syncGroup',
-      decide: (shard) => shard.sync(groupId, command, waiter),
+      decide: (shard) => {
+        const group = shard.consumerGroup(groupId)
+        return group ? syncAsClassic(shard, group, request) : shard.sync(groupId, command, waiter)
+      },
       errorResponse: (errorCode) => syncErrorResponse(toCoordinatorError(errorCode)),
     })
   }
 
-  heartbeat({ groupId, memberId, groupInstanceId, generationId }: HeartbeatRequest): number {
+  heartbeat(request: HeartbeatRequest): number {
+    const { groupId, memberId, groupInstanceId, generationId } = request
     const groupIdError = this.#validateGroupId(groupId)
     if (groupIdError !== ErrorCode.NONE) return groupIdError
     const shard = this.#runtime.shard(this.partitionFor(groupId))
     if (shard === undefined) return ErrorCode.NOT_COORDINATOR
     if (shard.isActive) {
+      if (shard.state.consumerGroup(groupId) !== undefined) return this.#heartbeatAsClassic(request)
       return shard.state.heartbeat(groupId, memberId, groupInstanceId, generationId)
     }
     // Session timers do not run while groups are loading, so a heartbeat succeeds during the load.
@@ -187,15 +220,69 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     return errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : errorCode
   }
 
+  /** A Heartbeat response only asks the member to rejoin or not, so it does not wait for a commit. */
+  #heartbeatAsClassic(request: HeartbeatRequest): number {
+    let errorCode: number = ErrorCode.NOT_COORDINATOR
+    this.#write<unknown>(request.groupId, {
+      name: 'heartbeat',
+      decide: (shard, nowMs) => {
+        const decided = heartbeatAsClassic(shard, request, nowMs)
+        errorCode = decided.response as number
+        return decided
+      },
+      errorResponse: () => undefined,
+    })
+    return errorCode
+  }
+
   leaveGroup(request: LeaveGroupRequest): Admission<LeaveGroupResponse> {
     const errorCode = this.#validateGroupId(request.groupId)
     if (errorCode !== ErrorCode.NONE) return respondWith(leaveGroupResponse({ errorCode }))
-    return this.#runtime.write(this.partitionFor(request.groupId), {
+    return this.#write(request.groupId, {
       name: 'leaveGroup',
-      decide: (shard) => shard.leave(request),
+      decide: (shard, nowMs) =>
+        shard.consumerGroup(request.groupId)
+          ? leaveAsClassic(shard, request, nowMs)
+          : shard.leave(request),
       errorResponse: (errorCode) =>
         leaveGroupResponse({ errorCode: toCoordinatorError(errorCode) }),
     })
+  }
+
+  whyConsumerProtocolIsDisabled(): string | undefined {
+    return this.#environment.whyDisabled()
+  }
+
+  consumerGroupHeartbeat(
+    request: ConsumerGroupHeartbeatRequest,
+    { version, clientId, host }: GroupClient,
+    mayDescribe: (topic: string) => boolean,
+  ): Admission<ConsumerGroupHeartbeatResponse> {
+    const rejection = this.#isClosed
+      ? new Rejection(ErrorCode.COORDINATOR_NOT_AVAILABLE)
+      : validateHeartbeat(request, version, this.#environment.assignorNames)
+    if (rejection !== undefined) return respondWith(heartbeatErrorResponse(rejection))
+    const identified =
+      request.memberId === '' ? { ...request, memberId: this.#options.random.uuid() } : request
+    const sender = { clientId: clientId ?? '', clientHost: formatClientHost(host), mayDescribe }
+    return this.#write(request.groupId, {
+      name: 'consumerGroupHeartbeat',
+      decide: (shard, nowMs) => consumerHeartbeat(shard, identified, sender, nowMs),
+      errorResponse: (errorCode) =>
+        heartbeatErrorResponse(new Rejection(toCoordinatorError(errorCode))),
+    })
+  }
+
+  describeConsumerGroup(groupId: string): ConsumerGroupDescribeResponseGroup {
+    const errorResponse = (errorCode: number): ConsumerGroupDescribeResponseGroup =>
+      describeConsumerGroupError(groupId, errorCode)
+    const groupIdError = this.#validateGroupId(groupId)
+    if (groupIdError !== ErrorCode.NONE) return errorResponse(groupIdError)
+    return this.#runtime.read(
+      this.partitionFor(groupId),
+      (shard, epoch) => describeConsumerGroup(shard, groupId, epoch),
+      errorResponse,
+    )
   }
 
   commitOffsets(
@@ -209,7 +296,7 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
       return respondWith(commitErrorResponse(request, ErrorCode.INVALID_GROUP_ID))
     }
     const limits = { version, metadataCharactersMax: this.#config.offsetMetadataCharactersMax }
-    return this.#runtime.write(this.partitionFor(request.groupId), {
+    return this.#write(request.groupId, {
       name: 'commitOffsets',
       decide: (shard, nowMs) => commitOffsets(shard, request, limits, nowMs),
       errorResponse: (errorCode) => commitErrorResponse(request, toCoordinatorError(errorCode)),
@@ -289,7 +376,7 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
       offsetDeleteResponse({ errorCode })
     if (this.#isClosed) return respondWith(errorResponse(ErrorCode.COORDINATOR_NOT_AVAILABLE))
     if (groupId === '') return respondWith(errorResponse(ErrorCode.INVALID_GROUP_ID))
-    return this.#runtime.write(this.partitionFor(groupId), {
+    return this.#write(groupId, {
       name: 'deleteOffsets',
       decide: (shard) => deleteOffsets(shard, request),
       errorResponse: (errorCode) => errorResponse(toCoordinatorError(errorCode)),
@@ -333,11 +420,18 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
 
   #deleteGroup(groupId: string): Admission<number> {
     if (this.#isClosed) return respondWith(ErrorCode.COORDINATOR_NOT_AVAILABLE)
-    return this.#runtime.write<number>(this.partitionFor(groupId), {
+    return this.#write<number>(groupId, {
       name: 'deleteGroup',
       decide: (shard) => shard.deleteGroup(groupId),
       errorResponse: toCoordinatorError,
     })
+  }
+
+  #write<Response>(
+    groupId: string,
+    operation: WriteOperation<GroupShard, Response>,
+  ): Admission<Response> {
+    return this.#runtime.write(this.partitionFor(groupId), operation)
   }
 
   /** The empty group id is valid only in offset requests, because old clients stored offsets under it. */

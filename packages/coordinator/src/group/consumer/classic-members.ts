@@ -1,0 +1,216 @@
+/**
+ * Serves the classic protocol's requests to members of a consumer group, while the group migrates. The coordinator
+ * computes the assignment, so no member is the leader and no request is parked. A member's generation is its
+ * member epoch, and it takes each reconciliation step by rejoining.
+ */
+import {
+  ErrorCode,
+  type HeartbeatRequest,
+  type JoinGroupResponse,
+  joinGroupResponse,
+  type LeaveGroupRequest,
+  type LeaveGroupResponse,
+  leaveGroupResponse,
+  leaveGroupResponseMember,
+  type SyncGroupRequest,
+  type SyncGroupResponse,
+  syncGroupResponse,
+} from '@samsa/protocol'
+import { fits, TEXT_BYTES_MAX } from '../../runtime/batch-parts.ts'
+import type { WriteResult } from '../../runtime/operation.ts'
+import { CONSUMER_PROTOCOL_TYPE } from '../classic/classic-group.ts'
+import type { JoinCommand } from '../classic/join-command.ts'
+import { joinErrorResponse, syncErrorResponse } from '../classic/responses.ts'
+import type { GroupShard } from '../shard/group-shard.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
+import { decodeSubscription, encodeAssignment, withTopicIds } from './embedded-protocol.ts'
+import { draftWrite, type GroupDraft, Rejection } from './group-draft.ts'
+import { type ConsumerMember, hasPartition, newMember, partitionsOf, sortTopics } from './member.ts'
+import { findMember, removeMembers, startTimer, stopTimer } from './membership.ts'
+import { downgradeIfAllClassic } from './migration.ts'
+
+export function joinAsClassic(
+  shard: GroupShard,
+  groupId: string,
+  command: JoinCommand,
+  nowMs: number,
+): WriteResult<JoinGroupResponse> {
+  const build = (draft: GroupDraft): JoinGroupResponse | Rejection => join(draft, command)
+  return draftWrite(shard, groupId, nowMs, build, ({ errorCode }) =>
+    joinErrorResponse(errorCode, command.memberId),
+  )
+}
+
+function join(draft: GroupDraft, command: JoinCommand): JoinGroupResponse | Rejection {
+  const { shard, groupId } = draft
+  const { environment } = shard
+  const { groupInstanceId, protocols, sessionTimeoutMs } = command
+  const isMigrationOn =
+    environment.allowsMigration('upgrade') || environment.allowsMigration('downgrade')
+  const subscription = protocols[0] && decodeSubscription(protocols[0].metadata)
+  if (!isMigrationOn || subscription === undefined || !sharesProtocol(draft.group, command)) {
+    return new Rejection(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+  }
+  if (!fits(command.memberId, TEXT_BYTES_MAX)) return new Rejection(ErrorCode.UNKNOWN_MEMBER_ID)
+  const isReplacing =
+    groupInstanceId !== null && draft.group.staticMember(groupInstanceId) !== undefined
+  const before = joiningMember(draft, command)
+  if (before instanceof Rejection) return before
+  if (command.memberId === '' && groupInstanceId === null && command.requiresMemberId) {
+    return joinErrorResponse(ErrorCode.MEMBER_ID_REQUIRED, before.id)
+  }
+
+  const hasNewSubscription = draft.setMetadata(before, {
+    instanceId: groupInstanceId ?? before.metadata.instanceId,
+    rackId: subscription.rackId || before.metadata.rackId,
+    clientId: command.clientId,
+    clientHost: command.clientHost,
+    topics: sortTopics(subscription.topics),
+    regex: '',
+    rebalanceTimeoutMs: command.rebalanceTimeoutMs,
+    assignor: null,
+    classic: { sessionTimeoutMs, protocols },
+  })
+  draft.updateGroupEpoch()
+  draft.updateTargetAssignment()
+  const owned = withTopicIds(subscription.ownedPartitions, environment.image.topics)
+  const member = draft.reconcileMember(before.id, owned, hasNewSubscription)
+  if (isReplacing) downgradeIfAllClassic(draft)
+  draft.onDecided.push(() => {
+    stopTimer(shard, groupId, member.id, 'rejoin')
+    startTimer(shard, groupId, member, 'session')
+    startTimer(shard, groupId, member, 'sync')
+  })
+  return joinGroupResponse({
+    memberId: member.id,
+    generationId: member.current.epoch,
+    protocolType: CONSUMER_PROTOCOL_TYPE,
+    protocolName: protocols[0]!.name,
+  })
+}
+
+/** Classic members must keep an assignment protocol in common, or the group could not be downgraded. */
+function sharesProtocol(group: ConsumerGroup, { protocolType, protocols }: JoinCommand): boolean {
+  const others = [...group.members.values()].flatMap(({ metadata }) => metadata.classic ?? [])
+  const isShared = ({ name }: { readonly name: string }): boolean =>
+    others.every((other) => other.protocols.some((protocol) => protocol.name === name))
+  return protocolType === CONSUMER_PROTOCOL_TYPE && protocols.some(isShared)
+}
+
+function joiningMember(draft: GroupDraft, command: JoinCommand): ConsumerMember | Rejection {
+  const { group } = draft
+  const { memberId, newMemberId, groupInstanceId } = command
+  if (groupInstanceId !== null) {
+    if (memberId !== '') return findMember(group, memberId, groupInstanceId)
+    const previous = group.staticMember(groupInstanceId)
+    if (previous !== undefined) return draft.replaceMember(previous, newMemberId)
+  }
+  const id = memberId === '' ? newMemberId : memberId
+  return draft.checkRoomFor(id) ?? group.members.get(id) ?? newMember(id)
+}
+
+export function syncAsClassic(
+  shard: GroupShard,
+  group: ConsumerGroup,
+  request: SyncGroupRequest,
+): WriteResult<SyncGroupResponse> {
+  const { groupId, protocolType, protocolName } = request
+  const fail = (errorCode: number) => ({ records: [], response: syncErrorResponse(errorCode) })
+  const member = findClassicMember(group, request)
+  if (member instanceof Rejection) return fail(member.errorCode)
+  const { current, metadata } = member
+  const protocol = metadata.classic!.protocols[0]!
+  const isConsistent =
+    (protocolType ?? CONSUMER_PROTOCOL_TYPE) === CONSUMER_PROTOCOL_TYPE &&
+    (protocolName ?? protocol.name) === protocol.name
+  if (!isConsistent) return fail(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+  stopTimer(shard, groupId, member.id, 'sync')
+  startTimer(shard, groupId, member, 'session')
+  // A member that must revoke stays at its old epoch, and learns from this response what to give up.
+  if (
+    current.epoch < group.epochs.get().assignmentEpoch &&
+    current.state !== 'UnrevokedPartitions'
+  ) {
+    startTimer(shard, groupId, member, 'rejoin')
+    return fail(ErrorCode.REBALANCE_IN_PROGRESS)
+  }
+  const assignment = encodeAssignment(
+    current.assigned,
+    protocol.metadata,
+    shard.environment.image.topics,
+  )
+  return { records: [], response: syncGroupResponse({ protocolType, protocolName, assignment }) }
+}
+
+/**
+ * Returns the heartbeat's error code. It also advances the group's target assignment, which would otherwise stay
+ * outdated while no member joins or uses the consumer protocol.
+ */
+export function heartbeatAsClassic(
+  shard: GroupShard,
+  request: HeartbeatRequest,
+  nowMs: number,
+): WriteResult<number> {
+  const { groupId } = request
+  const build = (draft: GroupDraft): number | Rejection => {
+    const member = findClassicMember(draft.group, request)
+    if (member instanceof Rejection) return member
+    draft.updateGroupEpoch()
+    draft.updateTargetAssignment()
+    const mustRejoin = canAdvance(draft.group, member)
+    draft.onDecided.push(() => {
+      startTimer(shard, groupId, member, 'session')
+      if (mustRejoin) startTimer(shard, groupId, member, 'rejoin')
+    })
+    return mustRejoin ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE
+  }
+  return draftWrite(shard, groupId, nowMs, build, ({ errorCode }) => errorCode)
+}
+
+/** Whether rejoining would bring the member closer to its target assignment. */
+function canAdvance(group: ConsumerGroup, { id, current }: ConsumerMember): boolean {
+  if (current.epoch < group.epochs.get().assignmentEpoch) return true
+  if (current.state !== 'UnreleasedPartitions') return current.state === 'UnrevokedPartitions'
+  for (const [topicId, partition] of partitionsOf(group.targetOf(id))) {
+    const isMissing = !hasPartition(current.assigned, topicId, partition)
+    if (isMissing && group.ownerOf(topicId, partition) !== undefined) return false
+  }
+  return true
+}
+
+function findClassicMember(
+  group: ConsumerGroup,
+  { memberId, groupInstanceId, generationId }: Omit<HeartbeatRequest, 'unknownTaggedFields'>,
+): ConsumerMember | Rejection {
+  const member = findMember(group, memberId, groupInstanceId)
+  if (member instanceof Rejection) return member
+  if (member.metadata.classic === null) return new Rejection(ErrorCode.UNKNOWN_MEMBER_ID)
+  return member.current.epoch === generationId
+    ? member
+    : new Rejection(ErrorCode.ILLEGAL_GENERATION)
+}
+
+/** Handles LeaveGroup, with which administrators also remove members that use the consumer protocol. */
+export function leaveAsClassic(
+  shard: GroupShard,
+  { groupId, members }: LeaveGroupRequest,
+  nowMs: number,
+): WriteResult<LeaveGroupResponse> {
+  const build = (draft: GroupDraft): LeaveGroupResponse => {
+    const { group } = draft
+    const leaving = new Set<string>()
+    const results = members.map(({ memberId, groupInstanceId }) => {
+      const isByInstance = memberId === '' && groupInstanceId !== null
+      const id = isByInstance ? (group.staticMember(groupInstanceId)?.id ?? '') : memberId
+      const member = findMember(group, id, groupInstanceId)
+      const errorCode = member instanceof Rejection ? member.errorCode : ErrorCode.NONE
+      if (errorCode === ErrorCode.NONE) leaving.add(id)
+      return leaveGroupResponseMember({ memberId, groupInstanceId, errorCode })
+    })
+    if (leaving.size > 0) removeMembers(draft, leaving)
+    return leaveGroupResponse({ members: results })
+  }
+  return draftWrite(shard, groupId, nowMs, build, ({ errorCode }) =>
+    leaveGroupResponse({ errorCode }),
+  )
+}

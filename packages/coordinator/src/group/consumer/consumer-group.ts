@@ -1,0 +1,181 @@
+import type { Uuid } from '@samsa/base'
+import type { SnapshotRegistry } from '../../runtime/snapshot-registry.ts'
+import { TimelineMap, TimelineValue } from '../../runtime/timeline-map.ts'
+import {
+  type Assignment,
+  type ConsumerMember,
+  type CurrentAssignment,
+  isReconciled,
+  type MemberMetadata,
+  newMember,
+  NO_PARTITIONS,
+  partitionsOf,
+} from './member.ts'
+
+export const consumerGroupStates = ['Empty', 'Assigning', 'Reconciling', 'Stable'] as const
+
+export type ConsumerGroupState = (typeof consumerGroupStates)[number]
+
+export interface GroupEpochs {
+  /** Rises whenever the members, their subscriptions or the subscribed topics change. */
+  readonly groupEpoch: number
+  /** Hash of the subscribed topics' ids, partition counts and racks at that epoch (KIP-1101). */
+  readonly metadataHash: bigint
+  /** The group epoch for which the target assignment was computed. */
+  readonly assignmentEpoch: number
+  /** Wall-clock time at which the target assignment was computed; 0 if unknown. */
+  readonly assignedMs: number
+}
+
+/** The topics that a regular expression matched. */
+export interface ResolvedRegex {
+  readonly topics: readonly string[]
+  /** Offset of the metadata image whose topics were matched. */
+  readonly metadataOffset: number
+  readonly resolvedMs: number
+}
+
+/** A new group starts at epoch 1, so that no member ever gets the epoch 0, which means "joining". */
+const FIRST_EPOCHS: GroupEpochs = {
+  groupEpoch: 1,
+  metadataHash: 0n,
+  assignmentEpoch: 1,
+  assignedMs: 0,
+}
+
+/**
+ * The durable state of a consumer group (KIP-848). Only the replay of records calls the methods that change it.
+ *
+ * | state | condition |
+ * | --- | --- |
+ * | Empty | no members |
+ * | Assigning | the group epoch is ahead of the target assignment |
+ * | Reconciling | a member has not reached its target assignment |
+ * | Stable | otherwise |
+ */
+export class ConsumerGroup {
+  readonly type = 'consumer'
+  readonly groupId: string
+  readonly epochs: TimelineValue<GroupEpochs>
+  readonly members: TimelineMap<string, ConsumerMember>
+  /** The target assignment, by member id. */
+  readonly targets: TimelineMap<string, Assignment>
+  readonly resolvedRegexes: TimelineMap<string, ResolvedRegex>
+  /** Number of members that subscribe to each regular expression. */
+  readonly regexCounts: TimelineMap<string, number>
+  /** The group epoch and the version of the cluster's topics for which the metadata hash was last found current. */
+  hashCheck: { readonly groupEpoch: number; readonly topicsVersion: number } | undefined
+  /** Number of members that subscribe to each topic by name. */
+  readonly #topicCounts: TimelineMap<string, number>
+  /** Member ids by instance id. */
+  readonly #staticMembers: TimelineMap<string, string>
+  /** The member that owns each partition or is still revoking it. */
+  readonly #owners: TimelineMap<string, string>
+
+  constructor(registry: SnapshotRegistry, groupId: string) {
+    this.groupId = groupId
+    this.epochs = new TimelineValue(registry, FIRST_EPOCHS)
+    this.members = new TimelineMap(registry)
+    this.targets = new TimelineMap(registry)
+    this.resolvedRegexes = new TimelineMap(registry)
+    this.regexCounts = new TimelineMap(registry)
+    this.hashCheck = undefined
+    this.#topicCounts = new TimelineMap(registry)
+    this.#staticMembers = new TimelineMap(registry)
+    this.#owners = new TimelineMap(registry)
+  }
+
+  /** Returns the state as of a version of the coordinator partition. */
+  stateAt(version: number): ConsumerGroupState {
+    const { groupEpoch, assignmentEpoch } = this.epochs.getAt(version)
+    let state: ConsumerGroupState = 'Empty'
+    for (const [, member] of this.members.entriesAt(version)) {
+      if (groupEpoch > assignmentEpoch) return 'Assigning'
+      if (!isReconciled(member, assignmentEpoch)) return 'Reconciling'
+      state = 'Stable'
+    }
+    return state
+  }
+
+  staticMember(instanceId: string): ConsumerMember | undefined {
+    const memberId = this.#staticMembers.get(instanceId)
+    return memberId === undefined ? undefined : this.members.get(memberId)
+  }
+
+  targetOf(memberId: string): Assignment {
+    return this.targets.get(memberId) ?? NO_PARTITIONS
+  }
+
+  ownerOf(topicId: Uuid, partition: number): string | undefined {
+    return this.#owners.get(ownerKey(topicId, partition))
+  }
+
+  /** Returns the topics that any member subscribes to, by name or by regular expression. */
+  subscribedTopics(): Set<string> {
+    const topics = new Set(this.#topicCounts.keys())
+    for (const resolved of this.resolvedRegexes.values()) {
+      for (const topic of resolved.topics) topics.add(topic)
+    }
+    return topics
+  }
+
+  /** Returns a member's topics, possibly with duplicates. A regular expression has none until it is resolved. */
+  topicsOf({ topics, regex }: MemberMetadata): readonly string[] {
+    const matched = this.resolvedRegexes.get(regex)?.topics
+    if (matched === undefined) return topics
+    return topics.length === 0 ? matched : [...topics, ...matched]
+  }
+
+  changeEpochs(changes: Partial<GroupEpochs>): void {
+    this.epochs.set({ ...this.epochs.get(), ...changes })
+  }
+
+  /** After compaction, a member's assignment record can precede its metadata record, so either creates the member. */
+  setMetadata(id: string, metadata: MemberMetadata): void {
+    const member = this.members.get(id) ?? newMember(id)
+    this.#index(member, -1)
+    this.members.set(id, { ...member, metadata })
+    this.#index({ id, metadata }, 1)
+  }
+
+  setCurrent(id: string, current: CurrentAssignment): void {
+    const member = this.members.get(id) ?? newMember(id)
+    this.#release(member)
+    this.members.set(id, { ...member, current })
+    for (const key of ownerKeys(current)) this.#owners.set(key, id)
+  }
+
+  removeMember(id: string): void {
+    const member = this.members.get(id)
+    if (member === undefined) return
+    this.#release(member)
+    this.#index(member, -1)
+    this.members.delete(id)
+  }
+
+  #release({ id, current }: ConsumerMember): void {
+    for (const key of ownerKeys(current)) if (this.#owners.get(key) === id) this.#owners.delete(key)
+  }
+
+  #index({ id, metadata }: Pick<ConsumerMember, 'id' | 'metadata'>, change: 1 | -1): void {
+    const { topics, regex, instanceId } = metadata
+    for (const topic of topics) count(this.#topicCounts, topic, change)
+    if (regex !== '') count(this.regexCounts, regex, change)
+    if (instanceId === null) return
+    if (change === 1) this.#staticMembers.set(instanceId, id)
+    else if (this.#staticMembers.get(instanceId) === id) this.#staticMembers.delete(instanceId)
+  }
+}
+
+function count(counts: TimelineMap<string, number>, key: string, change: number): void {
+  const total = (counts.get(key) ?? 0) + change
+  if (total === 0) counts.delete(key)
+  else counts.set(key, total)
+}
+
+const ownerKey = (topicId: Uuid, partition: number): string => `${topicId}${partition}`
+
+function* ownerKeys({ assigned, revoking }: CurrentAssignment): Iterable<string> {
+  for (const [topicId, partition] of partitionsOf(assigned)) yield ownerKey(topicId, partition)
+  for (const [topicId, partition] of partitionsOf(revoking)) yield ownerKey(topicId, partition)
+}

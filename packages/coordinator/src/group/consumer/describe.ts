@@ -1,0 +1,71 @@
+import type { TopicsImage } from '@samsa/metadata'
+import {
+  type ConsumerGroupDescribeResponseGroup,
+  consumerGroupDescribeResponseGroup,
+  consumerGroupDescribeResponseGroupMember,
+  ErrorCode,
+} from '@samsa/protocol'
+import type { GroupShard } from '../shard/group-shard.ts'
+import { preferredAssignor } from './group-draft.ts'
+import { NO_PARTITIONS, type Partitions, toTopicPartitions } from './member.ts'
+
+const CLASSIC_MEMBER = 0
+const CONSUMER_MEMBER = 1
+
+export function describeConsumerGroupError(
+  groupId: string,
+  errorCode: number,
+  errorMessage: string | null = null,
+): ConsumerGroupDescribeResponseGroup {
+  return consumerGroupDescribeResponseGroup({ groupId, errorCode, errorMessage })
+}
+
+/** Describes a consumer group as of the coordinator partition's committed version. */
+export function describeConsumerGroup(
+  shard: GroupShard,
+  groupId: string,
+  committed: number,
+): ConsumerGroupDescribeResponseGroup {
+  const group = shard.groups.getAt(groupId, committed)
+  if (group?.type !== 'consumer') {
+    const message = `Group ${groupId} ${group === undefined ? 'not found' : 'is not a consumer group'}.`
+    return describeConsumerGroupError(groupId, ErrorCode.GROUP_ID_NOT_FOUND, message)
+  }
+  const { image, assignorNames } = shard.environment
+  const { groupEpoch, assignmentEpoch } = group.epochs.getAt(committed)
+  const members = Array.from(group.members.entriesAt(committed), ([, member]) => member)
+  return consumerGroupDescribeResponseGroup({
+    groupId,
+    groupState: group.stateAt(committed),
+    groupEpoch,
+    assignmentEpoch,
+    assignorName: preferredAssignor(members, assignorNames),
+    members: members.map(({ id, metadata, current }) =>
+      consumerGroupDescribeResponseGroupMember({
+        memberId: id,
+        instanceId: metadata.instanceId,
+        rackId: metadata.rackId,
+        memberEpoch: current.epoch,
+        clientId: metadata.clientId,
+        clientHost: metadata.clientHost,
+        subscribedTopicNames: [...metadata.topics],
+        subscribedTopicRegex: metadata.regex,
+        assignment: withNames(current.assigned, image.topics),
+        targetAssignment: withNames(
+          group.targets.getAt(id, committed) ?? NO_PARTITIONS,
+          image.topics,
+        ),
+        memberType: metadata.classic === null ? CONSUMER_MEMBER : CLASSIC_MEMBER,
+      }),
+    ),
+  })
+}
+
+/** Deleted topics are left out. */
+function withNames(partitions: Partitions, topics: TopicsImage) {
+  const topicPartitions = toTopicPartitions(partitions).flatMap((each) => {
+    const topicName = topics.byId(each.topicId)?.name
+    return topicName === undefined ? [] : { ...each, topicName }
+  })
+  return { topicPartitions, unknownTaggedFields: null }
+}

@@ -1,0 +1,67 @@
+/** Converts between a consumer group's assignments and the bytes that classic consumers exchange. */
+import type { TopicsImage } from '@samsa/metadata'
+import {
+  consumerProtocolAssignment,
+  type ConsumerProtocolAssignment,
+  consumerProtocolAssignmentAssignedPartition,
+  consumerProtocolAssignmentSchema,
+  type ConsumerProtocolSubscription,
+  consumerProtocolSubscriptionSchema,
+  DecodeError,
+  decodeVersionedLeniently,
+  encodeVersioned,
+  type RecordSchema,
+} from '@samsa/protocol'
+import { type Partitions, toTopicPartitions, type TopicPartitions } from './member.ts'
+
+/** Returns undefined for malformed bytes. */
+export function decodeSubscription(bytes: Uint8Array): ConsumerProtocolSubscription | undefined {
+  return decode(consumerProtocolSubscriptionSchema, bytes)
+}
+
+/** Returns undefined for malformed bytes. A member that has never synced has no bytes, and no partitions. */
+export function decodeAssignment(bytes: Uint8Array): ConsumerProtocolAssignment | undefined {
+  if (bytes.length === 0) return consumerProtocolAssignment()
+  return decode(consumerProtocolAssignmentSchema, bytes)
+}
+
+/** Encodes an assignment in the version of the member's subscription. Deleted topics are left out. */
+export function encodeAssignment(
+  partitions: Partitions,
+  subscription: Uint8Array,
+  topics: TopicsImage,
+): Uint8Array {
+  const assignedPartitions = toTopicPartitions(partitions).flatMap((each) => {
+    const topic = topics.byId(each.topicId)?.name
+    if (topic === undefined) return []
+    return consumerProtocolAssignmentAssignedPartition({ topic, partitions: each.partitions })
+  })
+  const schema = consumerProtocolAssignmentSchema
+  const version = Math.min(
+    ((subscription[0] ?? 0) << 8) | (subscription[1] ?? 0),
+    schema.versionMax,
+  )
+  return encodeVersioned(schema, version, consumerProtocolAssignment({ assignedPartitions }))
+}
+
+/** Replaces topic names with ids. Unknown topics are left out. */
+export function withTopicIds(
+  named: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
+  topics: TopicsImage,
+): TopicPartitions[] {
+  return named.flatMap(({ topic, partitions }) => {
+    const topicId = topics.byName(topic)?.id
+    return topicId === undefined ? [] : { topicId, partitions }
+  })
+}
+
+function decode<Message>(schema: RecordSchema<Message>, bytes: Uint8Array): Message | undefined {
+  // A negative version is malformed too, but the decoder does not check for it.
+  if ((bytes[0] ?? 0) >= 0x80) return undefined
+  try {
+    return decodeVersionedLeniently(schema, bytes).message
+  } catch (error) {
+    if (error instanceof DecodeError) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,113 @@
+import type { Logger, Uuid } from '@samsa/base'
+import { GROUP_VERSION, type NodeConfig, resourceType } from '@samsa/config'
+import {
+  emptyImage,
+  type MetadataDelta,
+  type MetadataImage,
+  type TopicImage,
+} from '@samsa/metadata'
+import { groupMetadataHash, topicHash } from '@samsa/protocol'
+import type { Assignor } from './assignors/assignor.ts'
+import { findAssignors } from './assignors/assignors.ts'
+
+/** The settings that a group can override. The broker's keys are `group.consumer.` plus these. */
+type GroupSetting = 'assignment.interval.ms' | 'heartbeat.interval.ms' | 'session.timeout.ms'
+
+/** The cluster metadata and the configs that consumer groups depend on. All coordinator partitions share one. */
+export class ConsumerEnvironment {
+  image: MetadataImage
+  /** Rises with every change to any topic. */
+  topicsVersion: number
+  /** Offset of the latest metadata image in which a topic was created or deleted. */
+  topicNamesOffset: number
+  /** The enabled assignors by name. The first is the default. */
+  readonly assignors: ReadonlyMap<string, Assignor>
+  readonly assignorNames: readonly string[]
+  readonly #config: NodeConfig
+  readonly #topicHashes: WeakMap<TopicImage, bigint>
+
+  constructor(config: NodeConfig, logger: Logger) {
+    this.assignors = findAssignors(config.list('group.consumer.assignors'), logger)
+    this.assignorNames = [...this.assignors.keys()]
+    this.image = emptyImage
+    this.topicsVersion = 0
+    this.topicNamesOffset = -1
+    this.#config = config
+    this.#topicHashes = new WeakMap()
+  }
+
+  publish({ topics: { changed, deleted } }: MetadataDelta, image: MetadataImage): void {
+    const before = this.image.topics
+    this.image = image
+    if (changed.length + deleted.length > 0) this.topicsVersion++
+    if (deleted.length > 0 || changed.some(({ topic }) => before.byId(topic.id) === undefined)) {
+      this.topicNamesOffset = image.offset
+    }
+  }
+
+  /** Returns why the consumer protocol cannot be used in this cluster, or undefined if it can. */
+  whyDisabled(): string | undefined {
+    if ((this.image.features.levels.get(GROUP_VERSION) ?? 0) < 1) {
+      return `The consumer group protocol needs ${GROUP_VERSION} 1. Run "samsa cluster upgrade", or use group.protocol=classic.`
+    }
+    const protocols = this.#config.list('group.coordinator.rebalance.protocols')
+    return protocols.some((protocol) => protocol.toLowerCase() === 'consumer')
+      ? undefined
+      : "The broker's group.coordinator.rebalance.protocols does not include consumer. Use group.protocol=classic."
+  }
+
+  get groupSizeMax(): number {
+    return this.#config.number('group.consumer.max.size')
+  }
+
+  get regexRefreshMs(): number {
+    return this.#config.number('group.consumer.regex.refresh.interval.ms')
+  }
+
+  /** Whether `group.consumer.migration.policy` lets a group with members change its type in this direction. */
+  allowsMigration(direction: 'upgrade' | 'downgrade'): boolean {
+    const policy = this.#config.text('group.consumer.migration.policy').toLowerCase()
+    return policy === direction || policy === 'bidirectional'
+  }
+
+  /** Returns the group's own config, within the broker's current bounds, or else the broker's default. */
+  setting(groupId: string, name: GroupSetting): number {
+    const config = this.#config
+    const own = this.image.configs.of(resourceType.group, groupId).get(`consumer.${name}`)
+    if (own === undefined) return config.number(`group.consumer.${name}`)
+    const min = config.number(`group.consumer.min.${name}`)
+    return Math.min(Math.max(Number(own), min), config.number(`group.consumer.max.${name}`))
+  }
+
+  /** Returns the ids of the topics that exist. */
+  topicIdsOf(names: Iterable<string>): Set<Uuid> {
+    const ids = new Set<Uuid>()
+    for (const name of names) {
+      const topic = this.image.topics.byName(name)
+      if (topic !== undefined) ids.add(topic.id)
+    }
+    return ids
+  }
+
+  metadataHash(names: Iterable<string>): bigint {
+    const hashes = new Map<string, bigint>()
+    for (const name of names) {
+      const topic = this.image.topics.byName(name)
+      if (topic !== undefined) hashes.set(name, this.#hashOf(topic))
+    }
+    return groupMetadataHash(hashes)
+  }
+
+  #hashOf(topic: TopicImage): bigint {
+    let hash = this.#topicHashes.get(topic)
+    if (hash === undefined) {
+      const { brokers } = this.image.cluster
+      const racks = topic.partitions.map(({ replicas }) =>
+        replicas.flatMap((id) => brokers.get(id)?.rack ?? []),
+      )
+      hash = topicHash({ name: topic.name, id: Buffer.from(topic.id, 'base64url'), racks })
+      this.#topicHashes.set(topic, hash)
+    }
+    return hash
+  }
+}

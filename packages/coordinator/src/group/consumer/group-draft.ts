@@ -1,0 +1,243 @@
+import type { Uuid } from '@samsa/base'
+import { ErrorCode } from '@samsa/protocol'
+import type { CoordinatorRecord, WriteResult } from '../../runtime/operation.ts'
+import type { GroupShard } from '../shard/group-shard.ts'
+import { ConsumerGroup } from './consumer-group.ts'
+import type { ConsumerEnvironment } from './environment.ts'
+import {
+  type Assignment,
+  type ConsumerMember,
+  hasSamePartitions,
+  hasSameTopics,
+  isReconciled,
+  isSameMetadata,
+  JOIN_EPOCH,
+  type MemberMetadata,
+  type TopicPartitions,
+} from './member.ts'
+import { reconcile } from './reconcile.ts'
+import { ConsumerRecords } from './records.ts'
+
+/** Why a request fails. Nothing that its draft has added is written. */
+export class Rejection {
+  readonly errorCode: number
+  readonly message: string | null
+
+  constructor(errorCode: number, message: string | null = null) {
+    this.errorCode = errorCode
+    this.message = message
+  }
+}
+
+const NO_POSITION = { offset: -1, producerId: -1 }
+
+/**
+ * Builds a write operation on a consumer group in steps. Each record is replayed when it is added, so that a step
+ * sees the result of the earlier ones. The state is reverted at the end, and the runtime applies the records for
+ * real, as one atomic write.
+ */
+export function draftWrite<Response>(
+  shard: GroupShard,
+  groupId: string,
+  nowMs: number,
+  build: (draft: GroupDraft) => Response | Rejection,
+  toResponse: (rejection: Rejection) => Response,
+): WriteResult<Response> {
+  const { registry } = shard.context
+  const { writingEpoch } = registry
+  const draft = new GroupDraft(shard, groupId, nowMs)
+  try {
+    const response = build(draft)
+    if (response instanceof Rejection) return { records: [], response: toResponse(response) }
+    const runAll = (hooks: readonly (() => void)[]) => (): void => {
+      for (const hook of hooks) hook()
+    }
+    return {
+      records: draft.added,
+      response,
+      onDecided: runAll(draft.onDecided),
+      onCommitted: runAll(draft.onCommitted),
+      onFailed: runAll(draft.onFailed),
+    }
+  } finally {
+    registry.revert(writingEpoch)
+  }
+}
+
+/** The steps that consumer group operations are made of. Changes to in-memory state belong in the hooks. */
+export class GroupDraft {
+  readonly shard: GroupShard
+  readonly groupId: string
+  readonly nowMs: number
+  readonly records: ConsumerRecords
+  readonly added: CoordinatorRecord[] = []
+  readonly onDecided: (() => void)[] = []
+  readonly onCommitted: (() => void)[] = []
+  /** Also run after a timeout, when the records are still applied. */
+  readonly onFailed: (() => void)[] = []
+  /** Set when the members or their topics have changed, so that the group needs a new target assignment. */
+  needsNewEpoch = false
+
+  constructor(shard: GroupShard, groupId: string, nowMs: number) {
+    this.shard = shard
+    this.groupId = groupId
+    this.nowMs = nowMs
+    this.records = new ConsumerRecords(groupId, shard.writer)
+  }
+
+  /** The group as the added records leave it. A group that does not exist yet reads as an empty one. */
+  get group(): ConsumerGroup {
+    const { shard, groupId } = this
+    return shard.consumerGroup(groupId) ?? new ConsumerGroup(shard.context.registry, groupId)
+  }
+
+  add(records: CoordinatorRecord | readonly CoordinatorRecord[]): void {
+    const { registry } = this.shard.context
+    for (const record of 'key' in records ? [records] : records) {
+      registry.begin(registry.writingEpoch + 1)
+      this.shard.replay(record, NO_POSITION)
+      this.added.push(record)
+    }
+  }
+
+  checkRoomFor(memberId: string): Rejection | undefined {
+    const { members } = this.group
+    const { groupSizeMax } = this.shard.environment
+    if (members.size < groupSizeMax || members.has(memberId)) return undefined
+    const message = `The consumer group has reached its maximum capacity of ${groupSizeMax} members.`
+    return new Rejection(ErrorCode.GROUP_MAX_SIZE_REACHED, message)
+  }
+
+  /** Creates or updates a member. Returns whether its subscription has changed. */
+  setMetadata(member: ConsumerMember, metadata: MemberMetadata): boolean {
+    const before = member.metadata
+    if (this.group.members.has(member.id) && isSameMetadata(before, metadata)) return false
+    this.add(this.records.member(member.id, metadata))
+    const isChanged = !hasSameTopics(before, metadata) || before.regex !== metadata.regex
+    if (before.regex !== metadata.regex) this.#dropUnusedRegexes()
+    this.needsNewEpoch ||= isChanged
+    return isChanged
+  }
+
+  /** Gives a static member's partitions to its next incarnation, without a rebalance. */
+  replaceMember(old: ConsumerMember, id: string): ConsumerMember {
+    const { records } = this
+    const target = this.group.targetOf(old.id)
+    const current = { ...old.current, epoch: JOIN_EPOCH, previousEpoch: JOIN_EPOCH }
+    this.add(records.memberTombstones(old.id))
+    this.add([
+      records.member(id, old.metadata),
+      records.target(id, target),
+      records.current(id, current),
+    ])
+    return { id, metadata: old.metadata, current }
+  }
+
+  removeMembers(memberIds: Iterable<string>): void {
+    for (const id of memberIds) this.add(this.records.memberTombstones(id))
+    this.#dropUnusedRegexes()
+    this.needsNewEpoch = true
+  }
+
+  /** Bumps the group epoch if the members, their subscriptions or the subscribed topics have changed. */
+  updateGroupEpoch(): void {
+    const { group } = this
+    const { environment } = this.shard
+    const { topicsVersion } = environment
+    const { groupEpoch, metadataHash } = group.epochs.get()
+    const checked = group.hashCheck
+    const isChecked = checked?.groupEpoch === groupEpoch && checked.topicsVersion === topicsVersion
+    if (isChecked && !this.needsNewEpoch) return
+    const hash = environment.metadataHash(group.subscribedTopics())
+    if (hash !== metadataHash || this.needsNewEpoch) {
+      this.add(this.records.groupEpoch(groupEpoch + 1, hash))
+      this.needsNewEpoch = false
+    } else group.hashCheck = { groupEpoch, topicsVersion }
+  }
+
+  /** Computes a new target assignment if one is due. The interval keeps a wave of joins from causing one each. */
+  updateTargetAssignment(): void {
+    const { group, groupId, nowMs, records } = this
+    const { environment } = this.shard
+    const { groupEpoch, assignmentEpoch, assignedMs } = group.epochs.get()
+    if (assignmentEpoch >= groupEpoch) return
+    // The absolute value keeps a clock that was set back from delaying the assignment.
+    const ageMs = Math.abs(nowMs - assignedMs)
+    if (ageMs < environment.setting(groupId, 'assignment.interval.ms')) return
+    for (const [id, target] of computeTargets(group, environment)) {
+      const before = group.targets.get(id)
+      if (before === undefined || !hasSamePartitions(before, target)) {
+        this.add(records.target(id, target))
+      }
+    }
+    this.add(records.assignmentEpoch(groupEpoch, nowMs))
+  }
+
+  /** Moves a member one step toward its target assignment, and returns it. */
+  reconcileMember(
+    id: string,
+    owned: readonly TopicPartitions[] | null,
+    hasNewSubscription: boolean,
+  ): ConsumerMember {
+    const { group } = this
+    const member = group.members.get(id)!
+    const { assignmentEpoch } = group.epochs.get()
+    if (!hasNewSubscription && isReconciled(member, assignmentEpoch)) return member
+    const current = reconcile(member.current, {
+      target: group.targetOf(id),
+      assignmentEpoch,
+      subscribed: this.shard.environment.topicIdsOf(group.topicsOf(member.metadata)),
+      owned,
+      isOwnedByOther: (topicId, partition) => (group.ownerOf(topicId, partition) ?? id) !== id,
+    })
+    if (current === member.current) return member
+    this.add(this.records.current(id, current))
+    return { ...member, current }
+  }
+
+  #dropUnusedRegexes(): void {
+    const { regexCounts, resolvedRegexes } = this.group
+    const unused = [...resolvedRegexes.keys()].filter((regex) => !regexCounts.has(regex))
+    this.add(unused.map((regex) => this.records.regex(regex, null)))
+  }
+}
+
+function computeTargets(
+  group: ConsumerGroup,
+  environment: ConsumerEnvironment,
+): Map<string, Assignment> {
+  const members = [...group.members.values()]
+  const first = members[0]!.metadata
+  const isHomogeneous = members.every(
+    ({ metadata }) => metadata.regex === first.regex && hasSameTopics(metadata, first),
+  )
+  const topicIdsOf = (metadata: MemberMetadata): Set<Uuid> =>
+    environment.topicIdsOf(group.topicsOf(metadata))
+  const common = isHomogeneous ? topicIdsOf(first) : undefined
+  const inputs = members.map(({ id, metadata }) => ({
+    memberId: id,
+    instanceId: metadata.instanceId,
+    topicIds: common ?? topicIdsOf(metadata),
+    assignment: group.targetOf(id),
+  }))
+  const partitionCounts = new Map<Uuid, number>()
+  for (const id of common ?? new Set(inputs.flatMap(({ topicIds }) => [...topicIds]))) {
+    partitionCounts.set(id, environment.image.topics.byId(id)!.partitions.length)
+  }
+  const assign = environment.assignors.get(preferredAssignor(members, environment.assignorNames))!
+  return assign(inputs, partitionCounts, isHomogeneous)
+}
+
+/** Returns the enabled assignor that most members ask for. A tie goes to the one that the broker lists first. */
+export function preferredAssignor(
+  members: Iterable<ConsumerMember>,
+  enabled: readonly string[],
+): string {
+  const votes = new Map<string | null, number>()
+  for (const { metadata } of members) {
+    votes.set(metadata.assignor, (votes.get(metadata.assignor) ?? 0) + 1)
+  }
+  return enabled.reduce((best, name) =>
+    (votes.get(name) ?? 0) > (votes.get(best) ?? 0) ? name : best,
+  )
+}

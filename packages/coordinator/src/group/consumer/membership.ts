@@ -1,0 +1,138 @@
+/** Finds, times out and removes the members of a consumer group. */
+import { ErrorCode } from '@samsa/protocol'
+import type { GroupShard } from '../shard/group-shard.ts'
+import type { ConsumerGroup } from './consumer-group.ts'
+import { draftWrite, type GroupDraft, Rejection } from './group-draft.ts'
+import type { ConsumerMember } from './member.ts'
+import { downgradeIfAllClassic } from './migration.ts'
+
+/**
+ * A member is removed when one of its timers fires.
+ *
+ * | timer | runs while |
+ * | --- | --- |
+ * | session | always; every heartbeat restarts it |
+ * | revoke | the member has partitions to give up |
+ * | rejoin | a classic member was asked to rejoin |
+ * | sync | a classic member has joined and not synced |
+ */
+const memberTimers = ['session', 'revoke', 'rejoin', 'sync'] as const
+
+type MemberTimer = (typeof memberTimers)[number]
+
+/** Backoff before removing a member again after the write has failed. */
+const RETRY_MS = 500
+
+function timerKey(timer: MemberTimer, groupId: string, memberId: string): string {
+  return `${timer} ${groupId.length} ${groupId}${memberId}`
+}
+
+/** Finds the member that sent a request. A static member is found by its instance id, and must not be replaced. */
+export function findMember(
+  group: ConsumerGroup,
+  memberId: string,
+  instanceId: string | null,
+): ConsumerMember | Rejection {
+  if (instanceId === null) {
+    const message = `Member ${memberId} is not a member of group ${group.groupId}.`
+    return group.members.get(memberId) ?? new Rejection(ErrorCode.UNKNOWN_MEMBER_ID, message)
+  }
+  const member = group.staticMember(instanceId)
+  if (member === undefined) {
+    return new Rejection(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`)
+  }
+  if (member.id === memberId) return member
+  const message = `Static member ${memberId} with instance id ${instanceId} was fenced by member ${member.id}.`
+  return new Rejection(ErrorCode.FENCED_INSTANCE_ID, message)
+}
+
+/** Removes members, which frees their partitions for the next target assignment. */
+export function removeMembers(draft: GroupDraft, memberIds: ReadonlySet<string>): void {
+  const { shard, groupId } = draft
+  draft.removeMembers(memberIds)
+  draft.updateGroupEpoch()
+  downgradeIfAllClassic(draft)
+  // Timers outlive an uncommitted removal, because a rollback would leave the member without them.
+  draft.onCommitted.push(() => {
+    for (const id of memberIds) {
+      if (shard.consumerGroup(groupId)?.members.has(id) === true) continue
+      for (const timer of memberTimers) stopTimer(shard, groupId, id, timer)
+    }
+  })
+}
+
+/** Starts the timers of a group that was loaded from the log. Each member gets a full timeout. */
+export function restoreTimers(shard: GroupShard, { groupId, members }: ConsumerGroup): void {
+  for (const member of members.values()) {
+    startTimer(shard, groupId, member, 'session')
+    if (member.current.state === 'UnrevokedPartitions' && member.metadata.classic === null) {
+      startTimer(shard, groupId, member, 'revoke')
+    }
+  }
+}
+
+export function startTimer(
+  shard: GroupShard,
+  groupId: string,
+  member: ConsumerMember,
+  timer: MemberTimer,
+): void {
+  const { timers } = shard.context
+  const { classic, rebalanceTimeoutMs } = member.metadata
+  const key = timerKey(timer, groupId, member.id)
+  // Repeating the request to rejoin must not extend the member's time.
+  if (timer === 'rejoin' && timers.has(key)) return
+  const delayMs =
+    timer === 'session'
+      ? (classic?.sessionTimeoutMs ?? shard.environment.setting(groupId, 'session.timeout.ms'))
+      : Math.max(rebalanceTimeoutMs, 0)
+  const { id, current } = member
+  const { epoch } = current
+  const expire = (): void =>
+    expireMember(shard, groupId, { id, epoch, timer }, () => timers.set(key, RETRY_MS, expire))
+  timers.setLiveness(key, delayMs, expire)
+}
+
+export function stopTimer(
+  shard: GroupShard,
+  groupId: string,
+  memberId: string,
+  timer: MemberTimer,
+): void {
+  shard.context.timers.cancel(timerKey(timer, groupId, memberId))
+}
+
+interface Timeout {
+  readonly id: string
+  /** The member's epoch when the timer was started. */
+  readonly epoch: number
+  readonly timer: MemberTimer
+}
+
+function expireMember(
+  shard: GroupShard,
+  groupId: string,
+  timeout: Timeout,
+  retry: () => void,
+): void {
+  const remove = (draft: GroupDraft): void => {
+    // Retry even if nothing is written: the change that made this timeout obsolete may be rolled back.
+    draft.onFailed.push(retry)
+    const member = shard.consumerGroup(groupId)?.members.get(timeout.id)
+    if (member === undefined || !isOverdue(member, timeout)) return
+    const fields = { group: groupId, member: member.id, timeout: timeout.timer }
+    shard.logger.log('info', 'removed a consumer group member that timed out', fields)
+    removeMembers(draft, new Set([member.id]))
+  }
+  shard.context.submit<void>({
+    name: 'expireMember',
+    decide: (_shard, nowMs) => draftWrite<void>(shard, groupId, nowMs, remove, () => undefined),
+    errorResponse: () => undefined,
+  })
+}
+
+function isOverdue({ current, metadata }: ConsumerMember, { epoch, timer }: Timeout): boolean {
+  if (timer === 'session') return true
+  if (timer === 'revoke') return current.state === 'UnrevokedPartitions' && current.epoch === epoch
+  return metadata.classic !== null && current.epoch === epoch
+}

@@ -1,0 +1,98 @@
+import type { Clock } from '@samsa/base'
+import type { MetadataImage } from '@samsa/metadata'
+import { compileRegex } from '../../linear-regex.ts'
+import type { GroupShard } from '../shard/group-shard.ts'
+import type { ResolvedRegex } from './consumer-group.ts'
+import { draftWrite, type GroupDraft } from './group-draft.ts'
+
+/** Topics that are created in quick succession cause one refresh per group, not one each. */
+const REFRESH_MS_MIN = 1000
+/** Matching yields to the event loop after this many topics or this much time. */
+const TURN_MATCHES_MAX = 500
+const TURN_MS_MAX = 1
+
+type Resolved = ReadonlyMap<string, ResolvedRegex>
+
+/**
+ * Matches the group's regular expressions against the cluster's topics, if one is new or may be outdated. In a
+ * small cluster the result goes into this draft; otherwise a later write stores it. Only topics that the calling
+ * member may describe match.
+ */
+export function refreshRegexes(draft: GroupDraft, mayDescribe: (topic: string) => boolean): void {
+  const { shard, group, groupId, nowMs } = draft
+  if (group.regexCounts.size === 0) return
+  const key = `regex ${groupId}`
+  if (shard.context.timers.has(key)) return
+  const due = [...group.regexCounts.keys()].filter((regex) =>
+    isDue(draft, group.resolvedRegexes.get(regex)),
+  )
+  if (due.length === 0) return
+  const steps = matchTopics(due, shard.environment.image, mayDescribe, shard.clock, nowMs)
+  const first = steps.next()
+  if (first.done === true) return store(draft, first.value)
+  const resume = (): void =>
+    shard.context.timers.set(key, 0, () => {
+      const step = steps.next()
+      if (step.done === true) storeLater(shard, groupId, step.value)
+      else resume()
+    })
+  draft.onDecided.push(resume)
+}
+
+function isDue({ shard, nowMs }: GroupDraft, resolved: ResolvedRegex | undefined): boolean {
+  if (resolved === undefined) return true
+  const { topicNamesOffset, regexRefreshMs } = shard.environment
+  const isOutdated = resolved.metadataOffset < topicNamesOffset
+  // The periodic refresh picks up changed ACLs.
+  return Math.abs(nowMs - resolved.resolvedMs) >= (isOutdated ? REFRESH_MS_MIN : regexRefreshMs)
+}
+
+function* matchTopics(
+  patterns: readonly string[],
+  image: MetadataImage,
+  mayDescribe: (topic: string) => boolean,
+  clock: Clock,
+  resolvedMs: number,
+): Generator<void, Resolved> {
+  const resolved = new Map<string, ResolvedRegex>()
+  let matches = 0
+  let turnStartMs = clock.monotonicMs()
+  for (const pattern of patterns) {
+    // Patterns are validated when they arrive, but one from Apache Kafka's log may exceed our limits.
+    const regex = compileRegex(pattern)
+    const topics: string[] = []
+    for (const { name } of image.topics.values()) {
+      if (regex.kind === 'valid' && regex.matches(name) && mayDescribe(name)) topics.push(name)
+      if (++matches < TURN_MATCHES_MAX && clock.monotonicMs() - turnStartMs < TURN_MS_MAX) continue
+      yield
+      matches = 0
+      turnStartMs = clock.monotonicMs()
+    }
+    resolved.set(pattern, { topics: topics.sort(), metadataOffset: image.offset, resolvedMs })
+  }
+  return resolved
+}
+
+function store(draft: GroupDraft, resolved: Resolved): void {
+  const { regexCounts, resolvedRegexes } = draft.group
+  for (const [regex, result] of resolved) {
+    if (!regexCounts.has(regex)) continue
+    const before = resolvedRegexes.get(regex)?.topics ?? []
+    draft.needsNewEpoch ||= before.join() !== result.topics.join()
+    draft.add(draft.records.regex(regex, result))
+  }
+}
+
+/** If this write fails, the expressions are still due, and the next heartbeat starts over. */
+function storeLater(shard: GroupShard, groupId: string, resolved: Resolved): void {
+  const build = (draft: GroupDraft): void => {
+    if (shard.consumerGroup(groupId) === undefined) return
+    store(draft, resolved)
+    draft.updateGroupEpoch()
+  }
+  shard.context.submit<void>({
+    name: 'resolveRegexes',
+    decide: (_shard, nowMs) => draftWrite<void>(shard, groupId, nowMs, build, () => undefined),
+    errorResponse: () => undefined,
+  })
+}
