@@ -30,15 +30,17 @@ export interface SeedRequest {
    * brokers.
    */
   readonly hasDisasters?: boolean
+  /** Whether the clients use transactions. */
+  readonly hasTransactions?: boolean
 }
 
 export async function runSeed(
-  { hasDisasters = false, hasMoves, nodes, seed }: SeedRequest,
+  { hasDisasters = false, hasMoves, hasTransactions = false, nodes, seed }: SeedRequest,
   say?: (line: string) => void,
 ): Promise<SeedResult> {
   const world = hasDisasters
-    ? new DisasterWorld(seed, nodes, say)
-    : createClusterWorld(seed, { nodes, hasMoves, ...(say && { say }) })
+    ? new DisasterWorld(seed, nodes, hasTransactions, say)
+    : createClusterWorld(seed, { nodes, hasMoves, hasTransactions, ...(say && { say }) })
   let failure: string | undefined
   try {
     if (world instanceof DisasterWorld) await surviveDisasters(world)
@@ -50,9 +52,11 @@ export async function runSeed(
   return { seed, failure, simulatedMs, hash: trace.hash, seen: [...world.seen] }
 }
 
-export function replayCommand({ hasDisasters, hasMoves, nodes, seed }: SeedRequest): string {
+export function replayCommand(order: SeedRequest): string {
+  const { hasDisasters, hasMoves, hasTransactions, nodes, seed } = order
   const kind = hasDisasters === true ? ' --disasters' : hasMoves === true ? ' --moves' : ''
-  return `pnpm sim:cluster --nodes ${nodes} --seed ${seed}${kind} --trace`
+  const load = hasTransactions === true ? ' --transactions' : ''
+  return `pnpm sim:cluster --nodes ${nodes} --seed ${seed}${kind}${load} --trace`
 }
 
 /**

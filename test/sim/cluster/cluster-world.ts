@@ -17,6 +17,8 @@ export interface ClusterWorldOptions {
   readonly isCalm?: boolean
   /** Whether to use a dynamic quorum, and reassign partitions and change voters throughout the simulation. */
   readonly hasMoves?: boolean
+  /** Whether the clients use transactions. */
+  readonly hasTransactions?: boolean
   readonly settings?: Partial<SimulationSettings>
   /** Additional config lines for every node. */
   readonly properties?: readonly string[]
@@ -34,6 +36,9 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
   readonly history: Operation[]
   readonly isCalm: boolean
   readonly hasMoves: boolean
+  readonly hasTransactions: boolean
+  /** If set, called with the intended target of each node fault. Picks the moment, and may pick another node. */
+  aimFault: ((node: ClusterNode) => Promise<ClusterNode>) | undefined
   /** Called with each operation as it is recorded. */
   onOperation: ((operation: Operation) => void) | undefined
   /** Called with each warning and error that a node logs. */
@@ -44,6 +49,7 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
 
   constructor({
     hasMoves = false,
+    hasTransactions = false,
     isCalm = false,
     nodes,
     ownProperties = () => [],
@@ -68,6 +74,8 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
     this.history = []
     this.isCalm = isCalm
     this.hasMoves = hasMoves
+    this.hasTransactions = hasTransactions
+    this.aimFault = undefined
     this.onOperation = undefined
     this.onWarning = undefined
     this.onNodeFailure = (node, error) =>

@@ -176,7 +176,8 @@ export async function injectFaultsOneByOne(world: ClusterWorld, forMs: number): 
   while (simulation.nowMs < endMs) {
     await operator.sleep(random.integer(REST_MS_MAX))
     const controller = random.chance(0.3) ? await world.activeController() : undefined
-    const node = controller ?? random.pick(world.nodes)
+    let node = controller ?? random.pick(world.nodes)
+    if (controller === undefined && world.aimFault !== undefined) node = await world.aimFault(node)
     const name = random.pick(names)
     world.trace(`${node.name} ${name}`)
     world.countEvent(`${controller === undefined ? 'a node' : 'the active controller'} ${name}`)
@@ -199,7 +200,9 @@ export async function injectFaultsByRole(
   const names = pickSubset(Object.keys(operatedFaults), random)
   const injectFault = async (): Promise<void> => {
     await operator.sleep(random.integer(REST_MS_MAX / 3))
-    const [node, role] = await operations.find(random.pick(faultTargets), watch)
+    const [found, role] = await operations.find(random.pick(faultTargets), watch)
+    const isFixed = role !== 'any node' && role !== 'the coordinator'
+    const node = isFixed || world.aimFault === undefined ? found : await world.aimFault(found)
     const name = random.pick(names)
     world.trace(`${node.name}, ${role}, ${name}`)
     world.countEvent(`a node ${name}`)
@@ -229,7 +232,8 @@ export async function killCoordinator(
     // Stop waiting for an offset commit after a while, because all group members may be down.
     world.after(REST_MS_MAX, () => resolve(undefined))
     world.onOperation = ({ kind }) => {
-      if (kind === 'committed') resolve(world.nodes.find(({ id }) => id === watch.coordinatorId))
+      if (kind !== 'committed' && kind !== 'transactionCommitted') return
+      resolve(world.nodes.find(({ id }) => id === watch.coordinatorId))
     }
   })
   world.onOperation = undefined

@@ -1,8 +1,8 @@
 /**
- * `pnpm sim:cluster [--seed S] [--seeds N] [--nodes N] [--moves | --disasters] [--trace] [--bail]`: simulates
- * clusters of complete nodes under faults, and checks the history of their clients' operations. Runs seeds 1 to 100
- * by default. A single `--seed` is run twice, to check that it is deterministic. Prints each failure with the
- * command that reproduces it, how often each event occurred, and `N passed, N failed`. Exits with 1 unless all
+ * `pnpm sim:cluster [--seed S] [--seeds N] [--nodes N] [--moves | --disasters] [--transactions] [--trace] [--bail]`:
+ * simulates clusters of complete nodes under faults, and checks the history of their clients' operations. Runs seeds
+ * 1 to 100 by default. A single `--seed` is run twice, to check that it is deterministic. Prints each failure with
+ * the command that reproduces it, how often each event occurred, and `N passed, N failed`. Exits with 1 unless all
  * seeds passed.
  *
  * - `--trace` prints every event.
@@ -10,6 +10,8 @@
  * - `--moves` reassigns partitions and changes voters throughout the run, on four nodes.
  * - `--disasters` fails several nodes at once and tampers with their disks. A run of 100 seeds or more also fails
  *   if it never reaches one of the actions or kinds of recovery.
+ * - `--transactions` runs transactional clients, also with `--moves` or `--disasters`. A run of 100 seeds or more
+ *   also fails if it never reaches one of their actions or outcomes.
  * - `--processes N` runs N seeds in parallel.
  */
 import { availableParallelism } from 'node:os'
@@ -22,6 +24,7 @@ import {
   replayCommand,
 } from './campaign.ts'
 import { expectedEvents } from './disasters/survive-disasters.ts'
+import { transactionEvents } from './transactions/transaction-load.ts'
 
 const SEEDS = 100
 const PROGRESS_SEEDS = 25
@@ -35,6 +38,7 @@ const { values } = parseArgs({
     processes: { type: 'string', default: `${availableParallelism()}` },
     moves: { type: 'boolean', default: false },
     disasters: { type: 'boolean', default: false },
+    transactions: { type: 'boolean', default: false },
     trace: { type: 'boolean', default: false },
     bail: { type: 'boolean', default: false },
   },
@@ -48,6 +52,7 @@ const first = Number(values.seed ?? 1)
 const seeds = Number(values.seeds ?? (values.seed === undefined ? SEEDS : 1))
 const hasMoves = values.moves
 const hasDisasters = values.disasters
+const hasTransactions = values.transactions
 const nodes = Number(values.nodes ?? (hasMoves ? 4 : 3))
 const nodesMin = hasMoves ? 4 : hasDisasters ? 3 : 1
 if (!Number.isSafeInteger(first) || !(seeds >= 1) || !(nodes >= nodesMin && nodes <= 9)) {
@@ -60,7 +65,7 @@ if (!Number.isSafeInteger(first) || !(seeds >= 1) || !(nodes >= nodesMin && node
 /** With `--disasters` and without `--nodes`, the simulation has a fourth broker for every third seed. */
 function requestOf(seed: number): SeedRequest {
   const isLarger = hasDisasters && values.nodes === undefined && seed % 3 === 0
-  return { seed, nodes: isLarger ? nodes + 1 : nodes, hasMoves, hasDisasters }
+  return { seed, nodes: isLarger ? nodes + 1 : nodes, hasMoves, hasDisasters, hasTransactions }
 }
 
 const startMs = performance.now()
@@ -92,7 +97,11 @@ function finish(): never {
   const seconds = (performance.now() - startMs) / 1000
   print(`${(simulatedMs / 1000).toFixed(0)} simulated seconds in ${seconds.toFixed(0)} s`)
   if (failedSeeds.length > 0) print(`Failed seeds: ${failedSeeds.join(', ')}`)
-  const missed = hasDisasters && passed >= SEEDS ? expectedEvents.filter((it) => !seen.has(it)) : []
+  const expected = [
+    ...(hasDisasters ? expectedEvents : []),
+    ...(hasTransactions ? transactionEvents : []),
+  ]
+  const missed = passed >= SEEDS ? expected.filter((it) => !seen.has(it)) : []
   for (const event of missed) print(`FAIL never reached: ${event}`)
   failed += missed.length
   print(`\n${passed} passed, ${failed} failed`)

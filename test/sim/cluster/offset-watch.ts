@@ -39,11 +39,14 @@ export class OffsetWatch {
   coordinatorId: number | undefined
   readonly #world: OperatedCluster
   readonly #pauseMsMax: number
+  readonly #stableChance: number
   readonly #connections: Map<number, ClientConnection>
   /** IDs of the nodes that have not yet responded to this client's last request. */
   readonly #busy: Set<number>
 
-  constructor(world: OperatedCluster, pauseMsMax = 250) {
+  /** `stableChance` is the share of fetches with RequireStable. Offsets of transactions need it always. */
+  constructor(world: OperatedCluster, pauseMsMax = 250, stableChance = 0.2) {
+    this.#stableChance = stableChance
     this.#pauseMsMax = pauseMsMax
     this.coordinatorId = undefined
     this.#world = world
@@ -74,7 +77,7 @@ export class OffsetWatch {
     const request = offsetFetchRequest({
       groupId: GROUP,
       topics: [offsetFetchRequestTopic({ name: TOPIC, partitionIndexes })],
-      requireStable: incarnation.random.chance(0.2),
+      requireStable: incarnation.random.chance(this.#stableChance),
     })
     const response = await this.#send(incarnation, id, (node) =>
       node.send(offsetFetchApi, 7, request),

@@ -12,7 +12,10 @@ const CONSUMED_MS_MAX = 60_000
 /** The client's minimum retry backoff. */
 const RETRY_MS_MIN = 80
 
-function recordReads(incarnation: ClientIncarnation, records: readonly ConsumedRecord[]): void {
+export function recordReads(
+  incarnation: ClientIncarnation,
+  records: readonly ConsumedRecord[],
+): void {
   for (const one of records) {
     const { highWatermark, leaderEpoch: epoch, offset, partition, topic } = one
     const place = { client: incarnation.name, topic, partition, offset }
@@ -20,7 +23,7 @@ function recordReads(incarnation: ClientIncarnation, records: readonly ConsumedR
   }
 }
 
-function recordPositions(
+export function recordPositions(
   incarnation: ClientIncarnation,
   consumer: Consumer,
   partitions: readonly TopicPartition[],

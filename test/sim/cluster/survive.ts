@@ -22,7 +22,13 @@ import {
   TOPIC,
 } from './producing.ts'
 import { auditWorkload, consumeAll, tailingWorkload, groupMemberWorkload } from './reading.ts'
+import type { ReplicaAssignment } from './reassignments.ts'
 import { compareReplicas, ensureStoredAsAssigned } from './replicas.ts'
+import {
+  TransactionLoad,
+  transactionProperties,
+  transactionRules,
+} from './transactions/transaction-load.ts'
 import { VOTERS_MIN } from './voters.ts'
 
 const FAULTS_MS = 30_000
@@ -52,32 +58,44 @@ const fewPieces: Partial<SimulationSettings> = { tinyDeliveryChance: 0.01 }
 export interface SurviveOptions {
   readonly nodes: number
   readonly hasMoves?: boolean | undefined
+  readonly hasTransactions?: boolean | undefined
   readonly say?: (line: string) => void
 }
 
 export function createClusterWorld(
   seed: number,
-  { hasMoves = false, nodes, say }: SurviveOptions,
+  { hasMoves = false, hasTransactions = false, nodes, say }: SurviveOptions,
 ): ClusterWorld {
   const settings = {
     ...(seed % 4 === 1 && slowDisks),
     ...(seed % 5 === 2 && slowLinks),
-    ...(hasMoves && fewPieces),
+    ...((hasMoves || hasTransactions) && fewPieces),
   }
   const isCalm = nodes > 1 && seed % 8 === 3
-  return new ClusterWorld({ seed, nodes, isCalm, hasMoves, settings, say })
+  const properties = hasTransactions ? transactionProperties(seed, nodes) : []
+  return new ClusterWorld({
+    seed,
+    nodes,
+    isCalm,
+    hasMoves,
+    hasTransactions,
+    properties,
+    settings,
+    say,
+  })
 }
 
 /** Runs one cluster through faults and recovery. Throws on any violation. */
 export async function survive(world: ClusterWorld): Promise<HistoryReport> {
   let stuck: Error | undefined
+  const run = world.hasTransactions ? runTransactions : runCluster
   try {
-    await world.simulation.complete(() => runCluster(world), RUN_MS_MAX)
+    await world.simulation.complete(() => run(world), RUN_MS_MAX)
   } catch (error) {
     stuck = error as Error
   }
   // Check the history even if the run got stuck: an earlier wrong response may be the cause.
-  const report = checkHistory(world.history)
+  const report = checkHistory(world.history, world.hasTransactions ? transactionRules : {})
   const anomalies = describe(report, (place) => world.history[place], SHOWN_MAX)
   if (stuck === undefined && anomalies.length === 0) {
     compareReplicas(world.nodes)
@@ -87,11 +105,41 @@ export async function survive(world: ClusterWorld): Promise<HistoryReport> {
   throw new Error(what, { cause: stuck })
 }
 
-async function runCluster(world: ClusterWorld): Promise<void> {
+async function startCluster(world: ClusterWorld): Promise<void> {
   const voters = world.hasMoves ? world.nodes.slice(0, VOTERS_MIN) : undefined
   for (const node of world.nodes) await node.format(voters)
   for (const node of world.nodes) node.start()
   await world.awaitHealthy('after startup', START_MS_MAX)
+}
+
+async function stopCluster(
+  world: ClusterWorld,
+  assignments: readonly ReplicaAssignment[] | undefined,
+): Promise<void> {
+  world.close()
+  for (const node of world.nodes) await node.stop()
+  if (assignments !== undefined) ensureStoredAsAssigned(world.nodes, assignments)
+}
+
+async function runTransactions(world: ClusterWorld): Promise<void> {
+  await startCluster(world)
+  const load = new TransactionLoad(world)
+  await load.start(world.nodes.length)
+  world.aimFault = (node) => load.aimFault(node)
+  const watch = new OffsetWatch(world, SPARSE_PAUSE_MS_MAX, 1)
+  const watcher = world.client('watcher', (incarnation) => watch.run(incarnation))
+  const operations = world.hasMoves ? operate(world, load.clients.length) : undefined
+  await injectFaults(world, operations, watch, load.clients)
+  const assignments = await operations?.finish()
+  world.trace('all faults have ended')
+  await load.finish()
+  await watcher.finish()
+  await stopCluster(world, assignments)
+  load.checkCopies()
+}
+
+async function runCluster(world: ClusterWorld): Promise<void> {
+  await startCluster(world)
   await world.admin.createTopic({
     name: TOPIC,
     partitions: PARTITIONS,
@@ -125,9 +173,7 @@ async function runCluster(world: ClusterWorld): Promise<void> {
   await Promise.all([...readers, watcher].map((reader) => reader.finish()))
   await world.client('auditor', auditWorkload).finish()
   world.trace('the consumers have finished')
-  world.close()
-  for (const node of world.nodes) await node.stop()
-  if (assignments !== undefined) ensureStoredAsAssigned(world.nodes, assignments)
+  await stopCluster(world, assignments)
 }
 
 function operate(world: ClusterWorld, producers: number): ClusterOperations<ClusterNode> {

@@ -69,6 +69,7 @@ export class Administrator {
     if (!this.#wanted.delete(node) || node.host.state !== 'running') return
     world.act(adminActions[how], node.name)
     if (how === 'stop') await node.stop()
+    world.beforeShutdown?.()
     node.kill(how === 'cutPower' ? world.random.pick(crashModes) : 'process')
     this.#missingIds.delete(node)
     // Clear `samsa.lost.log.dirs`, because the broker's log message advises setting it for one start only.

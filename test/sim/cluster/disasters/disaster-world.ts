@@ -10,9 +10,12 @@ import {
 } from '../cluster-node.ts'
 import { ClusterWorld } from '../cluster-world.ts'
 import { slowDisks } from '../survive.ts'
+import { transactionProperties } from '../transactions/transaction-load.ts'
 
 export const RECOVERY_TIMEOUT_MS = 2000
 export const DELETE_RETENTION_MS = 1000
+/** The replication factor of the topics that transactions use. */
+export const REPLICAS = 3
 const COMBINED_VOTERS = 3
 
 const properties = [
@@ -71,9 +74,16 @@ export class DisasterWorld extends ClusterWorld {
   losses: RecordLoss[] = []
   /** The periods during which a manual unclean election was requested. */
   readonly forcedElections: { readonly fromMs: number; toMs: number }[] = []
+  /** Called just before a node's process ends. */
+  beforeShutdown: (() => void) | undefined
   readonly #settings: readonly BrokerSettings[]
 
-  constructor(seed: number, brokers: number, say?: (line: string) => void) {
+  constructor(
+    seed: number,
+    brokers: number,
+    hasTransactions: boolean,
+    say?: (line: string) => void,
+  ) {
     const ids = Array.from({ length: brokers }, (_, index) => index + 1)
     const isCombined = seed % 2 === 1
     const voterIds = isCombined ? ids.slice(0, COMBINED_VOTERS) : [brokers + 1]
@@ -85,7 +95,11 @@ export class DisasterWorld extends ClusterWorld {
     super({
       seed,
       nodes: isCombined ? brokers : brokers + 1,
-      properties,
+      hasTransactions,
+      properties: [
+        ...properties,
+        ...(hasTransactions ? transactionProperties(seed, REPLICAS) : []),
+      ],
       ownProperties: (id) => nodeProperties(id, voterIds, settings[id - 1]),
       settings: { tinyDeliveryChance: 0, ...(seed % 7 === 1 && slowDisks) },
       say,

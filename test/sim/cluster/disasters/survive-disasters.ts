@@ -1,12 +1,15 @@
 import { partitionName } from '@samsa/base'
 import { Consumer } from '@samsa/client'
+import { checkHistory, describe } from '@samsa/testkit/history'
 import { simulatedTools } from '../../support/simulated-node.ts'
+import { TransactionLoad, transactionRules } from '../transactions/transaction-load.ts'
 import { adminActions, Administrator } from './administrator.ts'
 import { checkRecords, LOST_EVERYWHERE } from './check-records.ts'
 import {
   DELETE_RETENTION_MS,
   type DisasterPartition,
   type DisasterWorld,
+  REPLICAS,
   shuffled,
 } from './disaster-world.ts'
 import { diskActions, DiskTamperer, DURING_MOVE } from './disks.ts'
@@ -14,6 +17,7 @@ import { ElectionWatch } from './election-watch.ts'
 import { checkRecoveries, recoveryKinds } from './recoveries.ts'
 import { DisasterRound, roundActions } from './round.ts'
 import { type StoredLog, type StoredRecord, textOf } from './stored-logs.ts'
+import { TransactionLosses } from './transaction-losses.ts'
 import { Ledger, ledgerWorkload } from './writers.ts'
 
 /**
@@ -73,16 +77,38 @@ async function runRounds(
   const writers = ledgers.map((ledger) =>
     world.client(ledger.partition.name, ledgerWorkload(ledger)),
   )
+  const load = world.hasTransactions ? new TransactionLoad(world) : undefined
+  const losses = load && new TransactionLosses(world, simulatedTools())
+  if (load !== undefined) await load.start(REPLICAS)
   do await new DisasterRound(world, admin, disks).run()
   while (world.random.chance(NEXT_ROUND_CHANCE))
   // Wait until tombstones expire. If compaction failed to remove a deleted key's value, that value then reappears.
   await world.pause(3 * DELETE_RETENTION_MS)
   await Promise.all(writers.map((writer) => writer.finish()))
   await world.awaitHealthy('at the end', HEALTHY_MS_MAX)
+  if (load !== undefined) await finishTransactions(world, load, losses!.findLost())
   const results = await Promise.all(ledgers.map((ledger) => readResult(world, ledger)))
   world.close()
   await Promise.all(world.brokers.map((node) => node.stop()))
   return results
+}
+
+/** After a loss of data, transactions must only work again. Otherwise all their guarantees must have held. */
+async function finishTransactions(
+  world: DisasterWorld,
+  load: TransactionLoad,
+  lost: string | undefined,
+): Promise<void> {
+  world.countEvent(
+    `transactions go through a disaster that destroys ${lost === undefined ? 'none' : 'some'} of their data`,
+  )
+  if (lost !== undefined) world.trace(`CHECK the batch of ${lost} is lost`)
+  await load.finish(lost !== undefined)
+  if (lost !== undefined) return
+  const report = checkHistory(world.history, transactionRules)
+  const anomalies = describe(report, (index) => world.history[index], 2)
+  if (anomalies.length > 0) throw new Error(anomalies.join('\n'))
+  load.checkCopies()
 }
 
 async function createTopics(world: DisasterWorld): Promise<void> {

@@ -1,0 +1,195 @@
+import { ClientError, type ConsumedRecord, Consumer } from '@samsa/client'
+import type { ClientIncarnation, ClientWorkload } from '../cluster-client.ts'
+import { PARTITIONS, TOPIC, valueOf } from '../producing.ts'
+import { GROUP, recordPositions, recordReads } from '../reading.ts'
+import {
+  type ProducerSession,
+  TIMEOUT_MS_MAX,
+  type TransactionRun,
+  withSession,
+} from './producer-session.ts'
+
+/** The topic to which the copiers copy each record of the input topic, under the same partition index. */
+export const OUTPUT = 'copies'
+/** In a copy's value, separates the copy's own name from the value of the original. */
+export const COPY_OF = '<'
+const PAUSE_MS_MAX = 700
+const POLL_MS = 500
+const REBALANCE_MS = 2000
+
+export const workloadEvents = {
+  stalled: 'a producer stalls beyond its transaction timeout',
+  abandoned: 'a transaction is abandoned for good',
+  lateWrites: 'writes arrive after their transaction was aborted',
+  stalledMember: 'a group member stalls beyond its rebalance timeout',
+} as const
+
+function sendSome({ random }: ClientIncarnation, session: ProducerSession): Promise<unknown> {
+  const length = random.between(1, 3)
+  return Promise.all(Array.from({ length }, () => session.send(TOPIC, random.integer(PARTITIONS))))
+}
+
+async function writeTransaction(
+  incarnation: ClientIncarnation,
+  run: TransactionRun,
+  session: ProducerSession,
+): Promise<void> {
+  const { random } = incarnation
+  session.begin()
+  if (random.chance(0.06)) {
+    run.countEvent(workloadEvents.lateWrites)
+    return session.network.withholdProduce(async () => {
+      void sendSome(incarnation, session)
+      await incarnation.sleep(20)
+      await session.abort()
+    })
+  }
+  if (random.chance(0.5)) {
+    await sendSome(incarnation, session)
+    const stalls = random.chance(0.06)
+    if (stalls) run.countEvent(workloadEvents.stalled)
+    await incarnation.sleep(stalls ? TIMEOUT_MS_MAX + random.integer(1000) : random.integer(400))
+  }
+  const sending = sendSome(incarnation, session)
+  if (random.chance(0.7)) await sending
+  await (random.chance(0.25) ? session.abort() : session.commit())
+}
+
+/** Writes transactions to the input topic, and starts a new producer whenever it is fenced. */
+export function writerWorkload(run: TransactionRun, transactionalId: string): ClientWorkload {
+  return async (incarnation) => {
+    const { random } = incarnation
+    while (!incarnation.isOver) {
+      await withSession(incarnation, run, transactionalId, async (session) => {
+        while (!incarnation.isOver) {
+          await writeTransaction(incarnation, run, session)
+          // Without a pause, the next transaction begins while the markers of this one are being written.
+          if (random.chance(0.7)) await incarnation.sleep(random.integer(PAUSE_MS_MAX))
+        }
+      })
+    }
+  }
+}
+
+/**
+ * Now and then takes over a writer's transactional ID, which makes the writer a zombie, or uses a new ID. Leaves its
+ * last transaction open, so that the writer's next producer or the timeout must abort it.
+ */
+export function intruderWorkload(run: TransactionRun, transactionalId: string): ClientWorkload {
+  return async (incarnation) => {
+    const { name, random } = incarnation
+    for (let round = 0; !incarnation.isOver; round++) {
+      await incarnation.sleep(random.integer(4000))
+      const isOwnId = random.chance(0.3)
+      const id = isOwnId ? `${name}-${round}` : transactionalId
+      await withSession(incarnation, run, id, async (session) => {
+        if (random.chance(0.5)) await writeTransaction(incarnation, run, session)
+        session.begin()
+        await sendSome(incarnation, session)
+        if (isOwnId) run.countEvent(workloadEvents.abandoned)
+      })
+    }
+  }
+}
+
+/** Consumes the input topic as a group member, and commits the copies and the offsets in one transaction. */
+export function copierWorkload(run: TransactionRun, transactionalId: string): ClientWorkload {
+  return async (incarnation) => {
+    while (!incarnation.isOver) {
+      await withSession(incarnation, run, transactionalId, async (session) => {
+        // After a producer has failed, only the committed offsets say where to continue.
+        await using consumer = new Consumer({
+          ...incarnation.options,
+          ...{ groupId: GROUP, offsetReset: 'earliest', isolationLevel: 'read_committed' },
+          ...{ sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000, groupRequestMsMax: 8000 },
+          rebalanceTimeoutMs: REBALANCE_MS,
+        })
+        consumer.subscribe([TOPIC], {
+          onAssigned: (partitions) => recordPositions(incarnation, consumer, partitions),
+        })
+        while (!incarnation.isOver) {
+          const records = await poll(incarnation, consumer)
+          if (records.length === 0) continue
+          await copy(incarnation, run, session, consumer, records)
+          await incarnation.sleep(incarnation.random.integer(PAUSE_MS_MAX))
+        }
+      })
+    }
+  }
+}
+
+async function copy(
+  incarnation: ClientIncarnation,
+  run: TransactionRun,
+  session: ProducerSession,
+  consumer: Consumer,
+  records: readonly ConsumedRecord[],
+): Promise<void> {
+  const { random } = incarnation
+  const member = consumer.groupMetadata()
+  const byPartition = [...Map.groupBy(records, ({ partition }) => partition).values()]
+  if (random.chance(0.05)) {
+    run.countEvent(workloadEvents.stalledMember)
+    await incarnation.sleep(REBALANCE_MS + random.integer(2500))
+  }
+  session.begin()
+  const sending = records.map((it) => session.send(OUTPUT, it.partition, COPY_OF + valueOf(it)))
+  const offsets = byPartition
+    .map((ofPartition) => ofPartition.at(-1)!)
+    .map(({ offset, partition, topic }) => ({ topic, partition, offset: offset + 1 }))
+  await Promise.all([...sending, session.sendOffsets(offsets, member)])
+  // The other member may take over the partitions while these offsets are pending.
+  if (random.chance(0.3)) await incarnation.sleep(random.integer(random.pick([300, REBALANCE_MS])))
+  if (random.chance(0.2)) await session.abort()
+  else if (await session.commit()) return
+  for (const [first] of byPartition) consumer.seek(first!, first!.offset)
+  recordPositions(incarnation, consumer, consumer.assignment)
+}
+
+async function poll(
+  incarnation: ClientIncarnation,
+  consumer: Consumer,
+): Promise<readonly ConsumedRecord[]> {
+  try {
+    const records = await consumer.poll(POLL_MS)
+    recordReads(incarnation, records)
+    return records
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error
+    await incarnation.sleep(100)
+    return []
+  }
+}
+
+async function fromTheStart(
+  incarnation: ClientIncarnation,
+  topics: readonly string[],
+): Promise<Consumer> {
+  const settings = { offsetReset: 'earliest', isolationLevel: 'read_committed' } as const
+  const consumer = new Consumer({ ...incarnation.options, ...settings, operationMsMax: 120_000 })
+  await consumer.assignTopics(topics)
+  for (const partition of consumer.assignment) consumer.seek(partition, 0)
+  recordPositions(incarnation, consumer, consumer.assignment)
+  return consumer
+}
+
+/** Reads both topics with read_committed, as soon as the records are stable. */
+export const committedReaderWorkload: ClientWorkload = async (incarnation) => {
+  await using consumer = await fromTheStart(incarnation, [TOPIC, OUTPUT])
+  while (!incarnation.isOver) await poll(incarnation, consumer)
+}
+
+/** Reads a topic to its end with read_committed, and adds the records to `found`. */
+export function auditWorkload(topic: string, found: ConsumedRecord[]): ClientWorkload {
+  return async (incarnation) => {
+    await using consumer = await fromTheStart(incarnation, [topic])
+    for await (const records of consumer.readToEnd()) {
+      recordReads(incarnation, records)
+      found.push(...records)
+    }
+    for (const partition of consumer.assignment) {
+      const offset = consumer.position(partition)
+      incarnation.record({ kind: 'end', client: incarnation.name, ...partition, offset })
+    }
+  }
+}
