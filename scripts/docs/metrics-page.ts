@@ -80,7 +80,7 @@ const absent = `
 | \`kafka_server_replicafetchermanager_…\` other than \`maxlag\` | Not measured yet |
 | \`kafka_server_raftmetrics_election_latency_avg\` | Not measured yet |
 | \`kafka_server_raftchannelmetrics_…\`, \`kafka_server_raftmetrics_fetch_records_rate\` with several voters | Not measured yet |
-| \`kafka_coordinator_transaction_…\` | Transactions are not supported yet |
+| Quantiles of \`kafka_server_addpartitionstotxnmanager_verificationtimems\` | Not measured yet; use \`…_sum\` and \`…_count\` |
 | \`…_count_total\` | The name since JMX exporter 1.0. Samsa uses \`…_count\`, like earlier exporters |
 `
 

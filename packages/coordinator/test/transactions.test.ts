@@ -11,7 +11,7 @@ import type { BatchTransaction, CoordinatorRecord } from '../src/runtime/operati
 import { BATCH_BYTES_MAX, tools } from './support/group-bench.ts'
 import { MemoryPartition } from './support/memory-partition.ts'
 
-/** Drives transactional offset commits directly through the runtime, because no request handler does yet. */
+/** Drives transactional offset commits directly through the runtime. */
 class Transactions {
   partition: MemoryPartition
   readonly #runtime: CoordinatorRuntime<GroupShard>

@@ -184,6 +184,13 @@ const { NONE } = ErrorCode
 /** Every supported dynamic config whose effect a client can observe. A test checks that this list is complete. */
 export const effects: readonly ConfigEffect[] = [
   {
+    broker: 'transaction.partition.verification.enable',
+    value: 'false',
+    // The node has no transaction coordinator yet, so a verification fails with a retriable error.
+    shows: ['NOT_ENOUGH_REPLICAS', 'NONE'],
+    observe: (node, topic) => node.produceUnregistered(topic),
+  },
+  {
     topic: 'cleanup.policy',
     broker: 'log.cleanup.policy',
     value: 'compact',

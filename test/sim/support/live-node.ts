@@ -22,6 +22,7 @@ import {
 import type { SimHost } from '@samsa/testkit'
 import { PlainClient, type TopicName } from '../../support/plain-client.ts'
 import { DATA } from './simulated-node.ts'
+import { WireProducer } from './wire-producer.ts'
 
 const TIMEOUT_MS = 10_000
 const SET = 0
@@ -43,6 +44,7 @@ export class LiveNode {
   readonly #client: PlainClient
   readonly #tools: BatchTools
   #topics: number
+  #producers: number
 
   constructor(node: SimHost, client: SimHost, connection: ClientConnection, tools: BatchTools) {
     this.#node = node
@@ -50,6 +52,7 @@ export class LiveNode {
     this.#client = new PlainClient(connection)
     this.#tools = tools
     this.#topics = 0
+    this.#producers = 0
   }
 
   sleep(ms: number): Promise<void> {
@@ -95,6 +98,14 @@ export class LiveNode {
     const record = { key, value, timestamp: this.#clock.wallMs() - ageMs }
     const batch = buildBatch(this.#tools, fields, [record])
     return (await this.#client.produce(topic, 0, -1, batch)).errorCode
+  }
+
+  /** Produces with v11 in a transaction that no coordinator knows, and returns the error's name. */
+  produceUnregistered({ name }: TopicName): Promise<string> {
+    const producer = new WireProducer(this.#client.connection, this.#clock, 'unregistered')
+    producer.producerId = ++this.#producers
+    producer.producerEpoch = 0
+    return producer.produce(11, name, 0, 0)
   }
 
   /** Returns the last batch as it is stored. */

@@ -1,7 +1,7 @@
 import type { Metrics } from '@samsa/base'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import type { StaticConfig } from '@samsa/config'
-import type { RunningGroupCoordinator } from '@samsa/coordinator'
+import type { RunningGroupCoordinator, TransactionCoordinator } from '@samsa/coordinator'
 import type { NodeMetadata } from '../node/node-metadata.ts'
 import type { ReplicaRecovery } from '../node/replica-recovery.ts'
 import type { RequestMetrics, Server } from '@samsa/network'
@@ -10,6 +10,8 @@ import type { NodeQuotas } from '../quotas/node-quotas.ts'
 import type { StandardAuthorizer } from '../security/acl/standard-authorizer.ts'
 import type { ListenerCertificates } from '../security/tls/listener-certificates.ts'
 import type { LoginTally } from '../security/sasl/login-tally.ts'
+import type { MarkerSender } from '../transactions/marker-sender.ts'
+import type { PartitionVerifier } from '../transactions/partition-verifier.ts'
 import { ControllerTotals } from './controller-totals.ts'
 
 /** The stages of a node from startup to shutdown, in order. */
@@ -27,9 +29,12 @@ export type NodeStage =
 export interface ServedParts {
   readonly followers: RunningFollowers
   readonly groups: RunningGroupCoordinator
+  readonly markers: MarkerSender
   readonly recovery: ReplicaRecovery
   readonly replicas: LocalReplicaManager
   readonly sessions: FetchSessionCache
+  readonly transactions: TransactionCoordinator
+  readonly verifier: PartitionVerifier
 }
 
 /** The components of a node that metrics and health probes read. `NodeAssembly` sets them as the node starts. */

@@ -127,9 +127,12 @@ export class BrokerServing {
     return {
       followers: this.#followers,
       groups: this.#groups,
+      markers: this.#markers,
       recovery: this.#options.recovery,
       replicas: this.replicas,
       sessions: this.#sessions,
+      transactions: this.#transactions,
+      verifier: this.#verifier,
     }
   }
 

@@ -166,6 +166,7 @@ const tokens = 'test/sim/credentials.test.ts'
 const saslConfig = 'packages/config/test/sasl-config.test.ts'
 const oauth = 'packages/security/test/oauth.test.ts'
 const transactions = 'packages/coordinator/test/support/transaction-bench.ts'
+const verifier = 'packages/broker/test/transactions/partition-verifier.test.ts'
 const made = 'packages/broker/test/handlers/metadata.test.ts'
 
 /**
@@ -173,6 +174,8 @@ const made = 'packages/broker/test/handlers/metadata.test.ts'
  * covers it.
  */
 const seenElsewhere: Readonly<Record<string, string>> = {
+  'add.partitions.to.txn.retry.backoff.max.ms': verifier,
+  'add.partitions.to.txn.retry.backoff.ms': verifier,
   'allow.everyone.if.no.acl.found': 'test/sim/acls.test.ts',
   'authorizer.class.name': 'test/sim/acls.test.ts',
   'early.start.listeners': 'test/sim/acls.test.ts',

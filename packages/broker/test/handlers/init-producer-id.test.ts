@@ -36,29 +36,19 @@ test('an idempotent producer that sends its id gets a new one', async () => {
   expect(await init(client, 5, { producerId: 0, producerEpoch: 3 })).toEqual([0, 1, 0])
 })
 
-test('an id without an epoch, an epoch without an id and an empty transactional id return INVALID_REQUEST', async () => {
+test('an id without an epoch and an epoch without an id return INVALID_REQUEST', async () => {
   await using node = await TestNode.start()
   using client = node.client()
   const nothing = [42, -1, -1]
   expect(await init(client, 5, { producerId: 5 })).toEqual(nothing)
   expect(await init(client, 5, { producerEpoch: 5 })).toEqual(nothing)
-  for (const version of [0, 5]) {
-    expect(await init(client, version, { transactionalId: '' })).toEqual(nothing)
-  }
 })
 
-test('a transactional id gets the non-retriable TRANSACTIONAL_ID_AUTHORIZATION_FAILED', async () => {
-  await using node = await TestNode.start()
-  using client = node.client()
-  for (const version of [0, 2, 5]) {
-    expect(await init(client, version, { transactionalId: 'orders' })).toEqual([53, -1, -1])
-  }
-})
-
-test('an unauthorized producer gets CLUSTER_AUTHORIZATION_FAILED', async () => {
+test('an unauthorized producer gets CLUSTER_AUTHORIZATION_FAILED or TRANSACTIONAL_ID_AUTHORIZATION_FAILED', async () => {
   await using node = await TestNode.start({
     authorizer: denyEverything,
   })
   using client = node.client()
   expect(await init(client, 5)).toEqual([31, -1, -1])
+  expect(await init(client, 5, { transactionalId: 'orders' })).toEqual([53, -1, -1])
 })

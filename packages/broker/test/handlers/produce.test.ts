@@ -87,26 +87,6 @@ test('acks=0 gets no response, and an error closes the connection', async () => 
   expect(await produce(client, [['nope', 0, batch(['a'])]], { acks: 0 })).toBe(CLOSED)
 })
 
-test('a transactional batch fails the whole request with TRANSACTIONAL_ID_AUTHORIZATION_FAILED, with or without an id', async () => {
-  await using node = await TestNode.start()
-  await node.createTopic('t', { partitions: 2 })
-  using client = node.client()
-  const transactional = batch(['x'], {
-    isTransactional: true,
-    producerId: 5,
-    producerEpoch: 0,
-    baseSequence: 0,
-  })
-  const parts = [
-    ['t', 0, batch(['a'])],
-    ['t', 1, transactional],
-  ] as const
-  expect(codes(await produceAll(client, parts))).toEqual([53, 53])
-  expect(codes(await produceAll(client, parts, { transactionalId: 'x' }))).toEqual([53, 53])
-  expect(node.partition('t').log.logEndOffset).toBe(0)
-  expect(await produce(client, parts, { acks: 0 })).toBe(CLOSED)
-})
-
 test('a transactional id without a transactional batch is accepted', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')

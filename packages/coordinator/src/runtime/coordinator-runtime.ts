@@ -29,6 +29,13 @@ export interface CoordinatorRuntimeOptions<State extends ShardState> {
   readonly factory: ShardFactory<State>
 }
 
+/** The completed loads of a coordinator's partitions since the node started. */
+export interface LoadTimes {
+  count: number
+  totalMs: number
+  longestMs: number
+}
+
 /** A coordinator partition's in-memory state and its log. */
 interface ShardEntry<State extends ShardState> {
   readonly log: CoordinatorLog
@@ -42,10 +49,12 @@ interface ShardEntry<State extends ShardState> {
  * transaction and share coordinators differ only in the type of their state.
  */
 export class CoordinatorRuntime<State extends ShardState> {
+  readonly loadTimes: LoadTimes
   readonly #options: CoordinatorRuntimeOptions<State>
   readonly #shards: Map<number, ShardEntry<State>>
 
   constructor(options: CoordinatorRuntimeOptions<State>) {
+    this.loadTimes = { count: 0, totalMs: 0, longestMs: 0 }
     this.#options = options
     this.#shards = new Map()
   }
@@ -94,13 +103,22 @@ export class CoordinatorRuntime<State extends ShardState> {
       isWanted: () => !shard.isClosed,
     })
     loader.run((outcome) => {
+      const ms = Math.round(clock.monotonicMs() - startMs)
+      if (outcome.kind === 'loaded') this.#countLoad(ms)
       logger.log('debug', 'coordinator partition loaded', {
         partition: this.#nameOf(partition),
         outcome: outcome.kind,
-        ms: Math.round(clock.monotonicMs() - startMs),
+        ms,
       })
       this.#loaded(entry, outcome, retryMs)
     })
+  }
+
+  #countLoad(ms: number): void {
+    const { loadTimes } = this
+    loadTimes.count++
+    loadTimes.totalMs += ms
+    loadTimes.longestMs = Math.max(loadTimes.longestMs, ms)
   }
 
   /**

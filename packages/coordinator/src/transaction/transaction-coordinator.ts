@@ -21,7 +21,7 @@ import { fits, TEXT_BYTES_MAX } from '../runtime/batch-parts.ts'
 import { chainCompletion, type MaybeCompletion } from '../runtime/completions.ts'
 import { toCoordinatorError } from '../runtime/coordinator-error.ts'
 import type { CoordinatorLeadership, CoordinatorLog } from '../runtime/coordinator-log.ts'
-import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts'
+import { CoordinatorRuntime, type LoadTimes } from '../runtime/coordinator-runtime.ts'
 import type { WriteResult } from '../runtime/operation.ts'
 import { describeTransaction, describeTransactionError, listTransactions } from './describe.ts'
 import type { ProducerIds } from './producer-id-allocator.ts'
@@ -154,8 +154,7 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     timeoutMs: number,
     expected: ProducerIdAndEpoch | undefined,
   ): MaybeCompletion<ProducerResult> {
-    const timeoutMsMax = this.#options.config.number('transaction.max.timeout.ms')
-    if (isValidId(transactionalId) && (timeoutMs <= 0 || timeoutMs > timeoutMsMax)) {
+    if (isValidId(transactionalId) && (timeoutMs <= 0 || timeoutMs > this.timeoutMsMax)) {
       return resultOf(ErrorCode.INVALID_TRANSACTION_TIMEOUT)
     }
     return this.#run('initProducerId', transactionalId, (current, context) =>
@@ -229,6 +228,20 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
       .values()
       .flatMap(({ state, registry }) => state.transactions.entriesAt(registry.committedEpoch))
     return listTransactions(all, request, this.#options.clock.wallMs())
+  }
+
+  /** `transaction.max.timeout.ms` */
+  get timeoutMsMax(): number {
+    return this.#options.config.number('transaction.max.timeout.ms')
+  }
+
+  get loadTimes(): Readonly<LoadTimes> {
+    return this.#runtime.loadTimes
+  }
+
+  /** Number of transactions whose completion waits for a retry after a failed write. */
+  get retryingCount(): number {
+    return this.#runtime.activeShards().reduce((sum, { state }) => sum + state.retrying.size, 0)
   }
 
   counts(): TransactionCounts {

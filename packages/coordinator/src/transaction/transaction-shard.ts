@@ -49,7 +49,7 @@ export interface TransactionShardOptions {
   /** How long an unused transactional id is kept. */
   readonly expirationMs: number
   /** Returns the cluster's `transaction.version`. */
-  featureLevel(): number
+  readonly featureLevel: () => number
   /** Aborts an ongoing transaction if it has timed out. */
   abortIfTimedOut(transactionalId: string, transaction: Transaction): void
 }
@@ -80,6 +80,8 @@ interface Ending {
  */
 export class TransactionShard implements ShardState {
   readonly transactions: TimelineMap<string, Transaction>
+  /** The ids that wait to continue their completion after a failed write. */
+  readonly retrying: Set<string>
   readonly #context: ShardContext<TransactionShard>
   readonly #options: TransactionShardOptions
   /** Includes every id that is not idle, in the latest or the committed state. Others are removed lazily. */
@@ -94,6 +96,7 @@ export class TransactionShard implements ShardState {
 
   constructor(context: ShardContext<TransactionShard>, options: TransactionShardOptions) {
     this.transactions = new TimelineMap(context.registry)
+    this.retrying = new Set()
     this.#context = context
     this.#options = options
     this.#open = new Set()
@@ -200,7 +203,11 @@ export class TransactionShard implements ShardState {
 
   /** A failed write was either rolled back, or timed out and may still commit. The state shows which. */
   #resumeLater(id: string): void {
-    this.#context.timers.set(`resume ${id}`, RETRY_MS, () => this.#resumeEnding(id))
+    this.retrying.add(id)
+    this.#context.timers.set(`resume ${id}`, RETRY_MS, () => {
+      this.retrying.delete(id)
+      this.#resumeEnding(id)
+    })
   }
 
   #resumeEnding(id: string): void {

@@ -34,6 +34,7 @@ import {
   requestTimesSection,
 } from './requests.ts'
 import { trafficSection } from './traffic.ts'
+import { transactionCountsSection, transactionsSection } from './transactions.ts'
 import { fetchSessionsSection, waitingSection } from './waiting.ts'
 
 /** Metric sections by title, in the order of docs/metrics.md. */
@@ -74,6 +75,7 @@ export const metricsSections: Readonly<Record<string, readonly MetricsSection[]>
     directoryInstrumentsSection,
   ],
   'Consumer groups': [groupsSection],
+  Transactions: [transactionCountsSection, transactionsSection],
   ACLs: [authorizerSection],
   Controller: [controllerSection],
   'Metadata quorum': [quorumSection, quorumStateSection],

@@ -32,6 +32,7 @@ import { listOffsetsHandler } from '../../../src/handlers/002-list-offsets.ts'
 import { deleteRecordsHandler } from '../../../src/handlers/021-delete-records.ts'
 import { initProducerIdHandler } from '../../../src/handlers/022-init-producer-id.ts'
 import { offsetForLeaderEpochHandler } from '../../../src/handlers/023-offset-for-leader-epoch.ts'
+import { writeTxnMarkersHandler } from '../../../src/handlers/027-write-txn-markers.ts'
 import {
   type BrokerRegistrationImage,
   emptyImage,
@@ -56,6 +57,7 @@ import { allowEverything } from '../../../src/security/authorizer.ts'
 import type { NodeServices } from '../../../src/handlers/services.ts'
 import { tools } from './batches.ts'
 import { ManualClock } from '@samsa/testkit/by-hand'
+import { HeldVerifier } from './held-verifier.ts'
 import { TestClient } from './test-client.ts'
 
 export const NODE_ID: NodeId = nodeId(1)
@@ -69,6 +71,7 @@ const dataHandlers: readonly AnyHandler<NodeServices>[] = [
   deleteRecordsHandler,
   initProducerIdHandler,
   offsetForLeaderEpochHandler,
+  writeTxnMarkersHandler,
 ] as unknown as readonly AnyHandler<NodeServices>[]
 
 export interface TestNodeOptions {
@@ -111,6 +114,7 @@ export class TestNode implements AsyncDisposable {
   readonly replicas: LocalReplicaManager
   readonly sessions: FetchSessionCache
   readonly services: NodeServices
+  readonly verifier: HeldVerifier = new HeldVerifier()
   readonly #doors: NodeDoors
   readonly #clients: TestClient[]
   #image: MetadataImage
@@ -213,6 +217,7 @@ export class TestNode implements AsyncDisposable {
       logs: this.logs,
       fetchSessions: this.sessions,
       producerIds,
+      verifier: this.verifier,
     }
     // The cast is safe, because the handlers for Produce, Fetch and related APIs use no other services.
     this.services = data as unknown as NodeServices

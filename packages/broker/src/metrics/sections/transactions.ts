@@ -1,0 +1,109 @@
+import { ErrorCode } from '@samsa/protocol'
+import { type MetricsSection, unlabeledSection } from '../section.ts'
+import type { ServedParts } from '../watched-node.ts'
+
+/** How long after the longest possible timeout a transaction counts as late, as in Apache Kafka. */
+const LATE_AFTER_MS = 5 * 60_000
+const VERIFICATION = 'kafka_server_addpartitionstotxnmanager_verification'
+const LOAD_TIME = 'kafka_server_transaction_coordinator_metrics_partition_load_time'
+
+export const transactionCountsSection: MetricsSection = unlabeledSection(
+  ({ node }) => node.serving?.transactions.counts(),
+  [
+    {
+      name: 'samsa_transactional_ids',
+      type: 'gauge',
+      help: 'Transactional ids on this coordinator.',
+      read: ({ transactionalIds }) => transactionalIds,
+    },
+    {
+      name: 'samsa_transactions_ongoing',
+      type: 'gauge',
+      help: 'Transactions in state Ongoing on this coordinator.',
+      read: ({ ongoing }) => ongoing,
+    },
+    {
+      name: 'samsa_transactions_prepared',
+      type: 'gauge',
+      help: 'Transactions on this coordinator that are committed or aborted, and whose markers are still being written.',
+      read: ({ prepared }) => prepared,
+    },
+  ],
+)
+
+export const transactionsSection: MetricsSection = unlabeledSection(
+  ({ node }) => node.serving,
+  [
+    {
+      name: 'kafka_coordinator_transaction_transactionmarkerchannelmanager_unknowndestinationqueuesize',
+      type: 'gauge',
+      help: 'Transaction markers that wait for a retry, because their partition has no leader or the leader failed.',
+      read: ({ markers }) => markers.retryingCount,
+    },
+    {
+      name: 'kafka_coordinator_transaction_transactionmarkerchannelmanager_logappendretryqueuesize',
+      type: 'gauge',
+      help: 'Transactions whose completion waits for a retry, because a write to __transaction_state failed.',
+      read: ({ transactions }) => transactions.retryingCount,
+    },
+    {
+      name: `${LOAD_TIME}_max`,
+      type: 'gauge',
+      help: 'Longest load of a __transaction_state partition since the broker started, in milliseconds.',
+      read: ({ transactions }) => transactions.loadTimes.longestMs,
+    },
+    {
+      name: `${LOAD_TIME}_avg`,
+      type: 'gauge',
+      help: 'Average load time of a __transaction_state partition since the broker started, in milliseconds.',
+      read: ({ transactions: { loadTimes } }) => loadTimes.totalMs / Math.max(loadTimes.count, 1),
+    },
+    {
+      name: `${VERIFICATION}failurerate_count`,
+      type: 'counter',
+      help: 'Partitions that a transaction coordinator did not confirm as part of a transaction before a write.',
+      read: ({ verifier }) => verifier.counts.failed,
+    },
+    {
+      name: `${VERIFICATION}timems_count`,
+      type: 'counter',
+      help: 'Partitions that this broker asked a transaction coordinator to verify or add before a write.',
+      read: ({ verifier }) => verifier.counts.finished,
+    },
+    {
+      name: `${VERIFICATION}timems_sum`,
+      type: 'counter',
+      help: 'Total time that writes waited for the verification of their partitions, in milliseconds.',
+      read: ({ verifier }) => Math.round(verifier.counts.durationMs),
+    },
+    {
+      name: 'kafka_server_replicamanager_partitionswithlatetransactionscount',
+      type: 'gauge',
+      help: 'Partitions led by this broker whose oldest open transaction has had no write for transaction.max.timeout.ms plus five minutes. Such a transaction is probably hanging.',
+      read: countLatePartitions,
+    },
+    {
+      name: 'kafka_server_replicamanager_produceridcount',
+      type: 'gauge',
+      help: 'Idempotent and transactional producers with state on this broker, counted once per partition.',
+      read: countProducers,
+    },
+  ],
+)
+
+function countLatePartitions({ replicas, transactions }: ServedParts): number {
+  const lateBeforeMs = replicas.appends.clock.wallMs() - transactions.timeoutMsMax - LATE_AFTER_MS
+  let count = 0
+  for (const partition of replicas.all()) {
+    if (partition.errorCode !== ErrorCode.NONE) continue
+    const timestamp = partition.log.oldestTransactionTimestamp
+    if (timestamp > 0 && timestamp < lateBeforeMs) count++
+  }
+  return count
+}
+
+function countProducers({ replicas }: ServedParts): number {
+  let count = 0
+  for (const partition of replicas.all()) if (partition.isOpen) count += partition.log.producerCount
+  return count
+}

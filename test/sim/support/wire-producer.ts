@@ -1,0 +1,149 @@
+import type { Clock } from '@samsa/base'
+import type { ClientConnection } from '@samsa/client'
+import * as protocol from '@samsa/protocol'
+import { ErrorCode, errorName } from '@samsa/protocol'
+import { sleep } from './client-world.ts'
+import { simulatedTools } from './simulated-node.ts'
+
+const TRANSACTION_KEY = 1
+const POLL_MS = 50
+const tools = simulatedTools()
+
+/** A transactional producer that sends single requests in the given versions and returns error names. */
+export class WireProducer {
+  producerId = -1
+  producerEpoch = -1
+  readonly transactionalId: string
+  readonly #connection: ClientConnection
+  readonly #clock: Clock
+
+  constructor(connection: ClientConnection, clock: Clock, transactionalId: string) {
+    this.transactionalId = transactionalId
+    this.#connection = connection
+    this.#clock = clock
+  }
+
+  get #identity() {
+    const { transactionalId, producerId, producerEpoch } = this
+    return { transactionalId, producerId, producerEpoch }
+  }
+
+  /** Returns the node id of a coordinator. The first call creates its topic. */
+  async findCoordinator(
+    key: string = this.transactionalId,
+    keyType: number = TRANSACTION_KEY,
+  ): Promise<number> {
+    const request = protocol.findCoordinatorRequest({ key, keyType })
+    for (; ; await sleep(this.#clock, POLL_MS)) {
+      const found = await this.#connection.send(protocol.findCoordinatorApi, 3, request)
+      if (found.errorCode === ErrorCode.NONE) return found.nodeId
+    }
+  }
+
+  /** Starts a new session, and retries until the coordinator has loaded and has aborted an open transaction. */
+  async init(transactionTimeoutMs = 60_000): Promise<this> {
+    const { transactionalId } = this
+    const request = protocol.initProducerIdRequest({ transactionalId, transactionTimeoutMs })
+    await this.findCoordinator()
+    for (; ; await sleep(this.#clock, POLL_MS)) {
+      const response = await this.#connection.send(protocol.initProducerIdApi, 4, request)
+      if (response.errorCode !== ErrorCode.NONE) continue
+      this.producerId = response.producerId
+      this.producerEpoch = response.producerEpoch
+      return this
+    }
+  }
+
+  /** Requests a new epoch for the current identity. */
+  async bumpEpoch(version: number): Promise<string> {
+    const request = protocol.initProducerIdRequest({
+      ...this.#identity,
+      transactionTimeoutMs: 1000,
+    })
+    const { errorCode } = await this.#connection.send(protocol.initProducerIdApi, version, request)
+    return errorName(errorCode)
+  }
+
+  async addPartitions(version: number, name: string, ...partitions: number[]): Promise<string[]> {
+    const request = protocol.addPartitionsToTxnRequest({
+      v3AndBelowTransactionalId: this.transactionalId,
+      v3AndBelowProducerId: this.producerId,
+      v3AndBelowProducerEpoch: this.producerEpoch,
+      v3AndBelowTopics: [protocol.addPartitionsToTxnRequestTopic({ name, partitions })],
+    })
+    const response = await this.#connection.send(protocol.addPartitionsToTxnApi, version, request)
+    const { resultsByPartition } = response.resultsByTopicV3AndBelow[0]!
+    return resultsByPartition.map(({ partitionErrorCode }) => errorName(partitionErrorCode))
+  }
+
+  async produce(
+    version: number,
+    name: string,
+    index: number,
+    baseSequence: number,
+    connection: ClientConnection = this.#connection,
+  ): Promise<string> {
+    const { transactionalId, ...producer } = this.#identity
+    const fields = { ...producer, baseSequence, isTransactional: true }
+    const record = { key: null, value: Buffer.from('x'), timestamp: this.#clock.wallMs() }
+    const records = protocol.recordsOf(protocol.buildBatch(tools, fields, [record]))
+    const partitionData = [protocol.produceRequestTopicPartition({ index, records })]
+    const topicData = [protocol.produceRequestTopic({ name, partitionData })]
+    const request = protocol.produceRequest({
+      transactionalId,
+      acks: -1,
+      timeoutMs: 1000,
+      topicData,
+    })
+    const { responses } = await connection.send(protocol.produceApi, version, request)
+    return errorName(responses[0]!.partitionResponses[0]!.errorCode)
+  }
+
+  async addOffsets(version: number, groupId: string): Promise<string> {
+    const request = protocol.addOffsetsToTxnRequest({ ...this.#identity, groupId })
+    const { errorCode } = await this.#connection.send(protocol.addOffsetsToTxnApi, version, request)
+    return errorName(errorCode)
+  }
+
+  /** Commits the offset for these partitions. The results are sorted by partition. */
+  async commitOffset(
+    version: number,
+    groupId: string,
+    name: string,
+    offset: number,
+    indexes: readonly number[] = [0],
+  ): Promise<string[]> {
+    const partitions = indexes.map((partitionIndex) =>
+      protocol.txnOffsetCommitRequestTopicPartition({
+        partitionIndex,
+        committedOffset: BigInt(offset),
+      }),
+    )
+    const topics = [protocol.txnOffsetCommitRequestTopic({ name, partitions })]
+    const request = protocol.txnOffsetCommitRequest({ ...this.#identity, groupId, topics })
+    const response = await this.#connection.send(protocol.txnOffsetCommitApi, version, request)
+    return response.topics[0]!.partitions.toSorted(
+      (one, other) => one.partitionIndex - other.partitionIndex,
+    ).map(({ errorCode }) => errorName(errorCode))
+  }
+
+  /** From v5, adopts the epoch that the coordinator returns. */
+  async end(version: number, committed: boolean): Promise<string> {
+    const request = protocol.endTxnRequest({ ...this.#identity, committed })
+    const response = await this.#connection.send(protocol.endTxnApi, version, request)
+    if (response.producerEpoch >= 0) this.producerEpoch = response.producerEpoch
+    return errorName(response.errorCode)
+  }
+
+  async describe(): Promise<protocol.DescribeTransactionsResponseTransactionState> {
+    const request = protocol.describeTransactionsRequest({
+      transactionalIds: [this.transactionalId],
+    })
+    const response = await this.#connection.send(protocol.describeTransactionsApi, 0, request)
+    return response.transactionStates[0]!
+  }
+
+  async untilState(state: string): Promise<void> {
+    while ((await this.describe()).transactionState !== state) await sleep(this.#clock, POLL_MS)
+  }
+}
