@@ -19,7 +19,7 @@ export type TransactionState = (typeof transactionStates)[number]
 /** Partition indexes by topic name. */
 export type PartitionsByTopic = ReadonlyMap<string, ReadonlySet<number>>
 
-export const NO_PARTITIONS: PartitionsByTopic = new Map()
+export const NO_PARTITIONS: ReadonlyMap<string, ReadonlySet<number>> = new Map()
 
 export interface ProducerIdAndEpoch {
   readonly producerId: number
