@@ -5,6 +5,7 @@ import { compareCleaningLatency } from './compare/cleaning-latency.ts'
 import { compareCompaction } from './compare/compaction.ts'
 import { compareSaturation } from './compare/saturation.ts'
 import { compareTools } from './compare/tools.ts'
+import { compareCoordinators } from './coordinators/command.ts'
 import { embed } from './embed/command.ts'
 import { micro } from './micro/command.ts'
 import { compareOperations } from './operations/command.ts'
@@ -27,6 +28,7 @@ Comparisons with Apache Kafka (set SAMSA_PEERS_KIT):
   compare-tools        results of Apache Kafka's own performance tools
   compare-cluster      three nodes: load, failover, creating many topics
   compare-operations   reassignments, rolling restarts, many partitions
+  compare-coordinators transactions, offset commits and consumer groups
   compare-security     TLS throughput, handshake storms, SASL logins
   starts               startup time on the same data
   compaction           log cleaner throughput
@@ -42,6 +44,7 @@ const commands: ReadonlyMap<string, (args: readonly string[]) => Promise<void>> 
   ['compare-tools', compareTools],
   ['compare-cluster', compareCluster],
   ['compare-operations', compareOperations],
+  ['compare-coordinators', compareCoordinators],
   ['compare-security', compareSecurity],
   ['threads', threads],
   ['starts', starts],

@@ -35,10 +35,13 @@ export interface BenchCluster {
  * Starts a Samsa cluster. With `profileDirectory`, each process writes CPU profiles there on shutdown, and `remove`
  * stops the nodes gracefully so that they can.
  */
-export async function startSamsaCluster(profileDirectory?: string): Promise<BenchCluster> {
+export async function startSamsaCluster(
+  profileDirectory?: string,
+  settings: readonly string[] = [],
+): Promise<BenchCluster> {
   const nodeFlags =
     profileDirectory === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileDirectory}`]
-  const cluster = await ClusterProcesses.start(SETTINGS, { nodeFlags })
+  const cluster = await ClusterProcesses.start([...SETTINGS, ...settings], { nodeFlags })
   const kill = async (): Promise<void> =>
     void (await Promise.all(NODE_IDS.map((id) => cluster.kill(id))))
   return {
@@ -52,7 +55,7 @@ export async function startSamsaCluster(profileDirectory?: string): Promise<Benc
   }
 }
 
-export async function startApacheCluster(): Promise<BenchCluster> {
+export async function startApacheCluster(settings: readonly string[] = []): Promise<BenchCluster> {
   const kafka = join(peersKit(), 'kafka')
   const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
   const server = (verb: string, ...args: string[]): Promise<string> =>
@@ -63,7 +66,11 @@ export async function startApacheCluster(): Promise<BenchCluster> {
       pids: number[]
       version: string
     }
-  let started = await start('--nodes', '3', ...SETTINGS.flatMap((one) => ['--config', one]))
+  let started = await start(
+    '--nodes',
+    '3',
+    ...[...SETTINGS, ...settings].flatMap((one) => ['--config', one]),
+  )
   return {
     name: `Apache Kafka ${started.version}`,
     bootstrap: started.bootstrap,

@@ -6,7 +6,7 @@ import { progress } from '../progress.ts'
 export interface Goal {
   readonly of: 'value' | 'ratio'
   readonly min?: number
-  readonly max: number
+  readonly max?: number
 }
 
 /** Collects the measurements of each compared broker over all rounds. */
@@ -49,11 +49,12 @@ export class Measurements {
 function goalText(goal: Goal | undefined, bySide: ReadonlyMap<string, number[]>): string {
   if (goal === undefined) return ''
   const { max, min, of } = goal
-  const bounds = `${of === 'ratio' ? 'ratio ' : ''}${min === undefined ? '≤' : `${min} –`} ${max}`
+  const range = max === undefined ? `≥ ${min}` : `${min === undefined ? '≤' : `${min} –`} ${max}`
+  const bounds = `${of === 'ratio' ? 'ratio ' : ''}${range}`
   const other = [...bySide].find(([side]) => side !== 'Samsa')?.[1] ?? []
   const value = median(bySide.get('Samsa') ?? []) / (of === 'ratio' ? median(other) : 1)
   if (Number.isNaN(value)) return bounds
-  return `${bounds}: ${value <= max && value >= (min ?? -Infinity) ? 'met' : 'missed'}`
+  return `${bounds}: ${value <= (max ?? Infinity) && value >= (min ?? -Infinity) ? 'met' : 'missed'}`
 }
 
 function ratioOf(value: number, base: number): string {
