@@ -26,6 +26,7 @@ export class Cluster {
   /** Topics whose metadata is refreshed: all that the client has used. */
   readonly #tracked: Set<string>
   #onTopics: ((names: readonly string[]) => void) | undefined
+  #isCreationSuspended: boolean
   #refreshing: Promise<void> | undefined
   /** When the cached metadata expires, on the monotonic clock. */
   #freshUntilMs: number
@@ -38,6 +39,7 @@ export class Cluster {
     this.#connections = new BrokerConnections(this.settings)
     this.#tracked = new Set()
     this.#onTopics = undefined
+    this.#isCreationSuspended = false
     this.#refreshing = undefined
     this.#freshUntilMs = 0
     this.#incomplete = 0
@@ -99,9 +101,13 @@ export class Cluster {
    */
   watchTopics(listener: ((names: readonly string[]) => void) | undefined): void {
     this.#onTopics = listener
-    if (listener !== undefined) return
-    // The next refresh names the tracked topics again, and would recreate the deleted ones.
-    for (const name of this.#tracked) if (this.metadata.topic(name) === undefined) this.forget(name)
+    if (listener === undefined) this.#forgetMissingTopics()
+  }
+
+  /** While suspended, refreshes do not auto-create the tracked topics, so deleted topics stay deleted. */
+  suspendTopicCreation(isSuspended: boolean): void {
+    if (this.#isCreationSuspended && !isSuspended) this.#forgetMissingTopics()
+    this.#isCreationSuspended = isSuspended
   }
 
   forget(name: string): void {
@@ -109,9 +115,9 @@ export class Cluster {
     this.metadata.forget(name)
   }
 
-  /** Connects to any reachable broker, trying known brokers before the bootstrap list. */
-  async anyBroker(purpose: ConnectionPurpose = 'requests'): Promise<ClientConnection> {
-    const addresses = this.#addresses()
+  /** Connects to any reachable broker, trying known brokers before the bootstrap list, and `suspect` last. */
+  async anyBroker(purpose: ConnectionPurpose = 'requests', suspect?: Address): Promise<ClientConnection> {
+    const addresses = this.#addresses(suspect)
     try {
       return await firstToSucceed(
         addresses.map((address) => () => this.#connections.to(address, purpose)),
@@ -140,11 +146,17 @@ export class Cluster {
     this.settings.timers.close()
   }
 
+  /** Keeps the next refresh, which names the tracked topics, from recreating the deleted ones. */
+  #forgetMissingTopics(): void {
+    for (const name of this.#tracked) if (this.metadata.topic(name) === undefined) this.forget(name)
+  }
+
   /** All distinct broker addresses, with recently unreachable ones last. */
-  #addresses(): readonly Address[] {
+  #addresses(suspect: Address | undefined): readonly Address[] {
     const known = [...this.metadata.brokers.values(), ...this.settings.bootstrap]
     const byText = new Map(known.map((address) => [addressText(address), address]))
-    const isFailing = (address: Address): number => Number(this.#connections.isFailing(address))
+    const suspectText = suspect && addressText(suspect)
+    const isFailing = (address: Address): number => Number(this.#connections.isFailing(address) || addressText(address) === suspectText)
     return [...byText.values()].sort((one, other) => isFailing(one) - isFailing(other))
   }
 
@@ -157,7 +169,7 @@ export class Cluster {
         ? null
         : [...this.#tracked].map((name) => metadataRequestTopic({ name }))
       const version = connection.versionOf(metadataApi, 12)
-      const { allowsTopicCreation: allowAutoTopicCreation } = this.settings
+      const allowAutoTopicCreation = this.settings.allowsTopicCreation && !this.#isCreationSuspended
       const request = metadataRequest({ topics, allowAutoTopicCreation })
       const response = await connection.send(metadataApi, version, request)
       if (isForAll) this.#applyAllTopics(response)

@@ -1,68 +1,47 @@
-import { BrokerError, type Timer, type TopicPartition } from '@samsa/base'
+import { BrokerError, type TopicPartition } from '@samsa/base'
 import type { Int64 } from '@samsa/protocol'
 import { Cluster } from '../cluster/cluster.ts'
 import { ClientError } from '../errors.ts'
+import { ConsumerMembership } from '../group/consumer-membership.ts'
 import { CoordinatorLink } from '../group/coordinator-link.ts'
 import { type GroupMetadata, GroupOffsets, type OffsetToCommit } from '../group/group-offsets.ts'
 import { Membership } from '../group/membership.ts'
 import { PartitionCounts } from '../group/partition-counts.ts'
+import { AssignedPartitions, toPartitions, topicsOf } from './assigned-partitions.ts'
+import { EagerRebalancer } from './eager-rebalancer.ts'
 import type { ConsumedRecord } from './fetched-records.ts'
 import { Fetcher } from './fetcher.ts'
+import { IncrementalRebalancer } from './incremental-rebalancer.ts'
 import { EARLIEST, LATEST, offsetsFor } from './list-offsets.ts'
 import { type ConsumerOptions, type ConsumerSettings, consumerSettings } from './options.ts'
 import { PartitionState } from './partition-state.ts'
-import { PatternSubscription } from './pattern-subscription.ts'
-
-/** Rebalance callbacks. They run inside `poll`, which waits for them. */
-export interface RebalanceListener {
-  /** Called before a rebalance takes partitions away from this consumer, while it can still commit their offsets. */
-  onRevoked?(partitions: readonly TopicPartition[]): Promise<void> | void
-  /**
-   * Called when the consumer has lost its partitions and other members may already own them, so commits would be
-   * rejected. Defaults to `onRevoked`.
-   */
-  onLost?(partitions: readonly TopicPartition[]): Promise<void> | void
-  onAssigned?(partitions: readonly TopicPartition[]): Promise<void> | void
-}
+import type { RebalanceListener, Rebalancer } from './rebalancer.ts'
 
 /** Margin on top of the rebalance timeout, which is the longest that the coordinator delays a JoinGroup response. */
 const JOIN_MARGIN_MS = 5000
 /** The longest that `poll` sleeps before checking its state again. */
 const WAIT_MS_MAX = 60_000
-const TIMER_MS_MAX = 2 ** 31 - 1
 
 interface Group {
   readonly groupId: string
-  readonly membership: Membership
+  readonly rebalancer: Rebalancer
   readonly offsets: GroupOffsets
 }
 
 /**
- * Reads either explicitly assigned partitions (`assign`) or its share of a group's partitions (`subscribe`: classic
- * protocol, eager rebalancing, range assignor). Only one `poll` may run at a time. Heartbeats continue between
- * polls.
+ * Reads either explicitly assigned partitions (`assign`) or its share of a group's partitions (`subscribe`, with the
+ * protocol that `groupProtocol` selects). Only one `poll` may run at a time. Heartbeats continue between polls.
  */
 export class Consumer {
   readonly #cluster: Cluster
   readonly #settings: ConsumerSettings
   readonly #group: Group | undefined
   readonly #fetcher: Fetcher
-  #topics: readonly string[]
-  #pattern: PatternSubscription | undefined
-  #listener: RebalanceListener
-  #states: readonly PartitionState[]
+  readonly #assigned: AssignedPartitions
   /** The last known partition count of each topic that was passed to `assignTopics`. */
   #assignedTopics: PartitionCounts | undefined
-  /**
-   * The pending group join, kept until its assignment is applied, because a rebalance may take longer than one
-   * `poll`.
-   */
-  #joining: Promise<readonly TopicPartition[]> | undefined
-  /**
-   * The pending lookup of the new assignment's committed offsets. It may also outlast a `poll`, because it waits for
-   * open transactions that have sent offsets.
-   */
-  #starting: Promise<readonly PartitionState[]> | undefined
+  /** Whether the consumer's state has changed since `poll` last checked it. */
+  #hasChanged: boolean
   #wake: (() => void) | undefined
   #isClosed: boolean
 
@@ -70,33 +49,32 @@ export class Consumer {
     this.#settings = consumerSettings(options)
     const groupRequestMsMax = this.#settings.rebalanceTimeoutMs + JOIN_MARGIN_MS
     this.#cluster = new Cluster({ groupRequestMsMax, ...options })
-    const wake = (): void => this.#wake?.()
+    const wake = (): void => {
+ this.#hasChanged = true
+ this.#wake?.()
+ }
     this.#fetcher = new Fetcher(this.#cluster, this.#settings, wake)
-    this.#group = createGroup(this.#cluster, this.#settings, wake)
-    this.#topics = []
-    this.#pattern = undefined
-    this.#listener = {}
-    this.#states = []
+    this.#assigned = new AssignedPartitions(this.#cluster, this.#settings, this.#fetcher)
+    this.#group = createGroup(this.#cluster, this.#settings, this.#assigned, wake)
     this.#assignedTopics = undefined
-    this.#joining = undefined
-    this.#starting = undefined
+    this.#hasChanged = false
     this.#wake = undefined
     this.#isClosed = false
   }
 
   get assignment(): readonly TopicPartition[] {
-    return this.#states.map(({ topic, partition }) => ({ topic, partition }))
+    return toPartitions(this.#assigned.states)
   }
 
-  /** The group generation that this member last joined; -1 if it is not a member. */
+  /** The generation that this member last joined, or its member epoch (KIP-848); -1 if it is not a member. */
   get generation(): number {
-    return this.#group?.membership.identity.generationId ?? -1
+    return this.#group?.rebalancer.identity.generationId ?? -1
   }
 
   /** This consumer's identity in its group, for the producer's `sendOffsetsToTransaction`. It changes in a rebalance. */
   groupMetadata(): GroupMetadata {
-    const { groupId, membership } = this.#groupOrThrow()
-    return { groupId, ...membership.identity }
+    const { groupId, rebalancer } = this.#groupOrThrow()
+    return { groupId, ...rebalancer.identity }
   }
 
   /** Lists a topic's partitions, for `assign`. The request may auto-create the topic. */
@@ -110,13 +88,16 @@ export class Consumer {
    * committed offset if there is one, otherwise according to `offsetReset`.
    */
   async assign(partitions: readonly TopicPartition[]): Promise<void> {
-    if (this.#isSubscribed) await this.#group?.membership.leave()
-    this.#clearSubscription()
-    this.#joining = undefined
-    this.#starting = undefined
+    const group = this.#group
+    if (group?.rebalancer.isSubscribed === true) await group.rebalancer.leave()
+    this.#assignedTopics = undefined
     for (const name of topicsOf(partitions)) await this.#cluster.topic(name)
-    this.#dropStates()
-    this.#setStates(await this.#createStates(partitions))
+    const assigned = this.#assigned
+    assigned.drop(assigned.states)
+    const states = await assigned.prepare(partitions, () => group?.offsets.committed(partitions))
+    // Of two calls that overlap, the one that finishes last decides.
+    assigned.drop(assigned.states)
+    assigned.add(states)
   }
 
   /** Assigns all partitions of these topics. Partitions that are added later are read from their beginning. */
@@ -132,19 +113,16 @@ export class Consumer {
 
   /**
    * Subscribes to topics by name, or to all non-internal topics that match a pattern now or later. The consumer joins
-   * the group in the next `poll`.
+   * the group in the next `poll`. Throws CLIENT_UNSUPPORTED for a pattern that its group protocol cannot express.
    */
   subscribe(topics: readonly string[] | RegExp, listener: RebalanceListener = {}): void {
-    this.#groupOrThrow()
-    this.#clearSubscription()
-    if (topics instanceof RegExp) {
-      this.#pattern = new PatternSubscription(this.#cluster, topics, () => this.#wake?.())
-    } else this.#topics = [...new Set(topics)]
-    this.#listener = listener
+    this.#groupOrThrow().rebalancer.subscribe(topics)
+    this.#assignedTopics = undefined
+    this.#assigned.listener = listener
   }
 
   /**
-   * Stops returning and fetching records of these partitions until `resume` or the next rebalance. Their positions
+   * Stops returning and fetching records of these partitions until `resume` or their revocation. Their positions
    * are kept, and the consumer stays in its group as long as it polls.
    */
   pause(partitions: readonly TopicPartition[]): void {
@@ -157,9 +135,7 @@ export class Consumer {
   }
 
   get paused(): readonly TopicPartition[] {
-    return this.#states
-      .filter(({ isPaused }) => isPaused)
-      .map(({ topic, partition }) => ({ topic, partition }))
+    return toPartitions(this.#assigned.states.filter(({ isPaused }) => isPaused))
   }
 
   /** Throws CLIENT_REFUSED for an invalid offset. */
@@ -224,12 +200,18 @@ export class Consumer {
   ): Promise<readonly ConsumedRecord[]> {
     const { clock } = this.#cluster.settings
     const deadlineMs = clock.monotonicMs() + waitMsMax
-    this.#group?.membership.onPoll(true)
+    const rebalancer = this.#group?.rebalancer
+    rebalancer?.onPoll(true)
     try {
       for (;;) {
         this.#ensureOpen()
         this.#keepFresh()
-        if (this.#isSubscribed && !(await this.#hasJoined(deadlineMs))) return []
+        this.#hasChanged = false
+        if (rebalancer?.isSubscribed === true && !(await rebalancer.sync(deadlineMs))) {
+          if (clock.monotonicMs() >= deadlineMs) return []
+          await this.#waitForChange(deadlineMs - clock.monotonicMs())
+          continue
+        }
         this.#addPartitions()
         this.#fetcher.pump()
         const records = this.#take()
@@ -240,7 +222,7 @@ export class Consumer {
         await this.#waitForChange(leftMs)
       }
     } finally {
-      this.#group?.membership.onPoll(false)
+      rebalancer?.onPoll(false)
     }
   }
 
@@ -253,7 +235,7 @@ export class Consumer {
     const ends = await this.endOffsets(partitions)
     const isAtEnd = (): boolean =>
       partitions.every((partition, index) => {
-        const state = this.#find(partition)
+        const state = this.#assigned.find(partition)
         return state === undefined || state.isPaused || state.position >= ends[index]!
       })
     while (!isAtEnd()) {
@@ -267,14 +249,14 @@ export class Consumer {
    * `ClientError`.
    */
   async commit(chosen?: readonly OffsetToCommit[]): Promise<void> {
-    const { membership, offsets: committed } = this.#groupOrThrow()
+    const { rebalancer } = this.#groupOrThrow()
     const offsets =
       chosen?.map((one) => {
-        const state = this.#find(one)
+        const state = this.#assigned.find(one)
         return state?.position === one.offset ? { leaderEpoch: state.positionEpoch, ...one } : one
       }) ?? this.#positions()
     if (offsets.length === 0) return
-    await committed.commit(offsets, membership.identity, chosen === undefined)
+    await rebalancer.commit(offsets, chosen === undefined)
   }
 
   /** The group's committed offsets; -1 for a partition that has none. */
@@ -289,7 +271,7 @@ export class Consumer {
     if (this.#isClosed) return
     this.#isClosed = true
     this.#fetcher.close()
-    await this.#group?.membership.leave()
+    await this.#group?.rebalancer.leave()
     this.#cluster.close()
     this.#wake?.()
   }
@@ -302,20 +284,9 @@ export class Consumer {
   abort(): void {
     this.#isClosed = true
     this.#fetcher.close()
-    this.#group?.membership.abandon()
+    this.#group?.rebalancer.abandon()
     this.#cluster.close()
     this.#wake?.()
-  }
-
-  get #isSubscribed(): boolean {
-    return this.#topics.length > 0 || this.#pattern !== undefined
-  }
-
-  #clearSubscription(): void {
-    this.#topics = []
-    this.#pattern?.close()
-    this.#pattern = undefined
-    this.#assignedTopics = undefined
   }
 
   /** Refreshes expired metadata, because brokers do not announce new partitions or leaders. */
@@ -343,102 +314,7 @@ export class Consumer {
     }
     if (added.length === 0) return
     this.#assignedTopics = now
-    this.#setStates([...this.#states, ...added])
-  }
-
-  /** Joins the group if needed. Returns false if the join has not completed by the deadline. */
-  async #hasJoined(deadlineMs: number): Promise<boolean> {
-    const { membership } = this.#groupOrThrow()
-    if (this.#joining === undefined) {
-      const pattern = this.#pattern
-      const topics =
-        pattern === undefined
-          ? this.#topics
-          : (pattern.topics ?? (await this.#withDeadline(deadlineMs, pattern.load())))
-      if (topics === undefined) return false
-      if (!membership.needsJoin(topics)) return true
-      await this.#revokePartitions(membership.isMember)
-      this.#joining = membership.join(topics)
-    }
-    try {
-      const assigned = await this.#withDeadline(deadlineMs, this.#joining)
-      if (assigned === undefined) return false
-      this.#starting ??= this.#createStates(assigned)
-      const states = await this.#withDeadline(deadlineMs, this.#starting)
-      if (states === undefined) return false
-      this.#setStates(states)
-    } catch (error) {
-      // If initializing the newly assigned partitions fails, the next poll retries that without rejoining the
-      // group.
-      this.#starting = undefined
-      if (!membership.isMember) this.#joining = undefined
-      throw error
-    }
-    this.#joining = undefined
-    this.#starting = undefined
-    await this.#listener.onAssigned?.(this.assignment)
-    return true
-  }
-
-  async #revokePartitions(isMember: boolean): Promise<void> {
-    const given = this.assignment
-    const listener = this.#listener
-    try {
-      if (given.length === 0) return
-      if (!isMember && listener.onLost !== undefined) await listener.onLost(given)
-      else await listener.onRevoked?.(given)
-    } finally {
-      this.#dropStates()
-    }
-  }
-
-  #dropStates(): void {
-    for (const state of this.#states) {
-      state.isAssigned = false
-      state.clearRetryState()
-    }
-    this.#setStates([])
-  }
-
-  #setStates(states: readonly PartitionState[]): void {
-    this.#states = states
-    this.#fetcher.states = states
-  }
-
-  async #createStates(partitions: readonly TopicPartition[]): Promise<readonly PartitionState[]> {
-    const states = partitions.map(({ topic, partition }) => new PartitionState(topic, partition))
-    // A group leader with stale metadata may assign a deleted topic. That must not prevent reading the other
-    // topics.
-    await this.#cluster.loadTopics(topicsOf(partitions))
-    const offsets = (await this.#group?.offsets.committed(partitions)) ?? []
-    states.forEach((state, index) => {
-      const { offset = -1, leaderEpoch } = offsets[index] ?? {}
-      // No log reaches an offset above 2^53, so such a commit is treated as missing.
-      if (offset >= 0 && Number.isSafeInteger(offset)) state.seek(offset, leaderEpoch)
-      else this.#applyOffsetReset(state)
-    })
-    return states
-  }
-
-  #applyOffsetReset(state: PartitionState): void {
-    switch (this.#settings.offsetReset) {
-      case 'earliest':
-        return state.reset(EARLIEST)
-      case 'latest':
-        return state.reset(LATEST)
-      case 'none':
-        return state.fail(this.#noOffsetError(state))
-    }
-  }
-
-  #noOffsetError({ name }: PartitionState): ClientError {
-    const { groupId } = this.#settings
-    const what =
-      groupId === undefined
-        ? `no start offset for partition ${name}`
-        : `group ${groupId} has no committed offset for ${name}`
-    const remedy = "and offsetReset is 'none': call seek, or use 'earliest' or 'latest'."
-    return new ClientError('CLIENT_NO_OFFSET', `${what}, ${remedy}`)
+    this.#assigned.add(added)
   }
 
   #take(): readonly ConsumedRecord[] {
@@ -460,6 +336,7 @@ export class Consumer {
 
   /** Waits until the consumer's state changes, `waitMsMax` has passed, or the cached metadata expires. */
   #waitForChange(waitMsMax: number): Promise<void> {
+    if (this.#hasChanged || this.#isClosed) return Promise.resolve()
     const { clock } = this.#cluster.settings
     const freshForMs = this.#cluster.freshForMs || WAIT_MS_MAX
     const waitMs = Math.ceil(Math.min(waitMsMax, freshForMs, WAIT_MS_MAX))
@@ -473,26 +350,8 @@ export class Consumer {
     })
   }
 
-  /** Resolves with the promise's value, or with undefined at the deadline. */
-  async #withDeadline<Value>(
-    deadlineMs: number,
-    promise: Promise<Value>,
-  ): Promise<Value | undefined> {
-    const { clock } = this.#cluster.settings
-    const leftMs = Math.min(Math.max(0, deadlineMs - clock.monotonicMs()), TIMER_MS_MAX)
-    let timer: Timer | undefined
-    const late = new Promise<undefined>((resolve) => {
-      timer = clock.setTimer(leftMs, () => resolve(undefined))
-    })
-    try {
-      return await Promise.race([promise, late])
-    } finally {
-      timer?.cancel()
-    }
-  }
-
   #positions(): readonly OffsetToCommit[] {
-    return this.#states
+    return this.#assigned.states
       .filter(({ position }) => position >= 0)
       .map(({ topic, partition, position, positionEpoch }) => ({
         topic,
@@ -502,12 +361,8 @@ export class Consumer {
       }))
   }
 
-  #find({ topic, partition }: TopicPartition): PartitionState | undefined {
-    return this.#states.find((one) => one.topic === topic && one.partition === partition)
-  }
-
   #stateOf(partition: TopicPartition): PartitionState {
-    const state = this.#find(partition)
+    const state = this.#assigned.find(partition)
     if (state !== undefined) return state
     const { topic, partition: index } = partition
     throw new ClientError(
@@ -530,10 +385,6 @@ export class Consumer {
   }
 }
 
-function topicsOf(partitions: readonly TopicPartition[]): readonly string[] {
-  return [...new Set(partitions.map(({ topic }) => topic))]
-}
-
 function validateTimestamp(timestampMs: Int64): Int64 {
   const isExact = typeof timestampMs === 'bigint' || Number.isSafeInteger(timestampMs)
   if (isExact && timestampMs >= 0 && timestampMs < 2n ** 63n) return timestampMs
@@ -546,14 +397,19 @@ function validateTimestamp(timestampMs: Int64): Int64 {
 function createGroup(
   cluster: Cluster,
   settings: ConsumerSettings,
-  onOut: () => void,
+  assigned: AssignedPartitions,
+  onChange: () => void,
 ): Group | undefined {
   const { groupId } = settings
   if (groupId === undefined) return undefined
   const link = new CoordinatorLink(cluster, groupId)
-  return {
-    groupId,
-    membership: new Membership(cluster, settings, groupId, link, onOut),
-    offsets: new GroupOffsets(cluster, groupId, link),
+  const offsets = new GroupOffsets(cluster, groupId, link)
+  if (settings.groupProtocol === 'consumer') {
+    const membership = new ConsumerMembership(cluster, settings, groupId, link, onChange)
+    const rebalancer = new IncrementalRebalancer(cluster, membership, offsets, assigned, onChange)
+    return { groupId, rebalancer, offsets }
   }
+  const membership = new Membership(cluster, settings, groupId, link, onChange)
+  const rebalancer = new EagerRebalancer(cluster, membership, offsets, assigned, onChange)
+  return { groupId, rebalancer, offsets }
 }

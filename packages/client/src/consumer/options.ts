@@ -1,11 +1,18 @@
 import type { BatchTools } from '@samsa/protocol'
 import type { ClusterOptions } from '../cluster/options.ts'
+import { ClientError } from '../errors.ts'
 
 /** Where to start in a partition whose committed offset is missing or out of range. With `none`, `poll` rejects. */
 export type OffsetReset = 'earliest' | 'latest' | 'none'
 
 /** `read_committed` skips records of open and aborted transactions. */
 export type IsolationLevel = 'read_uncommitted' | 'read_committed'
+
+/**
+ * `classic` rebalances eagerly with the range assignor. With `consumer` (KIP-848), the coordinator assigns the
+ * partitions, and only those that move are revoked.
+ */
+export type GroupProtocol = 'classic' | 'consumer'
 
 export const isolationCode = (level: IsolationLevel): number => (level === 'read_committed' ? 1 : 0)
 
@@ -15,6 +22,10 @@ export interface ConsumerOptions extends ClusterOptions {
   readonly groupId?: string
   /** Kafka's `group.instance.id`, for static membership (KIP-345). */
   readonly groupInstanceId?: string
+  /** Kafka's `group.protocol`. Defaults to `classic`. */
+  readonly groupProtocol?: GroupProtocol
+  /** Kafka's `group.remote.assignor`, such as `uniform` or `range`. Requires the `consumer` protocol. */
+  readonly remoteAssignor?: string
   /** Kafka's `auto.offset.reset`. Defaults to `latest`. */
   readonly offsetReset?: OffsetReset
   /** Kafka's `isolation.level`. Defaults to `read_uncommitted`. */
@@ -32,7 +43,12 @@ export interface ConsumerOptions extends ClusterOptions {
   readonly pollRecordsMax?: number
   /** Fetching pauses while this many bytes are fetched but not yet polled. */
   readonly bufferedBytesMax?: number
+  /**
+   * With the `consumer` protocol the broker sets the session timeout, and this is how long the member keeps its
+   * partitions without a successful heartbeat. It should not exceed the group's `consumer.session.timeout.ms`.
+   */
   readonly sessionTimeoutMs?: number
+  /** For the `classic` protocol. With `consumer`, the coordinator sets the interval. */
   readonly heartbeatIntervalMs?: number
   /**
    * The longest time between two calls of `poll` (`max.poll.interval.ms`). In a rebalance the group waits this long
@@ -44,14 +60,19 @@ export interface ConsumerOptions extends ClusterOptions {
 }
 
 export type ConsumerSettings = Required<
-  Omit<ConsumerOptions, keyof ClusterOptions | 'groupId' | 'groupInstanceId'>
-> & { readonly groupId: string | undefined; readonly groupInstanceId: string | null }
+  Omit<ConsumerOptions, keyof ClusterOptions | 'groupId' | 'groupInstanceId' | 'remoteAssignor'>
+> & { readonly groupId: string | undefined; readonly groupInstanceId: string | null; readonly remoteAssignor: string | null }
 
 export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
+  if (options.remoteAssignor !== undefined && options.groupProtocol !== 'consumer') {
+    throw new ClientError('CLIENT_UNSUPPORTED', "remoteAssignor requires groupProtocol 'consumer'.")
+  }
   return {
     tools: options.tools,
     groupId: options.groupId,
     groupInstanceId: options.groupInstanceId ?? null,
+    groupProtocol: options.groupProtocol ?? 'classic',
+    remoteAssignor: options.remoteAssignor ?? null,
     offsetReset: options.offsetReset ?? 'latest',
     isolationLevel: options.isolationLevel ?? 'read_uncommitted',
     rack: options.rack ?? '',

@@ -15,12 +15,18 @@ export class CoordinatorLink {
   readonly #key: string
   readonly #type: CoordinatorType
   #address: Address | undefined
+  /**
+   * The last coordinator that did not respond. If its host is down, other connections to it still look open, and a
+   * FindCoordinator on one of them would wait for the whole request timeout.
+   */
+  #unresponsive: Address | undefined
 
   constructor(cluster: Cluster, key: string, type: CoordinatorType = 'group') {
     this.#cluster = cluster
     this.#key = key
     this.#type = type
     this.#address = undefined
+    this.#unresponsive = undefined
   }
 
   /**
@@ -40,6 +46,7 @@ export class CoordinatorLink {
   /** Forgets the coordinator if the error suggests that it has moved. */
   onError(error: unknown): void {
     if (!isRetriable(error)) return
+    if (error.code === 'CLIENT_TIMED_OUT') this.#unresponsive = this.#address ?? this.#unresponsive
     const isBusy =
       error.errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ||
       error.errorCode === ErrorCode.CONCURRENT_TRANSACTIONS
@@ -47,7 +54,7 @@ export class CoordinatorLink {
   }
 
   async #find(): Promise<Address> {
-    const connection = await this.#cluster.anyBroker()
+    const connection = await this.#cluster.anyBroker('requests', this.#unresponsive)
     const request = findCoordinatorRequest({ key: this.#key, keyType: keyTypes[this.#type] })
     const version = connection.versionOf(findCoordinatorApi, 3)
     const { errorCode, host, port } = await connection.send(findCoordinatorApi, version, request)

@@ -8,8 +8,11 @@ import {
   offsetCommitRequestTopicPartition,
   offsetFetchApi,
   offsetFetchRequest,
+  offsetFetchRequestGroup,
+  offsetFetchRequestGroupTopic,
   offsetFetchRequestTopic,
   type OffsetFetchRequestTopic,
+  type OffsetFetchResponse,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { ensureNoError, withRetries } from '../cluster/retry.ts'
@@ -34,10 +37,13 @@ export interface CommittedPosition {
   readonly leaderEpoch: number
 }
 
+type FetchedOffsets = Pick<OffsetFetchResponse, 'errorCode' | 'topics'>
+
 const UNCOMMITTED: CommittedPosition = { offset: -1, leaderEpoch: -1 }
 
 /** The member that commits. Outside group membership, the generation is -1 and the member ID is empty. */
 export interface CommitIdentity {
+  /** The generation of a classic group, or the member epoch in a consumer group (KIP-848). */
   readonly generationId: number
   readonly memberId: string
   readonly groupInstanceId: string | null
@@ -94,16 +100,12 @@ export class GroupOffsets {
 
   /**
    * Fetches committed offsets in input order; -1 if there is none. Waits while a transaction has pending offsets
-   * (KIP-447).
+   * (KIP-447). The coordinator checks the epoch of a `member` of a consumer group (KIP-848).
    */
-  committed(partitions: readonly TopicPartition[]): Promise<readonly CommittedPosition[]> {
+  committed(partitions: readonly TopicPartition[], member?: CommitIdentity): Promise<readonly CommittedPosition[]> {
     const topics = fetchTopicsOf(partitions)
     return this.#retrying(`OffsetFetch for group ${this.#groupId}`, async (what) => {
-      const connection = await this.#link.connection('requests')
-      const version = connection.versionOf(offsetFetchApi, 7)
-      const requireStable = version >= 7
-      const request = offsetFetchRequest({ groupId: this.#groupId, topics, requireStable })
-      const response = await connection.send(offsetFetchApi, version, request)
+      const response = await (member === undefined ? this.#fetch(topics) : this.#fetchAsMember(topics, member))
       ensureNoError(what, response.errorCode)
       const offsets = new Map<string, CommittedPosition>()
       for (const topic of response.topics) {
@@ -124,6 +126,31 @@ export class GroupOffsets {
         ({ topic, partition }) => offsets.get(`${topic} ${partition}`) ?? UNCOMMITTED,
       )
     })
+  }
+
+  async #fetch(topics: OffsetFetchRequestTopic[]): Promise<FetchedOffsets> {
+    const connection = await this.#link.connection('requests')
+    const version = connection.versionOf(offsetFetchApi, 7)
+    const requireStable = version >= 7
+    const request = offsetFetchRequest({ groupId: this.#groupId, topics, requireStable })
+    return connection.send(offsetFetchApi, version, request)
+  }
+
+  async #fetchAsMember(
+    topics: readonly OffsetFetchRequestTopic[],
+    { memberId, generationId }: CommitIdentity,
+  ): Promise<FetchedOffsets> {
+    const connection = await this.#link.connection('requests')
+    const group = offsetFetchRequestGroup({
+      groupId: this.#groupId,
+      memberId,
+      memberEpoch: generationId,
+      topics: topics.map((topic) => offsetFetchRequestGroupTopic(topic)),
+    })
+    const request = offsetFetchRequest({ groups: [group], requireStable: true })
+    const version = connection.versionOf(offsetFetchApi, 9)
+    const { groups } = await connection.send(offsetFetchApi, version, request)
+    return groups[0] ?? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, topics: [] }
   }
 
   async #isGone(topic: string): Promise<boolean> {

@@ -1,0 +1,418 @@
+/**
+ * One member of a group with the consumer protocol (KIP-848).
+ *
+ * | state | event | next state |
+ * | --- | --- | --- |
+ * | out, lost | `join`, once the consumer has given up all partitions | joining |
+ * | joining, member | a heartbeat succeeds; it may bring a new epoch and a new target | member |
+ * | joining, member | a heartbeat fails with a retriable error; it is repeated with every field | the same |
+ * | member | `acknowledge` of a target, `subscribe` or `refreshEpoch`; a heartbeat is sent at once | member |
+ * | member | FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND | lost |
+ * | member | no heartbeat has succeeded for `sessionTimeoutMs` | lost |
+ * | joining, member | no poll for `rebalanceTimeoutMs`; the member leaves | lost |
+ * | joining | no heartbeat has succeeded for `operationMsMax`; the next `join` throws | lost |
+ * | joining | UNRELEASED_INSTANCE_ID, and a leave frees the ID; the join is repeated | joining |
+ * | joining, member | FENCED_INSTANCE_ID; every later `join` throws | lost |
+ * | joining, member | any other error; the next `join` throws | lost |
+ * | any | `leave` (epoch -1, or -2 for a static member), `abandon` | out |
+ *
+ * A lost member keeps its ID and last epoch in `identity`. Without them its commits would look like those of a
+ * consumer outside the group, which an empty group accepts.
+ */
+import type { Timer, Uuid } from '@samsa/base'
+import {
+  consumerGroupHeartbeatApi,
+  type ConsumerGroupHeartbeatRequest,
+  consumerGroupHeartbeatRequest,
+  type ConsumerGroupHeartbeatResponse,
+  ErrorCode,
+} from '@samsa/protocol'
+import type { Cluster } from '../cluster/cluster.ts'
+import { errorFromCode, isRetriable, withRetries } from '../cluster/retry.ts'
+import type { ClientConnection } from '../connection/client-connection.ts'
+import type { ConsumerSettings } from '../consumer/options.ts'
+import { ClientError } from '../errors.ts'
+import type { CoordinatorLink } from './coordinator-link.ts'
+import type { CommitIdentity } from './group-offsets.ts'
+
+const JOIN_EPOCH = 0
+const LEAVE_EPOCH = -1
+const STATIC_LEAVE_EPOCH = -2
+/** The first version in which the client chooses its member ID and can subscribe by pattern. */
+const VERSION_MIN = 1
+/** A heartbeat's interval and its timeout each take at most this share of a session, which leaves time for a retry. */
+const SESSION_SHARE = 1 / 3
+
+/** GROUP_ID_NOT_FOUND means that the group was deleted, or became a classic group, after it removed the member. */
+const fencingErrors: readonly number[] = [
+  ErrorCode.FENCED_MEMBER_EPOCH,
+  ErrorCode.UNKNOWN_MEMBER_ID,
+  ErrorCode.GROUP_ID_NOT_FOUND,
+]
+
+/** Partition numbers by topic ID. */
+export type PartitionsById = ReadonlyMap<Uuid, ReadonlySet<number>>
+
+export interface Subscription {
+  readonly names: readonly string[]
+  /** A pattern in RE2 syntax; empty if there is none. */
+  readonly regex: string
+}
+
+export class ConsumerMembership {
+  readonly #cluster: Cluster
+  readonly #settings: ConsumerSettings
+  readonly #groupId: string
+  readonly #link: CoordinatorLink
+  /** Wakes `poll` when it has to apply a new target, rejoin or report an error. */
+  readonly #onChange: () => void
+  readonly #memberId: string
+  #state: 'out' | 'joining' | 'member' | 'lost'
+  #epoch: number
+  /** Rises whenever heartbeats stop, so that responses to earlier ones can be discarded. */
+  #incarnation: number
+  #subscription: Subscription | undefined
+  /** The subscription of the last heartbeat that succeeded. */
+  #confirmed: Subscription | undefined
+  #target: PartitionsById | undefined
+  /**
+   * The partitions that heartbeats report: the target, and those of earlier targets until `acknowledge`. The
+   * coordinator may move any other partition at once, so this includes those that the consumer has yet to start.
+   */
+  #owned: PartitionsById
+  /** Whether the next heartbeat has every field, which also makes the coordinator send the assignment. */
+  #sendsAllFields: boolean
+  #isHeartbeatDue: boolean
+  #endPause: (() => void) | undefined
+  #epochWaiters: (() => void)[]
+  #sessionEndMs: number
+  #sessionTimer: Timer | undefined
+  /** When the last poll returned, on the monotonic clock; Infinity during a poll. */
+  #idleSinceMs: number
+  /** The last leave request, which the next join must not overtake. */
+  #leaving: Promise<boolean> | undefined
+  #failure: Error | undefined
+
+  constructor(
+    cluster: Cluster,
+    settings: ConsumerSettings,
+    groupId: string,
+    link: CoordinatorLink,
+    onChange: () => void,
+  ) {
+    this.#cluster = cluster
+    this.#settings = settings
+    this.#groupId = groupId
+    this.#link = link
+    this.#onChange = onChange
+    this.#memberId = cluster.settings.random.uuid()
+    this.#state = 'out'
+    this.#epoch = JOIN_EPOCH
+    this.#incarnation = 0
+    this.#subscription = undefined
+    this.#confirmed = undefined
+    this.#target = undefined
+    this.#owned = new Map()
+    this.#sendsAllFields = true
+    this.#isHeartbeatDue = false
+    this.#endPause = undefined
+    this.#epochWaiters = []
+    this.#sessionEndMs = Number.POSITIVE_INFINITY
+    this.#sessionTimer = undefined
+    this.#idleSinceMs = Number.POSITIVE_INFINITY
+    this.#leaving = undefined
+    this.#failure = undefined
+  }
+
+  get identity(): CommitIdentity {
+    const { groupInstanceId } = this.#settings
+    return this.#state === 'out'
+      ? { generationId: LEAVE_EPOCH, memberId: '', groupInstanceId }
+      : { generationId: this.#epoch, memberId: this.#memberId, groupInstanceId }
+  }
+
+  /** The partitions that the member may read, as a new object after each change; undefined if it is not a member. */
+  get target(): PartitionsById | undefined {
+    return this.#target
+  }
+
+  get subscription(): Subscription | undefined {
+    return this.#subscription
+  }
+
+  /** Whether the target already reflects the latest `subscribe`. */
+  get isSubscriptionConfirmed(): boolean {
+    return this.#confirmed === this.#subscription
+  }
+
+  subscribe(subscription: Subscription): void {
+    this.#subscription = subscription
+    this.#sendsAllFields = true
+    this.#heartbeatNow()
+  }
+
+  /** Starts to join, unless a join is in progress. Throws the error that ended the last membership, if any. */
+  join(): void {
+    if (this.#state === 'joining') return
+    const failure = this.#failure
+    if (errorCodeOf(failure) !== ErrorCode.FENCED_INSTANCE_ID) this.#failure = undefined
+    if (failure !== undefined) throw failure
+    this.#state = 'joining'
+    this.#epoch = JOIN_EPOCH
+    this.#sendsAllFields = true
+    void this.#runHeartbeats(this.#incarnation)
+  }
+
+  /** Records that the consumer has given up every partition outside this target, so that others can take them. */
+  acknowledge(target: PartitionsById): void {
+    if (target !== this.#target || contains(target, this.#owned)) return
+    this.#owned = target
+    this.#sendsAllFields = true
+    this.#heartbeatNow()
+  }
+
+  /** Resolves with whether the member has a later epoch than this rejected one, after a heartbeat if needed. */
+  async refreshEpoch(rejectedEpoch: number): Promise<boolean> {
+    if (this.#state === 'member' && this.#epoch === rejectedEpoch) {
+      this.#heartbeatNow()
+      await new Promise<void>((resolve) => void this.#epochWaiters.push(resolve))
+    }
+    return this.#state === 'member' && this.#epoch > rejectedEpoch
+  }
+
+  /** Ends a membership whose session has run out. After a stall of the process, `poll` can run before the timer. */
+  checkSession(): void {
+    if (this.#cluster.settings.clock.monotonicMs() >= this.#sessionEndMs) this.#stop('lost')
+  }
+
+  onPoll(isPolling: boolean): void {
+    this.#idleSinceMs = isPolling
+      ? Number.POSITIVE_INFINITY
+      : this.#cluster.settings.clock.monotonicMs()
+  }
+
+  /** Leaves if the coordinator is reachable. A static member's partitions wait for it until its session ends. */
+  async leave(): Promise<void> {
+    const hasJoined = this.#state !== 'out'
+    this.abandon()
+    if (hasJoined) this.#leaving = this.#sendLeave()
+    await this.#leaving
+  }
+
+  abandon(): void {
+    this.#subscription = undefined
+    this.#stop('out')
+  }
+
+  async #runHeartbeats(incarnation: number): Promise<void> {
+    const { settings } = this.#cluster
+    await this.#leaving
+    while (incarnation === this.#incarnation) {
+      if (settings.clock.monotonicMs() - this.#idleSinceMs > this.#settings.rebalanceTimeoutMs) {
+        this.#stop('lost')
+        this.#leaving = this.#sendLeave()
+        return
+      }
+      let pauseMs = settings.retryBackoffMs
+      try {
+        pauseMs = await withRetries(this.#requestName, settings, () => this.#heartbeat(incarnation))
+      } catch (error) {
+        if (incarnation === this.#incarnation) this.#onError(error as Error)
+      }
+      if (incarnation === this.#incarnation) await this.#pause(pauseMs)
+    }
+  }
+
+  /** Sends one heartbeat, and resolves with the time until the next. */
+  async #heartbeat(incarnation: number): Promise<number> {
+    if (incarnation !== this.#incarnation) return 0
+    try {
+      const connection = await this.#link.connection('group')
+      if (incarnation !== this.#incarnation) return 0
+      const subscription = this.#subscription!
+      const request = this.#buildHeartbeat(subscription)
+      this.#sendsAllFields = false
+      this.#isHeartbeatDue = false
+      const sentMs = this.#cluster.settings.clock.monotonicMs()
+      const response = await this.#send(connection, request).catch(async (error: unknown) => {
+        if (incarnation !== this.#incarnation || !(await this.#releaseInstanceId(error))) throw error
+        if (incarnation !== this.#incarnation) throw error
+        return this.#send(connection, request)
+      })
+      if (incarnation !== this.#incarnation) return 0
+      this.#onResponse(response, subscription, sentMs)
+      return Math.min(response.heartbeatIntervalMs, this.#sessionShareMs)
+    } catch (error) {
+      this.#link.onError(error)
+      this.#sendsAllFields = true
+      throw error
+    }
+  }
+
+  #buildHeartbeat({ names, regex }: Subscription): ConsumerGroupHeartbeatRequest {
+    const request = this.#buildRequest(this.#epoch)
+    if (!this.#sendsAllFields) return request
+    const { rack, rebalanceTimeoutMs, remoteAssignor } = this.#settings
+    return {
+      ...request,
+      rackId: rack === '' ? null : rack,
+      rebalanceTimeoutMs,
+      subscribedTopicNames: [...names],
+      subscribedTopicRegex: regex,
+      serverAssignor: remoteAssignor,
+      topicPartitions: [...this.#owned].map(([topicId, partitions]) => ({
+        topicId,
+        partitions: [...partitions],
+        unknownTaggedFields: null,
+      })),
+    }
+  }
+
+  #buildRequest(memberEpoch: number): ConsumerGroupHeartbeatRequest {
+    return consumerGroupHeartbeatRequest({
+      groupId: this.#groupId,
+      memberId: this.#memberId,
+      memberEpoch,
+      instanceId: this.#settings.groupInstanceId,
+    })
+  }
+
+  async #send(
+    connection: ClientConnection,
+    request: ConsumerGroupHeartbeatRequest,
+  ): Promise<ConsumerGroupHeartbeatResponse> {
+    const api = consumerGroupHeartbeatApi
+    if (!connection.serves(api) || connection.versionOf(api) < VERSION_MIN) {
+      const remedy = "Upgrade it to Kafka 4.0 or later, or use groupProtocol 'classic'."
+      const message = `${this.#requestName}: the broker lacks the consumer protocol. ${remedy}`
+      throw new ClientError('CLIENT_UNSUPPORTED', message)
+    }
+    const version = connection.versionOf(api)
+    const response = await connection.send(api, version, request, this.#sessionShareMs)
+    const { errorCode, errorMessage } = response
+    if (errorCode === ErrorCode.NONE) return response
+    throw errorFromCode(this.#requestName, errorCode, errorMessage)
+  }
+
+  #onResponse(
+    { memberEpoch, assignment }: ConsumerGroupHeartbeatResponse,
+    subscription: Subscription,
+    sentMs: number,
+  ): void {
+    const before = this.#target
+    const received = assignment?.topicPartitions.map(
+      ({ topicId, partitions }) => [topicId, new Set(partitions)] as const,
+    )
+    const target = received === undefined ? (before ?? new Map()) : new Map(received)
+    const isSame = before !== undefined && contains(before, target) && contains(target, before)
+    const hasChanged = !isSame || this.#confirmed !== subscription
+    this.#state = 'member'
+    this.#epoch = memberEpoch
+    this.#confirmed = subscription
+    if (!isSame) {
+      this.#target = target
+      this.#owned = unite(this.#owned, target)
+      this.#sendsAllFields = true
+    }
+    this.#renewSession(sentMs)
+    this.#releaseEpochWaiters()
+    if (hasChanged) this.#onChange()
+  }
+
+  /** The session counts from when the heartbeat was sent, so that it ends here before it ends at the coordinator. */
+  #renewSession(sentMs: number): void {
+    const { clock, timers } = this.#cluster.settings
+    this.#sessionEndMs = sentMs + this.#settings.sessionTimeoutMs
+    this.#sessionTimer?.cancel()
+    const leftMs = Math.max(0, this.#sessionEndMs - clock.monotonicMs())
+    this.#sessionTimer = timers.after(leftMs, () => this.#stop('lost'))
+  }
+
+  #onError(error: Error): void {
+    const isMember = this.#state === 'member'
+    // A member keeps trying until its session ends.
+    if (isMember && isRetriable(error)) return
+    if (!isMember || !fencingErrors.includes(errorCodeOf(error))) this.#failure = error
+    this.#stop('lost')
+  }
+
+  /**
+   * Apache Kafka rejects a static member's second join, for example after a lost response, although the member itself
+   * holds the instance ID. A leave frees the ID, and succeeds only for its holder.
+   */
+  async #releaseInstanceId(error: unknown): Promise<boolean> {
+    return errorCodeOf(error) === ErrorCode.UNRELEASED_INSTANCE_ID && this.#sendLeave()
+  }
+
+  /** Resolves with false if the request fails. The coordinator then removes the member when its session ends. */
+  async #sendLeave(): Promise<boolean> {
+    const epoch = this.#settings.groupInstanceId === null ? LEAVE_EPOCH : STATIC_LEAVE_EPOCH
+    try {
+      await this.#send(await this.#link.connection('group'), this.#buildRequest(epoch))
+      return true
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error
+      this.#link.onError(error)
+      return false
+    }
+  }
+
+  #stop(state: 'out' | 'lost'): void {
+    this.#state = state
+    this.#incarnation++
+    this.#target = undefined
+    this.#owned = new Map()
+    this.#sessionEndMs = Number.POSITIVE_INFINITY
+    this.#sessionTimer?.cancel()
+    this.#endPause?.()
+    this.#releaseEpochWaiters()
+    this.#onChange()
+  }
+
+  async #pause(pauseMs: number): Promise<void> {
+    if (this.#isHeartbeatDue) return
+    await new Promise<void>((resolve) => {
+      const timer = this.#cluster.settings.timers.after(pauseMs, resolve)
+      this.#endPause = () => {
+        timer.cancel()
+        resolve()
+      }
+    })
+  }
+
+  #heartbeatNow(): void {
+    this.#isHeartbeatDue = true
+    this.#endPause?.()
+  }
+
+  #releaseEpochWaiters(): void {
+    for (const resolve of this.#epochWaiters) resolve()
+    this.#epochWaiters = []
+  }
+
+  get #requestName(): string {
+    return `ConsumerGroupHeartbeat for group ${this.#groupId}`
+  }
+
+  get #sessionShareMs(): number {
+    return Math.ceil(this.#settings.sessionTimeoutMs * SESSION_SHARE)
+  }
+}
+
+function errorCodeOf(error: unknown): number {
+  return error instanceof ClientError ? error.errorCode : ErrorCode.NONE
+}
+
+function contains(all: PartitionsById, some: PartitionsById): boolean {
+  return [...some].every(([topicId, partitions]) =>
+    [...partitions].every((partition) => all.get(topicId)?.has(partition) === true),
+  )
+}
+
+function unite(one: PartitionsById, other: PartitionsById): PartitionsById {
+  const united = new Map(one)
+  for (const [topicId, partitions] of other) {
+    united.set(topicId, new Set([...(one.get(topicId) ?? []), ...partitions]))
+  }
+  return united
+}
