@@ -6,6 +6,7 @@ export {
   type ConfigReport,
   type ConfigSources,
   describedKeys,
+  fastRebalanceProperties,
   findBrokerKey,
   type KeyDescription,
   type KeyScope,

@@ -32,6 +32,7 @@ export { ownConfigs } from './layers/own-configs.ts'
 export { loggerNames } from './loggers/logger-names.ts'
 export { type ClusterNode, clusterNodeProperties } from './cluster-node.ts'
 export {
+  fastRebalanceProperties,
   loneNodeConfig,
   type LoneNodeOptions,
   loneNodeProperties,

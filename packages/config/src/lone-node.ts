@@ -18,6 +18,24 @@ export interface LoneNodeOptions {
  */
 export const WAIT_FOR_AUTO_CREATED_TOPICS = 'samsa.auto.create.topics.wait.ms=3000'
 
+/**
+ * The properties that make consumer groups (KIP-848) rebalance quickly, for development and tests. A member learns of
+ * a rebalance only from its next heartbeat. No value is below a minimum that the user's `key=value` overrides set,
+ * because the node would reject that.
+ */
+export function fastRebalanceProperties(overrides: readonly string[]): string {
+  const atLeastMinimum = (setting: string, valueMs: number): string => {
+    const pairs = overrides.map((override) => override.split('=').map((part) => part.trim()))
+    const minimum = pairs.findLast(([key]) => key === `group.consumer.min.${setting}`)?.[1]
+    return `group.consumer.${setting}=${Number(minimum) > valueMs ? minimum : valueMs}`
+  }
+  return [
+    'group.consumer.min.heartbeat.interval.ms=1',
+    atLeastMinimum('heartbeat.interval.ms', 200),
+    atLeastMinimum('assignment.interval.ms', 0),
+  ].join('\n')
+}
+
 /** The `server.properties` of a single-node cluster. */
 export function loneNodeProperties(options: Omit<LoneNodeOptions, 'overrides'>): string {
   const { logDir, host = '127.0.0.1', port = 0 } = options
