@@ -12,6 +12,11 @@ export type { Acks, ProducerOptions } from './producer/options.ts'
 export { Consumer } from './consumer/consumer.ts'
 export type { RebalanceListener } from './consumer/rebalancer.ts'
 export type { ConsumedRecord } from './consumer/fetched-records.ts'
-export type { ConsumerOptions, GroupProtocol, IsolationLevel, OffsetReset } from './consumer/options.ts'
+export type {
+  ConsumerOptions,
+  GroupProtocol,
+  IsolationLevel,
+  OffsetReset,
+} from './consumer/options.ts'
 export type { GroupMetadata, OffsetToCommit } from './group/group-offsets.ts'
 export { assignRanges, type MemberSubscription } from './group/range-assignor.ts'

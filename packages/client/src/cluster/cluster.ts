@@ -116,7 +116,10 @@ export class Cluster {
   }
 
   /** Connects to any reachable broker, trying known brokers before the bootstrap list, and `suspect` last. */
-  async anyBroker(purpose: ConnectionPurpose = 'requests', suspect?: Address): Promise<ClientConnection> {
+  async anyBroker(
+    purpose: ConnectionPurpose = 'requests',
+    suspect?: Address,
+  ): Promise<ClientConnection> {
     const addresses = this.#addresses(suspect)
     try {
       return await firstToSucceed(
@@ -156,7 +159,8 @@ export class Cluster {
     const known = [...this.metadata.brokers.values(), ...this.settings.bootstrap]
     const byText = new Map(known.map((address) => [addressText(address), address]))
     const suspectText = suspect && addressText(suspect)
-    const isFailing = (address: Address): number => Number(this.#connections.isFailing(address) || addressText(address) === suspectText)
+    const isFailing = (address: Address): number =>
+      Number(this.#connections.isFailing(address) || addressText(address) === suspectText)
     return [...byText.values()].sort((one, other) => isFailing(one) - isFailing(other))
   }
 

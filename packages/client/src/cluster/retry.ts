@@ -8,7 +8,11 @@ import type { ClusterSettings } from './options.ts'
 const CONCURRENT_TRANSACTIONS_BACKOFF_MS = 5
 
 /** Converts a broker's error code to a `ClientError`. The code determines whether it is retriable. */
-export function errorFromCode(what: string, errorCode: number, brokerMessage: string | null = null): ClientError {
+export function errorFromCode(
+  what: string,
+  errorCode: number,
+  brokerMessage: string | null = null,
+): ClientError {
   const { meaning } = errorMeaning(errorCode)
   const message = `${what}: the broker returned ${errorName(errorCode)}. ${brokerMessage ?? meaning}`
   return new ClientError('CLIENT_REFUSED', message, errorCode)

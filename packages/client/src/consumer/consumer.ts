@@ -50,9 +50,9 @@ export class Consumer {
     const groupRequestMsMax = this.#settings.rebalanceTimeoutMs + JOIN_MARGIN_MS
     this.#cluster = new Cluster({ groupRequestMsMax, ...options })
     const wake = (): void => {
- this.#hasChanged = true
- this.#wake?.()
- }
+      this.#hasChanged = true
+      this.#wake?.()
+    }
     this.#fetcher = new Fetcher(this.#cluster, this.#settings, wake)
     this.#assigned = new AssignedPartitions(this.#cluster, this.#settings, this.#fetcher)
     this.#group = createGroup(this.#cluster, this.#settings, this.#assigned, wake)

@@ -199,7 +199,11 @@ export class IncrementalRebalancer implements Rebalancer {
       const topic = name ?? ''
       // The coordinator matches a pattern against internal topics too, and RE2 has no lookahead to exclude them.
       if (isInternal && this.#membership.subscription?.names.includes(topic) !== true) return []
-      return [...(partitions.get(topicId) ?? [])].map((partition) => ({ topic, partition, topicId }))
+      return [...(partitions.get(topicId) ?? [])].map((partition) => ({
+        topic,
+        partition,
+        topicId,
+      }))
     })
   }
 

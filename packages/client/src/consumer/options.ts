@@ -61,7 +61,11 @@ export interface ConsumerOptions extends ClusterOptions {
 
 export type ConsumerSettings = Required<
   Omit<ConsumerOptions, keyof ClusterOptions | 'groupId' | 'groupInstanceId' | 'remoteAssignor'>
-> & { readonly groupId: string | undefined; readonly groupInstanceId: string | null; readonly remoteAssignor: string | null }
+> & {
+  readonly groupId: string | undefined
+  readonly groupInstanceId: string | null
+  readonly remoteAssignor: string | null
+}
 
 export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
   if (options.remoteAssignor !== undefined && options.groupProtocol !== 'consumer') {

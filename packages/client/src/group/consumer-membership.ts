@@ -235,7 +235,8 @@ export class ConsumerMembership {
       this.#isHeartbeatDue = false
       const sentMs = this.#cluster.settings.clock.monotonicMs()
       const response = await this.#send(connection, request).catch(async (error: unknown) => {
-        if (incarnation !== this.#incarnation || !(await this.#releaseInstanceId(error))) throw error
+        if (incarnation !== this.#incarnation || !(await this.#releaseInstanceId(error)))
+          throw error
         if (incarnation !== this.#incarnation) throw error
         return this.#send(connection, request)
       })

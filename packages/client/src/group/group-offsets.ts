@@ -102,10 +102,15 @@ export class GroupOffsets {
    * Fetches committed offsets in input order; -1 if there is none. Waits while a transaction has pending offsets
    * (KIP-447). The coordinator checks the epoch of a `member` of a consumer group (KIP-848).
    */
-  committed(partitions: readonly TopicPartition[], member?: CommitIdentity): Promise<readonly CommittedPosition[]> {
+  committed(
+    partitions: readonly TopicPartition[],
+    member?: CommitIdentity,
+  ): Promise<readonly CommittedPosition[]> {
     const topics = fetchTopicsOf(partitions)
     return this.#retrying(`OffsetFetch for group ${this.#groupId}`, async (what) => {
-      const response = await (member === undefined ? this.#fetch(topics) : this.#fetchAsMember(topics, member))
+      const response = await (member === undefined
+        ? this.#fetch(topics)
+        : this.#fetchAsMember(topics, member))
       ensureNoError(what, response.errorCode)
       const offsets = new Map<string, CommittedPosition>()
       for (const topic of response.topics) {
