@@ -32,6 +32,8 @@ beforeAll(async () => {
     overrides: [
       'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'super.users=User:ANONYMOUS',
+      'group.consumer.assignment.interval.ms=0',
+      'transaction.state.log.num.partitions=1',
     ],
   })
   await formatStorage({ config })
@@ -145,48 +147,64 @@ test('a failing topic is reported by name with advice, and the other topics are 
   await samsa('topic delete taken fresh')
 })
 
-test('a group is shown with its lag, and its offsets can be reset and deleted once it is empty', async () => {
-  await samsa('topic create read -p 2')
-  await produce('read', 5)
-  const consumer = new Consumer({ ...client, groupId: 'readers', offsetReset: 'earliest' })
-  consumer.subscribe(['read'])
-  await consumer.poll(10_000)
-  await consumer.commit([{ topic: 'read', partition: 0, offset: 2 }])
+test.for([
+  ['classic', 'range'],
+  ['consumer', 'uniform'],
+] as const)(
+  'a %s group is shown with its lag, and its offsets can be reset and deleted once it is empty',
+  async ([type, assignor]) => {
+    await samsa('topic create read -p 2')
+    await produce('read', 5)
+    const consumer = new Consumer({
+      ...client,
+      groupId: 'readers',
+      groupProtocol: type,
+      offsetReset: 'earliest',
+    })
+    consumer.subscribe(['read'])
+    await consumer.poll(10_000)
+    await consumer.commit([{ topic: 'read', partition: 0, offset: 2 }])
 
-  expect(await json('group list')).toMatchObject([{ groupId: 'readers', members: 1, lag: 3 }])
-  const [{ members }] = (await json('group describe readers')) as [
-    { members: { memberId: string }[] },
-  ]
-  const { stdout } = await samsa('group describe readers')
-  expect(stdout).toContain('state  Stable, assignor range\nlag    3\n')
-  expect(stdout).toMatch(new RegExp(`^read +0 +2 +5 +3 +${members[0]?.memberId}$`, 'm'))
-  expect(stdout).toMatch(/^read +1 +- +0 +- /m)
-  expect((await samsa('group reset readers --to-latest --execute')).stderr).toBe(
-    'samsa group reset: Offset reset for group readers: The group still has members (NON_EMPTY_GROUP). ' +
-      'Stop the group\'s members first. Run "samsa group describe GROUP" to list them.\n',
-  )
+    expect(await json('group list')).toMatchObject([
+      { groupId: 'readers', type, members: 1, lag: 3 },
+    ])
+    const [{ members }] = (await json('group describe readers')) as [
+      { members: { memberId: string }[] },
+    ]
+    const { stdout } = await samsa('group describe readers')
+    expect(stdout).toContain(`state  Stable, assignor ${assignor}\nlag    3\n`)
+    expect(stdout).toMatch(new RegExp(`^read +0 +2 +5 +3 +${members[0]?.memberId}$`, 'm'))
+    expect(stdout).toMatch(/^read +1 +- +0 +- /m)
+    expect((await samsa('group reset readers --to-latest --execute')).stderr).toBe(
+      'samsa group reset: Offset reset for group readers: The group still has members (NON_EMPTY_GROUP). ' +
+        'Stop the group\'s members first. Run "samsa group describe GROUP" to list them.\n',
+    )
 
-  await consumer.close()
-  const plan = 'TOPIC  PARTITION  BEFORE  NEW-OFFSET\nread           0       2           0\n'
-  expect(await samsa('group reset readers --to-earliest')).toEqual({
-    code: 0,
-    stdout: plan,
-    stderr: 'Nothing was changed: use --execute to apply the reset.\n',
-  })
-  expect((await samsa('group reset readers --to-earliest', ['no'])).code).toBe(1)
-  expect(await json('group list')).toMatchObject([{ lag: 3 }])
-  expect((await samsa('group reset readers --to-earliest', ['yes'])).stdout).toBe(plan)
-  expect(await json('group list')).toMatchObject([{ lag: 5 }])
+    await consumer.close()
+    expect(await json('group describe readers')).toMatchObject([
+      { type, state: 'Empty', assignor: '' },
+    ])
+    const plan = 'TOPIC  PARTITION  BEFORE  NEW-OFFSET\nread           0       2           0\n'
+    expect(await samsa('group reset readers --to-earliest')).toEqual({
+      code: 0,
+      stdout: plan,
+      stderr: 'Nothing was changed: use --execute to apply the reset.\n',
+    })
+    expect((await samsa('group reset readers --to-earliest', ['no'])).code).toBe(1)
+    expect(await json('group list')).toMatchObject([{ lag: 3 }])
+    expect((await samsa('group reset readers --to-earliest', ['yes'])).stdout).toBe(plan)
+    expect(await json('group list')).toMatchObject([{ lag: 5 }])
 
-  expect((await samsa('group delete readers --topic read')).stdout).toBe(
-    'Deleted 1 offset of readers.\n',
-  )
-  expect((await samsa('group delete readers')).stdout).toBe(
-    'Deleted group readers with 0 offsets.\n',
-  )
-  expect((await samsa('group list')).stderr).toBe('No groups found.\n')
-  await samsa('topic delete read')
-})
+    expect((await samsa('group delete readers --topic read')).stdout).toBe(
+      'Deleted 1 offset of readers.\n',
+    )
+    expect((await samsa('group delete readers')).stdout).toBe(
+      'Deleted group readers with 0 offsets.\n',
+    )
+    expect((await samsa('group list')).stderr).toBe('No groups found.\n')
+    await samsa('topic delete read')
+  },
+)
 
 test('--from-file resets only the selected topics, and a file without matching offsets is rejected', async () => {
   expect((await samsa('topic create read other read')).code).toBe(0)
@@ -211,6 +229,36 @@ test('--from-file resets only the selected topics, and a file without matching o
   })
   await samsa('group delete planned')
   await samsa('topic delete read other')
+})
+
+test('group describe shows the epochs and target owners of a rebalance that waits for a member', async () => {
+  await samsa('topic create moving -p 2')
+  await produce('moving', 1)
+  const options = {
+    ...client,
+    groupId: 'movers',
+    groupProtocol: 'consumer',
+    offsetReset: 'earliest',
+  } as const
+  await samsa('group reset movers --topic moving --to-earliest --execute')
+  const [slow, waiting] = [new Consumer(options), new Consumer(options)]
+  slow.subscribe(['moving'])
+  await slow.poll(10_000)
+  waiting.subscribe(['moving'])
+  await waiting.poll(10_000, () => true)
+  const [slowId, waitingId] = [slow, waiting].map((it) => it.groupMetadata().memberId)
+  const epoch = waiting.generation
+  expect(await json('group describe movers')).toMatchObject([
+    { state: 'Reconciling', groupEpoch: epoch, assignmentEpoch: epoch },
+  ])
+  const { stdout } = await samsa('group describe movers')
+  expect(stdout).toContain(`type   consumer\nepoch  group ${epoch}, target assignment ${epoch}\n`)
+  expect(stdout).toMatch(new RegExp(`^${slowId} .* 1 +${epoch - 1} +consumer$`, 'm'))
+  expect(stdout).toMatch(new RegExp(`^${waitingId} .* 0 +1 +${epoch} +consumer$`, 'm'))
+  expect(stdout).toMatch(new RegExp(`^moving .* ${waitingId}$`, 'm'))
+  await Promise.all([slow.close(), waiting.close()])
+  await samsa('group delete movers')
+  await samsa('topic delete moving')
 })
 
 test('group list filters by state and rejects unknown states', async () => {
@@ -270,6 +318,33 @@ test('status fits on one screen and lists lagging groups', async () => {
   expect(await json('status')).toMatchObject({ isWell: true, groups: [{ lag: 2 }] })
   await samsa('group delete sleepers')
   await samsa('topic delete late')
+})
+
+test('status counts a transaction marker as lag, but not as a problem', async () => {
+  await samsa('topic create marked')
+  const producer = new Producer({ ...client, transactionalId: 'marker' })
+  await producer.initTransactions()
+  producer.beginTransaction()
+  await producer.send({ topic: 'marked', value: 'x' })
+  await producer.commitTransaction()
+  await producer.close()
+  const consumer = new Consumer({
+    ...client,
+    groupId: 'done',
+    groupProtocol: 'consumer',
+    offsetReset: 'earliest',
+    isolationLevel: 'read_committed',
+  })
+  consumer.subscribe(['marked'])
+  await consumer.poll(10_000)
+  await consumer.commit([{ topic: 'marked', partition: 0, offset: 1 }])
+  await consumer.close()
+  expect(await json('status')).toMatchObject({
+    isWell: true,
+    groups: [{ type: 'consumer', lag: 1 }],
+  })
+  await samsa('group delete done')
+  await samsa('topic delete marked')
 })
 
 test('users are set, listed and deleted', async () => {

@@ -34,8 +34,9 @@ export interface VoterHealth {
 
 export interface GroupLagSum {
   readonly groupId: string
+  readonly type: string
   readonly state: string
-  /** Records that the group has not consumed yet. */
+  /** Offsets that the group has not consumed yet, including those of transaction markers. */
   readonly lag: number
 }
 
@@ -304,10 +305,10 @@ async function fetchGroupLags(admin: Admin): Promise<readonly GroupLagSum[]> {
   const listed = await admin.listGroups()
   const lags = await admin.groupLag(listed.map(({ groupId }) => groupId))
   return listed
-    .map(({ groupId, state }) => {
+    .map(({ groupId, type, state }) => {
       const lag = lags.get(groupId)
       const partitions = lag?.ok === true ? lag.value : []
-      return { groupId, state, lag: partitions.reduce((sum, it) => sum + (it.lag ?? 0), 0) }
+      return { groupId, type, state, lag: partitions.reduce((sum, it) => sum + (it.lag ?? 0), 0) }
     })
     .sort((one, other) => other.lag - one.lag)
 }

@@ -26,29 +26,49 @@ const partitionShape = object('', {
   memberId: nullable(
     string(
       'ID of the group member that the partition is assigned to; null if unassigned',
-      'kafkajs-3f2a',
+      'billing-3f2a',
+    ),
+  ),
+  targetMemberId: nullable(
+    string(
+      'ID of the member that has the partition in its target assignment; null if none has, or in a classic group',
+      'billing-3f2a',
     ),
   ),
 })
 
 const memberShape = object('', {
-  memberId: string('', 'kafkajs-3f2a'),
+  memberId: string('', 'billing-3f2a'),
   groupInstanceId: nullable(
     string('the group.instance.id of a static member; otherwise null', 'billing-1'),
   ),
   clientId: string('', 'billing'),
   host: string('', '/10.0.0.7'),
   partitions: number('number of partitions assigned to the group member', 3),
+  groupProtocol: string("the member's group.protocol: classic or consumer", 'consumer'),
+  memberEpoch: nullable(number('-2 for a static member that has left; null in a classic group', 4)),
+  targetPartitions: nullable(
+    number("number of partitions in the member's target assignment; null in a classic group", 3),
+  ),
 })
 
 const json = list(
   'the consumer groups, in command-line order',
   object('', {
     groupId: string('', 'billing'),
-    type: string('the group type: classic or consumer', 'classic'),
-    state: string('the group state: Stable, Empty, PreparingRebalance, …', 'Stable'),
+    type: string('the group type: classic or consumer', 'consumer'),
+    state: string('the group state: Stable, Empty, PreparingRebalance, Reconciling, …', 'Stable'),
     protocolType: string('', 'consumer'),
     assignor: string("the group's partition assignor; empty if the group has no members", 'range'),
+    groupEpoch: nullable(
+      number('rises when members, subscriptions or topics change; null for a classic group', 4),
+    ),
+    assignmentEpoch: nullable(
+      number(
+        'the group epoch that the target assignment was computed for; null for a classic group',
+        4,
+      ),
+    ),
     lag: number('total lag of all partitions with a committed offset', 17),
     members: list('', memberShape),
     partitions: list(
@@ -115,14 +135,7 @@ async function addUncommittedPartitions(
   { members }: GroupDescription,
   committed: readonly PartitionLag[],
 ): Promise<readonly Partition[]> {
-  const readers = new Map<string, string>()
-  for (const { memberId, assignment } of members) {
-    for (const { topic, partition } of assignment) {
-      readers.set(partitionName(topic, partition), memberId)
-    }
-  }
-  const readerOf = ({ topic, partition }: TopicPartition): string | null =>
-    readers.get(partitionName(topic, partition)) ?? null
+  const ownersOf = indexOwners(members)
   const known = new Set(committed.map(({ topic, partition }) => partitionName(topic, partition)))
   const uncommitted = members
     .flatMap(({ assignment }) => assignment)
@@ -135,7 +148,7 @@ async function addUncommittedPartitions(
     endOffset: lag.logEndOffset,
     lag: lag.lag,
     metadata: lag.metadata,
-    memberId: readerOf(lag),
+    ...ownersOf(lag),
   }))
   uncommitted.forEach(({ topic, partition }, index) => {
     const end = ends[index]
@@ -146,10 +159,27 @@ async function addUncommittedPartitions(
       endOffset: end?.ok === true ? end.value.offset : null,
       lag: null,
       metadata: '',
-      memberId: readerOf({ topic, partition }),
+      ...ownersOf({ topic, partition }),
     })
   })
   return partitions.sort(byPartition)
+}
+
+/** Returns a look-up for the current owner and the target owner of a partition. */
+function indexOwners(
+  members: GroupDescription['members'],
+): (partition: TopicPartition) => Pick<Partition, 'memberId' | 'targetMemberId'> {
+  const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
+  const current = new Map<string, string>()
+  const target = new Map<string, string>()
+  for (const { memberId, assignment, targetAssignment } of members) {
+    for (const partition of assignment) current.set(nameOf(partition), memberId)
+    for (const partition of targetAssignment ?? []) target.set(nameOf(partition), memberId)
+  }
+  return (partition) => ({
+    memberId: current.get(nameOf(partition)) ?? null,
+    targetMemberId: target.get(nameOf(partition)) ?? null,
+  })
 }
 
 function byPartition(one: TopicPartition, other: TopicPartition): number {
@@ -164,35 +194,67 @@ function buildDescription(group: GroupDescription, partitions: readonly Partitio
     state: group.state,
     protocolType: group.protocolType,
     assignor: group.protocol,
+    groupEpoch: group.groupEpoch,
+    assignmentEpoch: group.assignmentEpoch,
     lag: partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0),
-    members: group.members.map(({ memberId, groupInstanceId, clientId, host, assignment }) => ({
-      memberId,
-      groupInstanceId,
-      clientId,
-      host,
-      partitions: assignment.length,
+    members: group.members.map((member) => ({
+      memberId: member.memberId,
+      groupInstanceId: member.groupInstanceId,
+      clientId: member.clientId,
+      host: member.host,
+      partitions: member.assignment.length,
+      groupProtocol: member.groupProtocol,
+      memberEpoch: member.memberEpoch,
+      targetPartitions: member.targetAssignment?.length ?? null,
     })),
     partitions,
   }
 }
 
-function groupText({ groupId, state, assignor, lag, members, partitions }: Described): string {
+function groupText(group: Described): string {
+  const { groupId, type, state, assignor, groupEpoch, assignmentEpoch, lag, members, partitions } =
+    group
+  const epochs = `group ${groupEpoch}, target assignment ${assignmentEpoch}`
   const head = formatPairs([
     ['group', groupId],
+    ['type', type],
+    ...(groupEpoch === null ? [] : [['epoch', epochs] as const]),
     ['state', assignor === '' ? state : `${state}, assignor ${assignor}`],
     ['lag', partitions.some((partition) => partition.lag !== null) ? String(lag) : '-'],
   ])
-  const ofGroup = table(
-    ['MEMBER', 'CLIENT', 'HOST', 'PARTITIONS'],
-    members.map(({ memberId, clientId, host, partitions: count }) => [
-      memberId,
-      clientId,
-      host,
-      count,
+  return [
+    head,
+    ...(members.length === 0 ? [] : [membersText(group)]),
+    ...(partitions.length === 0 ? [] : [partitionsText(group)]),
+  ].join('\n')
+}
+
+function membersText({ type, members }: Described): string {
+  const hasEpochs = type === 'consumer'
+  return table(
+    [
+      'MEMBER',
+      'CLIENT',
+      'HOST',
+      'PARTITIONS',
+      ...(hasEpochs ? ['TARGET', 'EPOCH', 'PROTOCOL'] : []),
+    ],
+    members.map((it) => [
+      it.memberId,
+      it.clientId,
+      it.host,
+      it.partitions,
+      ...(hasEpochs ? [it.targetPartitions, it.memberEpoch, it.groupProtocol] : []),
     ]),
   )
-  const ofPartitions = table(
-    ['TOPIC', 'PARTITION', 'CURRENT-OFFSET', 'LOG-END-OFFSET', 'LAG', 'MEMBER'],
+}
+
+/** Shows the target owners only while a partition has yet to move. */
+function partitionsText({ type, partitions }: Described): string {
+  const isMoving = type === 'consumer' && partitions.some((it) => it.targetMemberId !== it.memberId)
+  const titles = ['TOPIC', 'PARTITION', 'CURRENT-OFFSET', 'LOG-END-OFFSET', 'LAG', 'MEMBER']
+  return table(
+    [...titles, ...(isMoving ? ['TARGET-MEMBER'] : [])],
     partitions.map((it) => [
       it.topic,
       it.partition,
@@ -200,11 +262,7 @@ function groupText({ groupId, state, assignor, lag, members, partitions }: Descr
       it.endOffset,
       it.lag,
       it.memberId,
+      ...(isMoving ? [it.targetMemberId] : []),
     ]),
   )
-  return [
-    head,
-    ...(members.length === 0 ? [] : [ofGroup]),
-    ...(partitions.length === 0 ? [] : [ofPartitions]),
-  ].join('\n')
 }

@@ -12,7 +12,7 @@ const json = list(
   object('', {
     groupId: string('', 'billing'),
     type: string('the group type: classic, consumer, share or streams', 'classic'),
-    state: string('the group state: Stable, Empty, PreparingRebalance, …', 'Stable'),
+    state: string('the group state: Stable, Empty, PreparingRebalance, Reconciling, …', 'Stable'),
     protocolType: string('the protocol type: consumer, or another such as connect', 'consumer'),
     members: nullable(
       number('number of members; null for group types that cannot be described yet', 2),

@@ -71,6 +71,7 @@ const json = object('', {
     'consumer groups, highest lag first',
     object('', {
       groupId: string('', 'billing'),
+      type: string('the group type: classic, consumer, share or streams', 'classic'),
       state: string('', 'Stable'),
       lag: number('number of records that the group has not consumed yet', 17),
     }),
@@ -83,8 +84,8 @@ const json = object('', {
 
 export const statusCommand: Command = command({
   options: { ...outputOption, ...brokerOptions },
-  notes:
-    'Exits with 1 if the cluster has a problem. Consumer lag is shown but does not count as a problem.',
+  notes: `Exits with 1 if the cluster has a problem. Consumer lag is shown but does not count as a problem. As in Apache Kafka,
+lag includes transaction markers, so a group that has read every record can have a small lag.`,
   json,
 
   async run({ options, terminal }) {

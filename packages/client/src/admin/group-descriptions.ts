@@ -1,8 +1,9 @@
-import { success, type TopicPartition } from '@samsa/base'
+import type { TopicPartition } from '@samsa/base'
 import {
   consumerGroupDescribeApi,
   consumerGroupDescribeRequest,
   type ConsumerGroupDescribeResponseGroup,
+  type ConsumerGroupDescribeResponseGroupMember,
   DecodeError,
   describeGroupsApi,
   describeGroupsRequest,
@@ -12,11 +13,20 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
+import type { GroupProtocol } from '../consumer/options.ts'
 import { decodeAssignment } from '../group/consumer-protocol.ts'
 import { matchByName, outcomesByName } from './response-parts.ts'
 import { sendToBrokers } from './send-to-brokers.ts'
 import type { Outcome, Outcomes } from './outcome.ts'
 import { atCoordinators } from './routing.ts'
+
+/** ConsumerGroupDescribe's member type for a member that uses the classic protocol. */
+const CLASSIC_MEMBER = 0
+/** The errors of ConsumerGroupDescribe that mean that no consumer group has the ID. */
+const noConsumerGroup: readonly number[] = [
+  ErrorCode.GROUP_ID_NOT_FOUND,
+  ErrorCode.UNSUPPORTED_VERSION,
+]
 
 export interface GroupMember {
   readonly memberId: string
@@ -26,16 +36,26 @@ export interface GroupMember {
   readonly host: string
   /** The member's assigned partitions; empty if the member is not a consumer. */
   readonly assignment: readonly TopicPartition[]
+  /** A group of type `consumer` has `classic` members too while it migrates. */
+  readonly groupProtocol: GroupProtocol
+  /** The epoch of the last target assignment that the member has moved to; null in a classic group. */
+  readonly memberEpoch: number | null
+  /** The partitions that the member will own when the rebalance is complete; null in a classic group. */
+  readonly targetAssignment: readonly TopicPartition[] | null
 }
 
 export interface GroupDescription {
   readonly groupId: string
   readonly type: 'classic' | 'consumer'
-  /** The group's state, such as `Stable`, `Empty`, `PreparingRebalance` or `CompletingRebalance`. */
+  /** The group's state, such as `Stable`, `Empty`, `PreparingRebalance` or `Reconciling`. */
   readonly state: string
   readonly protocolType: string
-  /** The assignor that the members agreed on. */
+  /** The assignor that the members agreed on; empty if the group has no members. */
   readonly protocol: string
+  /** Rises with every change of the members, their subscriptions or their topics; null for a classic group. */
+  readonly groupEpoch: number | null
+  /** The group epoch that the target assignment was computed for; null for a classic group. */
+  readonly assignmentEpoch: number | null
   readonly members: readonly GroupMember[]
 }
 
@@ -85,12 +105,17 @@ function descriptionOf(group: DescribeGroupsResponseGroup): GroupDescription {
     state: groupState,
     protocolType,
     protocol: protocolData,
+    groupEpoch: null,
+    assignmentEpoch: null,
     members: members.map((member) => ({
       memberId: member.memberId,
       groupInstanceId: member.groupInstanceId,
       clientId: member.clientId,
       host: member.clientHost,
       assignment: isOfConsumers ? assignmentOf(member) : [],
+      groupProtocol: 'classic',
+      memberEpoch: null,
+      targetAssignment: null,
     })),
   }
 }
@@ -118,30 +143,48 @@ async function addConsumerGroups(
   const version = connection.versionOf(consumerGroupDescribeApi)
   const request = consumerGroupDescribeRequest({ groupIds: missing })
   const { groups } = await connection.send(consumerGroupDescribeApi, version, request)
-  const newer = new Map(
-    groups
-      .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
-      .map((group) => [group.groupId, success(consumerGroupDescriptionOf(group))]),
+  const outcomes = matchByName(
+    'ConsumerGroupDescribe',
+    missing,
+    groups,
+    groupIdOf,
+    consumerGroupDescriptionOf,
   )
-  return found.map((outcome, index) => newer.get(requested[index] ?? '') ?? outcome)
+  const newer = outcomesByName(missing, outcomes)
+  return found.map((outcome, index) => {
+    const other = newer.get(requested[index] ?? '')
+    const isAbsent = other?.ok === false && noConsumerGroup.includes(other.failure.errorCode)
+    return isAbsent ? outcome : (other ?? outcome)
+  })
 }
 
 function consumerGroupDescriptionOf(group: ConsumerGroupDescribeResponseGroup): GroupDescription {
-  const { groupId, groupState, assignorName, members } = group
+  const { groupId, groupState, assignorName, groupEpoch, assignmentEpoch, members } = group
   return {
     groupId,
     type: 'consumer',
     state: groupState,
     protocolType: 'consumer',
-    protocol: assignorName,
-    members: members.map(({ memberId, instanceId, clientId, clientHost, assignment }) => ({
-      memberId,
-      groupInstanceId: instanceId,
-      clientId,
-      host: clientHost,
-      assignment: assignment.topicPartitions.flatMap(({ topicName, partitions }) =>
-        partitions.map((partition) => ({ topic: topicName, partition })),
-      ),
+    protocol: members.length === 0 ? '' : assignorName,
+    groupEpoch,
+    assignmentEpoch,
+    members: members.map((member) => ({
+      memberId: member.memberId,
+      groupInstanceId: member.instanceId,
+      clientId: member.clientId,
+      host: member.clientHost,
+      assignment: partitionsIn(member.assignment),
+      groupProtocol: member.memberType === CLASSIC_MEMBER ? 'classic' : 'consumer',
+      memberEpoch: member.memberEpoch,
+      targetAssignment: partitionsIn(member.targetAssignment),
     })),
   }
+}
+
+function partitionsIn({
+  topicPartitions,
+}: ConsumerGroupDescribeResponseGroupMember['assignment']): readonly TopicPartition[] {
+  return topicPartitions.flatMap(({ topicName, partitions }) =>
+    partitions.map((partition) => ({ topic: topicName, partition })),
+  )
 }
