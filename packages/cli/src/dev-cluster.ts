@@ -2,6 +2,7 @@ import type { Logger } from '@samsa/base'
 import {
   type ClusterNode,
   clusterNodeProperties,
+  fastRebalanceProperties,
   WAIT_FOR_AUTO_CREATED_TOPICS,
   type RunningNode,
   type StaticConfig,
@@ -149,7 +150,7 @@ async function buildNodeConfigs(options: DevClusterOptions): Promise<readonly St
   }))
   return nodes.map((node, index) => {
     const http = httpPort === 0 ? 0 : httpPort + index
-    const properties = `${clusterNodeProperties(node, nodes)}\n${WAIT_FOR_AUTO_CREATED_TOPICS}`
+    const properties = `${clusterNodeProperties(node, nodes)}\n${WAIT_FOR_AUTO_CREATED_TOPICS}\n${fastRebalanceProperties(overrides)}`
     const secured = options.security?.nodeProperties({ ...node, plainPort: 0 }) ?? ''
     const propertiesText = `${properties}\n${secured}${BALANCE_SOON}\nsamsa.http.address=${HOST}:${http}`
     const sources = { propertiesText, overrides }

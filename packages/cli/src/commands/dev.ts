@@ -1,6 +1,7 @@
 import { join, resolve } from 'node:path'
 import type { Logger } from '@samsa/base'
 import {
+  fastRebalanceProperties,
   loneNodeProperties,
   type RunningNode,
   type StaticConfig,
@@ -98,7 +99,12 @@ without TLS or authentication.`,
     const secured = security?.local.nodeProperties({ ...place, plainPort: 0, controllerPort: 0 })
     const config = loadConfigAndWarn(
       {
-        propertiesText: `${loneNodeProperties(place)}\n${WAIT_FOR_AUTO_CREATED_TOPICS}\n${secured ?? ''}${HTTP}=localhost:${httpPort}`,
+        propertiesText: [
+          loneNodeProperties(place),
+          WAIT_FOR_AUTO_CREATED_TOPICS,
+          fastRebalanceProperties(options.override),
+          `${secured ?? ''}${HTTP}=localhost:${httpPort}`,
+        ].join('\n'),
         overrides: options.override,
       },
       undefined,

@@ -111,12 +111,13 @@ export class GroupWaiter {
     return outcome?.ok === true ? outcome.value : undefined
   }
 
-  /** The lag in all partitions that have a committed offset or are assigned to a member. */
+  /** The lag in all partitions that have a committed offset or are assigned to a member, or are about to be. */
   async #lags(groupId: string): Promise<readonly Progress[]> {
     const { admin } = this.#client
     const committed = valueOf((await admin.groupLag([groupId])).get(groupId)!)
     const known = new Set(committed.map(nameOf))
-    const assigned = (await this.#describe(groupId))?.members.flatMap((it) => it.assignment) ?? []
+    const members = (await this.#describe(groupId))?.members ?? []
+    const assigned = members.flatMap((it) => it.targetAssignment ?? it.assignment)
     const unread = assigned.filter((partition) => !known.has(nameOf(partition)))
     const ends = await admin.listOffsets(
       unread.flatMap((it) => [

@@ -1,8 +1,14 @@
 import type { Address, Doors, Random, Uuid } from '@samsa/base'
 import { NodeCompute, NodeNet } from '@samsa/base/node'
-import { formatNode, type Interceptor, type RunningNode, startNode } from '@samsa/broker'
+import {
+  fastRebalanceProperties,
+  formatNode,
+  type Interceptor,
+  type RunningNode,
+  startNode,
+} from '@samsa/broker'
 import { fetchApi, type FetchRequest } from '@samsa/protocol'
-import { loadEmbeddedConfig } from '../config.ts'
+import { loadEmbeddedConfig, toOverrides } from '../config.ts'
 import { isNodeClientId } from './faults/client-ids.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 import { createRandom, type TestSettings } from './settings.ts'
@@ -123,8 +129,12 @@ export class RestartableNode {
       compute: new NodeCompute(),
     }
     try {
-      const properties = nodeAddresses.propertiesOf(this.id, storage.directory)
-      const config = loadEmbeddedConfig(properties, options.configs ?? {})
+      const { configs = {} } = options
+      const properties = [
+        nodeAddresses.propertiesOf(this.id, storage.directory),
+        fastRebalanceProperties(toOverrides(configs)),
+      ]
+      const config = loadEmbeddedConfig(properties.join('\n'), configs)
       const formatted = await doors.disk.status(`${storage.directory}/meta.properties`)
       if (formatted === undefined)
         await formatNode({ config, doors, tools, clusterId: this.#clusterId })
