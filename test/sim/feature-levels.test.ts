@@ -1,15 +1,16 @@
 import { entryLogger } from '@samsa/base'
 import { clusterNodeProperties, formatNode, loadStaticConfig, startNode } from '@samsa/broker'
 import { Admin } from '@samsa/client'
-import { TRANSACTION_VERSION } from '@samsa/metadata'
 import { Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { DATA, simulatedTools } from './support/simulated-node.ts'
 
 const tools = simulatedTools()
-/** The levels that a release without transactions formatted a directory with. */
-const OLDER = new Map([[TRANSACTION_VERSION, 0]])
-const NOTICE = 'run "samsa cluster upgrade --feature transaction.version=2"'
+const FEATURES = ['group.version', 'transaction.version']
+/** The levels that a release without these features formatted a directory with. */
+const OLDER = new Map(FEATURES.map((name) => [name, 0]))
+const NOTICE =
+  'run "samsa cluster upgrade --feature group.version=1 --feature transaction.version=2"'
 
 interface Start {
   readonly features?: ReadonlyMap<string, number>
@@ -18,7 +19,7 @@ interface Start {
   readonly lowerTo?: number
 }
 
-/** Starts and stops a cluster once per entry. Returns `transaction.version` and the number of notices of each start. */
+/** Starts and stops a cluster once per entry. Returns the levels and the number of notices of each start. */
 async function runStarts(nodeCount: number, starts: readonly Start[]): Promise<unknown[]> {
   const simulation = new Simulation({ seed: 1 })
   const places = Array.from({ length: nodeCount }, (_, at) => {
@@ -41,14 +42,13 @@ async function runStarts(nodeCount: number, starts: readonly Start[]): Promise<u
       const nodes = await Promise.all(starting)
       const bootstrap = [{ host: 'n1', port: 9092 }]
       const admin = new Admin({ ...clientDoors, bootstrap, clientId: 'test' })
-      const found = (await admin.describeFeatures()).find(
-        ({ name }) => name === TRANSACTION_VERSION,
-      )
-      results.push([found?.level, lines.filter((line) => line.includes(NOTICE)).length])
+      const found = await admin.describeFeatures()
+      const levels = FEATURES.map((feature) => found.find(({ name }) => name === feature)?.level)
+      results.push([...levels, lines.filter((line) => line.includes(NOTICE)).length])
       if (lowerTo !== undefined) {
-        await admin.updateFeatures([
-          { name: TRANSACTION_VERSION, level: lowerTo, isDowngrade: true },
-        ])
+        await admin.updateFeatures(
+          FEATURES.map((name) => ({ name, level: lowerTo, isDowngrade: true })),
+        )
       }
       admin.close()
       await Promise.all(nodes.map((node) => node.leave()))
@@ -59,20 +59,20 @@ async function runStarts(nodeCount: number, starts: readonly Start[]): Promise<u
 }
 
 test.for([1, 3])(
-  'an older cluster of %i nodes logs the upgrade command, and only a development start raises its level',
+  'an older cluster of %i nodes logs the upgrade command, and only a development start raises its levels',
   async (nodeCount) => {
     const starts = [{ features: OLDER, raisesLevels: false }, { raisesLevels: true }]
     expect(await runStarts(nodeCount, starts)).toEqual([
-      [0, nodeCount],
-      [2, 0],
+      [0, 0, nodeCount],
+      [1, 2, 0],
     ])
   },
 )
 
-test('a new cluster has transaction.version 2, and a development start keeps a lowered level', async () => {
+test('a new cluster has the default levels, and a development start keeps lowered ones', async () => {
   const starts = [{ raisesLevels: false, lowerTo: 0 }, { raisesLevels: true }]
   expect(await runStarts(1, starts)).toEqual([
-    [2, 0],
-    [0, 1],
+    [1, 2, 0],
+    [0, 0, 1],
   ])
 })

@@ -188,9 +188,12 @@ test('a feature is downgraded and upgraded, and a dry run or a declined prompt c
   expect((await samsa('cluster upgrade')).stdout).toBe('Nothing to change.\n')
 })
 
-test('cluster upgrade raises transaction.version, unless --feature names other features', async () => {
-  await json('cluster downgrade --feature transaction.version=0')
-  const raised = [{ name: 'transaction.version', levelBefore: 0, level: 2 }]
+test('cluster upgrade raises group.version and transaction.version, unless --feature names other features', async () => {
+  await json('cluster downgrade --feature group.version=0 --feature transaction.version=0')
+  const raised = [
+    { name: 'group.version', levelBefore: 0, level: 1 },
+    { name: 'transaction.version', levelBefore: 0, level: 2 },
+  ]
   expect(await json('cluster upgrade --feature metadata.version=30')).toEqual([])
   expect(await json('cluster upgrade --release-version 4.3 --dry-run')).toEqual(raised)
   expect(await json('cluster upgrade')).toEqual(raised)

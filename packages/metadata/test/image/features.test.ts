@@ -26,19 +26,21 @@ describe('a directory', () => {
       features({
         'metadata.version': 30,
         'eligible.leader.replicas.version': 1,
+        'group.version': 1,
         'transaction.version': 2,
       }),
       false,
     )
     expect(supportedFeatures.map(({ name }) => name)).toEqual([
       'eligible.leader.replicas.version',
+      'group.version',
       'kraft.version',
       'metadata.version',
       'transaction.version',
     ])
   })
 
-  const unfinished = ['group.version', 'share.version', 'streams.version', 'never.heard.of.version']
+  const unfinished = ['share.version', 'streams.version', 'never.heard.of.version']
 
   test.each(unfinished)(
     'with %s above 0 is rejected with a message that names the feature',
@@ -79,12 +81,16 @@ describe('a directory', () => {
 })
 
 test("a new cluster gets Apache Kafka's default levels, and an upgrade leaves ELR alone", () => {
-  expect([23, 24, 26].map((level) => Object.fromEntries(defaultLevels(level)))).toEqual([
+  expect([21, 22, 24, 26].map((level) => Object.fromEntries(defaultLevels(level)))).toEqual([
     {},
-    { 'transaction.version': 2 },
-    { 'transaction.version': 2, 'eligible.leader.replicas.version': 1 },
+    { 'group.version': 1 },
+    { 'group.version': 1, 'transaction.version': 2 },
+    { 'group.version': 1, 'transaction.version': 2, 'eligible.leader.replicas.version': 1 },
   ])
-  expect([...upgradeLevels(30)]).toEqual([['transaction.version', 2]])
+  expect([...upgradeLevels(30)]).toEqual([
+    ['group.version', 1],
+    ['transaction.version', 2],
+  ])
 })
 
 test('record versions follow metadata.version, as in Apache Kafka 4.3', () => {

@@ -28,7 +28,8 @@ test('transaction.version is raised only after all nodes run a release that supp
 test('a pinned metadataVersion keeps the levels at the defaults of that version', async () => {
   const story = new Story()
   await story.apply(pool('dual'), kafka({ kafka: { metadataVersion: '4.0-IV1' } }))
-  expect(featureOf(story).level).toBe(0)
+  const { features } = story.kafka.memoryOf(cluster)
+  expect([features.get('group.version')?.level, featureOf(story).level]).toEqual([1, 0])
   await story.change(kafkaKind, 'my', { spec: { kafka: { metadataVersion: '4.0-IV2' } } })
   expect(featureOf(story).level).toBe(2)
 })

@@ -81,6 +81,7 @@ export async function createStrimziCluster(story: Story, resource: Kafka): Promi
   }
   await create(serviceKind, 'of-the-user', 'my-kafka', undefined, { spec })
   story.kafka.setTopic(cluster, 'orders', [[0, 1, 4]], 2)
+  story.kafka.memoryOf(cluster).features.set('group.version', { level: 1, levelMax: 1 })
   story.kafka.memoryOf(cluster).features.set('transaction.version', { level: 2, levelMax: 2 })
   await story.settle()
 }

@@ -113,6 +113,20 @@ test('transaction keys cause no warning', () => {
   expect(warningsOf({ kafka: { config } })).toEqual([])
 })
 
+test('consumer group keys cause no warning, but share group keys do', () => {
+  const config = {
+    ...kafkaOf().spec?.kafka.config,
+    'group.coordinator.rebalance.protocols': 'classic,consumer',
+    'group.consumer.assignors': 'range',
+    'group.consumer.migration.policy': 'upgrade',
+    'group.consumer.session.timeout.ms': 50_000,
+    'group.share.max.size': 100,
+  }
+  expect(warningsOf({ kafka: { config } })).toEqual([
+    expect.stringContaining('have no effect in this version of Samsa: group.share.max.size.'),
+  ])
+})
+
 test.for<[Labels, string]>([
   [{ 'kafka.root.logger.level': 'DEBUG' }, '--log-level debug'],
   [{ 'log4j.rootLogger': 'WARN, CONSOLE' }, '--log-level warn'],

@@ -40,6 +40,7 @@ export class ClusterMemory {
   featureLevel: number | undefined
   /** The other features that the nodes support, except `kraft.version`. The default is a cluster of an older release. */
   readonly features: Map<string, { level: number; levelMax: number }> = new Map([
+    ['group.version', { level: 0, levelMax: 1 }],
     ['transaction.version', { level: 0, levelMax: 2 }],
   ])
   defaultQuotas: Readonly<Record<string, number>> = {}
