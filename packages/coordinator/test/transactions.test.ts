@@ -39,6 +39,7 @@ class Transactions {
           logger: silentLogger,
           settings: { initialRebalanceDelayMs: 0, groupSizeMax: 10 },
           writer: this.#writer,
+          rebalances: { classic: 0, consumer: 0 },
           topicsCleaner: { forgetTopics: () => {} },
           environment: new ConsumerEnvironment(configOf({}), silentLogger),
           restoreConsumerGroup: () => {},

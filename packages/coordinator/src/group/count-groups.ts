@@ -4,7 +4,7 @@ import { LATEST } from './offsets/offset-store.ts'
 import type { GroupShard } from './shard/group-shard.ts'
 
 /** Counts groups by state. A classic group that has no in-memory instance counts as Empty. */
-export function countGroups(shards: readonly GroupShard[]): GroupCounts {
+export function countGroups(shards: readonly GroupShard[]): Omit<GroupCounts, 'rebalances'> {
   const byState: Record<GroupState, number> = {
     Empty: 0,
     PreparingRebalance: 0,
@@ -18,7 +18,7 @@ export function countGroups(shards: readonly GroupShard[]): GroupCounts {
     for (const { group } of live.all()) byState[group.state]++
     for (const [groupId, group] of groups.entries()) {
       if (group.type === 'consumer') consumerByState[group.stateAt(LATEST)]++
-      else if (live.get(groupId) === undefined) byState.Empty++
+      else if (group.type === 'classic' && live.get(groupId) === undefined) byState.Empty++
     }
     offsets += committed.size
   }

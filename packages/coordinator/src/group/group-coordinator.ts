@@ -117,6 +117,15 @@ export interface GroupCounts {
   readonly byState: Readonly<Record<GroupState, number>>
   readonly consumerByState: Readonly<Record<ConsumerGroupState, number>>
   readonly offsets: number
+  readonly rebalances: Readonly<RebalanceCounts>
+}
+
+/** Rebalances since this node started. */
+export interface RebalanceCounts {
+  /** Generations whose assignment was stored. */
+  classic: number
+  /** Bumps of a group epoch. */
+  consumer: number
 }
 
 /**

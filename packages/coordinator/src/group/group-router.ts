@@ -62,6 +62,7 @@ import type {
   GroupClient,
   GroupCoordinatorOptions,
   GroupCounts,
+  RebalanceCounts,
   RunningGroupCoordinator,
 } from './group-coordinator.ts'
 import { GroupJobs } from './group-jobs.ts'
@@ -96,6 +97,7 @@ export class GroupRouter implements RunningGroupCoordinator {
   readonly #runtime: CoordinatorRuntime<GroupShard>
   readonly #jobs: GroupJobs
   readonly #environment: ConsumerEnvironment
+  readonly #rebalances: RebalanceCounts = { classic: 0, consumer: 0 }
   #partitionsCount: number
   #expiryTimer: Timer | undefined
   #isClosed: boolean
@@ -128,6 +130,7 @@ export class GroupRouter implements RunningGroupCoordinator {
           writer,
           topicsCleaner: jobs,
           environment,
+          rebalances: this.#rebalances,
           restoreConsumerGroup: restoreTimers,
         }),
     })
@@ -154,7 +157,8 @@ export class GroupRouter implements RunningGroupCoordinator {
   }
 
   counts(): GroupCounts {
-    return countGroups(this.#runtime.activeShards().map(({ state }) => state))
+    const shards = this.#runtime.activeShards().map(({ state }) => state)
+    return { ...countGroups(shards), rebalances: { ...this.#rebalances } }
   }
 
   close(): void {

@@ -1,4 +1,4 @@
-import { Completion, silentLogger, uuid, Wheel } from '@samsa/base'
+import { Completion, offset, silentLogger, uuid, Wheel } from '@samsa/base'
 import type { Random, Uuid } from '@samsa/base'
 import {
   createChecksum,
@@ -26,7 +26,7 @@ import type {
   LeaveGroupResponse,
   SyncGroupResponse,
 } from '@samsa/protocol'
-import type { NodeConfig } from '@samsa/config'
+import { type NodeConfig, resourceType } from '@samsa/config'
 import { createGroupCoordinator } from '../../src/group/create-group-coordinator.ts'
 import type { RunningGroupCoordinator } from '../../src/group/group-coordinator.ts'
 import { mapCompletion, type MaybeCompletion } from '../../src/runtime/completions.ts'
@@ -35,6 +35,7 @@ import {
   type MetadataDelta,
   type MetadataImage,
   SortedTopicsImage,
+  type TopicImage,
 } from '@samsa/metadata'
 import { ManualClock, until } from '@samsa/testkit/by-hand'
 import { partitionImage } from '@samsa/metadata/test-support'
@@ -42,10 +43,14 @@ import { MemoryPartition } from './memory-partition.ts'
 
 export const tools: BatchTools = { checksum: createChecksum(), compression: createCompression() }
 
-const defaults: Readonly<Record<string, number>> = {
+export type BenchConfigs = Readonly<Record<string, number | string>>
+
+const defaults: BenchConfigs = {
   'group.consumer.assignment.interval.ms': 0,
+  'group.consumer.assignors': 'uniform,range',
   'group.consumer.heartbeat.interval.ms': 5000,
   'group.consumer.max.size': 2_147_483_647,
+  'group.consumer.migration.policy': 'bidirectional',
   'group.consumer.regex.refresh.interval.ms': 600_000,
   'group.consumer.session.timeout.ms': 45_000,
   'group.initial.rebalance.delay.ms': 3000,
@@ -64,14 +69,16 @@ const defaults: Readonly<Record<string, number>> = {
 /** The topic's `max.message.bytes`. */
 export const BATCH_BYTES_MAX = 1_048_588
 
-export function configOf(numbers: Readonly<Record<string, number>>): NodeConfig {
+export function configOf(configs: BenchConfigs): NodeConfig {
+  const text = (key: string): string => {
+    const value = configs[key] ?? defaults[key]
+    if (value === undefined) throw new Error(`unexpected config key ${key}`)
+    return String(value)
+  }
   const config = {
-    number: (key: string): number => {
-      const value = numbers[key] ?? defaults[key]
-      if (value === undefined) throw new Error(`unexpected config key ${key}`)
-      return value
-    },
-    list: () => ['uniform', 'range'],
+    text,
+    number: (key: string) => Number(text(key)),
+    list: (key: string) => text(key).split(','),
     topics: { of: () => ({ maxMessageBytes: BATCH_BYTES_MAX }) },
   }
   // This partial config is enough, because the group coordinator reads no other settings.
@@ -106,7 +113,11 @@ class CountingRandom implements Random {
 }
 
 export const topicIdOf = (seed: number): Uuid =>
-  uuid(Buffer.concat([Buffer.alloc(12, 1), Buffer.from([0, 0, 0, seed])]).toString('base64url'))
+  uuid(
+    Buffer.concat([Buffer.alloc(12, 1), Buffer.from([0, 0, seed >> 8, seed])]).toString(
+      'base64url',
+    ),
+  )
 
 /** Each partition leader in a test generates IDs from its own range of this size. */
 const IDS_EACH = 1_000_000
@@ -168,11 +179,11 @@ export class GroupBench {
 
   /** Starts a group coordinator for a test. By default, waits until the coordinator has loaded its partition. */
   static async start(
-    numbers: Readonly<Record<string, number>> = {},
+    configs: BenchConfigs = {},
     options: { readonly partition?: MemoryPartition; readonly isLoading?: boolean } = {},
   ): Promise<GroupBench> {
     const partition = options.partition ?? new MemoryPartition()
-    const bench = new GroupBench(new ManualClock(), configOf(numbers), partition)
+    const bench = new GroupBench(new ManualClock(), configOf(configs), partition)
     bench.publish([['__consumer_offsets', topicIdOf(255)]])
     bench.coordinator.onLeader(partition)
     if (options.isLoading !== true) await bench.loaded()
@@ -199,7 +210,7 @@ export class GroupBench {
     this.coordinator.close()
     this.partition = partition
     this.coordinator = this.#create()
-    this.publish([])
+    this.#notify(emptyImage, [...this.#image.topics.values()], [])
     this.coordinator.onLeader(this.partition)
     await this.loaded()
   }
@@ -209,13 +220,43 @@ export class GroupBench {
     return until(isLoaded, 'the groups are loaded')
   }
 
-  /** Notifies the coordinator of created and deleted topics. */
-  publish(made: readonly (readonly [string, Uuid])[], deleted: readonly string[] = []): void {
+  get image(): MetadataImage {
+    return this.#image
+  }
+
+  /** Notifies the coordinator of created, grown and deleted topics. A topic has one partition by default. */
+  publish(
+    made: readonly (readonly [name: string, id: Uuid, partitions?: number])[],
+    deleted: readonly string[] = [],
+  ): void {
     const before = this.#image
     const gone = deleted.map((name) => before.topics.byName(name)!)
-    const changed = made.map(([name, id]) => ({ name, id, partitions: [partitionImage()] }))
+    const changed = made.map(([name, id, length = 1]) => ({
+      name,
+      id,
+      partitions: Array.from({ length }, () => partitionImage()),
+    }))
     const topics = (before.topics as SortedTopicsImage).with(changed, gone)
-    this.#image = { ...before, topics }
+    this.#image = { ...before, topics, offset: offset(before.offset + 1) }
+    this.#notify(before, changed, gone)
+  }
+
+  /** Replaces a group's own configs. */
+  configureGroup(name: string, configs: Readonly<Record<string, string>>): void {
+    const before = this.#image
+    const of = (type: number, other: string): ReadonlyMap<string, string> =>
+      type === resourceType.group && other === name
+        ? new Map(Object.entries(configs))
+        : before.configs.of(type, other)
+    this.#image = { ...before, configs: { of, resources: () => [] } }
+    this.#notify(before, [], [])
+  }
+
+  #notify(
+    before: MetadataImage,
+    changed: readonly TopicImage[],
+    gone: readonly TopicImage[],
+  ): void {
     const delta: MetadataDelta = {
       before,
       topics: {

@@ -26,8 +26,7 @@ import type { ConsumerGroup } from './consumer-group.ts'
 import { decodeSubscription, encodeAssignment, withTopicIds } from './embedded-protocol.ts'
 import { draftWrite, type GroupDraft, Rejection } from './group-draft.ts'
 import { type ConsumerMember, hasPartition, newMember, partitionsOf, sortTopics } from './member.ts'
-import { findMember, removeMembers, startTimer, stopTimer } from './membership.ts'
-import { downgradeIfAllClassic } from './migration.ts'
+import { downgrade, findMember, removeMembers, startTimer, stopTimer } from './membership.ts'
 
 export function joinAsClassic(
   shard: GroupShard,
@@ -75,7 +74,7 @@ function join(draft: GroupDraft, command: JoinCommand): JoinGroupResponse | Reje
   draft.updateTargetAssignment()
   const owned = withTopicIds(subscription.ownedPartitions, environment.image.topics)
   const member = draft.reconcileMember(before.id, owned, hasNewSubscription)
-  if (isReplacing) downgradeIfAllClassic(draft)
+  const classic = isReplacing ? downgrade(draft) : undefined
   draft.onDecided.push(() => {
     stopTimer(shard, groupId, member.id, 'rejoin')
     startTimer(shard, groupId, member, 'session')
@@ -85,7 +84,8 @@ function join(draft: GroupDraft, command: JoinCommand): JoinGroupResponse | Reje
     memberId: member.id,
     generationId: member.current.epoch,
     protocolType: CONSUMER_PROTOCOL_TYPE,
-    protocolName: protocols[0]!.name,
+    // After a downgrade, the classic group checks this name in the member's SyncGroup.
+    protocolName: classic?.protocol ?? protocols[0]!.name,
   })
 }
 

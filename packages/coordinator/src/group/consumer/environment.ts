@@ -10,8 +10,26 @@ import { groupMetadataHash, topicHash } from '@samsa/protocol'
 import type { Assignor } from './assignors/assignor.ts'
 import { findAssignors } from './assignors/assignors.ts'
 
-/** The settings that a group can override. The broker's keys are `group.consumer.` plus these. */
-type GroupSetting = 'assignment.interval.ms' | 'heartbeat.interval.ms' | 'session.timeout.ms'
+/** The broker's keys for the settings that a group can override with `consumer.` plus the name. */
+const brokerKeys = {
+  'assignment.interval.ms': {
+    key: 'group.consumer.assignment.interval.ms',
+    min: 'group.consumer.min.assignment.interval.ms',
+    max: 'group.consumer.max.assignment.interval.ms',
+  },
+  'heartbeat.interval.ms': {
+    key: 'group.consumer.heartbeat.interval.ms',
+    min: 'group.consumer.min.heartbeat.interval.ms',
+    max: 'group.consumer.max.heartbeat.interval.ms',
+  },
+  'session.timeout.ms': {
+    key: 'group.consumer.session.timeout.ms',
+    min: 'group.consumer.min.session.timeout.ms',
+    max: 'group.consumer.max.session.timeout.ms',
+  },
+} as const
+
+type GroupSetting = keyof typeof brokerKeys
 
 /** The cluster metadata and the configs that consumer groups depend on. All coordinator partitions share one. */
 export class ConsumerEnvironment {
@@ -74,9 +92,9 @@ export class ConsumerEnvironment {
   setting(groupId: string, name: GroupSetting): number {
     const config = this.#config
     const own = this.image.configs.of(resourceType.group, groupId).get(`consumer.${name}`)
-    if (own === undefined) return config.number(`group.consumer.${name}`)
-    const min = config.number(`group.consumer.min.${name}`)
-    return Math.min(Math.max(Number(own), min), config.number(`group.consumer.max.${name}`))
+    const { key, min, max } = brokerKeys[name]
+    if (own === undefined) return config.number(key)
+    return Math.min(Math.max(Number(own), config.number(min)), config.number(max))
   }
 
   /** Returns the ids of the topics that exist. */

@@ -57,11 +57,30 @@ export function draftWrite<Response>(
       response,
       onDecided: runAll(draft.onDecided),
       onCommitted: runAll(draft.onCommitted),
-      onFailed: runAll(draft.onFailed),
+      onFailed:
+        draft.onRolledBack.length === 0
+          ? () => undefined
+          : watchRollback(shard, runAll(draft.onRolledBack)),
     }
   } finally {
     registry.revert(writingEpoch)
   }
+}
+
+/**
+ * Returns an `onFailed` hook that reports only a rollback. A write that has timed out can still be rolled back
+ * later, so an empty operation takes its place in the queue.
+ */
+function watchRollback(shard: GroupShard, onRolledBack: () => void): (errorCode: number) => void {
+  const onFailed = (errorCode: number): void => {
+    if (errorCode !== ErrorCode.REQUEST_TIMED_OUT) return onRolledBack()
+    shard.context.submit<void>({
+      name: 'watchRollback',
+      decide: () => ({ records: [], response: undefined, onFailed }),
+      errorResponse: () => undefined,
+    })
+  }
+  return onFailed
 }
 
 /** The steps that consumer group operations are made of. Changes to in-memory state belong in the hooks. */
@@ -73,8 +92,8 @@ export class GroupDraft {
   readonly added: CoordinatorRecord[] = []
   readonly onDecided: (() => void)[] = []
   readonly onCommitted: (() => void)[] = []
-  /** Also run after a timeout, when the records are still applied. */
-  readonly onFailed: (() => void)[] = []
+  /** Run if the records, or those that the draft has read, are rolled back, or if they are too large to write. */
+  readonly onRolledBack: (() => void)[] = []
   /** Set when the members or their topics have changed, so that the group needs a new target assignment. */
   needsNewEpoch = false
 
@@ -152,6 +171,7 @@ export class GroupDraft {
     if (hash !== metadataHash || this.needsNewEpoch) {
       this.add(this.records.groupEpoch(groupEpoch + 1, hash))
       this.needsNewEpoch = false
+      this.onCommitted.push(() => this.shard.rebalances.consumer++)
     } else group.hashCheck = { groupEpoch, topicsVersion }
   }
 

@@ -23,7 +23,7 @@ import {
   toTopicPartitions,
   withEpoch,
 } from './member.ts'
-import { findMember, removeMembers, startTimer } from './membership.ts'
+import { findMember, removeMembers, resetTimers, startTimer } from './membership.ts'
 import { upgradeGroup } from './migration.ts'
 import { refreshRegexes } from './regexes.ts'
 
@@ -117,7 +117,7 @@ function openGroup(draft: GroupDraft, isJoining: boolean): Rejection | undefined
     const members = upgradeGroup(draft)
     if (members instanceof Rejection) return members
     draft.onDecided.push(() => {
-      for (const member of members) startTimer(shard, groupId, member, 'session')
+      for (const member of members) resetTimers(shard, groupId, member)
     })
     return undefined
   }

@@ -1,5 +1,6 @@
 /** Finds, times out and removes the members of a consumer group. */
 import { ErrorCode } from '@samsa/protocol'
+import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { draftWrite, type GroupDraft, Rejection } from './group-draft.ts'
@@ -51,14 +52,38 @@ export function removeMembers(draft: GroupDraft, memberIds: ReadonlySet<string>)
   const { shard, groupId } = draft
   draft.removeMembers(memberIds)
   draft.updateGroupEpoch()
-  downgradeIfAllClassic(draft)
+  downgrade(draft)
   // Timers outlive an uncommitted removal, because a rollback would leave the member without them.
   draft.onCommitted.push(() => {
     for (const id of memberIds) {
       if (shard.consumerGroup(groupId)?.members.has(id) === true) continue
-      for (const timer of memberTimers) stopTimer(shard, groupId, id, timer)
+      stopTimers(shard, groupId, id)
     }
   })
+}
+
+/** Downgrades the group if all its members are classic, and returns the classic group if so. */
+export function downgrade(draft: GroupDraft): ClassicGroup | undefined {
+  const { shard, groupId } = draft
+  const classic = downgradeIfAllClassic(draft)
+  if (classic === undefined) return undefined
+  // Heartbeats that the classic group has received in the meantime did not restart these timers.
+  draft.onRolledBack.push(() => {
+    for (const member of shard.consumerGroup(groupId)?.members.values() ?? []) {
+      if (classic.members.has(member.id)) resetTimers(shard, groupId, member)
+    }
+  })
+  return classic
+}
+
+/** Gives a member a full session, and cancels timers that are left from before its group changed its type. */
+export function resetTimers(shard: GroupShard, groupId: string, member: ConsumerMember): void {
+  stopTimers(shard, groupId, member.id)
+  startTimer(shard, groupId, member, 'session')
+}
+
+function stopTimers(shard: GroupShard, groupId: string, memberId: string): void {
+  for (const timer of memberTimers) stopTimer(shard, groupId, memberId, timer)
 }
 
 /** Starts the timers of a group that was loaded from the log. Each member gets a full timeout. */
@@ -88,8 +113,11 @@ export function startTimer(
       : Math.max(rebalanceTimeoutMs, 0)
   const { id, current } = member
   const { epoch } = current
-  const expire = (): void =>
-    expireMember(shard, groupId, { id, epoch, timer }, () => timers.set(key, RETRY_MS, expire))
+  const expire = (): void => expireMember(shard, groupId, { id, epoch, timer }, retry)
+  // A timer that was started in the meantime means that the member is back.
+  const retry = (): void => {
+    if (!timers.has(key)) timers.set(key, RETRY_MS, expire)
+  }
   timers.setLiveness(key, delayMs, expire)
 }
 
@@ -117,7 +145,7 @@ function expireMember(
 ): void {
   const remove = (draft: GroupDraft): void => {
     // Retry even if nothing is written: the change that made this timeout obsolete may be rolled back.
-    draft.onFailed.push(retry)
+    draft.onRolledBack.push(retry)
     const member = shard.consumerGroup(groupId)?.members.get(timeout.id)
     if (member === undefined || !isOverdue(member, timeout)) return
     const fields = { group: groupId, member: member.id, timeout: timeout.timer }

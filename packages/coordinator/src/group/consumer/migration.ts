@@ -3,6 +3,7 @@
  * group, and the group is downgraded when the last such member leaves. In between, the coordinator serves the
  * classic members from the consumer group's state.
  */
+import type { Uuid } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import { ClassicGroup, CONSUMER_PROTOCOL_TYPE, NO_ASSIGNMENT } from '../classic/classic-group.ts'
 import { Member } from '../classic/member.ts'
@@ -17,10 +18,11 @@ import {
 } from './embedded-protocol.ts'
 import { type GroupDraft, Rejection } from './group-draft.ts'
 import {
+  type Assignment,
   type ConsumerMember,
-  NO_PARTITIONS,
+  NOT_ASSIGNED,
   sortTopics,
-  toAssignment,
+  type TopicPartitions,
   withEpoch,
 } from './member.ts'
 
@@ -32,34 +34,52 @@ export function upgradeGroup(draft: GroupDraft): ConsumerMember[] | Rejection {
   const reason = hasMembers ? whyNotUpgradable(draft, classic) : undefined
   if (reason !== undefined) return cannotUpgrade(groupId, reason)
   draft.add(shard.groupTombstones(groupId))
-  draft.onDecided.push(() => {
-    if (shard.classicGroup(groupId) === undefined) shard.live.dissolve(groupId)
-  })
-  draft.onFailed.push(() => shard.restoreClassicGroup(groupId))
+  changeType(draft, 'consumer', () => shard.live.dissolve(groupId))
   if (!hasMembers) return []
 
   // A group in its first rebalance is at generation 0, which is not a valid member epoch.
   const epoch = Math.max(classic.generation, 1)
-  const members: ConsumerMember[] = []
-  for (const classicMember of classic.members.values()) {
-    const member = upgradeMember(draft, classicMember, classic.protocol, epoch)
-    if (member instanceof Rejection) return member
-    const { id, metadata, current } = member
-    const target = new Map(
-      Array.from(current.assigned, ([topicId, epochs]) => [topicId, new Set(epochs.keys())]),
-    )
+  const claims: Claim[] = []
+  for (const member of classic.members.values()) {
+    const claim = readClaim(draft, member, classic.protocol)
+    if (claim instanceof Rejection) return claim
+    claims.push(claim)
+  }
+  const members = resolveClaims(claims).map((assignment, index): ConsumerMember => {
+    const { id, metadata } = claims[index]!
+    const assigned = withEpoch(assignment, epoch)
+    const current = { ...NOT_ASSIGNED, epoch, previousEpoch: epoch, assigned }
     draft.add([
       records.member(id, metadata),
-      records.target(id, target),
+      records.target(id, assignment),
       records.current(id, current),
     ])
-    members.push(member)
-  }
+    return { id, metadata, current }
+  })
   const hash = shard.environment.metadataHash(draft.group.subscribedTopics())
   draft.add([records.groupEpoch(epoch, hash), records.assignmentEpoch(epoch, 0)])
   // The classic assignment may be incomplete, if the group was rebalancing.
   draft.needsNewEpoch = true
   return members
+}
+
+/**
+ * Runs `apply`, which changes the in-memory classic group, once the group has the new type. After a rollback, the
+ * in-memory group is rebuilt from its record, as after a failover.
+ */
+function changeType(draft: GroupDraft, type: 'classic' | 'consumer', apply: () => void): void {
+  const { shard, groupId } = draft
+  let isApplied = false
+  draft.onDecided.push(() => {
+    // A write that is too large is not applied.
+    isApplied = shard.groups.get(groupId)?.type === type
+    if (isApplied) apply()
+  })
+  draft.onRolledBack.push(() => {
+    if (!isApplied) return
+    shard.live.dissolve(groupId)
+    shard.restoreClassicGroup(groupId)
+  })
 }
 
 function whyNotUpgradable({ shard }: GroupDraft, classic: ClassicGroup): string | undefined {
@@ -75,12 +95,18 @@ function cannotUpgrade(groupId: string, reason: string): Rejection {
   return new Rejection(ErrorCode.GROUP_ID_NOT_FOUND, message)
 }
 
-function upgradeMember(
+/** A classic member with the partitions that it may be reading. */
+interface Claim extends Pick<ConsumerMember, 'id' | 'metadata'> {
+  readonly assigned: readonly TopicPartitions[]
+  /** The partitions that a cooperative member kept when it last joined. */
+  readonly owned: readonly TopicPartitions[]
+}
+
+function readClaim(
   { shard, groupId }: GroupDraft,
   member: Member,
   protocol: string | null,
-  epoch: number,
-): ConsumerMember | Rejection {
+): Claim | Rejection {
   const { clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = member
   const subscription = decodeSubscription(member.metadataFor(protocol) ?? protocols[0]!.metadata)
   const assignment = decodeAssignment(member.assignment)
@@ -93,7 +119,7 @@ function upgradeMember(
       'a custom assignor is in use, whose user data would be lost. Switch to a default assignor first',
     )
   }
-  const partitions = withTopicIds(assignment.assignedPartitions, shard.environment.image.topics)
+  const { topics } = shard.environment.image
   return {
     id: member.memberId,
     metadata: {
@@ -107,30 +133,53 @@ function upgradeMember(
       assignor: null,
       classic: { sessionTimeoutMs, protocols },
     },
-    current: {
-      epoch,
-      previousEpoch: epoch,
-      state: 'Stable',
-      assigned: withEpoch(toAssignment(partitions), epoch),
-      revoking: NO_PARTITIONS,
-    },
+    assigned: withTopicIds(assignment.assignedPartitions, topics),
+    owned: withTopicIds(subscription.ownedPartitions, topics),
   }
+}
+
+/**
+ * Returns each member's partitions. A cooperative member still reads partitions that it has yet to revoke, or that
+ * an interrupted rebalance has left unassigned. Clients compute classic assignments, so these may overlap, but
+ * Apache Kafka fails to load a partition with two owners.
+ */
+function resolveClaims(claims: readonly Claim[]): Assignment[] {
+  const assignments = claims.map(() => new Map<Uuid, Set<number>>())
+  const taken = new Set<string>()
+  for (const kind of ['assigned', 'owned'] as const) {
+    for (const [index, assignment] of assignments.entries()) {
+      for (const { topicId, partitions } of claims[index]![kind]) {
+        for (const partition of partitions) {
+          const key = `${topicId}${partition}`
+          if (partition < 0 || taken.has(key)) continue
+          taken.add(key)
+          assignment.set(topicId, (assignment.get(topicId) ?? new Set<number>()).add(partition))
+        }
+      }
+    }
+  }
+  return assignments
 }
 
 /**
  * Replaces the consumer group with a classic group if all its members use the classic protocol. The classic group
  * rebalances unless every member already has its target assignment.
  */
-export function downgradeIfAllClassic(draft: GroupDraft): void {
+export function downgradeIfAllClassic(draft: GroupDraft): ClassicGroup | undefined {
   const { shard, groupId, group } = draft
   const { size } = group.members
-  if (size === 0 || size > shard.settings.groupSizeMax) return
-  if (!group.members.values().every(({ metadata }) => metadata.classic !== null)) return
-  if (!shard.environment.allowsMigration('downgrade')) return
-  const classic = toClassicGroup(draft, group)
-  if (classic === undefined) return
-  const rebalanceReason =
-    group.stateAt(LATEST) === 'Stable' ? undefined : 'it was downgraded from a consumer group'
+  const isDue =
+    size > 0 &&
+    size <= shard.settings.groupSizeMax &&
+    group.members.values().every(({ metadata }) => metadata.classic !== null) &&
+    shard.environment.allowsMigration('downgrade')
+  const classic = isDue ? toClassicGroup(draft, group) : undefined
+  if (classic === undefined) return undefined
+  const isStable = group.stateAt(LATEST) === 'Stable'
+  const rebalanceReason = isStable ? undefined : 'it was downgraded from a consumer group'
+  // The record cannot say that a rebalance is due. A generation that no member has makes them rejoin after a failover.
+  const isKnown = group.members.values().some(({ current }) => current.epoch === classic.generation)
+  if (!isStable && isKnown) classic.generation++
   draft.add(shard.groupTombstones(groupId))
   draft.add(
     groupRecord(
@@ -139,13 +188,8 @@ export function downgradeIfAllClassic(draft: GroupDraft): void {
       shard.writer,
     ),
   )
-  draft.onDecided.push(() => {
-    // A write that is too large is not applied.
-    if (shard.classicGroup(groupId) !== undefined) shard.startClassicGroup(classic, rebalanceReason)
-  })
-  draft.onFailed.push(() => {
-    if (shard.classicGroup(groupId) === undefined) shard.live.dissolve(groupId)
-  })
+  changeType(draft, 'classic', () => shard.startClassicGroup(classic, rebalanceReason))
+  return classic
 }
 
 /** Returns undefined if the members have no assignment protocol in common. */

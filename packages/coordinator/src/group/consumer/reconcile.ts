@@ -58,7 +58,7 @@ function nextAssignment(current: CurrentAssignment, input: ReconcileInput): Curr
     }
   }
   const previousEpoch = current.epoch
-  if (revoking.size > 0 && ownsAny(owned, revoking)) {
+  if (ownsAny(owned, revoking)) {
     return { epoch: current.epoch, previousEpoch, state: 'UnrevokedPartitions', assigned, revoking }
   }
   let state: CurrentAssignment['state'] = 'Stable'
@@ -71,7 +71,7 @@ function nextAssignment(current: CurrentAssignment, input: ReconcileInput): Curr
 }
 
 function ownsAny(owned: ReconcileInput['owned'], partitions: EpochAssignment): boolean {
-  if (owned === null) return true
+  if (owned === null) return partitions.size > 0
   return owned.some(({ topicId, partitions: indexes }) =>
     indexes.some((index) => hasPartition(partitions, topicId, index)),
   )

@@ -39,6 +39,7 @@ import {
   isConsumerGroupKey,
   replayConsumerRecord,
 } from '../consumer/records.ts'
+import type { RebalanceCounts } from '../group-coordinator.ts'
 import {
   GROUP_KEY,
   groupTombstone,
@@ -73,6 +74,8 @@ export interface GroupShardOptions {
   readonly writer: Writer
   readonly topicsCleaner: DeletedTopicsCleaner
   readonly environment: ConsumerEnvironment
+  /** Shared by all coordinator partitions, so that the counts do not drop when one moves. */
+  readonly rebalances: RebalanceCounts
   /** Starts the member timers of a consumer group that was loaded from the log. */
   restoreConsumerGroup(shard: GroupShard, group: ConsumerGroup): void
 }
@@ -101,6 +104,7 @@ export class GroupShard implements ShardState {
   readonly logger: Logger
   readonly settings: GroupSettings
   readonly environment: ConsumerEnvironment
+  readonly rebalances: RebalanceCounts
   readonly writer: Writer
   readonly context: ShardContext<GroupShard>
   readonly #registry: SnapshotRegistry
@@ -116,6 +120,7 @@ export class GroupShard implements ShardState {
     this.logger = options.logger
     this.settings = options.settings
     this.environment = options.environment
+    this.rebalances = options.rebalances
     this.offsets = new OffsetStore(registry)
     this.transactions = new OpenTransactions(registry)
     this.writer = options.writer
@@ -366,6 +371,8 @@ export class GroupShard implements ShardState {
 
   /** Returns the in-memory group. Creates an unknown group only if `mayCreate` is set. */
   #open(groupId: string, mayCreate: boolean, nowMs: number): LiveGroup | undefined {
+    // After failed writes, the record may list members that have left. They need sessions, so that they time out.
+    this.restoreClassicGroup(groupId)
     const live = this.live.get(groupId)
     if (live !== undefined) return live
     const stored = this.classicGroup(groupId)

@@ -7,6 +7,7 @@ import { onStoreCompleted } from '../classic/sync.ts'
 import { unloadGroup } from '../classic/unload.ts'
 import type { WriteResult } from '../../runtime/operation.ts'
 import { toCoordinatorError } from '../../runtime/coordinator-error.ts'
+import type { RebalanceCounts } from '../group-coordinator.ts'
 import { groupRecord, type StoredGroup } from '../group-records.ts'
 import { GroupTimers } from './group-timers.ts'
 
@@ -22,6 +23,7 @@ export interface LiveGroupsOptions {
   readonly logger: Logger
   readonly settings: GroupSettings
   readonly writer: Writer
+  readonly rebalances: RebalanceCounts
   /** Runs a group state change, triggered by a timer or a completed write, as a coordinator write operation. */
   submit(name: string, decide: () => WriteResult<void>): void
   /** Returns the committed group; undefined if the group has an uncommitted record. */
@@ -123,7 +125,7 @@ export class LiveGroups {
     for (const live of [...this.#groups.values()]) this.#unload(live, ErrorCode.NOT_COORDINATOR)
   }
 
-  /** Unloads a group that has become a consumer group. Members with a parked request rejoin. */
+  /** Unloads a group whose type has changed. Members with a parked request rejoin. */
   dissolve(groupId: string): void {
     const live = this.#groups.get(groupId)
     if (live !== undefined) this.#unload(live, ErrorCode.REBALANCE_IN_PROGRESS)
@@ -148,7 +150,9 @@ export class LiveGroups {
   #stored(live: LiveGroup, after: AfterStore, errorCode: number): void {
     if (this.#groups.get(live.group.groupId) !== live) return
     const step = this.newStep()
+    const wasStable = live.group.state === 'Stable'
     onStoreCompleted(live.group, after, errorCode, step)
+    if (!wasStable && live.group.state === 'Stable') this.#options.rebalances.classic++
     if (step.effects.some(({ kind }) => kind === 'store')) {
       this.#options.submit('store', () => this.decided<void>(live, step, undefined))
     } else this.#perform(live, step.effects)
@@ -202,8 +206,10 @@ export class LiveGroups {
    * Drops a group's in-memory state once the group is dead, or once it has no members both in memory and in its
    * committed group record.
    */
-  #forgetIfIdle({ group }: LiveGroup): void {
+  #forgetIfIdle(live: LiveGroup): void {
+    const { group } = live
     const { groupId } = group
+    if (this.#groups.get(groupId) !== live) return
     if (group.state === 'Dead') return this.drop(groupId)
     if (group.state !== 'Empty' || group.pendingJoin.size > 0) return
     const settled = this.#options.settled(groupId)
