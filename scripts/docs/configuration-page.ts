@@ -71,6 +71,10 @@ export function configurationPage(keys: readonly KeyDescription[]): string {
       used.filter(({ scope }) => scope === 'topic'),
     ),
     table(
+      'Group configs',
+      used.filter(({ scope }) => scope === 'group'),
+    ),
+    table(
       'Broker configs',
       brokers.filter((key) => !isOurs(key)),
     ),

@@ -411,14 +411,19 @@ const directories = 'test/e2e/log-directories.test.ts'
 const logChecks = 'test/sim/log-checks.test.ts'
 const sasl = 'test/sim/sasl.test.ts'
 const elections = 'packages/metadata/test/controller/elections.test.ts'
+const consumerGroups = 'packages/broker/test/handlers/consumer-groups.test.ts'
 const followers = 'packages/replica/test/follower/followers.test.ts'
 
 /** Dynamic configs that need more than one node and a client to observe, and the test file that covers each. */
 export const testedElsewhere: Readonly<Record<string, string>> = {
   // The test for `config.providers` checks that setting it dynamically has no effect.
   'config.providers': 'packages/config/test/secrets.test.ts',
+  'consumer.assignment.interval.ms': consumerGroups,
+  'consumer.heartbeat.interval.ms': consumerGroups,
+  'consumer.session.timeout.ms': consumerGroups,
   'follower.replication.throttled.rate': 'test/sim/throttles.test.ts',
   'follower.replication.throttled.replicas': 'test/sim/throttles.test.ts',
+  'group.consumer.assignment.interval.ms': consumerGroups,
   'leader.replication.throttled.rate': 'test/sim/throttles.test.ts',
   'leader.replication.throttled.replicas': 'test/sim/throttles.test.ts',
   'log.cleaner.dedupe.buffer.size': cleaner,

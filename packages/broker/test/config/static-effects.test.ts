@@ -167,6 +167,9 @@ const saslConfig = 'packages/config/test/sasl-config.test.ts'
 const oauth = 'packages/security/test/oauth.test.ts'
 const transactions = 'packages/coordinator/test/support/transaction-bench.ts'
 const verifier = 'packages/broker/test/transactions/partition-verifier.test.ts'
+const consumerGroups = 'packages/coordinator/test/consumer-groups.test.ts'
+const migration = 'packages/coordinator/test/group-migration.test.ts'
+const consumerHandlers = 'packages/broker/test/handlers/consumer-groups.test.ts'
 const made = 'packages/broker/test/handlers/metadata.test.ts'
 
 /**
@@ -190,6 +193,19 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'controller.quorum.voters': identity,
   'default.replication.factor': topics,
   'delete.topic.enable': topics,
+  'group.consumer.assignors': consumerGroups,
+  'group.consumer.heartbeat.interval.ms': consumerGroups,
+  'group.consumer.max.assignment.interval.ms': consumerHandlers,
+  'group.consumer.max.heartbeat.interval.ms': consumerHandlers,
+  'group.consumer.max.session.timeout.ms': consumerHandlers,
+  'group.consumer.max.size': consumerGroups,
+  'group.consumer.migration.policy': migration,
+  'group.consumer.min.assignment.interval.ms': consumerHandlers,
+  'group.consumer.min.heartbeat.interval.ms': consumerHandlers,
+  'group.consumer.min.session.timeout.ms': consumerHandlers,
+  'group.consumer.regex.refresh.interval.ms': consumerGroups,
+  'group.consumer.session.timeout.ms': consumerGroups,
+  'group.coordinator.rebalance.protocols': consumerHandlers,
   'inter.broker.listener.name': identity,
   'leader.imbalance.check.interval.seconds': duties,
   'listener.security.protocol.map': identity,
@@ -216,7 +232,7 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'transactional.id.expiration.ms': transactions,
   'replica.selector.class': 'test/sim/reading-nearby.test.ts',
   'controller.quorum.auto.join.enable': 'test/sim/voters.test.ts',
-  'samsa.features.tolerate': 'packages/broker/test/metadata/open-metadata.test.ts',
+  'samsa.features.tolerate': 'packages/broker/test/handlers/broker-lifecycle.test.ts',
   'samsa.http.address': identity,
   'samsa.lost.log.dirs': 'test/e2e/log-directories.test.ts',
   'samsa.auto.create.topics.wait.ms': 'test/sim/new-topic.test.ts',

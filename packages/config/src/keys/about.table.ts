@@ -140,11 +140,40 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'delete.topic.enable': 'Whether topics can be deleted.',
   'fetch.max.bytes':
     "Maximum record bytes in one fetch response, regardless of the request's limit.",
+  'group.consumer.assignment.interval.ms':
+    'Minimum time between two target assignments of a consumer protocol group, so that members that join together cause one rebalance. A group can override it.',
+  'group.consumer.assignors':
+    'Assignors that consumer protocol groups may use: uniform, range or both. The first is the default. Custom classes are skipped with a warning.',
+  'group.consumer.heartbeat.interval.ms':
+    'How often members that use the consumer protocol send heartbeats. A group can override it.',
+  'group.consumer.max.assignment.interval.ms':
+    'Highest consumer.assignment.interval.ms that a group may set.',
+  'group.consumer.max.heartbeat.interval.ms':
+    'Highest consumer.heartbeat.interval.ms that a group may set.',
+  'group.consumer.max.session.timeout.ms':
+    'Highest consumer.session.timeout.ms that a group may set.',
+  'group.consumer.max.size': 'Maximum number of members in a consumer protocol group.',
+  'group.consumer.migration.policy':
+    'In which direction a group with members may change its protocol: "upgrade" (classic to consumer), "downgrade", "bidirectional" or "disabled".',
+  'group.consumer.min.assignment.interval.ms':
+    'Lowest consumer.assignment.interval.ms that a group may set.',
+  'group.consumer.min.heartbeat.interval.ms':
+    'Lowest consumer.heartbeat.interval.ms that a group may set.',
+  'group.consumer.min.session.timeout.ms':
+    'Lowest consumer.session.timeout.ms that a group may set.',
+  'group.consumer.regex.refresh.interval.ms':
+    'How often subscribed regular expressions are matched again, to pick up changed ACLs. New topics are matched without this delay.',
+  'group.consumer.session.timeout.ms':
+    'Time without a heartbeat after which a member that uses the consumer protocol is removed. A group can override it.',
+  'group.coordinator.rebalance.protocols':
+    'Enabled group protocols. "classic" is required, and "consumer" enables KIP-848. "share" and "streams" have no effect.',
   'group.initial.rebalance.delay.ms':
-    'How long a new consumer group waits for more members before completing its first rebalance.',
-  'group.max.session.timeout.ms': 'Longest session timeout that a group member may request.',
-  'group.max.size': 'Maximum number of members in a consumer group.',
-  'group.min.session.timeout.ms': 'Shortest session timeout that a group member may request.',
+    'How long a new classic group waits for more members before completing its first rebalance.',
+  'group.max.session.timeout.ms':
+    'Longest session timeout that a classic group member may request.',
+  'group.max.size': 'Maximum number of members in a classic group.',
+  'group.min.session.timeout.ms':
+    'Shortest session timeout that a classic group member may request.',
   'initial.broker.registration.timeout.ms':
     'How long a starting broker tries to register with the controller before it fails.',
   'inter.broker.listener.name': 'Listener used for traffic between brokers.',
@@ -401,4 +430,13 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'How long a transactional id without an open transaction is kept after its last use.',
   'unclean.leader.election.interval.ms':
     'How often the controller tries to elect leaders for leaderless partitions.',
+}
+
+/** Descriptions of the group configs that have an effect. */
+export const groupAbout: Readonly<Record<string, string>> = {
+  'consumer.assignment.interval.ms': 'Minimum time between two target assignments of the group.',
+  'consumer.heartbeat.interval.ms':
+    'How often members that use the consumer protocol send heartbeats.',
+  'consumer.session.timeout.ms':
+    'Time without a heartbeat after which a member that uses the consumer protocol is removed.',
 }

@@ -1,5 +1,5 @@
 import type { BrokerKey, Fallback, TopicKey } from './config-key.ts'
-import { brokerAbout, topicAbout, topicKeysWithoutEffect } from './about.table.ts'
+import { brokerAbout, groupAbout, topicAbout, topicKeysWithoutEffect } from './about.table.ts'
 import { authorizerKeyRows, brokerKeyRows, dynamicOnlyKeyRows } from './broker-keys.table.ts'
 import { parseBrokerRows, parseTopicRows } from './parse-rows.ts'
 import { clientMetricsKeyRows, groupKeyRows, quotaKeyRows } from './resource-keys.table.ts'
@@ -44,7 +44,9 @@ export const dynamicOnlyKeys: ReadonlyMap<string, BrokerKey> = byName(
 )
 
 /** All group configs by name. */
-export const groupKeys: ReadonlyMap<string, TopicKey> = byName(parseTopicRows(groupKeyRows, {}))
+export const groupKeys: ReadonlyMap<string, TopicKey> = byName(
+  parseTopicRows(groupKeyRows, groupAbout),
+)
 
 /** All configs of a client metrics subscription by name. */
 export const clientMetricsKeys: ReadonlyMap<string, TopicKey> = byName(

@@ -5,9 +5,6 @@ alter.log.dirs.replication.quota.window.num | Number of samples for the quota on
 alter.log.dirs.replication.quota.window.size.seconds | Length of each sample for the quota on moves between log directories.
 background.threads | Threads for background tasks.
 client.quota.callback.class | Class that determines a client's quota.
-consumer.assignment.interval.ms | Minimum time between assignment updates for a consumer group.
-consumer.heartbeat.interval.ms | How often members of a consumer group send heartbeats.
-consumer.session.timeout.ms | Time without a heartbeat after which a member is removed from a consumer group.
 controller.performance.always.log.threshold.ms | Controller events that take longer than this are always logged.
 controller.performance.sample.period.ms | How often the durations of controller events are summarized.
 controller.quorum.fetch.max.bytes | Maximum bytes of the metadata log in one fetch response.
@@ -17,23 +14,9 @@ create.topic.policy.class.name | Policy class that validates new topics.
 delete.records.purgatory.purge.interval.requests | Purge interval of the DeleteRecords purgatory, in requests.
 fetch.purgatory.purge.interval.requests | Purge interval of the Fetch purgatory, in requests.
 follower.fetch.last.tiered.offset.enable | Whether an empty follower of a tiered partition starts after the last offset in remote storage.
-group.consumer.assignment.interval.ms | Minimum time between assignment updates for a consumer group. Groups can override it.
-group.consumer.assignors | Partition assignors for the new consumer protocol; the first is the default.
-group.consumer.heartbeat.interval.ms | How often members of a consumer group send heartbeats. Groups can override it.
-group.consumer.max.assignment.interval.ms | Highest consumer.assignment.interval.ms that a group may set.
-group.consumer.max.heartbeat.interval.ms | Highest consumer.heartbeat.interval.ms that a group may set.
-group.consumer.max.session.timeout.ms | Highest consumer.session.timeout.ms that a group may set.
-group.consumer.max.size | Maximum members of a consumer group.
-group.consumer.migration.policy | Whether groups may be converted between the classic and the new consumer protocol.
-group.consumer.min.assignment.interval.ms | Lowest consumer.assignment.interval.ms that a group may set.
-group.consumer.min.heartbeat.interval.ms | Lowest consumer.heartbeat.interval.ms that a group may set.
-group.consumer.min.session.timeout.ms | Lowest consumer.session.timeout.ms that a group may set.
-group.consumer.regex.refresh.interval.ms | How often regular expression subscriptions are resolved again.
-group.consumer.session.timeout.ms | Time without a heartbeat after which a member is removed from a consumer group. Groups can override it.
 group.coordinator.append.linger.ms | How long a group coordinator batches records before writing them; -1 adapts to the load.
 group.coordinator.background.threads | Threads for the group coordinator's background tasks.
 group.coordinator.cached.buffer.max.bytes | Largest buffer that a group coordinator keeps for its next write.
-group.coordinator.rebalance.protocols | Enabled rebalance protocols.
 group.coordinator.threads | Threads that run group coordinators.
 group.share.assignment.interval.ms | Minimum time between assignment updates for a share group. Groups can override it.
 group.share.assignors | Partition assignor for share groups.

@@ -1,5 +1,10 @@
 import type { GroupCounts } from '@samsa/coordinator'
-import { type MetricFamily, type MetricsSection, unlabeledSection } from '../section.ts'
+import { type MetricFamily, type MetricsSection, section, unlabeledSection } from '../section.ts'
+import type { Scrape } from '../scrape.ts'
+
+const COORDINATOR = 'kafka_server_group_coordinator_metrics'
+
+const countsOf = ({ node }: Scrape): GroupCounts | undefined => node.serving?.groups.counts()
 
 function gauge(
   name: string,
@@ -10,36 +15,81 @@ function gauge(
   return { name: full, type: 'gauge', help, read }
 }
 
-/** Metrics for the consumer groups that this node coordinates. */
-export const groupsSection: MetricsSection = unlabeledSection(
-  ({ node }) => node.serving?.groups.counts(),
-  [
-    gauge('numgroups', 'Consumer groups on this coordinator.', ({ groups }) => groups),
-    gauge(
-      'numgroupsempty',
-      'Number of consumer groups in state Empty.',
-      ({ byState }) => byState.Empty,
-    ),
-    gauge(
-      'numgroupspreparingrebalance',
-      'Number of consumer groups in state PreparingRebalance.',
-      ({ byState }) => byState.PreparingRebalance,
-    ),
-    gauge(
-      'numgroupscompletingrebalance',
-      'Number of consumer groups in state CompletingRebalance.',
-      ({ byState }) => byState.CompletingRebalance,
-    ),
-    gauge(
-      'numgroupsstable',
-      'Number of consumer groups in state Stable.',
-      ({ byState }) => byState.Stable,
-    ),
-    gauge(
-      'numgroupsdead',
-      'Number of consumer groups in state Dead. Normally 0, because dead groups are removed immediately.',
-      ({ byState }) => byState.Dead,
-    ),
-    gauge('numoffsets', 'Committed offsets stored by this coordinator.', ({ offsets }) => offsets),
-  ],
-)
+const totalsSection: MetricsSection = unlabeledSection(countsOf, [
+  gauge('numgroups', 'Classic groups on this coordinator.', ({ groups }) => groups),
+  gauge(
+    'numgroupsempty',
+    'Number of classic groups in state Empty.',
+    ({ byState }) => byState.Empty,
+  ),
+  gauge(
+    'numgroupspreparingrebalance',
+    'Number of classic groups in state PreparingRebalance.',
+    ({ byState }) => byState.PreparingRebalance,
+  ),
+  gauge(
+    'numgroupscompletingrebalance',
+    'Number of classic groups in state CompletingRebalance.',
+    ({ byState }) => byState.CompletingRebalance,
+  ),
+  gauge(
+    'numgroupsstable',
+    'Number of classic groups in state Stable.',
+    ({ byState }) => byState.Stable,
+  ),
+  gauge(
+    'numgroupsdead',
+    'Number of classic groups in state Dead. Normally 0, because dead groups are removed immediately.',
+    ({ byState }) => byState.Dead,
+  ),
+  gauge('numoffsets', 'Committed offsets stored by this coordinator.', ({ offsets }) => offsets),
+  {
+    name: `${COORDINATOR}_group_completed_rebalance_count`,
+    type: 'counter',
+    help: 'Completed rebalances of classic groups.',
+    read: ({ rebalances }) => rebalances.classic,
+  },
+  {
+    name: `${COORDINATOR}_consumer_group_rebalance_count`,
+    type: 'counter',
+    help: 'Rebalances of consumer protocol groups: changes of their members, subscriptions or topics.',
+    read: ({ rebalances }) => rebalances.consumer,
+  },
+])
+
+function countByLabel(
+  name: string,
+  label: string,
+  help: string,
+  read: (counts: GroupCounts) => Readonly<Record<string, number>>,
+): MetricsSection {
+  return section<[value: string, count: number]>({
+    labels: [label],
+    rows(scrape) {
+      const counts = countsOf(scrape)
+      return counts === undefined ? [] : Object.entries(read(counts))
+    },
+    labelsOf: ([value]) => [value],
+    families: [{ name: `${COORDINATOR}_${name}`, type: 'gauge', help, read: ([, count]) => count }],
+  })
+}
+
+/** Metrics for the groups that this node coordinates. */
+export const groupSections: readonly MetricsSection[] = [
+  totalsSection,
+  countByLabel(
+    'group_count',
+    'protocol',
+    'Groups on this coordinator, by protocol: classic or consumer.',
+    ({ groups, consumerByState }) => ({
+      classic: groups,
+      consumer: Object.values(consumerByState).reduce((sum, count) => sum + count),
+    }),
+  ),
+  countByLabel(
+    'consumer_group_count',
+    'state',
+    'Consumer protocol groups on this coordinator, by state: Empty, Assigning, Reconciling or Stable.',
+    ({ consumerByState }) => consumerByState,
+  ),
+]

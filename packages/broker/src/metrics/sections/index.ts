@@ -5,7 +5,7 @@ import { connectionsSection, requestQueueSection, softwareSection } from './conn
 import { authenticationsSection, loginsSection } from './logins.ts'
 import { controllerSection } from './controller.ts'
 import { fetchersSection, replicationInSection } from './fetchers.ts'
-import { groupsSection } from './groups.ts'
+import { groupSections } from './groups.ts'
 import {
   directoryInstrumentsSection,
   flushSumsSection,
@@ -74,7 +74,7 @@ export const metricsSections: Readonly<Record<string, readonly MetricsSection[]>
     instrumentsSection,
     directoryInstrumentsSection,
   ],
-  'Consumer groups': [groupsSection],
+  'Consumer groups': groupSections,
   Transactions: [transactionCountsSection, transactionsSection],
   ACLs: [authorizerSection],
   Controller: [controllerSection],
