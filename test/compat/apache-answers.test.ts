@@ -29,7 +29,7 @@ beforeAll(async () => {
     inputConfigs,
   )
   apache = new TargetBroker(addressOf(kafka.bootstrap), addressOf(kafka.controller))
-  await apache.groupsReady()
+  await apache.coordinatorsReady()
 })
 
 afterAll(async () => {

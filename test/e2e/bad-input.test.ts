@@ -9,7 +9,7 @@ let samsa: TargetBroker
 beforeAll(async () => {
   node = await MeasuredNode.start(inputConfigs)
   samsa = new TargetBroker(node.address, node.controllerAddress)
-  await samsa.groupsReady()
+  await samsa.coordinatorsReady()
   await node.recordBaseline()
 })
 

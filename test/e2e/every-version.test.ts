@@ -22,9 +22,9 @@ let node: MeasuredNode
 let samsa: TargetBroker
 
 beforeAll(async () => {
-  node = await MeasuredNode.start()
+  node = await MeasuredNode.start(['transaction.state.log.num.partitions=2'])
   samsa = new TargetBroker(node.address, node.controllerAddress)
-  await samsa.groupsReady()
+  await samsa.coordinatorsReady()
   await node.recordBaseline()
 })
 

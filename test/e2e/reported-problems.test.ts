@@ -30,7 +30,7 @@ beforeAll(async () => {
     ],
   })
   samsa = peer()
-  await samsa.groupsReady()
+  await samsa.coordinatorsReady()
 })
 
 afterAll(async () => {
@@ -164,7 +164,7 @@ async function join(version: number, request: JsonObject): Promise<Joined> {
 }
 
 test('a JoinGroup v0 member uses its session timeout as the rebalance timeout', async () => {
-  await samsa.groupsReady()
+  await samsa.coordinatorsReady()
   const groupId = 'old members'
   const first = await join(0, { groupId })
   const { generationId, memberId } = first
@@ -198,7 +198,7 @@ test('a group whose record is larger than offsets.load.buffer.size is restored a
   expect(await samsa.outcome('SyncGroup', 3, sync)).toBe('NONE')
   await broker.kill()
   await broker.startAgain()
-  await samsa.groupsReady()
+  await samsa.coordinatorsReady()
   for (const member of members) {
     const heartbeat = { groupId, generationId, memberId: member.memberId }
     expect(await samsa.outcome('Heartbeat', 3, heartbeat)).toBe('NONE')

@@ -6,6 +6,7 @@ import { lifecycleInputs } from './lifecycle-inputs.ts'
 import { nameInputs } from './name-inputs.ts'
 import { produceInputs } from './produce-inputs.ts'
 import { readInputs } from './read-inputs.ts'
+import { transactionInputs } from './transaction-inputs.ts'
 import { voterInputs } from './voter-inputs.ts'
 
 export type { Input } from './input.ts'
@@ -15,6 +16,7 @@ export { TargetBroker } from './target-broker.ts'
 export const inputConfigs: readonly string[] = [
   'group.initial.rebalance.delay.ms=0',
   'group.max.size=2',
+  'transaction.state.log.num.partitions=2',
 ]
 
 /** All test cases with invalid or unusual requests, grouped by subject. */
@@ -26,6 +28,7 @@ export const inputs: Readonly<Record<string, readonly Input[]>> = {
   'invalid Produce requests': produceInputs,
   'invalid Fetch and offset lookup requests': readInputs,
   'invalid coordinator requests': groupInputs,
+  'invalid transaction requests': transactionInputs,
   'unusual topic and header names': nameInputs,
   'invalid admin requests': adminInputs,
   'invalid broker lifecycle requests': lifecycleInputs,

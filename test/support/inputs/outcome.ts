@@ -17,7 +17,7 @@ export function outcomeOf(response: ResponseOrClosed): string {
 function collect(json: Json, errors: Set<string>): void {
   if (json === null || typeof json !== 'object') return
   for (const [name, value] of Object.entries(json)) {
-    if (name === 'errorCode') errors.add(errorName(Number(value)))
+    if (name === 'errorCode' || name === 'partitionErrorCode') errors.add(errorName(Number(value)))
     else collect(value, errors)
   }
 }

@@ -22,8 +22,8 @@ export interface ProduceParams {
 /** First Produce version that identifies topics by ID. */
 const TOPIC_ID_VERSION = 13
 
-/** Enough groups to cover all 50 partitions of `__consumer_offsets`. */
-const GROUPS_OF_ALL_PARTITIONS = 500
+/** Enough groups or transactional IDs to cover all 50 partitions of their coordinator's topic. */
+const KEYS_OF_ALL_PARTITIONS = 500
 
 /**
  * The broker that the invalid or unusual requests are sent to: Samsa or Apache Kafka. Each request uses a new
@@ -113,13 +113,18 @@ export class TargetBroker {
     })
   }
 
-  /** Waits until the group coordinator has loaded all partitions of `__consumer_offsets`. */
-  async groupsReady(): Promise<void> {
-    const groups = Array.from({ length: GROUPS_OF_ALL_PARTITIONS }, (_, index) => `g${index}`)
-    await eventually('the group coordinator is loaded', async () => {
-      const found = await this.outcome('FindCoordinator', 4, { coordinatorKeys: ['g'] })
-      const described = await this.outcome('DescribeGroups', 6, { groups })
-      return (found === 'NONE' && described === 'GROUP_ID_NOT_FOUND') || undefined
+  /** Waits until the coordinators have loaded all partitions of `__consumer_offsets` and `__transaction_state`. */
+  async coordinatorsReady(): Promise<void> {
+    const keys = Array.from({ length: KEYS_OF_ALL_PARTITIONS }, (_, index) => `g${index}`)
+    await eventually('the coordinators are loaded', async () => {
+      const outcomes = [
+        await this.outcome('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] }),
+        await this.outcome('FindCoordinator', 4, { keyType: 1, coordinatorKeys: ['g'] }),
+        await this.outcome('DescribeGroups', 6, { groups: keys }),
+        await this.outcome('DescribeTransactions', 0, { transactionalIds: keys }),
+      ]
+      const loaded = 'NONE NONE GROUP_ID_NOT_FOUND TRANSACTIONAL_ID_NOT_FOUND'
+      return outcomes.join(' ') === loaded || undefined
     })
   }
 

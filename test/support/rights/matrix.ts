@@ -1,8 +1,8 @@
 import { brokerHandlers, controllerHandlers } from '@samsa/broker'
 import { errorName } from '@samsa/protocol'
-import { type Fields, includesVersion, type Json, type JsonObject } from '@samsa/protocol/schema'
-import { type ResponseOrClosed, CLOSED, schemaOf } from '../schema-client.ts'
-import { filledRequest, type Names } from '../versions/requests.ts'
+import type { JsonObject } from '@samsa/protocol/schema'
+import { type ResponseOrClosed, CLOSED } from '../schema-client.ts'
+import { filledRequest, inVersion, type Names } from '../versions/requests.ts'
 import { ABSENT, KNOWN, type Row, rows } from './rows.table.ts'
 import { errorCodesOf, type ListenerType, type SecuredServer, valuesOf } from './secured-server.ts'
 import { users } from './users.ts'
@@ -41,11 +41,11 @@ export async function authorizationMatrix(server: SecuredServer): Promise<string
   const lines: string[] = []
   let fresh: Names | undefined
   for (const row of rows) {
-    const senders = users.filter((user) => row.without?.test(user) !== true)
     for (const target of row.targets ?? ['known']) {
       const blocks: { role: ListenerType; text: string }[] = []
       for (const { role, versions } of servedApis.filter((served) => isRowOf(row, served))) {
-        const cell = async (user: string, version: number = versions[1]): Promise<string> => {
+        const newest = row.versionMax ?? versions[1]
+        const cell = async (user: string, version: number = newest): Promise<string> => {
           const names =
             target === 'fresh'
               ? (fresh ??= await server.createTopic(FRESH))
@@ -58,14 +58,13 @@ export async function authorizationMatrix(server: SecuredServer): Promise<string
         }
         const cells =
           target === 'fresh'
-            ? await Array.fromAsync(senders, (user) => cell(user))
-            : await Promise.all(senders.map((user) => cell(user)))
+            ? await Array.fromAsync(users, (user) => cell(user))
+            : await Promise.all(users.map((user) => cell(user)))
         const oldest = row.versionMin ?? versions[0]
         const old = await cell('none', oldest)
         blocks.push({
           role,
-          text:
-            blockOf(senders, cells) + (old === cells[0] ? '' : `\n  ${old}: none, in v${oldest}`),
+          text: blockOf(cells) + (old === cells[0] ? '' : `\n  ${old}: none, in v${oldest}`),
         })
       }
       const title = [row.api, row.label, row.targets && target].filter(Boolean).join(', ')
@@ -77,8 +76,8 @@ export async function authorizationMatrix(server: SecuredServer): Promise<string
   return lines
 }
 
-function blockOf(senders: readonly string[], cells: readonly string[]): string {
-  const [, ...others] = Map.groupBy(senders, (_, index) => cells[index]!)
+function blockOf(cells: readonly string[]): string {
+  const [, ...others] = Map.groupBy(users, (_, index) => cells[index]!)
   return [cells[0], ...others.map(([cell, same]) => `  ${cell}: ${same.join(' ')}`)].join('\n')
 }
 
@@ -89,7 +88,7 @@ function summaryOf(response: ResponseOrClosed): string {
   const operations = valuesOf(response, /authorizedOperations$/i)
     .map(Number)
     .filter((bits) => bits !== NO_OPERATIONS)
-  const isNamed = valuesOf(response, /(name|^topic|^groupId)$/i).some(
+  const isNamed = valuesOf(response, /(name|^topic|^groupId|^transactionalId)$/i).some(
     (name) => name === KNOWN || name === FRESH,
   )
   return [
@@ -101,17 +100,5 @@ function summaryOf(response: ResponseOrClosed): string {
 
 function requestOf({ api, fields }: Row, version: number, names: Names): JsonObject {
   const request = { ...filledRequest(api, version, names), ...fields?.(names) }
-  return inVersion(request, schemaOf(api).request.fields, version) as JsonObject
-}
-
-function inVersion(json: Json, fields: Fields, version: number): Json {
-  if (json === null) return null
-  if (Array.isArray(json)) return json.map((item) => inVersion(item, fields, version))
-  const kept: JsonObject = {}
-  for (const [name, value] of Object.entries(json as JsonObject)) {
-    const field = fields[name]
-    if (field === undefined || !includesVersion(field.versions, version)) continue
-    kept[name] = 'shape' in field.type ? inVersion(value, field.type.shape.fields, version) : value
-  }
-  return kept
+  return inVersion(api, version, request)
 }

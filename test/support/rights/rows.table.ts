@@ -4,8 +4,10 @@ import { batch } from '../inputs/batches.ts'
 import { frameOf } from '../schema-client.ts'
 import type { Names } from '../versions/requests.ts'
 
-/** Name shared by an existing topic, an existing group and the owner of a delegation token. */
+/** Name shared by an existing topic, group and transactional ID, and the owner of a delegation token. */
 export const KNOWN = 'known'
+/** A transactional ID whose open transaction includes the existing topic. */
+export const OPEN = 'open'
 /** A name and a topic ID that do not exist. */
 export const ABSENT: Names = { text: 'absent', topicId: 'AAAAAAAAAAAAAAAAAAAAYw' }
 
@@ -26,13 +28,14 @@ export interface Row {
   /** Sends the request to only this listener type. For APIs that both brokers and controllers serve. */
   readonly only?: 'broker' | 'controller'
   readonly versionMin?: number
-  /** Users to skip: their ACLs allow transactions, but Samsa rejects transactions for all users. */
-  readonly without?: RegExp
+  readonly versionMax?: number
 }
 
 const both = ['known', 'absent'] as const
 const otherCluster = (): JsonObject => ({ clusterId: ABSENT.topicId })
 const noBroker = (): JsonObject => ({ brokerId: 99, brokerEpoch: 1 })
+/** A producer ID that no broker has assigned, so that an authorized request changes no transaction. */
+const noProducer = (): JsonObject => ({ producerId: 999_999, v3AndBelowProducerId: 999_999 })
 const transactional = (): Buffer =>
   batch({ isTransactional: true, producerId: 7, producerEpoch: 0, baseSequence: 0 })
 
@@ -74,7 +77,6 @@ export const rows: readonly Row[] = [
   {
     api: 'Produce',
     label: 'transactional',
-    without: /^transactionalId_write/,
     fields: (names) => producing(names, transactional()),
   },
   // CVE-2018-17196: a later batch must not bypass the authorization check of the transactional ID.
@@ -137,7 +139,6 @@ export const rows: readonly Row[] = [
     api: 'FindCoordinator',
     label: 'transaction',
     versionMin: 1,
-    without: /^transactionalId_(write|describe)/,
     fields: () => ({ keyType: 1 }),
   },
   { api: 'FindCoordinator', label: 'share', versionMin: 1, fields: () => ({ keyType: 2 }) },
@@ -170,7 +171,15 @@ export const rows: readonly Row[] = [
     label: 'empty transactional id',
     fields: () => ({ transactionalId: '' }),
   },
+  // The default timeout of 0 is invalid, so the epoch stays as it is.
+  { api: 'InitProducerId', label: 'transactional', fields: () => ({ transactionalId: KNOWN }) },
   { api: 'OffsetForLeaderEpoch', targets: both },
+  { api: 'AddPartitionsToTxn', targets: both, versionMax: 3, fields: noProducer },
+  { api: 'AddPartitionsToTxn', label: 'as broker', targets: ['absent'], versionMin: 4 },
+  { api: 'AddOffsetsToTxn', fields: noProducer },
+  { api: 'EndTxn', fields: noProducer },
+  { api: 'WriteTxnMarkers', targets: ['absent'] },
+  { api: 'TxnOffsetCommit', targets: both, fields: noProducer },
   { api: 'DescribeAcls', fields: () => aclFilter },
   {
     api: 'CreateAcls',
@@ -277,6 +286,9 @@ export const rows: readonly Row[] = [
   { api: 'BrokerRegistration', fields: otherCluster },
   { api: 'BrokerHeartbeat', fields: noBroker },
   { api: 'UnregisterBroker', fields: noBroker },
+  { api: 'DescribeTransactions', fields: () => ({ transactionalIds: [OPEN] }) },
+  { api: 'DescribeTransactions', targets: ['absent'] },
+  { api: 'ListTransactions', fields: () => ({ stateFilters: [], producerIdFilters: [] }) },
   { api: 'AllocateProducerIds', fields: noBroker },
   { api: 'AssignReplicasToDirs', fields: noBroker },
   { api: 'ListConfigResources', fields: () => ({ resourceTypes: [2] }) },

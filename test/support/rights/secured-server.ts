@@ -1,10 +1,12 @@
 import type { Address } from '@samsa/base'
 import type { Json, JsonObject } from '@samsa/protocol/schema'
 import { eventually } from '../eventually.ts'
+import { RawProducer } from '../inputs/raw-producer.ts'
+import { TargetBroker } from '../inputs/target-broker.ts'
 import { RawConnection } from '../raw-connection.ts'
 import { type ResponseOrClosed, sendRequest, sendRequestOn } from '../schema-client.ts'
 import { filledRequest, type Names } from '../versions/requests.ts'
-import { KNOWN } from './rows.table.ts'
+import { KNOWN, OPEN } from './rows.table.ts'
 import { aclsOf, type ListenerName, PASSWORD, TOKEN_OWNER, users } from './users.ts'
 
 export type ListenerType = 'broker' | 'controller'
@@ -31,7 +33,7 @@ export class SecuredServer implements Disposable {
     this.#portOf = portOf
   }
 
-  /** Creates the ACLs of all users, and the topic, group and delegation token that the test requests refer to. */
+  /** Creates the ACLs of all users, and the resources that the test requests refer to. */
   async prepare(): Promise<Names> {
     await this.asSuperUser('CreateAcls', 3, { creations: users.flatMap(aclsOf) })
     await this.as(TOKEN_OWNER, 'broker', 'CreateDelegationToken', 2, {})
@@ -48,6 +50,7 @@ export class SecuredServer implements Disposable {
         async () => errorCodesOf(await this.asSuperUser(api, 3, request)).length === 0 || undefined,
       )
     }
+    await this.#createTransactions(known)
     return known
   }
 
@@ -82,6 +85,13 @@ export class SecuredServer implements Disposable {
 
   [Symbol.dispose](): void {
     for (const connection of this.#connections.values()) connection.close()
+  }
+
+  async #createTransactions({ text: name, topicId }: Names): Promise<void> {
+    const broker = new TargetBroker(this.#addressOf('PLAINTEXT'))
+    await broker.coordinatorsReady()
+    await RawProducer.init(broker, KNOWN, { name, topicId })
+    await (await RawProducer.init(broker, OPEN, { name, topicId })).begin()
   }
 
   async #logIn(user: string, role: ListenerType): Promise<RawConnection> {

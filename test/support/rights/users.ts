@@ -46,6 +46,10 @@ export const users: readonly string[] = [
   'topic_create-topic_describe',
   'cluster_create-topic_describe',
   'topic_create-topic_describeConfigs',
+  'transactionalId_write-topic_write',
+  'transactionalId_write-group_read',
+  'transactionalId_write-group_read-topic_read',
+  'transactionalId_describe-topic_describe',
   'topic_all-topic_describe_deny',
 ]
 
@@ -96,5 +100,6 @@ export function authorizationProperties(portOf: (listener: ListenerName) => numb
     'delegation.token.secret.key=for-this-test',
     'controller.quorum.append.linger.ms=0',
     'offsets.topic.num.partitions=1',
+    'transaction.state.log.num.partitions=1',
   ]
 }

@@ -63,3 +63,20 @@ function scalarOf(scalar: string, { text, topicId, long }: Names): Json | undefi
   if (scalar.startsWith('int64')) return long
   return scalar === 'records' ? batch().toString('base64') : undefined
 }
+
+/** Drops the fields that this version of the API's request lacks. */
+export function inVersion(api: string, version: number, request: JsonObject): JsonObject {
+  return keepFields(request, schemaOf(api).request.fields, version) as JsonObject
+}
+
+function keepFields(json: Json, fields: Fields, version: number): Json {
+  if (json === null) return null
+  if (Array.isArray(json)) return json.map((item) => keepFields(item, fields, version))
+  const kept: JsonObject = {}
+  for (const [name, value] of Object.entries(json as JsonObject)) {
+    const field = fields[name]
+    if (field === undefined || !includesVersion(field.versions, version)) continue
+    kept[name] = 'shape' in field.type ? keepFields(value, field.type.shape.fields, version) : value
+  }
+  return kept
+}

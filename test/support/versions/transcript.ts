@@ -3,21 +3,26 @@ import { jsonText, type Json, type JsonObject } from '@samsa/protocol/schema'
 import type { TargetBroker } from '../inputs/index.ts'
 import { type ResponseOrClosed, apiOf, CLOSED } from '../schema-client.ts'
 import { emptyRequest, filledRequest } from './requests.ts'
+import { transactionRequests } from './transaction-requests.ts'
 
 /** A topic ID that does not exist. */
 const NO_TOPIC = 'MAAAAAAAQ_-AAAAAAAAAAA'
 /** Response fields whose values depend on the run or the machine. */
 const runSpecificFields = new Set(
   'clusterId host port producerId logAppendTimeMs timestamp memberId logDir totalBytes usableBytes'
-    .concat(' clientInstanceId subscriptionId')
+    .concat(' clientInstanceId subscriptionId transactionStartTimeMs')
     .concat(' apiKeys supportedFeatures finalizedFeatures finalizedFeaturesEpoch')
     .split(' '),
 )
+/** Samsa words its Produce errors differently (docs/differences.md), and every request moves the log's end. */
+const PRODUCE_DETAILS = /,"errorMessage":(null|"(\\.|[^"\\])*")|,"baseOffset":\d+/g
+const nameFields = ['name', 'groupId', 'topicName', 'resourceName', 'transactionalId']
 const UUIDS = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
 
 /**
  * Sends three requests in each version of an API: an empty one, one for a missing resource and one for an existing
- * resource. Returns one line per version with its response, merging consecutive versions with equal responses.
+ * resource. The APIs of transactions also get a request for each state of a transaction. Returns one line per version
+ * with its response, merging consecutive versions with equal responses.
  */
 export async function buildTranscript(
   peer: TargetBroker,
@@ -37,22 +42,30 @@ export async function buildTranscript(
       return filledRequest(api, version, { text: name, topicId })
     },
   }
+  const send = (build: (version: number) => Promise<JsonObject>) => async (version: number) =>
+    textOf(await peer.send(api, version, await build(version)), own)
   for (const [kind, build] of Object.entries(kinds)) {
-    lines.push(`${api} about ${kind}`, ...(await responseLines(peer, api, versions, build, own)))
+    // From v4, Apache Kafka never responds to an AddPartitionsToTxn request without transactions.
+    const max = api === 'AddPartitionsToTxn' && kind === 'nothing' ? 3 : versions[1]
+    lines.push(`${api} about ${kind}`, ...(await responseLines([versions[0], max], send(build))))
+  }
+  for (const [state, build] of transactionRequests(peer, api, own)) {
+    const respond = send(build)
+    const comparable = async (version: number): Promise<string> =>
+      (await respond(version)).replace(PRODUCE_DETAILS, '')
+    const linesOfState = await responseLines(versions, api === 'Produce' ? comparable : respond)
+    lines.push(`${api} about ${state}`, ...linesOfState)
   }
   return lines
 }
 
 async function responseLines(
-  peer: TargetBroker,
-  api: string,
   [min, max]: readonly [number, number],
-  build: (version: number) => Promise<JsonObject>,
-  own: string,
+  respond: (version: number) => Promise<string>,
 ): Promise<string[]> {
   const ranges: { from: number; to: number; response: string }[] = []
   for (let version = min; version <= max; version++) {
-    const response = textOf(await peer.send(api, version, await build(version)), own)
+    const response = await respond(version)
     const last = ranges.at(-1)
     if (last?.response === response) last.to = version
     else ranges.push({ from: version, to: version, response })
@@ -93,12 +106,12 @@ const isKnownId = (value: Json): boolean => value === NO_TOPIC || value === ZERO
 const idOf = (value: Json): Json => (isKnownId(value) ? value : '…')
 
 /**
- * Whether an item in a response array is an internal topic, or a topic or group that was created to test another
- * API.
+ * Whether an item in a response array is an internal topic, or a topic, group or transactional ID that was created
+ * to test another API.
  */
 function isOthers(item: Json, own: string): boolean {
   if (item === null || typeof item !== 'object' || Array.isArray(item)) return false
-  const name = item['name'] ?? item['groupId'] ?? item['topicName'] ?? item['resourceName'] ?? ''
-  if (typeof name !== 'string' || name === own) return false
+  const name = nameFields.map((field) => item[field]).find((value) => typeof value === 'string')
+  if (name === undefined || name.split(' ')[0] === own) return false
   return /^(__|(of|not)-api-)/.test(name) && name !== `not-${own}`
 }
