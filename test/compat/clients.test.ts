@@ -16,6 +16,7 @@ import {
 } from './support/test-client.ts'
 import { testClients, closeTestClients } from './support/test-clients.ts'
 import { Matrix } from './support/matrix.ts'
+import { storedBy } from './support/stored-transactions.ts'
 import { FORBIDDEN_TOPIC, GRANTED, SecuredNode } from './support/secured-node.ts'
 import { type TlsAccess, headerOf, keyOf, valueOf } from './judges/support/line-protocol.ts'
 
@@ -245,6 +246,51 @@ describe('after a restart of the broker', () => {
       await committed.get(testClient)
       expect(await sendAndRead(testClient, RECORDS)).toHaveLength(RECORDS)
     }),
+  )
+})
+
+/** The text of each transactional client's error for a fenced producer. */
+const fencingErrors: Readonly<Record<string, string>> = {
+  kafkajs: 'old epoch',
+  platformatic: 'PRODUCER_FENCED',
+  'confluent-kafka': '_FENCED',
+  java: 'ProducerFencedException',
+  'franz-go': 'PRODUCER_FENCED',
+}
+/** The clients that change their protocol at `transaction.version` 2 (KIP-890). */
+const bumpingClients: readonly string[] = ['java', 'franz-go']
+
+describe.for([2, 0])('at transaction.version %i', (level) => {
+  const isLowered = level === 0
+  const clients = named.filter(([name]) =>
+    isLowered ? bumpingClients.includes(name) : name in fencingErrors,
+  )
+  let canRun = true
+
+  beforeAll(async () => {
+    if (isLowered) canRun = await cluster.disableFeature('transaction.version')
+  })
+
+  test.concurrent.for(clients)(
+    '%s commits and aborts records and offsets, reads only committed records, and is fenced',
+    ([name, testClient], { skip }) => {
+      skip(!canRun, 'the feature levels of an external broker are left alone')
+      return step(testClient, [`transactions ${level}`], skip, async () => {
+        const topic = `${name}-transactions-${level}-${unique}`
+        await createTopic(topic)
+        const command = testClient.transactCommand!(cluster.bootstrap, topic)
+        const output = await runToCompletion(testClient, command)
+        expect(JSON.parse(/^\{.*$/m.exec(output)?.[0] ?? '{}'), output).toEqual({
+          values: ['a', 'b', 'c'],
+          error: expect.stringContaining(fencingErrors[name]!) as string,
+        })
+        const { values, offset, producerEpoch } = await storedBy(cluster.bootstrap, topic)
+        expect(values).toEqual(['a', 'b', 'aborted', 'fenced', 'c'])
+        expect(offset).toBe(1n)
+        // Fencing takes two epochs. With KIP-890, every transaction takes one more.
+        expect(producerEpoch > 2).toBe(!isLowered && bumpingClients.includes(name))
+      })
+    },
   )
 })
 

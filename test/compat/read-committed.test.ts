@@ -84,6 +84,8 @@ const overrides = [
   'group.initial.rebalance.delay.ms=0',
   // Disable retention, because the records in the data directories recorded from Apache Kafka are old.
   'log.retention.ms=-1',
+  // Their open transaction has timed out, and must stay open.
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms=100000000',
 ]
 
 for (const [name, expectation] of [

@@ -17,6 +17,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -37,6 +38,8 @@ public class Judge {
         } else if (arguments[0].equals("produce")) {
             produce(properties, arguments[2], arguments[3],
                 Integer.parseInt(arguments[4]), Integer.parseInt(arguments[5]));
+        } else if (arguments[0].equals("transact")) {
+            transact(properties, arguments[2]);
         } else {
             member(properties, arguments[2], arguments[3]);
         }
@@ -55,6 +58,51 @@ public class Judge {
             for (var future : sent) future.get();
         }
         emit("{\"done\":true}");
+    }
+
+    static void transact(Properties properties, String topic) throws Exception {
+        properties.putAll(Map.of("transactional.id", topic, "group.id", topic, "isolation.level", "read_committed",
+            "auto.offset.reset", "earliest", "enable.auto.commit", "false", "max.poll.records", "1"));
+        List<String> values = new ArrayList<>();
+        String error = "";
+        try (var consumer = new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer());
+            var first = new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer());
+            var second = new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer())) {
+            consumer.subscribe(List.of(topic));
+            first.initTransactions();
+            begin(first, topic, "a").commitTransaction();
+            begin(first, topic, "b").sendOffsetsToTransaction(read(consumer, values), consumer.groupMetadata());
+            first.commitTransaction();
+            begin(first, topic, "aborted").sendOffsetsToTransaction(read(consumer, values), consumer.groupMetadata());
+            first.abortTransaction();
+            begin(first, topic, "fenced");
+            second.initTransactions();
+            try {
+                first.commitTransaction();
+            } catch (KafkaException e) {
+                error = e.getClass().getSimpleName();
+            }
+            begin(second, topic, "c").commitTransaction();
+            while (!values.contains("c")) read(consumer, values);
+        }
+        emit(String.format("{\"values\":[\"%s\"],\"error\":\"%s\"}", String.join("\",\"", values), error));
+    }
+
+    static KafkaProducer<String, String> begin(KafkaProducer<String, String> producer, String topic, String value)
+        throws Exception {
+        producer.beginTransaction();
+        producer.send(new ProducerRecord<>(topic, 0, null, value)).get();
+        return producer;
+    }
+
+    /** Reads one record into `values` and returns the offset after it. */
+    static Map<TopicPartition, OffsetAndMetadata> read(KafkaConsumer<String, String> consumer, List<String> values) {
+        while (true) {
+            for (var record : consumer.poll(Duration.ofMillis(100))) {
+                values.add(record.value());
+                return Map.of(new TopicPartition(record.topic(), 0), new OffsetAndMetadata(record.offset() + 1));
+            }
+        }
     }
 
     static void member(Properties properties, String topic, String group) {

@@ -4,7 +4,7 @@ import json
 import sys
 import threading
 
-from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
 command, bootstrap, topic = sys.argv[1:4]
@@ -92,7 +92,57 @@ def member(group):
     emit({"stopped": True})
 
 
-if command == "create":
+def transact():
+    consumer = Consumer(
+        {**connection, "group.id": topic, "auto.offset.reset": "earliest", "enable.auto.commit": False}
+    )
+    consumer.subscribe([topic])
+    values = []
+
+    def read():
+        """Reads one record and returns the position after it."""
+        message = consumer.poll()
+        if message.error():
+            raise KafkaException(message.error())
+        values.append(message.value().decode())
+        return TopicPartition(topic, 0, message.offset() + 1)
+
+    def connect():
+        producer = Producer({**connection, "transactional.id": topic})
+        producer.init_transactions()
+        # Without this, librdkafka looks the topic up only at its next periodic scan, up to a second later.
+        producer.list_topics(topic)
+        return producer
+
+    def begin(producer, value, position=None):
+        producer.begin_transaction()
+        producer.produce(topic, value, partition=0)
+        producer.flush()
+        if position is not None:
+            producer.send_offsets_to_transaction([position], consumer.consumer_group_metadata())
+        return producer
+
+    first = connect()
+    begin(first, "a").commit_transaction()
+    begin(first, "b", read()).commit_transaction()
+    begin(first, "aborted", read()).abort_transaction()
+    begin(first, "fenced")
+    second = connect()
+    error = None
+    try:
+        first.commit_transaction()
+    except KafkaException as exception:
+        error = str(exception)
+    begin(second, "c").commit_transaction()
+    while "c" not in values:
+        read()
+    consumer.close()
+    emit({"values": values, "error": error})
+
+
+if command == "transact":
+    transact()
+elif command == "create":
     create()
 elif command == "produce":
     produce(sys.argv[4], int(sys.argv[5]), int(sys.argv[6]))

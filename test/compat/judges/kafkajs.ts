@@ -1,4 +1,5 @@
-import { CompressionTypes, Kafka, logLevel } from 'kafkajs'
+import { EventEmitter, on } from 'node:events'
+import { CompressionTypes, Kafka, type KafkaMessage, logLevel, type Producer } from 'kafkajs'
 import {
   emit,
   headerOf,
@@ -21,7 +22,52 @@ const kafka = new Kafka({
   ...(login && { sasl: { mechanism: 'scram-sha-512', ...login } }),
 })
 
-if (command === 'create') {
+async function transact(): Promise<void> {
+  const connect = async (): Promise<Producer> => {
+    const producer = kafka.producer({ transactionalId: topic, maxInFlightRequests: 1 })
+    await producer.connect()
+    return producer
+  }
+  const begin = async (producer: Producer, value: string, offset?: string) => {
+    const transaction = await producer.transaction()
+    await transaction.send({ topic, messages: [{ partition: 0, value }] })
+    if (offset === undefined) return transaction
+    const topics = [{ topic, partitions: [{ partition: 0, offset }] }]
+    await transaction.sendOffsets({ consumerGroupId: topic, topics })
+    return transaction
+  }
+  const consumer = kafka.consumer({ groupId: topic, maxWaitTimeInMs: 300 })
+  const events = new EventEmitter()
+  const messages = on(events, 'message')
+  const values: string[] = []
+  /** Reads one record and returns the offset after it. */
+  const read = async (): Promise<string> => {
+    const [{ value, offset }] = (await messages.next()).value as [KafkaMessage]
+    values.push(String(value))
+    return String(Number(offset) + 1)
+  }
+  await consumer.subscribe({ topics: [topic], fromBeginning: true })
+  await consumer.run({
+    autoCommit: false,
+    eachMessage: ({ message }) => Promise.resolve(void events.emit('message', message)),
+  })
+  const first = await connect()
+  await (await begin(first, 'a')).commit()
+  await (await begin(first, 'b', await read())).commit()
+  await (await begin(first, 'aborted', await read())).abort()
+  const fenced = await begin(first, 'fenced')
+  const second = await connect()
+  const last = await begin(second, 'c')
+  const error = await fenced.commit().catch(String)
+  await last.commit()
+  while (!values.includes('c')) await read()
+  await Promise.all([consumer, first, second].map((client) => client.disconnect()))
+  emit({ values, error })
+}
+
+if (command === 'transact') {
+  await transact()
+} else if (command === 'create') {
   const admin = kafka.admin()
   await admin.connect()
   await admin.createTopics({ topics: [{ topic, numPartitions: 2 }] })

@@ -2,6 +2,7 @@ import { inspect } from 'node:util'
 import {
   Admin,
   Consumer,
+  type Message,
   Producer,
   stringDeserializers,
   stringSerializers,
@@ -30,7 +31,63 @@ const connection = {
 // Print errors in depth, because @platformatic/kafka nests the broker's error message deep in their causes.
 inspect.defaultOptions.depth = 20
 
-if (command === 'create') {
+type TextMessage = Message<string, string, string, string>
+
+async function transact(): Promise<void> {
+  const connect = () =>
+    new Producer({
+      ...connection,
+      serializers: stringSerializers,
+      idempotent: true,
+      transactionalId: topic,
+      // The default of 0 claims an earlier session, and any broker fences that claim once the ID is in use.
+      producerId: -1n,
+      producerEpoch: -1,
+      retryDelay: 50,
+    })
+  const [first, second] = [connect(), connect()]
+  const consumer = new Consumer({
+    ...connection,
+    groupId: topic,
+    deserializers: stringDeserializers,
+  })
+  const begin = async (producer: typeof first, value: string, consumed?: TextMessage) => {
+    const transaction = await producer.beginTransaction()
+    await transaction.send({ messages: [{ topic, partition: 0, value }] })
+    if (consumed === undefined) return transaction
+    await transaction.addConsumer(consumer)
+    await transaction.addOffset(consumed)
+    return transaction
+  }
+  const stream = await consumer.consume({
+    topics: [topic],
+    mode: 'earliest',
+    autocommit: false,
+    maxWaitTime: 300,
+  })
+  const messages = stream[Symbol.asyncIterator]()
+  const values: string[] = []
+  const read = async (): Promise<TextMessage> => {
+    const message = (await messages.next()).value as TextMessage
+    values.push(message.value)
+    return message
+  }
+  await (await begin(first, 'a')).commit()
+  await (await begin(first, 'b', await read())).commit()
+  await (await begin(first, 'aborted', await read())).abort()
+  const fenced = await begin(first, 'fenced')
+  const last = await begin(second, 'c')
+  const error = await fenced.commit().catch((cause: unknown) => inspect(cause))
+  await last.commit()
+  while (!values.includes('c')) await read()
+  await stream.close()
+  await Promise.all([consumer.close(true), first.close(), second.close()])
+  emit({ values, error })
+}
+
+if (command === 'transact') {
+  await transact()
+} else if (command === 'create') {
   const admin = new Admin({ ...connection, retries: 0 })
   await admin.createTopics({ topics: [topic], partitions: 2, replicas: 1 })
   await admin.close()

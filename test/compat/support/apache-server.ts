@@ -30,6 +30,8 @@ export function combinedNode(
     `controller.quorum.bootstrap.servers=127.0.0.1:${port + 1}`,
     `log.dirs=${data}`,
     'offsets.topic.replication.factor=1',
+    'transaction.state.log.replication.factor=1',
+    'transaction.state.log.min.isr=1',
     'group.initial.rebalance.delay.ms=0',
     // A killed broker can register again only after its old session expires, by default after 9 seconds.
     'broker.session.timeout.ms=1000',

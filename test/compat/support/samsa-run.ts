@@ -58,10 +58,11 @@ const TOPICS_MAX = 100
 const overrides: readonly string[] = [
   'listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0,SASL://127.0.0.1:0',
   'samsa.features.tolerate=true',
-  // Disable expiry, because the records and offset commits in the data directories recorded from Apache Kafka are
-  // old.
+  // Disable expiry, because the records, offset commits and transactions in the data directories recorded from
+  // Apache Kafka are old.
   'log.retention.ms=-1',
   'offsets.retention.minutes=100000000',
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms=100000000',
   // Make Samsa delete the metadata log segments that Apache Kafka wrote, so that their contents survive only in
   // snapshots.
   'metadata.log.max.record.bytes.between.snapshots=2000',

@@ -34,6 +34,8 @@ export interface TestClient {
     count: number,
   ): ClientCommand
   memberCommand(bootstrap: string, topic: string, group: string): ClientCommand
+  /** Returns the line protocol's `transact` command, which kcat and the kafka-python program do not implement. */
+  transactCommand?(bootstrap: string, topic: string): ClientCommand
   /** Adds the settings for a TLS listener to a command. */
   secured(command: ClientCommand, access: TlsAccess): ClientCommand
   /** Runs a command to completion. Provided by clients that have a cheaper way than one process per command. */
@@ -53,25 +55,26 @@ export interface ClientCommand {
 
 const COMMAND_MS_MAX = 60_000
 
-/** Runs a command to completion. Rejects with its output if it fails. */
+/** Runs a command to completion and returns its output. Rejects with the output if it fails. */
 export async function runToCompletion(
   testClient: TestClient,
   command: ClientCommand,
-): Promise<void> {
+): Promise<string> {
   const { exitCode, output } = await (testClient.run?.(command) ?? run(command))
   if (exitCode !== 0) throw new Error(`${testClient.name} exited with code ${exitCode}: ${output}`)
+  return output
 }
 
 async function run(command: ClientCommand): Promise<ToolOutcome> {
   const child = start(command)
-  const stderr: string[] = []
-  child.stderr?.setEncoding('utf8').on('data', (text: string) => stderr.push(text))
-  child.stdout?.resume()
+  const output: string[] = []
+  for (const stream of [child.stdout, child.stderr])
+    stream?.setEncoding('utf8').on('data', (text: string) => output.push(text))
   child.stdin?.end(command.input ?? '')
   const timer = setTimeout(() => child.kill('SIGKILL'), COMMAND_MS_MAX)
   const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
   clearTimeout(timer)
-  return { exitCode: code ?? -1, output: stderr.join('') + (signal ?? '') }
+  return { exitCode: code ?? -1, output: output.join('') + (signal ?? '') }
 }
 
 export class GroupMemberProcess {

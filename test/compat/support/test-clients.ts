@@ -41,7 +41,7 @@ function appending(settings: (access: TlsAccess) => readonly string[]): TestClie
   })
 }
 
-/** Defines a test client that runs as a separate program with the subcommands `create`, `produce` and `member`. */
+/** Defines a test client that runs as a separate program with the subcommands of the line protocol. */
 function defineTestClient(
   name: string,
   file: string,
@@ -65,6 +65,10 @@ function defineTestClient(
     memberCommand: (bootstrap, topic, group) => ({
       file,
       arguments: [...argv, 'member', bootstrap, topic, group],
+    }),
+    transactCommand: (bootstrap, topic) => ({
+      file,
+      arguments: [...argv, 'transact', bootstrap, topic],
     }),
   }
 }

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -42,6 +43,12 @@ func must[Value any](value Value, err error) Value {
 		fail(err)
 	}
 	return value
+}
+
+func check(err error) {
+	if err != nil {
+		fail(err)
+	}
 }
 
 func connect(bootstrap string, options ...kgo.Opt) *kgo.Client {
@@ -160,6 +167,50 @@ func member(bootstrap, topic, group string) {
 	emit(map[string]bool{"stopped": true})
 }
 
+func transact(bootstrap, topic string) {
+	ctx := context.Background()
+	common := []kgo.Opt{
+		kgo.SeedBrokers(bootstrap),
+		kgo.TransactionalID(topic),
+		kgo.DefaultProduceTopic(topic),
+		kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.ConsumeTopics(topic),
+		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
+		kgo.FetchMaxWait(300 * time.Millisecond),
+	}
+	// A session adds the offsets of the records that it has polled to the transaction.
+	session := must(kgo.NewGroupTransactSession(append(common, kgo.ConsumerGroup(topic))...))
+	defer session.Close()
+	begin := func(value string, reads bool) {
+		check(session.Begin())
+		if reads {
+			check(session.PollRecords(ctx, 1).Err())
+		}
+		check(session.ProduceSync(ctx, kgo.StringRecord(value)).FirstErr())
+	}
+	begin("a", false)
+	must(session.End(ctx, kgo.TryCommit))
+	begin("b", true)
+	must(session.End(ctx, kgo.TryCommit))
+	begin("aborted", true)
+	must(session.End(ctx, kgo.TryAbort))
+	begin("fenced", false)
+	second := must(kgo.NewClient(common...))
+	defer second.Close()
+	check(second.BeginTransaction())
+	check(second.ProduceSync(ctx, kgo.StringRecord("c")).FirstErr())
+	fenced := session.Client().EndTransaction(ctx, kgo.TryCommit)
+	check(second.EndTransaction(ctx, kgo.TryCommit))
+	// The abort has rewound the session, so the values come from a consumer that reads each record once.
+	values := []string{}
+	for !slices.Contains(values, "c") {
+		second.PollFetches(ctx).EachRecord(func(record *kgo.Record) {
+			values = append(values, string(record.Value))
+		})
+	}
+	emit(map[string]any{"values": values, "error": fmt.Sprint(fenced)})
+}
+
 func main() {
 	arguments := os.Args[1:]
 	if arguments[0] == "create" {
@@ -168,6 +219,8 @@ func main() {
 		first, _ := strconv.Atoi(arguments[4])
 		count, _ := strconv.Atoi(arguments[5])
 		produce(arguments[1], arguments[2], arguments[3], first, count)
+	} else if arguments[0] == "transact" {
+		transact(arguments[1], arguments[2])
 	} else {
 		member(arguments[1], arguments[2], arguments[3])
 	}

@@ -9,6 +9,16 @@ import { createInterface } from 'node:readline'
  *                                                       prints {"done":true}
  *     CLIENT member  BOOTSTRAP TOPIC[,TOPIC…] GROUP     joins, commits each record, prints JSON lines,
  *                                                       and leaves when it reads a line on stdin
+ *     CLIENT transact BOOTSTRAP TOPIC                   runs the transactions below on partition 0
+ *
+ * `transact` uses TOPIC as its transactional ID and its group too, and reads with `read_committed`:
+ *
+ *  1. It commits the value `a`.
+ *  2. It reads `a`, and commits `b` together with the offset after `a`.
+ *  3. It reads `b`, and aborts `aborted` together with the offset after `b`.
+ *  4. It sends `fenced`, starts a second producer, and tries to commit, which must fail.
+ *  5. It commits `c` with the second producer, and reads up to `c`.
+ *  6. It prints `{"values":[…],"error":"…"}`: the values that it has read, and the error of step 4.
  *
  * A member prints `{"assigned":[0,1]}` for each assignment, one line for each record after
  * committing it, and finally `{"stopped":true}`. On failure, a test client prints the library's
