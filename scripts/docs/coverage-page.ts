@@ -26,6 +26,7 @@ This page compares Samsa with Apache Kafka 4.3.1.
 | Producing | All acks settings, idempotence, gzip, snappy, lz4 and zstd, headers, both timestamp types |
 | Consuming | Fetch sessions, long polling, offset lookup by time |
 | Consumer groups | The classic protocol, with static membership, cooperative rebalancing and committed offsets |
+| [Transactions](transactions.md) | Atomic writes and offset commits, fencing, \`read_committed\`, and \`transaction.version\` 0 to 2 (KIP-890) |
 | Administration | Topics, partitions, records, groups and offsets; configs of topics, brokers, groups and loggers; log directories, producers, feature levels, the metadata quorum, leader elections |
 | Storage | Kafka's formats for segments, indexes, leader epochs, producer snapshots and checkpoints; retention by time and size; log compaction; crash recovery |
 | Metadata | KRaft: a \`__cluster_metadata\` log with Kafka's records and snapshots |
@@ -38,7 +39,6 @@ This page compares Samsa with Apache Kafka 4.3.1.
 
 | Feature | Behavior |
 | --- | --- |
-| Transactions | Planned. A transactional id gets an error that clients do not retry. Transactions in existing data are respected: \`read_committed\` stops at open ones and skips aborted ones. |
 | KIP-848 consumer groups, share groups, streams groups | Planned. Their feature levels stay 0. |
 | Client metrics | Subscriptions are stored and described, but no metrics are collected from clients. |
 | Kerberos, tiered storage, custom Java classes (login modules, authorizers, principal builders) | The node does not start if they are configured. |
