@@ -26,6 +26,7 @@ beforeAll(async () => {
     overrides: [
       'offsets.load.buffer.size=16384',
       'offsets.topic.num.partitions=1',
+      'transaction.state.log.num.partitions=1',
       'group.initial.rebalance.delay.ms=300',
     ],
   })
