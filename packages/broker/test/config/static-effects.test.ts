@@ -216,7 +216,7 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'transactional.id.expiration.ms': transactions,
   'replica.selector.class': 'test/sim/reading-nearby.test.ts',
   'controller.quorum.auto.join.enable': 'test/sim/voters.test.ts',
-  'samsa.features.tolerate': 'packages/broker/test/metadata/open-metadata.test.ts',
+  'samsa.features.tolerate': 'packages/broker/test/handlers/broker-lifecycle.test.ts',
   'samsa.http.address': identity,
   'samsa.lost.log.dirs': 'test/e2e/log-directories.test.ts',
   'samsa.auto.create.topics.wait.ms': 'test/sim/new-topic.test.ts',

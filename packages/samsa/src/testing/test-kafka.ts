@@ -165,8 +165,12 @@ export class TestKafka implements api.TestKafka {
     return this.#cluster.kill(this.#cluster.nodes)
   }
 
-  start(): Promise<void> {
-    return this.#cluster.start(this.#cluster.nodes)
+  async start(): Promise<void> {
+    await this.#cluster.start(this.#cluster.nodes)
+    // kafkajs does not retry a commit while the transaction coordinator is still loading.
+    await this.#do('the transaction coordinator to load', (client) =>
+      client.admin.describeTransactions([OWN_CLIENT_ID]),
+    )
   }
 
   [Symbol.asyncDispose](): Promise<void> {
