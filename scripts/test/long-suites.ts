@@ -73,6 +73,21 @@ export const longSuites: readonly LongSuite[] = [
     kind: 'simulated',
     script: ['sim:cluster', '--disasters', '--seeds', '200'],
   },
+  {
+    name: 'sim-transactions',
+    kind: 'simulated',
+    script: ['sim:cluster', '--transactions', '--seeds', '100'],
+  },
+  {
+    name: 'sim-transactions-moves',
+    kind: 'simulated',
+    script: ['sim:cluster', '--transactions', '--moves', '--seeds', '30'],
+  },
+  {
+    name: 'sim-transactions-disasters',
+    kind: 'simulated',
+    script: ['sim:cluster', '--transactions', '--disasters', '--seeds', '60'],
+  },
   { name: 'mutants', kind: 'simulated', script: ['mutants'] },
 
   { name: 'apache-comparisons', kind: 'real', script: ['compat:apache'], requires: [apacheKafka] },
@@ -90,6 +105,7 @@ export const longSuites: readonly LongSuite[] = [
   { name: 'chaos-compaction', kind: 'real', script: ['chaos:compact', '2'] },
   { name: 'chaos-failover', kind: 'real', script: ['chaos:cluster', '10'] },
   { name: 'chaos-outage', kind: 'real', script: ['chaos:outage', '--rounds', '6'] },
+  { name: 'chaos-transactions', kind: 'real', script: ['chaos:transactions'] },
   {
     name: 'chaos-reassignments',
     kind: 'real',
