@@ -1,7 +1,7 @@
 /**
  * `pnpm mutants [NAME…]`: injects each bug and runs the suites for its area until one of them fails, one mutant per
  * core. Prints one row per mutant, and exits with 1 if a mutant survives. The names `controller`, `replication`,
- * `operations` and `recovery` select all mutants of that area.
+ * `operations`, `recovery` and `transactions` select all mutants of that area.
  */
 import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'
@@ -13,6 +13,7 @@ import { mutants } from './mutants.ts'
 import { operationsMutants, RATES_SUITE } from './operations-mutants.ts'
 import { recoveryMutants } from './recovery-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
+import { MARKERS_SUITE, transactionMutants } from './transaction-mutants.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const hook = new URL('load-hook.ts', import.meta.url).href
@@ -92,6 +93,11 @@ const reassigningCluster: Suite = {
   args: ['test/sim/cluster/main.ts', '--moves', '--seeds', '100', '--bail'],
 }
 
+const transactingCluster: Suite = {
+  name: 'simulated transactions',
+  args: ['test/sim/cluster/main.ts', '--transactions', '--seeds', '99', '--bail'],
+}
+
 const recoverySuites: readonly Suite[] = [
   {
     name: 'simulated disasters',
@@ -103,6 +109,8 @@ const recoverySuites: readonly Suite[] = [
   },
   { name: 'simulated outages', args: vitest('test/sim/outage.test.ts') },
 ]
+
+const markers: Suite = { name: MARKERS_SUITE, args: vitest('test/sim/transaction-markers.test.ts') }
 
 const rates: Suite = { name: RATES_SUITE, args: vitest('test/sim/throttles.test.ts') }
 
@@ -136,6 +144,8 @@ const modelSuites = models.map(([pathPattern, name, file]) => ({
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
   if (recoveryMutants.includes(mutant)) return recoverySuites
+  if (transactionMutants.includes(mutant))
+    return [likeliestSuite === markers.name ? markers : transactingCluster]
   if (operationsMutants.includes(mutant))
     return [likeliestSuite === rates.name ? rates : reassigningCluster]
   if (controllerMutants.includes(mutant) || replicationMutants.includes(mutant)) {
@@ -188,6 +198,7 @@ const parts = new Map([
   ['replication', replicationMutants],
   ['operations', operationsMutants],
   ['recovery', recoveryMutants],
+  ['transactions', transactionMutants],
 ])
 const wanted = process.argv
   .slice(2)

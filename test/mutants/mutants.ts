@@ -5,6 +5,7 @@ import { raftMutants } from './raft-mutants.ts'
 import { recoveryMutants } from './recovery-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
 import { storageMutants } from './storage-mutants.ts'
+import { transactionMutants } from './transaction-mutants.ts'
 
 export const mutants: readonly Mutant[] = [
   ...storageMutants,
@@ -13,4 +14,5 @@ export const mutants: readonly Mutant[] = [
   ...replicationMutants,
   ...operationsMutants,
   ...recoveryMutants,
+  ...transactionMutants,
 ]

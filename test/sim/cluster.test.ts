@@ -32,6 +32,16 @@ test.for([2, 5, 19])(
   },
 )
 
+test.for([
+  // In both runs, transaction.version changes, and producer epochs run out.
+  { nodes: 3, seed: 2 },
+  { nodes: 3, seed: 2, hasDisasters: true },
+])('transactions are atomic under faults, and none stays open: %o', async (options) => {
+  const order = { ...options, hasTransactions: true }
+  const { failure } = await runSeed(order)
+  expect(failure, replayCommand(order)).toBeUndefined()
+})
+
 test('the same seed gives an identical cluster run, down to each door call', async () => {
   const [order] = orders
   const [one, other] = [await runSeed(order!), await runSeed(order!)]

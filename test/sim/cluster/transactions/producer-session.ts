@@ -26,6 +26,12 @@ export const sessionEvents = {
   fenced: 'a fenced producer tries to commit',
 } as const
 
+export interface SessionSettings {
+  readonly transactionalId: string
+  /** The transaction timeout is between half of this and all of it. Defaults to `TIMEOUT_MS_MAX`. */
+  readonly timeoutMsMax?: number
+}
+
 /** A transactional producer that records its transactions in the history. Methods reject with `ClientError`. */
 export class ProducerSession {
   readonly network: LateRequests
@@ -39,7 +45,8 @@ export class ProducerSession {
   #records = 0
   #beganMs = 0
 
-  constructor(incarnation: ClientIncarnation, run: TransactionRun, transactionalId: string) {
+  constructor(incarnation: ClientIncarnation, run: TransactionRun, settings: SessionSettings) {
+    const { timeoutMsMax = TIMEOUT_MS_MAX, transactionalId } = settings
     const { name, nowMs, options, random } = incarnation
     this.network = new LateRequests(incarnation, run.tamperingChance)
     this.#incarnation = incarnation
@@ -50,7 +57,7 @@ export class ProducerSession {
       ...options,
       net: this.network.net,
       transactionalId,
-      transactionTimeoutMs: random.between(TIMEOUT_MS_MAX / 2, TIMEOUT_MS_MAX),
+      transactionTimeoutMs: random.between(timeoutMsMax / 2, timeoutMsMax),
       deliveryMsMax: random.between(2000, 10_000),
       operationMsMax: random.between(2000, 10_000),
       lingerMs: 1,
@@ -157,16 +164,16 @@ const expectedErrors: ReadonlySet<string> = new Set([
 export async function withSession(
   incarnation: ClientIncarnation,
   run: TransactionRun,
-  transactionalId: string,
+  settings: SessionSettings,
   work: (session: ProducerSession) => Promise<void>,
 ): Promise<void> {
-  const session = new ProducerSession(incarnation, run, transactionalId)
+  const session = new ProducerSession(incarnation, run, settings)
   try {
     await session.init()
     await work(session)
   } catch (error) {
     if (!(error instanceof ClientError) || !expectedErrors.has(error.code)) throw error
-    run.trace(`${transactionalId} needs a new producer: ${error.message}`)
+    run.trace(`${settings.transactionalId} needs a new producer: ${error.message}`)
   } finally {
     session.abandon()
   }

@@ -142,7 +142,7 @@ export class TransactionLoad {
 
   /**
    * Waits until a transaction is in the middle of its commit, which lasts only milliseconds. Resolves with that
-   * transaction's coordinator, or sometimes with `other`.
+   * transaction's coordinator, or sometimes with `other`. May also crash the transaction's producer.
    */
   async aimFault(other: ClusterNode): Promise<ClusterNode> {
     const [world, random] = [this.#world, this.#random]
@@ -155,6 +155,11 @@ export class TransactionLoad {
       }
     })
     this.#run.onCommitStep = undefined
+    // A producer that survives would retry its commit, and so repair a decision that the coordinator has lost.
+    if (random.chance(0.5)) {
+      const producer = this.clients.find(({ name }) => name === id)
+      producer?.crash(random.integer(1000), (ms, run) => world.after(ms, run))
+    }
     if (id === undefined || random.chance(0.3)) return other
     const leaderId = metadata?.topics
       .find(({ name }) => name === TRANSACTION_STATE)

@@ -60,7 +60,7 @@ export function writerWorkload(run: TransactionRun, transactionalId: string): Cl
   return async (incarnation) => {
     const { random } = incarnation
     while (!incarnation.isOver) {
-      await withSession(incarnation, run, transactionalId, async (session) => {
+      await withSession(incarnation, run, { transactionalId }, async (session) => {
         while (!incarnation.isOver) {
           await writeTransaction(incarnation, run, session)
           // Without a pause, the next transaction begins while the markers of this one are being written.
@@ -82,7 +82,7 @@ export function intruderWorkload(run: TransactionRun, transactionalId: string): 
       await incarnation.sleep(random.integer(4000))
       const isOwnId = random.chance(0.3)
       const id = isOwnId ? `${name}-${round}` : transactionalId
-      await withSession(incarnation, run, id, async (session) => {
+      await withSession(incarnation, run, { transactionalId: id }, async (session) => {
         if (random.chance(0.5)) await writeTransaction(incarnation, run, session)
         session.begin()
         await sendSome(incarnation, session)
@@ -94,9 +94,11 @@ export function intruderWorkload(run: TransactionRun, transactionalId: string): 
 
 /** Consumes the input topic as a group member, and commits the copies and the offsets in one transaction. */
 export function copierWorkload(run: TransactionRun, transactionalId: string): ClientWorkload {
+  // A transaction must be able to outlast a rebalance.
+  const settings = { transactionalId, timeoutMsMax: 4 * REBALANCE_MS }
   return async (incarnation) => {
     while (!incarnation.isOver) {
-      await withSession(incarnation, run, transactionalId, async (session) => {
+      await withSession(incarnation, run, settings, async (session) => {
         // After a producer has failed, only the committed offsets say where to continue.
         await using consumer = new Consumer({
           ...incarnation.options,
@@ -128,18 +130,21 @@ async function copy(
   const { random } = incarnation
   const member = consumer.groupMetadata()
   const byPartition = [...Map.groupBy(records, ({ partition }) => partition).values()]
-  if (random.chance(0.05)) {
+  // The other member takes over the partitions during a stall, before the offsets are sent or while they are pending.
+  const mayStall = async (): Promise<void> => {
+    if (!random.chance(0.04)) return
     run.countEvent(workloadEvents.stalledMember)
     await incarnation.sleep(REBALANCE_MS + random.integer(2500))
   }
+  await mayStall()
   session.begin()
   const sending = records.map((it) => session.send(OUTPUT, it.partition, COPY_OF + valueOf(it)))
   const offsets = byPartition
     .map((ofPartition) => ofPartition.at(-1)!)
     .map(({ offset, partition, topic }) => ({ topic, partition, offset: offset + 1 }))
   await Promise.all([...sending, session.sendOffsets(offsets, member)])
-  // The other member may take over the partitions while these offsets are pending.
-  if (random.chance(0.3)) await incarnation.sleep(random.integer(random.pick([300, REBALANCE_MS])))
+  await mayStall()
+  if (random.chance(0.3)) await incarnation.sleep(random.integer(300))
   if (random.chance(0.2)) await session.abort()
   else if (await session.commit()) return
   for (const [first] of byPartition) consumer.seek(first!, first!.offset)
