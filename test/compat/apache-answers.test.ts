@@ -1,8 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { AnyApi } from '@samsa/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { inputConfigs, inputs, TargetBroker } from '../support/inputs/index.ts'
+import { apiOf } from '../support/schema-client.ts'
 import { recordableApis } from '../support/versions/recordable.ts'
 import { readRecordedTranscripts, writeRecordedTranscripts } from '../support/versions/recorded.ts'
 import { buildTranscript } from '../support/versions/transcript.ts'
@@ -41,11 +43,13 @@ test('the recorded responses for every API version match Apache Kafka’s', asyn
   skip(kit === undefined, reason)
   const peer = apache
   if (peer === undefined) throw new Error(reason)
-  const pending = recordableApis.map(async ({ name, versionMin, versionMaxStable }) => {
-    const story = await buildTranscript(peer, name, [versionMin, versionMaxStable])
-    return [name, story] as const
-  })
-  const stories = new Map(await Promise.all(pending))
+  const record = async ({ name, versionMin, versionMaxStable }: AnyApi) =>
+    [name, await buildTranscript(peer, name, [versionMin, versionMaxStable])] as const
+  // Produce runs alone. Apache Kafka batches the verifications of concurrent Produce and TxnOffsetCommit requests,
+  // and then picks the error code for all of them by the version of one.
+  const produce = apiOf('Produce')
+  const others = recordableApis.filter((api) => api !== produce)
+  const stories = new Map([await record(produce), ...(await Promise.all(others.map(record)))])
   if (process.env['UPDATE_GOLDEN'] !== undefined) writeRecordedTranscripts(stories)
   expect(stories).toEqual(readRecordedTranscripts())
 })
