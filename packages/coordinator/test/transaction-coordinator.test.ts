@@ -285,6 +285,15 @@ describe('timeouts', () => {
     expect(show(bench.add(producer, 0))).toBe('PRODUCER_FENCED')
   })
 
+  test('apply after partitions were added to __transaction_state, which moves the id', async () => {
+    const bench = await TransactionBench.start(2)
+    bench.begin()
+    bench.publishPartitions(50)
+    expect(show(bench.init())).toBe('NOT_COORDINATOR')
+    await bench.clock.advance(TIMEOUT_MS + TIMEOUT_CHECK_MS + 10)
+    expect(bench.writeMarkers()).toEqual(['abort 100/1'])
+  })
+
   test("spare a two-phase commit in Apache Kafka's log", async () => {
     const open = partitionWith({ state: 'Ongoing', startMs: 0, timeoutMs: 0x7fffffff })
     const bench = await TransactionBench.start(2, open)
@@ -303,6 +312,14 @@ test('an unused transactional id expires, unless its transaction is unfinished',
   await bench.clock.advance(EXPIRATION_MS - EXPIRY_CHECK_MS + 10)
   await bench.restart()
   expect(bench.list()).toEqual(['id', 'recent'])
+})
+
+test('ListTransactions fails while a partition cannot be loaded, or its transactions would seem to hang', async () => {
+  const partition = partitionWith({ state: 'PrepareCommit' })
+  partition.readError = ErrorCode.KAFKA_STORAGE_ERROR
+  const { coordinator } = await TransactionBench.start(2, partition)
+  const { errorCode } = coordinator.list(listTransactionsRequest())
+  expect(errorName(errorCode)).toBe('COORDINATOR_LOAD_IN_PROGRESS')
 })
 
 test('ListTransactions filters by state, producer id, duration and pattern', async () => {

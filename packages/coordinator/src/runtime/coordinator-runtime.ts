@@ -176,6 +176,11 @@ export class CoordinatorRuntime<State extends ShardState> {
     )
   }
 
+  /** False while a partition that this node leads is loading, or waits to retry a failed load. */
+  get areAllActive(): boolean {
+    return this.#shards.values().every(({ shard }) => shard.isActive)
+  }
+
   /** Passes a metadata change to the active coordinator partitions. Those that are still loading are skipped. */
   onMetadata(delta: MetadataDelta, image: MetadataImage): void {
     for (const { state } of this.activeShards()) state.onMetadata(delta, image)

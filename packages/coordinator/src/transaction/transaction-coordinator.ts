@@ -115,7 +115,8 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
           ),
           expirationMs: config.number('transactional.id.expiration.ms'),
           featureLevel: () => this.#featureLevel,
-          abortIfTimedOut: (id, transaction) => this.#abortIfTimedOut(id, transaction),
+          abortIfTimedOut: (id, transaction) =>
+            this.#abortIfTimedOut(context.partition, id, transaction),
         }),
     })
     this.#partitionsCount = config.number('transaction.state.log.num.partitions')
@@ -221,7 +222,7 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     if (this.#isClosed) {
       return listTransactionsResponse({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE })
     }
-    if (this.#runtime.isLoading || shards.some((shard) => shard.hasUncommittedLoad)) {
+    if (!this.#runtime.areAllActive || shards.some((shard) => shard.hasUncommittedLoad)) {
       return listTransactionsResponse({ errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS })
     }
     const all = shards
@@ -255,16 +256,17 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     }
   }
 
-  #abortIfTimedOut(transactionalId: string, ongoing: Transaction): void {
+  /** `partition` holds the transaction. The id maps to another one if partitions were added to the topic since. */
+  #abortIfTimedOut(partition: number, transactionalId: string, ongoing: Transaction): void {
     const { clock, logger } = this.#options
     const { producerId, startMs, timeoutMs } = ongoing
     if (timeoutMs === NO_TIMEOUT_MS || startMs + timeoutMs >= clock.wallMs()) return
     // If this attempt fails or the transaction changes meanwhile, the next check sees to it.
-    const aborted = this.#run('abortTimedOut', transactionalId, (current, context) =>
+    const abort: Transition = (current, context) =>
       current === ongoing
         ? fenceProducer(current, resultOf(ErrorCode.NONE), context)
-        : { kind: 'respond', result: resultOf(ErrorCode.CONCURRENT_TRANSACTIONS) },
-    )
+        : { kind: 'respond', result: resultOf(ErrorCode.CONCURRENT_TRANSACTIONS) }
+    const aborted = this.#run('abortTimedOut', transactionalId, abort, partition)
     chainCompletion(aborted, ({ errorCode }) => {
       if (errorCode !== ErrorCode.NONE) return
       const fields = { transactionalId, producerId, timeoutMs }
@@ -277,6 +279,7 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     name: string,
     transactionalId: string,
     transition: Transition,
+    partition: number = this.partitionFor(transactionalId),
     attempt: Attempt = FIRST_ATTEMPT,
   ): MaybeCompletion<ProducerResult> {
     if (!isValidId(transactionalId)) return resultOf(ErrorCode.INVALID_REQUEST)
@@ -297,14 +300,14 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
       }
       return { records: [], response: resultOf(ErrorCode.CONCURRENT_TRANSACTIONS) }
     }
-    const { response } = this.#runtime.write(this.partitionFor(transactionalId), {
+    const { response } = this.#runtime.write(partition, {
       name,
       decide,
       errorResponse: (errorCode) => resultOf(toCoordinatorError(errorCode)),
     })
     if (retry === undefined) return response
     return chainCompletion(retry, (next) =>
-      'errorCode' in next ? next : this.#run(name, transactionalId, transition, next),
+      'errorCode' in next ? next : this.#run(name, transactionalId, transition, partition, next),
     )
   }
 

@@ -1,6 +1,11 @@
 import { Completion, NO_PRODUCER_ID, producerId, silentLogger, Wheel } from '@samsa/base'
 import type { NodeConfig } from '@samsa/config'
-import { emptyImage, type MetadataDelta, TRANSACTION_VERSION } from '@samsa/metadata'
+import {
+  emptyImage,
+  type MetadataDelta,
+  type MetadataImage,
+  TRANSACTION_VERSION,
+} from '@samsa/metadata'
 import {
   BatchBuilder,
   ErrorCode,
@@ -133,6 +138,13 @@ export class TransactionBench {
     )
   }
 
+  /** Reports that `__transaction_state` has this many partitions. The bench still leads only partition 0. */
+  publishPartitions(count: number): void {
+    const topics = { byName: () => ({ partitions: new Array(count) }) }
+    const image = { ...this.#image, topics } as unknown as MetadataImage
+    this.coordinator.publish({} as MetadataDelta, image)
+  }
+
   state(id: string = 'id'): string {
     return new Call(this.coordinator.describe(id)).now.transactionState
   }
@@ -140,6 +152,11 @@ export class TransactionBench {
   list(filters: Partial<ListTransactionsRequest> = {}): string[] {
     const { transactionStates } = this.coordinator.list(listTransactionsRequest(filters))
     return transactionStates.map(({ transactionalId }) => transactionalId)
+  }
+
+  get #image(): MetadataImage {
+    const levels = new Map([[TRANSACTION_VERSION, this.#level]])
+    return { ...emptyImage, features: { ...emptyImage.features, levels } }
   }
 
   get #clientVersion(): number {
@@ -167,10 +184,8 @@ export class TransactionBench {
         },
       },
     })
-    const levels = new Map([[TRANSACTION_VERSION, this.#level]])
-    const image = { ...emptyImage, features: { ...emptyImage.features, levels } }
     // The coordinator reads only the image.
-    coordinator.publish({} as MetadataDelta, image)
+    coordinator.publish({} as MetadataDelta, this.#image)
     return coordinator
   }
 
