@@ -14,13 +14,13 @@ import { CLUSTER, topicResource, transactionalIdResource } from '../security/aut
 import {
   addOrVerify,
   addPartitionsForBroker,
+  BROKER_VERSION,
   type PartitionErrors,
   topicResults,
 } from '../transactions/add-partitions.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
 
 const PRODUCER_FENCED_SINCE = 2
-const BROKER_VERSION = 4
 
 /**
  * AddPartitionsToTxn, v0-5. Producers send v0-3 before they first write to a partition. Brokers send v4-5, for

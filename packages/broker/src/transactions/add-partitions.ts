@@ -17,6 +17,9 @@ import {
 } from '@samsa/protocol'
 import type { NodeServices } from '../handlers/services.ts'
 
+/** The first AddPartitionsToTxn version that brokers send. Earlier versions cannot encode their requests. */
+export const BROKER_VERSION = 4
+
 export type AddPartitionsServices = Pick<NodeServices, 'metadata' | 'transactions'>
 
 /** Returns the error code for one partition of a transaction. */

@@ -11,7 +11,11 @@ import {
   TRANSACTION_STATE,
 } from '@samsa/protocol'
 import type { TransactionVerifier, VerifiedTransaction } from '@samsa/replica'
-import { addPartitionsForBroker, type AddPartitionsServices } from './add-partitions.ts'
+import {
+  addPartitionsForBroker,
+  type AddPartitionsServices,
+  BROKER_VERSION,
+} from './add-partitions.ts'
 import { BrokerChannel, type BrokerChannelOptions } from './broker-channel.ts'
 
 interface WaitingPartition extends TopicPartition {
@@ -62,7 +66,7 @@ export class PartitionVerifier implements TransactionVerifier, MetadataPublisher
       AddPartitionsToTxnRequest,
       AddPartitionsToTxnResponse
     >(options, {
-      api: addPartitionsToTxnApi,
+      api: { ...addPartitionsToTxnApi, versionMin: BROKER_VERSION },
       // The response identifies a transaction by its transactional id only.
       keyOf: ({ transaction }) => transaction.transactionalId,
       buildRequest: (items) => {

@@ -3,7 +3,8 @@ import { startupWith } from '@samsa/config/test-support'
 import type { PartitionsByTopic } from '@samsa/coordinator'
 import { emptyImage, type SortedTopicsImage } from '@samsa/metadata'
 import { partitionImage } from '@samsa/metadata/test-support'
-import { ErrorCode, errorName, TRANSACTION_STATE } from '@samsa/protocol'
+import { addPartitionsToTxnApi, ErrorCode, errorName, TRANSACTION_STATE } from '@samsa/protocol'
+import { Simulation } from '@samsa/testkit'
 import { ManualClock, turn } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
 import { LayeredNodeConfig } from '../../src/node/layered-node-config.ts'
@@ -12,11 +13,16 @@ import {
   PartitionVerifier,
   type VerifierServices,
 } from '../../src/transactions/partition-verifier.ts'
+import { listenAsOldReplica } from '../quorum/support/old-replica.ts'
 
 const STEP_MS = 10
 
-/** Creates a verifier whose local transaction coordinator always returns `errorCode`. */
-function start(errorCode: number, properties: Readonly<Record<string, string>> = {}) {
+/** Creates a verifier on the coordinator's broker, which always returns `errorCode`, or else on the `remote` one. */
+function start(
+  errorCode: number,
+  properties: Readonly<Record<string, string>> = {},
+  remote: Partial<BrokerChannelOptions> = {},
+) {
   const clock = new ManualClock()
   const topics = (emptyImage.topics as SortedTopicsImage).with(
     [
@@ -33,7 +39,8 @@ function start(errorCode: number, properties: Readonly<Record<string, string>> =
     ],
     [],
   )
-  const image = () => ({ ...emptyImage, topics })
+  const brokers = new Map([[1, { endpoints: [{ name: 'INTERNAL', host: 'b1', port: 9091 }] }]])
+  const image = () => ({ ...emptyImage, topics, cluster: { brokers } })
   const added: PartitionsByTopic[] = []
   const transactions = {
     partitionFor: () => 0,
@@ -44,7 +51,7 @@ function start(errorCode: number, properties: Readonly<Record<string, string>> =
   }
   const config = new LayeredNodeConfig(startupWith(properties), silentLogger)
   // These partial objects are enough, because a request to the local coordinator needs no connection.
-  const options = { nodeId: nodeId(1), clock, logger: silentLogger, image }
+  const options = { nodeId: nodeId(1), clock, logger: silentLogger, image, ...remote }
   const services = { config, wheel: new Wheel(clock), metadata: { image }, transactions }
   const verifier = new PartitionVerifier(
     options as unknown as BrokerChannelOptions,
@@ -95,4 +102,26 @@ test('a partition that the coordinator does not know gives the others a retriabl
     'COORDINATOR_NOT_AVAILABLE',
     'UNKNOWN_TOPIC_OR_PARTITION',
   ])
+})
+
+test('a coordinator from before KIP-890 gives a retriable error', async () => {
+  const simulation = new Simulation({ seed: 1 })
+  const { clock, net } = simulation.host('b2').doors
+  const remote = { nodeId: nodeId(2), clock, net, listenerName: 'INTERNAL' }
+  const { verifier } = start(ErrorCode.NONE, {}, remote)
+  const transaction = {
+    transactionalId: 'a',
+    producerId: 5,
+    producerEpoch: 0,
+    addsPartition: false,
+  }
+  await simulation.complete(async () => {
+    const ranges = { [addPartitionsToTxnApi.key]: [0, 3] } as const
+    await listenAsOldReplica(simulation.host('b1').doors.net, 9091, ranges)
+    const errorCode = await new Promise<number>((resolve) =>
+      verifier.verify(transaction, { topic: 't', partition: 0 }, resolve),
+    )
+    expect(errorName(errorCode)).toBe('NETWORK_EXCEPTION')
+    verifier.close()
+  })
 })
