@@ -148,7 +148,9 @@ test('a failed auto-creation is logged once a minute, however often clients requ
     connection.close()
     await node.stop()
   })
-  expect(lines.filter((line) => line.includes('failed to auto-create topic'))).toHaveLength(1)
+  expect(lines.filter((line) => line.includes('failed to auto-create topic'))).toEqual([
+    expect.stringContaining('lower default.replication.factor'),
+  ])
 })
 
 test(

@@ -52,7 +52,8 @@ export function autoCreateTopics(
           logger.log('info', 'auto-created topic', { topic: name })
         } else if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) {
           // TOPIC_ALREADY_EXISTS is not a failure: starting clients often request the same topic concurrently.
-          topicCreationFailures.report(name, errorCode, errorMessage)
+          const key = coordinatorTopicOf(name)?.replicationFactorKey ?? 'default.replication.factor'
+          topicCreationFailures.report(name, errorCode, errorMessage, key)
           continue
         }
         created.push(name)

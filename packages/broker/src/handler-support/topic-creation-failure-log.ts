@@ -1,4 +1,5 @@
 import { type Clock, type Logger, LogThrottle } from '@samsa/base'
+import { ErrorCode } from '@samsa/protocol'
 
 const LOG_INTERVAL_MS = 60_000
 
@@ -15,8 +16,18 @@ export class TopicCreationFailureLog {
     this.#throttle = new LogThrottle(clock, LOG_INTERVAL_MS)
   }
 
-  report(topic: string, errorCode: number, errorMessage: string | null): void {
+  report(
+    topic: string,
+    errorCode: number,
+    errorMessage: string | null,
+    replicationFactorKey: string,
+  ): void {
     if (!this.#throttle.take(topic)) return
-    this.#logger.log('warn', 'failed to auto-create topic', { topic, errorCode, errorMessage })
+    const advice =
+      errorCode === ErrorCode.INVALID_REPLICATION_FACTOR
+        ? { advice: `start more brokers, or lower ${replicationFactorKey}` }
+        : {}
+    const fields = { topic, errorCode, errorMessage, ...advice }
+    this.#logger.log('warn', 'failed to auto-create topic', fields)
   }
 }
