@@ -1,4 +1,4 @@
-import type { TlsSettings } from '@samsa/base'
+import { partitionNameOf, type TlsSettings } from '@samsa/base'
 import {
   describeUnsupportedLevels,
   findUnsupportedLevels,
@@ -10,13 +10,15 @@ import { identityOf, parseCertificates } from '../certificates/pem.ts'
 import { secretKind } from '../kube/kinds.ts'
 import { secretText } from '../kube/secret-data.ts'
 import { bootstrapServiceName, caCertSecretName, componentSecretName } from '../model/names.ts'
-import type { ClusterPlan } from '../model/plan.ts'
+import type { ClusterPlan, NodePlan } from '../model/plan.ts'
 import { rememberedVoters } from '../model/remembered-pools.ts'
 import { featureLevelOf, metadataVersionOf, NEWEST } from '../model/versions.ts'
+import { dataVolumesOf, isPersistent } from '../model/volumes.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { ClusterPass } from './cluster-pass.ts'
-import { brokersOf, createClusterQuery } from './query-cluster.ts'
+import { fetchHealth } from './health.ts'
+import { brokersOf, createClusterQuery, type QueryCluster } from './query-cluster.ts'
 
 /** Rejects with `InvalidResourceError` if taking over a Strimzi cluster would stop nodes or cut off clients or data. */
 export async function checkTakeover(
@@ -38,6 +40,7 @@ export async function checkTakeover(
       `Its metadata.version is ${metadataVersionOf(metadataVersion)}, which is newer than ${NEWEST}. Use a newer Samsa release.`,
     )
   }
+  await checkEphemeralStorage(plan, query)
   const unsupported = findUnsupportedLevels(levels)
   if (unsupported.length === 0) return
   const port = plan.listeners[0]?.port ?? 'PORT'
@@ -59,6 +62,30 @@ function checkSpec({ listeners, spec }: ClusterPlan): void {
       'Samsa cannot read records in tiered storage. Disable it for all topics, and remove spec.kafka.tieredStorage.',
     )
   }
+}
+
+/** The takeover replaces every pod, which empties ephemeral storage. Only data that another node has survives. */
+async function checkEphemeralStorage(plan: ClusterPlan, query: QueryCluster): Promise<void> {
+  const isEphemeral = ({ pool }: NodePlan): boolean =>
+    !dataVolumesOf(pool.spec.storage).some(isPersistent)
+  const controllers = plan.nodes.filter(({ isController }) => isController)
+  if (controllers.length === 1 && controllers.every(isEphemeral)) {
+    throw blocked(
+      'Its only controller has ephemeral storage, so the restart would delete all topics. Create a new cluster instead.',
+    )
+  }
+  const brokers = plan.nodes.filter((node) => node.isBroker && isEphemeral(node))
+  if (brokers.length === 0) return
+  const health = await fetchHealth(query, brokersOf(plan))
+  if (!health.ok) throw blocked(`Its partitions are unknown. ${health.failure.message}`)
+  const lost = health.value.partitions.find(
+    ({ replicas }) => replicas.length === 1 && brokers.some(({ id }) => id === replicas[0]),
+  )
+  if (lost === undefined) return
+  throw blocked(
+    `The only replica of partition ${partitionNameOf(lost)} is on ephemeral storage, so the restart would delete ` +
+      'its records. Add a replica, or delete the topic.',
+  )
 }
 
 /** Reads the certificate with which Strimzi's Cluster Operator connects to the nodes. */

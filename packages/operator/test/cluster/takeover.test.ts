@@ -10,7 +10,7 @@ import {
   serviceKind,
 } from '../../src/kube/kinds.ts'
 import { secretText } from '../../src/kube/secret-data.ts'
-import { kafkaKind } from '../../src/resources/kinds.ts'
+import { kafkaKind, nodePoolKind, podSetKind } from '../../src/resources/kinds.ts'
 import { annotation, label } from '../../src/resources/labels.ts'
 import { cluster, kafka, named, Story } from './fixture.ts'
 import { CLUSTER_ID, createStrimziCluster, PODS } from './strimzi-cluster.ts'
@@ -30,6 +30,14 @@ async function requestTakeover(story: Story): Promise<string[]> {
     story.startOperator()
     await story.pass(RECHECK_MS)
   })
+}
+
+async function useEphemeralStorage({ api }: Story, replicas: number): Promise<void> {
+  const storage = { type: 'ephemeral', size: null }
+  await api.patch(nodePoolKind, named('dual'), { spec: { replicas, storage } })
+  const pods = api.all(podSetKind)[0]!.spec.pods.slice(0, replicas)
+  const annotations = { [annotation.storage]: '{"type":"ephemeral"}' }
+  await api.patch(podSetKind, named('my-dual'), { metadata: { annotations }, spec: { pods } })
 }
 
 const fileOf = (story: Story, secret: string, file: string): string | undefined =>
@@ -117,6 +125,7 @@ test.for<[string, (story: Story) => unknown]>([
     ({ api }) =>
       api.patch(kafkaKind, cluster, { spec: { kafka: { tieredStorage: { type: 'custom' } } } }),
   ],
+  ['only controller has ephemeral storage', (story) => useEphemeralStorage(story, 1)],
   ['newer than 4.3-IV0', (story) => (story.kafka.memoryOf(cluster).featureLevel = 31)],
   [
     'cannot reach the brokers',
@@ -139,6 +148,17 @@ test.for<[string, (story: Story) => unknown]>([
   await prepare(story)
   expect(await requestTakeover(story)).toEqual(['status Kafka kafka/my'])
   expect(story.condition()?.message).toContain(reason)
+})
+
+test('ephemeral storage blocks the takeover while a restart would delete the only replica of a partition', async () => {
+  const story = await strimziStory()
+  await useEphemeralStorage(story, PODS.length)
+  story.kafka.setTopic(cluster, 'audit', [[4]])
+  expect(await requestTakeover(story)).toEqual(['status Kafka kafka/my'])
+  expect(story.condition()?.message).toContain('only replica of partition audit-0')
+  story.kafka.setTopic(cluster, 'audit', [[4, 0]])
+  await story.pass(RECHECK_MS)
+  expect(imagesOf(story)).toContain('samsa:test')
 })
 
 test('a takeover that was interrupted is resumed', async () => {
