@@ -141,9 +141,15 @@ function mortalConnect(connect: Connect, incarnation: Incarnation): Connect {
         if (method === 'close') return member.bind(admin)
         const isWrite = !/^(describe|list)/.test(method)
         return (...words: unknown[]) =>
-          incarnation.send({ text: `${method} ${JSON.stringify(words)}`, isWrite }, () =>
-            member.apply(admin, words),
+          incarnation.send(
+            { text: `${method} ${JSON.stringify(words, withoutTimestamps)}`, isWrite },
+            () => member.apply(admin, words),
           )
       },
     })
+}
+
+/** With a real clock, a call that carries a timestamp would look new each time, and the operator would never pass it. */
+function withoutTimestamps(key: string, value: unknown): unknown {
+  return key.endsWith('Timestamp') ? undefined : value
 }
