@@ -414,8 +414,6 @@ test(
     await using downgraded = new GroupReader(classic)
     await settle('consumer', upgraded, downgraded)
     expect(readers.flatMap(({ events }) => events).join()).not.toContain('lost')
-    // A downgrade may start a new generation, after which the member can no longer commit what it has read.
-    await downgraded.consumer.commit()
     await leave(upgraded)
     await settle('classic', downgraded)
     expect(readers.flatMap(({ errors }) => errors)).toEqual([])

@@ -22,6 +22,8 @@ export class ClassicGroup {
   /** Wall-clock time of the last state change. */
   stateTimestampMs: number
   generation: number
+  /** A generation that a downgrade has stored and that no member may ever get; else 0. */
+  skippedGeneration: number
   /** The group's protocol type; null until the first member joins. */
   protocolType: string | null
   /** The protocol selected at the end of the last rebalance; null if the group has no members. */
@@ -56,6 +58,7 @@ export class ClassicGroup {
     this.previousState = 'Empty'
     this.stateTimestampMs = nowMs
     this.generation = 0
+    this.skippedGeneration = 0
     this.protocolType = null
     this.protocol = null
     this.leaderId = null
@@ -228,7 +231,7 @@ export class ClassicGroup {
 
   /** Ends the join phase and starts the next generation: with a selected protocol, or Empty if no members remain. */
   beginGeneration(nowMs: number): void {
-    this.generation++
+    this.generation = Math.max(this.generation, this.skippedGeneration) + 1
     this.pendingSync.clear()
     if (this.members.size === 0) {
       this.protocol = null

@@ -177,17 +177,12 @@ export function downgradeIfAllClassic(draft: GroupDraft): ClassicGroup | undefin
   if (classic === undefined) return undefined
   const isStable = group.stateAt(LATEST) === 'Stable'
   const rebalanceReason = isStable ? undefined : 'it was downgraded from a consumer group'
-  // The record cannot say that a rebalance is due. A generation that no member has makes them rejoin after a failover.
-  const isKnown = group.members.values().some(({ current }) => current.epoch === classic.generation)
-  if (!isStable && isKnown) classic.generation++
-  draft.add(shard.groupTombstones(groupId))
-  draft.add(
-    groupRecord(
-      groupId,
-      classic.toStored(({ assignment }) => assignment),
-      shard.writer,
-    ),
-  )
+  // The record cannot say that a rebalance is due. A generation that no member has makes them rejoin after a
+  // failover. In memory they keep their generation, so that they can commit offsets before they rejoin.
+  classic.skippedGeneration = isStable ? 0 : classic.generation + 1
+  const generation = Math.max(classic.generation, classic.skippedGeneration)
+  const stored = { ...classic.toStored(({ assignment }) => assignment), generation }
+  draft.add([...shard.groupTombstones(groupId), groupRecord(groupId, stored, shard.writer)])
   changeType(draft, 'classic', () => shard.startClassicGroup(classic, rebalanceReason))
   return classic
 }
@@ -200,14 +195,14 @@ function toClassicGroup(
   const classic = new ClassicGroup(group.groupId, nowMs)
   classic.state = 'Stable'
   classic.protocolType = CONSUMER_PROTOCOL_TYPE
-  for (const { id, metadata } of group.members.values()) {
+  for (const { id, metadata, current } of group.members.values()) {
     const { instanceId, clientId, clientHost, rebalanceTimeoutMs } = metadata
     const settings = { ...metadata.classic!, rebalanceTimeoutMs }
     if (!classic.accepts(CONSUMER_PROTOCOL_TYPE, settings.protocols)) return undefined
     const identity = { memberId: id, groupInstanceId: instanceId, clientId, clientHost }
     classic.add(new Member(identity, settings, NO_ASSIGNMENT))
+    classic.generation = Math.max(classic.generation, current.epoch)
   }
-  classic.generation = group.epochs.get().groupEpoch
   classic.protocol = classic.selectProtocol()
   classic.topics = group.subscribedTopics()
   for (const member of classic.members.values()) {
