@@ -6,7 +6,6 @@ import {
   offsetCommitValue,
   type GroupCoordinatorKeyMessages,
   type GroupMetadataValue,
-  type OffsetCommitValue,
   type Writer,
 } from '@samsa/protocol'
 import type { CoordinatorRecord } from '../runtime/operation.ts'
@@ -176,18 +175,6 @@ export function storedGroup(value: GroupMetadataValue): StoredGroup {
       subscription: member.subscription,
       assignment: member.assignment,
     })),
-  }
-}
-
-export function storedOffset(value: OffsetCommitValue, recordOffset: number): StoredOffset {
-  return {
-    committedOffset: value.offset,
-    leaderEpoch: value.leaderEpoch,
-    metadata: value.metadata,
-    commitTimestampMs: Number(value.commitTimestamp),
-    expireTimestampMs: Number(value.expireTimestamp),
-    topicId: value.topicId,
-    recordOffset,
   }
 }
 

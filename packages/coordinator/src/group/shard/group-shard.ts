@@ -7,7 +7,6 @@ import {
   type LeaveGroupRequest,
   type LeaveGroupResponse,
   leaveGroupResponse,
-  type OffsetCommitValue,
   type SyncGroupResponse,
   type Writer,
   type JoinGroupResponse,
@@ -43,16 +42,14 @@ import type { RebalanceCounts } from '../group-coordinator.ts'
 import {
   GROUP_KEY,
   groupTombstone,
-  LEGACY_OFFSET_KEY,
-  OFFSET_KEY,
   OFFSETS_ONLY,
   offsetTombstone,
   SHARE_GROUP_KEY,
   storedGroup,
-  storedOffset,
   STREAMS_GROUP_KEY,
   type StoredGroup,
 } from '../group-records.ts'
+import { OffsetDecoder, type OffsetKey } from '../offsets/offset-decoder.ts'
 import { LATEST, OffsetStore } from '../offsets/offset-store.ts'
 import { OpenTransactions } from '../offsets/open-transactions.ts'
 import { LiveGroups, type LiveGroup } from './live-groups.ts'
@@ -109,6 +106,7 @@ export class GroupShard implements ShardState {
   readonly context: ShardContext<GroupShard>
   readonly #registry: SnapshotRegistry
   readonly #options: GroupShardOptions
+  readonly #offsetDecoder = new OffsetDecoder()
 
   constructor(context: ShardContext<GroupShard>, options: GroupShardOptions) {
     const { registry } = context
@@ -142,11 +140,11 @@ export class GroupShard implements ShardState {
   }
 
   replay({ key, value }: CoordinatorRecord, position: CoordinatorRecordPosition): void {
+    const offsetKey = this.#offsetDecoder.decodeKey(key)
+    if (offsetKey !== undefined) return this.#replayOffset(offsetKey, value, position)
     const decoded = groupRecords.decodeKey(key)
     if (decoded === null) return
-    if (decoded.type === OFFSET_KEY || decoded.type === LEGACY_OFFSET_KEY) {
-      this.#replayOffset(decoded.message, value, position)
-    } else if (decoded.type === GROUP_KEY) {
+    if (decoded.type === GROUP_KEY) {
       this.#replayGroup(decoded.message.group, value)
     } else if (isConsumerGroupKey(decoded)) {
       this.#replayConsumer(decoded, value)
@@ -352,7 +350,7 @@ export class GroupShard implements ShardState {
   }
 
   #replayOffset(
-    key: { readonly group: string; readonly topic: string; readonly partition: number },
+    key: OffsetKey,
     value: Uint8Array | null,
     { offset, producerId }: CoordinatorRecordPosition,
   ): void {
@@ -362,8 +360,7 @@ export class GroupShard implements ShardState {
       this.transactions.delete(group, topic, partition)
       return
     }
-    const { message } = groupRecords.decodeValue(OFFSET_KEY, value)
-    const stored = storedOffset(message as OffsetCommitValue, offset)
+    const stored = this.#offsetDecoder.decodeValue(value, offset)
     if (!this.groups.has(group)) this.groups.set(group, OFFSETS_ONLY)
     if (producerId < 0) this.offsets.set(group, topic, partition, stored)
     else this.transactions.set(producerId, group, topic, partition, stored)
