@@ -14,6 +14,8 @@ x-environment:
   KAFKA_DEFAULT_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
+  KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 3
+  KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 2
   # Default servers for the CLI in these containers: `docker compose … exec samsa-1 samsa status`.
   SAMSA_BOOTSTRAP_SERVERS: samsa-1:29092,samsa-2:29092,samsa-3:29092
 services:

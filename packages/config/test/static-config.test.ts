@@ -633,3 +633,16 @@ test.for([
   const propertiesText = loneNodeProperties({ logDir: '/d' })
   expect(reportConfig({ propertiesText, overrides }).valueWarnings).toEqual(warnings)
 })
+
+test('an unreplicated transaction log beside replicated offsets causes a warning', () => {
+  const key = 'transaction.state.log.replication.factor'
+  const warnedKeys = (offsets: string, transactions: string): string[] =>
+    startupWith({ 'offsets.topic.replication.factor': offsets, [key]: transactions }).warnings.map(
+      (warning) => warning.key,
+    )
+  expect([warnedKeys('3', '1'), warnedKeys('3', '3'), warnedKeys('1', '1')]).toEqual([
+    [key],
+    [],
+    [],
+  ])
+})

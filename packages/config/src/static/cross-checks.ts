@@ -1,8 +1,10 @@
 import { parseAddressCounts } from '../values/address-counts.ts'
 import type { ConfigValue } from '../values/config-value.ts'
 import { ConfigError } from './config-error.ts'
+import type { GivenValue } from './given-values.ts'
 import { groupConflicts } from './group-checks.ts'
 import { logDirectories, scaledNumber, valueOrDefault } from './read-values.ts'
+import type { ConfigWarning } from './static-config.ts'
 
 type Parsed = ReadonlyMap<string, ConfigValue>
 
@@ -130,4 +132,16 @@ export function crossCheck(parsed: Parsed): ConfigError[] {
     ...checkCordonedDirs(parsed),
     ...checkRequestMemory(parsed),
   ]
+}
+
+/** Catches a cluster that keeps the container image's single-node default for the transaction log. */
+export function transactionLogWarnings(
+  parsed: Parsed,
+  given: ReadonlyMap<string, GivenValue>,
+): ConfigWarning[] {
+  const key = 'transaction.state.log.replication.factor'
+  const offsetsReplicas = parsed.get('offsets.topic.replication.factor')?.number ?? 1
+  if (parsed.get(key)?.number !== 1 || offsetsReplicas === 1) return []
+  const message = `${key}=1: transactions will not survive the loss of one broker, although committed offsets will. Set it to ${offsetsReplicas} before the first transaction.`
+  return [{ key, source: given.get(key)?.source ?? '', message }]
 }

@@ -3,7 +3,7 @@ import { parseBootstrapServer, parseHttpAddress, parseQuorumVoter } from '../val
 import type { ConfigValue } from '../values/config-value.ts'
 import { checkAuthorizer } from './authorizer-settings.ts'
 import { ConfigError } from './config-error.ts'
-import { crossCheck } from './cross-checks.ts'
+import { crossCheck, transactionLogWarnings } from './cross-checks.ts'
 import {
   gatherValues,
   type ConfigSources,
@@ -125,6 +125,7 @@ function check(
     ...gathered.warnings,
     ...read.warnings,
     ...selectorWarnings(gathered.values),
+    ...transactionLogWarnings(read.parsed, gathered.values),
     ...weakProtocolWarnings(listening.value, gathered.values),
   ]
   const config = build(gathered.values, { ...read, warnings }, listening.value)
