@@ -7,7 +7,7 @@ import {
 } from '@samsa/protocol'
 import type { GroupShard } from '../shard/group-shard.ts'
 import { preferredAssignor } from './group-draft.ts'
-import { NO_PARTITIONS, type Partitions, toTopicPartitions } from './member.ts'
+import { type CurrentAssignment, NO_PARTITIONS, type Partitions, toTopicPartitions } from './member.ts'
 
 const CLASSIC_MEMBER = 0
 const CONSUMER_MEMBER = 1
@@ -50,7 +50,7 @@ export function describeConsumerGroup(
         clientHost: metadata.clientHost,
         subscribedTopicNames: [...metadata.topics],
         subscribedTopicRegex: metadata.regex,
-        assignment: withNames(current.assigned, image.topics),
+        assignment: withNames(ownedPartitions(current), image.topics),
         targetAssignment: withNames(
           group.targets.getAt(id, committed) ?? NO_PARTITIONS,
           image.topics,
@@ -59,6 +59,17 @@ export function describeConsumerGroup(
       }),
     ),
   })
+}
+
+/** A member owns the partitions that it must revoke until it reports that it has. */
+function ownedPartitions({ assigned, revoking }: CurrentAssignment): Partitions {
+  const topicIds = new Set([...assigned.keys(), ...revoking.keys()])
+  return new Map(
+    topicIds.values().map((topicId) => [
+      topicId,
+      new Map([...(assigned.get(topicId) ?? []), ...(revoking.get(topicId) ?? [])]),
+    ]),
+  )
 }
 
 /** Deleted topics are left out. */

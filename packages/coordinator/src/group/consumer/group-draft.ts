@@ -115,7 +115,9 @@ export class GroupDraft {
     this.add(this.records.member(member.id, metadata))
     const isChanged = !hasSameTopics(before, metadata) || before.regex !== metadata.regex
     if (before.regex !== metadata.regex) this.#dropUnusedRegexes()
-    this.needsNewEpoch ||= isChanged
+    // A member's first regular expression adds no topics until it is resolved, which then bumps the epoch.
+    const awaitsRegex = before.regex === '' && !this.group.resolvedRegexes.has(metadata.regex)
+    this.needsNewEpoch ||= awaitsRegex ? !hasSameTopics(before, metadata) : isChanged
     return isChanged
   }
 
