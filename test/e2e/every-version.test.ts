@@ -1,6 +1,6 @@
 import { brokerHandlers, controllerHandlers } from '@samsa/broker'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { TargetBroker } from '../support/inputs/index.ts'
+import { inputConfigs, TargetBroker } from '../support/inputs/index.ts'
 import { outcomeOf } from '../support/inputs/outcome.ts'
 import { decodeResponse, CLOSED } from '../support/schema-client.ts'
 import { recordableApis } from '../support/versions/recordable.ts'
@@ -22,7 +22,7 @@ let node: MeasuredNode
 let samsa: TargetBroker
 
 beforeAll(async () => {
-  node = await MeasuredNode.start(['transaction.state.log.num.partitions=2'])
+  node = await MeasuredNode.start(inputConfigs)
   samsa = new TargetBroker(node.address, node.controllerAddress)
   await samsa.coordinatorsReady()
   await node.recordBaseline()

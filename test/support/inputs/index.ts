@@ -1,10 +1,12 @@
 import { adminInputs } from './admin-inputs.ts'
+import { consumerGroupInputs } from './consumer-group-inputs.ts'
 import { apiVersionsInputs, bodyInputs, frameInputs, headerInputs } from './frame-inputs.ts'
 import { groupInputs } from './group-inputs.ts'
 import type { Input } from './input.ts'
 import { lifecycleInputs } from './lifecycle-inputs.ts'
 import { nameInputs } from './name-inputs.ts'
 import { produceInputs } from './produce-inputs.ts'
+import { rawConsumerConfigs } from './raw-consumer.ts'
 import { readInputs } from './read-inputs.ts'
 import { transactionInputs } from './transaction-inputs.ts'
 import { voterInputs } from './voter-inputs.ts'
@@ -14,7 +16,8 @@ export { TargetBroker } from './target-broker.ts'
 
 /** Broker configs that the invalid-request test cases require. */
 export const inputConfigs: readonly string[] = [
-  'group.initial.rebalance.delay.ms=0',
+  ...rawConsumerConfigs,
+  'group.consumer.max.size=2',
   'group.max.size=2',
   'transaction.state.log.num.partitions=2',
 ]
@@ -28,6 +31,7 @@ export const inputs: Readonly<Record<string, readonly Input[]>> = {
   'invalid Produce requests': produceInputs,
   'invalid Fetch and offset lookup requests': readInputs,
   'invalid coordinator requests': groupInputs,
+  'invalid consumer group requests': consumerGroupInputs,
   'invalid transaction requests': transactionInputs,
   'unusual topic and header names': nameInputs,
   'invalid admin requests': adminInputs,

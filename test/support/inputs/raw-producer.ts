@@ -9,7 +9,7 @@ import type { Target, TargetBroker } from './target-broker.ts'
 /** The default of `transaction.max.timeout.ms`, so that no transaction times out during a test. */
 export const TRANSACTION_MS_MAX = 900_000
 
-/** Errors on which a producer repeats its request. */
+/** Errors on which a client repeats its request. */
 const RETRIABLE = /^(CONCURRENT_TRANSACTIONS|COORDINATOR_.*|NOT_COORDINATOR|NOT_ENOUGH_REPLICAS)$/
 
 export interface ProducerIdentity {
@@ -131,7 +131,8 @@ export class RawProducer {
   }
 }
 
-function untilAccepted(api: string, send: () => Promise<ResponseOrClosed>): Promise<JsonObject> {
+/** Repeats a request after retriable errors, and returns its response. Throws on any other error. */
+export function untilAccepted(api: string, send: () => Promise<ResponseOrClosed>): Promise<JsonObject> {
   return eventually(`${api} succeeds`, async () => {
     const response = await send()
     const outcome = outcomeOf(response)

@@ -8,6 +8,8 @@ import type { Names } from '../versions/requests.ts'
 export const KNOWN = 'known'
 /** A transactional ID whose open transaction includes the existing topic. */
 export const OPEN = 'open'
+/** A consumer group whose member is assigned the existing topic. */
+export const MEMBERS = 'members'
 /** A name and a topic ID that do not exist. */
 export const ABSENT: Names = { text: 'absent', topicId: 'AAAAAAAAAAAAAAAAAAAAYw' }
 
@@ -290,6 +292,31 @@ export const rows: readonly Row[] = [
   { api: 'DescribeTransactions', targets: ['absent'] },
   { api: 'ListTransactions', fields: () => ({ stateFilters: [], producerIdFilters: [] }) },
   { api: 'AllocateProducerIds', fields: noBroker },
+  // The group `absent` does not exist, so an authorized heartbeat changes nothing.
+  {
+    api: 'ConsumerGroupHeartbeat',
+    targets: both,
+    fields: ({ text }) => ({ groupId: 'absent', memberEpoch: 1, subscribedTopicNames: [text] }),
+  },
+  {
+    api: 'ConsumerGroupHeartbeat',
+    label: 'regular expression',
+    versionMin: 1,
+    fields: ({ text }) => ({
+      groupId: 'absent',
+      memberEpoch: 1,
+      subscribedTopicNames: null,
+      subscribedTopicRegex: text,
+    }),
+  },
+  { api: 'ConsumerGroupDescribe', targets: both },
+  {
+    api: 'ConsumerGroupDescribe',
+    label: 'with a member',
+    fields: () => ({ groupIds: [MEMBERS], includeAuthorizedOperations: true }),
+  },
+  { api: 'DeleteGroups', label: 'consumer group', fields: () => ({ groupsNames: [MEMBERS] }) },
+  { api: 'OffsetDelete', label: 'consumer group', fields: () => ({ groupId: MEMBERS }) },
   { api: 'AssignReplicasToDirs', fields: noBroker },
   { api: 'ListConfigResources', fields: () => ({ resourceTypes: [2] }) },
   { api: 'DescribeTopicPartitions', targets: both },

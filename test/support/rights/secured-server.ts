@@ -1,12 +1,13 @@
 import type { Address } from '@samsa/base'
 import type { Json, JsonObject } from '@samsa/protocol/schema'
 import { eventually } from '../eventually.ts'
+import { RawConsumer } from '../inputs/raw-consumer.ts'
 import { RawProducer } from '../inputs/raw-producer.ts'
 import { TargetBroker } from '../inputs/target-broker.ts'
 import { RawConnection } from '../raw-connection.ts'
 import { type ResponseOrClosed, sendRequest, sendRequestOn } from '../schema-client.ts'
 import { filledRequest, type Names } from '../versions/requests.ts'
-import { KNOWN, OPEN } from './rows.table.ts'
+import { KNOWN, MEMBERS, OPEN } from './rows.table.ts'
 import { aclsOf, type ListenerName, PASSWORD, TOKEN_OWNER, users } from './users.ts'
 
 export type ListenerType = 'broker' | 'controller'
@@ -50,7 +51,7 @@ export class SecuredServer implements Disposable {
         async () => errorCodesOf(await this.asSuperUser(api, 3, request)).length === 0 || undefined,
       )
     }
-    await this.#createTransactions(known)
+    await this.#createTransactionsAndGroup(known)
     return known
   }
 
@@ -87,11 +88,12 @@ export class SecuredServer implements Disposable {
     for (const connection of this.#connections.values()) connection.close()
   }
 
-  async #createTransactions({ text: name, topicId }: Names): Promise<void> {
+  async #createTransactionsAndGroup({ text: name, topicId }: Names): Promise<void> {
     const broker = new TargetBroker(this.#addressOf('PLAINTEXT'))
     await broker.coordinatorsReady()
     await RawProducer.init(broker, KNOWN, { name, topicId })
     await (await RawProducer.init(broker, OPEN, { name, topicId })).begin()
+    await new RawConsumer(broker, MEMBERS, { name, topicId }).heartbeat()
   }
 
   async #logIn(user: string, role: ListenerType): Promise<RawConnection> {

@@ -1,5 +1,6 @@
 import { aclOperations, aclPatternTypes, aclPermissions, aclResourceTypes } from '@samsa/protocol'
 import type { JsonObject } from '@samsa/protocol/schema'
+import { rawConsumerConfigs } from '../inputs/raw-consumer.ts'
 
 type ResourceType = keyof typeof aclResourceTypes
 type Operation = keyof typeof aclOperations
@@ -42,6 +43,7 @@ export const users: readonly string[] = [
   ),
   'group_read-topic_read',
   'group_describe-topic_describe',
+  'group_read-topic_describe',
   'group_delete-topic_read',
   'topic_create-topic_describe',
   'cluster_create-topic_describe',
@@ -99,6 +101,7 @@ export function authorizationProperties(portOf: (listener: ListenerName) => numb
     'super.users=User:ANONYMOUS',
     'delegation.token.secret.key=for-this-test',
     'controller.quorum.append.linger.ms=0',
+    ...rawConsumerConfigs,
     'offsets.topic.num.partitions=1',
     'transaction.state.log.num.partitions=1',
   ]

@@ -2,6 +2,7 @@ import { ZERO_UUID } from '@samsa/base'
 import { jsonText, type Json, type JsonObject } from '@samsa/protocol/schema'
 import type { TargetBroker } from '../inputs/index.ts'
 import { type ResponseOrClosed, apiOf, CLOSED } from '../schema-client.ts'
+import { consumerGroupRequests } from './consumer-group-requests.ts'
 import { emptyRequest, filledRequest } from './requests.ts'
 import { transactionRequests } from './transaction-requests.ts'
 
@@ -16,13 +17,15 @@ const runSpecificFields = new Set(
 )
 /** Samsa words its Produce errors differently (docs/differences.md), and every request moves the log's end. */
 const PRODUCE_DETAILS = /,"errorMessage":(null|"(\\.|[^"\\])*")|,"baseOffset":\d+/g
+/** Samsa shortens the heartbeat interval of a member that waits for partitions (docs/differences.md). */
+const WAITING_INTERVAL = /"heartbeatIntervalMs":500\b/
 const nameFields = ['name', 'groupId', 'topicName', 'resourceName', 'transactionalId']
 const UUIDS = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
 
 /**
  * Sends three requests in each version of an API: an empty one, one for a missing resource and one for an existing
- * resource. The APIs of transactions also get a request for each state of a transaction. Returns one line per version
- * with its response, merging consecutive versions with equal responses.
+ * resource. The APIs of transactions and groups also get a request for each state of a transaction or consumer
+ * group. Returns one line per version with its response, merging consecutive versions with equal responses.
  */
 export async function buildTranscript(
   peer: TargetBroker,
@@ -54,6 +57,14 @@ export async function buildTranscript(
     const comparable = async (version: number): Promise<string> =>
       (await respond(version)).replace(PRODUCE_DETAILS, '')
     const linesOfState = await responseLines(versions, api === 'Produce' ? comparable : respond)
+    lines.push(`${api} about ${state}`, ...linesOfState)
+  }
+  for await (const [state, build] of consumerGroupRequests(peer, api, own)) {
+    const respond = send(build)
+    const comparable = async (version: number): Promise<string> =>
+      (await respond(version)).replace(WAITING_INTERVAL, '"heartbeatIntervalMs":5000')
+    const isWaiting = /reconciling|joins a classic|regular expression/.test(state)
+    const linesOfState = await responseLines(versions, isWaiting ? comparable : respond)
     lines.push(`${api} about ${state}`, ...linesOfState)
   }
   return lines
