@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
@@ -10,8 +10,8 @@ import { SamsaServer } from '../support/samsa-server.ts'
 import { ApacheServer, combinedNode } from './support/apache-server.ts'
 import { maskOutput } from './support/apache-tools.ts'
 import { addressOf, BothBrokers, type BrokerEndpoints } from './support/both-brokers.ts'
+import { formatWithApache } from './support/format-with-apache.ts'
 import { readValues, storedBy } from './support/stored-transactions.ts'
-import { ToolShell } from './support/tool-shell.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 
@@ -178,7 +178,7 @@ test('each broker continues the open transactions and pending offsets in the oth
     'transaction.state.log.num.partitions=2',
     'samsa.http.address=',
   ]
-  await formatWithApache(directory, properties)
+  await formatWithApache(kit!, directory, properties)
   const broker = new TargetBroker({ host: '127.0.0.1', port })
   const finished: OpenTransaction[] = []
   let opened: readonly OpenTransaction[] = []
@@ -197,23 +197,3 @@ test('each broker continues the open transactions and pending offsets in the oth
   }
   expect(finished).toHaveLength(24)
 })
-
-async function formatWithApache(directory: string, properties: readonly string[]): Promise<void> {
-  const file = join(directory, 'server.properties')
-  await writeFile(file, properties.join('\n'))
-  const unsupported = ['group', 'share', 'streams'].map((name) => `--feature=${name}.version=0`)
-  const argv = [
-    'format',
-    '--standalone',
-    '-t',
-    'dHJhbnNhY3Rpb25zLW9wZQ',
-    '-c',
-    file,
-    ...unsupported,
-  ]
-  const shell = await ToolShell.start(kit!)
-  const side = { bootstrap: '', controller: '', directory }
-  const { exitCode, output } = await shell.run({ tool: 'kafka-storage', arguments: argv }, side)
-  await shell.close()
-  expect(exitCode, output).toBe(0)
-}

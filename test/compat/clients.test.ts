@@ -3,7 +3,10 @@ import { CompressionTypes, Kafka, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { eagerCompactionConfigs, writeEmptied } from '../support/emptied-batches.ts'
 import { eventually } from '../support/eventually.ts'
+import { TargetBroker } from '../support/inputs/target-broker.ts'
 import { PlainClient } from '../support/plain-client.ts'
+import { valuesOf } from '../support/rights/secured-server.ts'
+import { addressOf } from './support/both-brokers.ts'
 import { startCluster, type ClusterUnderTest } from './support/cluster-under-test.ts'
 import {
   codecs,
@@ -11,8 +14,10 @@ import {
   runToCompletion,
   type ClientCommand,
   type Codec,
+  type GroupProtocol,
   type TestClient,
   type ConsumedRecord,
+  withProtocol,
 } from './support/test-client.ts'
 import { testClients, closeTestClients } from './support/test-clients.ts'
 import { Matrix } from './support/matrix.ts'
@@ -41,10 +46,10 @@ afterAll(async () => {
   process.stdout.write(`\n${matrix.toString()}\n`)
 })
 
-function join(testClient: TestClient, topic: string, group: string): GroupMemberProcess {
+function join(testClient: TestClient, topic: string, group: string, protocol: GroupProtocol = 'classic'): GroupMemberProcess {
   const member = new GroupMemberProcess(
     testClient,
-    testClient.memberCommand(cluster.bootstrap, topic, group),
+    withProtocol(testClient.memberCommand(cluster.bootstrap, topic, group), protocol),
   )
   members.push(member)
   return member
@@ -63,16 +68,19 @@ async function send(
   )
 }
 
+const messagesOf = (from: number, count: number) =>
+  Array.from({ length: count }, (_, index) => ({
+    key: keyOf(from + index),
+    value: valueOf(from + index),
+    headers: { h: headerOf(from + index) },
+  }))
+
 /** Produces gzip batches with kafkajs, for a topic that has its own `compression.type`. */
 async function sendPlain(topic: string, from: number): Promise<void> {
   const kafka = new Kafka({ brokers: [cluster.bootstrap], logLevel: logLevel.NOTHING })
   const producer = kafka.producer()
   await producer.connect()
-  const messages = Array.from({ length: RECORDS }, (_, index) => ({
-    key: keyOf(from + index),
-    value: valueOf(from + index),
-    headers: { h: headerOf(from + index) },
-  }))
+  const messages = messagesOf(from, RECORDS)
   await producer.send({ topic, compression: CompressionTypes.GZIP, messages })
   await producer.disconnect()
 }
@@ -212,6 +220,98 @@ describe.concurrent.each(named)('%s', (_name, testClient) => {
     }))
 })
 
+/**
+ * Returns a group's type. For a consumer group, the protocol or regular expression of each member follows, sorted.
+ */
+async function describeGroup(group: string): Promise<string> {
+  const broker = new TargetBroker(addressOf(cluster.bootstrap))
+  const response = await broker.send('ConsumerGroupDescribe', 1, { groupIds: [group] })
+  if (valuesOf(response, /^errorMessage$/)[0] === `Group ${group} is not a consumer group.`)
+    return 'classic'
+  expect(valuesOf(response, /^errorCode$/), group).toEqual([0])
+  const regexes = valuesOf(response, /^subscribedTopicRegex$/)
+  const kinds = valuesOf(response, /^memberType$/).map((type, index) =>
+    type === 0 ? 'classic' : regexes[index] ? 'regex' : 'consumer',
+  )
+  return `consumer: ${kinds.toSorted().join(' ')}`
+}
+
+describe.concurrent('with the consumer protocol', () => {
+  const clients = named.filter(([name]) => /platformatic|confluent|franz/.test(name))
+
+  test.for(clients)(
+    '%s shares a topic between two members, and one takes over at the committed offsets',
+    ([name, testClient], { skip }) => {
+      const hasRegex = name !== 'platformatic'
+      return step(testClient, ['KIP-848', ...(hasRegex ? ['regex'] : [])], skip, async () => {
+        const topic = `${name}-consumer-${unique}`
+        await createTopic(topic)
+        const subscription = hasRegex ? `^${name}-cons.*-${unique}` : topic
+        const first = join(testClient, subscription, topic, 'consumer')
+        await eventually('the first member owns both partitions', () => owns(first, 2))
+        const second = join(testClient, topic, topic, 'consumer')
+        await eventually('each member owns one partition', () => owns(first, 1) && owns(second, 1))
+        const kind = hasRegex ? 'regex' : 'consumer'
+        expect(await describeGroup(topic)).toBe(`consumer: consumer ${kind}`)
+        await sendPlain(topic, 0)
+        await expectRecords(testClient, [first, second], 0, RECORDS)
+        await second.leave()
+        await eventually('the remaining member owns both partitions again', () => owns(first, 2))
+        first.records.length = 0
+        await sendPlain(topic, RECORDS)
+        await expectRecords(testClient, [first], RECORDS, 2 * RECORDS)
+        await first.leave()
+        expect(second.records.length).toBeGreaterThan(0)
+      })
+    },
+  )
+
+  test('java migrates a classic group to the consumer protocol and back while records flow', ({
+    skip,
+  }) => {
+    const java = testClients.find(({ name }) => name === 'java')!
+    return step(java, ['KIP-848', 'regex', 'migration'], skip, async () => {
+      const topic = `java-migrating-${unique}`
+      await createTopic(topic)
+      const readers = [join(java, topic, topic), join(java, topic, topic)] as const
+      const [first, second] = readers
+      const producer = new Kafka({
+        brokers: [cluster.bootstrap],
+        logLevel: logLevel.NOTHING,
+      }).producer()
+      await producer.connect()
+      let sent = 0
+      // Every check sends a record, so that records flow throughout each rebalance.
+      const flowUntil = (condition: string, holds: () => Promise<boolean> | boolean) =>
+        eventually(condition, async () => {
+          await producer.send({ topic, messages: messagesOf(sent++, 1) })
+          return (await holds()) || undefined
+        })
+      const expectGroup = async (expected: string): Promise<void> => {
+        await flowUntil(expected, async () => (await describeGroup(topic)) === expected)
+        const before = readers.map(({ records }) => records.length)
+        await flowUntil(`both members read as ${expected}`, () =>
+          readers.every((reader, at) => owns(reader, 1) && reader.records.length > before[at]!),
+        )
+      }
+      const isShared = (): true | undefined => owns(first, 1) && owns(second, 1)
+      await eventually('each member owns one partition', isShared, READ_MS_MAX)
+      await expectGroup('classic')
+      first.rejoin('consumer', topic)
+      await expectGroup('consumer: classic consumer')
+      second.rejoin('consumer', `^java-migr.*-${unique}`)
+      await expectGroup('consumer: consumer regex')
+      first.rejoin('classic', topic)
+      await expectGroup('consumer: classic regex')
+      second.rejoin('classic', topic)
+      await expectGroup('classic')
+      await producer.disconnect()
+      await expectRecords(java, readers, 0, sent)
+      await Promise.all([first.leave(), second.leave()])
+    })
+  })
+})
+
 describe('after a restart of the broker', () => {
   const topicOf = (testClient: TestClient): string => `${testClient.name}-continued-${unique}`
   const committed = new Map<TestClient, Promise<void>>()
@@ -260,11 +360,17 @@ const fencingErrors: Readonly<Record<string, string>> = {
 /** The clients that change their protocol at `transaction.version` 2 (KIP-890). */
 const bumpingClients: readonly string[] = ['java', 'franz-go']
 
-describe.for([2, 0])('at transaction.version %i', (level) => {
+/** The clients that send their member epoch in TxnOffsetCommit. @platformatic/kafka sends 0 instead. */
+const epochSendingClients: readonly string[] = ['confluent-kafka', 'java', 'franz-go']
+
+describe.for([
+  [2, 'classic', Object.keys(fencingErrors)],
+  [2, 'consumer', epochSendingClients],
+  [0, 'classic', bumpingClients],
+] as const)('at transaction.version %i with the %s protocol', ([level, protocol, names]) => {
   const isLowered = level === 0
-  const clients = named.filter(([name]) =>
-    isLowered ? bumpingClients.includes(name) : name in fencingErrors,
-  )
+  const clients = named.filter(([name]) => names.includes(name))
+  const cell = `transactions ${protocol === 'classic' ? level : 'KIP-848'}`
   let canRun = true
 
   beforeAll(async () => {
@@ -275,11 +381,11 @@ describe.for([2, 0])('at transaction.version %i', (level) => {
     '%s commits and aborts records and offsets, reads only committed records, and is fenced',
     ([name, testClient], { skip }) => {
       skip(!canRun, 'the feature levels of an external broker are left alone')
-      return step(testClient, [`transactions ${level}`], skip, async () => {
-        const topic = `${name}-transactions-${level}-${unique}`
+      return step(testClient, [cell], skip, async () => {
+        const topic = `${name}-transactions-${level}-${protocol}-${unique}`
         await createTopic(topic)
         const command = testClient.transactCommand!(cluster.bootstrap, topic)
-        const output = await runToCompletion(testClient, command)
+        const output = await runToCompletion(testClient, withProtocol(command, protocol))
         expect(JSON.parse(/^\{.*$/m.exec(output)?.[0] ?? '{}'), output).toEqual({
           values: ['a', 'b', 'c'],
           error: expect.stringContaining(fencingErrors[name]!) as string,
@@ -287,6 +393,7 @@ describe.for([2, 0])('at transaction.version %i', (level) => {
         const { values, offset, producerEpoch } = await storedBy(cluster.bootstrap, topic)
         expect(values).toEqual(['a', 'b', 'aborted', 'fenced', 'c'])
         expect(offset).toBe(1n)
+        expect(await describeGroup(topic)).toMatch(new RegExp(`^${protocol}`))
         // Fencing takes two epochs. With KIP-890, every transaction takes one more.
         expect(producerEpoch > 2).toBe(!isLowered && bumpingClients.includes(name))
       })

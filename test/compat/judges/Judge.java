@@ -1,4 +1,3 @@
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -6,19 +5,24 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Scanner;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -105,52 +109,70 @@ public class Judge {
         }
     }
 
-    static void member(Properties properties, String topic, String group) {
-        properties.put("group.id", group);
-        properties.put("group.protocol", "classic");
-        properties.put("auto.offset.reset", "earliest");
-        properties.put("enable.auto.commit", "false");
-        properties.put("session.timeout.ms", "10000");
-        properties.put("heartbeat.interval.ms", "500");
-        properties.put("partition.assignment.strategy",
-            "org.apache.kafka.clients.consumer.CooperativeStickyAssignor");
-        AtomicBoolean isStopped = new AtomicBoolean();
+    static void member(Properties properties, String topic, String group) throws InterruptedException {
+        properties.putAll(Map.of("group.id", group, "auto.offset.reset", "earliest", "enable.auto.commit", "false"));
+        BlockingQueue<String> lines = new LinkedBlockingQueue<>();
         Thread reader = new Thread(() -> {
-            try {
-                System.in.read();
-            } catch (IOException ignored) {
-                // The test process has exited, so stop too.
-            }
-            isStopped.set(true);
+            for (Scanner input = new Scanner(System.in); input.hasNextLine();) lines.add(input.nextLine());
+            // The test process has exited, so stop too.
+            lines.add("stop");
         });
         reader.setDaemon(true);
         reader.start();
-        try (var consumer = new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer())) {
-            TreeMap<String, Integer> owned = new TreeMap<>();
-            consumer.subscribe(List.of(topic.split(",")), new ConsumerRebalanceListener() {
-                @Override
-                public void onPartitionsRevoked(Collection<TopicPartition> lost) {
-                    lost.forEach(partition -> owned.remove(partition.toString()));
-                    emit("{\"assigned\":" + owned.values() + "}");
-                }
-
-                @Override
-                public void onPartitionsAssigned(Collection<TopicPartition> added) {
-                    added.forEach(partition -> owned.put(partition.toString(), partition.partition()));
-                    emit("{\"assigned\":" + owned.values() + "}");
-                }
-            });
-            while (!isStopped.get()) {
-                for (var record : consumer.poll(Duration.ofMillis(100))) {
-                    consumer.commitSync(Map.of(new TopicPartition(record.topic(), record.partition()),
-                        new OffsetAndMetadata(record.offset() + 1)));
-                    String header = new String(record.headers().lastHeader("h").value(), StandardCharsets.UTF_8);
-                    emit(String.format("{\"partition\":%d,\"offset\":%d,\"key\":\"%s\",\"value\":\"%s\",\"header\":\"%s\"}",
-                        record.partition(), record.offset(), record.key(), record.value(), header));
-                }
+        String line = properties.getProperty("group.protocol", "classic") + " " + topic;
+        for (; !line.equals("stop"); line = lines.take()) {
+            String[] words = line.split(" ");
+            try (var consumer = subscribe(properties, words[0], words[1])) {
+                while (lines.isEmpty()) commitEach(consumer);
             }
         }
         emit("{\"stopped\":true}");
+    }
+
+    static KafkaConsumer<String, String> subscribe(Properties common, String protocol, String topic) {
+        Properties properties = (Properties) common.clone();
+        properties.put("group.protocol", protocol);
+        if (protocol.equals("classic")) {
+            properties.putAll(Map.of("session.timeout.ms", "10000", "heartbeat.interval.ms", "500",
+                "partition.assignment.strategy", "org.apache.kafka.clients.consumer.CooperativeStickyAssignor"));
+        }
+        var consumer = new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer());
+        TreeMap<String, Integer> owned = new TreeMap<>();
+        var listener = new ConsumerRebalanceListener() {
+            @Override
+            public void onPartitionsRevoked(Collection<TopicPartition> lost) {
+                lost.forEach(partition -> owned.remove(partition.toString()));
+                emit("{\"assigned\":" + owned.values() + "}");
+            }
+
+            @Override
+            public void onPartitionsAssigned(Collection<TopicPartition> added) {
+                added.forEach(partition -> owned.put(partition.toString(), partition.partition()));
+                emit("{\"assigned\":" + owned.values() + "}");
+            }
+        };
+        if (topic.startsWith("^")) consumer.subscribe(new SubscriptionPattern(topic), listener);
+        else consumer.subscribe(List.of(topic.split(",")), listener);
+        return consumer;
+    }
+
+    /** Polls once, and prints each record after committing it. */
+    static void commitEach(KafkaConsumer<String, String> consumer) {
+        var records = consumer.poll(Duration.ofMillis(100));
+        for (TopicPartition partition : records.partitions()) {
+            for (var record : records.records(partition)) {
+                try {
+                    consumer.commitSync(Map.of(partition, new OffsetAndMetadata(record.offset() + 1)));
+                } catch (RebalanceInProgressException | CommitFailedException e) {
+                    // A cooperative classic member receives records during a rebalance, but cannot always commit them.
+                    consumer.seek(partition, record.offset());
+                    break;
+                }
+                String header = new String(record.headers().lastHeader("h").value(), StandardCharsets.UTF_8);
+                emit(String.format("{\"partition\":%d,\"offset\":%d,\"key\":\"%s\",\"value\":\"%s\",\"header\":\"%s\"}",
+                    record.partition(), record.offset(), record.key(), record.value(), header));
+            }
+        }
     }
 
     static synchronized void emit(String line) {

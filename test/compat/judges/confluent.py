@@ -56,21 +56,28 @@ def produce(codec, first, count):
 def member(group):
     stop = threading.Event()
     threading.Thread(target=lambda: (sys.stdin.readline(), stop.set()), daemon=True).start()
+    # With the consumer protocol, the broker sets these, and librdkafka rejects them.
+    timeouts = {"session.timeout.ms": 10000, "heartbeat.interval.ms": 500}
     consumer = Consumer(
         {
             **connection,
             "group.id": group,
             "auto.offset.reset": "earliest",
             "enable.auto.commit": False,
-            "session.timeout.ms": 10000,
-            "heartbeat.interval.ms": 500,
+            **({} if settings.get("group.protocol") == "consumer" else timeouts),
         }
     )
+    owned = set()
 
     def assigned(_consumer, partitions):
-        emit({"assigned": [partition.partition for partition in partitions]})
+        owned.update((each.topic, each.partition) for each in partitions)
+        emit({"assigned": [partition for _, partition in owned]})
 
-    consumer.subscribe(topic.split(","), on_assign=assigned)
+    def revoked(_consumer, partitions):
+        owned.difference_update((each.topic, each.partition) for each in partitions)
+        emit({"assigned": [partition for _, partition in owned]})
+
+    consumer.subscribe(topic.split(","), on_assign=assigned, on_revoke=revoked)
     while not stop.is_set():
         message = consumer.poll(0.1)
         if message is None:

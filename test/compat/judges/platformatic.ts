@@ -14,11 +14,12 @@ import {
   keyOf,
   loginOptions,
   onStop,
+  setting,
   tlsOptions,
   valueOf,
 } from './support/line-protocol.ts'
 
-// The @platformatic/kafka test client: all codecs, classic groups.
+// The @platformatic/kafka test client: all codecs, both group protocols.
 const { command, bootstrap, topic, codec, from, count, group } = parseTestClientArguments()
 const [tls, login] = [tlsOptions(), loginOptions()]
 const connection = {
@@ -109,18 +110,17 @@ if (command === 'transact') {
   await producer.close()
   emit({ done: true })
 } else {
+  const isClassic = setting('group.protocol') !== 'consumer'
   const consumer = new Consumer({
     groupId: group,
     ...connection,
     deserializers: stringDeserializers,
-    sessionTimeout: 10_000,
-    rebalanceTimeout: 10_000,
-    heartbeatInterval: 500,
+    ...(isClassic ? { sessionTimeout: 10_000, rebalanceTimeout: 10_000, heartbeatInterval: 500 } : { groupProtocol: 'consumer' }),
   })
   const emitAssignment = (): void => {
     emit({ assigned: consumer.assignments?.flatMap(({ partitions }) => partitions) ?? [] })
   }
-  consumer.on('consumer:group:join', emitAssignment)
+  consumer.on(isClassic ? 'consumer:group:join' : 'consumer:heartbeat:end', emitAssignment)
   const stream = await consumer.consume({
     topics: topic.split(','),
     mode: 'committed',

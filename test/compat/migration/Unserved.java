@@ -29,6 +29,8 @@ public class Unserved {
     private static final Duration POLL = Duration.ofMillis(100);
     private static String bootstrap;
     private static KafkaProducer<String, String> producer;
+    /** A consumer-protocol member that stays in its group between commands. */
+    private static KafkaConsumer<String, String> member;
 
     public static void main(String[] arguments) throws Exception {
         bootstrap = arguments[0];
@@ -43,6 +45,9 @@ public class Unserved {
                     case "abort" -> { producer.abortTransaction(); yield "done"; }
                     case "read" -> readCommitted();
                     case "consume" -> consume(words[1], words[2], words[3]);
+                    case "join" -> join(words[1]);
+                    case "poll" -> poll(member, words[1]);
+                    case "identity" -> member.groupMetadata().memberId() + " at epoch " + member.groupMetadata().generationId();
                     case "share" -> share(words[1], words[2]);
                     case "stream" -> stream(words[1], words[2], Path.of(arguments[1], "streams"));
                     default -> throw new IllegalArgumentException(line);
@@ -95,12 +100,27 @@ public class Unserved {
     }
 
     private static String consume(String protocol, String group, String last) {
-        List<String> values = new ArrayList<>();
-        try (var consumer = consumer("group.protocol", protocol, "group.id", group, "enable.auto.commit", "false")) {
-            consumer.subscribe(List.of(TOPIC));
-            while (!values.contains(last)) consumer.poll(POLL).forEach(it -> values.add(it.value()));
-            consumer.commitSync();
+        try (var consumer = subscribe(protocol, group)) {
+            return poll(consumer, last);
         }
+    }
+
+    private static String join(String group) {
+        member = subscribe("consumer", group);
+        return "done";
+    }
+
+    private static KafkaConsumer<String, String> subscribe(String protocol, String group) {
+        var consumer = consumer("group.protocol", protocol, "group.id", group, "enable.auto.commit", "false",
+            "max.poll.interval.ms", "1800000");
+        consumer.subscribe(List.of(TOPIC));
+        return consumer;
+    }
+
+    private static String poll(KafkaConsumer<String, String> consumer, String last) {
+        List<String> values = new ArrayList<>();
+        while (!values.contains(last)) consumer.poll(POLL).forEach(it -> values.add(it.value()));
+        consumer.commitSync();
         return String.join(" ", values);
     }
 

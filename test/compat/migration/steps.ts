@@ -10,7 +10,7 @@ export type ScenarioStep = (what: string, work: () => Promise<string | void>) =>
 export type Scenario = (cluster: MixedCluster, step: ScenarioStep) => Promise<void>
 
 /** Apache Kafka's default levels of the features that Samsa supports only at level 0. */
-const defaultLevels = ['group.version=1', 'share.version=1', 'streams.version=1']
+const defaultLevels = ['share.version=1', 'streams.version=1']
 
 export function lowerFeatures(cluster: MixedCluster, step: ScenarioStep): Promise<void> {
   const names = defaultLevels.map((level) => level.split('=')[0]!)

@@ -12,7 +12,7 @@ import {
 import { UnsupportedFeatureClients } from './unserved-clients.ts'
 
 const TOPIC = 'kept'
-const STATE_TOPIC = '__transaction_state'
+const COORDINATOR_TOPICS = ['__transaction_state', '__consumer_offsets']
 const TOLERANT = ['-o', 'samsa.features.tolerate=true']
 
 interface ScenarioContext {
@@ -22,16 +22,24 @@ interface ScenarioContext {
   /** The IDs of a broker that runs Apache Kafka and of one that runs Samsa while the cluster is mixed. */
   readonly apache: number
   readonly samsa: number
+  /** Checks that the member which never leaves its group reads and commits this value next, with its first epoch. */
+  readonly expectMemberToRead: (value: string) => Promise<string>
 }
 
 /**
- * Migrates a cluster that uses transactions and every group type to Samsa and back. Checks that transactions continue
- * throughout, which groups fail, and that no data is lost.
+ * Migrates a cluster that uses transactions and every group type to Samsa and back. Checks that transactions and
+ * consumer groups continue throughout, and that share and streams groups resume afterwards.
  */
 export const unserved: Scenario = async (cluster, step) => {
   using clients = await UnsupportedFeatureClients.start(cluster)
   const [apache, , samsa] = cluster.brokers.map(({ id }) => id) as [number, number, number]
-  const context = { cluster, clients, step, apache, samsa }
+  let identity: string | undefined
+  const expectMemberToRead = async (value: string): Promise<string> => {
+    await clients.expect(`poll ${value}`, value)
+    identity ??= await clients.send('identity')
+    return `member ${await clients.expect('identity', identity)}`
+  }
+  const context = { cluster, clients, step, apache, samsa, expectMemberToRead }
   await useEverything(context)
   await startAtDefaultLevels(context)
   await transactBesideSamsa(context)
@@ -43,7 +51,8 @@ export const unserved: Scenario = async (cluster, step) => {
   await compareReplicas(cluster, step)
 }
 
-async function useEverything({ clients, cluster, step }: ScenarioContext): Promise<void> {
+async function useEverything(context: ScenarioContext): Promise<void> {
+  const { clients, cluster, expectMemberToRead, step } = context
   await step('transactions and groups of every type', async () => {
     await withAdmin(cluster, (admin) =>
       admin.createTopic({ name: TOPIC, partitions: 1, replicationFactor: 3 }),
@@ -59,10 +68,13 @@ async function useEverything({ clients, cluster, step }: ScenarioContext): Promi
     ]) {
       await clients.expect(`${reader} a`, 'a')
     }
+    await clients.do('join staying')
+    return expectMemberToRead('a')
   })
   await step('a classic member converts an empty group', async () => {
     await clients.do('begin b', 'commit')
     await clients.expect('consume classic converted b', 'b')
+    return expectMemberToRead('b')
   })
   await step('the pre-migration checks find them', async () => {
     const groups = await cluster.tool('kafka-groups', '--list')
@@ -70,7 +82,7 @@ async function useEverything({ clients, cluster, step }: ScenarioContext): Promi
     for (const kind of kinds) expectMatch(groups, new RegExp(kind))
     expectMatch(
       await cluster.tool('kafka-features', 'describe'),
-      /group\.version.*FinalizedVersionLevel: 1/,
+      /share\.version.*FinalizedVersionLevel: 1/,
     )
   })
 }
@@ -82,7 +94,7 @@ async function startAtDefaultLevels({ cluster, samsa, step }: ScenarioContext): 
   await step('Samsa rejects the default feature levels', async () =>
     expectMatch(
       await startError([]),
-      /disable --feature group.version --feature share.version --feature streams.version"/,
+      /disable --feature share.version --feature streams.version"/,
     ),
   )
   await step('Apache rejects a Samsa that tolerates them', async () =>
@@ -103,44 +115,46 @@ async function transactBesideSamsa({
   apache,
   clients,
   cluster,
+  expectMemberToRead,
   samsa,
   step,
 }: ScenarioContext): Promise<void> {
   const assign = async (coordinator: number, leader: number): Promise<void> => {
-    await moveLeadership(cluster, coordinator, [STATE_TOPIC])
+    await moveLeadership(cluster, coordinator, COORDINATOR_TOPICS)
     await moveLeadership(cluster, leader, [TOPIC])
   }
   await step('Apache coordinates, Samsa leads the partition', async () => {
     await assign(apache, samsa)
     await clients.do('begin aborted', 'abort', 'begin c', 'commit')
-    return waitForResponse(clients, 'read', 'a b c')
+    await waitForResponse(clients, 'read', 'a b c')
+    return expectMemberToRead('c')
   })
   await step("Samsa commits Apache's open transaction", async () => {
     await clients.do('begin d')
     await assign(samsa, apache)
     await clients.do('commit')
-    return waitForResponse(clients, 'read', 'a b c d')
+    await waitForResponse(clients, 'read', 'a b c d')
+    return expectMemberToRead('d')
   })
   await step("Apache commits Samsa's open transaction", async () => {
     await clients.do('begin aborted', 'init writer', 'begin e')
     await assign(apache, samsa)
     await clients.do('commit')
-    return waitForResponse(clients, 'read', 'a b c d e')
+    await waitForResponse(clients, 'read', 'a b c d e')
+    return expectMemberToRead('e')
   })
   await step('a transaction stays open during the migration', () => clients.do('begin f'))
 }
 
-async function testSamsaOnly({ clients, step }: ScenarioContext): Promise<void> {
+async function testSamsaOnly({ clients, expectMemberToRead, step }: ScenarioContext): Promise<void> {
   await step('the open transaction commits on Samsa', async () => {
     await clients.expect('read', 'a b c d e')
     await clients.do('commit')
-    return waitForResponse(clients, 'read', 'a b c d e f')
+    await waitForResponse(clients, 'read', 'a b c d e f')
+    return expectMemberToRead('f')
   })
-  await step('a consumer-protocol member fails', () =>
-    clients.expect('consume consumer modern c', 'UnsupportedVersionException'),
-  )
-  await step('a classic member of that group fails', () =>
-    clients.expect('consume classic modern c', 'InconsistentGroupProtocolException'),
+  await step('a new member continues the consumer group', () =>
+    clients.expect('consume consumer modern f', 'b c d e f'),
   )
   await step('a member of the converted group continues', () =>
     clients.expect('consume classic converted f', 'c d e f'),
@@ -148,16 +162,17 @@ async function testSamsaOnly({ clients, step }: ScenarioContext): Promise<void> 
   await step('a transaction stays open during the rollback', () => clients.do('begin g'))
 }
 
-async function verifyEverything({ clients, step }: ScenarioContext): Promise<void> {
+async function verifyEverything({ clients, expectMemberToRead, step }: ScenarioContext): Promise<void> {
   await step('the open transaction commits on Apache', async () => {
     await clients.do('commit')
-    return waitForResponse(clients, 'read', 'a b c d e f g')
+    await waitForResponse(clients, 'read', 'a b c d e f g')
+    return expectMemberToRead('g')
   })
   await step('all groups resume', async () => {
-    for (const reader of ['consume consumer modern', 'share shared', 'stream streamed']) {
+    for (const reader of ['share shared', 'stream streamed']) {
       await clients.expect(`${reader} g`, 'b c d e f g')
     }
-    await clients.expect('consume consumer converted g', 'g')
+    for (const group of ['modern', 'converted']) await clients.expect(`consume consumer ${group} g`, 'g')
     return 'each from its previous position'
   })
 }

@@ -11,10 +11,10 @@ export interface Difference {
 
 export const differences: readonly Difference[] = [
   {
-    command: /upgrade (--release-version 4\.|--feature group\.version=1)/,
-    reason: 'Samsa does not support group.version',
-    apache: /group.version can be upgraded to 1/,
-    samsa: /for feature \w+\.version\. Local controller \d does not support this feature/,
+    command: /upgrade --release-version 4\.3/,
+    reason: 'Samsa does not support share.version and streams.version',
+    apache: /share.version can be upgraded to 1/,
+    samsa: /for feature (share|streams)\.version\. Local controller \d does not support this feature/,
     isRejectedBySamsa: true,
   },
   {

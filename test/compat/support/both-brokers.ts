@@ -49,13 +49,15 @@ export class BothBrokers {
     this.#tools = tools
   }
 
-  static async start(kit: string): Promise<BothBrokers> {
+  /** Starts both nodes. Each override is a `key=value` config for both. */
+  static async start(kit: string, overrides: readonly string[] = []): Promise<BothBrokers> {
     const directory = await mkdtemp(join(tmpdir(), 'samsa-both-'))
     const ports = await freePortPair()
     const apache = await ApacheKafka.start(kit, join(directory, 'apache'), ports, [
       'group.initial.rebalance.delay.ms=0',
+      ...overrides,
     ])
-    return new BothBrokers(directory, apache, await startBundled(), await ToolShell.start(kit))
+    return new BothBrokers(directory, apache, await startBundled({ overrides }), await ToolShell.start(kit))
   }
 
   /** Runs the callback against Apache Kafka, then against Samsa. */

@@ -29,6 +29,9 @@ export async function startCluster(): Promise<ClusterUnderTest> {
     overrides: [
       'num.partitions=2',
       'log.cleaner.backoff.ms=100',
+      'group.consumer.min.heartbeat.interval.ms=200',
+      'group.consumer.heartbeat.interval.ms=200',
+      'group.consumer.assignment.interval.ms=0',
       'transaction.state.log.num.partitions=2',
     ],
   })

@@ -1,7 +1,7 @@
 import { type ToolOutcome } from './apache-tools.ts'
 
 /** Features that Samsa does not support yet (docs/coverage.md). */
-const PLANNED = /^Feature: (group|share|streams)\.version /
+const PLANNED = /^Feature: (share|streams)\.version /
 const STACK_FRAME = /^\s*at \S+\(/
 
 /**

@@ -53,6 +53,14 @@ export interface ClientCommand {
   readonly environment?: Readonly<Record<string, string>>
 }
 
+export type GroupProtocol = 'classic' | 'consumer'
+
+/** Selects the group protocol of a `member` or `transact` command. Every test client defaults to classic. */
+export function withProtocol(command: ClientCommand, protocol: GroupProtocol): ClientCommand {
+  if (protocol === 'classic') return command
+  return { ...command, arguments: [...command.arguments, `group.protocol=${protocol}`] }
+}
+
 const COMMAND_MS_MAX = 60_000
 
 /** Runs a command to completion and returns its output. Rejects with the output if it fails. */
@@ -108,6 +116,11 @@ export class GroupMemberProcess {
 
   get stderr(): string {
     return this.#stderr
+  }
+
+  /** Makes the Java member leave the group and join it again, as in a rolling restart. */
+  rejoin(protocol: GroupProtocol, topic: string): void {
+    this.#child.stdin?.write(`${protocol} ${topic}\n`)
   }
 
   /** Makes the member leave the group and exit. */

@@ -73,6 +73,18 @@ func connect(bootstrap string, options ...kgo.Opt) *kgo.Client {
 	return must(kgo.NewClient(append(options, kgo.SeedBrokers(bootstrap))...))
 }
 
+// groupOptions returns the options that join a group, with the protocol that the arguments select.
+func groupOptions(group, topic string) []kgo.Opt {
+	options := []kgo.Opt{kgo.ConsumerGroup(group)}
+	if slices.Contains(os.Args, "group.protocol=consumer") {
+		options = append(options, kgo.ServerSideBalancer())
+	}
+	if strings.HasPrefix(topic, "^") {
+		options = append(options, kgo.ConsumeRegex())
+	}
+	return options
+}
+
 func create(bootstrap, topic string) {
 	client := connect(bootstrap)
 	defer client.Close()
@@ -121,9 +133,8 @@ func member(bootstrap, topic, group string) {
 		}
 		emit(map[string]any{"assigned": partitions})
 	}
-	client := connect(
-		bootstrap,
-		kgo.ConsumerGroup(group),
+	options := append(
+		groupOptions(group, topic),
 		kgo.ConsumeTopics(strings.Split(topic, ",")...),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.DisableAutoCommit(),
@@ -147,6 +158,7 @@ func member(bootstrap, topic, group string) {
 		}),
 		kgo.BlockRebalanceOnPoll(),
 	)
+	client := connect(bootstrap, options...)
 	for ctx.Err() == nil {
 		fetches := client.PollFetches(ctx)
 		fetches.EachRecord(func(record *kgo.Record) {
@@ -179,7 +191,7 @@ func transact(bootstrap, topic string) {
 		kgo.FetchMaxWait(300 * time.Millisecond),
 	}
 	// A session adds the offsets of the records that it has polled to the transaction.
-	session := must(kgo.NewGroupTransactSession(append(common, kgo.ConsumerGroup(topic))...))
+	session := must(kgo.NewGroupTransactSession(append(common, groupOptions(topic, topic)...)...))
 	defer session.Close()
 	begin := func(value string, reads bool) {
 		check(session.Begin())

@@ -26,6 +26,10 @@ import { createInterface } from 'node:readline'
  *
  * Settings follow as `key=value`: native client properties for Java and librdkafka, and the fields
  * of `TlsAccess` for the others.
+ *
+ * Clients that support KIP-848 also accept `group.protocol=consumer`. With that setting, a member's
+ * TOPIC that starts with `^` is a regular expression. If the Java member reads `PROTOCOL TOPIC` on
+ * stdin, it leaves and joins again with that protocol and subscription.
  */
 export interface TestClientArguments {
   readonly command: string
@@ -61,7 +65,7 @@ export interface TlsAccess {
   readonly password?: string
 }
 
-function setting(key: keyof TlsAccess): string | undefined {
+export function setting(key: keyof TlsAccess | 'group.protocol'): string | undefined {
   return process.argv.find((word) => word.startsWith(`${key}=`))?.slice(key.length + 1)
 }
 
