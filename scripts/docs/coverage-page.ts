@@ -25,7 +25,7 @@ This page compares Samsa with Apache Kafka 4.3.1.
 | --- | --- |
 | Producing | All acks settings, idempotence, gzip, snappy, lz4 and zstd, headers, both timestamp types |
 | Consuming | Fetch sessions, long polling, offset lookup by time |
-| Consumer groups | The classic protocol, with static membership, cooperative rebalancing and committed offsets |
+| Consumer groups | The classic protocol and the consumer protocol (KIP-848), with online migration between them; static membership, cooperative rebalancing, server-side assignors and regular expressions, committed offsets |
 | [Transactions](transactions.md) | Atomic writes and offset commits, fencing, \`read_committed\`, and \`transaction.version\` 0 to 2 (KIP-890) |
 | Administration | Topics, partitions, records, groups and offsets; configs of topics, brokers, groups and loggers; log directories, producers, feature levels, the metadata quorum, leader elections |
 | Storage | Kafka's formats for segments, indexes, leader epochs, producer snapshots and checkpoints; retention by time and size; log compaction; crash recovery |
@@ -39,7 +39,7 @@ This page compares Samsa with Apache Kafka 4.3.1.
 
 | Feature | Behavior |
 | --- | --- |
-| KIP-848 consumer groups, share groups, streams groups | Planned. Their feature levels stay 0. |
+| Share groups, streams groups | Planned. Their feature levels stay 0. |
 | Client metrics | Subscriptions are stored and described, but no metrics are collected from clients. |
 | Kerberos, tiered storage, custom Java classes (login modules, authorizers, principal builders) | The node does not start if they are configured. |
 | Message formats 0 and 1 (before Kafka 0.11) | Producers cannot write them. In existing segments they can be read but are not replicated, and [log recovery](formats/segment.md#recovery-after-an-unclean-shutdown) fails with \`LOG_OLD_FORMAT\` if it finds one. |
