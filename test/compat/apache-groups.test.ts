@@ -236,7 +236,12 @@ async function continueGroup(group: WrittenGroup): Promise<void> {
   if (kind === 'empty') await admin.other('new').heartbeat()
   else if (kind === 'restarting') {
     const { owned } = await admin.other('restarted', 'instance').heartbeat()
-    expect(valuesOf(owned, /^partitions$/).flat().toSorted(), admin.groupId).toEqual([0, 1])
+    expect(
+      valuesOf(owned, /^partitions$/)
+        .flat()
+        .toSorted(),
+      admin.groupId,
+    ).toEqual([0, 1])
   } else if (kind === 'mixed') {
     await first.heartbeat()
     expect(await second.outcome('Heartbeat', 4), admin.groupId).toBe('REBALANCE_IN_PROGRESS')
@@ -247,8 +252,9 @@ async function continueGroup(group: WrittenGroup): Promise<void> {
   }
   // A coordinator that hashed the topics differently would have started a rebalance.
   expect(await epochOf(), admin.groupId).toBe(kind === 'empty' ? epoch + 1 : epoch)
-  // For the mixed group, this is a downgrade to a classic group.
   if (kind !== 'empty' && kind !== 'restarting') await first.heartbeat({ memberEpoch: -1 })
+  // The group is now classic again. Neither broker stores a classic rebalance in progress, so complete it.
+  if (kind === 'mixed') await second.joinClassic([0, 1])
 }
 
 test('each broker continues the consumer groups in the other’s directory, at the same epochs', async () => {

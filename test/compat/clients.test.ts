@@ -46,7 +46,12 @@ afterAll(async () => {
   process.stdout.write(`\n${matrix.toString()}\n`)
 })
 
-function join(testClient: TestClient, topic: string, group: string, protocol: GroupProtocol = 'classic'): GroupMemberProcess {
+function join(
+  testClient: TestClient,
+  topic: string,
+  group: string,
+  protocol: GroupProtocol = 'classic',
+): GroupMemberProcess {
   const member = new GroupMemberProcess(
     testClient,
     withProtocol(testClient.memberCommand(cluster.bootstrap, topic, group), protocol),

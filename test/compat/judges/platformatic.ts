@@ -115,7 +115,9 @@ if (command === 'transact') {
     groupId: group,
     ...connection,
     deserializers: stringDeserializers,
-    ...(isClassic ? { sessionTimeout: 10_000, rebalanceTimeout: 10_000, heartbeatInterval: 500 } : { groupProtocol: 'consumer' }),
+    ...(isClassic
+      ? { sessionTimeout: 10_000, rebalanceTimeout: 10_000, heartbeatInterval: 500 }
+      : { groupProtocol: 'consumer' }),
   })
   const emitAssignment = (): void => {
     emit({ assigned: consumer.assignments?.flatMap(({ partitions }) => partitions) ?? [] })

@@ -92,10 +92,7 @@ async function startAtDefaultLevels({ cluster, samsa, step }: ScenarioContext): 
     cluster.start(samsa, 'Samsa', args).then(() => 'the node started', String)
   await cluster.stop(samsa)
   await step('Samsa rejects the default feature levels', async () =>
-    expectMatch(
-      await startError([]),
-      /disable --feature share.version --feature streams.version"/,
-    ),
+    expectMatch(await startError([]), /disable --feature share.version --feature streams.version"/),
   )
   await step('Apache rejects a Samsa that tolerates them', async () =>
     expectMatch(await startError(TOLERANT), /cannot join the cluster: [^.]+/),
@@ -146,7 +143,11 @@ async function transactBesideSamsa({
   await step('a transaction stays open during the migration', () => clients.do('begin f'))
 }
 
-async function testSamsaOnly({ clients, expectMemberToRead, step }: ScenarioContext): Promise<void> {
+async function testSamsaOnly({
+  clients,
+  expectMemberToRead,
+  step,
+}: ScenarioContext): Promise<void> {
   await step('the open transaction commits on Samsa', async () => {
     await clients.expect('read', 'a b c d e')
     await clients.do('commit')
@@ -162,7 +163,11 @@ async function testSamsaOnly({ clients, expectMemberToRead, step }: ScenarioCont
   await step('a transaction stays open during the rollback', () => clients.do('begin g'))
 }
 
-async function verifyEverything({ clients, expectMemberToRead, step }: ScenarioContext): Promise<void> {
+async function verifyEverything({
+  clients,
+  expectMemberToRead,
+  step,
+}: ScenarioContext): Promise<void> {
   await step('the open transaction commits on Apache', async () => {
     await clients.do('commit')
     await waitForResponse(clients, 'read', 'a b c d e f g')
@@ -172,7 +177,8 @@ async function verifyEverything({ clients, expectMemberToRead, step }: ScenarioC
     for (const reader of ['share shared', 'stream streamed']) {
       await clients.expect(`${reader} g`, 'b c d e f g')
     }
-    for (const group of ['modern', 'converted']) await clients.expect(`consume consumer ${group} g`, 'g')
+    for (const group of ['modern', 'converted'])
+      await clients.expect(`consume consumer ${group} g`, 'g')
     return 'each from its previous position'
   })
 }

@@ -14,7 +14,8 @@ export const differences: readonly Difference[] = [
     command: /upgrade --release-version 4\.3/,
     reason: 'Samsa does not support share.version and streams.version',
     apache: /share.version can be upgraded to 1/,
-    samsa: /for feature (share|streams)\.version\. Local controller \d does not support this feature/,
+    samsa:
+      /for feature (share|streams)\.version\. Local controller \d does not support this feature/,
     isRejectedBySamsa: true,
   },
   {

@@ -57,7 +57,12 @@ export class BothBrokers {
       'group.initial.rebalance.delay.ms=0',
       ...overrides,
     ])
-    return new BothBrokers(directory, apache, await startBundled({ overrides }), await ToolShell.start(kit))
+    return new BothBrokers(
+      directory,
+      apache,
+      await startBundled({ overrides }),
+      await ToolShell.start(kit),
+    )
   }
 
   /** Runs the callback against Apache Kafka, then against Samsa. */

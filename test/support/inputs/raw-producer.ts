@@ -132,7 +132,10 @@ export class RawProducer {
 }
 
 /** Repeats a request after retriable errors, and returns its response. Throws on any other error. */
-export function untilAccepted(api: string, send: () => Promise<ResponseOrClosed>): Promise<JsonObject> {
+export function untilAccepted(
+  api: string,
+  send: () => Promise<ResponseOrClosed>,
+): Promise<JsonObject> {
   return eventually(`${api} succeeds`, async () => {
     const response = await send()
     const outcome = outcomeOf(response)

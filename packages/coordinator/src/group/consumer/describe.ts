@@ -7,7 +7,12 @@ import {
 } from '@samsa/protocol'
 import type { GroupShard } from '../shard/group-shard.ts'
 import { preferredAssignor } from './group-draft.ts'
-import { type CurrentAssignment, NO_PARTITIONS, type Partitions, toTopicPartitions } from './member.ts'
+import {
+  type CurrentAssignment,
+  NO_PARTITIONS,
+  type Partitions,
+  toTopicPartitions,
+} from './member.ts'
 
 const CLASSIC_MEMBER = 0
 const CONSUMER_MEMBER = 1
@@ -65,10 +70,12 @@ export function describeConsumerGroup(
 function ownedPartitions({ assigned, revoking }: CurrentAssignment): Partitions {
   const topicIds = new Set([...assigned.keys(), ...revoking.keys()])
   return new Map(
-    topicIds.values().map((topicId) => [
-      topicId,
-      new Map([...(assigned.get(topicId) ?? []), ...(revoking.get(topicId) ?? [])]),
-    ]),
+    topicIds
+      .values()
+      .map((topicId) => [
+        topicId,
+        new Map([...(assigned.get(topicId) ?? []), ...(revoking.get(topicId) ?? [])]),
+      ]),
   )
 }
 
