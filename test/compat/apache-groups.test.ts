@@ -239,7 +239,8 @@ async function continueGroup(group: WrittenGroup): Promise<void> {
     expect(
       valuesOf(owned, /^partitions$/)
         .flat()
-        .toSorted(),
+        .map(Number)
+        .toSorted((one, other) => one - other),
       admin.groupId,
     ).toEqual([0, 1])
   } else if (kind === 'mixed') {

@@ -313,6 +313,7 @@ describe.concurrent('with the consumer protocol', () => {
       await producer.disconnect()
       await expectRecords(java, readers, 0, sent)
       await Promise.all([first.leave(), second.leave()])
+      expect(first.records.length + second.records.length).toBe(sent)
     })
   })
 })
