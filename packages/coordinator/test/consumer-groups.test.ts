@@ -278,9 +278,9 @@ describe('regular expressions', () => {
     bench.partition.appendError = ErrorCode.NOT_ENOUGH_REPLICAS
     await bench.clock.advance(500)
     bench.partition.appendError = 0
-    expect(beat(bench, 'a', 2)).toBe('2')
+    expect(beat(bench, 'a', 1)).toBe('1')
     await bench.clock.advance(500)
-    expect(beat(bench, 'a', 2)).toBe('3 [u9-0]')
+    expect(beat(bench, 'a', 1)).toBe('2 [u9-0]')
   })
 })
 
@@ -307,7 +307,7 @@ describe('descriptions and lists', () => {
       ],
     )
     expect(members).toHaveLength(2)
-    expect(members).toContainEqual(['a', 'r', 2, ['t-0'], ['t-0']])
+    expect(members).toContainEqual(['a', 'r', 2, ['t-0', 't-1'], ['t-0']])
     expect(members).toContainEqual(['b', null, 3, [], ['t-1']])
   })
 
