@@ -10,8 +10,8 @@
  * - `--moves` reassigns partitions and changes voters throughout the run, on four nodes.
  * - `--disasters` fails several nodes at once and tampers with their disks. A run of 100 seeds or more also fails
  *   if it never reaches one of the actions or kinds of recovery.
- * - `--transactions` runs transactional clients, also with `--moves` or `--disasters`. A run of 100 seeds or more
- *   also fails if it never reaches one of their actions or outcomes.
+ * - `--transactions` runs transactional clients and groups of both protocols, also with `--moves` or
+ *   `--disasters`. A run of 100 seeds or more also fails if it never reaches one of their actions or outcomes.
  * - `--processes N` runs N seeds in parallel.
  */
 import { availableParallelism } from 'node:os'

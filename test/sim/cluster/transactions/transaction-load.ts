@@ -15,6 +15,7 @@ import type { HistoryRules } from '@samsa/testkit/history'
 import type { ClusterClient } from '../cluster-client.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import type { ClusterWorld } from '../cluster-world.ts'
+import { GroupLoad, groupEvents, groupProperties } from '../groups/group-load.ts'
 import { PARTITIONS, TOPIC, valueOf } from '../producing.ts'
 import { GROUP } from '../reading.ts'
 import { sessionEvents, TIMEOUT_MS_MAX, type TransactionRun } from './producer-session.ts'
@@ -50,6 +51,7 @@ export const transactionEvents: readonly string[] = [
   loadEvents,
   sessionEvents,
   workloadEvents,
+  groupEvents,
 ].flatMap((it) => Object.values(it))
 
 export const transactionRules: HistoryRules = { gaps: { [TOPIC]: 'control', [OUTPUT]: 'control' } }
@@ -70,6 +72,7 @@ export function transactionProperties(seed: number, replicas: number): readonly 
     `transaction.state.log.min.isr=${Math.min(replicas, 2)}`,
     `transaction.state.log.num.partitions=${PARTITIONS}`,
     'transaction.abort.timed.out.transaction.cleanup.interval.ms=500',
+    ...groupProperties(seed),
     // With this expiration, an ID can be unused for long enough even while its transaction is open.
     ...(seed % 6 < 2
       ? [
@@ -80,11 +83,12 @@ export function transactionProperties(seed: number, replicas: number): readonly 
   ]
 }
 
-/** The transactional clients of a run: writers of the input topic, copiers to the output topic, and a reader. */
+/** The clients of a run: writers of the input topic, copiers to the output topic, a reader, and a second group. */
 export class TransactionLoad {
   readonly #world: ClusterWorld
   readonly #random: Prng
   readonly #run: TransactionRun
+  readonly #groups: GroupLoad
   #writers: readonly ClusterClient[] = []
   #others: readonly ClusterClient[] = []
   /** The clients that only disturb the others. They stop with the faults. */
@@ -95,6 +99,7 @@ export class TransactionLoad {
   constructor(world: ClusterWorld) {
     this.#world = world
     this.#random = world.simulation.random('transactions')
+    this.#groups = new GroupLoad(world, COPIERS)
     this.#run = {
       tamperingChance: this.#random.pick([0, 0.02, 0.06]),
       initializedMs: new Map(),
@@ -107,7 +112,7 @@ export class TransactionLoad {
 
   /** The clients that may be crashed. */
   get clients(): readonly ClusterClient[] {
-    return [...this.#writers, ...this.#others]
+    return [...this.#writers, ...this.#others, ...this.#groups.clients]
   }
 
   /** Creates the topics and starts the clients. */
@@ -121,9 +126,10 @@ export class TransactionLoad {
     await this.#setLevel(random.pick([0, 1, 2, 2]))
     if (random.chance(0.35)) await this.#presetEpochs()
     await world.awaitHealthy('with the topics for transactions', SETTLED_MS_MAX)
+    await this.#groups.start(replicationFactor)
     this.#writers = WRITERS.map((id) => world.client(id, writerWorkload(run, id)))
     this.#others = [
-      ...COPIERS.map((id) => world.client(id, copierWorkload(run, id))),
+      ...COPIERS.map((id) => world.client(id, copierWorkload(run, this.#groups.run, id))),
       world.client('reader', committedReaderWorkload),
     ]
     const changesLevels = random.chance(0.4)
@@ -169,17 +175,19 @@ export class TransactionLoad {
   }
 
   /**
-   * Call when all faults have ended. Checks that transactions commit again and that none stays open, then stops the
-   * clients. `abortsHanging` says whether an administrator may abort hanging transactions.
+   * Call when all faults have ended. Checks that transactions commit again, that none stays open and that the groups
+   * converge, then stops the clients. If the cluster `hasLostData`, an administrator aborts hanging transactions, and
+   * the groups' log is not checked.
    */
-  async finish(abortsHanging = false): Promise<void> {
+  async finish(hasLostData = false): Promise<void> {
     const world = this.#world
     const eventually = (what: string, check: () => Promise<string | undefined>): Promise<void> =>
       world.eventually(what, SETTLED_MS_MAX, async () => {
         const problem = await check()
-        if (problem !== undefined && abortsHanging) await this.#abortHanging()
+        if (problem !== undefined && hasLostData) await this.#abortHanging()
         return problem
       })
+    await this.#groups.settle()
     await Promise.all(this.#disturbers.map((client) => client.finish()))
     const healedMs = world.simulation.nowMs
     await eventually('all writers commit a transaction', () => {
@@ -190,6 +198,7 @@ export class TransactionLoad {
     await eventually('the input is stable', () => this.#findOpen([TOPIC]))
     await world.client('auditor1', auditWorkload(TOPIC, this.#input)).finish()
     await eventually('the input is copied', () => this.#findUncopied())
+    await this.#groups.finish()
     await Promise.all(this.#others.map((client) => client.finish()))
     await eventually('no transaction is open', async () => {
       const [open] = await world.admin.listTransactions({ states: OPEN_STATES })
@@ -197,6 +206,7 @@ export class TransactionLoad {
       return this.#findOpen([TOPIC, OUTPUT, CONSUMER_OFFSETS])
     })
     await world.client('auditor2', auditWorkload(OUTPUT, this.#output)).finish()
+    if (!hasLostData) await this.#groups.checkLog()
   }
 
   /** Throws unless each output partition has one copy of each record of its input partition, in order. */

@@ -1,5 +1,6 @@
 import { ClientError, type ConsumedRecord, Consumer } from '@samsa/client'
 import type { ClientIncarnation, ClientWorkload } from '../cluster-client.ts'
+import { GroupMember, type GroupRun, REBALANCE_MS, signatureOf } from '../groups/member.ts'
 import { PARTITIONS, TOPIC, valueOf } from '../producing.ts'
 import { GROUP, recordPositions, recordReads } from '../reading.ts'
 import {
@@ -15,7 +16,6 @@ export const OUTPUT = 'copies'
 export const COPY_OF = '<'
 const PAUSE_MS_MAX = 700
 const POLL_MS = 500
-const REBALANCE_MS = 2000
 
 export const workloadEvents = {
   stalled: 'a producer stalls beyond its transaction timeout',
@@ -93,27 +93,30 @@ export function intruderWorkload(run: TransactionRun, transactionalId: string): 
 }
 
 /** Consumes the input topic as a group member, and commits the copies and the offsets in one transaction. */
-export function copierWorkload(run: TransactionRun, transactionalId: string): ClientWorkload {
+export function copierWorkload(
+  run: TransactionRun,
+  groups: GroupRun,
+  transactionalId: string,
+): ClientWorkload {
   // A transaction must be able to outlast a rebalance.
   const settings = { transactionalId, timeoutMsMax: 4 * REBALANCE_MS }
+  const options = { groupId: GROUP, isolationLevel: 'read_committed' } as const
   return async (incarnation) => {
+    const { random } = incarnation
     while (!incarnation.isOver) {
       await withSession(incarnation, run, settings, async (session) => {
         // After a producer has failed, only the committed offsets say where to continue.
-        await using consumer = new Consumer({
-          ...incarnation.options,
-          ...{ groupId: GROUP, offsetReset: 'earliest', isolationLevel: 'read_committed' },
-          ...{ sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000, groupRequestMsMax: 8000 },
-          rebalanceTimeoutMs: REBALANCE_MS,
-        })
-        consumer.subscribe([TOPIC], {
+        await using member = new GroupMember(incarnation, groups, transactionalId, options)
+        const { consumer } = member
+        member.subscribe(random.chance(0.3) ? new RegExp(`^${TOPIC}$`) : [TOPIC], {
           onAssigned: (partitions) => recordPositions(incarnation, consumer, partitions),
         })
-        while (!incarnation.isOver) {
-          const records = await poll(incarnation, consumer)
+        while (!incarnation.isOver && !member.isDue) {
+          const records = await member.poll()
           if (records.length === 0) continue
+          recordReads(incarnation, records)
           await copy(incarnation, run, session, consumer, records)
-          await incarnation.sleep(incarnation.random.integer(PAUSE_MS_MAX))
+          await incarnation.sleep(random.integer(PAUSE_MS_MAX))
         }
       })
     }
@@ -129,6 +132,7 @@ async function copy(
 ): Promise<void> {
   const { random } = incarnation
   const member = consumer.groupMetadata()
+  const metadata = signatureOf(member)
   const byPartition = [...Map.groupBy(records, ({ partition }) => partition).values()]
   // The other member takes over the partitions during a stall, before the offsets are sent or while they are pending.
   const mayStall = async (): Promise<void> => {
@@ -141,7 +145,7 @@ async function copy(
   const sending = records.map((it) => session.send(OUTPUT, it.partition, COPY_OF + valueOf(it)))
   const offsets = byPartition
     .map((ofPartition) => ofPartition.at(-1)!)
-    .map(({ offset, partition, topic }) => ({ topic, partition, offset: offset + 1 }))
+    .map(({ offset, partition, topic }) => ({ topic, partition, offset: offset + 1, metadata }))
   await Promise.all([...sending, session.sendOffsets(offsets, member)])
   await mayStall()
   if (random.chance(0.3)) await incarnation.sleep(random.integer(300))

@@ -1,0 +1,183 @@
+import type { TopicPartition } from '@samsa/base'
+import { ClientError, type GroupMetadata, type OffsetToCommit } from '@samsa/client'
+import {
+  ErrorCode,
+  offsetCommitApi,
+  offsetCommitRequest,
+  offsetCommitRequestTopic,
+  offsetCommitRequestTopicPartition,
+} from '@samsa/protocol'
+import type { ClientIncarnation, ClientWorkload } from '../cluster-client.ts'
+import { ClusterView } from '../cluster-view.ts'
+import { TOPIC } from '../producing.ts'
+import { LateRequests } from '../transactions/late-requests.ts'
+import { OUTPUT } from '../transactions/workloads.ts'
+import {
+  GroupMember,
+  type GroupRun,
+  REBALANCE_MS,
+  SESSION_MS,
+  signatureOf,
+  type Subscription,
+} from './member.ts'
+
+export const COMMITTERS_GROUP = 'committers'
+/** A topic that is created after the faults, and that only the pattern matches. */
+export const LATE_TOPIC: string = `${OUTPUT}-late`
+/** The last version of OffsetCommit that names its topics. */
+const COMMIT_VERSION = 9
+
+const subscriptions: readonly Subscription[] = [
+  [TOPIC],
+  [TOPIC, OUTPUT],
+  new RegExp(`^(${TOPIC}|${OUTPUT})`),
+]
+
+export const committerEvents = {
+  left: 'a group member leaves',
+  vanished: 'a group member stops without leaving',
+  resubscribed: 'a group member changes its subscription',
+  staleEpoch: 'a commit for a lost partition fails with STALE_MEMBER_EPOCH',
+  unknownMember: 'a commit for a lost partition fails with UNKNOWN_MEMBER_ID',
+} as const
+
+/** The commits of the committers' group. Each has an offset of its own, which identifies it in the log. */
+export interface CommitLedger {
+  nextOffset: number
+  readonly acknowledged: number[]
+}
+
+/**
+ * A group member that reads nothing, and so can rebalance often at little cost. It commits offsets for its
+ * partitions, and tries to commit for those that it has lost.
+ */
+export function committerWorkload(
+  run: GroupRun,
+  ledger: CommitLedger,
+  client: string,
+): ClientWorkload {
+  return async (incarnation) => {
+    const { random } = incarnation
+    while (!incarnation.isOver) {
+      const { net } = new LateRequests(incarnation, random.pick([0, 0.05]))
+      const options = { groupId: COMMITTERS_GROUP, net }
+      await using member = new GroupMember(incarnation, run, client, options)
+      await new Committer(incarnation, run, ledger, member).work()
+    }
+  }
+}
+
+class Committer {
+  readonly #incarnation: ClientIncarnation
+  readonly #run: GroupRun
+  readonly #ledger: CommitLedger
+  readonly #member: GroupMember
+
+  constructor(
+    incarnation: ClientIncarnation,
+    run: GroupRun,
+    ledger: CommitLedger,
+    member: GroupMember,
+  ) {
+    this.#incarnation = incarnation
+    this.#run = run
+    this.#ledger = ledger
+    this.#member = member
+  }
+
+  async work(): Promise<void> {
+    const [incarnation, run, member] = [this.#incarnation, this.#run, this.#member]
+    const { random } = incarnation
+    this.#subscribe()
+    while (!incarnation.isOver && !member.isDue) {
+      await member.poll()
+      if (run.isSettling) continue
+      if (random.chance(0.25)) await this.#commit(member.consumer.assignment)
+      if (random.chance(0.03)) {
+        run.countEvent(committerEvents.resubscribed)
+        this.#subscribe()
+      }
+      if (random.chance(0.04)) return this.#stop()
+    }
+  }
+
+  #subscribe(): void {
+    const { consumer } = this.#member
+    const { random } = this.#incarnation
+    this.#member.subscribe(random.pick(subscriptions), {
+      onAssigned: (partitions) => consumer.pause(partitions),
+      onLost: (partitions) => this.#commitLater(partitions),
+      onRevoked: async (partitions) => {
+        // Heartbeats continue meanwhile, and the coordinator must wait until the rebalance timeout.
+        if (!this.#run.isSettling && random.chance(0.2))
+          await this.#incarnation.sleep(random.integer(1.5 * REBALANCE_MS))
+        await this.#commit(partitions)
+        this.#commitLater(partitions)
+      },
+    })
+  }
+
+  #stop(): void {
+    const { consumer } = this.#member
+    const leaves = this.#incarnation.random.chance(0.7)
+    this.#run.countEvent(leaves ? committerEvents.left : committerEvents.vanished)
+    this.#commitLater(consumer.assignment)
+    if (!leaves) consumer.abort()
+  }
+
+  async #commit(partitions: readonly TopicPartition[]): Promise<void> {
+    const { consumer } = this.#member
+    const identity = consumer.groupMetadata()
+    if (identity.generationId <= 0) return
+    const offsets = partitions.map((partition) => this.#newOffset(partition, identity))
+    try {
+      await consumer.commit(offsets)
+      this.#ledger.acknowledged.push(...offsets.map(({ offset }) => offset))
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error
+    }
+  }
+
+  /** Commits for one of the partitions after a delay, with the member's present identity, as a stuck request would. */
+  #commitLater(partitions: readonly TopicPartition[]): void {
+    const { options, random } = this.#incarnation
+    const identity = this.#member.consumer.groupMetadata()
+    if (identity.generationId <= 0 || partitions.length === 0 || this.#run.isSettling) return
+    const offset = this.#newOffset(random.pick(partitions), identity)
+    const delayMs = random.integer(random.pick([50, REBALANCE_MS, SESSION_MS]))
+    options.clock.setTimer(delayMs, () => {
+      if (!this.#run.isSettling) void this.#commitEverywhere(offset, identity)
+    })
+  }
+
+  /** Sends the commit to every broker, because the coordinator may have moved. */
+  async #commitEverywhere(
+    { metadata = '', offset, partition, topic }: OffsetToCommit,
+    { generationId, ...identity }: GroupMetadata,
+  ): Promise<void> {
+    const { options } = this.#incarnation
+    const committed = offsetCommitRequestTopicPartition({
+      partitionIndex: partition,
+      committedOffset: BigInt(offset),
+      committedMetadata: metadata,
+    })
+    const request = offsetCommitRequest({
+      ...identity,
+      generationIdOrMemberEpoch: generationId,
+      topics: [offsetCommitRequestTopic({ name: topic, partitions: [committed] })],
+    })
+    const view = new ClusterView(options)
+    const responses = await Promise.all(
+      options.bootstrap.map((to) => view.send(to, offsetCommitApi, request, COMMIT_VERSION)),
+    )
+    view.close()
+    const codes = new Set(responses.map((it) => it?.topics[0]?.partitions[0]?.errorCode))
+    if (codes.has(ErrorCode.NONE)) this.#ledger.acknowledged.push(offset)
+    if (codes.has(ErrorCode.STALE_MEMBER_EPOCH)) this.#run.countEvent(committerEvents.staleEpoch)
+    if (codes.has(ErrorCode.UNKNOWN_MEMBER_ID)) this.#run.countEvent(committerEvents.unknownMember)
+  }
+
+  #newOffset(partition: TopicPartition, identity: GroupMetadata): OffsetToCommit {
+    return { ...partition, offset: this.#ledger.nextOffset++, metadata: signatureOf(identity) }
+  }
+}
