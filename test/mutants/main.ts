@@ -1,13 +1,14 @@
 /**
  * `pnpm mutants [NAME…]`: injects each bug and runs the suites for its area until one of them fails, one mutant per
  * core. Prints one row per mutant, and exits with 1 if a mutant survives. The names `controller`, `replication`,
- * `operations`, `recovery` and `transactions` select all mutants of that area.
+ * `operations`, `recovery`, `transactions` and `groups` select all mutants of that area.
  */
 import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'
 import process from 'node:process'
 import { fileURLToPath } from 'node:url'
 import { controllerMutants } from './controller-mutants.ts'
+import { GROUP_MODEL_SUITE, groupMutants } from './group-mutants.ts'
 import { type Mutant, applyMutant } from './mutant.ts'
 import { mutants } from './mutants.ts'
 import { operationsMutants, RATES_SUITE } from './operations-mutants.ts'
@@ -112,6 +113,11 @@ const recoverySuites: readonly Suite[] = [
 
 const markers: Suite = { name: MARKERS_SUITE, args: vitest('test/sim/transaction-markers.test.ts') }
 
+const groupModel: Suite = {
+  name: GROUP_MODEL_SUITE,
+  args: vitest('packages/coordinator/test/consumer-group-model.test.ts'),
+}
+
 const rates: Suite = { name: RATES_SUITE, args: vitest('test/sim/throttles.test.ts') }
 
 /**
@@ -144,6 +150,8 @@ const modelSuites = models.map(([pathPattern, name, file]) => ({
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
   if (recoveryMutants.includes(mutant)) return recoverySuites
+  if (groupMutants.includes(mutant))
+    return [likeliestSuite === groupModel.name ? groupModel : transactingCluster]
   if (transactionMutants.includes(mutant))
     return [likeliestSuite === markers.name ? markers : transactingCluster]
   if (operationsMutants.includes(mutant))
@@ -199,6 +207,7 @@ const parts = new Map([
   ['operations', operationsMutants],
   ['recovery', recoveryMutants],
   ['transactions', transactionMutants],
+  ['groups', groupMutants],
 ])
 const wanted = process.argv
   .slice(2)

@@ -1,4 +1,5 @@
 import { controllerMutants } from './controller-mutants.ts'
+import { groupMutants } from './group-mutants.ts'
 import type { Mutant } from './mutant.ts'
 import { operationsMutants } from './operations-mutants.ts'
 import { raftMutants } from './raft-mutants.ts'
@@ -15,4 +16,5 @@ export const mutants: readonly Mutant[] = [
   ...operationsMutants,
   ...recoveryMutants,
   ...transactionMutants,
+  ...groupMutants,
 ]

@@ -1,6 +1,9 @@
 import type { TopicPartition } from '@samsa/base'
 import { ClientError, type GroupMetadata, type OffsetToCommit } from '@samsa/client'
 import {
+  type Api,
+  consumerGroupHeartbeatApi,
+  consumerGroupHeartbeatRequest,
   ErrorCode,
   offsetCommitApi,
   offsetCommitRequest,
@@ -37,14 +40,18 @@ export const committerEvents = {
   left: 'a group member leaves',
   vanished: 'a group member stops without leaving',
   resubscribed: 'a group member changes its subscription',
+  fenced: 'a heartbeat with an outdated epoch fails with FENCED_MEMBER_EPOCH',
   staleEpoch: 'a commit for a lost partition fails with STALE_MEMBER_EPOCH',
   unknownMember: 'a commit for a lost partition fails with UNKNOWN_MEMBER_ID',
 } as const
 
-/** The commits of the committers' group. Each has an offset of its own, which identifies it in the log. */
-export interface CommitLedger {
+/** What the coordinator has accepted from the committers. */
+export interface CommitterLedger {
+  /** Each commit has an offset of its own, which identifies it in the log. */
   nextOffset: number
   readonly acknowledged: number[]
+  /** The senders of heartbeats that were accepted with an outdated epoch. */
+  readonly unfenced: string[]
 }
 
 /**
@@ -53,7 +60,7 @@ export interface CommitLedger {
  */
 export function committerWorkload(
   run: GroupRun,
-  ledger: CommitLedger,
+  ledger: CommitterLedger,
   client: string,
 ): ClientWorkload {
   return async (incarnation) => {
@@ -70,13 +77,13 @@ export function committerWorkload(
 class Committer {
   readonly #incarnation: ClientIncarnation
   readonly #run: GroupRun
-  readonly #ledger: CommitLedger
+  readonly #ledger: CommitterLedger
   readonly #member: GroupMember
 
   constructor(
     incarnation: ClientIncarnation,
     run: GroupRun,
-    ledger: CommitLedger,
+    ledger: CommitterLedger,
     member: GroupMember,
   ) {
     this.#incarnation = incarnation
@@ -90,8 +97,13 @@ class Committer {
     const { random } = incarnation
     this.#subscribe()
     while (!incarnation.isOver && !member.isDue) {
+      const before = member.consumer.groupMetadata()
       await member.poll()
       if (run.isSettling) continue
+      const hasNewEpoch =
+        before.generationId > 0 && member.consumer.generation > before.generationId
+      if (member.protocol === 'consumer' && hasNewEpoch && random.chance(0.2))
+        void this.#sendOutdatedHeartbeat(before)
       if (random.chance(0.25)) await this.#commit(member.consumer.assignment)
       if (random.chance(0.03)) {
         run.countEvent(committerEvents.resubscribed)
@@ -150,12 +162,10 @@ class Committer {
     })
   }
 
-  /** Sends the commit to every broker, because the coordinator may have moved. */
   async #commitEverywhere(
     { metadata = '', offset, partition, topic }: OffsetToCommit,
     { generationId, ...identity }: GroupMetadata,
   ): Promise<void> {
-    const { options } = this.#incarnation
     const committed = offsetCommitRequestTopicPartition({
       partitionIndex: partition,
       committedOffset: BigInt(offset),
@@ -166,15 +176,35 @@ class Committer {
       generationIdOrMemberEpoch: generationId,
       topics: [offsetCommitRequestTopic({ name: topic, partitions: [committed] })],
     })
-    const view = new ClusterView(options)
-    const responses = await Promise.all(
-      options.bootstrap.map((to) => view.send(to, offsetCommitApi, request, COMMIT_VERSION)),
-    )
-    view.close()
+    const responses = await this.#sendEverywhere(offsetCommitApi, request, COMMIT_VERSION)
     const codes = new Set(responses.map((it) => it?.topics[0]?.partitions[0]?.errorCode))
     if (codes.has(ErrorCode.NONE)) this.#ledger.acknowledged.push(offset)
     if (codes.has(ErrorCode.STALE_MEMBER_EPOCH)) this.#run.countEvent(committerEvents.staleEpoch)
     if (codes.has(ErrorCode.UNKNOWN_MEMBER_ID)) this.#run.countEvent(committerEvents.unknownMember)
+  }
+
+  async #sendOutdatedHeartbeat(identity: GroupMetadata): Promise<void> {
+    const { generationId: memberEpoch, groupId, memberId } = identity
+    const request = consumerGroupHeartbeatRequest({ groupId, memberId, memberEpoch })
+    for (const response of await this.#sendEverywhere(consumerGroupHeartbeatApi, request)) {
+      if (response?.errorCode === ErrorCode.FENCED_MEMBER_EPOCH)
+        this.#run.countEvent(committerEvents.fenced)
+      // A deposed coordinator may still be at the outdated epoch.
+      if (response?.errorCode === ErrorCode.NONE && response.memberEpoch > memberEpoch)
+        this.#ledger.unfenced.push(`${memberId} with epoch ${memberEpoch}`)
+    }
+  }
+
+  /** Sends a request to every broker, because the coordinator may have moved. */
+  async #sendEverywhere<Request, Response>(
+    api: Api<Request, Response>,
+    request: Request,
+    versionMax?: number,
+  ): Promise<readonly (Response | undefined)[]> {
+    const { options } = this.#incarnation
+    const view = new ClusterView(options)
+    const sending = options.bootstrap.map((to) => view.send(to, api, request, versionMax))
+    return Promise.all(sending).finally(() => view.close())
   }
 
   #newOffset(partition: TopicPartition, identity: GroupMetadata): OffsetToCommit {

@@ -8,7 +8,7 @@ import { PARTITIONS, TOPIC } from '../producing.ts'
 import { GROUP } from '../reading.ts'
 import { OUTPUT } from '../transactions/workloads.ts'
 import {
-  type CommitLedger,
+  type CommitterLedger,
   committerEvents,
   COMMITTERS_GROUP,
   committerWorkload,
@@ -61,7 +61,7 @@ export class GroupLoad {
   readonly #random: Prng
   readonly #copiers: readonly string[]
   readonly #mode: 'classic' | 'consumer' | 'mixed'
-  readonly #ledger: CommitLedger = { nextOffset: 1, acknowledged: [] }
+  readonly #ledger: CommitterLedger = { nextOffset: 1, acknowledged: [], unfenced: [] }
   #deployer: ClusterClient | undefined
   #replicationFactor = 1
 
@@ -122,7 +122,7 @@ export class GroupLoad {
     await Promise.all(this.clients.map((client) => client.finish()))
   }
 
-  /** Checks both groups' records in `__consumer_offsets`, and that no acknowledged commit is missing. */
+  /** Checks both groups' records in `__consumer_offsets`, and what the coordinator has accepted from the committers. */
   async checkLog(): Promise<void> {
     const { admin, operator } = this.#world
     const names = new Map((await admin.listTopics()).map(({ name, topicId }) => [topicId, name]))
@@ -134,9 +134,13 @@ export class GroupLoad {
     for await (const records of consumer.readToEnd()) {
       for (const record of records) for (const log of [copiers, committers]) log.replay(record)
     }
+    const [unfenced] = this.#ledger.unfenced
+    if (unfenced !== undefined) throw new Error(`an outdated heartbeat of ${unfenced} was accepted`)
     const lost = this.#ledger.acknowledged.find((offset) => !committers.offsets.has(offset))
     if (lost !== undefined) throw new Error(`the acknowledged commit of offset ${lost} is lost`)
-    const served = resultOf((await admin.listGroupOffsets([COMMITTERS_GROUP])).get(COMMITTERS_GROUP)!)
+    const served = resultOf(
+      (await admin.listGroupOffsets([COMMITTERS_GROUP])).get(COMMITTERS_GROUP)!,
+    )
     for (const [name, offset] of committers.lastOffsets) {
       const found = served.find((it) => partitionNameOf(it) === name)?.offset
       if (found !== offset) throw new Error(`${name} has offset ${found}, but ${offset} in the log`)
@@ -171,7 +175,8 @@ export class GroupLoad {
       const known = members.find((it) => it.memberId === memberId)
       if (member === undefined || known === undefined) return `${client} is not a member`
       const [own, assigned] = [namesOf(member.consumer.assignment), namesOf(known.assignment)]
-      if (own.join() !== assigned.join()) return `${client} has ${own.join()}, not ${assigned.join()}`
+      if (own.join() !== assigned.join())
+        return `${client} has ${own.join()}, not ${assigned.join()}`
       const wanted = partitionsOf(member.subscription)
       if (!own.every((name) => wanted.includes(name))) return `${client} has ${own.join()}`
       owned.push(...own)

@@ -41,6 +41,7 @@ export class GroupLog {
   readonly #countEvent: (what: string) => void
   /** The generation of a classic group; undefined for a consumer group. */
   #generation: number | undefined = 0
+  #commitGenerationMin = 0
   readonly #owners = new Map<string, Owner>()
   /** Instance IDs by member ID, in a consumer group. */
   readonly #instanceIds = new Map<string, string>()
@@ -100,7 +101,10 @@ export class GroupLog {
   }
 
   #replayClassicGroup({ generation, members }: GroupCoordinatorValueMessages[2]): void {
-    if (this.#generation === undefined && members.length > 0) this.#countEvent(logEvents.downgraded)
+    const isDowngrade = this.#generation === undefined && members.length > 0
+    if (isDowngrade) this.#countEvent(logEvents.downgraded)
+    // A downgrade may store a generation that no member has yet, to make them rejoin after a failover.
+    this.#commitGenerationMin = isDowngrade ? generation - 1 : generation
     this.#generation = generation
     this.#owners.clear()
     for (const { assignment, memberId } of members) {
@@ -112,7 +116,7 @@ export class GroupLog {
       const names = topics.flatMap(({ partitions, topic }) =>
         partitions.map((index) => partitionName(topic, index)),
       )
-      const partitions = new Map(names.map((name) => [name, 0]))
+      const partitions = new Map(names.map((name) => [name, generation]))
       this.#setOwner(memberId, { epoch: generation, partitions })
     }
   }
@@ -136,9 +140,13 @@ export class GroupLog {
     const owner = this.#owners.get(memberId)
     // As in Apache Kafka, a member with the current epoch may commit for any partition.
     if (owner?.epoch === epoch) return
+    const isClassic = this.#generation !== undefined
+    if (isClassic && owner !== undefined && epoch >= this.#commitGenerationMin) return
     const since = owner?.partitions.get(name) ?? Number.POSITIVE_INFINITY
     if (owner === undefined || epoch < since || epoch > owner.epoch)
-      this.#fail(`a commit for the lost partition ${name} is stored, of ${memberId}, epoch ${epoch}`)
+      this.#fail(
+        `a commit for the lost partition ${name} is stored, of ${memberId}, epoch ${epoch}`,
+      )
     this.#countEvent(logEvents.olderEpoch)
   }
 
