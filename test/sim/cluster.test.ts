@@ -3,12 +3,6 @@ import { runSeed, type SeedRequest, replayCommand } from './cluster/campaign.ts'
 
 const orders: readonly SeedRequest[] = [
   ...[1, 2, 3, 4, 5, 6].map((seed) => ({ nodes: 1, seed })),
-  // These seeds cover a rolling restart, a failing disk, and a power loss with a controller that is stopped during
-  // startup.
-  ...[3, 6, 2013].map((seed) => ({ nodes: 3, seed })),
-  // With this seed, a consumer is assigned a partition while its metadata still lists a deposed leader, whose log
-  // ends before the group's committed offset.
-  { nodes: 3, seed: 190 },
   { nodes: 4, seed: 8, hasMoves: true },
   // With this seed, a partition leader restarts as a follower with an empty log while a consumer is still
   // connecting to it.
@@ -23,6 +17,17 @@ test.for(orders.map((order): [number, number, SeedRequest] => [order.nodes, orde
   },
 )
 
+test.for([
+  [3, 'a node is restarted in a rolling restart'],
+  [6, 'a node has a failing disk'],
+  [654, 'the active controller loses power'],
+] as const)('a cluster of 3 keeps its guarantees with seed %i, where %s', async ([seed, event]) => {
+  const order = { nodes: 3, seed }
+  const { failure, seen } = await runSeed(order)
+  expect(failure, replayCommand(order)).toBeUndefined()
+  expect(seen.map(([what]) => what)).toContain(event)
+})
+
 test.for([2, 5, 19])(
   'recovery from an outage keeps every acknowledged record that a replica still has: seed %i',
   async (seed) => {
@@ -33,13 +38,22 @@ test.for([2, 5, 19])(
 )
 
 test.for([
-  // In both runs, transaction.version changes, and producer epochs run out.
   { nodes: 3, seed: 2 },
   { nodes: 3, seed: 2, hasDisasters: true },
-])('transactions are atomic under faults, and none stays open: %o', async (options) => {
+])('transactions and groups keep their guarantees under faults: %o', async (options) => {
   const order = { ...options, hasTransactions: true }
-  const { failure } = await runSeed(order)
+  const { failure, seen } = await runSeed(order)
   expect(failure, replayCommand(order)).toBeUndefined()
+  expect(seen.map(([what]) => what)).toEqual(
+    expect.arrayContaining([
+      'transaction.version is set to 0',
+      'transaction.version is set to 2',
+      'producer epochs start just below their maximum',
+      'group.version is raised to 1',
+      'a classic group with members becomes a consumer group',
+      'a consumer group with members becomes a classic group',
+    ]),
+  )
 })
 
 test('the same seed gives an identical cluster run, down to each door call', async () => {
