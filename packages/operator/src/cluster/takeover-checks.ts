@@ -66,15 +66,15 @@ function checkSpec({ listeners, spec }: ClusterPlan): void {
 
 /** The takeover replaces every pod, which empties ephemeral storage. Only data that another node has survives. */
 async function checkEphemeralStorage(plan: ClusterPlan, query: QueryCluster): Promise<void> {
-  const isEphemeral = ({ pool }: NodePlan): boolean =>
-    !dataVolumesOf(pool.spec.storage).some(isPersistent)
+  const volumesOf = ({ pool }: NodePlan): ReturnType<typeof dataVolumesOf> =>
+    dataVolumesOf(pool.spec.storage)
   const controllers = plan.nodes.filter(({ isController }) => isController)
-  if (controllers.length === 1 && controllers.every(isEphemeral)) {
+  if (controllers.length === 1 && !controllers.flatMap(volumesOf).some(isPersistent)) {
     throw blocked(
       'Its only controller has ephemeral storage, so the restart would delete all topics. Create a new cluster instead.',
     )
   }
-  const brokers = plan.nodes.filter((node) => node.isBroker && isEphemeral(node))
+  const brokers = plan.nodes.filter((node) => node.isBroker && !volumesOf(node).every(isPersistent))
   if (brokers.length === 0) return
   const health = await fetchHealth(query, brokersOf(plan))
   if (!health.ok) throw blocked(`Its partitions are unknown. ${health.failure.message}`)
@@ -83,8 +83,8 @@ async function checkEphemeralStorage(plan: ClusterPlan, query: QueryCluster): Pr
   )
   if (lost === undefined) return
   throw blocked(
-    `The only replica of partition ${partitionNameOf(lost)} is on ephemeral storage, so the restart would delete ` +
-      'its records. Add a replica, or delete the topic.',
+    `The only replica of partition ${partitionNameOf(lost)} is on a broker with ephemeral storage, so the restart ` +
+      'may delete its records. Add a replica, or delete the topic.',
   )
 }
 

@@ -32,11 +32,24 @@ async function requestTakeover(story: Story): Promise<string[]> {
   })
 }
 
-async function useEphemeralStorage({ api }: Story, replicas: number): Promise<void> {
-  const storage = { type: 'ephemeral', size: null }
-  await api.patch(nodePoolKind, named('dual'), { spec: { replicas, storage } })
+const EPHEMERAL = { type: 'ephemeral' }
+const PARTLY_EPHEMERAL = {
+  type: 'jbod',
+  volumes: [
+    { id: 0, type: 'persistent-claim', size: '1Gi' },
+    { id: 1, type: 'ephemeral' },
+  ],
+}
+
+async function useEphemeralStorage(
+  { api }: Story,
+  replicas: number,
+  storage: object = EPHEMERAL,
+): Promise<void> {
+  const spec = { replicas, storage: { ...storage, size: null } }
+  await api.patch(nodePoolKind, named('dual'), { spec })
   const pods = api.all(podSetKind)[0]!.spec.pods.slice(0, replicas)
-  const annotations = { [annotation.storage]: '{"type":"ephemeral"}' }
+  const annotations = { [annotation.storage]: JSON.stringify(storage) }
   await api.patch(podSetKind, named('my-dual'), { metadata: { annotations }, spec: { pods } })
 }
 
@@ -150,16 +163,19 @@ test.for<[string, (story: Story) => unknown]>([
   expect(story.condition()?.message).toContain(reason)
 })
 
-test('ephemeral storage blocks the takeover while a restart would delete the only replica of a partition', async () => {
-  const story = await strimziStory()
-  await useEphemeralStorage(story, PODS.length)
-  story.kafka.setTopic(cluster, 'audit', [[4]])
-  expect(await requestTakeover(story)).toEqual(['status Kafka kafka/my'])
-  expect(story.condition()?.message).toContain('only replica of partition audit-0')
-  story.kafka.setTopic(cluster, 'audit', [[4, 0]])
-  await story.pass(RECHECK_MS)
-  expect(imagesOf(story)).toContain('samsa:test')
-})
+test.for([EPHEMERAL, PARTLY_EPHEMERAL])(
+  '$type storage blocks the takeover while a restart could delete the only replica of a partition',
+  async (storage) => {
+    const story = await strimziStory()
+    await useEphemeralStorage(story, PODS.length, storage)
+    story.kafka.setTopic(cluster, 'audit', [[4]])
+    expect(await requestTakeover(story)).toEqual(['status Kafka kafka/my'])
+    expect(story.condition()?.message).toContain('only replica of partition audit-0')
+    story.kafka.setTopic(cluster, 'audit', [[4, 0]])
+    await story.pass(RECHECK_MS)
+    expect(imagesOf(story)).toContain('samsa:test')
+  },
+)
 
 test('a takeover that was interrupted is resumed', async () => {
   const story = await strimziStory()
