@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Failures } from '../src/admin/failures.ts'
 import { parseAddresses } from '../src/broker-options.ts'
 import { findCommand } from '../src/command-tree.ts'
-import { explainOldNode } from '../src/commands/cluster-levels.ts'
+import { explainOldNode, planChanges } from '../src/commands/cluster-levels.ts'
 import { DevCluster } from '../src/dev-cluster.ts'
 import { waitForNewReplicas } from '../src/moves/wait-for-new-replicas.ts'
 import { planRound } from '../src/moves/plan-round.ts'
@@ -197,6 +197,13 @@ test('cluster upgrade raises group.version and transaction.version, unless --fea
   expect(await json('cluster upgrade --feature metadata.version=30')).toEqual([])
   expect(await json('cluster upgrade --release-version 4.3 --dry-run')).toEqual(raised)
   expect(await json('cluster upgrade')).toEqual(raised)
+})
+
+test('cluster upgrade raises only the levels that a cluster of an earlier release supports', () => {
+  const features = [{ name: 'metadata.version', level: 29, levelMin: 7, levelMax: 30 }]
+  expect(planChanges(new Map(), features, true)).toEqual([
+    { name: 'metadata.version', levelBefore: 29, level: 30 },
+  ])
 })
 
 test.for([

@@ -94,7 +94,7 @@ async function run(
 }
 
 /** Lists the levels that change. With `raisesDefaults`, adds those that go with the target `metadata.version`. */
-function planChanges(
+export function planChanges(
   wanted: ReadonlyMap<string, number>,
   features: readonly FeatureDescription[],
   raisesDefaults: boolean,
@@ -102,7 +102,10 @@ function planChanges(
   const known = new Map(features.map((feature) => [feature.name, feature]))
   const levelOf = (name: string): number => known.get(name)?.level ?? 0
   const target = wanted.get(METADATA_VERSION) ?? known.get(METADATA_VERSION)?.levelMax ?? 0
-  const raised = [...upgradeLevels(target)].filter(([name, level]) => level > levelOf(name))
+  // The cluster may run an earlier release than this command, which lacks some of the levels.
+  const raised = [...upgradeLevels(target)].filter(
+    ([name, level]) => level > levelOf(name) && level <= (known.get(name)?.levelMax ?? 0),
+  )
   const levels = raisesDefaults
     ? new Map([[METADATA_VERSION, target], ...raised, ...wanted])
     : wanted
