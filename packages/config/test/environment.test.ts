@@ -62,3 +62,18 @@ test('variables injected by a container platform only cause one unknown-key warn
 test('a variable without a value, and the bare prefix, are ignored', () => {
   expect(readEnvironment({ KAFKA_: 'x', KAFKA_NODE_ID: undefined })).toEqual([])
 })
+
+test.each([
+  ['1', undefined],
+  ['2', 'Set it to 2 before'],
+  [undefined, 'Set it to 3, and transaction.state.log.min.isr to 2, before'],
+])('one transaction log replica with %s offsets replicas: %s', (replicas, advice) => {
+  const environment = {
+    KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: '1',
+    KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: replicas,
+  }
+  const loaded = loadStaticConfig({ propertiesText: propertiesWith(), environment })
+  expect(loaded.ok && loaded.value.warnings.map(({ message }) => message)).toEqual(
+    advice === undefined ? [] : [expect.stringContaining(advice)],
+  )
+})

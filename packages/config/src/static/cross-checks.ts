@@ -140,8 +140,9 @@ export function transactionLogWarnings(
   given: ReadonlyMap<string, GivenValue>,
 ): ConfigWarning[] {
   const key = 'transaction.state.log.replication.factor'
-  const offsetsReplicas = parsed.get('offsets.topic.replication.factor')?.number ?? 1
+  const offsetsReplicas = valueOrDefault(parsed, 'offsets.topic.replication.factor')?.number ?? 1
   if (parsed.get(key)?.number !== 1 || offsetsReplicas === 1) return []
-  const message = `${key}=1: transactions will not survive the loss of one broker, although committed offsets will. Set it to ${offsetsReplicas} before the first transaction.`
+  const minIsr = offsetsReplicas >= 3 ? ', and transaction.state.log.min.isr to 2,' : ''
+  const message = `${key}=1: transactions will not survive the loss of one broker, although committed offsets will. Set it to ${offsetsReplicas}${minIsr} before the first transaction.`
   return [{ key, source: given.get(key)?.source ?? '', message }]
 }

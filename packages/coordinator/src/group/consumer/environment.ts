@@ -66,7 +66,7 @@ export class ConsumerEnvironment {
   /** Returns why the consumer protocol cannot be used in this cluster, or undefined if it can. */
   whyDisabled(): string | undefined {
     if ((this.image.features.levels.get(GROUP_VERSION) ?? 0) < 1) {
-      return `The consumer group protocol needs ${GROUP_VERSION} 1. Run "samsa cluster upgrade", or use group.protocol=classic.`
+      return `The consumer group protocol needs ${GROUP_VERSION} 1. Run "samsa cluster upgrade --feature ${GROUP_VERSION}=1", or use group.protocol=classic.`
     }
     const protocols = this.#config.list('group.coordinator.rebalance.protocols')
     return protocols.some((protocol) => protocol.toLowerCase() === 'consumer')
