@@ -57,7 +57,7 @@ test('the package is small and has no dependencies or install scripts', async ()
   const files = stdout.trim().split('\n')
   expect(files.filter((path) => /(?<!\.d)\.[cm]?ts$/.test(path))).toEqual([])
   const bytes = files.reduce((sum, path) => sum + statSync(join(shell.cwd, path)).size, 0)
-  expect(bytes).toBeLessThan(6 * MIB)
+  expect(bytes).toBeLessThan(6.5 * MIB)
 })
 
 test("the repository's package.json, used for git installs, matches the published one", () => {

@@ -20,7 +20,11 @@ const json = list(
   }),
 )
 
-type Changed = (typeof json)['example'][number]
+interface Changed {
+  readonly name: string
+  readonly levelBefore: number
+  readonly level: number
+}
 
 const levelOptions = {
   'release-version': text({
