@@ -200,8 +200,12 @@ describe('after all nodes were killed', () => {
       await it.stop(3)
       await it.start(3)
       await it.waitOutTimeout()
+      // A message from while node 3 was down may be the last, because the controller repeats each once a minute.
+      await it.world.eventually('the controller waits only for broker 1', 90_000, () => {
+        const last = it.linesWith('error: partitions stay offline').at(-1) ?? 'no message'
+        return last.includes('on broker 1') ? undefined : last
+      })
       expect(await it.leader()).toBe(-1)
-      expect(it.linesWith('error: partitions stay offline').at(-1)).toContain('on broker 1')
       await it.start(1)
       expect(await it.recovered()).toEqual(it.acknowledged)
     }),
