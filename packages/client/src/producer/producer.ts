@@ -127,7 +127,10 @@ export class Producer {
     this.#transactionManager().begin()
   }
 
-  /** Commits a consumer's offsets as part of the transaction. They take effect only if the transaction commits. */
+  /**
+   * Commits a consumer's offsets as part of the transaction. They take effect only if the transaction commits. Give
+   * each the `leaderEpoch` of the last record read, so that the next consumer does not fetch from a former leader.
+   */
   async sendOffsetsToTransaction(
     offsets: readonly OffsetToCommit[],
     groupMetadata: GroupMetadata,

@@ -143,9 +143,16 @@ async function copy(
   await mayStall()
   session.begin()
   const sending = records.map((it) => session.send(OUTPUT, it.partition, COPY_OF + valueOf(it)))
+  // Without the leader epoch, the next owner may ask a former leader for this offset, and be reset to the start.
   const offsets = byPartition
     .map((ofPartition) => ofPartition.at(-1)!)
-    .map(({ offset, partition, topic }) => ({ topic, partition, offset: offset + 1, metadata }))
+    .map(({ offset, partition, topic, leaderEpoch }) => ({
+      topic,
+      partition,
+      offset: offset + 1,
+      leaderEpoch,
+      metadata,
+    }))
   await Promise.all([...sending, session.sendOffsets(offsets, member)])
   await mayStall()
   if (random.chance(0.3)) await incarnation.sleep(random.integer(300))
