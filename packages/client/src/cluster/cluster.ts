@@ -177,11 +177,17 @@ export class Cluster {
       const request = metadataRequest({ topics, allowAutoTopicCreation })
       const response = await connection.send(metadataApi, version, request)
       if (isForAll) this.#applyAllTopics(response)
-      else this.metadata.apply(response)
+      else this.#applyTrackedTopics(response)
       if (isForAll || this.#hasAll()) this.#incomplete = 0
     } finally {
       this.#freshUntilMs = this.settings.clock.monotonicMs() + this.#ageMsMax()
     }
+  }
+
+  /** Skips topics that were forgotten during the request. No refresh would update them, so their leaders would go stale. */
+  #applyTrackedTopics(response: MetadataResponse): void {
+    const topics = response.topics.filter(({ name }) => this.#tracked.has(name ?? ''))
+    this.metadata.apply({ ...response, topics })
   }
 
   /** Caches only the tracked topics. A response for all topics omits a deleted topic instead of reporting an error. */
