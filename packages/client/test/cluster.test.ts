@@ -9,15 +9,17 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { Cluster } from '../src/cluster/cluster.ts'
 
 test('a topic that is forgotten during a refresh is refreshed again once it is used', async () => {
-  const cluster = new Cluster({ ...createNodeDoors(), bootstrap: [{ host: 'broker', port: 9092 }] })
+  const bootstrap = [{ host: 'broker', port: 9092 }]
+  const cluster = new Cluster({ ...createNodeDoors(), bootstrap, clientId: 'test' })
   onTestFinished(() => cluster.close())
   let leaderEpoch = 0
-  const send = vi.fn((_api: unknown, _version: number, request: MetadataRequest) => {
+  let requests = 0
+  const send = (_api: unknown, _version: number, request: MetadataRequest): Promise<unknown> => {
     const partitions = [metadataResponseTopicPartition({ leaderEpoch })]
     const topics = request.topics!.map(({ name }) => metadataResponseTopic({ name, partitions }))
-    if (send.mock.calls.length === 2) cluster.forget('work')
+    if (++requests === 2) cluster.forget('work')
     return Promise.resolve(metadataResponse({ topics }))
-  })
+  }
   vi.spyOn(cluster, 'anyBroker').mockResolvedValue({ versionOf: () => 12, send } as never)
 
   await cluster.loadTopics(['work'])
