@@ -5,7 +5,8 @@ import { setTimeout as pause } from 'node:timers/promises'
  * server.
  */
 const POLL_MS = 300
-const WAIT_MS_MAX = 400_000
+/** The longest wait is for three rolling restarts by an operator that is killed before every call. */
+const WAIT_MS_MAX = 900_000
 /** How long the operator must make no API calls to count as idle. Longer than its polling interval. */
 const QUIET_MS = 1000
 
