@@ -9,11 +9,6 @@ import { cases, type LoadCase } from './load/cases.ts'
 import { LoadCampaign, type WindowFigures } from './load/load-campaign.ts'
 
 const ROUNDS = 5
-/**
- * A p99 of about a millisecond varies by a factor of two or more on a shared machine, so that one or two cases
- * would fail in most runs, different ones each time. A case fails only if it misses its limit twice in a row.
- */
-const ATTEMPTS_MAX = 2
 const WINDOW_SECONDS = 2
 const WARM_UP_MS = 2000
 
@@ -44,19 +39,6 @@ async function run(
   return { quiet, loaded }
 }
 
-/** Measures a case until it passes or has used its attempts. Every attempt is printed. */
-async function measure(
-  campaign: LoadCampaign,
-  which: LoadCase,
-  options: Options,
-): Promise<ReturnType<typeof evaluateCase>> {
-  for (let attempt = 1; ; attempt++) {
-    const result = evaluateCase({ case: which, ...(await run(campaign, which, options)) })
-    print(row(result.cells))
-    if (result.isPassed || attempt === ATTEMPTS_MAX) return result
-  }
-}
-
 async function main(wanted: readonly LoadCase[], options: Options): Promise<void> {
   const rows: string[] = []
   let failed = 0
@@ -66,9 +48,13 @@ async function main(wanted: readonly LoadCase[], options: Options): Promise<void
     await campaign.window(undefined, WARM_UP_MS)
     print(row(columns))
     for (const one of wanted) {
-      const { cells, isPassed } = await measure(campaign, one, options)
+      const { cells, isPassed } = evaluateCase({
+        case: one,
+        ...(await run(campaign, one, options)),
+      })
       if (!isPassed) failed++
       rows.push(row(cells))
+      print(row(cells))
     }
   } finally {
     await campaign.dispose()
