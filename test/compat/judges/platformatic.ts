@@ -134,9 +134,15 @@ if (command === 'transact') {
     await stream.close()
     await consumer.close(true)
   })
+  // After a rebalance this client rewinds to the committed offsets, even in partitions that it keeps. Records that
+  // it had fetched by then arrive twice, from any broker.
+  const nextOffsets = new Map<string, bigint>()
   for await (const message of stream) {
-    await message.commit()
     const { partition, offset, key, value, headers } = message
+    const name = `${message.topic}-${partition}`
+    if (offset < (nextOffsets.get(name) ?? 0n)) continue
+    nextOffsets.set(name, offset + 1n)
+    await message.commit()
     emit({ partition, offset: Number(offset), key, value, header: headers.get('h') })
   }
 }
