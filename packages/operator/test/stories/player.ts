@@ -63,12 +63,20 @@ export async function restartsDuring(
   const scope = { namespace, labels: `${managedSelector},${label.cluster}=${CLUSTER}` }
   const { items, resourceVersion } = await api.list(podKind, scope)
   const seen = new Map(items.map((pod): [string, Pod] => [pod.metadata.uid!, pod]))
-  const watch = api.watch(podKind, scope, resourceVersion, (event) => {
-    if (event.type === 'ADDED') seen.set(event.object.metadata.uid!, event.object)
-  })
-  const ended = Promise.allSettled([watch.ended])
-  await act().finally(() => watch.close())
-  await ended
+  const acting = act()
+  const acted = Promise.allSettled([acting])
+  let version = resourceVersion
+  // The API server ends a watch after two to four minutes, and an action can take longer.
+  for (let isOver = false; !isOver;) {
+    const watch = api.watch(podKind, scope, version, (event) => {
+      version =
+        event.type === 'BOOKMARK' ? event.resourceVersion : event.object.metadata.resourceVersion!
+      if (event.type === 'ADDED') seen.set(event.object.metadata.uid!, event.object)
+    })
+    isOver = await Promise.race([acted.then(() => true), watch.ended.then(() => false)])
+    watch.close()
+  }
+  await acting
   const lives = [...Map.groupBy(seen.values(), stableNameOf)]
   return Object.fromEntries(
     lives.filter(([, pods]) => pods.length > 1).map(([name, pods]) => [name, pods.length - 1]),
