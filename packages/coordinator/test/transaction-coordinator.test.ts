@@ -272,6 +272,46 @@ describe('a prepared transaction is completed', () => {
   })
 })
 
+test.for(['commit', 'abort'] as const)(
+  'a lowered max.message.bytes stops a transaction from growing, but not its %s',
+  async (outcome) => {
+    const bench = await TransactionBench.start(2)
+    const producer = bench.begin()
+    bench.maxMessageBytes = 70
+    expect(show(bench.add(producer, 1))).toBe('UNKNOWN_SERVER_ERROR')
+    if (outcome === 'commit') bench.end(producer, outcome)
+    else await bench.clock.advance(TIMEOUT_MS + TIMEOUT_CHECK_MS + 10)
+    expect(bench.writeMarkers()).toEqual([`${outcome} 100/1`])
+    expect(bench.state()).toMatch(/^Complete/)
+  },
+)
+
+describe('a corrupt batch in __transaction_state', () => {
+  test('stops the load if it may hold the outcome of a transaction, which an intact replica then commits', async () => {
+    const bench = await TransactionBench.start(2)
+    bench.end(bench.begin(), 'commit')
+    const damaged = bench.partition.reopened()
+    damaged.corruptOffset = damaged.logEndOffset - 1
+    await bench.restart(damaged)
+    await bench.clock.advance(TIMEOUT_MS + TIMEOUT_CHECK_MS + 10)
+    expect(bench.writeMarkers()).toEqual([])
+    await bench.restart()
+    expect(bench.writeMarkers()).toEqual(['commit 100/1'])
+  })
+
+  test('is skipped if every open transaction has a later record', async () => {
+    const bench = await TransactionBench.start(2)
+    const producer = bench.end(bench.begin(), 'commit').now
+    const prepareOffset = bench.partition.logEndOffset - 1
+    bench.writeMarkers()
+    bench.add(producer, 0)
+    const damaged = bench.partition.reopened()
+    damaged.corruptOffset = prepareOffset
+    await bench.restart(damaged)
+    expect(bench.state()).toBe('Ongoing')
+  })
+})
+
 describe('timeouts', () => {
   test.for([0, 2])('count from the first partition, across a restart (level %i)', async (level) => {
     const bench = await TransactionBench.start(level)

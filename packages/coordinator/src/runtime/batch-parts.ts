@@ -42,7 +42,7 @@ export function splitIntoParts(
 ): BatchPart[] | undefined {
   const { records, transaction, isAtomic = true } = decided
   if (records.length === 0 && transaction?.end === undefined) return []
-  const room = batchBytesMax - RECORD_BATCH_OVERHEAD
+  const room = decided.ignoresSizeLimit === true ? Infinity : batchBytesMax - RECORD_BATCH_OVERHEAD
   let part: BatchPart = { records: [], bytesMax: 0, transaction }
   const parts = [part]
   for (const record of records) {

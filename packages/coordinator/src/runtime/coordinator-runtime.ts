@@ -99,10 +99,13 @@ export class CoordinatorRuntime<State extends ShardState> {
       onSkipped: (from, to) => {
         const fields = { partition: this.#nameOf(partition), from, to }
         logger.log('error', 'skipped corrupt records while loading a coordinator partition', fields)
+        shard.state.onSkipped?.()
       },
       isWanted: () => !shard.isClosed,
     })
-    loader.run((outcome) => {
+    loader.run((replayed) => {
+      const error = replayed.kind === 'loaded' ? shard.state.checkLoaded?.() : undefined
+      const outcome: LoadOutcome = error === undefined ? replayed : { kind: 'failed', error }
       const ms = Math.round(clock.monotonicMs() - startMs)
       if (outcome.kind === 'loaded') this.#countLoad(ms)
       logger.log('debug', 'coordinator partition loaded', {

@@ -45,6 +45,8 @@ export interface WriteResult<Response> {
    * the first ones.
    */
   readonly isAtomic?: boolean
+  /** If true, the records are written even if they exceed the topic's `max.message.bytes`. */
+  readonly ignoresSizeLimit?: boolean
   /**
    * Set if the records belong to a producer transaction or end one. Such records are written in a batch of their
    * own.
@@ -86,6 +88,10 @@ export interface ShardState {
   replay(record: CoordinatorRecord, position: CoordinatorRecordPosition): void
   /** Applies a transaction marker, which commits or discards the transaction's records. The rules of `replay` apply. */
   replayMarker(producerId: number, isCommitted: boolean): void
+  /** Called while loading, in place of `replay`, for a corrupt batch that was skipped. */
+  onSkipped?(): void
+  /** Called once the whole log is replayed. Returns an error if the state is unsafe to use, which fails the load. */
+  checkLoaded?(): Error | undefined
   /**
    * Starts the coordinator partition's timers once its whole log is loaded, including uncommitted records. Each
    * `yield` lets the event loop run. The partition accepts operations once the iteration finishes.

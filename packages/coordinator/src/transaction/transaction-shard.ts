@@ -86,6 +86,8 @@ export class TransactionShard implements ShardState {
   readonly #options: TransactionShardOptions
   /** Includes every id that is not idle, in the latest or the committed state. Others are removed lazily. */
   readonly #open: Set<string>
+  /** The ids whose latest record is `Ongoing` and precedes a corrupt batch, which may have held their outcome. */
+  readonly #inDoubt: Set<string>
   readonly #endings: Map<Transaction, Ending>
   readonly #waiting: Map<string, Completion<void>[]>
   /**
@@ -100,6 +102,7 @@ export class TransactionShard implements ShardState {
     this.#context = context
     this.#options = options
     this.#open = new Set()
+    this.#inDoubt = new Set()
     this.#endings = new Map()
     this.#waiting = new Map()
     this.#written = undefined
@@ -108,6 +111,7 @@ export class TransactionShard implements ShardState {
   replay(record: CoordinatorRecord): void {
     const id = decodeTransactionalId(record.key)
     if (id === undefined) return
+    this.#inDoubt.delete(id)
     if (record.value === null) return void this.transactions.delete(id)
     const transaction =
       this.#written?.record === record ? this.#written.transaction : decodeTransaction(record.value)
@@ -117,6 +121,23 @@ export class TransactionShard implements ShardState {
 
   /** `__transaction_state` is never part of a transaction. */
   replayMarker(): void {}
+
+  onSkipped(): void {
+    for (const [id, { state }] of this.openTransactions()) {
+      if (state === 'Ongoing') this.#inDoubt.add(id)
+    }
+  }
+
+  /** A transaction whose PrepareCommit was skipped would time out and be aborted, though partly committed. */
+  checkLoaded(): Error | undefined {
+    const [id] = this.#inDoubt
+    if (id === undefined) return undefined
+    return new Error(
+      `a corrupt batch may hold the outcome of the transaction of ${id}. Stop this broker and replace its ` +
+        'replica of the partition. If there is no other replica, run "samsa log repair", after which the ' +
+        'transaction is aborted in the partitions that have not committed it.',
+    )
+  }
 
   onLoaded(): Iterable<void> {
     return []
@@ -158,8 +179,10 @@ export class TransactionShard implements ShardState {
     const record = transactionRecord(id, next, featureLevel(), writer)
     this.#written = { record, transaction: next }
     const onDecided = (): void => this.#scheduleTimeoutCheck()
-    if (!isPrepared(next)) return { records: [record], response, onDecided }
-    return { records: [record], response, onDecided, ...this.#endOnceCommitted(id, next) }
+    // A transaction that has begun must be able to end, even if `max.message.bytes` was lowered since.
+    const ignoresSizeLimit = next.state !== 'Empty' && next.state !== 'Ongoing'
+    const stored = { records: [record], response, onDecided, ignoresSizeLimit }
+    return isPrepared(next) ? { ...stored, ...this.#endOnceCommitted(id, next) } : stored
   }
 
   /**

@@ -40,12 +40,6 @@ const numbers: Readonly<Record<string, number>> = {
   'transactional.id.expiration.ms': EXPIRATION_MS,
 }
 
-// This partial config is enough, because the transaction coordinator reads no other settings.
-const config = {
-  number: (key: string) => numbers[key],
-  topics: { of: () => ({ maxMessageBytes: BATCH_BYTES_MAX }) },
-} as unknown as NodeConfig
-
 /** Returns a log that has one record, for the transactional id `id`. */
 export function partitionWith(fields: Partial<Transaction>): MemoryPartition {
   const transaction: Transaction = {
@@ -77,6 +71,8 @@ export class TransactionBench {
   partition: MemoryPartition
   coordinator: TransactionCoordinator
   hasProducerIds = true
+  /** `max.message.bytes` of `__transaction_state` */
+  maxMessageBytes: number = BATCH_BYTES_MAX
   readonly #wheel: Wheel = new Wheel(this.clock)
   readonly #level: number
   #nextProducerId = 100
@@ -170,6 +166,11 @@ export class TransactionBench {
           ? { errorCode: ErrorCode.NONE, producerId: producerId(this.#nextProducerId++) }
           : { errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, producerId: NO_PRODUCER_ID },
       )
+    // This partial config is enough, because the transaction coordinator reads no other settings.
+    const config = {
+      number: (key: string) => numbers[key],
+      topics: { of: () => ({ maxMessageBytes: this.maxMessageBytes }) },
+    } as unknown as NodeConfig
     const coordinator = new TransactionCoordinator({
       clock: this.clock,
       wheel: this.#wheel,
