@@ -22,6 +22,11 @@ const RETRY_MS_MIN = 10
 const RETRY_MS_MAX = 500
 /** Markers that are still not written after this long are logged, because they block read_committed consumers. */
 const WARN_AFTER_MS = 30_000
+const OVERDUE_MESSAGE = 'cannot write a transaction marker yet; retrying'
+/** The coordinator epoch is a leader epoch of `__transaction_state`, so every change of leader raises it. */
+const FENCED_MESSAGE =
+  `${OVERDUE_MESSAGE}. The partition has seen a higher coordinator epoch. If cluster metadata was restored from a ` +
+  'backup, restart the broker that logs this warning, which raises the epoch, until the warning stops'
 
 /** The markers of one transaction. */
 interface PendingMarkers {
@@ -167,7 +172,8 @@ export class MarkerSender implements MarkerWriter, MetadataPublisher {
     if (nowMs >= pending.warnAtMs) {
       pending.warnAtMs = Infinity
       const fields = { ...fieldsOf(pending.marker, target), error: errorName(errorCode) }
-      logger.log('warn', 'cannot write a transaction marker yet; retrying', fields)
+      const isFenced = errorCode === ErrorCode.TRANSACTION_COORDINATOR_FENCED
+      logger.log('warn', isFenced ? FENCED_MESSAGE : OVERDUE_MESSAGE, fields)
     }
     pending.toRetry.push(target)
     pending.timer ??= this.#wheel.schedule(nowMs + pending.retryMs, () => {
