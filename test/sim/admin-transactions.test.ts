@@ -15,6 +15,10 @@ import { type TamperingRules, TamperingNet } from './support/tampering-net.ts'
 
 const orders = { topic: 'orders', partition: 0 }
 const anyAge = { transactionMsMax: 0 }
+const authorizer = [
+  'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'allow.everyone.if.no.acl.found=true',
+]
 
 async function beginTransaction(world: ClientWorld): Promise<Producer> {
   await world.admin.createTopic({ name: 'orders', partitions: 1 })
@@ -100,10 +104,6 @@ test.for([
 })
 
 test('the search fails if ACLs may hide the transactional ID, and reports unreadable partitions', async () => {
-  const authorizer = [
-    'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'allow.everyone.if.no.acl.found=true',
-  ]
   await inClientWorld(
     1,
     async (world) => {
@@ -131,3 +131,28 @@ test('the search fails if ACLs may hide the transactional ID, and reports unread
     authorizer,
   )
 })
+
+test.for([
+  ['deny', 'User:*', 'literal', 'billing'],
+  ['deny', 'User:*', 'prefixed', 'bill'],
+  ['allow', 'User:alice', 'literal', 'billing'],
+] as const)(
+  'the search fails if an ACL (%s %s, %s %s) hides only some transactional IDs',
+  async ([permission, principal, patternType, resourceName]) => {
+    await inClientWorld(
+      1,
+      async (world) => {
+        const producer = await beginTransaction(world)
+        const acl = { permission, principal, patternType, resourceName, host: '*' }
+        await world.admin.createAcls([
+          { ...acl, resourceType: 'transactionalId', operation: 'describe' },
+        ])
+        await expect(search(world)).rejects.toThrow(
+          `ACLs hide transactional IDs that match ${resourceName} from this user`,
+        )
+        producer.abort()
+      },
+      authorizer,
+    )
+  },
+)

@@ -41,7 +41,8 @@ export const transactionFindHangingCommand: Command = command({
   notes: `A hanging transaction is open in a partition although its coordinator does not track it, so it never times out. It
 blocks read_committed consumers and compaction until you abort it. Exits with 1 if there is one.
 
-With ACLs, the user needs Read on the topics, and Describe on all transactional IDs and on topic __transaction_state.`,
+With ACLs, the user needs Read on the topics, and Describe on all transactional IDs and on topic __transaction_state.
+Without Describe on the cluster too, a transaction whose ID an ACL hides from the user is reported as hanging.`,
   json,
 
   async run({ options, terminal }) {

@@ -3,9 +3,11 @@ import { ErrorCode } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { IsolationLevel } from '../consumer/options.ts'
 import { ClientError } from '../errors.ts'
+import { describeAcls } from './acls.ts'
 import { listOffsets } from './offsets.ts'
 import { valueOf } from './outcome.ts'
 import { type ActiveProducer, describeProducers } from './producers.ts'
+import { RejectedError } from './rejected-error.ts'
 import { describeTransactions, listTransactions } from './transactions.ts'
 import { describeTopics } from './topics.ts'
 
@@ -159,18 +161,41 @@ async function findTransactionalIds(
   const before = await fetchCoordinatorEpochs(cluster)
   // Without the topic no coordinator has any state, and describing a transactional ID would create the topic.
   if (before === undefined) return new Map()
-  const probe = (await describeTransactions(cluster, [UNUSED_ID])).get(UNUSED_ID)!
-  if (!probe.ok && probe.failure.errorCode !== ErrorCode.TRANSACTIONAL_ID_NOT_FOUND) {
-    const { errorCode } = probe.failure
-    if (errorCode !== ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED) throw probe.failure
-    throw uncheckedError('this user needs a Describe ACL for all transactional IDs', errorCode)
-  }
+  await ensureNoIdIsHidden(cluster)
   const again = await listTransactions(cluster, { producerIds })
   if (before !== (await fetchCoordinatorEpochs(cluster))) {
     const reason = 'a transaction coordinator moved during the check. Try again'
     throw uncheckedError(reason, ErrorCode.NOT_COORDINATOR)
   }
   return new Map(again.map(({ producerId, transactionalId }) => [producerId, transactionalId]))
+}
+
+/**
+ * Rejects if ACLs hide a transactional ID from this client. Describes one ID for each ACL's resource pattern, so that
+ * the brokers decide which ACLs apply to the client. A client that cannot list the ACLs checks only the wildcard.
+ */
+async function ensureNoIdIsHidden(cluster: Cluster): Promise<void> {
+  const acls = await describeAcls(cluster, { resourceType: 'transactionalId' }).catch(
+    (error: unknown) => {
+      if (error instanceof RejectedError) return []
+      throw error
+    },
+  )
+  const patternsById = new Map([[UNUSED_ID, '*']])
+  for (const { resourceName, patternType } of acls) {
+    const id = patternType === 'prefixed' ? resourceName + UNUSED_ID : resourceName
+    patternsById.set(id, resourceName)
+  }
+  for (const [id, probe] of await describeTransactions(cluster, [...patternsById.keys()])) {
+    if (probe.ok || probe.failure.errorCode === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND) continue
+    const { errorCode } = probe.failure
+    if (errorCode !== ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED) throw probe.failure
+    const reason =
+      id === UNUSED_ID
+        ? 'this user needs a Describe ACL for all transactional IDs'
+        : `ACLs hide transactional IDs that match ${patternsById.get(id)} from this user. Try again as a user who may describe all of them`
+    throw uncheckedError(reason, errorCode)
+  }
 }
 
 /** Returns the leader epochs of `__transaction_state` as one comparable value; undefined if it does not exist. */
