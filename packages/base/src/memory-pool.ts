@@ -17,7 +17,7 @@ export interface MemoryPoolOptions {
 
 /** A `MemoryPool` that also reports how much memory it holds. */
 export interface PooledMemory extends MemoryPool {
-  /** Total bytes of slabs and cached blocks, leased or not. Leases above 4 MiB are not counted. */
+  /** Total bytes of memory that the pool holds, in use or not. Buffers above 4 MiB are not counted. */
   readonly heldBytes: number
 }
 
@@ -86,7 +86,7 @@ class Pool implements PooledMemory {
     return this.#leaseHuge(sizeBytes)
   }
 
-  /** Returns a lease's memory to the pool after its last owner has released it. */
+  /** Returns a buffer's memory to the pool after its last owner has released it. */
   onReleased(lease: PooledLease): void {
     const { bytes, block, slab, slot } = lease
     if (this.#isPoisoning) bytes.fill(RELEASED_BYTE)

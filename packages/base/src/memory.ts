@@ -10,7 +10,10 @@ export interface Lease {
   release(): void
 }
 
-/** Allocates leases. `leasedBytes` is 0 when nothing is in flight, and every test checks that. */
+/**
+ * Lends out reusable, reference-counted buffers (leases). `leasedBytes` is 0 when nothing is in flight, and every test
+ * checks that.
+ */
 export interface MemoryPool {
   readonly leasedBytes: number
   lease(sizeBytes: number): Lease

@@ -29,13 +29,13 @@ export interface Histogram {
 
 export type MetricLabels = Readonly<Record<string, string>>
 
-/** Metrics of one node. The same name and labels give the same instrument. */
+/** The metrics of one node. The same name and labels always return the same counter, gauge or histogram. */
 export interface Metrics {
   counter(name: string, labels?: MetricLabels): Counter
   gauge(name: string, labels?: MetricLabels): Gauge
   gaugeOf(name: string, read: () => number, labels?: MetricLabels): void
   histogram(name: string, labels?: MetricLabels): Histogram
-  /** Calls `each` for every instrument, in order of registration. */
+  /** Calls `each` for every counter, gauge and histogram, in order of registration. */
   visit(
     each: (name: string, labels: MetricLabels, instrument: Counter | Gauge | Histogram) => void,
   ): void

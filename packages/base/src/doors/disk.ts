@@ -65,7 +65,7 @@ export interface Disk {
 
   /** Reads up to `into.length` bytes at `position`. A short count means end of file. */
   read(file: FileDescriptor, into: Uint8Array, position: number, done: TransferDone): void
-  /** Writes the pieces in order at `position`. The write may be short; the caller then writes the rest. */
+  /** Writes the buffers in order at `position`. The write may be short; the caller then writes the rest. */
   writev(
     file: FileDescriptor,
     pieces: readonly Uint8Array[],

@@ -34,7 +34,7 @@ export interface Socket {
   /** Sets the handlers and starts reading. Must be called exactly once, right after accept or connect. */
   start(handlers: SocketHandlers): void
   /**
-   * Queues the pieces after earlier writes, as one vectored write if possible. The caller must not modify or reuse
+   * Queues the buffers after earlier writes, as one vectored write if possible. The caller must not modify or reuse
    * them until `done` is called. `done` receives an error if the connection closed first.
    */
   write(pieces: readonly Uint8Array[], done: (error: NetError | null) => void): void

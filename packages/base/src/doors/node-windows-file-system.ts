@@ -6,7 +6,7 @@ import { errnoOf } from './node-errors.ts'
 import type { ErrorCallback, FileSystem } from './node-file-system.ts'
 import { setTimeout } from './node-timers.ts'
 
-/** Virus scanners and the search indexer open new files briefly, which blocks a rename. */
+/** How long a rename is retried on Windows, where virus scanners and the search indexer briefly lock new files. */
 const RETRY_MS_MAX = 10_000
 const RETRY_PAUSE_MS_MAX = 50
 const IN_USE_CODES: readonly string[] = ['EACCES', 'EBUSY', 'EPERM']
