@@ -32,7 +32,10 @@ export class AssignedPartitions {
     return this.#states.find((one) => one.topic === topic && one.partition === partition)
   }
 
-  /** Creates the states for `add`. Each starts at its committed offset, or else according to `offsetReset`. */
+  /**
+   * Creates the consumer's state for newly assigned partitions, to be passed to `add`. Each starts at its committed
+   * offset, or else according to `offsetReset`.
+   */
   async prepare(
     partitions: readonly TopicPartition[],
     fetchCommitted: () => Promise<readonly CommittedPosition[]> | undefined,
@@ -44,7 +47,7 @@ export class AssignedPartitions {
     const offsets = (await fetchCommitted()) ?? []
     states.forEach((state, index) => {
       const { offset = -1, leaderEpoch } = offsets[index] ?? {}
-      // No log reaches an offset above 2^53, so such a commit is treated as missing.
+      // Treat a committed offset above 2^53 as missing, because no log reaches it.
       if (offset >= 0 && Number.isSafeInteger(offset)) state.seek(offset, leaderEpoch)
       else this.#applyOffsetReset(state)
     })
@@ -63,7 +66,7 @@ export class AssignedPartitions {
     this.#set(this.#states.filter(({ isAssigned }) => isAssigned))
   }
 
-  /** Notifies the listener, and then drops the partitions even if the listener throws. */
+  /** Notifies the rebalance listener of revoked or lost partitions, then drops them even if the listener throws. */
   async revoke(states: readonly PartitionState[], isLost: boolean): Promise<void> {
     const { listener } = this
     try {

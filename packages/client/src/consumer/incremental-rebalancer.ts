@@ -14,10 +14,12 @@ interface IdentifiedPartition extends TopicPartition {
   readonly topicId: Uuid
 }
 
-/** The work to start reading the new partitions of one assignment. */
+/** Tracks the lookups that must finish before the consumer can read the new partitions of a target assignment. */
 interface Start {
   readonly target: PartitionsById
-  /** Undefined while topic names and committed offsets are being looked up. */
+  /**
+   * The new partitions, or the lookup's error; undefined while topic names and committed offsets are being looked up.
+   */
   result: Result<readonly PartitionState[], unknown> | undefined
   isApplied: boolean
 }
@@ -67,13 +69,14 @@ export class IncrementalRebalancer implements Rebalancer {
     const names = isPattern ? [] : [...new Set(topics)]
     this.#membership.subscribe({ names, regex: isPattern ? translatePattern(topics) : '' })
     this.#cluster.suspendTopicCreation(isPattern)
-    // The coordinator never auto-creates a topic, but a Metadata request does. `poll` repeats one that fails.
+    // Request the topics' metadata, which can auto-create them, unlike a group heartbeat. If that fails, `poll`
+    // retries.
     if (names.length > 0) void this.#cluster.track(names).catch(() => {})
   }
 
   async sync(): Promise<boolean> {
     const membership = this.#membership
-    // The membership can change while a listener runs, so check it again after each one.
+    // The membership can change while a rebalance listener runs, so check it again after each listener call.
     while (this.isSubscribed) {
       membership.checkSession()
       const { target } = membership
@@ -95,7 +98,8 @@ export class IncrementalRebalancer implements Rebalancer {
     const states = offsets.map((offset) => this.#assigned.find(offset))
     const commit = this.#withCurrentEpoch(
       (identity) => this.#offsets.commit(offsets, identity, skipsGone),
-      // With a newer epoch, a commit for a revoked partition would overwrite the offset of its next owner.
+      // Retry with a newer member epoch only while all the partitions are still assigned. Otherwise the commit could
+      // overwrite the offset of a partition's next owner.
       () => states.every((state) => state?.isAssigned === true),
     )
     this.#commits.add(commit)
@@ -138,7 +142,10 @@ export class IncrementalRebalancer implements Rebalancer {
     }
   }
 
-  /** Returns the target's new partitions once, when they can be read. A failed lookup is thrown and then repeated. */
+  /**
+   * Returns the new partitions of the target assignment, only once, when they are ready to be read. If looking them up
+   * failed, throws the error, and the next call tries again.
+   */
   #addPartitions(target: PartitionsById): readonly PartitionState[] | undefined {
     if (this.#start?.target !== target) this.#start = this.#beginStart(target)
     const { result, isApplied } = this.#start
@@ -153,7 +160,7 @@ export class IncrementalRebalancer implements Rebalancer {
   }
 
   #beginStart(target: PartitionsById): Start {
-    // The next owner of a revoked partition must find the offset of a commit that is still in flight.
+    // Acknowledge the assignment only after in-flight commits end, so that a revoked partition's next owner sees them.
     void Promise.allSettled(this.#commits).then(() => this.#membership.acknowledge(target))
     const start: Start = { target, result: undefined, isApplied: false }
     void this.#prepare(target)
@@ -197,7 +204,8 @@ export class IncrementalRebalancer implements Rebalancer {
     return response.topics.flatMap(({ topicId, name, isInternal, errorCode }) => {
       ensureNoError(`Metadata for topic ID ${topicId}`, errorCode)
       const topic = name ?? ''
-      // The coordinator matches a pattern against internal topics too, and RE2 has no lookahead to exclude them.
+      // Skip internal topics that only the pattern matched. The coordinator includes them, and an RE2 pattern has no
+      // lookahead to exclude them.
       if (isInternal && this.#membership.subscription?.names.includes(topic) !== true) return []
       return [...(partitions.get(topicId) ?? [])].map((partition) => ({
         topic,

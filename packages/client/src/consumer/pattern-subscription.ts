@@ -12,7 +12,7 @@ export class PatternSubscription {
     this.#topics = undefined
     this.#loading = undefined
     cluster.watchTopics((names) => {
-      // Unlike `test`, `search` keeps no position between calls if the pattern has the g flag.
+      // Use `search`, because `RegExp.test` keeps a position between calls if the pattern has the g flag.
       const matches = names.filter((name) => name.search(pattern) >= 0).sort()
       if (matches.join(' ') === this.#topics?.join(' ')) return
       this.#topics = matches
@@ -29,7 +29,7 @@ export class PatternSubscription {
   load(): Promise<readonly string[] | undefined> {
     this.#loading ??= withRetries('Metadata for all topics', this.#cluster.settings, async () => {
       await this.#cluster.refresh()
-      // The refresh may have been in flight since before the subscription, for the tracked topics only.
+      // Refresh again if the first call joined a request that was already in flight and did not ask for all topics.
       if (this.#topics === undefined) await this.#cluster.refresh()
       return this.#topics
     }).finally(() => (this.#loading = undefined))

@@ -9,7 +9,10 @@ import { splitBatch } from './split-batch.ts'
 
 /** A broker recognizes a duplicate only among a producer's last five batches in a partition. */
 const BATCHES_IN_FLIGHT_MAX = 5
-/** How long an acknowledgement proves that the leader has state for the producer. Idle producers' state expires. */
+/**
+ * How long after an acknowledgement the producer assumes that the partition leader still knows its sequence
+ * numbers. Brokers forget idle producers.
+ */
 const PRODUCER_STATE_TRUSTED_MS = 30_000
 /** An upper bound for the bytes that a record needs besides its key, value and headers. */
 const RECORD_OVERHEAD_BYTES_MAX = 40
@@ -19,7 +22,7 @@ const HEADER_OVERHEAD_BYTES_MAX = 10
 interface CheckingLeader {
   readonly leaderId: number
   readonly producerId: number
-  /** On the monotonic clock. */
+  /** Until when the leader can be assumed to still have this producer's state, on the monotonic clock. */
   readonly untilMs: number
 }
 
@@ -48,7 +51,9 @@ export class PartitionQueue {
   #identity: ProducerIdentity | undefined
   #nextSequence: number
   #checkingLeader: CheckingLeader | undefined
-  /** The producer ID and epoch whose sequence numbers have a permanent gap before the oldest batch. */
+  /**
+   * The producer ID and epoch of a batch that failed for good, which left a permanent gap in their sequence numbers.
+   */
   #gapIdentity: ProducerIdentity | undefined
   #mustResetSequences: boolean
   /** Whether the batch that is being filled should be sent without waiting for more records. */
@@ -184,7 +189,10 @@ export class PartitionQueue {
     this.retryAtMs = retryAtMs
   }
 
-  /** Like `onRetry`, but the batches that cannot be in the log get new sequence numbers before the next attempt. */
+  /**
+   * Keeps the oldest batch for another attempt after the leader rejected its sequence number. Batches that cannot be in
+   * the log get new sequence numbers first.
+   */
   onSequenceRejected(retryAtMs: number): void {
     this.onRetry(retryAtMs)
     this.#mustResetSequences = true
@@ -195,8 +203,8 @@ export class PartitionQueue {
     this.#endAttempt(batch)
     this.#checkingLeader = undefined
     if (!isAppended) return
-    // The earlier batches are in the log too, or they have been overtaken. New sequence numbers would duplicate them
-    // in the first case and reorder them in the second.
+    // This batch was appended, so the earlier ones must keep their sequence numbers. With new ones, they would be
+    // duplicated if they are already in the log, and out of order if they are not.
     this.#gapIdentity = undefined
     for (const earlier of this.#batches.slice(0, this.#batches.indexOf(batch))) {
       earlier.isUncertain = true
@@ -211,7 +219,10 @@ export class PartitionQueue {
     this.#batchBytesMax = Math.min(this.#batchBytesMax, partBytesMax)
   }
 
-  /** Removes the oldest batch, which has failed. `leavesGap` means that no attempt at it can ever be appended. */
+  /**
+   * Removes the oldest batch, which has failed. `leavesGap` means that it can never be appended, so its sequence
+   * numbers stay unused.
+   */
   onFailed(leavesGap: boolean): void {
     const { identity } = this.#removeOldest()
     this.#checkingLeader = undefined

@@ -168,7 +168,7 @@ export class Sender {
   ): void {
     const nodeId = this.#cluster.metadata.leaderOf(queue.topic, queue.partition)
     if (nodeId < 0) {
-      // The responses to the batches in flight decide what happens next.
+      // The partition has no leader, but wait for the responses to its in-flight batches before counting a failure.
       if (queue.inFlightCount > 0) return
       const errorCode = this.#cluster.metadata.errorOf(queue.topic)
       queue.lastError = errorFromCode(queue.name, errorCode || ErrorCode.LEADER_NOT_AVAILABLE)
@@ -262,7 +262,8 @@ export class Sender {
     if (!queue.isOldest(batch)) return this.#defer(sending, errorCode)
     if (errorCode === ErrorCode.NONE) return this.#succeed(sending, baseOffset)
     if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && queue.followsGap(batch)) {
-      // The leader checks sequence numbers, so no attempt at this batch can have passed the gap.
+      // An earlier batch left a gap in the sequence numbers, so the leader cannot have appended any attempt of this
+      // batch.
       batch.isUncertain = false
     }
     const error = errorFromCode(`Produce to ${queue.name}`, errorCode)
@@ -302,7 +303,7 @@ export class Sender {
       return this.#giveUp(sending, error)
     }
     if (batch.identity === this.#identity) this.#identity = undefined
-    // A gap explains the error, so there is no reason to back off.
+    // Retry without a backoff if the sequence error is explained by an earlier batch that failed.
     queue.onSequenceRejected(queue.followsGap(batch) ? 0 : this.#backOff(queue, error))
   }
 
@@ -323,7 +324,7 @@ export class Sender {
     queue.onRetry(this.#backOff(queue, error))
   }
 
-  /** Records a failed attempt, and returns the time of the next one. */
+  /** Records a failed Produce attempt, and returns the time at which to retry. */
   #backOff(queue: PartitionQueue, error: ClientError): number {
     queue.progress?.failed(error)
     queue.lastError = error
