@@ -24,7 +24,8 @@ export class BrokerValues {
   replace(layers: ConfigLayers, changed: ReadonlySet<string>): void {
     this.#layers = layers
     for (const name of this.#read.keys()) {
-      // A listener-prefixed key inherits from its base key, so a change to either invalidates it.
+      // Drop the cached value of a listener-prefixed key also if the unprefixed key changed, because it inherits from
+      // that.
       const base = listenerBaseName(name) ?? name
       if (changed.has(name) || changed.has(base)) this.#read.delete(name)
     }

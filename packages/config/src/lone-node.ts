@@ -46,7 +46,7 @@ export function loneNodeProperties(options: Omit<LoneNodeOptions, 'overrides'>):
     'controller.listener.names=CONTROLLER',
     'controller.quorum.bootstrap.servers=localhost:9093',
     `log.dirs=${propertyText(logDir)}`,
-    // Kafka's default replication factor for internal topics is 3.
+    // Kafka's default replication factor of 3 for internal topics cannot be met by a single node.
     'offsets.topic.replication.factor=1',
     'transaction.state.log.replication.factor=1',
     'transaction.state.log.min.isr=1',

@@ -15,7 +15,7 @@ export interface OptionalFeature {
   readonly max: number
   /** The `metadata.version` from which Apache Kafka enables the feature in new clusters. */
   readonly defaultFrom: number
-  /** Whether an upgrade raises the feature without being asked for it by name. */
+  /** Whether upgrading the cluster's features raises this one even if the user does not name it. */
   readonly isRaisedOnUpgrade: boolean
 }
 

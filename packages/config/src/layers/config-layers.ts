@@ -29,7 +29,7 @@ export interface SetValue {
   readonly text: string
   /** Where the value was set, as a ConfigSource code of DescribeConfigs. */
   readonly source: number
-  /** Factor that converts the value to the unit of the setting's primary key. */
+  /** Factor that converts a synonym's value to the unit of the main key, such as hours to milliseconds. */
   readonly times: number
 }
 

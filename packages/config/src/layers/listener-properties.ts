@@ -1,7 +1,10 @@
 import type { SecurityProperties } from '@samsa/security'
 import type { ConfigLayers } from './config-layers.ts'
 
-/** The configs of one listener. A listener-prefixed key overrides the unprefixed key, regardless of their layers. */
+/**
+ * The configs of one listener. A listener-prefixed key overrides the unprefixed key, whether either is set statically
+ * or dynamically.
+ */
 export function listenerProperties(
   { clusterDefault, given, perBroker }: ConfigLayers,
   listenerName: string,

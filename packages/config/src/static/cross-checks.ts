@@ -134,7 +134,7 @@ export function crossCheck(parsed: Parsed): ConfigError[] {
   ]
 }
 
-/** Catches a cluster that keeps the container image's single-node default for the transaction log. */
+/** Warns if the transaction log has one replica, the container image's default, while the offsets topic has more. */
 export function transactionLogWarnings(
   parsed: Parsed,
   given: ReadonlyMap<string, GivenValue>,
