@@ -1,7 +1,10 @@
 import { RE2JS, RE2JSException } from 're2js'
 
 const PATTERN_LENGTH_MAX = 32_767
-/** Matching costs up to one step per instruction and character, on the event loop. */
+/**
+ * Size limit for a compiled regular expression. Matching runs on the event loop, and takes up to one step per
+ * instruction for each character.
+ */
 const INSTRUCTIONS_MAX = 20_000
 
 export type CompiledRegex =

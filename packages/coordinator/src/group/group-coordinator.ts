@@ -60,7 +60,10 @@ export interface GroupCoordinator extends MetadataPublisher {
 
   /** Returns why this cluster does not serve the consumer protocol (KIP-848), or undefined if it does. */
   whyConsumerProtocolIsDisabled(): string | undefined
-  /** A regular expression matches only topics for which `mayDescribe` is true. It may be called after the response. */
+  /**
+   * Handles ConsumerGroupHeartbeat. A subscribed regular expression matches only topics for which `mayDescribe` is
+   * true. That callback may still be called after the response.
+   */
   consumerGroupHeartbeat(
     request: ConsumerGroupHeartbeatRequest,
     client: GroupClient,
@@ -112,7 +115,7 @@ export interface GroupCoordinator extends MetadataPublisher {
 
 /** Counts of the groups that this node coordinates, excluding partitions that are still loading. */
 export interface GroupCounts {
-  /** Classic groups, as in Apache Kafka's metric. */
+  /** Number of classic groups. Apache Kafka's metric also leaves out the other types. */
   readonly groups: number
   readonly byState: Readonly<Record<GroupState, number>>
   readonly consumerByState: Readonly<Record<ConsumerGroupState, number>>
@@ -122,9 +125,9 @@ export interface GroupCounts {
 
 /** Rebalances since this node started. */
 export interface RebalanceCounts {
-  /** Generations whose assignment was stored. */
+  /** Classic group rebalances, counted as generations whose assignment was stored. */
   classic: number
-  /** Bumps of a group epoch. */
+  /** Consumer group rebalances, counted as group epoch bumps. */
   consumer: number
 }
 

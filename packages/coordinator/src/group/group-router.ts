@@ -458,7 +458,10 @@ export class GroupRouter implements RunningGroupCoordinator {
   }
 }
 
-/** If the transaction coordinator was unreachable, the producer should retry without looking up this coordinator. */
+/**
+ * Converts a transaction verification error for TxnOffsetCommit. If the transaction coordinator was unreachable, the
+ * producer gets an error that makes it retry without looking up the group coordinator again.
+ */
 function toTransactionalCommitError(errorCode: number): number {
   return errorCode === ErrorCode.NETWORK_EXCEPTION
     ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS

@@ -17,7 +17,7 @@ export function mapCompletion<From, To>(
   return changed
 }
 
-/** Like `mapCompletion`, for a next step that may itself complete later. */
+/** Transforms a value once it is available, with a function whose result may itself be asynchronous. */
 export function chainCompletion<From, To>(
   input: MaybeCompletion<From>,
   next: (value: From) => MaybeCompletion<To>,

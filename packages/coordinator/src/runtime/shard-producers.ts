@@ -15,7 +15,7 @@ interface UnwrittenProducer extends ProducerEpochs {
  */
 export class ShardProducers {
   readonly #log: Pick<PartitionLog, 'activeProducer'>
-  /** Ordered by end offset. */
+  /** The producers that have queued batches, ordered by the end offset of each one's last batch. */
   readonly #unwritten: Map<number, UnwrittenProducer>
 
   constructor(log: Pick<PartitionLog, 'activeProducer'>) {

@@ -270,8 +270,8 @@ export class Shard<State extends ShardState> {
   }
 
   /**
-   * Rolls back all unwritten operations, because they may depend on the rejected batch. An error that concerns one
-   * producer goes only to that producer's operation. The others get an error that every client retries.
+   * Rolls back all unwritten operations after the log rejected a batch, because they may depend on it. If the error
+   * concerns one transactional producer, only that producer gets it, and the other operations get a retriable error.
    */
   #onRejected(errorCode: number, rejected: BatchTransaction | undefined): void {
     if (this.isClosed) return
@@ -326,7 +326,7 @@ function rejectUnapplied<State, Response>(
   decided.onDecided?.()
   decided.onFailed?.(errorCode)
   const { response } = decided
-  // If the response is a `Completion`, the operation sends it itself, so do not replace it with an error.
+  // A delayed response (a `Completion`) is sent by the operation itself, so do not replace it with an error.
   const isParked = response instanceof Completion
   return {
     effect: undefined,

@@ -17,7 +17,10 @@ export interface NextProducerId {
 
 /** Hands out producer ids from blocks allocated by the controller (ProducerIdsRecord). */
 export interface ProducerIds {
-  /** Rejects only on a bug. An unreachable controller results in COORDINATOR_LOAD_IN_PROGRESS. */
+  /**
+   * Returns the next unused producer ID, or COORDINATOR_LOAD_IN_PROGRESS if the controller is unreachable. Rejects only
+   * on a bug.
+   */
   next(): Completion<NextProducerId>
 }
 

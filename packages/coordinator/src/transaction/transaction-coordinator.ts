@@ -44,7 +44,10 @@ import {
 const COMMIT_MS_MAX = 5000
 const WRITER_CHUNK_BYTES = 16 * 1024
 const NO_COMPRESSION = 0
-/** Apache Kafka stores this timeout for two-phase commits (KIP-939), which only their owner may end. */
+/**
+ * The transaction timeout that Apache Kafka stores for a two-phase commit (KIP-939). Such a transaction never times
+ * out.
+ */
 const NO_TIMEOUT_MS = 0x7fffffff
 
 export interface TransactionalProducer extends ProducerIdAndEpoch {
@@ -61,7 +64,7 @@ export interface TransactionCoordinatorOptions {
   readonly markers: MarkerWriter
 }
 
-/** Counts for the partitions that this node has loaded. */
+/** Transaction counts for the `__transaction_state` partitions that this node has loaded. */
 export interface TransactionCounts {
   readonly transactionalIds: number
   readonly ongoing: number
@@ -69,7 +72,10 @@ export interface TransactionCounts {
   readonly prepared: number
 }
 
-/** What a request has obtained in its earlier attempts. */
+/**
+ * What a request carries over when the coordinator runs it again: a newly allocated producer ID, and whether it has
+ * already waited for the previous transaction to complete.
+ */
 interface Attempt {
   readonly spareProducerId: number
   readonly hasWaited: boolean
@@ -149,7 +155,10 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     return partitionForGroup(transactionalId, this.#partitionsCount)
   }
 
-  /** `expected` is the identity of a producer that asks for an epoch bump; undefined for a new producer. */
+  /**
+   * Handles InitProducerId. `expected` is the current ID and epoch of a producer that asks for an epoch bump; undefined
+   * for a new producer.
+   */
   initProducerId(
     transactionalId: string,
     timeoutMs: number,
@@ -163,7 +172,10 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     )
   }
 
-  /** The partitions must exist. `clientTransactionVersion` is 2 if a broker adds them for the producer, else 0. */
+  /**
+   * Adds existing partitions to a transaction. `clientTransactionVersion` is 2 if a broker adds them on behalf of the
+   * producer, else 0.
+   */
   addPartitions(
     producer: TransactionalProducer,
     partitions: PartitionsByTopic,
@@ -188,7 +200,10 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     }).response
   }
 
-  /** With `clientTransactionVersion` 2, the result has the identity for the producer's next transaction. */
+  /**
+   * Commits or aborts a transaction. With `clientTransactionVersion` 2, the result has the producer ID and epoch for
+   * the next transaction.
+   */
   endTransaction(
     producer: TransactionalProducer,
     isCommit: boolean,
@@ -231,7 +246,7 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     return listTransactions(all, request, this.#options.clock.wallMs())
   }
 
-  /** `transaction.max.timeout.ms` */
+  /** The longest transaction timeout that a producer may request (`transaction.max.timeout.ms`). */
   get timeoutMsMax(): number {
     return this.#options.config.number('transaction.max.timeout.ms')
   }
@@ -256,12 +271,15 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     }
   }
 
-  /** `partition` holds the transaction. The id maps to another one if partitions were added to the topic since. */
+  /**
+   * Aborts a transaction that has exceeded its timeout. The caller passes the `__transaction_state` partition that
+   * holds it, because the transactional id hashes to a different one if that topic has since gained partitions.
+   */
   #abortIfTimedOut(partition: number, transactionalId: string, ongoing: Transaction): void {
     const { clock, logger } = this.#options
     const { producerId, startMs, timeoutMs } = ongoing
     if (timeoutMs === NO_TIMEOUT_MS || startMs + timeoutMs >= clock.wallMs()) return
-    // If this attempt fails or the transaction changes meanwhile, the next check sees to it.
+    // If the abort fails or the transaction changes meanwhile, the next periodic timeout check handles it.
     const abort: Transition = (current, context) =>
       current === ongoing
         ? fenceProducer(current, resultOf(ErrorCode.NONE), context)
@@ -274,7 +292,10 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     })
   }
 
-  /** Runs a transition, and runs it again once it has a new producer id or the previous transaction is complete. */
+  /**
+   * Runs a state change of a transactional id. If the change needs a new producer id, or must wait for the previous
+   * transaction to complete, it is run again afterwards.
+   */
   #run(
     name: string,
     transactionalId: string,

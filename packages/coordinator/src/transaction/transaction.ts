@@ -9,7 +9,7 @@ export const transactionStates = [
   'PrepareAbort',
   'CompleteCommit',
   'CompleteAbort',
-  // Apache Kafka uses the last two only in memory. They are valid names in a ListTransactions filter.
+  // Apache Kafka never stores the next two states, but they are valid in a ListTransactions filter.
   'Dead',
   'PrepareEpochFence',
 ] as const
@@ -29,13 +29,13 @@ export interface ProducerIdAndEpoch {
 /** The state of one transactional id: its producer, and its current or latest transaction. */
 export interface Transaction extends ProducerIdAndEpoch {
   readonly state: TransactionState
-  /** The producer id before the latest change. It identifies the retry of a request that replaced the id. */
+  /** The producer id that the current one replaced, used to recognize a retry of the request that replaced it. */
   readonly previousProducerId: number
   /** The producer id that takes over when this transaction completes, because the epochs have run out; else −1. */
   readonly nextProducerId: number
   /**
-   * The epoch that a retried InitProducerId may still present; else −1. Kafka's record has no field for it, so it
-   * is lost when the coordinator moves.
+   * The producer epoch before the latest bump, which a retried InitProducerId may still send; else −1. Kafka's record
+   * has no field for it, so it is lost when the coordinator moves.
    */
   readonly lastProducerEpoch: number
   readonly timeoutMs: number
@@ -43,7 +43,7 @@ export interface Transaction extends ProducerIdAndEpoch {
   /** Wall-clock time at which the first partition was added; −1 in the state Empty. */
   readonly startMs: number
   readonly updatedMs: number
-  /** 2 if the transaction follows the protocol of KIP-890, else 0. */
+  /** The transaction's protocol version: 2 if it follows KIP-890, else 0. */
   readonly clientTransactionVersion: number
 }
 

@@ -23,7 +23,9 @@ import {
 
 /** The `transaction.version` from which the end of every transaction bumps the producer epoch. */
 export const EPOCH_BUMP_VERSION = 2
-/** Never given to a producer, so that the coordinator always has an epoch left to fence with. */
+/**
+ * The highest producer epoch. It is never given to a producer, so that the coordinator can always fence one with it.
+ */
 const EPOCH_MAX = 0x7fff
 const NONE = -1
 
@@ -32,11 +34,11 @@ export interface ProducerResult extends ProducerIdAndEpoch {
 }
 
 export type Decision =
-  /** Responds once `next`, if any, is committed. */
+  /** Respond with this result, after the new state (`next`), if there is one, is committed. */
   | { readonly kind: 'respond'; readonly result: ProducerResult; readonly next?: Transaction }
   /** The previous transaction's markers are still being written. */
   | { readonly kind: 'wait' }
-  /** Run the transition again with `spareProducerId` set. */
+  /** The state change needs a new producer id. The caller allocates one and runs the change again. */
   | { readonly kind: 'needsProducerId' }
 
 export interface TransitionContext {
@@ -128,7 +130,10 @@ function firstTransaction(producerId: number, timeoutMs: number, nowMs: number):
   }
 }
 
-/** Whether the producer presents the identity that it had before the latest epoch bump, which it did not learn of. */
+/**
+ * Whether an InitProducerId is a retry: it has the producer ID and epoch from before the latest bump, because the
+ * producer missed the response.
+ */
 function isInitRetry(current: Transaction, expected: ProducerIdAndEpoch): boolean {
   const { producerId, producerEpoch } = expected
   if (current.state === 'Ongoing' || producerEpoch !== current.lastProducerEpoch) return false
@@ -171,7 +176,8 @@ export function addPartitions(
   { nowMs }: TransitionContext,
 ): Decision {
   if (current === undefined) return respond(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
-  // Checked before the producer id, because the producer may already use the id that completion will install.
+  // Wait for a prepared transaction to complete before checking the producer id. If the epochs ran out, the producer
+  // may already be using the new id that takes effect on completion.
   if (isPrepared(current)) return WAIT
   const errorCode = checkProducer(current, producer)
   if (errorCode !== ErrorCode.NONE) return respond(errorCode)
@@ -218,7 +224,7 @@ export function failedVerification(errorCode: number): Verification {
   return { errorCode, partitions: NO_PARTITIONS }
 }
 
-/** Decides a transaction's outcome. The decision is final once `next` is committed, before any marker is written. */
+/** Handles EndTxn. The commit or abort is final once the new state is committed, before any marker is written. */
 export function endTransaction(
   current: Transaction | undefined,
   producer: ProducerIdAndEpoch,
@@ -280,7 +286,10 @@ function isEndRetry(current: Transaction, producer: ProducerIdAndEpoch): boolean
   )
 }
 
-/** Returns undefined if the epochs have run out and the context has no spare producer id. */
+/**
+ * Moves a transaction to PrepareCommit or PrepareAbort with a bumped producer epoch. Returns undefined if the epochs
+ * have run out and no new producer id has been allocated yet.
+ */
 function prepareWithEpochBump(
   current: Transaction,
   isCommit: boolean,

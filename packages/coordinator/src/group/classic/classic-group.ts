@@ -22,7 +22,10 @@ export class ClassicGroup {
   /** Wall-clock time of the last state change. */
   stateTimestampMs: number
   generation: number
-  /** A generation that a downgrade has stored and that no member may ever get; else 0. */
+  /**
+   * The generation that was stored when a consumer group was downgraded to this classic group, to force a rejoin after
+   * a failover. The next rebalance skips it. 0 if there is none.
+   */
   skippedGeneration: number
   /** The group's protocol type; null until the first member joins. */
   protocolType: string | null

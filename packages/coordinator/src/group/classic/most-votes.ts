@@ -1,6 +1,6 @@
 import { javaHash } from '@samsa/protocol'
 
-/** Bucket count of a Java HashMap with up to twelve entries. */
+/** Bucket count of a Java HashMap with up to twelve entries, needed to break ties as Apache Kafka does. */
 const BUCKETS = 16
 
 /**

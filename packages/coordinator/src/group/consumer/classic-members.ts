@@ -84,7 +84,7 @@ function join(draft: GroupDraft, command: JoinCommand): JoinGroupResponse | Reje
     memberId: member.id,
     generationId: member.current.epoch,
     protocolType: CONSUMER_PROTOCOL_TYPE,
-    // After a downgrade, the classic group checks this name in the member's SyncGroup.
+    // If the group is downgraded to a classic group, the member's SyncGroup must name that group's protocol.
     protocolName: classic?.protocol ?? protocols[0]!.name,
   })
 }
@@ -126,7 +126,8 @@ export function syncAsClassic(
   if (!isConsistent) return fail(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
   stopTimer(shard, groupId, member.id, 'sync')
   startTimer(shard, groupId, member, 'session')
-  // A member that must revoke stays at its old epoch, and learns from this response what to give up.
+  // Make a member with an outdated epoch rejoin, unless it must first revoke partitions. Such a member keeps its old
+  // epoch, and learns from this SyncGroup response which ones to give up.
   if (
     current.epoch < group.epochs.get().assignmentEpoch &&
     current.state !== 'UnrevokedPartitions'

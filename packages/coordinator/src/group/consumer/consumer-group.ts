@@ -17,9 +17,9 @@ export const consumerGroupStates = ['Empty', 'Assigning', 'Reconciling', 'Stable
 export type ConsumerGroupState = (typeof consumerGroupStates)[number]
 
 export interface GroupEpochs {
-  /** Rises whenever the members, their subscriptions or the subscribed topics change. */
+  /** The group epoch, which rises whenever the members, their subscriptions or the subscribed topics change. */
   readonly groupEpoch: number
-  /** Hash of the subscribed topics' ids, partition counts and racks at that epoch (KIP-1101). */
+  /** Hash of the subscribed topics' ids, partition counts and racks at the current group epoch (KIP-1101). */
   readonly metadataHash: bigint
   /** The group epoch for which the target assignment was computed. */
   readonly assignmentEpoch: number
@@ -30,7 +30,7 @@ export interface GroupEpochs {
 /** The topics that a regular expression matched. */
 export interface ResolvedRegex {
   readonly topics: readonly string[]
-  /** Offset of the metadata image whose topics were matched. */
+  /** Offset of the metadata image against whose topics the regular expression was matched. */
   readonly metadataOffset: number
   readonly resolvedMs: number
 }
@@ -63,7 +63,10 @@ export class ConsumerGroup {
   readonly resolvedRegexes: TimelineMap<string, ResolvedRegex>
   /** Number of members that subscribe to each regular expression. */
   readonly regexCounts: TimelineMap<string, number>
-  /** The group epoch and the version of the cluster's topics for which the metadata hash was last found current. */
+  /**
+   * The group epoch and topic metadata version at which the group's metadata hash was last checked. The hash need not
+   * be recomputed until one of them changes.
+   */
   hashCheck: { readonly groupEpoch: number; readonly topicsVersion: number } | undefined
   /** Number of members that subscribe to each topic by name. */
   readonly #topicCounts: TimelineMap<string, number>
@@ -85,7 +88,7 @@ export class ConsumerGroup {
     this.#owners = new TimelineMap(registry)
   }
 
-  /** Returns the state as of a version of the coordinator partition. */
+  /** Returns the group's state as of the given version (a log offset) of the coordinator's data. */
   stateAt(version: number): ConsumerGroupState {
     const { groupEpoch, assignmentEpoch } = this.epochs.getAt(version)
     let state: ConsumerGroupState = 'Empty'

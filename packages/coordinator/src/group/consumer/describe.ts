@@ -66,7 +66,7 @@ export function describeConsumerGroup(
   })
 }
 
-/** A member owns the partitions that it must revoke until it reports that it has. */
+/** Returns the partitions that a member owns, including those that it must revoke and has not yet given up. */
 function ownedPartitions({ assigned, revoking }: CurrentAssignment): Partitions {
   const topicIds = new Set([...assigned.keys(), ...revoking.keys()])
   return new Map(
@@ -79,7 +79,7 @@ function ownedPartitions({ assigned, revoking }: CurrentAssignment): Partitions 
   )
 }
 
-/** Deleted topics are left out. */
+/** Adds topic names to an assignment, leaving out deleted topics. */
 function withNames(partitions: Partitions, topics: TopicsImage) {
   const topicPartitions = toTopicPartitions(partitions).flatMap((each) => {
     const topicName = topics.byId(each.topicId)?.name

@@ -14,12 +14,15 @@ import {
 } from '@samsa/protocol'
 import { type Partitions, toTopicPartitions, type TopicPartitions } from './member.ts'
 
-/** Returns undefined for malformed bytes. */
+/** Decodes a classic consumer's subscription; undefined if the bytes are malformed. */
 export function decodeSubscription(bytes: Uint8Array): ConsumerProtocolSubscription | undefined {
   return decode(consumerProtocolSubscriptionSchema, bytes)
 }
 
-/** Returns undefined for malformed bytes. A member that has never synced has no bytes, and no partitions. */
+/**
+ * Decodes a classic consumer's assignment; undefined if the bytes are malformed. Empty bytes, as for a member before
+ * its first SyncGroup, mean no partitions.
+ */
 export function decodeAssignment(bytes: Uint8Array): ConsumerProtocolAssignment | undefined {
   if (bytes.length === 0) return consumerProtocolAssignment()
   return decode(consumerProtocolAssignmentSchema, bytes)
@@ -56,7 +59,7 @@ export function withTopicIds(
 }
 
 function decode<Message>(schema: RecordSchema<Message>, bytes: Uint8Array): Message | undefined {
-  // A negative version is malformed too, but the decoder does not check for it.
+  // Reject a negative version in the first two bytes, which the decoder would accept.
   if ((bytes[0] ?? 0) >= 0x80) return undefined
   try {
     return decodeVersionedLeniently(schema, bytes).message

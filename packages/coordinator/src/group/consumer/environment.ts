@@ -10,7 +10,7 @@ import { groupMetadataHash, topicHash } from '@samsa/protocol'
 import type { Assignor } from './assignors/assignor.ts'
 import { findAssignors } from './assignors/assignors.ts'
 
-/** The broker's keys for the settings that a group can override with `consumer.` plus the name. */
+/** The broker configs that a group can override. The group config's name is `consumer.` plus the name used here. */
 const brokerKeys = {
   'assignment.interval.ms': {
     key: 'group.consumer.assignment.interval.ms',
@@ -34,7 +34,7 @@ type GroupSetting = keyof typeof brokerKeys
 /** The cluster metadata and the configs that consumer groups depend on. All coordinator partitions share one. */
 export class ConsumerEnvironment {
   image: MetadataImage
-  /** Rises with every change to any topic. */
+  /** A counter that rises with every change to any topic's metadata. */
   topicsVersion: number
   /** Offset of the latest metadata image in which a topic was created or deleted. */
   topicNamesOffset: number

@@ -18,7 +18,7 @@ import {
 import { reconcile } from './reconcile.ts'
 import { ConsumerRecords } from './records.ts'
 
-/** Why a request fails. Nothing that its draft has added is written. */
+/** The error that fails a consumer group request. None of the records prepared for that request are written. */
 export class Rejection {
   readonly errorCode: number
   readonly message: string | null
@@ -32,9 +32,9 @@ export class Rejection {
 const NO_POSITION = { offset: -1, producerId: -1 }
 
 /**
- * Builds a write operation on a consumer group in steps. Each record is replayed when it is added, so that a step
- * sees the result of the earlier ones. The state is reverted at the end, and the runtime applies the records for
- * real, as one atomic write.
+ * Builds a write operation on a consumer group in steps. Each record is applied tentatively when it is added, so that a
+ * step sees the result of the earlier ones. At the end these changes are undone, and the coordinator runtime applies
+ * and writes all the records atomically.
  */
 export function draftWrite<Response>(
   shard: GroupShard,
@@ -68,8 +68,8 @@ export function draftWrite<Response>(
 }
 
 /**
- * Returns an `onFailed` hook that reports only a rollback. A write that has timed out can still be rolled back
- * later, so an empty operation takes its place in the queue.
+ * Returns a write failure handler that calls `onRolledBack` only if the write was rolled back. A write that has timed
+ * out can still be rolled back later, so the handler then submits an empty write to keep watching for that.
  */
 function watchRollback(shard: GroupShard, onRolledBack: () => void): (errorCode: number) => void {
   const onFailed = (errorCode: number): void => {
@@ -83,7 +83,10 @@ function watchRollback(shard: GroupShard, onRolledBack: () => void): (errorCode:
   return onFailed
 }
 
-/** The steps that consumer group operations are made of. Changes to in-memory state belong in the hooks. */
+/**
+ * A change to a consumer group that is being prepared, with the steps that operations are made of. State that is not
+ * stored in records must be changed only in the callbacks, such as `onCommitted`.
+ */
 export class GroupDraft {
   readonly shard: GroupShard
   readonly groupId: string
@@ -92,7 +95,10 @@ export class GroupDraft {
   readonly added: CoordinatorRecord[] = []
   readonly onDecided: (() => void)[] = []
   readonly onCommitted: (() => void)[] = []
-  /** Run if the records, or those that the draft has read, are rolled back, or if they are too large to write. */
+  /**
+   * Callbacks that run if this change's records, or the uncommitted ones that it depends on, are rolled back, or if its
+   * records are too large to write.
+   */
   readonly onRolledBack: (() => void)[] = []
   /** Set when the members or their topics have changed, so that the group needs a new target assignment. */
   needsNewEpoch = false
@@ -104,7 +110,7 @@ export class GroupDraft {
     this.records = new ConsumerRecords(groupId, shard.writer)
   }
 
-  /** The group as the added records leave it. A group that does not exist yet reads as an empty one. */
+  /** The group with this change's records applied. A group that does not exist yet appears empty. */
   get group(): ConsumerGroup {
     const { shard, groupId } = this
     return shard.consumerGroup(groupId) ?? new ConsumerGroup(shard.context.registry, groupId)
@@ -134,13 +140,14 @@ export class GroupDraft {
     this.add(this.records.member(member.id, metadata))
     const isChanged = !hasSameTopics(before, metadata) || before.regex !== metadata.regex
     if (before.regex !== metadata.regex) this.#dropUnusedRegexes()
-    // A member's first regular expression adds no topics until it is resolved, which then bumps the epoch.
+    // If a member newly subscribes by a regular expression that is not resolved yet, its topics have not changed. The
+    // group epoch is bumped later, when the expression is resolved.
     const awaitsRegex = before.regex === '' && !this.group.resolvedRegexes.has(metadata.regex)
     this.needsNewEpoch ||= awaitsRegex ? !hasSameTopics(before, metadata) : isChanged
     return isChanged
   }
 
-  /** Gives a static member's partitions to its next incarnation, without a rebalance. */
+  /** Gives a static member's partitions to the member that replaces it after a restart, without a rebalance. */
   replaceMember(old: ConsumerMember, id: string): ConsumerMember {
     const { records } = this
     const target = this.group.targetOf(old.id)
@@ -177,13 +184,16 @@ export class GroupDraft {
     } else group.hashCheck = { groupEpoch, topicsVersion }
   }
 
-  /** Computes a new target assignment if one is due. The interval keeps a wave of joins from causing one each. */
+  /**
+   * Computes a new target assignment if the group epoch has advanced, but at most once per assignment interval, so that
+   * many joins in a row do not each cause one.
+   */
   updateTargetAssignment(): void {
     const { group, groupId, nowMs, records } = this
     const { environment } = this.shard
     const { groupEpoch, assignmentEpoch, assignedMs } = group.epochs.get()
     if (assignmentEpoch >= groupEpoch) return
-    // The absolute value keeps a clock that was set back from delaying the assignment.
+    // Use the absolute age, so that a clock that was set back does not delay the assignment.
     const ageMs = Math.abs(nowMs - assignedMs)
     if (ageMs < environment.setting(groupId, 'assignment.interval.ms')) return
     for (const [id, target] of computeTargets(group, environment)) {

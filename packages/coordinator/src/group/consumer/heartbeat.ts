@@ -29,7 +29,7 @@ import { refreshRegexes } from './regexes.ts'
 
 /** From this version on, the client generates its member id (KIP-1082). */
 const CLIENT_MEMBER_ID_SINCE = 1
-/** The heartbeat interval for a member that waits for partitions, which would otherwise idle for a full interval. */
+/** A shorter heartbeat interval for a member that is waiting for partitions, so that it gets them sooner. */
 const WAITING_INTERVAL_MS = 500
 
 /** The client that sent a ConsumerGroupHeartbeat. */
@@ -168,7 +168,10 @@ function heartbeat(
   })
 }
 
-/** A client sends every field when it joins, and after a request has failed, when it may have missed an assignment. */
+/**
+ * Whether a heartbeat has every field. A client sends them all when it joins, and after a failed request, when it may
+ * have missed an assignment.
+ */
 function isFullRequest(request: ConsumerGroupHeartbeatRequest): boolean {
   const hasSubscription =
     request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null
@@ -201,7 +204,7 @@ function join(
   if (previous.current.epoch === STATIC_LEAVE_EPOCH || previous.metadata.classic !== null) {
     return draft.replaceMember(previous, memberId)
   }
-  // The same member joins again if it was fenced, or missed the response to its join.
+  // The member that holds the instance id may join again, as it does after being fenced or missing its join response.
   if (previous.id === memberId) return previous
   return new Rejection(
     ErrorCode.UNRELEASED_INSTANCE_ID,
@@ -217,7 +220,8 @@ function identify(
   if (member instanceof Rejection) return member
   const { epoch, previousEpoch, assigned } = member.current
   if (memberEpoch === epoch) return member
-  // The response with the new epoch may have been lost. That is harmless if the member owns nothing that it lost.
+  // Accept the member's previous epoch, because the response with the new one may have been lost. That is safe only if
+  // the member owns no partitions outside its current assignment.
   const ownsOnlyAssigned = topicPartitions?.every(({ topicId, partitions }) =>
     partitions.every((partition) => hasPartition(assigned, topicId, partition)),
   )
@@ -265,7 +269,8 @@ function leave(
   if (member instanceof Rejection) return member
   if (memberEpoch === LEAVE_EPOCH) removeMembers(draft, new Set([memberId]))
   else {
-    // The next incarnation starts at epoch 0, and must be able to commit offsets for these partitions.
+    // Reset the partitions' assignment epochs to 0. The restarted static member begins at that epoch, and must be able
+    // to commit offsets for them.
     const assigned = withEpoch(member.current.assigned, JOIN_EPOCH)
     const current = { ...member.current, epoch: memberEpoch, assigned, revoking: NO_PARTITIONS }
     draft.add(draft.records.current(memberId, current))

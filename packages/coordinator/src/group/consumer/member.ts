@@ -35,7 +35,7 @@ export interface MemberMetadata {
 
 export interface ClassicMetadata {
   readonly sessionTimeoutMs: number
-  /** Never empty. */
+  /** The assignment protocols that the classic member supports; never empty. */
   readonly protocols: readonly MemberProtocol[]
 }
 
@@ -45,7 +45,7 @@ export const memberStates = ['Stable', 'UnrevokedPartitions', 'UnreleasedPartiti
 /** How far a member has come on its way to its target assignment. */
 export interface CurrentAssignment {
   readonly epoch: number
-  /** Still accepted from a member that has missed the response with its new epoch. */
+  /** The member's previous epoch, which is still accepted in case it missed the response with its new epoch. */
   readonly previousEpoch: number
   readonly state: (typeof memberStates)[number]
   readonly assigned: EpochAssignment
@@ -99,7 +99,10 @@ export function hasSameTopics(one: MemberMetadata, other: MemberMetadata): boole
   )
 }
 
-/** Classic metadata is compared by identity, because every JoinGroup reports new partitions in it. */
+/**
+ * Whether a member's metadata is unchanged. A classic member's new JoinGroup always counts as a change, because its
+ * subscription also lists the partitions that it owns.
+ */
 export function isSameMetadata(one: MemberMetadata, other: MemberMetadata): boolean {
   return (
     one.instanceId === other.instanceId &&
@@ -114,7 +117,7 @@ export function isSameMetadata(one: MemberMetadata, other: MemberMetadata): bool
   )
 }
 
-/** An assignment with or without epochs. */
+/** A member's partitions, with or without the epoch in which it got each. */
 export type Partitions = Assignment | EpochAssignment
 
 export function* partitionsOf(partitions: Partitions): Iterable<[topicId: Uuid, index: number]> {

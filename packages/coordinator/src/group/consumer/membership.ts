@@ -21,7 +21,7 @@ const memberTimers = ['session', 'revoke', 'rejoin', 'sync'] as const
 
 type MemberTimer = (typeof memberTimers)[number]
 
-/** Backoff before removing a member again after the write has failed. */
+/** Backoff before retrying the removal of a timed-out member after the write has failed. */
 const RETRY_MS = 500
 
 function timerKey(timer: MemberTimer, groupId: string, memberId: string): string {
@@ -53,7 +53,7 @@ export function removeMembers(draft: GroupDraft, memberIds: ReadonlySet<string>)
   draft.removeMembers(memberIds)
   draft.updateGroupEpoch()
   downgrade(draft)
-  // Timers outlive an uncommitted removal, because a rollback would leave the member without them.
+  // Stop the members' timers only once their removal is committed. After a rollback they would need them again.
   draft.onCommitted.push(() => {
     for (const id of memberIds) {
       if (shard.consumerGroup(groupId)?.members.has(id) === true) continue
@@ -67,7 +67,8 @@ export function downgrade(draft: GroupDraft): ClassicGroup | undefined {
   const { shard, groupId } = draft
   const classic = downgradeIfAllClassic(draft)
   if (classic === undefined) return undefined
-  // Heartbeats that the classic group has received in the meantime did not restart these timers.
+  // If the downgrade is rolled back, restart the members' timers, because heartbeats went to the classic group in the
+  // meantime.
   draft.onRolledBack.push(() => {
     for (const member of shard.consumerGroup(groupId)?.members.values() ?? []) {
       if (classic.members.has(member.id)) resetTimers(shard, groupId, member)
@@ -76,7 +77,7 @@ export function downgrade(draft: GroupDraft): ClassicGroup | undefined {
   return classic
 }
 
-/** Gives a member a full session, and cancels timers that are left from before its group changed its type. */
+/** Restarts a member's session timeout, and cancels timers that are left from before its group changed its type. */
 export function resetTimers(shard: GroupShard, groupId: string, member: ConsumerMember): void {
   stopTimers(shard, groupId, member.id)
   startTimer(shard, groupId, member, 'session')
@@ -105,7 +106,7 @@ export function startTimer(
   const { timers } = shard.context
   const { classic, rebalanceTimeoutMs } = member.metadata
   const key = timerKey(timer, groupId, member.id)
-  // Repeating the request to rejoin must not extend the member's time.
+  // Keep a running rejoin timer, so that asking the member to rejoin again does not extend its deadline.
   if (timer === 'rejoin' && timers.has(key)) return
   const delayMs =
     timer === 'session'
@@ -114,7 +115,7 @@ export function startTimer(
   const { id, current } = member
   const { epoch } = current
   const expire = (): void => expireMember(shard, groupId, { id, epoch, timer }, retry)
-  // A timer that was started in the meantime means that the member is back.
+  // Retry a failed removal only if the timer has not been restarted, which would mean that the member is back.
   const retry = (): void => {
     if (!timers.has(key)) timers.set(key, RETRY_MS, expire)
   }
@@ -144,7 +145,8 @@ function expireMember(
   retry: () => void,
 ): void {
   const remove = (draft: GroupDraft): void => {
-    // Retry even if nothing is written: the change that made this timeout obsolete may be rolled back.
+    // Check the timeout again after a rollback, even if the member is not removed now: the change that made the timeout
+    // obsolete may itself be rolled back.
     draft.onRolledBack.push(retry)
     const member = shard.consumerGroup(groupId)?.members.get(timeout.id)
     if (member === undefined || !isOverdue(member, timeout)) return

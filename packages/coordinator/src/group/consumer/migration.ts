@@ -64,14 +64,14 @@ export function upgradeGroup(draft: GroupDraft): ConsumerMember[] | Rejection {
 }
 
 /**
- * Runs `apply`, which changes the in-memory classic group, once the group has the new type. After a rollback, the
- * in-memory group is rebuilt from its record, as after a failover.
+ * Runs `apply` to update the in-memory classic group once the records that change the group's type are applied. If they
+ * are rolled back, the in-memory group is rebuilt from its stored record, as after a failover.
  */
 function changeType(draft: GroupDraft, type: 'classic' | 'consumer', apply: () => void): void {
   const { shard, groupId } = draft
   let isApplied = false
   draft.onDecided.push(() => {
-    // A write that is too large is not applied.
+    // Check that the group's type has changed, because records that are too large to write are never applied.
     isApplied = shard.groups.get(groupId)?.type === type
     if (isApplied) apply()
   })
@@ -177,8 +177,8 @@ export function downgradeIfAllClassic(draft: GroupDraft): ClassicGroup | undefin
   if (classic === undefined) return undefined
   const isStable = group.stateAt(LATEST) === 'Stable'
   const rebalanceReason = isStable ? undefined : 'it was downgraded from a consumer group'
-  // The record cannot say that a rebalance is due. A generation that no member has makes them rejoin after a
-  // failover. In memory they keep their generation, so that they can commit offsets before they rejoin.
+  // A classic group's record cannot say that a rebalance is due. So store a generation that no member has, which makes
+  // them all rejoin after a failover. In memory they keep their generation, so that they can still commit offsets.
   classic.skippedGeneration = isStable ? 0 : classic.generation + 1
   const generation = Math.max(classic.generation, classic.skippedGeneration)
   const stored = { ...classic.toStored(({ assignment }) => assignment), generation }

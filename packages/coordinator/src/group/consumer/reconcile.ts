@@ -51,7 +51,8 @@ function nextAssignment(current: CurrentAssignment, input: ReconcileInput): Curr
   const revoking = isRevoking ? copy(current.revoking) : (new Map() as MutableAssignment)
   for (const [topicId, epochs] of current.assigned) {
     for (const [partition, epoch] of epochs) {
-      // Until it has revoked, a member loses further partitions only by unsubscribing.
+      // While a member is still revoking partitions, take further ones from it only if it has unsubscribed from their
+      // topic.
       const isKept =
         subscribed.has(topicId) && (isRevoking || hasPartition(target, topicId, partition))
       put(isKept ? assigned : revoking, topicId, partition, epoch)

@@ -30,7 +30,10 @@ import {
 } from './member.ts'
 
 export const GROUP_EPOCH_KEY = 3
-/** Written by Kafka 4.0, and since replaced by the metadata hash. It is only ever deleted here. */
+/**
+ * Key type of the partition metadata record that Kafka 4.0 wrote before the metadata hash replaced it. Samsa only
+ * deletes such records.
+ */
 const PARTITION_METADATA_KEY = 4
 const MEMBER_KEY = 5
 const ASSIGNMENT_EPOCH_KEY = 6
@@ -116,7 +119,7 @@ export class ConsumerRecords {
     return this.#record(REGEX_KEY, { regularExpression }, value)
   }
 
-  /** Apache Kafka fails to load a partition whose tombstones come in another order. */
+  /** Returns the tombstones that delete a member. Apache Kafka cannot load the log if they come in another order. */
   memberTombstones(memberId: string): CoordinatorRecord[] {
     const types = [CURRENT_KEY, TARGET_KEY, MEMBER_KEY] as const
     return types.map((type) => this.#record(type, { memberId }, null))
@@ -213,7 +216,8 @@ function decodeMetadata(value: ConsumerGroupMemberMetadataValue): MemberMetadata
     regex: value.subscribedTopicRegex ?? '',
     rebalanceTimeoutMs,
     assignor: value.serverAssignor,
-    // A record without the tagged field decodes to classic metadata without protocols.
+    // A member without classic protocols is not a classic member: that is how a record without the tagged field
+    // decodes.
     classic:
       classic === null || classic.supportedProtocols.length === 0
         ? null
@@ -226,7 +230,8 @@ function decodeCurrent(value: ConsumerGroupCurrentMemberAssignmentValue): Curren
   return {
     epoch,
     previousEpoch: value.previousMemberEpoch,
-    // In a state from a newer release, the safe choice is to wait until the member reports what it owns.
+    // Treat an unknown member state from a newer release as still revoking, which safely waits for the member to report
+    // the partitions that it owns.
     state: memberStates[value.state] ?? 'UnrevokedPartitions',
     assigned: decodeEpochs(value.assignedPartitions, epoch),
     revoking: decodeEpochs(value.partitionsPendingRevocation, epoch),

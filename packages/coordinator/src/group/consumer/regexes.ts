@@ -5,7 +5,10 @@ import type { GroupShard } from '../shard/group-shard.ts'
 import type { ResolvedRegex } from './consumer-group.ts'
 import { draftWrite, type GroupDraft } from './group-draft.ts'
 
-/** Topics that are created in quick succession cause one refresh per group, not one each. */
+/**
+ * Minimum interval between re-evaluations of a group's regular expressions, so that creating many topics in quick
+ * succession causes only one.
+ */
 const REFRESH_MS_MIN = 1000
 /** Matching yields to the event loop after this many topics or this much time. */
 const TURN_MATCHES_MAX = 500
@@ -14,9 +17,9 @@ const TURN_MS_MAX = 1
 type Resolved = ReadonlyMap<string, ResolvedRegex>
 
 /**
- * Matches the group's regular expressions against the cluster's topics, if one is new or may be outdated. In a
- * small cluster the result goes into this draft; otherwise a later write stores it. Only topics that the calling
- * member may describe match.
+ * Matches the group's regular expressions against the cluster's topics, if an expression is new or its result may be
+ * outdated. In a small cluster the result is stored by the current write, otherwise by a later one. Only topics that
+ * the calling member may describe match.
  */
 export function refreshRegexes(draft: GroupDraft, mayDescribe: (topic: string) => boolean): void {
   const { shard, group, groupId, nowMs } = draft
@@ -43,7 +46,7 @@ function isDue({ shard, nowMs }: GroupDraft, resolved: ResolvedRegex | undefined
   if (resolved === undefined) return true
   const { topicNamesOffset, regexRefreshMs } = shard.environment
   const isOutdated = resolved.metadataOffset < topicNamesOffset
-  // The periodic refresh picks up changed ACLs.
+  // Even if no topic has changed, match the regular expression again periodically, to pick up changed ACLs.
   return Math.abs(nowMs - resolved.resolvedMs) >= (isOutdated ? REFRESH_MS_MIN : regexRefreshMs)
 }
 
@@ -58,7 +61,8 @@ function* matchTopics(
   let matches = 0
   let turnStartMs = clock.monotonicMs()
   for (const pattern of patterns) {
-    // Patterns are validated when they arrive, but one from Apache Kafka's log may exceed our limits.
+    // An invalid pattern matches nothing. Clients' patterns are validated on arrival, but one that Apache Kafka stored
+    // may exceed Samsa's limits.
     const regex = compileRegex(pattern)
     const topics: string[] = []
     for (const { name } of image.topics.values()) {
@@ -83,7 +87,10 @@ function store(draft: GroupDraft, resolved: Resolved): void {
   }
 }
 
-/** If this write fails, the expressions are still due, and the next heartbeat starts over. */
+/**
+ * Stores the topics that regular expressions matched, in a write of its own. If that fails, the next heartbeat matches
+ * them again.
+ */
 function storeLater(shard: GroupShard, groupId: string, resolved: Resolved): void {
   const build = (draft: GroupDraft): void => {
     if (shard.consumerGroup(groupId) === undefined) return

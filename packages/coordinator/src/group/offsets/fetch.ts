@@ -28,7 +28,7 @@ export function fetchOffsets(
   { groupId, memberId, memberEpoch, topics }: OffsetFetchRequestGroup,
   view: OffsetFetchView,
 ): OffsetFetchResponseGroup {
-  // The member is checked against the latest state, which has every epoch that a member can know.
+  // Validate the member against the latest state, even if uncommitted, so that its newest epoch is always known.
   const group = shard.consumerGroup(groupId)
   const errorCode = group && validateConsumerFetch(group, memberId, memberEpoch)
   if (errorCode !== undefined && errorCode !== ErrorCode.NONE) {

@@ -7,9 +7,11 @@ export interface OffsetKey {
   readonly partition: number
 }
 
-/** A key ends with the partition. */
+/** Size of the partition number, which is the last field of an offset record's key. */
 const PARTITION_BYTES = 4
-/** From version 3, a value starts with its version, the committed offset and the leader epoch. */
+/**
+ * From this version on, an offset record's value starts with its version, the committed offset and the leader epoch.
+ */
 const LEADER_EPOCH_SINCE = 3
 const OFFSET_AT = 2
 const LEADER_EPOCH_AT = 10

@@ -68,12 +68,13 @@ export function transactionalCommitErrorResponse(
 }
 
 /**
- * Unlike OffsetCommit, this accepts a commit during a rebalance, and one that names no member of a group that has
- * members: producers before KIP-447 cannot name one.
+ * Validates the sender of a TxnOffsetCommit. Unlike OffsetCommit, it may commit during a rebalance. It may also omit
+ * the member ID, because producers before KIP-447 cannot send one.
  */
 function validateCommitter(shard: GroupShard, request: TxnOffsetCommitRequest): number {
   const { groupId, memberId, groupInstanceId, generationId } = request
-  // Possible only with verification disabled. No marker could ever end such a transaction.
+  // Reject a missing producer ID or epoch, because no marker could ever end such a transaction. The request gets this
+  // far only if transaction verification is disabled.
   if (request.producerId < 0) return ErrorCode.INVALID_PRODUCER_ID_MAPPING
   if (request.producerEpoch < 0) return ErrorCode.INVALID_PRODUCER_EPOCH
   const stored = shard.groups.get(groupId)

@@ -71,7 +71,9 @@ export interface GroupShardOptions {
   readonly writer: Writer
   readonly topicsCleaner: DeletedTopicsCleaner
   readonly environment: ConsumerEnvironment
-  /** Shared by all coordinator partitions, so that the counts do not drop when one moves. */
+  /**
+   * Rebalance counters. All coordinator partitions share them, so that they do not drop when a partition moves away.
+   */
   readonly rebalances: RebalanceCounts
   /** Starts the member timers of a consumer group that was loaded from the log. */
   restoreConsumerGroup(shard: GroupShard, group: ConsumerGroup): void
@@ -323,7 +325,9 @@ export class GroupShard implements ShardState {
     this.groups.set(groupId, storedGroup(message as GroupMetadataValue))
   }
 
-  /** After compaction, any record of a consumer group can be its first, so each one creates the group. */
+  /**
+   * Applies a consumer group's record, creating the group if needed: after compaction, any of its records can be first.
+   */
   #replayConsumer(key: ConsumerGroupKey, value: Uint8Array | null): void {
     const { groupId } = key.message
     if (value === null && key.type === GROUP_EPOCH_KEY)
@@ -342,7 +346,10 @@ export class GroupShard implements ShardState {
     else this.groups.set(groupId, UNSUPPORTED_GROUP)
   }
 
-  /** A group that still has offsets is changing its type. If no record follows, it lives on with only those. */
+  /**
+   * Applies a group's tombstone. A group that still has offsets is only changing its type, so it is kept as a group
+   * without members until a record of the new type follows.
+   */
   #deleteIfType(groupId: string, type: Group['type']): void {
     if (this.groups.get(groupId)?.type !== type) return
     if (this.offsets.hasOffsets(groupId)) this.groups.set(groupId, OFFSETS_ONLY)
@@ -368,7 +375,8 @@ export class GroupShard implements ShardState {
 
   /** Returns the in-memory group. Creates an unknown group only if `mayCreate` is set. */
   #open(groupId: string, mayCreate: boolean, nowMs: number): LiveGroup | undefined {
-    // After failed writes, the record may list members that have left. They need sessions, so that they time out.
+    // After failed writes, the stored group may list members that have left. Restore them, so that their sessions
+    // expire.
     this.restoreClassicGroup(groupId)
     const live = this.live.get(groupId)
     if (live !== undefined) return live

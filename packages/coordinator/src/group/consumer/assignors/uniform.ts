@@ -11,7 +11,10 @@ import {
   toAssignments,
 } from './assignor.ts'
 
-/** With overlapping subscriptions, each pass over the topics about halves the imbalance. */
+/**
+ * Limit on the assignor's balancing passes over the topics. With overlapping subscriptions, each pass about halves the
+ * imbalance between members.
+ */
 const PASSES_MAX = 16
 
 type Partition = readonly [ofTopic: Int32Array, index: number]
@@ -28,14 +31,17 @@ export const assignUniformly: Assignor = (members, partitionCounts, isHomogeneou
   return toAssignments(members, owners)
 }
 
-/** Makes a member the owner of its previous partitions that it still subscribes to, and returns them. */
+/**
+ * Lets a member keep the partitions of its previous assignment whose topics it still subscribes to, and returns them.
+ */
 function claimPrevious(member: AssignorMember, index: number, owners: Owners): Partition[] {
   const claimed: Partition[] = []
   for (const [topicId, partitions] of member.assignment) {
     if (!member.topicIds.has(topicId)) continue
     const ofTopic = owners.get(topicId)!
     for (const partition of partitions) {
-      // An assignment taken over from a classic group is the client's work, so it may overlap or be out of range.
+      // Skip a partition that is taken or does not exist. An assignment inherited from a classic group was computed by
+      // a client, and may have either defect.
       if (ofTopic[partition] !== NO_OWNER) continue
       ofTopic[partition] = index
       claimed.push([ofTopic, partition])
@@ -58,7 +64,8 @@ function fillQuotas(kept: readonly (readonly Partition[])[], owners: Owners): vo
   const share = Math.floor(total / kept.length)
   let extrasLeft = total % kept.length
   const missing = kept.map((partitions, member) => {
-    // An extra partition goes to a member that already has one, unless too few members are left to take them.
+    // If the partitions do not divide evenly, prefer giving the extra ones to members that already own more than their
+    // share, so that fewer partitions move. The last members take any that remain.
     const takesExtra =
       extrasLeft > 0 && (partitions.length > share || kept.length - member <= extrasLeft)
     if (takesExtra) extrasLeft--
@@ -75,13 +82,16 @@ function fillQuotas(kept: readonly (readonly Partition[])[], owners: Owners): vo
   }
 }
 
-/** Subscriptions differ, so partitions move topic by topic, from its most to its least loaded subscribers. */
+/**
+ * Balances members whose subscriptions differ: moves each topic's partitions from its most to its least loaded
+ * subscribers.
+ */
 function levelLoads(
   loads: number[],
   subscribers: ReadonlyMap<Uuid, number[]>,
   owners: Owners,
 ): void {
-  // Topics with many partitions per subscriber leave the least choice, so they come first.
+  // Balance the topics with the most partitions per subscriber first, because they leave the least choice.
   const topics = Array.from(subscribers, ([id, members]) => ({
     id,
     members,
@@ -108,7 +118,10 @@ function levelLoads(
   }
 }
 
-/** Returns the number of partitions moved. `sorted` has the topic's subscribers by ascending load. */
+/**
+ * Moves one topic's partitions from its most to its least loaded subscribers, and returns how many moved. `sorted` has
+ * the subscribers by ascending load.
+ */
 function levelTopic(ofTopic: Int32Array, sorted: readonly number[], loads: number[]): number {
   if (loads[sorted.at(-1)!]! - loads[sorted[0]!]! <= 1) return 0
   const owned = Map.groupBy(ofTopic.keys(), (partition) => ofTopic[partition]!)
@@ -131,7 +144,7 @@ function levelTopic(ofTopic: Int32Array, sorted: readonly number[], loads: numbe
   return moved
 }
 
-/** Yields the least loaded member again and again. The caller adds a partition to each one that it takes. */
+/** Endlessly yields the member that has the fewest partitions. The caller gives each yielded member one more. */
 function* leastLoaded(
   sorted: readonly number[],
   loads: readonly number[],
