@@ -59,7 +59,7 @@ export interface LogEnvironment {
   readonly jobs: JobRunner
   readonly gathering: AppendGathering
   readonly wheel: Wheel
-  /** Whether closing the logs also closes the timer wheel. */
+  /** Whether the log layer created its own timing wheel for timeouts, and must therefore close it. */
   readonly ownsWheel: boolean
   /** Scratch buffer for reading batch headers. Its contents are valid only within one synchronous call. */
   readonly headerScratch: Uint8Array

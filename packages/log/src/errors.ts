@@ -239,10 +239,7 @@ export class LogPathOccupiedError extends LogPostponedError {
   readonly code = 'LOG_PLACE_TAKEN'
   readonly path: string
 
-  /**
-   * If the conflict is with an existing name that differs only in letter case, pass that name as the second
-   * argument.
-   */
+  /** Takes the occupied path and, if the conflict is with a name that differs only in letter case, that name. */
   constructor(path: string, twin?: string) {
     super(
       twin === undefined

@@ -24,7 +24,9 @@ export interface TailChunk {
  */
 export class TailChunks {
   #chunks: TailChunk[]
-  /** Index of the first valid chunk. Earlier chunks have been recycled. */
+  /**
+   * Index of the partition's first entry that is still in the tail cache. The memory of earlier ones has been reused.
+   */
   #first: number
 
   constructor() {

@@ -41,7 +41,10 @@ export class CleanedTransactions {
     return this.#hasSkipped
   }
 
-  /** Skips the batches up to `nextOffset`. Transactions whose markers are in the skipped range count as ended. */
+  /**
+   * Notes that the cleaner skips the batches up to `nextOffset`. Transactions whose markers are in the skipped range
+   * count as ended.
+   */
   skipTo(nextOffset: number): void {
     this.#hasSkipped = true
     this.#aborted = this.#aborted.filter(({ lastOffset }) => lastOffset >= nextOffset)

@@ -12,7 +12,7 @@ interface LastCleaning {
 export class CleanerMetrics {
   readonly bytesRead: Counter
   readonly bytesWritten: Counter
-  /** The most recent cleaning of each cleaner, keyed by cleaner number. */
+  /** The most recent compaction of each concurrent log cleaner, keyed by the cleaner's index. */
   readonly #last: Map<number, LastCleaning>
   #dirtiestRatio: number
   #lastRunMs: number

@@ -23,7 +23,7 @@ export class LogCleaner {
   readonly #config: () => CleanerConfig
   readonly #host: CleanerHost
   readonly #work: CleanerWork
-  /** Running cleanings, keyed by cleaner number. */
+  /** The running compactions, keyed by the index of the concurrent cleaner that runs each. */
   readonly #running: Map<number, Promise<boolean>>
   #choosing: Promise<void> | undefined
   #timer: Timer | undefined

@@ -16,8 +16,8 @@ export class FileShortage {
   readonly #makeRoom: (() => void) | undefined
   readonly #throttle: LogThrottle
   /**
-   * Path prefixes of the segments that wait and retry if they cannot be opened because too many files are open.
-   * There is one entry per active `withRetries` call.
+   * Path prefixes of the segment files whose opening is retried if too many files are open. There is one entry per
+   * active `withRetries` call.
    */
   readonly #retriedPrefixes: string[]
   #isStopped: boolean

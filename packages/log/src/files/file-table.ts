@@ -28,8 +28,8 @@ export class LogFile {
 }
 
 /**
- * Files that were used within this many most recent file accesses are never evicted. A caller that opens several
- * files in sequence therefore still has all of them open at the end.
+ * Upper limit on how many of the latest file accesses protect their files from being closed to make room. The
+ * protection lets a caller open several files in sequence and still have all of them open at the end.
  */
 const RECENT_USES_MAX = 256
 /**

@@ -12,8 +12,8 @@ const SLOW_FOR_MS = 1000
 const SLOW_POINTS = 3
 const QUICK_POINTS = 0.125
 /**
- * Milliseconds of synchronous I/O after which a callback is scheduled to reset the I/O time budget for the next
- * event loop turn. Smaller amounts carry over to that turn, which saves the callback.
+ * Once synchronous I/O has taken this many milliseconds, a callback is scheduled to reset the I/O time budget for the
+ * next event loop turn. Less time is not worth a callback, and simply counts toward the next turn.
  */
 const UNCOUNTED_MS = 0.5
 

@@ -49,9 +49,9 @@ export function checkpointedEnd(checkpoints: DirectoryCheckpoints, name: string)
 }
 
 /**
- * Returns the offset from which compaction cannot have left gaps in a log, or undefined if the log has no
- * checkpointed recovery point. Samsa keeps compaction gaps below that recovery point, so the result is valid only
- * if Samsa was using the directory when it crashed.
+ * Returns the offset from which a log can have no compaction gaps, or undefined if it has no checkpointed recovery
+ * point. This relies on Samsa compacting only below the checkpointed recovery point, so the result is not valid for a
+ * directory that Apache Kafka was using when it crashed.
  */
 export function contiguousFrom(
   { firstDirtyOffsets, recoveryPoints }: DirectoryCheckpoints,

@@ -101,8 +101,8 @@ async function loadDirectory(
   const found = await findPartitionDirectories(environment, directory, names, needsTopicIds)
   const toLoad = found.filter((it) => assignments === undefined || isAssigned(it, assignments))
   progress.addFound(toLoad.length)
-  // Detect a rewritten `meta.properties`. A broker always registers its metadata log directory, so if the cluster
-  // does not know that directory's ID, the ID must have changed.
+  // Detect that `meta.properties` was rewritten with a new directory ID. A broker always registers its metadata log
+  // directory, so the cluster would otherwise know that directory's ID.
   const hasNewId =
     directory === target.metadataDirectory && assignments?.knows(directory.state.id) === false
   const wasRunning = names.includes(RUNNING_FILE)

@@ -69,7 +69,7 @@ export class LocalLogManager implements LogManager, LogOwner {
   lossesAtLoad: readonly LogLoss[]
   readonly #environment: LogEnvironment
   readonly #open: readonly OpenDirectory[]
-  /** The metadata log directory: either one of `#open`, or a dedicated directory. */
+  /** The directory of the metadata log: either one of the log directories, or a dedicated directory. */
   readonly #metadata: OpenDirectory
   readonly #files: readonly DirectoryFiles[]
   readonly #intervals: LogIntervals

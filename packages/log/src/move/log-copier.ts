@@ -19,7 +19,7 @@ const DISTANCE_MAX = 0x7fffffff
 export class LogCopier {
   readonly #source: Log
   readonly #copy: Log
-  /** The source log's truncation count when it was last compared with the future log. */
+  /** How many times the source log had been truncated when it was last compared with the future log. */
   #truncations: number
   /** The source log's end offset when the future log had last caught up. */
   #completeEnd: number
@@ -95,8 +95,8 @@ export class LogCopier {
   /** Truncates the future log to match the source log, or restarts it at the source's log start offset. */
   async #align(): Promise<void> {
     const [source, copy] = [this.#source, this.#copy]
-    // If a compacted log was truncated during its move, restart the copy from the beginning. The follower may have
-    // truncated the log to get rid of deleted values, which the copy would still contain.
+    // If a compacted log was truncated during its move to another directory, restart the copy. The truncation may have
+    // been meant to remove values whose tombstones are gone, and the copy would still contain them.
     const mayBeStale = source.config.isCompacted && this.#truncations >= 0
     this.#truncations = source.core.truncations
     if (copy.sizeBytes === 0 && copy.logEndOffset === source.logStartOffset) return

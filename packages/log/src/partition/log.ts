@@ -78,9 +78,8 @@ export interface LogOwner {
 }
 
 /**
- * A partition's log, composed of parts that share one `LogCore`. It has two levels of mutual exclusion: the append
- * queue (`Appender.exclusive`), which is always taken first, and the serial executor for syncs and work on closed
- * segments.
+ * A partition's log, composed of parts that share one `LogCore`. It has two locks: the append queue
+ * (`Appender.exclusive`), which is always taken first, and a serial task queue for syncs and work on closed segments.
  */
 export class Log implements PartitionLog, AppendHost, DirectoryMember {
   readonly core: LogCore

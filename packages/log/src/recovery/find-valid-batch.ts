@@ -9,7 +9,7 @@ const STEP_BYTES = 262_144
 /** The smallest unit that a disk writes atomically. */
 const SECTOR_BYTES = 512
 
-/** This many zeros up to a sector boundary are assumed to be a lost write, not data. */
+/** A run of this many zero bytes that ends at a disk sector boundary is assumed to be a lost write, not data. */
 const LOST_BYTES_MIN = 16
 
 /** The invalid batch at which the scan of a segment stopped. */

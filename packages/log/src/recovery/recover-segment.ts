@@ -249,7 +249,9 @@ class SegmentScan {
     return 0
   }
 
-  /** Throws for a valid message in an old format. It is not damage, and truncating it would lose data. */
+  /**
+   * Throws if the bytes are a valid message in format 0 or 1. That is not corruption, so truncating would lose data.
+   */
   #rejectOldFormat(bytes: Uint8Array, at: number): void {
     const old = new LegacyBatchView(bytes, at)
     if (batchSizeAt(bytes, at, bytes.length) < 0) return
