@@ -3,8 +3,8 @@ import type { Connection } from './connection.ts'
 import type { NetLimits } from './net-limits.ts'
 
 /**
- * A node's open connections, with one timer that closes those that are idle or stalled in the middle of a frame.
- * The timer scans all connections once per interval, and does not run while there are none.
+ * A node's open connections, with one timer that closes those that are idle or stalled in the middle of a request. The
+ * timer scans all connections once per interval, and does not run while there are none.
  */
 export class ConnectionTable {
   readonly #clock: Clock

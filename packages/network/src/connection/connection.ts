@@ -33,7 +33,10 @@ export interface ConnectionHost {
     | undefined
   /** The ordering rule for an API's requests; undefined if this listener does not serve the API. */
   orderRule(apiKey: number): OrderRule | undefined
-  /** Takes ownership of a frame, decodes it and passes it to its handler. The response goes into `slot`. */
+  /**
+   * Takes ownership of a request frame, decodes it and passes it to its handler. The response goes into `slot`, the
+   * request's place in the response queue.
+   */
   admit(connection: Connection, frame: Lease, slot: ResponseSlot): void
   closed(connection: Connection): void
 }
@@ -43,7 +46,7 @@ export interface ConnectionHost {
  * KiB.
  */
 const FULL_READ_BYTES = 16_000
-/** Bytes of a large request read in one event loop turn, which takes about 0.05 ms. */
+/** Maximum bytes of a large request to read in one event loop turn. Reading this much takes about 0.05 ms. */
 const TURN_READ_BYTES_MAX = 131_072
 /**
  * Only requests of at least this size are read over several event loop turns. Default-sized produce requests are
@@ -223,7 +226,7 @@ export class Connection implements ConnectionInfo, TurnJob {
 
   /**
    * Closes the connection after the responses to earlier requests are sent, as Kafka does for an invalid request.
-   * `slot` is that request's response slot, if it has one.
+   * `slot` is the invalid request's place in the response queue, if it has one.
    */
   closeInOrder(reason: string, slot: ResponseSlot | undefined): void {
     if (this.#state === 'gone') return
@@ -288,7 +291,10 @@ export class Connection implements ConnectionInfo, TurnJob {
     return this.#isThrottled
   }
 
-  /** Stops admitting requests. The socket stays readable until data arrives, so that a disconnect is noticed. */
+  /**
+   * Throttles the connection: no more requests start. The socket stays readable until data arrives, so that a
+   * disconnect is noticed.
+   */
   beginThrottle(): void {
     this.#isThrottled = true
   }
@@ -364,8 +370,8 @@ export class Connection implements ConnectionInfo, TurnJob {
   }
 
   /**
-   * Schedules sending the next piece of a file: at the end of this event loop turn if the turn has time left,
-   * otherwise in a later one.
+   * Schedules sending the next part of a response's file data: at the end of this event loop turn if its time budget
+   * allows, otherwise in a later turn.
    */
   #scheduleSend(job: TurnJob): void {
     const { clock, turns } = this.#host
@@ -442,8 +448,8 @@ export class Connection implements ConnectionInfo, TurnJob {
   }
 
   /**
-   * Starts processing a request frame, or keeps it for later if it must wait. `isTurn` means that it is this
-   * connection's turn, so the request need not yield to other connections.
+   * Starts processing a request frame, or keeps it for later if it must wait. `isTurn` means that the connection has
+   * already waited for other connections, so the request need not yield to them again.
    */
   #offer(frame: Lease, isTurn: boolean): void {
     const bytes = frame.bytes

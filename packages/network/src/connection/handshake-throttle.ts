@@ -19,8 +19,8 @@ const WAIT_MS = 2000
  */
 const UNTIMED_MS = 0.5
 /**
- * TLS handshakes may lengthen an event loop turn by this fraction of the turn's duration. Otherwise a busy node
- * with long turns would do only one handshake per turn.
+ * TLS handshakes may add this fraction to the duration of an event loop iteration. Otherwise a busy node with long
+ * iterations would do only one handshake in each.
  */
 const TURN_SHARE = 0.25
 /** For throttling TLS handshakes, the node counts as busy for this long after its latest Kafka request. */

@@ -1,6 +1,9 @@
 import type { DiskError, FileSend, FileSpan, NetError, Piece, Socket, TurnJob } from '@samsa/base'
 
-/** Chunk size, small enough to stay in the CPU cache until the kernel copies it to the socket. */
+/**
+ * Size of the buffer through which file data is sent, small enough to stay in the CPU cache until the kernel copies it
+ * to the socket.
+ */
 const CHUNK_BYTES = 131_072
 /**
  * If sendfile finds the socket full, this many bytes are read from the file and sent with a normal write. Unlike
@@ -9,7 +12,7 @@ const CHUNK_BYTES = 131_072
 const PROBE_BYTES = 32_768
 const IDLE_CHUNKS_MAX = 16
 
-/** Pool of buffers for reading file spans to send. Each sending connection uses one chunk. */
+/** Pool of buffers for sending file data that must be read into memory first. Each sending connection uses one. */
 export class ChunkBuffers {
   readonly #idle: Uint8Array[]
 
@@ -17,7 +20,7 @@ export class ChunkBuffers {
     this.#idle = []
   }
 
-  /** Takes the most recently returned chunk, which is the likeliest to be in the CPU cache. */
+  /** Takes the most recently returned buffer, which is the likeliest to be in the CPU cache. */
   take(): Uint8Array {
     return this.#idle.pop() ?? new Uint8Array(Buffer.allocUnsafeSlow(CHUNK_BYTES).buffer)
   }
@@ -29,17 +32,17 @@ export class ChunkBuffers {
 
 /** The callbacks through which the component that sends responses (`PieceSender`) notifies its connection. */
 export interface PieceSenderHost {
-  /** Reports that a file span could not be read, so the partly sent response cannot be completed. */
+  /** Reports that record data could not be read from its file, so the partly sent response cannot be completed. */
   onSpanLost(reason: string): void
   /** Schedules `job` to continue sending after other connections have been served. */
   yieldTurn(job: TurnJob): void
 }
 
 /**
- * Sends the pieces of responses, one `send` call at a time. In-memory bytes go straight to the socket, and file
- * spans go through sendfile if available. If sendfile is unavailable or the socket is full, one chunk is read and
- * written before trying again. A response therefore needs only one chunk of memory, regardless of its size or the
- * peer's speed.
+ * Sends responses that consist of in-memory buffers and file ranges, one `send` call at a time. Buffers go straight to
+ * the socket, and file ranges go through sendfile if available. If sendfile is unavailable or the socket is full, one
+ * chunk of the file is read and written before trying again. A response therefore needs only one chunk of memory,
+ * regardless of its size or the peer's speed.
  */
 export class PieceSender implements TurnJob {
   readonly #socket: Socket
@@ -49,10 +52,7 @@ export class PieceSender implements TurnJob {
   readonly #onRead: (error: DiskError | null, count: number) => void
   readonly #sendFile: FileSend
   #pieces: readonly Piece[]
-  /**
-   * Index of the next response piece to send and, if that piece is a range of a file, the position within the
-   * range.
-   */
+  /** Index of the next part of the response to send and, if that part is a range of a file, the position within it. */
   #index: number
   #at: number
   #chunk: Uint8Array | undefined
@@ -86,7 +86,7 @@ export class PieceSender implements TurnJob {
     this.#done = undefined
   }
 
-  /** Whether a `send` call that includes file spans is in progress. The next call must wait for it to finish. */
+  /** Whether a response that includes file data is being sent. The next `send` call must wait for it to finish. */
   get isBusy(): boolean {
     return this.#done !== undefined
   }
@@ -97,8 +97,8 @@ export class PieceSender implements TurnJob {
   }
 
   /**
-   * Sends the pieces of a response, and calls back when all bytes are sent or sending has failed. The sender owns
-   * the pieces until then.
+   * Sends a response's buffers and file ranges, and calls back when all bytes are sent or sending has failed. The
+   * sender owns them until then.
    */
   send(pieces: readonly Piece[], done: () => void): void {
     if (isBytes(pieces)) return this.#socket.write(pieces, done)

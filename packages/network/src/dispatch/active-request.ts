@@ -69,8 +69,8 @@ export class ActiveRequest<Services> {
   }
 
   /**
-   * For the request's timing metrics, starts the wait for a delayed response if the request has already taken
-   * effect on this node.
+   * Starts timing the wait for a delayed response, for the request metrics. Does nothing unless the request has already
+   * taken effect on this node.
    */
   respondLater(): void {
     if (!this.#effectIsPending && !this.#hasResponded) this.times?.waits()
@@ -83,7 +83,7 @@ export class ActiveRequest<Services> {
     this.connection.effectSettled()
   }
 
-  /** Stops reading the connection until all of `readAfter` have resolved or rejected. */
+  /** Applies backpressure: stops reading the connection until all the given completions have resolved or rejected. */
   holdReading(readAfter: readonly Completion<void>[]): void {
     const { connection } = this
     const release = (): void => connection.releaseReading()

@@ -38,9 +38,9 @@ export interface DispatcherOptions<Services = unknown> {
 }
 
 /**
- * Dispatches frames to handlers: reads the header, finds the handler, decodes and admits the request, and puts the
- * response into its slot. As in Kafka, an invalid request closes the connection, except that ApiVersions with an
- * unknown version gets UNSUPPORTED_VERSION in v0 format.
+ * Dispatches request frames to handlers: reads the header, finds the handler, decodes and starts the request, and puts
+ * the response into the connection's response queue. As in Kafka, an invalid request closes the connection, except that
+ * ApiVersions with an unknown version gets UNSUPPORTED_VERSION in v0 format.
  */
 export class Dispatcher<Services extends DispatcherServices> {
   readonly #table: HandlerTable<Services>

@@ -32,7 +32,7 @@ export interface Handler<Request, Response, in Services> {
   readonly mayExpectNoResponse?: boolean
   /**
    * Whether the active controller must handle the request. If that is another node, the request is forwarded. If
-   * forwarding times out, `admit` is still called and must return the API's timeout error.
+   * forwarding times out, the local handler (`admit`) still runs and must return the API's timeout error.
    */
   isForController?(request: Request, context: RequestContext<Services>): boolean
   /**

@@ -1,8 +1,8 @@
 import { type Admission, Completion } from '@samsa/base'
 
 /**
- * Runs a request's handler only after the given completion has resolved. Returns a pending result that takes on the
- * handler's result.
+ * Delays a request's handler until the awaited value is available. Returns a placeholder that later gets the handler's
+ * result.
  */
 export function laterAdmission<Value, Response>(
   awaited: Completion<Value>,

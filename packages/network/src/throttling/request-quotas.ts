@@ -2,7 +2,7 @@ import type { Connection } from '../connection/connection.ts'
 import type { RequestContext } from '../dispatch/context.ts'
 import type { Charge } from './charge.ts'
 
-/** The part of a connection that throttling needs. */
+/** The connection methods that quota throttling needs. */
 export type ThrottledConnection = Pick<Connection, 'beginThrottle' | 'endThrottle' | 'onClose'>
 
 /** The dispatcher's interface to a node's quotas. */

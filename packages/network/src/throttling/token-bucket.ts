@@ -1,6 +1,6 @@
 import type { RateWindow } from './sampled-rate.ts'
 
-/** A token bucket that holds one window's worth of quota and starts full. It can go negative (KIP-599). */
+/** A token bucket that starts full and holds the quota for one quota window. Its balance can go negative (KIP-599). */
 export class TokenBucket {
   readonly #burstSeconds: number
   #tokens: number
