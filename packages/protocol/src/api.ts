@@ -32,8 +32,8 @@ export interface Api<Request, Response> {
   readonly flexibleSince: number | null
   readonly listeners: readonly ListenerKind[]
   /**
-   * True if a decoded request aliases its frame, which must then outlive the request. Otherwise decoding copies all
-   * bytes.
+   * True if a decoded request points into the buffer it was read from, which must then outlive the request. Otherwise
+   * decoding copies all bytes.
    */
   readonly requestHasViews: boolean
   readonly request: MessageCodec<Request>

@@ -27,7 +27,7 @@ export interface SamsaTag<Value> {
   decode(fields: TaggedFields): Value | undefined
 }
 
-/** Where a replica's log ends while its partition has no leader. That cannot change before the next leader epoch. */
+/** The end of a replica's log while its partition has no leader. The end cannot change before the next leader epoch. */
 export interface LeaderlessLog extends ReplicaLogEnd {
   readonly topicId: Uuid
   readonly partition: number

@@ -1,9 +1,9 @@
 import type { FileSpan } from '@samsa/base'
 
 /**
- * Bytes that the codec passes through unparsed: record batches in Produce, Fetch, ShareFetch and FetchSnapshot, and
- * the request inside an Envelope. Decoding returns one piece that aliases the frame and is valid as long as the
- * frame is. Encoding copies only small pieces.
+ * Bytes that the codec passes through unparsed: record batches in Produce, Fetch, ShareFetch and FetchSnapshot, and the
+ * request inside an Envelope. Decoding returns one view into the message's buffer, valid as long as that buffer is.
+ * Encoding copies the bytes only if they are small.
  */
 export interface Records {
   readonly pieces: readonly Uint8Array[]

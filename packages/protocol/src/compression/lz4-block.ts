@@ -5,7 +5,7 @@ import { CorruptCompressedDataError } from './errors.ts'
 
 /** Maximum distance of an LZ4 back-reference. With linked blocks it can reach into earlier blocks. */
 export const LZ4_HISTORY_BYTES = 65_536
-/** Spare space after a buffer, because the lz4 decoder's copies may write up to 17 bytes too many. */
+/** Spare space after a buffer, because the lz4 decoder may write up to 17 bytes past the end of what it copies. */
 const SLACK_BYTES = 32
 const PAGE_BYTES = 65_536
 

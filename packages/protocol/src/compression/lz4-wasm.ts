@@ -34,7 +34,7 @@ export function instantiateLz4(wasmBytes: Uint8Array): Lz4BlockCompressor {
     try {
       const inputAt = wasm.__wbindgen_malloc(block.length)
       new Uint8Array(wasm.memory.buffer, inputAt, block.length).set(block)
-      // `compress` takes ownership of the input buffer and frees it.
+      // The lz4 module's `compress` function takes ownership of the input buffer and frees it.
       wasm.compress(resultAt, inputAt, block.length)
       const result = new Int32Array(wasm.memory.buffer, resultAt, 2)
       const outputAt = result[0]!

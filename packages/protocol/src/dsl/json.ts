@@ -51,7 +51,7 @@ function structToJson(fields: Fields, message: Message, version: number): JsonOb
   return json
 }
 
-/** A structure with unknown tagged fields never counts as the default value. */
+/** Whether a field has its default value. A structure with unknown tagged fields never counts as the default. */
 function isDefault(field: Field, value: unknown, json: Json, version: number): boolean {
   const unknown = field.type.kind === 'struct' && (value as Message | null)?.['unknownTaggedFields']
   if (unknown !== false && unknown !== null && unknown !== undefined) return false

@@ -9,7 +9,7 @@ export type Int64 = number | bigint
 
 const UINT32 = 4_294_967_296
 
-/** `undefined | 0` is 0, so reading past the end cannot produce NaN. */
+/** Reads one byte. Past the end of the array it returns 0 rather than undefined, so that no result is NaN. */
 const byteAt = (bytes: Uint8Array, at: number): number => bytes[at]! | 0
 
 export function readInt8(bytes: Uint8Array, at: number): number {

@@ -127,10 +127,7 @@ export function walkRecords(bytes: Uint8Array, end: number, count: number, walk:
   walk.maxTimestampDelta = maxDelta
 }
 
-/**
- * The header count of a record without headers, in the form that `readPacked` returns: the value (0) combined with
- * its encoded size (1 byte).
- */
+/** A record's header count of 0 as the varint reader `readPacked` returns it: value × 8 + encoded size in bytes. */
 const NO_HEADERS = 1
 
 /**

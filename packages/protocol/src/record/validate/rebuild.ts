@@ -61,7 +61,7 @@ export function rebuild(
   return { kind: 'rebuilt', bytes: builder.build(), maxTimestamp, indexOfMaxTimestamp }
 }
 
-/** Apache Kafka decodes header keys as UTF-8 text, which replaces invalid bytes. */
+/** Re-encodes a record header's key as Apache Kafka does: as UTF-8 text, with invalid bytes replaced. */
 function withTextKey({ key, value }: RecordHeader): RecordHeader {
   return { key: reencodeUtf8LikeJava(key), value }
 }

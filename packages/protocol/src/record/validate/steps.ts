@@ -14,8 +14,8 @@ const STEP_BYTES = 262_144
 const STEP_RECORDS = 4_096
 
 /**
- * A stand-in checksum that lets a large batch's CRC be computed in small steps. The header is validated once to
- * learn whether the CRC is needed, and again after the CRC has been computed.
+ * A stand-in checksum that lets a large batch's CRC be computed in small steps. Header validation runs twice: the first
+ * run only notes whether it needs the CRC, and the second gets the computed value.
  */
 class SummedChecksum implements Checksum {
   isWanted = false
