@@ -13,7 +13,9 @@ export interface FetchParams {
   readonly usesTopicIds: boolean
   /** The request's replica ID; negative for a consumer. */
   readonly replicaId: number
-  /** The fetching follower, which may be a client that claims to be a broker; undefined for a consumer. */
+  /**
+   * The follower that sent the fetch, according to the request, which any client could forge; undefined for a consumer.
+   */
   readonly follower: FollowerIdentity | undefined
   /** Whether records of open and aborted transactions must be excluded. */
   readonly isReadCommitted: boolean

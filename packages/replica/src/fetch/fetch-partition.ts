@@ -184,9 +184,8 @@ export class FetchPartition extends Watcher {
     if (upTo <= this.fetchOffset || this.isThrottled) return 0
     let bytes = this.availableBytes
     if (upTo !== this.upTo) {
-      // The replica counts only the total bytes appended. The growth of that count equals the newly readable bytes
-      // only if nothing was unreadable at the last check and nothing is now. Otherwise the log must be read to find
-      // out.
+      // If the whole log was readable at the last check and still is, the newly readable bytes are just those appended
+      // since. Otherwise the log must be read to find out.
       if (this.hadMore || !replica.isLeader || upTo < replica.log.logEndOffset) return -1
       bytes += replica.appendedBytes - this.appendedBytesThen
     }

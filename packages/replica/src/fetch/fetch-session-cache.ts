@@ -119,7 +119,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     for (const operation of woken) operation.onWoken()
   }
 
-  /** Returns a number that is unique to one request. */
+  /** Returns a number that is unique to one Fetch request, used to detect a partition that it lists twice. */
   nextTicket(): number {
     return ++this.#lastTicket
   }

@@ -21,7 +21,7 @@ export interface SessionStore {
   operationFor(session: FetchSession): SessionPoll
   /** Returns a new or reused `FetchOperation` for a sessionless fetch, or for the first fetch of a session. */
   takeOperation(): FetchOperation
-  /** Returns a number that is unique to one request. */
+  /** Returns a number that is unique to one Fetch request, used to detect a partition that it lists twice. */
   nextTicket(): number
 }
 

@@ -45,7 +45,9 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
   readonly #options: FetcherOptions
   readonly #leaderConnection: LeaderConnection
   readonly #session: FollowerSession<PartitionFetcher>
-  /** All partitions, in the order in which they get their share of a response that cannot hold them all. */
+  /**
+   * All of this fetcher's partitions, in the order in which they get space in a Fetch response that cannot hold all.
+   */
   readonly #members: Set<PartitionFetcher>
   /** Partitions that cannot be fetched right now. */
   readonly #inactive: Set<PartitionFetcher>

@@ -111,8 +111,8 @@ export class PartitionFetcher implements SessionMember {
   /** Monotonic time at which the backoff ends. */
   retryAtMs: number
   /**
-   * Bytes that the throttle allows the next request: 0 while the partition must wait, undefined if it is not
-   * throttled.
+   * Bytes of this partition that the replication throttle allows in the next Fetch: 0 while it must wait, undefined if
+   * it is not throttled.
    */
   grantBytes: number | undefined
   readonly #log: PartitionLog
@@ -484,7 +484,7 @@ export class PartitionFetcher implements SessionMember {
   }
 }
 
-/** Appends an entry and resolves with the error code. */
+/** Appends batches to the log and resolves with the error code. */
 function appended(log: PartitionLog, entry: AppendEntry): Promise<number> {
   return new Promise((resolve) => {
     log.append(entry, ({ errorCode }) => resolve(errorCode))

@@ -203,7 +203,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#log
   }
 
-  /** Created on first use, because most partitions never get a transactional write. */
+  /**
+   * Holds transactional writes until their coordinator has verified them. Created on first use, because most partitions
+   * never get one.
+   */
   get transactions(): TransactionGate {
     return (this.#transactions ??= new TransactionGate(this))
   }

@@ -43,7 +43,7 @@ export class ClientAppends {
     this.#lastTicket = 0
   }
 
-  /** Returns a number that is unique to one request. */
+  /** Returns a number that is unique to one Produce request, used to detect a partition that it lists twice. */
   nextTicket(): number {
     return ++this.#lastTicket
   }

@@ -194,8 +194,8 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
       this.awaitedOffset = (lastOffset + 1) as Offset
       this.#parts.partWaits(this)
     } else if (partition.isUnderMinInSync) {
-      // The batch is already committed although the ISR is below its minimum size. Only a duplicate of an earlier
-      // append can be in that state.
+      // acks=all fails below min ISR even if the batch is already committed. Only a duplicate of an earlier append can
+      // be committed in that state.
       this.response.errorCode = ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
     }
   }

@@ -94,7 +94,10 @@ export class ProduceOperation implements ProduceParts {
     part.begin(this.#appends, this.#requester.version, this.#nowMs, isPostponed)
   }
 
-  /** A method of its own, so that `append` allocates no closure context for other requests. */
+  /**
+   * Starts a transactional append once its transaction is verified. A separate method, so that non-transactional
+   * requests do not pay for allocating its closure.
+   */
   #beginOnceVerified(
     part: PartitionProduce,
     transaction: ProduceTransaction,

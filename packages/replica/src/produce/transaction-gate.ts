@@ -7,13 +7,19 @@ export interface VerifiedTransaction {
   readonly transactionalId: string
   readonly producerId: number
   readonly producerEpoch: number
-  /** Whether the coordinator adds the partition (`transaction.version` 2), instead of checking that the producer has. */
+  /**
+   * Whether the transaction coordinator adds the partition to the transaction (`transaction.version` 2), instead of
+   * only checking that the producer has added it.
+   */
   readonly addsPartition: boolean
 }
 
 /** Asks transaction coordinators whether a partition belongs to a producer's ongoing transaction (KIP-890). */
 export interface TransactionVerifier {
-  /** `transaction.partition.verification.enable`. Partitions are added regardless of it. */
+  /**
+   * `transaction.partition.verification.enable`. With `transaction.version` 2, the coordinator is asked to add
+   * partitions even if this is off.
+   */
   readonly isEnabled: boolean
   /** Calls `onResult` exactly once and never synchronously, with NONE or an error code for the producer. */
   verify(
@@ -27,7 +33,9 @@ export interface TransactionVerifier {
 export interface TransactionalWrite extends VerifiedTransaction {
   /** Whether the producer's request version allows TRANSACTION_ABORTABLE. Otherwise it gets INVALID_TXN_STATE. */
   readonly knowsAbortable: boolean
-  /** With NONE, the write must take its position in the append order before this call returns. */
+  /**
+   * Receives the verification's result. With NONE, the callback must queue the write for appending before it returns.
+   */
   onVerified(errorCode: number): void
 }
 
@@ -42,13 +50,13 @@ interface GatedPartition extends TopicPartition {
   readonly log: Pick<PartitionLog, 'activeProducer'>
 }
 
-/** One request to the transaction coordinator. */
+/** One request to the transaction coordinator to verify a producer's transaction. */
 interface Verification {
   readonly transaction: VerifiedTransaction
   readonly leaderEpoch: LeaderEpoch
-  /** The writes that were waiting when the request was sent. */
+  /** The transactional writes that were already waiting when the verification request was sent. */
   readonly earlyWrites: ReadonlySet<TransactionalWrite>
-  /** Set by a marker that may have ended the transaction after the coordinator responded. */
+  /** Whether a transaction marker has arrived that may have ended the transaction since the coordinator verified it. */
   isOutdated: boolean
 }
 
@@ -59,16 +67,19 @@ interface ProducerQueue {
   readonly verifier: TransactionVerifier
 }
 
-/** Limits the producers without state in the log whose lowest sequence is remembered. The oldest is evicted. */
+/**
+ * Maximum number of producers new to this log for which the lowest sequence seen is remembered. The oldest is evicted.
+ */
 const NEW_PRODUCERS_MAX = 1000
 
 /**
- * Keeps writes from opening a transaction that its coordinator will never end. A write waits here, outside the
- * partition's append queue, so it delays only later writes of its own producer and never a marker.
+ * Holds transactional writes until they are verified, so that none opens a transaction that its coordinator will never
+ * end. A write waits outside the partition's append queue, so it delays only later writes of its own producer and never
+ * a transaction marker.
  *
- * The append queue is first in, first out. A write is therefore safe if, at the moment it joins that queue, either
- * the log has its transaction open and no marker of the producer is queued, or the coordinator has confirmed the
- * transaction and no marker that could end it has been queued since the coordinator was asked.
+ * The append queue is first in, first out, so a write may join it in either of two cases. One: its transaction is open
+ * in the log, and no marker of the producer is queued. Two: the coordinator has confirmed the transaction, and no
+ * marker that could end it has been queued since the coordinator was asked.
  */
 export class TransactionGate {
   readonly #partition: GatedPartition
@@ -84,7 +95,10 @@ export class TransactionGate {
     this.#lowestSequences = new Map()
   }
 
-  /** Verifies a batch, unless its transaction is already open in the log. May call back synchronously. */
+  /**
+   * Verifies a batch with the transaction coordinator, unless its transaction is already open in the log. May call back
+   * synchronously.
+   */
   admit(write: TransactionalWrite, verifier: TransactionVerifier): void {
     const { producerId, producerEpoch } = write
     const known = this.#partition.log.activeProducer(producerId as ProducerId)
@@ -96,7 +110,10 @@ export class TransactionGate {
     else this.verify(write, verifier)
   }
 
-  /** Like `admit`, for a coordinator's write. Its markers wait in a queue of its own, so the log may be outdated. */
+  /**
+   * Verifies a write even if its transaction is open in the log. The group coordinator needs this, because a marker
+   * that ends the transaction may still be waiting in its own queue.
+   */
   verify(write: TransactionalWrite, verifier: TransactionVerifier): void {
     const waiting = this.#queues.get(write.producerId)
     if (waiting !== undefined) return void waiting.writes.push(write)
@@ -111,7 +128,7 @@ export class TransactionGate {
    */
   limitFirstSequence(transaction: VerifiedTransaction, baseSequence: number): number {
     const { producerId, producerEpoch } = transaction
-    // Such a producer restarts its sequences in every transaction.
+    // With `transaction.version` 2, a producer starts every transaction at sequence 0.
     if (transaction.addsPartition) return 0
     const sequences = this.#lowestSequences
     if (this.#partition.log.activeProducer(producerId as ProducerId) !== undefined) {
@@ -127,7 +144,10 @@ export class TransactionGate {
     return sequence
   }
 
-  /** Call before a marker joins the append queue, and `markerLeft` once it is written or rejected. */
+  /**
+   * Notes that a transaction marker is about to join the append queue. Call `markerLeft` once it is written or
+   * rejected.
+   */
   markerQueued(marker: GateMarker): void {
     const { producerId } = marker
     this.#queuedMarkers.set(producerId, (this.#queuedMarkers.get(producerId) ?? 0) + 1)
@@ -149,8 +169,9 @@ export class TransactionGate {
     if (verification !== undefined && mayEnd(marker, verification.transaction)) {
       verification.isOutdated = true
     }
-    // A marker from before Kafka 4.2 has no version, so one with the write's own epoch may well end the previous
-    // transaction. A write that adds its partition is then verified again.
+    // Markers from before Kafka 4.2 carry no transaction version, so one with the same producer epoch as a write may
+    // belong to the previous transaction. A `transaction.version` 2 write is therefore verified again instead of
+    // failed.
     const isEnded = (write: TransactionalWrite): boolean =>
       write.addsPartition ? marker.producerEpoch > write.producerEpoch : mayEnd(marker, write)
     const ended = queue.writes.filter(isEnded)
@@ -161,7 +182,10 @@ export class TransactionGate {
     }
   }
 
-  /** Completes the leading writes that need no coordinator, and starts the verification of the next one. */
+  /**
+   * Completes the writes at the front of a producer's queue that need no verification, and asks the transaction
+   * coordinator about the next one.
+   */
   #advance(producerId: number, queue: ProducerQueue): void {
     const partition = this.#partition
     for (let write = queue.writes[0]; write !== undefined; write = queue.writes[0]) {
@@ -188,13 +212,14 @@ export class TransactionGate {
   /** Writes are completed one at a time, because a callback can synchronously bring another write or a marker. */
   #onResult(queue: ProducerQueue, verification: Verification, result: number): void {
     const { transaction, earlyWrites, leaderEpoch } = verification
-    // Under another leader, a marker may have arrived by replication.
+    // Reject the writes if the leader epoch has changed: a transaction marker may have been replicated here unnoticed.
     const hasLedSince = this.#partition.leaderEpoch === leaderEpoch
     const errorCode = hasLedSince ? result : ErrorCode.NOT_LEADER_OR_FOLLOWER
     const isFinal = errorCode !== ErrorCode.NONE && !isCoordinatorUnavailable(errorCode)
     for (let write = queue.writes[0]; write !== undefined; write = queue.writes[0]) {
       if (verification.isOutdated || !isSameTransaction(write, transaction)) break
-      // The producer may have added the partition after the coordinator responded.
+      // Verify a later write again instead of failing it: its producer may have added the partition to the transaction
+      // after the coordinator responded.
       if (isFinal && !earlyWrites.has(write)) break
       queue.writes.shift()
       const isTooNew = errorCode === ErrorCode.TRANSACTION_ABORTABLE && !write.knowsAbortable

@@ -31,7 +31,7 @@ export function verifyBatch(
   begin: () => void,
 ): void {
   const { bytes } = part
-  // The batch is not validated yet. A malformed one goes on to be rejected.
+  // Skip transaction verification for a malformed batch. The batch validation that follows rejects it.
   if (batchSizeAt(bytes, 0, bytes.length) < RECORD_BATCH_OVERHEAD) return begin()
   const batch = new BatchView(bytes)
   if (batch.magic !== MAGIC_V2 || !batch.isTransactional || !batch.hasProducerId) return begin()

@@ -41,8 +41,8 @@ interface IncompleteReplica {
    */
   readonly missingDirectoryId: Uuid | undefined
   /**
-   * Whether the log may differ from the leader's in a way that leader epochs do not show, so that a follower must
-   * not continue it.
+   * Whether the log must be copied again from the leader, because it may differ in a way that leader epochs do not
+   * show.
    */
   readonly needsRecopy?: boolean
   /**

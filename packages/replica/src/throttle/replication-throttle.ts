@@ -94,8 +94,8 @@ export class ReplicationThrottle<Taker> {
     const lackingMs = (this.#neededBytes() - this.#balanceBytes) / this.#bytesPerMs
     if (lackingMs <= (next === taker ? 0 : -GRACE_MS)) return 0
     if (!this.#queue.has(taker)) this.#queue.set(taker, 0)
-    // Even if quota is available, make the caller retry soon: it may be next in the throttle's queue, and its turn
-    // is reserved only briefly.
+    // Even if quota is available, make the caller retry soon: it may be next in the throttle's queue, and quota is
+    // reserved for it only briefly.
     const waitMs = lackingMs > 0 ? lackingMs : GRACE_MS / 4
     return Math.min(Math.ceil(waitMs), RECHECK_MS_MAX)
   }
@@ -110,7 +110,7 @@ export class ReplicationThrottle<Taker> {
     this.#batchBytes = bytes
   }
 
-  /** Removes a caller from the throttle's queue after it has had its turn. */
+  /** Removes a caller from the throttle's queue after it has been allowed to transfer. */
   endGrant(taker: Taker): void {
     this.#dropLate(taker)
     this.#queue.delete(taker)
@@ -140,8 +140,8 @@ export class ReplicationThrottle<Taker> {
   }
 
   /**
-   * If a caller other than the first in the throttle's queue is being served, removes the first, which has missed
-   * its turn.
+   * Removes the first caller in the throttle's queue if another is being served, because the first did not return in
+   * time.
    */
   #dropLate(taker: Taker): void {
     const [next = taker] = this.#queue.keys()

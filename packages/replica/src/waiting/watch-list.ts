@@ -1,9 +1,9 @@
 import { assert } from '@samsa/base'
 
 /**
- * Waits for a partition's next change: its high watermark, last stable offset, log start offset, leader or epoch,
- * its deletion, or the failure of its directory. A watcher is notified once and must then be added again, so an
- * idle session costs an append nothing.
+ * Waits for a partition's next change: its high watermark, last stable offset, log start offset, leader or epoch, its
+ * deletion, or the failure of its directory. A watcher is notified once and must then be added again, so an idle fetch
+ * session does not slow down later appends.
  */
 export abstract class Watcher {
   list: WatchList | undefined

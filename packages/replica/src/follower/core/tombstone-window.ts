@@ -69,8 +69,8 @@ export class TombstoneWindow {
   }
 
   /**
-   * Resets the follower's tombstone tracking before its first fetch in a leader epoch. The time at which it last
-   * caught up is forgotten, because the previous leader may have responded long after it lost leadership.
+   * Before a follower's first fetch in a leader epoch, forgets when it last caught up. That time cannot rule out a
+   * missed tombstone, because the previous leader may have responded long after it lost leadership.
    */
   onStart(nowMs: number): void {
     this.#caughtUpMs = -Infinity
