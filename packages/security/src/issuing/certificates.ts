@@ -159,7 +159,7 @@ function certify(
   const algorithm = signatureAlgorithm(issuer.key)
   const signed = sequence(
     der(tags.explicit, der(tags.integer, Buffer.of(2))),
-    // The first byte keeps the serial number positive and its encoding minimal.
+    // The serial number: random bytes after a leading 1, which keeps it positive and its DER encoding minimal.
     der(tags.integer, Buffer.of(1), randomBytes(16)),
     algorithm,
     issuer.name,

@@ -17,7 +17,7 @@ export function isSignedBy(certificate: X509Certificate, issuer: X509Certificate
   return isNamedIssuer(certificate, issuer) && certificate.verify(issuer.publicKey)
 }
 
-/** Returns a phrase such as "expired at …"; undefined while the certificate is valid. */
+/** Returns why a certificate is not valid now, such as "expired at …"; undefined while it is valid. */
 export function whyOutOfDate(certificate: X509Certificate, nowMs: number): string | undefined {
   const fromMs = certificate.validFromDate.getTime()
   const toMs = certificate.validToDate.getTime()

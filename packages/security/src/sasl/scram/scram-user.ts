@@ -27,7 +27,9 @@ export function scramUser(user: NewScramUser, random: Pick<Random, 'bytes'>): Sc
 
 const SALT_SOURCE_BYTES = 17
 
-/** Formats 130 bits in base 36 like Java's client, so that a salt's format does not reveal its origin. */
+/**
+ * Formats a SCRAM salt as Java's client does (130 bits in base 36), so that it does not reveal which client made it.
+ */
 export function saltOf(source: Uint8Array): Uint8Array {
   const number = BigInt(`0x${Buffer.from(source).toString('hex')}`)
   return Buffer.from(BigInt.asUintN(130, number).toString(36))

@@ -69,7 +69,7 @@ function classInside(text: string): string {
   for (let first = atoms.shift(); first !== undefined; first = atoms.shift()) {
     inside += atom(first)
     const [dash, last] = atoms
-    // A dash after a character class, as in `[\w-.]`, is a literal dash.
+    // Only a dash between two characters is a range. After a character class, as in `[\w-.]`, it is a literal dash.
     if (dash !== '-' || last === undefined || first in classes) continue
     if (last in classes) throw unsupported(`${first}-${last}`)
     inside += `-${atom(last)}`
