@@ -107,7 +107,7 @@ export function deleteAcls(
       const request = deleteAclsRequest({ filters: requested.map(wireFilter) })
       const version = connection.versionOf(deleteAclsApi)
       const { filterResults } = await connection.send(deleteAclsApi, version, request)
-      // A filter counts as failed if any of its matching ACLs could not be deleted.
+      // A DeleteAcls filter counts as failed if any of the ACLs that it matches could not be deleted.
       const results = filterResults.map((result) => ({
         ...result,
         ...result.matchingAcls.find(({ errorCode }) => errorCode !== ErrorCode.NONE),

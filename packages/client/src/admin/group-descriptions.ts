@@ -22,7 +22,7 @@ import { atCoordinators } from './routing.ts'
 
 /** ConsumerGroupDescribe's member type for a member that uses the classic protocol. */
 const CLASSIC_MEMBER = 0
-/** The errors of ConsumerGroupDescribe that mean that no consumer group has the ID. */
+/** The error codes with which ConsumerGroupDescribe reports that there is no consumer group with the requested ID. */
 const noConsumerGroup: readonly number[] = [
   ErrorCode.GROUP_ID_NOT_FOUND,
   ErrorCode.UNSUPPORTED_VERSION,
@@ -36,7 +36,7 @@ export interface GroupMember {
   readonly host: string
   /** The member's assigned partitions; empty if the member is not a consumer. */
   readonly assignment: readonly TopicPartition[]
-  /** A group of type `consumer` has `classic` members too while it migrates. */
+  /** The protocol that this member uses. A group of type `consumer` can have `classic` members while it migrates. */
   readonly groupProtocol: GroupProtocol
   /** The epoch of the last target assignment that the member has moved to; null in a classic group. */
   readonly memberEpoch: number | null
@@ -52,7 +52,10 @@ export interface GroupDescription {
   readonly protocolType: string
   /** The assignor that the members agreed on; empty if the group has no members. */
   readonly protocol: string
-  /** Rises with every change of the members, their subscriptions or their topics; null for a classic group. */
+  /**
+   * The group epoch, which rises when the members, their subscriptions or their topics change; null for a classic
+   * group.
+   */
   readonly groupEpoch: number | null
   /** The group epoch that the target assignment was computed for; null for a classic group. */
   readonly assignmentEpoch: number | null
@@ -130,7 +133,7 @@ function assignmentOf(member: DescribeGroupsResponseGroupMember): readonly Topic
   }
 }
 
-/** Retries the groups that DescribeGroups did not find with ConsumerGroupDescribe (KIP-848). */
+/** Calls ConsumerGroupDescribe (KIP-848) for the groups that DescribeGroups did not find. */
 async function addConsumerGroups(
   connection: ClientConnection,
   requested: readonly string[],

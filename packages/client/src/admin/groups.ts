@@ -14,11 +14,14 @@ import { atCoordinators } from './routing.ts'
 
 export interface GroupListing {
   readonly groupId: string
-  /** `classic`, `consumer`, `share` or `streams`; empty if the broker supports only classic groups. */
+  /** The group type: `classic`, `consumer`, `share` or `streams`. Empty if the broker supports only classic groups. */
   readonly type: string
   /** The group's state, such as `Stable` or `Empty`; empty from brokers before Kafka 2.6. */
   readonly state: string
-  /** `consumer` for consumers; other users of classic groups have their own, such as `connect`. */
+  /**
+   * The protocol type: `consumer` for consumers, or another name such as `connect` for other users of classic
+   * groups.
+   */
   readonly protocolType: string
 }
 

@@ -12,18 +12,18 @@ import { describeTransactions, listTransactions } from './transactions.ts'
 import { describeTopics } from './topics.ts'
 
 const STATE_TOPIC = '__transaction_state'
-/** An ID that nobody uses, so that only an ACL for all transactional IDs allows describing it. */
+/** An unused transactional ID, described to find out whether the client has an ACL for all transactional IDs. */
 const UNUSED_ID = '~ any transactional ID'
 /** Kafka's default `transaction.max.timeout.ms`. */
 const TRANSACTION_MS_MAX = 900_000
-/** A timestamp this far ahead of the client's clock says nothing about the age of a transaction. */
+/** If a record's timestamp is this far ahead of the client's clock, it is not used to judge a transaction's age. */
 const CLOCK_SKEW_MS_MAX = 3_600_000
 
 /** A transaction that has records in a partition but no marker yet. */
 export interface OpenTransaction extends TopicPartition, ActiveProducer {
   /** The transactional ID that has this producer ID; null if no coordinator knows the producer ID. */
   readonly transactionalId: string | null
-  /** Whether the transaction's coordinator, if there is one, will never write a marker to this partition. */
+  /** Whether the transaction hangs: no coordinator will ever write its marker to this partition. */
   readonly isHanging: boolean
 }
 
@@ -45,8 +45,9 @@ type Candidate = TopicPartition & ActiveProducer
 type PartitionFailure = HangingTransactions['failures'][number]
 
 /**
- * Searches partitions for transactions that no coordinator will end (KIP-664). Without open transactions, this takes
- * only two ListOffsets requests per broker. Rejects if it cannot check a candidate with all coordinators.
+ * Searches partitions for transactions that no coordinator will end (KIP-664). If none is open, the search takes
+ * only two ListOffsets requests per broker. Rejects if it cannot ask all coordinators whether they track an open
+ * transaction.
  */
 export async function findHangingTransactions(
   cluster: Cluster,
@@ -134,8 +135,9 @@ async function checkWithCoordinators(
       transactionalId === null || !tracked.has(`${partitionNameOf(candidate)} ${transactionalId}`)
     return { ...candidate, transactionalId, isHanging }
   })
-  // A transaction that ended normally since the first DescribeProducers is not tracked either, so describe the
-  // partitions again. A hanging transaction is still open, at the same offset.
+  // A transaction that ended normally after the first DescribeProducers also looks hanging, because its coordinator
+  // no longer tracks it. So describe the partitions again: a transaction that really hangs is still open at the
+  // same offset.
   const suspects = new Map(
     checked.filter((it) => it.isHanging).map((it) => [partitionNameOf(it), it]),
   )
@@ -159,7 +161,8 @@ async function findTransactionalIds(
     return new Map(listed.map(({ producerId, transactionalId }) => [producerId, transactionalId]))
   }
   const before = await fetchCoordinatorEpochs(cluster)
-  // Without the topic no coordinator has any state, and describing a transactional ID would create the topic.
+  // If `__transaction_state` does not exist, no coordinator has any state. Stop here, because describing a
+  // transactional ID would create that topic.
   if (before === undefined) return new Map()
   await ensureNoIdIsHidden(cluster)
   const again = await listTransactions(cluster, { producerIds })

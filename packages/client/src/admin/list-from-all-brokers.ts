@@ -29,8 +29,8 @@ export async function listFromAllBrokers<Listing>(
     const hasGone = outcomes.some(
       (it) => !it.ok && it.failure.errorCode === ErrorCode.BROKER_NOT_AVAILABLE,
     )
-    // A broker has left the cluster. Its coordinators may have moved to a broker that already responded, so query all
-    // brokers again.
+    // A broker has left the cluster. Its groups or transactions may have moved to a broker that already responded,
+    // so query all brokers again.
     if (hasGone && round < ROUNDS_MAX) continue
     return outcomes.flatMap((outcome) => valueOf(outcome))
   }

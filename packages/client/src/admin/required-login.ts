@@ -9,7 +9,10 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { ClientConnection } from '../connection/client-connection.ts'
 import { ClientError } from '../errors.ts'
 
-/** A SASL listener closes the connection immediately, or after `connection.failed.authentication.delay.ms`. */
+/**
+ * The timeout of the probe for SASL. A listener that requires SASL closes the probe's connection immediately, or
+ * after `connection.failed.authentication.delay.ms`.
+ */
 const RESPONSE_MS_MAX = 2000
 
 /**

@@ -28,7 +28,7 @@ export interface PartitionReset extends TopicPartition {
 }
 
 export interface OffsetChange {
-  /** The previous offset; -1 if none was committed. */
+  /** The group's committed offset before the reset; -1 if there was none. */
   readonly before: number
   readonly after: number
 }

@@ -19,7 +19,7 @@ import { type BatchOperation, sendToBrokers } from './send-to-brokers.ts'
 export interface TransactionListing {
   readonly transactionalId: string
   readonly producerId: number
-  /** Such as `Ongoing`, `PrepareCommit` or `CompleteAbort`. */
+  /** The transaction's state, such as `Ongoing`, `PrepareCommit` or `CompleteAbort`. */
   readonly state: string
   /** The broker that coordinates the transactional ID. */
   readonly coordinatorId: number
@@ -29,9 +29,9 @@ export interface TransactionListing {
 export interface TransactionFilter {
   readonly states?: readonly string[] | undefined
   readonly producerIds?: readonly number[] | undefined
-  /** Lists only IDs whose latest transaction began more than this long ago (KIP-994, Kafka 3.8). */
+  /** Lists only transactional IDs whose latest transaction began more than this long ago (KIP-994, Kafka 3.8). */
   readonly durationMs?: number | undefined
-  /** An RE2 regular expression that must match the whole ID (KIP-1152, Kafka 4.1). */
+  /** An RE2 regular expression that must match the whole transactional ID (KIP-1152, Kafka 4.1). */
   readonly pattern?: string | undefined
 }
 
@@ -48,7 +48,10 @@ export interface TransactionDescription {
 }
 
 export interface FenceOptions {
-  /** The timeout to store for the transactional IDs, at most the brokers' `transaction.max.timeout.ms`. */
+  /**
+   * The transaction timeout to store for the fenced transactional IDs. Must not exceed
+   * `transaction.max.timeout.ms`.
+   */
   readonly transactionTimeoutMs?: number
 }
 
@@ -58,7 +61,7 @@ export interface FencedProducer {
   readonly producerEpoch: number
 }
 
-/** No transaction runs with the epoch that fencing obtains, so its timeout only has to be one that brokers accept. */
+/** The transaction timeout that is sent when fencing producers. No transaction follows, so any valid value will do. */
 const FENCE_TIMEOUT_MS = 1000
 
 /** Lists the transactional IDs that this client may describe, sorted. Rejects if any broker fails. */

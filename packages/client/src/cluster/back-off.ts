@@ -1,6 +1,6 @@
 import type { Random } from '@samsa/base'
 
-/** ±20%, so that clients that failed together do not retry together (KIP-580). */
+/** Each backoff varies randomly by ±20%, so that clients that failed together do not retry together (KIP-580). */
 const JITTER = 0.2
 
 /**

@@ -96,8 +96,8 @@ export class Cluster {
   }
 
   /**
-   * While a listener is set, every refresh requests all topics and passes it the names of the non-internal ones. Such a
-   * request never auto-creates a topic, so deleted topics stay deleted.
+   * Sets a callback that receives the names of all non-internal topics after every metadata refresh. While it is
+   * set, refreshes request all topics, which never auto-creates a deleted one.
    */
   watchTopics(listener: ((names: readonly string[]) => void) | undefined): void {
     this.#onTopics = listener
@@ -115,7 +115,10 @@ export class Cluster {
     this.metadata.forget(name)
   }
 
-  /** Connects to any reachable broker, trying known brokers before the bootstrap list, and `suspect` last. */
+  /**
+   * Connects to any reachable broker. Tries known brokers before the bootstrap list, and a broker that is suspected
+   * to be down last.
+   */
   async anyBroker(
     purpose: ConnectionPurpose = 'requests',
     suspect?: Address,
@@ -149,7 +152,7 @@ export class Cluster {
     this.settings.timers.close()
   }
 
-  /** Keeps the next refresh, which names the tracked topics, from recreating the deleted ones. */
+  /** Stops tracking topics that no longer exist, so that the next Metadata request does not auto-create them. */
   #forgetMissingTopics(): void {
     for (const name of this.#tracked) if (this.metadata.topic(name) === undefined) this.forget(name)
   }
@@ -184,7 +187,10 @@ export class Cluster {
     }
   }
 
-  /** Skips topics that were forgotten during the request. No refresh would update them, so their leaders would go stale. */
+  /**
+   * Do not cache topics that the client stopped tracking during the request. They would never be refreshed, so
+   * their leaders would go stale.
+   */
   #applyTrackedTopics(response: MetadataResponse): void {
     const topics = response.topics.filter(({ name }) => this.#tracked.has(name ?? ''))
     this.metadata.apply({ ...response, topics })

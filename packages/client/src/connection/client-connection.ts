@@ -35,7 +35,7 @@ export interface ClientConnectionOptions {
 
 /** The cluster's feature levels, as one broker reported them (KIP-584). */
 export interface FinalizedFeatures {
-  /** Higher for newer levels; -1 if the broker has reported none. */
+  /** The epoch of the feature levels, which is higher for newer levels; -1 if the broker has reported none. */
   readonly epoch: number
   readonly levels: ReadonlyMap<string, number>
 }

@@ -95,7 +95,8 @@ export class Consumer {
     const assigned = this.#assigned
     assigned.drop(assigned.states)
     const states = await assigned.prepare(partitions, () => group?.offsets.committed(partitions))
-    // Of two calls that overlap, the one that finishes last decides.
+    // Another call may have assigned partitions during the wait. Replace them, so that the call that finishes last
+    // wins.
     assigned.drop(assigned.states)
     assigned.add(states)
   }
@@ -217,7 +218,8 @@ export class Consumer {
         const records = this.#take()
         const leftMs = deadlineMs - clock.monotonicMs()
         if (records.length > 0 || leftMs <= 0 || isEnough()) return records
-        // The buffer may have been full of records that were all skipped, which kept the fetcher from sending.
+        // Let the fetcher send again. It pauses while its buffer is full, and the buffer may have held only records
+        // that were skipped.
         this.#fetcher.pump()
         await this.#waitForChange(leftMs)
       }

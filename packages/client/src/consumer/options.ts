@@ -44,11 +44,15 @@ export interface ConsumerOptions extends ClusterOptions {
   /** Fetching pauses while this many bytes are fetched but not yet polled. */
   readonly bufferedBytesMax?: number
   /**
-   * With the `consumer` protocol the broker sets the session timeout, and this is how long the member keeps its
-   * partitions without a successful heartbeat. It should not exceed the group's `consumer.session.timeout.ms`.
+   * The session timeout. With the `consumer` protocol the broker sets its own, and this is only how long the member
+   * keeps its partitions without a successful heartbeat. It should not exceed the group's
+   * `consumer.session.timeout.ms`.
    */
   readonly sessionTimeoutMs?: number
-  /** For the `classic` protocol. With `consumer`, the coordinator sets the interval. */
+  /**
+   * The heartbeat interval with the `classic` group protocol. With the `consumer` protocol, the coordinator sets
+   * it.
+   */
   readonly heartbeatIntervalMs?: number
   /**
    * The longest time between two calls of `poll` (`max.poll.interval.ms`). In a rebalance the group waits this long

@@ -24,7 +24,7 @@ export interface Rebalancer {
    * consumer must not return records yet.
    */
   sync(deadlineMs: number): Promise<boolean>
-  /** Commits as this member. With `skipsGone`, deleted topics are skipped. */
+  /** Commits offsets as this group member, optionally skipping deleted topics. */
   commit(offsets: readonly OffsetToCommit[], skipsGone: boolean): Promise<void>
   /** Records that the application has entered or left `poll`. */
   onPoll(isPolling: boolean): void

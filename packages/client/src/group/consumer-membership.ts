@@ -38,12 +38,18 @@ import type { CommitIdentity } from './group-offsets.ts'
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
 const STATIC_LEAVE_EPOCH = -2
-/** The first version in which the client chooses its member ID and can subscribe by pattern. */
+/** The first ConsumerGroupHeartbeat version in which the client chooses its member ID and can subscribe by pattern. */
 const VERSION_MIN = 1
-/** A heartbeat's interval and its timeout each take at most this share of a session, which leaves time for a retry. */
+/**
+ * The heartbeat interval and the heartbeat request timeout are each limited to this fraction of the session
+ * timeout, which leaves time for a retry.
+ */
 const SESSION_SHARE = 1 / 3
 
-/** GROUP_ID_NOT_FOUND means that the group was deleted, or became a classic group, after it removed the member. */
+/**
+ * The heartbeat errors that mean that the coordinator has removed the member. GROUP_ID_NOT_FOUND is one of them:
+ * the group was then deleted, or became a classic group.
+ */
 const fencingErrors: readonly number[] = [
   ErrorCode.FENCED_MEMBER_EPOCH,
   ErrorCode.UNKNOWN_MEMBER_ID,
@@ -55,7 +61,7 @@ export type PartitionsById = ReadonlyMap<Uuid, ReadonlySet<number>>
 
 export interface Subscription {
   readonly names: readonly string[]
-  /** A pattern in RE2 syntax; empty if there is none. */
+  /** The topic pattern, in RE2 syntax; empty if there is none. */
   readonly regex: string
 }
 
@@ -64,23 +70,27 @@ export class ConsumerMembership {
   readonly #settings: ConsumerSettings
   readonly #groupId: string
   readonly #link: CoordinatorLink
-  /** Wakes `poll` when it has to apply a new target, rejoin or report an error. */
+  /** Wakes the consumer's `poll` when it has to apply a new assignment, rejoin the group or report an error. */
   readonly #onChange: () => void
   readonly #memberId: string
   #state: 'out' | 'joining' | 'member' | 'lost'
   #epoch: number
-  /** Rises whenever heartbeats stop, so that responses to earlier ones can be discarded. */
+  /** A counter that rises whenever the member stops sending heartbeats, so that late responses can be discarded. */
   #incarnation: number
   #subscription: Subscription | undefined
-  /** The subscription of the last heartbeat that succeeded. */
+  /** The subscription that the coordinator last confirmed with a successful heartbeat response. */
   #confirmed: Subscription | undefined
   #target: PartitionsById | undefined
   /**
-   * The partitions that heartbeats report: the target, and those of earlier targets until `acknowledge`. The
-   * coordinator may move any other partition at once, so this includes those that the consumer has yet to start.
+   * The partitions that the member's heartbeats report as owned: its latest assignment, plus earlier partitions
+   * that the consumer has not given up yet. Partitions that it has not started to read are included, because the
+   * coordinator may give any unreported partition to another member at once.
    */
   #owned: PartitionsById
-  /** Whether the next heartbeat has every field, which also makes the coordinator send the assignment. */
+  /**
+   * Whether the next heartbeat must include unchanged fields too. The coordinator then responds with the
+   * assignment.
+   */
   #sendsAllFields: boolean
   #isHeartbeatDue: boolean
   #endPause: (() => void) | undefined
@@ -89,7 +99,7 @@ export class ConsumerMembership {
   #sessionTimer: Timer | undefined
   /** When the last poll returned, on the monotonic clock; Infinity during a poll. */
   #idleSinceMs: number
-  /** The last leave request, which the next join must not overtake. */
+  /** The last request to leave the group. The next join waits for it, so that the two arrive in order. */
   #leaving: Promise<boolean> | undefined
   #failure: Error | undefined
 
@@ -131,7 +141,10 @@ export class ConsumerMembership {
       : { generationId: this.#epoch, memberId: this.#memberId, groupInstanceId }
   }
 
-  /** The partitions that the member may read, as a new object after each change; undefined if it is not a member. */
+  /**
+   * The member's latest assignment, as a new object after each change; undefined while the consumer is not in the
+   * group.
+   */
   get target(): PartitionsById | undefined {
     return this.#target
   }
@@ -140,7 +153,7 @@ export class ConsumerMembership {
     return this.#subscription
   }
 
-  /** Whether the target already reflects the latest `subscribe`. */
+  /** Whether the coordinator has accepted a heartbeat with the latest subscription. */
   get isSubscriptionConfirmed(): boolean {
     return this.#confirmed === this.#subscription
   }
@@ -151,7 +164,10 @@ export class ConsumerMembership {
     this.#heartbeatNow()
   }
 
-  /** Starts to join, unless a join is in progress. Throws the error that ended the last membership, if any. */
+  /**
+   * Starts to join the group, unless a join is in progress. Throws the error that ended the last membership, if
+   * any.
+   */
   join(): void {
     if (this.#state === 'joining') return
     const failure = this.#failure
@@ -163,7 +179,10 @@ export class ConsumerMembership {
     void this.#runHeartbeats(this.#incarnation)
   }
 
-  /** Records that the consumer has given up every partition outside this target, so that others can take them. */
+  /**
+   * Records that the consumer has given up every partition outside this assignment, so that other members can take
+   * them.
+   */
   acknowledge(target: PartitionsById): void {
     if (target !== this.#target || contains(target, this.#owned)) return
     this.#owned = target
@@ -171,7 +190,10 @@ export class ConsumerMembership {
     this.#heartbeatNow()
   }
 
-  /** Resolves with whether the member has a later epoch than this rejected one, after a heartbeat if needed. */
+  /**
+   * Checks whether the member has a newer epoch than the one that the coordinator rejected. If it has none yet,
+   * this first sends a heartbeat and waits for the response.
+   */
   async refreshEpoch(rejectedEpoch: number): Promise<boolean> {
     if (this.#state === 'member' && this.#epoch === rejectedEpoch) {
       this.#heartbeatNow()
@@ -180,7 +202,10 @@ export class ConsumerMembership {
     return this.#state === 'member' && this.#epoch > rejectedEpoch
   }
 
-  /** Ends a membership whose session has run out. After a stall of the process, `poll` can run before the timer. */
+  /**
+   * Ends the group membership if its session has timed out. A timer does this too, but after the process has
+   * stalled, `poll` may run before that timer fires.
+   */
   checkSession(): void {
     if (this.#cluster.settings.clock.monotonicMs() >= this.#sessionEndMs) this.#stop('lost')
   }
@@ -191,7 +216,10 @@ export class ConsumerMembership {
       : this.#cluster.settings.clock.monotonicMs()
   }
 
-  /** Leaves if the coordinator is reachable. A static member's partitions wait for it until its session ends. */
+  /**
+   * Leaves the group, if the coordinator is reachable. A static member's partitions stay reserved for it until its
+   * session times out.
+   */
   async leave(): Promise<void> {
     const hasJoined = this.#state !== 'out'
     this.abandon()
@@ -320,7 +348,10 @@ export class ConsumerMembership {
     if (hasChanged) this.#onChange()
   }
 
-  /** The session counts from when the heartbeat was sent, so that it ends here before it ends at the coordinator. */
+  /**
+   * Measure the session timeout from when the heartbeat was sent, so that the client gives up its partitions before
+   * the coordinator removes the member.
+   */
   #renewSession(sentMs: number): void {
     const { clock, timers } = this.#cluster.settings
     this.#sessionEndMs = sentMs + this.#settings.sessionTimeoutMs
@@ -331,21 +362,25 @@ export class ConsumerMembership {
 
   #onError(error: Error): void {
     const isMember = this.#state === 'member'
-    // A member keeps trying until its session ends.
+    // After a retriable error, a member keeps sending heartbeats until its session times out.
     if (isMember && isRetriable(error)) return
     if (!isMember || !fencingErrors.includes(errorCodeOf(error))) this.#failure = error
     this.#stop('lost')
   }
 
   /**
-   * Apache Kafka rejects a static member's second join, for example after a lost response, although the member itself
-   * holds the instance ID. A leave frees the ID, and succeeds only for its holder.
+   * Leaves the group after UNRELEASED_INSTANCE_ID, and resolves with whether that freed the instance ID. Apache
+   * Kafka returns this error even to the ID's own holder if it repeats its join, for example after a lost response.
+   * Only the holder's leave request succeeds.
    */
   async #releaseInstanceId(error: unknown): Promise<boolean> {
     return errorCodeOf(error) === ErrorCode.UNRELEASED_INSTANCE_ID && this.#sendLeave()
   }
 
-  /** Resolves with false if the request fails. The coordinator then removes the member when its session ends. */
+  /**
+   * Sends the heartbeat that leaves the group. Resolves with false if it fails, in which case the coordinator
+   * removes the member when its session times out.
+   */
   async #sendLeave(): Promise<boolean> {
     const epoch = this.#settings.groupInstanceId === null ? LEAVE_EPOCH : STATIC_LEAVE_EPOCH
     try {

@@ -16,8 +16,8 @@ export class CoordinatorLink {
   readonly #type: CoordinatorType
   #address: Address | undefined
   /**
-   * The last coordinator that did not respond. If its host is down, other connections to it still look open, and a
-   * FindCoordinator on one of them would wait for the whole request timeout.
+   * The address of the last coordinator that did not respond. FindCoordinator tries that broker last: if its host
+   * is down, connections to it still look open, and a request on one would wait for the whole request timeout.
    */
   #unresponsive: Address | undefined
 

@@ -41,7 +41,7 @@ type FetchedOffsets = Pick<OffsetFetchResponse, 'errorCode' | 'topics'>
 
 const UNCOMMITTED: CommittedPosition = { offset: -1, leaderEpoch: -1 }
 
-/** The member that commits. Outside group membership, the generation is -1 and the member ID is empty. */
+/** The group member that commits offsets. A consumer that is not a member uses generation -1 and an empty member ID. */
 export interface CommitIdentity {
   /** The generation of a classic group, or the member epoch in a consumer group (KIP-848). */
   readonly generationId: number
@@ -67,8 +67,8 @@ export class GroupOffsets {
   }
 
   /**
-   * Commits offsets. Rejects with CLIENT_REFUSED and the error code of the first failed partition. With
-   * `skipsGone`, deleted topics are skipped instead of retried.
+   * Commits offsets. Rejects with CLIENT_REFUSED and the error code of the first failed partition. Optionally skips
+   * deleted topics instead of retrying them.
    */
   commit(
     offsets: readonly OffsetToCommit[],
@@ -100,7 +100,7 @@ export class GroupOffsets {
 
   /**
    * Fetches committed offsets in input order; -1 if there is none. Waits while a transaction has pending offsets
-   * (KIP-447). The coordinator checks the epoch of a `member` of a consumer group (KIP-848).
+   * (KIP-447). If a member of a KIP-848 group is given, the coordinator also checks its member epoch.
    */
   committed(
     partitions: readonly TopicPartition[],

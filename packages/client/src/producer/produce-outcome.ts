@@ -49,7 +49,10 @@ const rejectedBeforeAppend: ReadonlySet<number> = new Set([
   ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
 ])
 
-/** Whether the leader rejects the batch for its contents, so that it also rejects a delayed earlier attempt. */
+/**
+ * Whether a Produce error is caused by the batch's contents. If so, the leader also rejects any delayed copy of the
+ * batch.
+ */
 export function isInvalidBatch(errorCode: number): boolean {
   return (
     errorCode === ErrorCode.MESSAGE_TOO_LARGE ||

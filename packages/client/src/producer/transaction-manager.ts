@@ -13,29 +13,38 @@ import {
   type TransactionStep,
 } from './transaction-state.ts'
 
-/** The producer's buffered records, as far as transactions need them. */
+/** The operations on the producer's record buffer that the transaction manager needs. */
 export interface TransactionRecords {
   /** Resolves when all records sent so far are delivered or have failed. */
   flush(): Promise<void>
-  /** Notifies the sender that partitions have been added or that the transaction has failed. */
+  /**
+   * Wakes the code that sends batches, after partitions were added to the transaction or the transaction has
+   * failed.
+   */
   wake(): void
 }
 
-/** Drives the state machine of `transaction-state.ts`: sends each step's requests, and classifies their errors. */
+/**
+ * Runs a producer's transactions: sends their requests, classifies errors and updates the state (see
+ * `transaction-state.ts`).
+ */
 export class TransactionManager {
   readonly #requests: TransactionRequests
   readonly #records: TransactionRecords
-  /** The partitions that the coordinator has added, compared by reference. Unused with transaction.version 2. */
+  /** The partitions that the coordinator has added to the transaction. Unused with transaction.version 2. */
   readonly #added: Set<TopicPartition>
   readonly #toAdd: Set<TopicPartition>
-  /** The steps that must finish before EndTxn. These promises never reject. */
+  /** The transaction's pending operations, which must finish before EndTxn is sent. These promises never reject. */
   readonly #pending: Set<Promise<unknown>>
   #state: TransactionState
   #session: TransactionSession | undefined
   #error: ClientError | undefined
-  /** Whether the coordinator has the transaction; `maybe` if a request that would start it has not succeeded. */
+  /** Whether the transaction has started at the coordinator; `maybe` until a request that starts it has succeeded. */
   #started: 'no' | 'maybe' | 'yes'
-  /** Whether the next transaction needs a new epoch, to fence lost requests and to restart the sequence numbers. */
+  /**
+   * Whether the next transaction needs a new producer epoch, which fences delayed requests and resets sequence
+   * numbers.
+   */
   #needsEpochBump: boolean
   #isAddingPartitions: boolean
 
@@ -53,12 +62,12 @@ export class TransactionManager {
     this.#isAddingPartitions = false
   }
 
-  /** Undefined until transactions are initialized. */
+  /** The producer ID, epoch and transaction protocol in use; undefined until transactions are initialized. */
   get session(): TransactionSession | undefined {
     return this.#session
   }
 
-  /** Set once the transaction can no longer commit. Its remaining records fail with this error. */
+  /** The error that prevents the transaction from committing, if any. The transaction's unsent records fail with it. */
   get error(): ClientError | undefined {
     return this.#error
   }
@@ -80,7 +89,7 @@ export class TransactionManager {
     this.#requests.refreshFeatures()
   }
 
-  /** Throws unless records may be sent now. */
+  /** Throws unless a transaction is open, so that records may be sent. */
   ensureOpen(): void {
     this.#call('write', 'send')
   }
@@ -92,11 +101,14 @@ export class TransactionManager {
     this.#toAdd.add(partition)
     if (this.#isAddingPartitions) return
     this.#isAddingPartitions = true
-    // Wait for a microtask, so that the partitions of records that are sent together share a request.
+    // Wait for a microtask, so that records that are sent together need only one AddPartitionsToTxn request.
     void this.#track(Promise.resolve().then(() => this.#addPartitions()))
   }
 
-  /** Whether the partition's batches may be sent. */
+  /**
+   * Whether batches may be sent to this partition: it is in the transaction, or brokers will add it themselves
+   * (KIP-890).
+   */
   includes(partition: TopicPartition): boolean {
     return this.#session!.isV2 || this.#added.has(partition)
   }
@@ -194,7 +206,7 @@ export class TransactionManager {
     }
   }
 
-  /** Ends the transaction. A call after a timeout continues with the request that timed out. */
+  /** Commits or aborts the transaction. If an earlier call timed out, this resumes at the request that timed out. */
   async #end(step: 'commit' | 'abort', earlierSteps: readonly Promise<unknown>[]): Promise<void> {
     await Promise.all([this.#records.flush(), ...earlierSteps])
     if (step === 'commit' || this.#state === 'fatal') this.#throwIfFailed()
@@ -231,7 +243,8 @@ export class TransactionManager {
   async #prepareNextSession(): Promise<void> {
     const isV2 = this.#requests.isV2Finalized
     let { identity } = this.#session!
-    // With transaction.version 2 a write can start a transaction, so late writes of the old protocol must be fenced.
+    // Bump the epoch when switching to transaction.version 2. With that version a write can start a transaction, so
+    // delayed writes from before the switch must be fenced.
     if (isV2 && !this.#session!.isV2) this.#needsEpochBump = true
     if (this.#needsEpochBump) identity = await this.#requests.initProducerId(identity)
     this.#needsEpochBump = false
@@ -249,12 +262,15 @@ export class TransactionManager {
     return new ClientError(code, message, error.errorCode, { cause: error })
   }
 
-  /** Adds to an error's message what the caller must do in the current state. */
+  /** Returns the error's message, followed by advice on what to call next in the producer's transaction state. */
   #describe({ message }: ClientError): string {
     return `${message} ${stateAdvice[this.#state]}`
   }
 
-  /** Moves to `abortable` or `fatal`, and returns the error for the caller. The first error of each kind is kept. */
+  /**
+   * Marks the transaction as failed, with either an abortable or a fatal error, and returns the error for the
+   * caller. The first error is kept, except that a fatal one replaces an abortable one.
+   */
   #fail(error: ClientError, step: TransactionStep): ClientError {
     if (this.#state === 'fatal') return this.#error!
     const options = { cause: error }

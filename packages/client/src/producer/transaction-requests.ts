@@ -41,7 +41,7 @@ export class TransactionRequests {
   readonly #transactionalId: string
   readonly #timeoutMs: number
   readonly #link: CoordinatorLink
-  /** The coordinator of the group whose offsets were sent last. */
+  /** The coordinator of the consumer group whose offsets were last added to a transaction. */
   #group: { readonly groupId: string; readonly link: CoordinatorLink } | undefined
   #features: FinalizedFeatures | undefined
   /** When to read the feature levels again, on the monotonic clock. */
@@ -64,8 +64,8 @@ export class TransactionRequests {
   }
 
   /**
-   * Reads the feature levels in the background if they are older than `metadataMsMax`. Brokers do not announce a
-   * change, and a connection can last for months.
+   * Refreshes the cluster's feature levels in the background once they exceed the maximum metadata age. Brokers do
+   * not announce a change, and a connection can last for months.
    */
   refreshFeatures(): void {
     const { clock, metadataMsMax } = this.#cluster.settings
@@ -77,11 +77,15 @@ export class TransactionRequests {
         await connection.fetchApiVersions()
         this.#updateFeatures(connection)
       })
-      // Both protocols work at every level, so the producer can keep its protocol until the next refresh.
+      // Ignore a failed refresh: the old and the new transaction protocol both work at every level of
+      // transaction.version.
       .catch(() => {})
   }
 
-  /** Gets a producer ID and fences earlier producers, or bumps the epoch of `current` (KIP-360). */
+  /**
+   * Gets a producer ID and fences earlier producers. Given an existing producer ID and epoch, bumps that epoch
+   * (KIP-360).
+   */
   initProducerId(current?: ProducerIdentity): Promise<ProducerIdentity> {
     const request = initProducerIdRequest({
       transactionalId: this.#transactionalId,
@@ -182,7 +186,7 @@ export class TransactionRequests {
     return this.#send('TxnOffsetCommit', this.#group.link, attempt, beforeAttempt)
   }
 
-  /** Commits or aborts. Resolves with the producer ID and epoch for the next transaction, if they have changed. */
+  /** Sends EndTxn. Resolves with the producer ID and epoch for the next transaction, if they have changed. */
   endTransaction(
     { identity, isV2 }: TransactionSession,
     committed: boolean,

@@ -57,7 +57,7 @@ export function nextTransactionState(
   return transitions[state][event]
 }
 
-/** For error messages: each state's meaning, and what the caller must do next. */
+/** Text for error messages that explains each transaction state and what the application must do next. */
 export const stateAdvice: Readonly<Record<TransactionState, string>> = {
   uninitialized: 'Transactions are not initialized. Call initTransactions() first.',
   initializing: 'initTransactions() has not finished. Wait for it.',
@@ -81,10 +81,13 @@ export type TransactionStep =
   | 'abort'
   | 'bumpEpoch'
 
-/** Whether an error ends the producer. After any other error, the transaction can be aborted and a new one begun. */
+/**
+ * Whether an error is fatal for the producer. After any other error, it can abort the transaction and begin
+ * another.
+ */
 export function isFatal({ code, errorCode }: ClientError, step: TransactionStep): boolean {
   if (code === 'CLIENT_AUTHENTICATION_FAILED' || code === 'CLIENT_UNSUPPORTED') return true
-  // The transaction has already ended, so there is nothing left to abort.
+  // A failed epoch bump is fatal: the transaction has already ended, so the producer cannot recover by aborting it.
   if (step === 'bumpEpoch') return true
   switch (errorCode) {
     case ErrorCode.PRODUCER_FENCED:
@@ -95,8 +98,9 @@ export function isFatal({ code, errorCode }: ClientError, step: TransactionStep)
       return true
     case ErrorCode.INVALID_PRODUCER_EPOCH:
     case ErrorCode.INVALID_TXN_STATE:
-      // A partition leader cannot distinguish a fenced producer from a transaction that timed out. The coordinator's
-      // response to the abort decides (KIP-588).
+      // In a Produce response these errors are not fatal, because a partition leader cannot distinguish a fenced
+      // producer from a timed-out transaction. The producer aborts, and the coordinator's response shows which it
+      // was (KIP-588).
       return step !== 'produce'
     case ErrorCode.TRANSACTION_ABORTABLE:
     case ErrorCode.UNKNOWN_PRODUCER_ID:
