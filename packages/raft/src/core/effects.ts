@@ -10,15 +10,15 @@ export interface Election {
   readonly epoch: LeaderEpoch
   /** The KRaft leader's node ID; −1 if it is unknown. */
   readonly leaderId: NodeId
-  /** −1 if this replica has not voted in the epoch. */
+  /** The ID of the candidate that this replica voted for in the epoch; −1 if it has not voted. */
   readonly votedId: NodeId
   readonly votedDirectoryId: Uuid
 }
 
 /**
- * An action that the Raft core asks its driver to perform. Effects run in order, even those from different events.
- * An effect marked with * changes the log, and no other marked effect is emitted until the driver reports it done
- * with the `settled` event.
+ * An action that the Raft core asks the surrounding I/O code to perform. Actions run in order, even those from
+ * different events. Those marked with * change the log, and run one at a time: the core waits for the `settled`
+ * event before it requests the next.
  */
 export type RaftEffect =
   /** Writes the election state. All later Raft actions wait until it is synced to disk. */

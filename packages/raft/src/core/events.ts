@@ -13,7 +13,7 @@ export type SendFailure = 'refused' | 'unreachable' | 'unsupported'
 
 /** An input event for the Raft core. */
 export type RaftEvent =
-  /** Triggers a check of all deadlines, whether or not one has passed. */
+  /** A timer event that makes the Raft core check all its deadlines. It may arrive before any has passed. */
   | { readonly kind: 'tick' }
   /**
    * Reports that this process was stalled for at least the given time. The lack of messages during a stall does not

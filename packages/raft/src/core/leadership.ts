@@ -104,7 +104,10 @@ export function recordFetch(
   return { ...role, observers }
 }
 
-/** Limits the observer list, because any client can claim a new replica id with every fetch. */
+/**
+ * The maximum number of observers that the leader tracks, because a client can claim a new replica ID with every
+ * fetch.
+ */
 const OBSERVERS_MAX = 1000
 
 /** Returns the active observers with room for one more, evicting the one with the oldest fetch if needed. */

@@ -82,7 +82,7 @@ export function positionOf(log: LogView, from: OffsetAndEpoch): FetchPositionRes
   const { oldestSnapshot, newestSnapshot, startOffset } = log
   if (newestSnapshot !== null && oldestSnapshot !== null) {
     const isBefore = from.offset < startOffset || from.epoch < oldestSnapshot.epoch
-    // An empty follower catches up faster from a snapshot than from the start of the log.
+    // Send a follower with an empty log to the snapshot too, because that is faster than replaying the whole log.
     if (from.offset === 0 || isBefore) {
       return { kind: 'snapshot', id: newestSnapshot }
     }

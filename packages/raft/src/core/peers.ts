@@ -42,7 +42,7 @@ export function leaderAddressOf(
 export function knownPeers(context: StepContext): readonly Peer[] {
   const { bootstrap, endpoints } = context.config
   const voters = otherVoters(context)
-  // All nodes often share one config, so the bootstrap servers may include this node.
+  // Exclude this node itself. All nodes often share one config, so it may be among the bootstrap servers.
   const isOther = (peer: Peer): boolean => !isAmong(endpoints, peer)
   const leader = leaderPeer(context)
   const isVoter = voters.some(({ id }) => id === leader?.id)

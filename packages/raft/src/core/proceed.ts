@@ -58,7 +58,8 @@ function proceedInRole(context: StepContext): void {
     case 'resigned':
       if (role.electionDeadlineMs > nowMs || state.isStopping)
         return sendEndQuorumEpoch(context, role)
-      // A resigned leader can neither lead nor vote again in the same epoch.
+      // Move on to the next epoch, because a leader that has resigned can neither lead nor vote again in its own
+      // epoch.
       return toUnattached(context, leaderEpoch(state.epoch + 1))
   }
 }

@@ -38,7 +38,6 @@ export class StepContext {
     return latestVoters(this.state.voters).voters
   }
 
-  /** Whether this replica is a voter. */
   get isVoter(): boolean {
     return isVoter(this.voters, this.config.self)
   }

@@ -217,7 +217,8 @@ function onSettled(context: StepContext, event: EventOf<'settled'>): void {
     log,
     isLogBusy: false,
     voters: trimmedVoters(withChanges(kept, event.voters), log.startOffset),
-    // A snapshot contains only committed records.
+    // If a snapshot replaced the log, raise the high watermark to its end, because a snapshot has only committed
+    // records.
     highWatermark: offset(Math.max(highWatermark, isReplaced ? log.startOffset : NO_OFFSET)),
   })
   if (event.voters.length > 0) onVotersFetched(context)

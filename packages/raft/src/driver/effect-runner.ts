@@ -209,7 +209,7 @@ export class EffectRunner {
   #lead({ epoch, grantingIds, kraftVersion, voterIds, voters }: EffectOf<'lead'>): void {
     const { appendLingerMs, clock, feed, log, onEvent, state } = this.#options
     const { epoch: own, leaderId, role } = state()
-    // Another election may have started while this one was being persisted.
+    // Do nothing if this replica lost leadership while its election state was being written to disk.
     if (role.name !== 'leader' || own !== epoch) return
     log.beginEpoch(epoch)
     this.#nextOffset = log.view.endOffset

@@ -50,7 +50,7 @@ export async function readSlices(
       read.release()
     }
     if (!goesOn) return
-    // The metadata log is never compacted, so every offset must be in a batch.
+    // Fail if the read made no progress. The metadata log is never compacted, so it cannot have offset gaps.
     if (read.nextOffset <= next || isEmpty) throw unreadable(log, next)
     next = read.nextOffset
     if (next < end) await nextTurn(clock)

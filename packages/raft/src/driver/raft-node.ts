@@ -197,7 +197,7 @@ export class RaftNode implements RaftClient, RaftService {
 
   electionStatus(): ElectionStatus {
     const { role, voted } = this.state
-    // A candidate or leader has voted for itself.
+    // Report a candidate or leader as having voted for itself.
     const isOwn = role.name === 'candidate' || role.name === 'leader'
     return { role: role.name, votedId: isOwn ? this.nodeId : (voted?.id ?? NO_NODE_ID) }
   }

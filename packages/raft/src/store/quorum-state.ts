@@ -25,7 +25,7 @@ import { RaftFileFormatError } from '../errors.ts'
 /** The state that a voter must persist: its epoch, its vote and the leader. */
 export interface QuorumState {
   readonly leaderEpoch: LeaderEpoch
-  /** −1 if no leader is known. */
+  /** The KRaft leader's node ID; −1 if it is unknown. */
   readonly leaderId: NodeId
   /** The ID of the candidate that this replica voted for in this epoch; −1 if it has not voted or is the leader. */
   readonly votedId: NodeId
@@ -52,7 +52,7 @@ export function formatQuorumState(
   kraftVersion: number,
   voters: readonly NodeId[],
 ): string {
-  // Fail now instead of writing a file that the next start could not read.
+  // Validate the IDs now, instead of writing a `quorum-state` file that the next start could not read.
   assert(
     state.leaderId >= -1 && state.votedId >= -1,
     'the leaderId and votedId in quorum-state must each be a node id or -1',

@@ -8,7 +8,10 @@ import type * as core from '../core/index.ts'
 import { raftErrorOf } from './errors.ts'
 import type { OutboundApi } from './wire-api.ts'
 
-/** Older ApiVersions responses omit features whose minimum level is 0 (KAFKA-17011), such as `kraft.version`. */
+/**
+ * The first ApiVersions version whose response lists features with a minimum level of 0, such as `kraft.version`
+ * (KAFKA-17011).
+ */
 const FEATURES_VERSION = 4
 const KRAFT_VERSION = 'kraft.version'
 

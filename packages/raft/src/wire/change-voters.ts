@@ -111,7 +111,7 @@ function otherCluster(requested: string | null, { clusterId }: WireContext): Wir
   return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, errorMessage }
 }
 
-/** Apache Kafka always sets the error message, to "NONE" on success. */
+/** Encodes the result of a voter change. As in Apache Kafka, the error message is always set, to "NONE" on success. */
 function writeResult({ error, message }: core.ChangeVotersResponse): WireResult {
   return { errorCode: codeOf(error), errorMessage: message ?? error }
 }

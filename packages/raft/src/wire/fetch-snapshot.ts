@@ -136,7 +136,7 @@ function unknownPartition(name: string, index: number): FetchSnapshotResponse {
   return fetchSnapshotResponse({ topics: topicsOf(partition, name) })
 }
 
-/** An error response omits the snapshot fields. */
+/** Encodes a FetchSnapshot response's partition entry. After an error, it has no snapshot fields. */
 function writeResponsePartition(
   response: core.FetchSnapshotResponse,
 ): FetchSnapshotResponseTopicPartition {

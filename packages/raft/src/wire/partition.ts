@@ -49,7 +49,7 @@ export function validateTarget(
   return partition === undefined ? ErrorCode.INVALID_REQUEST : ErrorCode.NONE
 }
 
-/** A request without a cluster id matches any cluster. */
+/** Whether a request is meant for this cluster. A request without a cluster ID matches any cluster. */
 export function isOfCluster(requested: string | null, { clusterId }: WireContext): boolean {
   return requested === null || requested === clusterId
 }

@@ -161,7 +161,7 @@ export class Invariants {
    */
   #checkVote({ config, election, name }: MemoryReplica): void {
     if (election === undefined) return
-    // A leader has voted for itself and need not persist that.
+    // A leader's vote for itself is not persisted, so infer it from the persisted leader ID.
     const { epoch, leaderId, votedId } = election
     const votedFor = leaderId === config.self.id ? leaderId : votedId
     if (votedFor < 0) return

@@ -20,7 +20,7 @@ export function configOf(id: number, disk = 0, peers: readonly number[] = []): R
   }
 }
 
-/** Static voters have no directory ids. */
+/** Returns the initial voters with which a test disk is formatted. Static voters have no directory IDs. */
 export function formattedFor(ids: readonly number[], kraftVersion: number): Formatted {
   const voters = ids.map((id): Voter => {
     const { endpoints, self } = configOf(id)

@@ -118,7 +118,7 @@ export class MemoryReplica {
     this.#whenFlushed = []
     this.#written = []
     this.log.crash(fractionKept)
-    // A replica that restarts with an empty log cannot distinguish its disk from a new one.
+    // Treat an empty log as a new disk, because a replica that restarts cannot tell the two apart.
     if (this.log.end === 0) this.isNew = true
   }
 

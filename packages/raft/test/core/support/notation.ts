@@ -10,8 +10,8 @@ import {
 import type { Entry } from './memory-log.ts'
 
 /**
- * The notation used in scenario transcripts and traces. `5@3` is a log position: end offset 5, last record in epoch
- * 3. `n1'` is node 1 with its second disk, and `n1''` with its third.
+ * The notation used in scenario transcripts and traces. `5@3` is a log position: end offset 5, last record in
+ * epoch 3. `n1'` is node 1 with its second disk, and `n1''` with its third.
  */
 
 export function nameOf({ directoryId, id }: ReplicaKey): string {
