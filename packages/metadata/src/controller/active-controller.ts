@@ -89,7 +89,7 @@ export class ActiveController implements Controller, LoadedController {
   readonly sums: ControllerSums
   readonly #options: ActiveControllerOptions
   readonly #sessions: BrokerSessions
-  /** This field and the following ones are used only while the controller is active. */
+  /** The writer of metadata records. It and the fields below are used only while the controller is active. */
   #log: DecisionLog | undefined
   #watch: SessionWatch | undefined
   #periodicTasks: PeriodicTasks | undefined

@@ -8,10 +8,7 @@ export interface ElectionContext {
   readonly usesEligibleLeaderReplicas: boolean
   /** `unclean.leader.election.enable` of the topic. */
   readonly allowsUncleanElection: boolean
-  /**
-   * True if an unclean leader is chosen by comparing logs (`unclean-recovery.ts`). The choice is passed as
-   * `uncleanLeader`.
-   */
+  /** True if an unclean election picks the replica with the most complete log (see `unclean-recovery.ts`). */
   readonly usesUncleanRecovery: boolean
   readonly uncleanLeader?: NodeId | undefined
   /** True for a preferred leader election, which picks the first replica if it is eligible. */

@@ -36,7 +36,10 @@ export interface RecoveryInput {
 }
 
 export interface RecoveryPlan {
-  /** The replica to elect; undefined while the partition has to wait. */
+  /**
+   * The replica to elect as partition leader; undefined while the controller must wait for more replicas to report
+   * their logs.
+   */
   readonly leader: NodeId | undefined
   /**
    * The replicas whose logs are not available for comparison. Unclean recovery is either waiting for them or has

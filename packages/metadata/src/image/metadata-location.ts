@@ -120,8 +120,8 @@ export async function wasUsed(disk: Disk, { path, known }: StorageInfo): Promise
   if (known !== undefined) return true
   const partitions = await partitionsIn(disk, path)
   if (partitions?.names.some((name) => name !== METADATA_LOG_DIRECTORY) === true) return true
-  // Offset checkpoint files also show that a node has run here, because it writes them from five seconds after
-  // startup.
+  // An offset checkpoint file also proves that a node has used this directory. A node writes the first one five
+  // seconds after startup.
   return (await disk.list(path)).some((name) => name.endsWith('-offset-checkpoint'))
 }
 

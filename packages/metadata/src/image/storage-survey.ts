@@ -42,7 +42,7 @@ export async function surveyStorage(
   const unavailable = new Map<string, Uuid>()
   for (const { path, meta, failure } of found) {
     if (meta !== null || failure !== undefined) continue
-    // A directory that contains data is not an unmounted disk. It has only lost its meta.properties.
+    // Do not report a directory as unmounted if it contains partition data. It has only lost its meta.properties.
     if ((await partitionsWithData(disk, path)).length > 0) continue
     for (const [id, lastPath] of lastPaths) {
       if (lastPath === disk.absolutePath(path) && !present.has(id)) unavailable.set(path, id)

@@ -70,7 +70,7 @@ export class SnapshotGenerator implements RaftListener {
   }
 
   handleLeaderChange(_leader: LeaderAndEpoch): void {
-    // Snapshots contain only committed records, so leader changes are irrelevant.
+    // Ignore KRaft leader changes: a snapshot contains only committed records, which no new leader can change.
   }
 
   /** Enables snapshots. Records committed earlier count toward the first one. */
@@ -123,7 +123,8 @@ export class SnapshotGenerator implements RaftListener {
     const { clock, loader, logger } = this.#options
     try {
       await loader.whenIdle()
-      // The records of an open metadata transaction are not in any image yet.
+      // Skip the snapshot while a metadata transaction is open, because its records are not in the metadata image
+      // yet.
       if (loader.isInTransaction) return false
       this.#recordBytes = 0
       this.#lastMs = clock.monotonicMs()

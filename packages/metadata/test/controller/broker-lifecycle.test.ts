@@ -34,7 +34,7 @@ const command = fc.record({
   incarnation: fc.integer({ min: 1, max: 2 }),
   wantFence: fc.nat(4).map((number) => number === 0),
   wantShutDown: fc.nat(4).map((number) => number === 0),
-  /** How many metadata records the broker lacks. */
+  /** How many metadata records the simulated broker lags behind the controller in its heartbeat. */
   behind: fc.constantFrom(0, 0, 0, 1, 5),
   lost: fc.constantFrom(0, 0, 0, 1, 2),
 })

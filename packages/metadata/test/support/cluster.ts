@@ -32,7 +32,7 @@ export class Cluster {
     this.#publishers.push(publisher)
   }
 
-  /** Commits the records as one change. */
+  /** Commits the metadata records together, and notifies the publishers. */
   commit(records: readonly MetadataRecord[]): void {
     for (const record of records) this.#replay.record(record, this.#offset++, 1)
     for (const { delta, image } of this.#replay.steps()) {

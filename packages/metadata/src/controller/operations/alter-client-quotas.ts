@@ -111,7 +111,7 @@ function entityProblem(entity: QuotaEntity): string | null {
     if (entityName === '') return `Empty ${entityType} not supported`
   }
   if (entityNameOf(entity, 'ip') === undefined || entity.length === 1) return null
-  // The missing space is copied from Apache Kafka's message.
+  // The typo "shouldnot" is deliberate: the text is copied from Apache Kafka's error message.
   return 'Invalid quota entity combination, IP entity shouldnot be combined with User or ClientId'
 }
 

@@ -139,7 +139,8 @@ function nextState(
   switch (state) {
     case 'fenced':
       if (wantShutDown) return 'shutdown now'
-      // No record cancels a controlled shutdown, so the broker can be unfenced only after it registers again.
+      // A broker that began a controlled shutdown stays fenced until it registers again, because no metadata record
+      // cancels a shutdown.
       if (wantFence || broker.inControlledShutdown) return 'fenced'
       return isCaughtUp(broker, request) ? 'unfenced' : 'fenced'
     case 'unfenced':

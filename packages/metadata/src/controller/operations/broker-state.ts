@@ -30,7 +30,7 @@ import type { ControllerOperation, Decision, MetadataRecord } from '../controlle
 /** Values of BrokerRegistrationChangeRecord's three-valued fields; 0 means unchanged. */
 const NO = -1
 const YES = 1
-/** Record versions that introduced `fenced` and `inControlledShutdown`. */
+/** The BrokerRegistrationChangeRecord versions that introduced the fields `fenced` and `inControlledShutdown`. */
 const FENCED_VERSION = 0
 const SHUTDOWN_VERSION = 1
 

@@ -98,7 +98,7 @@ function validateAcl(acl: Acl): string | null {
     if (aclCodeName<string>(codes, acl[field]) === undefined) return `Invalid ${field} UNKNOWN`
   }
   if (acl.principal.includes(':')) return null
-  // Truncate the principal, because it may not fit in a response string.
+  // Truncate the principal in the error message, which could otherwise exceed the protocol's string length limit.
   const shown = acl.principal.slice(0, 1000)
   return `Could not parse principal from \`${shown}\` (no colon is present separating the principal type from the principal name)`
 }

@@ -134,8 +134,8 @@ class Elections {
 }
 
 /**
- * A manual unclean election does not wait for log reports, so a replica that has not reported is chosen as a last
- * resort.
+ * Chooses the leader in a manual unclean election: the replica with the most complete log. This does not wait for
+ * brokers to report their logs, so if none has, it takes the first replica that can lead.
  */
 function uncleanCandidate(replicas: readonly RecoveryReplica[]): NodeId | undefined {
   const candidates = replicas.filter(({ canLead }) => canLead)

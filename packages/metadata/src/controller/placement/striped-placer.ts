@@ -18,7 +18,7 @@ export class StripedPlacer {
   readonly #unfencedCount: number
   readonly #draw: RandomInteger
   #firstRack: number
-  /** Number of partitions placed so far. Each partition is one round. */
+  /** The number of partitions that have been assigned replicas so far. */
   #round: number
   #roundsSinceShuffle: number
 

@@ -9,13 +9,14 @@ export interface SessionWatchOptions {
   readonly sessions: BrokerSessions
   /** How long a broker's session lasts without a heartbeat (`broker.session.timeout.ms`). */
   readonly timeoutMs: number
-  /** Called for each expired session, oldest first, with one I/O turn between calls. */
+  /** Called for each expired broker session, oldest first. The event loop processes pending I/O between calls. */
   ended(session: BrokerSession): void
 }
 
 /**
- * Expires the sessions of brokers whose heartbeats have timed out. It first lets one I/O turn pass, because a
- * heartbeat may be waiting in a socket buffer. Time during which this process was stalled does not count.
+ * Expires the sessions of brokers whose heartbeats have timed out. It first lets the event loop process pending
+ * I/O, because a heartbeat may be waiting in a socket buffer. Time during which this process was stalled does not
+ * count.
  */
 export class SessionWatch {
   readonly #options: SessionWatchOptions
