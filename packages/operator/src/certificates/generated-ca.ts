@@ -102,8 +102,8 @@ export function buildCaSecrets(input: CertificateInput, ca: ClusterCa): Secret[]
   const isOwned = plan.spec[`${role}Ca`]?.generateSecretOwnerReference ?? true
   const secretOf = (name: string, request: string, annotations: Labels, data: Labels): Secret => {
     const live = secrets.get(name)
-    // To clear the user's annotation, set it to false. That makes the operator its field manager, so the next
-    // server-side apply removes it.
+    // To clear a `force-renew` or `force-replace` annotation, set it to false. The operator then owns that field,
+    // so its next server-side apply removes it.
     const fulfilled = isRequested(live, request) ? { [request]: 'false' } : {}
     const isTemplated = name === caCertSecretName(plan.name, 'cluster')
     const template = isTemplated ? plan.spec.kafka.template?.['clusterCaCert']?.metadata : undefined

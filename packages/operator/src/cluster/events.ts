@@ -17,7 +17,10 @@ export interface ClusterEvent {
   readonly related?: KubeObject
 }
 
-/** The API server rejects an Event with a longer note. The operator's notes are ASCII, so length equals bytes. */
+/**
+ * The API server's size limit for a Kubernetes Event's note. The operator's notes are ASCII, so one character is
+ * one byte.
+ */
 const NOTE_BYTES_MAX = 1024
 const LIST_CHARACTERS_MAX = 150
 

@@ -10,7 +10,7 @@ import { loadStoredState } from './stored-state.ts'
 
 const FEATURE = 'metadata.version'
 
-/** The highest level that the cluster has had, by feature name. */
+/** The highest level that each feature has ever had in the cluster, by feature name. */
 type ReachedLevels = Readonly<Record<string, number>>
 
 /**
@@ -38,9 +38,10 @@ export async function updateFeatureLevels(
     const reached = { ...stored.found }
     for (const { name, level: current, levelMax } of features) {
       const wanted = targets.get(name)
-      // A level below one that the cluster has had was lowered by an administrator.
+      // Leave a feature alone if its level is lower than it once was, because an administrator has downgraded it.
       if (wanted === undefined || current < (reached[name] ?? 0)) continue
-      // `spec.kafka.image` can keep the nodes on a release that lacks the level.
+      // Raise the feature only if the nodes support the new level. `spec.kafka.image` can keep them on an older
+      // release.
       const isDue = current < wanted && wanted <= levelMax
       reached[name] = isDue && (await raiseFeature(pass, admin, name, wanted)) ? wanted : current
     }
@@ -52,7 +53,7 @@ export async function updateFeatureLevels(
   return undefined
 }
 
-/** Returns the resulting level, which is unchanged if the cluster rejects the update. */
+/** Updates `metadata.version` and returns the resulting level, which is unchanged if the cluster rejects the update. */
 async function updateMetadataVersion(
   { findings }: ClusterPass,
   plan: ClusterPlan,
@@ -76,7 +77,7 @@ async function updateMetadataVersion(
   }
 }
 
-/** Returns whether the cluster accepted the level. */
+/** Raises a feature's level, and returns whether the cluster accepted the update. */
 async function raiseFeature(
   { findings }: ClusterPass,
   admin: ClusterAdmin,

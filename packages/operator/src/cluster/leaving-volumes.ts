@@ -62,8 +62,8 @@ export async function volumeObstacleOf(
 }
 
 /**
- * Whether all PVCs of a volume are Pending, as with a missing storage class. Such a volume holds no data. The pod
- * cannot start, so the broker cannot confirm that the volume is empty.
+ * Whether all PVCs of a volume are Pending, for example because the storage class is missing. Such a volume holds
+ * no data, so it can be removed without asking the broker, whose pod cannot start anyway.
  */
 function isUnbound(
   { inventory }: ClusterPass,

@@ -64,7 +64,10 @@ function checkSpec({ listeners, spec }: ClusterPlan): void {
   }
 }
 
-/** The takeover replaces every pod, which empties ephemeral storage. Only data that another node has survives. */
+/**
+ * Rejects taking over a Strimzi cluster if that would lose data. A takeover replaces every pod and so empties
+ * ephemeral storage; only data that another node also has survives.
+ */
 async function checkEphemeralStorage(plan: ClusterPlan, query: QueryCluster): Promise<void> {
   const volumesOf = ({ pool }: NodePlan): ReturnType<typeof dataVolumesOf> =>
     dataVolumesOf(pool.spec.storage)

@@ -26,7 +26,7 @@ import { generatedCaSecretNames } from './needed-names.ts'
 import { isOwn, listObjects } from './observe.ts'
 import { checkTakeover } from './takeover-checks.ts'
 
-/** The field managers under which Strimzi's releases write objects. */
+/** Matches the Kubernetes field manager names that Strimzi's operator uses. */
 const STRIMZI_MANAGER = /^(strimzi|fabric8)/
 
 /**
@@ -92,8 +92,8 @@ function isAdoptable(plan: ClusterPlan, { kind, object }: DesiredObject): boolea
 }
 
 /**
- * Applying Samsa's Entity Operator over Strimzi's Deployment would merge their containers and volumes, and the role
- * of a RoleBinding is immutable.
+ * Whether one of Strimzi's Entity Operator objects must be recreated instead of updated. An update would merge
+ * Samsa's containers and volumes with Strimzi's in the Deployment, and cannot change the role of a RoleBinding.
  */
 function mustBeRecreated(cluster: string, kind: Kind, object: KubeObject): boolean {
   const isMerged = kind === deploymentKind || kind === roleBindingKind
@@ -101,8 +101,9 @@ function mustBeRecreated(cluster: string, kind: Kind, object: KubeObject): boole
 }
 
 /**
- * Labels an object, and removes Strimzi's owner references and field ownership. Server-side apply could not remove
- * either later: a PVC would be deleted with its pool even after `deleteClaim` is turned off, for example.
+ * Labels one of Strimzi's objects as this operator's, and removes Strimzi's owner references and field ownership.
+ * Server-side apply could not remove those later. A leftover owner reference would, for example, delete a PVC with
+ * its pool even after `deleteClaim` is turned off.
  */
 async function adopt(api: KubeApi, kind: Kind, { metadata }: KubeObject): Promise<void> {
   const owners = metadata.ownerReferences?.filter((owner) => !isClusterResource(owner)) ?? []
@@ -112,7 +113,8 @@ async function adopt(api: KubeApi, kind: Kind, { metadata }: KubeObject): Promis
       ownerReferences: owners.length === 0 ? null : owners,
     },
   })
-  // This needs a second patch: the API server ignores an empty list, and the first patch has added an entry.
+  // Remove Strimzi's `managedFields` entries in a second patch. The API server ignores an empty list, and after the
+  // first patch the list still has this operator's entry.
   const { managedFields = [], resourceVersion } = labeled.metadata
   const kept = managedFields.filter(({ manager = '' }) => !STRIMZI_MANAGER.test(manager))
   if (kept.length === managedFields.length) return

@@ -27,8 +27,8 @@ export function accessOf(plan: ClusterPlan): DesiredObject[] {
           desired(disruptionBudgetKind, metadataOf(plan, 'kafka', name, budget?.metadata), {
             spec: {
               selector: { matchLabels: selectorLabels(plan, 'kafka') },
-              // Use `minAvailable`: Kubernetes supports `maxUnavailable` only for pods whose controller has a scale
-              // subresource.
+              // The PodDisruptionBudget uses `minAvailable`, because Kubernetes supports `maxUnavailable` only for
+              // pods whose controller has a scale subresource.
               minAvailable: Math.max(nodes.length - unavailableMax, 0),
             },
           }),

@@ -28,7 +28,8 @@ function claimOf(
   )
   return {
     ...typeOf(claimKind),
-    // Without an owner reference, the PVC survives deletion of the Kafka.
+    // Unless `deleteClaim` is set, omit the owner reference, so that the PVC survives deletion of the `Kafka`
+    // resource.
     metadata: deleteClaim ? metadata : { ...metadata, ownerReferences: undefined },
     spec: {
       accessModes: ['ReadWriteOnce'],

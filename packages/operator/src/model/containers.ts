@@ -73,7 +73,7 @@ export function containerOf(
       capabilities: { drop: ['ALL'] },
       readOnlyRootFilesystem: true,
     },
-    // Puts the error of a failed start into the pod's status.
+    // If the container fails, Kubernetes copies the end of its log into the pod's status.
     terminationMessagePolicy: 'FallbackToLogsOnError',
   }
 }
@@ -105,7 +105,8 @@ export function podSpecOf(
       runAsNonRoot: true,
       runAsUser: USER_ID,
       runAsGroup: USER_ID,
-      // A new volume is owned by root. Change its ownership once, not for every file at every start.
+      // A new volume is owned by root. Have Kubernetes change its ownership only once, instead of for every file at
+      // every start.
       fsGroup: USER_ID,
       fsGroupChangePolicy: 'OnRootMismatch',
       seccompProfile: { type: 'RuntimeDefault' },

@@ -130,7 +130,7 @@ const supportedListener = section({
   }),
 })
 
-/** An unsupported listener already has its own warning, which covers all its fields. */
+/** Do not check the fields of a listener whose type is unsupported. It already gets a warning as a whole. */
 const listener = unless(({ value, plan }) => {
   const isSupported = plan.listeners.some(({ name }) => name === (value as { name: string }).name)
   return isSupported ? undefined : honoured

@@ -111,7 +111,7 @@ export const configFiles = {
   metadataVersion: 'metadata.version',
 } as const
 
-/** Fills in the placeholders of Strimzi's templates for hosts and volumes. */
+/** Replaces `{nodeId}` and `{nodePodName}` in one of Strimzi's host name or volume templates. */
 export function forNode(
   template: string,
   node: { readonly id: number; readonly podName: string },

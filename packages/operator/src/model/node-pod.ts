@@ -104,7 +104,7 @@ function kafkaContainerOf(
     env: [],
     jvmOptions,
     resources,
-    // `/livez` also succeeds during log recovery, however long that takes.
+    // The liveness probe also succeeds during log recovery, so a long recovery does not get the pod killed.
     livenessProbe: livenessProbe('/livez', ports.http, spec.kafka.livenessProbe),
     readinessProbe: readinessProbe('/readyz', ports.http, spec.kafka.readinessProbe),
     volumeMounts: [

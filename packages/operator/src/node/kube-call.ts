@@ -45,8 +45,8 @@ function escaped(segment: string): string {
 }
 
 /**
- * Serializes a request body. The server parses an apply as YAML, which rejects or folds these characters unless
- * they are escaped.
+ * Serializes a request body as JSON, with some Unicode characters escaped. The API server parses a server-side
+ * apply as YAML, which would reject or alter those characters.
  */
 function jsonText(value: unknown): string {
   return JSON.stringify(value).replace(

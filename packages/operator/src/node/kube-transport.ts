@@ -29,7 +29,7 @@ const REQUEST_MS_MAX = 30_000
 const RESPONSE_CHARACTERS_MAX = 128 * 1024 * 1024
 /** Idle connections are closed after this time, which is shorter than typical load balancer idle timeouts. */
 const IDLE_MS_MAX = 30_000
-/** The same retry limits as client-go. */
+/** Limits on retrying a request to the Kubernetes API server, the same as in client-go. */
 const RETRIES_MAX = 10
 const RETRY_AFTER_SECONDS_MAX = 10
 const UNAUTHORIZED = 401
@@ -160,7 +160,7 @@ export class KubeTransport {
       }
       resetTimeout()
       let text = ''
-      // The decoder buffers a multi-byte character that is split across chunks.
+      // Let the stream decode UTF-8, so that a multi-byte character that is split across chunks stays intact.
       for await (const piece of response.setEncoding('utf8') as AsyncIterable<string>) {
         resetTimeout()
         if (reader === undefined) text += piece

@@ -8,7 +8,7 @@ import type { KubeChoice } from './find-access.ts'
 import { openHealthPort } from './health-port.ts'
 import { type OpenKubeApi, openKubeApi } from './open-kube-api.ts'
 
-/** Kubernetes kills a pod 30 seconds after SIGTERM by default. */
+/** The time limit for a graceful stop. It is below the 30 seconds that Kubernetes allows after SIGTERM by default. */
 const STOP_MS_MAX = 20_000
 
 export interface ProcessOptions extends KubeChoice {

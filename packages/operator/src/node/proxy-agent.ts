@@ -101,7 +101,7 @@ async function openSocksTunnel(socket: Socket, proxy: URL, { host, port }: Addre
       `the connection to ${addressText({ host, port })} failed with SOCKS5 reply ${reply}`,
     )
   }
-  // Skip the rest of the proxy's bound address, and its port.
+  // Skip the rest of the SOCKS5 reply: the address and port that the proxy has bound.
   const restBytes = type === socksAddress.ipv4 ? 3 : type === socksAddress.ipv6 ? 15 : firstByte
   await readBytes(socket, restBytes + 2)
 }

@@ -37,7 +37,8 @@ export async function prepareVolumes(volumes: NodeVolumes, logger: Logger): Prom
     const names = await readdir(volume)
     await rejectOtherCluster(directory, clusterId)
     if (names.includes(MARKER)) continue
-    // Apache Kafka's log directory of the same cluster is used as it is: the cluster was taken over from Strimzi.
+    // Accept a volume with Apache Kafka's data only if it is formatted for this cluster, as after a takeover from
+    // Strimzi.
     if (!isFormatted(directory)) await rejectApacheData(volume, names)
     unmarked.push(volume)
   }

@@ -30,10 +30,7 @@ export class LeaderElection {
   #holder: string | undefined
   #attempt: Promise<void>
   #startedAttempts = 0
-  /**
-   * Attempts to acquire or renew the Lease are numbered. This is the number of the latest attempt that learned who
-   * holds the Lease.
-   */
+  /** The sequence number of the latest attempt to acquire or renew the Lease that found out who holds it. */
   #latestResolvedAttempt = 0
   #retry: Timer | undefined
   #deadline: Timer | undefined

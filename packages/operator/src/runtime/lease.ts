@@ -40,7 +40,8 @@ export class LeaseClaim {
     const lease = await this.#api.get(leaseKind, { name, namespace })
     const other = this.#otherHolder(lease)
     if (other !== undefined) return other
-    // Kubernetes rejects a MicroTime with fewer than six fractional digits.
+    // Pad the timestamp to microseconds, because Kubernetes rejects a MicroTime with fewer than six fractional
+    // digits.
     const now = isoTime(this.#clock.wallMs()).replace('Z', '000Z')
     const leaseDurationSeconds = Math.ceil(durationMs / 1000)
     const renewed = { holderIdentity: identity, leaseDurationSeconds, renewTime: now }

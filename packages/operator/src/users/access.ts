@@ -91,7 +91,8 @@ function aclsOf(rule: AclRule, username: string, path: string): Acl[] {
     patternType: resource.patternType === 'prefix' && !isCluster ? 'prefixed' : 'literal',
     principal: PRINCIPAL_PREFIX + username,
     host,
-    // The CRD allows only Kafka's operation names, capitalized.
+    // Convert an ACL operation such as `Read` to the client's `read`. The CRD has already checked that the name is
+    // valid.
     operation: name.replace(/^./, (first) => first.toLowerCase()) as Acl['operation'],
     permission: type,
   }))

@@ -31,7 +31,10 @@ export class Story extends ClusterWorld {
   /** Operator requests to fail, such as `apply Service`, with the HTTP status to return. */
   readonly failing: Map<string, number> = new Map()
   readonly requests: string[] = []
-  /** The API that records `requests` and fails those in `failing`. */
+  /**
+   * A wrapper of the Kubernetes API that records the operator's requests, and fails those that the test has
+   * selected.
+   */
   readonly faultyApi: KubeApi
 
   constructor(options: Partial<ClusterOperatorOptions> = {}) {

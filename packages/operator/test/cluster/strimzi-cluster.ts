@@ -25,7 +25,10 @@ import { ready } from '../../src/runtime/conditions.ts'
 import { cluster, named, pool, type Story } from './fixture.ts'
 
 export const CLUSTER_ID = 'c3RyaW16aS1jbHVzdGVyMQ'
-/** The IDs have a gap, as after scaling, so a takeover that assigned new IDs would miss a volume. */
+/**
+ * The node IDs have a gap, as after scaling, so the test fails if the operator renumbers the nodes when it takes
+ * over.
+ */
 export const PODS: readonly string[] = [0, 1, 4].map((id) => `my-dual-${id}`)
 
 /** Strimzi's CAs have RSA keys. */
@@ -92,7 +95,7 @@ async function createSecrets(create: Create, kafka: Kafka, nowMs: number): Promi
   const optionsOf = (CN: string) => ({ subject: { O: 'io.strimzi', CN }, nowMs, days: 365 })
   for (const role of ['cluster', 'clients']) {
     const ca = createCa(optionsOf(`${role}-ca v0`), caKey)
-    // With `generateSecretOwnerReference: false`, a CA's Secrets have no owner.
+    // The clients CA's Secrets have no owner, as with Strimzi's `generateSecretOwnerReference: false`.
     const owner = role === 'cluster' ? kafka : undefined
     await secret(`my-${role}-ca`, { 'ca.key': ca.key }, owner)
     await secret(`my-${role}-ca-cert`, { 'ca.crt': ca.chain[0]! }, owner)

@@ -149,7 +149,10 @@ function mortalConnect(connect: Connect, incarnation: Incarnation): Connect {
     })
 }
 
-/** With a real clock, a call that carries a timestamp would look new each time, and the operator would never pass it. */
+/**
+ * Omits timestamps from the description of a call. The test kills the operator before each call that it has not
+ * seen yet, so with timestamps every retry would be killed too.
+ */
 function withoutTimestamps(key: string, value: unknown): unknown {
   return key.endsWith('Timestamp') ? undefined : value
 }

@@ -66,7 +66,7 @@ export async function restartsDuring(
   const acting = act()
   const acted = Promise.allSettled([acting])
   let version = resourceVersion
-  // The API server ends a watch after two to four minutes, and an action can take longer.
+  // Restart the watch until the action finishes, because the API server ends each watch after two to four minutes.
   for (let isOver = false; !isOver;) {
     const watch = api.watch(podKind, scope, version, (event) => {
       version =

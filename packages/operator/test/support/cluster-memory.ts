@@ -38,7 +38,10 @@ export class ClusterMemory {
   leaderEpoch = 0
   /** The feature level of `metadata.version`; undefined until the cluster has started. */
   featureLevel: number | undefined
-  /** The other features that the nodes support, except `kraft.version`. The default is a cluster of an older release. */
+  /**
+   * The features that the simulated nodes support, other than `metadata.version` and `kraft.version`. They start at
+   * level 0, as in a cluster that an older release created.
+   */
   readonly features: Map<string, { level: number; levelMax: number }> = new Map([
     ['group.version', { level: 0, levelMax: 1 }],
     ['transaction.version', { level: 0, levelMax: 2 }],
@@ -80,7 +83,7 @@ export class ClusterMemory {
 
 export interface View {
   readonly nodes: readonly SimulatedNode[]
-  /** The broker that handles the request. */
+  /** The simulated broker that receives the admin request. */
   readonly handler: SimulatedNode
   readonly memory: ClusterMemory
   readonly clusterId: string

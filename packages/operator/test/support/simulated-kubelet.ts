@@ -90,7 +90,7 @@ export class SimulatedKubelet {
     const has = async (kind: Kind, source: Source | undefined): Promise<boolean> => {
       if (source === undefined || source.optional === true) return true
       const name = source.name ?? source.secretName ?? source.claimName ?? ''
-      // Kubernetes creates this ConfigMap in every namespace.
+      // Treat `kube-root-ca.crt` as present, because Kubernetes creates that ConfigMap in every namespace.
       if (name === 'kube-root-ca.crt') return true
       const found = await this.#api.get(kind, { name, namespace })
       return found !== undefined && found.metadata.deletionTimestamp === undefined
