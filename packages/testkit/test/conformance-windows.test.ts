@@ -10,7 +10,7 @@ const real = { ...fs }
 const { platform } = process
 const systemError = (code: string): Error => Object.assign(new Error(code), { code })
 
-/** Inodes by descriptor. */
+/** The inode number of each open file, by file descriptor. */
 const openFiles = new Map<number, number>()
 
 function hasOpenFile(path: string): boolean {

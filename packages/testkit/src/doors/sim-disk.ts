@@ -42,7 +42,7 @@ export class SimDisk implements Disk {
   readonly #files: OpenFiles
   readonly #descriptors: Map<FileDescriptor, Descriptor>
   readonly #syncs: SyncScheduler<OpenFile>
-  /** The lowest file descriptor that may be free. */
+  /** Where the search for a free file descriptor starts. All lower ones are in use. */
   #lowestFree: number
 
   constructor(process: SimProcess, volume: SimVolume) {
@@ -280,7 +280,7 @@ export class SimDisk implements Disk {
     return count
   }
 
-  /** A sync makes durable only what was written before it started. */
+  /** Simulates a datasync, which makes durable only what was written before it started. */
   #issueSync(open: OpenFile, done: DiskDone): void {
     const { file } = this.#descriptorOf(open)
     const { mark } = file

@@ -193,7 +193,7 @@ export class SimVolume {
     file.truncate(sizeBytes)
   }
 
-  /** An unlinked file keeps its space while it is open. */
+  /** Marks a file as unlinked. Its disk space is freed only once it is no longer open. */
   unlinked(file: SimFile): void {
     file.isLinked = false
     this.closed(file)

@@ -3,7 +3,7 @@ import type { Findings } from './findings.ts'
 /** An offset commit that was sent and may be the group's current offset. */
 interface Commit {
   readonly offset: number
-  /** The client that sent the commit, or the name of the commit's transaction. */
+  /** The client that sent the offset commit or, if it is part of a transaction, the transaction's name. */
   readonly client: string
   readonly sentAt: number
   /**
@@ -45,7 +45,10 @@ export class GroupOffset {
   #commits: Commit[]
   /** For each client with a pending offset fetch, the index of that request in the history of client operations. */
   readonly #pendingFetches: Map<string, number>
-  /** Offsets that only open or aborted transactions have sent, each with the index of its latest `commit`. */
+  /**
+   * Offsets that were sent in transactions, and may never be committed. Each maps to the index of the client
+   * operation that last sent it.
+   */
   readonly #uncommitted: Map<number, number>
   #suspect: SuspectFetch | undefined
   #highest: number
@@ -61,7 +64,10 @@ export class GroupOffset {
     this.#highest = -1
   }
 
-  /** Records an offset that a transaction has sent. No fetch may return it until `commit` is called for it. */
+  /**
+   * Records an offset that a transaction has sent. No offset fetch may return it before the transaction's commit is
+   * requested.
+   */
   sendInTransaction(offset: number, at: number): void {
     this.#uncommitted.set(offset, at)
   }
@@ -94,7 +100,10 @@ export class GroupOffset {
     this.#pendingFetches.set(client, at)
   }
 
-  /** Returns the client or transaction that committed the fetched offset, if only one can have. */
+  /**
+   * Checks the result of an offset fetch. Returns the client or transaction that committed that offset, if it is
+   * unambiguous.
+   */
   fetched(client: string, offset: number, at: number): string | undefined {
     const startedAt = this.#pendingFetches.get(client)
     if (startedAt === undefined) return undefined

@@ -93,13 +93,13 @@ export interface GroupOperation extends PartitionOperation {
   readonly group: string
   /** The offset that was committed or fetched. Absent for a fetch request (`offsetAsked`). */
   readonly offset?: number
-  /** For `commit`: the name of the transaction whose outcome is also the outcome of this offset commit. */
+  /** The name of the transaction that this offset commit is part of, if any. The two succeed or fail together. */
   readonly transaction?: string
 }
 
 export interface TransactionOperation extends ClientOperation {
   readonly kind: 'transactionCommit' | 'transactionCommitted' | 'transactionAborted'
-  /** A name that no client and no other transaction in the history has. */
+  /** The transaction's name, which must differ from the names of all clients and all other transactions. */
   readonly transaction: string
 }
 

@@ -8,15 +8,19 @@ interface SentOffset {
 }
 
 /**
- * The outcome of one transaction, as its producer and the consumers saw it. If the producer never learned the
- * outcome, the first record or offset that becomes visible shows a commit, and all others must then be visible too.
+ * Checks that one transaction is atomic, as seen by its producer and the consumers. Even if the producer never
+ * learned the outcome, one visible record or offset proves that it committed, so all the others must be visible
+ * too.
  */
 export class TransactionHistory {
   readonly #name: string
   readonly #findings: Findings
   readonly #offsets: SentOffset[] = []
   #outcome: 'unknown' | 'committed' | 'aborted' = 'unknown'
-  /** Indexes, in the history, of the commit request, the outcome, and the first visible effect; −1 for none. */
+  /**
+   * The indexes of three client operations: the transaction's commit request, its outcome, and the first read of
+   * one of its records or offsets. −1 if there is none.
+   */
   #requestedAt = -1
   #endedAt = -1
   #effectAt = -1
@@ -63,7 +67,10 @@ export class TransactionHistory {
     this.#effectAt = at
   }
 
-  /** Checks that a record of the transaction could be read when it first was. Call at the end of the history. */
+  /**
+   * Reports a record that was read although its transaction was aborted or had not begun to commit. Call this after
+   * all client operations have been added.
+   */
   checkRead(record: string, sentAt: number, readAt: number): void {
     const what = `${record}, of ${this.#name}`
     if (this.#outcome === 'aborted' || this.#requestedAt < 0) {
@@ -80,7 +87,10 @@ export class TransactionHistory {
     else this.#findings.add('torn-transaction', what, this.#effectAt, ...proof)
   }
 
-  /** The offsets count as committed from the first evidence of the commit. */
+  /**
+   * Marks the transaction's offsets as committed, the first time that a client operation proves that it has
+   * committed.
+   */
   #commitOffsets(at: number): void {
     if (this.#outcome !== 'unknown' || this.#effectAt >= 0) return
     for (const { offset, register } of this.#offsets) register.committed(this.#name, offset, at)
