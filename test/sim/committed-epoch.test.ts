@@ -2,7 +2,8 @@ import { Consumer, Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { inClientWorld, textOf } from './support/client-world.ts'
 
-// A leader with an older epoch may be deposed, and its log may end before the committed offset (KIP-320).
+// The consumer waits because a leader with an older epoch may have been replaced, and may lack the committed offset
+// (KIP-320).
 test('a consumer waits a limited time for the leader epoch of its committed offset', async () => {
   await inClientWorld(1, async (world) => {
     const partition = { topic: 'work', partition: 0 }

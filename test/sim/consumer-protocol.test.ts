@@ -69,7 +69,7 @@ const sharesEvenly = (...readers: GroupReader[]): boolean =>
 const heartbeatOf = ({ api, request }: Exchange): ConsumerGroupHeartbeatRequest | undefined =>
   api.key === consumerGroupHeartbeatApi.key ? (request as ConsumerGroupHeartbeatRequest) : undefined
 
-/** Returns a network that applies `rule.tampering` to heartbeats, and records them. */
+/** Returns a test network that records ConsumerGroupHeartbeat requests, and lets the test drop or delay them. */
 function heartbeatNet(world: ClientWorld) {
   const rule = { tampering: 'pass' as Tampering }
   const sent: (ConsumerGroupHeartbeatRequest & { atMs: number })[] = []
@@ -281,13 +281,14 @@ test.for([offsetCommitApi, offsetFetchApi])(
       let isHeld = true
       const errorCodes: number[] = []
       const net = new TamperingNet(world.options(), {
-        // The client repeats a lost request with the epoch that it started with.
+        // Drop the request for now. The client keeps retrying it with the same member epoch, which becomes stale.
         onRequest: ({ api }) => (api.key === key && isHeld ? 'loseRequest' : 'pass'),
         onResponse({ api }, response) {
           if (api.key !== key) return
           const { groups, topics } = response as OffsetFetchResponse & OffsetCommitResponse
           const result = key === offsetFetchApi.key ? groups[0]! : topics[0]!.partitions[0]!
-          // Since KIP-1251, a coordinator accepts a commit with an earlier epoch. Kafka 4.0 to 4.2 do not.
+          // Fail the first commit with STALE_MEMBER_EPOCH, as Kafka 4.0 to 4.2 would. Since KIP-1251, a coordinator
+          // accepts an earlier member epoch.
           if (key === offsetCommitApi.key && errorCodes.length === 0)
             result.errorCode = ErrorCode.STALE_MEMBER_EPOCH
           errorCodes.push(result.errorCode)

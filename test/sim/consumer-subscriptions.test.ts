@@ -1,4 +1,7 @@
-/** Tests pausing partitions, subscribing by pattern, and starting from offsets that a transaction holds. */
+/**
+ * Tests pausing partitions, subscribing by pattern, and starting to consume while a transaction has uncommitted
+ * offsets.
+ */
 import { Consumer, type ConsumerOptions, Producer } from '@samsa/client'
 import { fetchApi, metadataApi } from '@samsa/protocol'
 import { expect, test } from 'vitest'
@@ -37,7 +40,7 @@ test('a paused partition returns no records, blocks no other, and resumes at its
     const net = new TamperingNet(world.options(), {
       onResponse: ({ api }) => void (fetches += Number(api.key === fetchApi.key)),
     })
-    // The prefetched records of the paused partition fill the buffer.
+    // Use a tiny buffer, which the prefetched records of the paused partition would fill.
     await using consumer = member(world, { net, pollRecordsMax: 1, bufferedBytesMax: 1 })
     await consumer.assign([first, second])
     expect((await consumer.poll(5000)).map(textOf)).toEqual(['a'])

@@ -53,7 +53,8 @@ test.for([
       const faults = (['write', 'read', 'open'] as const).map((operation) =>
         node.host.volume.inject({ operation, code: 'DISK_IO', path, times: Infinity }),
       )
-      // An empty log directory is not accessed, so its failure is detected only when it gets another partition.
+      // Create another topic, so that the broker detects the failure of its now empty log directory by writing to
+      // it.
       if (fails === 'source' && when === 'after') {
         await world.admin.createTopic({ name: 'next', assignment: [[2, 1]] })
       }

@@ -7,7 +7,7 @@ import { DATA, simulatedTools } from './support/simulated-node.ts'
 
 const tools = simulatedTools()
 const FEATURES = ['group.version', 'transaction.version']
-/** The levels that a release without these features formatted a directory with. */
+/** The feature levels of a directory that was formatted by an older release, which lacked these features. */
 const OLDER = new Map(FEATURES.map((name) => [name, 0]))
 const NOTICE =
   'run "samsa cluster upgrade --feature group.version=1 --feature transaction.version=2"'
@@ -15,11 +15,14 @@ const NOTICE =
 interface Start {
   readonly features?: ReadonlyMap<string, number>
   readonly raisesLevels: boolean
-  /** The level to set before the cluster stops. */
+  /** The level to which the test lowers the features before it stops the cluster. */
   readonly lowerTo?: number
 }
 
-/** Starts and stops a cluster once per entry. Returns the levels and the number of notices of each start. */
+/**
+ * Starts and stops a cluster repeatedly. For each start, returns the feature levels and the number of log messages
+ * that suggest an upgrade.
+ */
 async function runStarts(nodeCount: number, starts: readonly Start[]): Promise<unknown[]> {
   const simulation = new Simulation({ seed: 1 })
   const places = Array.from({ length: nodeCount }, (_, at) => {

@@ -190,7 +190,7 @@ describe('after all nodes were killed', () => {
   test(
     'a replica that lost its directory is not intact, even after another restart',
     outage(async (it) => {
-      // Only nodes 1 and 3 have the last records.
+      // Stop node 2 before writing, so that only nodes 1 and 3 have the last records.
       await it.stop(2)
       await it.write(10)
       it.kill(1, 3)
@@ -200,7 +200,8 @@ describe('after all nodes were killed', () => {
       await it.stop(3)
       await it.start(3)
       await it.waitOutTimeout()
-      // A message from while node 3 was down may be the last, because the controller repeats each once a minute.
+      // Wait for a new log message. The controller repeats it only once a minute, so the latest one may date from
+      // when node 3 was down.
       await it.world.eventually('the controller waits only for broker 1', 90_000, () => {
         const last = it.linesWith('error: partitions stay offline').at(-1) ?? 'no message'
         return last.includes('on broker 1') ? undefined : last

@@ -72,7 +72,7 @@ test.each([
     await producer.sendAll(Array.from({ length: 400 }, () => record))
     return (400 * 8000) / 1000 / (world.clock.monotonicMs() - startedAtMs)
   }
-  // The TCP window must not be the limit.
+  // Use a large TCP window, so that it does not limit the measured throughput.
   const windowBytes = { low: 1 << 20, high: 1 << 20 }
   const megabytesPerSecond = await inClientWorld(1, measure, [], { windowBytes })
   expect(megabytesPerSecond).toBeGreaterThan(low)

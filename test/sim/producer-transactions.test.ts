@@ -53,7 +53,10 @@ async function commit(producer: Producer, ...values: readonly string[]): Promise
   await producer.commitTransaction()
 }
 
-/** Reads committed records up to the value `last`. Markers are written after the commit returns, so this waits. */
+/**
+ * Reads committed records until one has the value "last". Keeps polling, because markers are written only after a
+ * commit returns.
+ */
 async function readCommitted(options: ProducerOptions): Promise<string[]> {
   const isolationLevel = 'read_committed'
   await using consumer = new Consumer({ ...options, offsetReset: 'earliest', isolationLevel })
@@ -65,7 +68,7 @@ async function readCommitted(options: ProducerOptions): Promise<string[]> {
   return values
 }
 
-/** Records each distinct API and version that belongs to a transaction, in order of first use. */
+/** Records which API versions a transactional producer uses, in order of first use. */
 function recordRequests(requests: Set<string>): TamperingRules {
   return {
     onRequest({ api, version }: Exchange) {
@@ -285,7 +288,8 @@ test('the next transaction uses the producer ID from EndTxn, as after an epoch o
       },
     })
     await commit(producer, 'first')
-    // The coordinator has not really assigned this producer ID.
+    // The test put a fake producer ID into the EndTxn response, so this error proves that the producer used that
+    // ID.
     const failed = [{ error: { ...FATAL, errorCode: ErrorCode.INVALID_PRODUCER_ID_MAPPING } }]
     await expect(beginWith(producer, 'second')).rejects.toMatchObject({ failed })
   }))

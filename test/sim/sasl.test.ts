@@ -238,7 +238,8 @@ describe('a login', () => {
           frameOf(metadataApi, 4, noTopics),
         )
       expect(await send(1, ALICE)).toEqual([17, 36, 3, 'open'])
-      // Closing with unread bytes resets the connection, which may discard the error response.
+      // The SaslAuthenticate response may be missing: the broker closes the socket with unread data, and the TCP
+      // reset may discard it.
       expect((await send(1, `${ALICE}x`)).join()).toMatch(/^17,(36,)?closed$/)
       expect(await send(0, ALICE)).toEqual([17, 'empty', 3, 'open'])
       expect(await send(0, `${ALICE}x`)).toEqual([17, 'closed'])

@@ -17,7 +17,7 @@ interface World {
   readonly connection: ClientConnection
   /** Returns the values of the unlabeled metrics with these name endings. */
   readonly metrics: (...suffixes: string[]) => Promise<number[]>
-  /** Starts a producer session. */
+  /** Creates a transactional producer and sends its InitProducerId. */
   readonly producer: (transactionalId: string, timeoutMs?: number) => Promise<WireProducer>
 }
 
@@ -72,7 +72,7 @@ async function ends(connection: ClientConnection, partitionIndex: number): Promi
   return [await offsetAt(1), await offsetAt(0)]
 }
 
-/** Returns the stable offset of group g for x-0, or the error. */
+/** Fetches group g's committed offset for partition x-0 with RequireStable. Returns the offset or the error's name. */
 async function stableOffset(connection: ClientConnection): Promise<number | string> {
   const topics = [protocol.offsetFetchRequestGroupTopic({ name: 'x', partitionIndexes: [0] })]
   const groups = [protocol.offsetFetchRequestGroup({ groupId: 'g', topics })]

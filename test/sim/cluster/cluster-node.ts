@@ -162,7 +162,7 @@ export class ClusterNode implements OperatedNode {
     }
     const done = start().then(
       (running) => {
-        // The process was killed just as startup completed.
+        // Ignore a startup that completed just as the simulated process was killed.
         if (!process.isAlive) return
         this.running = running
         void running.failed.then(reportFailure)

@@ -37,7 +37,10 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
   readonly isCalm: boolean
   readonly hasMoves: boolean
   readonly hasTransactions: boolean
-  /** If set, called with the intended target of each node fault. Picks the moment, and may pick another node. */
+  /**
+   * An optional hook that delays each injected fault until a chosen moment. It gets the target node, and may return
+   * another.
+   */
   aimFault: ((node: ClusterNode) => Promise<ClusterNode>) | undefined
   /** Called with each operation as it is recorded. */
   onOperation: ((operation: Operation) => void) | undefined

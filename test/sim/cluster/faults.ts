@@ -66,7 +66,7 @@ const faults: Readonly<Record<string, NodeFault>> = {
         volume.inject({ operation, code, path: SECOND_DIRECTORY, times: Number.POSITIVE_INFINITY }),
       )
     await world.operator.sleep(500 + world.random.integer(DOWN_MS_MAX))
-    // The log directory is used again once the disk is repaired and the node has restarted.
+    // Restart the node with a repaired disk, because only a restart brings a failed log directory back online.
     if (world.random.chance(0.5)) await node.stop()
     else node.kill('process')
     for (const fault of injected) fault.remove()
@@ -131,7 +131,7 @@ const operatedFaults: Readonly<Record<string, NodeFault>> = {
     node.mayFail = true
     await world.operator.sleep(500 + world.random.integer(DOWN_MS_MAX))
     volume.sizeBytesMax = sizeBytesMax
-    // A node that has just run out of disk space takes a moment to stop.
+    // Wait before the restart, because a node that has just run out of disk space takes a moment to stop.
     await world.operator.sleep(1000)
     node.mayFail = false
     if (!node.isServing) node.start()

@@ -44,7 +44,10 @@ export class OffsetWatch {
   /** IDs of the nodes that have not yet responded to this client's last request. */
   readonly #busy: Set<number>
 
-  /** `stableChance` is the share of fetches with RequireStable. Offsets of transactions need it always. */
+  /**
+   * The last argument is the fraction of OffsetFetch requests that set RequireStable. It must be 1 if offsets are
+   * committed in transactions.
+   */
   constructor(world: OperatedCluster, pauseMsMax = 250, stableChance = 0.2) {
     this.#stableChance = stableChance
     this.#pauseMsMax = pauseMsMax

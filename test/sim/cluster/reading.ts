@@ -49,7 +49,8 @@ export const groupMemberWorkload: ClientWorkload = async (incarnation) => {
     const sentAtMs = incarnation.nowMs()
     await consumer.commit(offsets)
     if (incarnation.nowMs() - sentAtMs >= RETRY_MS_MIN) {
-      // The commit may have been retried, and the abandoned request may still arrive after later commits.
+      // A commit that took this long may have been retried. Record the first attempt separately, because it may
+      // still arrive after later commits.
       const lost = { client: `${client}/given-up`, group: GROUP }
       for (const at of offsets) record({ kind: 'commit', ...lost, ...at })
     }

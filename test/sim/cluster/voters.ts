@@ -59,7 +59,7 @@ export class VoterChanges {
   onJoining: ((node: OperatedNode) => void) | undefined
   readonly #cluster: OperatedCluster
   readonly #random: Prng
-  /** Separate connections, because a voter change blocks its connection until it completes. */
+  /** Uses its own connections to the nodes, because a voter change request blocks its connection until it completes. */
   readonly #view: ClusterView
   /**
    * IDs of the voters for which an add or remove request got no response. Such a request may still be executed at

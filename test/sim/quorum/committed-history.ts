@@ -10,7 +10,7 @@ interface VotersFrom {
 /** The committed records, as first delivered to any replica. All other replicas must receive the same. */
 export class CommittedHistory {
   readonly #batches: Map<number, string>
-  /** State machine contents after applying all records below an offset, by that offset. */
+  /** For each offset, the contents of the test's state machine after all earlier records were applied. */
   readonly #states: Map<number, string>
   /** The records that leaders have appended, by the epoch and offset that they returned. */
   readonly #promised: Map<string, string>

@@ -175,7 +175,8 @@ export class QuorumNode {
       log,
       staticVoters: this.options.staticVoters,
       appendLingerMs: 25,
-      // The simulation's clock faults shift the wall clock by up to an hour.
+      // Use a retention time of 30 minutes, which the simulation can exceed by shifting the wall clock by up to an
+      // hour.
       retention: { bytesMax: 8192, msMax: 1_800_000 },
       transport,
       onFailure: (error) => this.options.onFailure(this, error),

@@ -110,7 +110,8 @@ const textOf = ({ volume }: SimHost, path: string): string =>
  */
 function placesOn(host: SimHost, assigned: Readonly<Record<string, Uuid>>): PartitionAssignments {
   const placed = new Map<string, AssignedPartition>()
-  // Lists directories, not files: a crash can leave a new partition's directory empty.
+  // Find the partitions by their directories rather than their files, because a crash can leave a new directory
+  // empty.
   const paths = DIRECTORIES.flatMap((directory) =>
     [...host.volume.directoryAt('list', directory).names.keys()].map(
       (name) => `${directory}/${name}/`,

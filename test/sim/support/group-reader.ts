@@ -12,7 +12,7 @@ const namesOf = (partitions: readonly TopicPartition[]): string[] =>
 export class GroupReader implements AsyncDisposable {
   readonly consumer: Consumer
   readonly values: string[] = []
-  /** The listener's calls that had partitions, such as `revoked work-0 work-1`. */
+  /** The rebalance listener's calls, such as `revoked work-0 work-1`. Calls without partitions are omitted. */
   readonly events: string[] = []
   readonly errors: unknown[] = []
   readonly #polling: Promise<void>

@@ -186,7 +186,8 @@ export const effects: readonly ConfigEffect[] = [
   {
     broker: 'transaction.partition.verification.enable',
     value: 'false',
-    // The node has no transaction coordinator yet, so a verification fails with a retriable error.
+    // In this test `__transaction_state` does not exist, so verifying a transactional write fails with a retriable
+    // error.
     shows: ['NOT_ENOUGH_REPLICAS', 'NONE'],
     observe: (node, topic) => node.produceUnregistered(topic),
   },

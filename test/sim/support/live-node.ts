@@ -100,7 +100,7 @@ export class LiveNode {
     return (await this.#client.produce(topic, 0, -1, batch)).errorCode
   }
 
-  /** Produces with v11 in a transaction that no coordinator knows, and returns the error's name. */
+  /** Sends Produce v11 for a transaction that was never started at a coordinator, and returns the error's name. */
   produceUnregistered({ name }: TopicName): Promise<string> {
     const producer = new WireProducer(this.#client.connection, this.#clock, 'unregistered')
     producer.producerId = ++this.#producers

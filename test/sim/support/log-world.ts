@@ -78,7 +78,7 @@ export class LogWorld {
   #strays: number
   /** Whether the last crash was a power loss. */
   #hasLostPower: boolean
-  /** The log directory that the controller has last committed for a move. */
+  /** The ID of the log directory that the cluster metadata assigns the partition to. */
   #assignedId: Uuid
   isFinished: boolean
 

@@ -9,7 +9,10 @@ const TRANSACTION_KEY = 1
 const POLL_MS = 50
 const tools = simulatedTools()
 
-/** A transactional producer that sends single requests in the given versions and returns error names. */
+/**
+ * A low-level transactional producer for tests. Its methods send requests in a chosen API version and return error
+ * names.
+ */
 export class WireProducer {
   producerId = -1
   producerEpoch = -1
@@ -28,7 +31,7 @@ export class WireProducer {
     return { transactionalId, producerId, producerEpoch }
   }
 
-  /** Returns the node id of a coordinator. The first call creates its topic. */
+  /** Returns the node ID of a coordinator. The first call makes the broker create the coordinator's internal topic. */
   async findCoordinator(
     key: string = this.transactionalId,
     keyType: number = TRANSACTION_KEY,
@@ -40,7 +43,7 @@ export class WireProducer {
     }
   }
 
-  /** Starts a new session, and retries until the coordinator has loaded and has aborted an open transaction. */
+  /** Sends InitProducerId, retrying until the coordinator has loaded its state and has aborted any open transaction. */
   async init(transactionTimeoutMs = 60_000): Promise<this> {
     const { transactionalId } = this
     const request = protocol.initProducerIdRequest({ transactionalId, transactionTimeoutMs })
@@ -54,7 +57,7 @@ export class WireProducer {
     }
   }
 
-  /** Requests a new epoch for the current identity. */
+  /** Sends InitProducerId with the current producer ID and epoch, to bump the epoch. */
   async bumpEpoch(version: number): Promise<string> {
     const request = protocol.initProducerIdRequest({
       ...this.#identity,
@@ -105,7 +108,7 @@ export class WireProducer {
     return errorName(errorCode)
   }
 
-  /** Commits the offset for these partitions. The results are sorted by partition. */
+  /** Sends TxnOffsetCommit for these partitions, and returns the error names sorted by partition. */
   async commitOffset(
     version: number,
     groupId: string,
@@ -127,7 +130,7 @@ export class WireProducer {
     ).map(({ errorCode }) => errorName(errorCode))
   }
 
-  /** From v5, adopts the epoch that the coordinator returns. */
+  /** Sends EndTxn. From version 5 on, the response has a new producer epoch, which this producer then uses. */
   async end(version: number, committed: boolean): Promise<string> {
     const request = protocol.endTxnRequest({ ...this.#identity, committed })
     const response = await this.#connection.send(protocol.endTxnApi, version, request)

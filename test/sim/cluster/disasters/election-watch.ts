@@ -108,7 +108,8 @@ export class ElectionWatch {
           ({ topics }) => topics.byId(partition.topicId)!.partitions[partition.partition]!,
         )
         const { atMs, elections } = observation!
-        // A broker epoch is the offset of the broker's registration record.
+        // Ignore brokers whose current process had not registered yet. A broker epoch is the offset of the
+        // registration record, which gives the time of registration.
         const registered = [...(elections.get(partition) ?? [])].filter(
           ([id, { startedMs }]) =>
             startedMs <= writtenMs[image.cluster.brokers.get(nodeId(id))!.epoch]!,

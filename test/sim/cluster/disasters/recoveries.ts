@@ -33,7 +33,8 @@ export function checkRecoveries(
   for (const [index, change] of changes.entries()) {
     const { after, atMs, before, brokers } = change
     if (brokers === undefined || before.isr.includes(after.leader)) continue
-    // The ISR change that completes a reassignment can add the next leader and elect it in one record.
+    // Skip an election that completes a reassignment. It is clean, although the same record adds the new leader to
+    // the ISR.
     if (before.leader >= 0 && !after.replicas.includes(before.leader)) continue
     if (before.eligibleLeaderReplicas.includes(after.leader)) {
       world.countEvent(recoveryKinds.eligible)

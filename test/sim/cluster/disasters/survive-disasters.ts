@@ -93,7 +93,10 @@ async function runRounds(
   return results
 }
 
-/** After a loss of data, transactions must only work again. Otherwise all their guarantees must have held. */
+/**
+ * Runs the final transaction checks. If the simulated disaster destroyed data, they only require that new
+ * transactions work. Otherwise all transactional guarantees must have held.
+ */
 async function finishTransactions(
   world: DisasterWorld,
   load: TransactionLoad,

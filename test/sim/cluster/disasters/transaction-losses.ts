@@ -6,13 +6,14 @@ import type { DisasterWorld } from './disaster-world.ts'
 import { readBatches } from './stored-logs.ts'
 
 /**
- * Detects whether a disaster has destroyed a batch that transactions depend on. With min ISR 2, a committed batch is
- * on two brokers at least until the next shutdown, so it is enough to read the disks before each shutdown.
+ * Detects whether a simulated disaster has destroyed a committed batch that transactions depend on. Before each
+ * shutdown, it notes the batches that are on at least two brokers. With min ISR 2, that includes all committed
+ * ones.
  */
 export class TransactionLosses {
   readonly #world: DisasterWorld
   readonly #tools: BatchTools
-  /** The batches that may have been committed. */
+  /** The batches that were found on at least two brokers, and so may have been committed. */
   readonly #replicated = new Set<string>()
 
   constructor(world: DisasterWorld, tools: BatchTools) {
@@ -23,7 +24,10 @@ export class TransactionLosses {
     }
   }
 
-  /** Returns a batch that is gone, or undefined. Call only while the cluster is healthy. */
+  /**
+   * Returns a batch that was once on two brokers and no longer is, or undefined. Call only while the cluster is
+   * healthy.
+   */
   findLost(): string | undefined {
     const [lost] = this.#replicated.difference(this.#findReplicated())
     return lost

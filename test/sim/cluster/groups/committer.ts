@@ -25,9 +25,9 @@ import {
 } from './member.ts'
 
 export const COMMITTERS_GROUP = 'committers'
-/** A topic that is created after the faults, and that only the pattern matches. */
+/** A topic that is created after fault injection ends. Only members that subscribe by pattern are assigned it. */
 export const LATE_TOPIC: string = `${OUTPUT}-late`
-/** The last version of OffsetCommit that names its topics. */
+/** The last OffsetCommit version that identifies topics by name rather than by ID. */
 const COMMIT_VERSION = 9
 
 const subscriptions: readonly Subscription[] = [
@@ -45,18 +45,21 @@ export const committerEvents = {
   unknownMember: 'a commit for a lost partition fails with UNKNOWN_MEMBER_ID',
 } as const
 
-/** What the coordinator has accepted from the committers. */
+/** The offset commits and heartbeats that the group coordinator has accepted from the commit-only test consumers. */
 export interface CommitterLedger {
-  /** Each commit has an offset of its own, which identifies it in the log. */
+  /**
+   * The offset for the next commit. Every commit uses a different one, so that it can be found in
+   * `__consumer_offsets`.
+   */
   nextOffset: number
   readonly acknowledged: number[]
-  /** The senders of heartbeats that were accepted with an outdated epoch. */
+  /** The members whose heartbeat was accepted although its member epoch was outdated. */
   readonly unfenced: string[]
 }
 
 /**
- * A group member that reads nothing, and so can rebalance often at little cost. It commits offsets for its
- * partitions, and tries to commit for those that it has lost.
+ * A simulated group member that commits offsets but reads no records, so that frequent rebalances are cheap. It
+ * also tries to commit offsets for partitions that it no longer owns.
  */
 export function committerWorkload(
   run: GroupRun,
@@ -120,7 +123,8 @@ class Committer {
       onAssigned: (partitions) => consumer.pause(partitions),
       onLost: (partitions) => this.#commitLater(partitions),
       onRevoked: async (partitions) => {
-        // Heartbeats continue meanwhile, and the coordinator must wait until the rebalance timeout.
+        // Sometimes delay giving up the partitions. The member keeps sending heartbeats, so the coordinator must
+        // wait for it until the rebalance timeout.
         if (!this.#run.isSettling && random.chance(0.2))
           await this.#incarnation.sleep(random.integer(1.5 * REBALANCE_MS))
         await this.#commit(partitions)
@@ -150,7 +154,10 @@ class Committer {
     }
   }
 
-  /** Commits for one of the partitions after a delay, with the member's present identity, as a stuck request would. */
+  /**
+   * Imitates an OffsetCommit that is stuck in the network: builds it now, with the current member epoch, and sends
+   * it later.
+   */
   #commitLater(partitions: readonly TopicPartition[]): void {
     const { options, random } = this.#incarnation
     const identity = this.#member.consumer.groupMetadata()
@@ -189,7 +196,8 @@ class Committer {
     for (const response of await this.#sendEverywhere(consumerGroupHeartbeatApi, request)) {
       if (response?.errorCode === ErrorCode.FENCED_MEMBER_EPOCH)
         this.#run.countEvent(committerEvents.fenced)
-      // A deposed coordinator may still be at the outdated epoch.
+      // Count only responses with a newer member epoch. To a former coordinator, the outdated epoch may still be
+      // current.
       if (response?.errorCode === ErrorCode.NONE && response.memberEpoch > memberEpoch)
         this.#ledger.unfenced.push(`${memberId} with epoch ${memberEpoch}`)
     }

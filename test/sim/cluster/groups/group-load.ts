@@ -52,10 +52,13 @@ export function groupProperties(seed: number): readonly string[] {
   ]
 }
 
-/** Runs the committers, chooses the protocol of their group and of the copiers' group, and checks both groups. */
+/**
+ * The consumer group workload of a simulation. Runs a group whose members only commit offsets, and chooses the
+ * group protocol both for it and for the group that copies records in transactions. Checks both groups at the end.
+ */
 export class GroupLoad {
   readonly run: GroupRun
-  /** The clients that may be crashed. */
+  /** The clients that the simulation may crash. */
   clients: readonly ClusterClient[] = []
   readonly #world: ClusterWorld
   readonly #random: Prng
@@ -82,7 +85,10 @@ export class GroupLoad {
     }
   }
 
-  /** Call when the topics exist, and before the copiers start. */
+  /**
+   * Starts the group members that only commit offsets. Call this after creating the topics and before starting
+   * other consumers.
+   */
   async start(replicationFactor: number): Promise<void> {
     const world = this.#world
     this.#replicationFactor = replicationFactor
@@ -103,14 +109,20 @@ export class GroupLoad {
     })
   }
 
-  /** Call when all faults have ended. */
+  /**
+   * Stops the members' random misbehavior, and creates a topic for pattern subscribers. Call this after all faults
+   * have ended.
+   */
   async settle(): Promise<void> {
     this.run.isSettling = true
     const topic = { name: LATE_TOPIC, partitions: PARTITIONS }
     await this.#world.admin.createTopic({ ...topic, replicationFactor: this.#replicationFactor })
   }
 
-  /** Waits until both groups have converged, then stops the committers. The copiers must still be running. */
+  /**
+   * Waits until both test groups have stable assignments, then stops the members that only commit offsets. The
+   * other group's members must still be running.
+   */
   async finish(): Promise<void> {
     await this.#deployer?.finish()
     const groups = { [GROUP]: this.#copiers, [COMMITTERS_GROUP]: COMMITTERS }
@@ -122,7 +134,10 @@ export class GroupLoad {
     await Promise.all(this.clients.map((client) => client.finish()))
   }
 
-  /** Checks both groups' records in `__consumer_offsets`, and what the coordinator has accepted from the committers. */
+  /**
+   * Checks the test groups' records in `__consumer_offsets`, and that no acknowledged commit was lost and no
+   * outdated heartbeat accepted.
+   */
   async checkLog(): Promise<void> {
     const { admin, operator } = this.#world
     const names = new Map((await admin.listTopics()).map(({ name, topicId }) => [topicId, name]))
@@ -161,7 +176,10 @@ export class GroupLoad {
     }
   }
 
-  /** A group has converged when the coordinator and the clients agree, and each partition has exactly one owner. */
+  /**
+   * Describes why a group has not converged, if it has not. A group has converged when the coordinator and the
+   * members agree on the assignment, and each partition has exactly one owner.
+   */
   async #findUnconverged(groupId: string, clients: readonly string[]): Promise<string | undefined> {
     const described = (await this.#world.admin.describeGroups([groupId])).get(groupId)!
     if (!described.ok) return described.failure.message

@@ -22,14 +22,17 @@ export const logEvents = {
 
 interface Owner {
   readonly epoch: number
-  /** The member's partitions, with those that it has yet to revoke, and the epoch since which it has owned each. */
+  /**
+   * Maps each partition that the member owns, or has yet to revoke, to the member epoch in which it got that
+   * partition.
+   */
   readonly partitions: ReadonlyMap<string, number>
 }
 
 /**
- * Follows one group through `__consumer_offsets`, without the coordinator's code. Throws at the first record that
- * gives a partition or an instance ID to two members, or that stores an offset from a member that had lost its
- * partition.
+ * Replays one group's records from `__consumer_offsets`, independently of the coordinator's code. Throws if a
+ * record gives a partition or an instance ID to two members, or stores an offset from a member that no longer owned
+ * the partition.
  */
 export class GroupLog {
   /** Every offset that was committed. */
@@ -103,7 +106,8 @@ export class GroupLog {
   #replayClassicGroup({ generation, members }: GroupCoordinatorValueMessages[2]): void {
     const isDowngrade = this.#generation === undefined && members.length > 0
     if (isDowngrade) this.#countEvent(logEvents.downgraded)
-    // A downgrade may store a generation that no member has yet, to make them rejoin after a failover.
+    // When a group is downgraded to the classic protocol, the stored generation may be one ahead of the members',
+    // so that they rejoin after a coordinator failover. Their commits with the previous generation are valid.
     this.#commitGenerationMin = isDowngrade ? generation - 1 : generation
     this.#generation = generation
     this.#owners.clear()
@@ -135,7 +139,8 @@ export class GroupLog {
     this.lastOffsets.set(name, Number(offset))
     const [epochText, memberId = ''] = metadata.split(' ')
     const epoch = Number(epochText)
-    // A classic group's generation is stored only once its leader has sent the assignment.
+    // Accept a commit from a newer generation: a classic group's generation reaches the log only after the group
+    // leader has sent the assignment.
     if (this.#generation !== undefined && epoch > this.#generation) return
     const owner = this.#owners.get(memberId)
     // As in Apache Kafka, a member with the current epoch may commit for any partition.

@@ -25,27 +25,36 @@ export const memberEvents = {
 
 export type Subscription = readonly string[] | RegExp
 
-/** What the group members of one run share. */
+/** The state that all consumer group members share in one simulation run. */
 export interface GroupRun {
-  /** The protocol that new members use. The others restart with it one by one, as in a rolling deployment. */
+  /**
+   * The group protocol that new members use. Existing members restart with it one by one, as in a rolling
+   * deployment.
+   */
   protocol: GroupProtocol
   /** Set when the faults have ended. Members then stay in their groups and keep their subscriptions. */
   isSettling: boolean
   /** The names of the clients that are static members. */
   readonly staticMembers: ReadonlySet<string>
-  /** The latest member of each client, by the client's name. */
+  /** Each simulated client's most recent group member, by client name. */
   readonly members: Map<string, GroupMember>
   freeze(client: string, ms: number): void
   countEvent(what: string): void
   trace(what: string): void
 }
 
-/** Returns the metadata for a committed offset, which names the sender in `__consumer_offsets`. */
+/**
+ * Returns the metadata string for an offset commit. It holds the member's epoch and ID, so that a check of
+ * `__consumer_offsets` can identify the sender.
+ */
 export function signatureOf({ generationId, memberId }: GroupMetadata): string {
   return `${generationId} ${memberId}`
 }
 
-/** A consumer in a group, with the run's current protocol. Its client replaces it when `isDue` is set. */
+/**
+ * A simulated consumer in a group. It sets `isDue` when it must be restarted, for example to change its group
+ * protocol.
+ */
 export class GroupMember {
   readonly consumer: Consumer
   readonly protocol: GroupProtocol
@@ -98,7 +107,10 @@ export class GroupMember {
     })
   }
 
-  /** Polls once. May freeze the client's process, so that it goes on with these records after its session has ended. */
+  /**
+   * Polls once. Occasionally freezes the simulated client, so that it processes the records after its session has
+   * timed out.
+   */
   async poll(): Promise<readonly ConsumedRecord[]> {
     const [run, { random }] = [this.#run, this.#incarnation]
     if (this.protocol !== run.protocol && random.chance(0.3)) this.isDue = true
@@ -128,7 +140,8 @@ export class GroupMember {
     run.trace(`${this.#client} cannot poll: ${message}`)
     if (errorCode === ErrorCode.UNSUPPORTED_VERSION) run.countEvent(memberEvents.disabled)
     if (errorCode === ErrorCode.UNRELEASED_INSTANCE_ID) run.countEvent(memberEvents.instanceTaken)
-    // A delayed join of the client's previous consumer can take the instance ID from this one.
+    // Restart a fenced static member: a delayed join from the same client's previous consumer may have taken its
+    // instance ID.
     if (errorCode === ErrorCode.FENCED_INSTANCE_ID) this.isDue = true
   }
 }

@@ -10,19 +10,19 @@ import { type Exchange, type Tampering, TamperingNet } from '../../support/tampe
 import type { ClientIncarnation } from '../cluster-client.ts'
 import { ClusterView } from '../cluster-view.ts'
 
-/** The first version of EndTxn and TxnOffsetCommit that belongs to the protocol of `transaction.version` 2. */
+/** The first version of EndTxn and TxnOffsetCommit that is used with `transaction.version` 2. */
 const EPOCH_BUMP_REQUEST_VERSION = 5
 const DELAYS_MS_MAX = [10, 300, 2000]
 
 /**
- * A producer's network, which loses requests and responses, and delivers requests again after the producer has
- * moved on. That is what happens to a request that is stuck in a proxy or in the socket of a frozen broker.
+ * A simulated network for one client. It loses requests and responses, and delivers copies of requests late, as if
+ * they had been stuck in a proxy or in the socket of a frozen broker.
  */
 export class LateRequests {
   readonly net: Net
   readonly #incarnation: ClientIncarnation
   readonly #chance: number
-  /** The Produce requests that are being withheld; undefined if none should be. */
+  /** The Produce requests that are held back for late delivery; undefined while requests pass normally. */
   #withheld: Exchange[] | undefined
 
   constructor(incarnation: ClientIncarnation, chance: number) {
@@ -31,7 +31,7 @@ export class LateRequests {
     this.net = new TamperingNet(incarnation.options, { onRequest: (it) => this.#onRequest(it) })
   }
 
-  /** Withholds all Produce requests while `work` runs, and delivers them afterwards. */
+  /** Holds back all Produce requests while the callback runs, and delivers them afterwards. */
   async withholdProduce(work: () => Promise<void>): Promise<void> {
     const withheld: Exchange[] = (this.#withheld = [])
     await work().finally(() => (this.#withheld = undefined))
@@ -65,8 +65,9 @@ export class LateRequests {
 }
 
 /**
- * Before `transaction.version` 2, a late EndTxn or TxnOffsetCommit is indistinguishable from one of the producer's
- * next transaction (KAFKA-17754). No broker can keep the guarantees then.
+ * Whether the simulation may deliver this request late. Before `transaction.version` 2, a late EndTxn or
+ * TxnOffsetCommit looks like part of the producer's next transaction (KAFKA-17754), so no broker could handle it
+ * correctly.
  */
 function mayArriveLate({ api, version }: Exchange): boolean {
   if (api === produceApi || api === initProducerIdApi) return true

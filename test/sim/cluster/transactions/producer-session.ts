@@ -4,9 +4,12 @@ import { LateRequests } from './late-requests.ts'
 
 export const TIMEOUT_MS_MAX = 3000
 
-/** What the transactional producers of one run share. */
+/** The state that all transactional producers share in one simulation run. */
 export interface TransactionRun {
-  /** The probability that a request is lost or also arrives late. */
+  /**
+   * The probability that the simulated network loses a request or its response, or delivers a late copy of the
+   * request.
+   */
   readonly tamperingChance: number
   /** For each transactional ID, when the latest successful `initTransactions` call began. */
   readonly initializedMs: Map<string, number>
@@ -28,11 +31,14 @@ export const sessionEvents = {
 
 export interface SessionSettings {
   readonly transactionalId: string
-  /** The transaction timeout is between half of this and all of it. Defaults to `TIMEOUT_MS_MAX`. */
+  /** The upper limit for the producer's random transaction timeout. The lower limit is half of it. */
   readonly timeoutMsMax?: number
 }
 
-/** A transactional producer that records its transactions in the history. Methods reject with `ClientError`. */
+/**
+ * A simulated transactional producer that records its transactions for the consistency checker. Methods reject with
+ * `ClientError`.
+ */
 export class ProducerSession {
   readonly network: LateRequests
   readonly #incarnation: ClientIncarnation
@@ -77,7 +83,10 @@ export class ProducerSession {
     this.#beganMs = this.#incarnation.nowMs()
   }
 
-  /** Sends a record whose value is a unique name and `suffix`. Never rejects: a failure makes the commit fail. */
+  /**
+   * Sends a record with a unique value that ends in the given suffix. Never rejects: a failure makes the commit
+   * fail.
+   */
   async send(topic: string, partition: number, suffix = ''): Promise<void> {
     const { record } = this.#incarnation
     const transaction = this.#transaction
@@ -92,7 +101,7 @@ export class ProducerSession {
     }
   }
 
-  /** Never rejects: a failure makes the commit fail. */
+  /** Adds consumer offsets to the transaction. Never rejects: a failure makes the transaction's commit fail. */
   async sendOffsets(offsets: readonly OffsetToCommit[], member: GroupMetadata): Promise<void> {
     const sent = { client: this.#client, group: member.groupId, transaction: this.#transaction }
     for (const each of offsets) this.#incarnation.record({ kind: 'commit', ...sent, ...each })
@@ -101,10 +110,14 @@ export class ProducerSession {
     })
   }
 
-  /** Resolves with false if the transaction had to be aborted. Rejects if the producer cannot continue. */
+  /**
+   * Commits the transaction. Resolves with false if it had to be aborted instead. Rejects if the producer cannot
+   * continue.
+   */
   async commit(): Promise<boolean> {
     const run = this.#run
-    // A fenced producer's commit request is left out of the history, so that any effect of it is an anomaly.
+    // A fenced producer's commit must have no effect. Do not record the attempt, so that the consistency checker
+    // reports any of the transaction's records that become visible.
     const isFenced = run.initializedMs.get(this.#transactionalId)! > this.#beganMs
     if (isFenced) run.countEvent(sessionEvents.fenced)
     else this.#record('transactionCommit')
@@ -160,7 +173,10 @@ const expectedErrors: ReadonlySet<string> = new Set([
   'CLIENT_TRANSACTION_OUTCOME_UNKNOWN',
 ])
 
-/** Runs `work` with a new, initialized producer, until it ends or the producer cannot continue. */
+/**
+ * Runs the callback with a new transactional producer. Also resolves if an expected error makes that producer
+ * unusable.
+ */
 export async function withSession(
   incarnation: ClientIncarnation,
   run: TransactionRun,

@@ -35,7 +35,10 @@ const COPIERS = ['copier1', 'copier2']
 const SETTLED_MS_MAX = 90_000
 const AIM_MS_MAX = 2000
 const EPOCH_MAX = 0x7fff
-/** Far above the producer IDs that the controller allocates in a run. */
+/**
+ * The first producer ID that the test writes to `__transaction_state` itself. The controller never allocates one
+ * this high in a run.
+ */
 const PRESET_PRODUCER_ID = 1_000_000_000
 const OPEN_STATES = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
 
@@ -56,7 +59,7 @@ export const transactionEvents: readonly string[] = [
 
 export const transactionRules: HistoryRules = { gaps: { [TOPIC]: 'control', [OUTPUT]: 'control' } }
 
-/** The partitions that transactions write to, and those of their coordinator. */
+/** The partitions that the simulated transactions write to, plus those of `__transaction_state`. */
 export const transactionPartitions: readonly TopicPartition[] = [
   TOPIC,
   OUTPUT,
@@ -64,7 +67,7 @@ export const transactionPartitions: readonly TopicPartition[] = [
   TRANSACTION_STATE,
 ].flatMap((topic) => Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition })))
 
-/** Config lines for a cluster whose topics have this many replicas. */
+/** The broker configs for simulating transactions in a cluster with this replication factor. */
 export function transactionProperties(seed: number, replicas: number): readonly string[] {
   return [
     `offsets.topic.replication.factor=${replicas}`,
@@ -73,7 +76,8 @@ export function transactionProperties(seed: number, replicas: number): readonly 
     `transaction.state.log.num.partitions=${PARTITIONS}`,
     'transaction.abort.timed.out.transaction.cleanup.interval.ms=500',
     ...groupProperties(seed),
-    // With this expiration, an ID can be unused for long enough even while its transaction is open.
+    // Some seeds use a very short `transactional.id.expiration.ms`, which can elapse while a transaction is still
+    // open.
     ...(seed % 6 < 2
       ? [
           `transactional.id.expiration.ms=${TIMEOUT_MS_MAX / 2}`,
@@ -83,7 +87,10 @@ export function transactionProperties(seed: number, replicas: number): readonly 
   ]
 }
 
-/** The clients of a run: writers of the input topic, copiers to the output topic, a reader, and a second group. */
+/**
+ * The transaction workload of a simulation: producers that write an input topic, consumers that copy it to an
+ * output topic in transactions, a read_committed consumer, and a second group that only commits offsets.
+ */
 export class TransactionLoad {
   readonly #world: ClusterWorld
   readonly #random: Prng
@@ -91,7 +98,7 @@ export class TransactionLoad {
   readonly #groups: GroupLoad
   #writers: readonly ClusterClient[] = []
   #others: readonly ClusterClient[] = []
-  /** The clients that only disturb the others. They stop with the faults. */
+  /** The clients that only disturb the others, for example by fencing them. They stop when fault injection ends. */
   #disturbers: readonly ClusterClient[] = []
   readonly #input: ConsumedRecord[] = []
   readonly #output: ConsumedRecord[] = []
@@ -110,7 +117,7 @@ export class TransactionLoad {
     }
   }
 
-  /** The clients that may be crashed. */
+  /** The clients that the simulation may crash. */
   get clients(): readonly ClusterClient[] {
     return [...this.#writers, ...this.#others, ...this.#groups.clients]
   }
@@ -121,7 +128,8 @@ export class TransactionLoad {
     for (const name of [TOPIC, OUTPUT]) {
       await world.admin.createTopic({ name, partitions: PARTITIONS, replicationFactor })
     }
-    // These requests create the coordinators' topics, which needs all brokers.
+    // Make the brokers create `__transaction_state` and `__consumer_offsets` now, while all of them are still
+    // running.
     await Promise.all([world.admin.describeTransactions(WRITERS), world.admin.groupLag([GROUP])])
     await this.#setLevel(random.pick([0, 1, 2, 2]))
     if (random.chance(0.35)) await this.#presetEpochs()
@@ -147,8 +155,9 @@ export class TransactionLoad {
   }
 
   /**
-   * Waits until a transaction is in the middle of its commit, which lasts only milliseconds. Resolves with that
-   * transaction's coordinator, or sometimes with `other`. May also crash the transaction's producer.
+   * Times a fault to hit a transaction commit, which lasts only milliseconds. Waits for a commit, then resolves
+   * with the node to fail: usually the transaction's coordinator, otherwise the given node. May also crash the
+   * producer.
    */
   async aimFault(other: ClusterNode): Promise<ClusterNode> {
     const [world, random] = [this.#world, this.#random]
@@ -161,7 +170,8 @@ export class TransactionLoad {
       }
     })
     this.#run.onCommitStep = undefined
-    // A producer that survives would retry its commit, and so repair a decision that the coordinator has lost.
+    // Sometimes crash the producer too. Otherwise it would retry its commit, which would hide a coordinator bug
+    // that loses the commit.
     if (random.chance(0.5)) {
       const producer = this.clients.find(({ name }) => name === id)
       producer?.crash(random.integer(1000), (ms, run) => world.after(ms, run))
@@ -175,9 +185,9 @@ export class TransactionLoad {
   }
 
   /**
-   * Call when all faults have ended. Checks that transactions commit again, that none stays open and that the groups
-   * converge, then stops the clients. If the cluster `hasLostData`, an administrator aborts hanging transactions, and
-   * the groups' log is not checked.
+   * Checks that transactions commit again, that none stays open and that the groups converge, then stops the
+   * clients. Call this after all faults have ended. If the cluster has lost data, this aborts hanging transactions
+   * and skips the check of `__consumer_offsets`.
    */
   async finish(hasLostData = false): Promise<void> {
     const world = this.#world
@@ -229,14 +239,18 @@ export class TransactionLoad {
     world.countEvent(loadEvents[`level${level}`])
     const update = (isDowngrade: boolean): Promise<void> =>
       world.admin.updateFeatures([{ name: TRANSACTION_VERSION, level, isDowngrade }])
-    // The current level is unknown after a request that timed out.
+    // Try an upgrade first and then a downgrade. The current feature level is unknown if an earlier update timed
+    // out.
     await update(false).catch((error: unknown) => {
       if ((error as ClientError).errorCode !== ErrorCode.INVALID_UPDATE_VERSION) throw error
       return update(true)
     })
   }
 
-  /** Writes the state of long-lived producers to `__transaction_state`, so that their epochs run out during the run. */
+  /**
+   * Writes producers with almost the maximum epoch to `__transaction_state`, so that their epochs overflow during
+   * the run.
+   */
   async #presetEpochs(): Promise<void> {
     const { operator } = this.#world
     const writer = new Writer()
@@ -302,7 +316,7 @@ export class TransactionLoad {
         await world.admin.abortTransaction(transaction)
       }
     } catch (error) {
-      // The producer may have moved on since the search.
+      // The abort can fail, for example if the producer has ended the transaction since it was found.
       if (!(error instanceof ClientError)) throw error
       world.trace(`ADMIN cannot abort a hanging transaction: ${error.message}`)
     }

@@ -10,9 +10,12 @@ import {
   withSession,
 } from './producer-session.ts'
 
-/** The topic to which the copiers copy each record of the input topic, under the same partition index. */
+/** The output topic. Consumers copy each record of the input topic to the partition with the same number here. */
 export const OUTPUT = 'copies'
-/** In a copy's value, separates the copy's own name from the value of the original. */
+/**
+ * The separator in a copied record's value. The copy's unique name comes before it, and the original value after
+ * it.
+ */
 export const COPY_OF = '<'
 const PAUSE_MS_MAX = 700
 const POLL_MS = 500
@@ -72,8 +75,9 @@ export function writerWorkload(run: TransactionRun, transactionalId: string): Cl
 }
 
 /**
- * Now and then takes over a writer's transactional ID, which makes the writer a zombie, or uses a new ID. Leaves its
- * last transaction open, so that the writer's next producer or the timeout must abort it.
+ * A client that occasionally starts a transaction and leaves it open. It either takes over another producer's
+ * transactional ID, which fences that producer, or uses a new ID. The transaction must be aborted by the next
+ * producer with that ID, or by its timeout.
  */
 export function intruderWorkload(run: TransactionRun, transactionalId: string): ClientWorkload {
   return async (incarnation) => {
@@ -92,7 +96,10 @@ export function intruderWorkload(run: TransactionRun, transactionalId: string): 
   }
 }
 
-/** Consumes the input topic as a group member, and commits the copies and the offsets in one transaction. */
+/**
+ * Copies the input topic to the output topic as a group member. Each transaction holds the copied records and the
+ * consumed offsets.
+ */
 export function copierWorkload(
   run: TransactionRun,
   groups: GroupRun,
@@ -105,7 +112,7 @@ export function copierWorkload(
     const { random } = incarnation
     while (!incarnation.isOver) {
       await withSession(incarnation, run, settings, async (session) => {
-        // After a producer has failed, only the committed offsets say where to continue.
+        // Start a new consumer with each new producer, so that it resumes from the committed offsets.
         await using member = new GroupMember(incarnation, groups, transactionalId, options)
         const { consumer } = member
         member.subscribe(random.chance(0.3) ? new RegExp(`^${TOPIC}$`) : [TOPIC], {
@@ -134,7 +141,8 @@ async function copy(
   const member = consumer.groupMetadata()
   const metadata = signatureOf(member)
   const byPartition = [...Map.groupBy(records, ({ partition }) => partition).values()]
-  // The other member takes over the partitions during a stall, before the offsets are sent or while they are pending.
+  // Occasionally stalls beyond the rebalance timeout, so that another group member takes over the partitions. This
+  // can happen before the transaction's offsets are sent, or while they are uncommitted.
   const mayStall = async (): Promise<void> => {
     if (!random.chance(0.04)) return
     run.countEvent(workloadEvents.stalledMember)
@@ -143,7 +151,8 @@ async function copy(
   await mayStall()
   session.begin()
   const sending = records.map((it) => session.send(OUTPUT, it.partition, COPY_OF + valueOf(it)))
-  // Without the leader epoch, the next owner may ask a former leader for this offset, and be reset to the start.
+  // Commit the leader epoch too. Without it, the partition's next consumer may fetch from a former leader that
+  // lacks the offset, and reset to the start of the log.
   const offsets = byPartition
     .map((ofPartition) => ofPartition.at(-1)!)
     .map(({ offset, partition, topic, leaderEpoch }) => ({
@@ -189,13 +198,16 @@ async function fromTheStart(
   return consumer
 }
 
-/** Reads both topics with read_committed, as soon as the records are stable. */
+/**
+ * Keeps reading the input and output topics with read_committed, so that it sees each record as soon as it is
+ * stable.
+ */
 export const committedReaderWorkload: ClientWorkload = async (incarnation) => {
   await using consumer = await fromTheStart(incarnation, [TOPIC, OUTPUT])
   while (!incarnation.isOver) await poll(incarnation, consumer)
 }
 
-/** Reads a topic to its end with read_committed, and adds the records to `found`. */
+/** Reads a topic to its end with read_committed, and adds the records to the given array. */
 export function auditWorkload(topic: string, found: ConsumedRecord[]): ClientWorkload {
   return async (incarnation) => {
     await using consumer = await fromTheStart(incarnation, [topic])
