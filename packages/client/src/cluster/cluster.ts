@@ -104,7 +104,7 @@ export class Cluster {
     if (listener === undefined) this.#forgetMissingTopics()
   }
 
-  /** While suspended, refreshes do not auto-create the tracked topics, so deleted topics stay deleted. */
+  /** Suspends or resumes the auto-creation of topics by metadata refreshes, so that deleted topics stay deleted. */
   suspendTopicCreation(isSuspended: boolean): void {
     if (this.#isCreationSuspended && !isSuspended) this.#forgetMissingTopics()
     this.#isCreationSuspended = isSuspended
