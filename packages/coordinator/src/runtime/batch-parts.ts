@@ -1,7 +1,10 @@
 import { varintBytes, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import type { CoordinatorRecord, BatchTransaction, WriteResult } from './operation.ts'
 
-/** One byte each for the attributes, the timestamp delta (always 0) and the header count (always 0). */
+/**
+ * Bytes of a record that have a fixed size: one each for the attributes, the timestamp delta (always 0) and the header
+ * count (always 0).
+ */
 const FIXED_BYTES = 3
 /** Maximum varint size of an offset delta, because a batch has fewer than 2^31 records. */
 const OFFSET_DELTA_BYTES_MAX = 5

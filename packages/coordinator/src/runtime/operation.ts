@@ -28,7 +28,7 @@ export interface TransactionEnd {
   readonly isCommitted: boolean
   /** Epoch of the transaction coordinator that requested the marker. */
   readonly coordinatorEpoch: number
-  /** From version 2, the marker must bump the producer epoch. Defaults to 0. */
+  /** The marker's `transaction.version`; defaults to 0. From version 2 on, the marker must bump the producer epoch. */
   readonly transactionVersion?: number
 }
 
@@ -81,9 +81,8 @@ export interface WriteOperation<State, Response> {
 /** The durable and in-memory state of one partition of a coordinator's topic. */
 export interface ShardState {
   /**
-   * Applies one record to the durable state, in the registry's current epoch. Used both at run time and while
-   * loading. Key and value are views that are valid only during the call. Throws only if the record cannot be
-   * decoded; unknown record types are skipped.
+   * Applies one record to the durable state, both at run time and while loading. Key and value are views that are valid
+   * only during the call. Throws only if the record cannot be decoded; unknown record types are skipped.
    */
   replay(record: CoordinatorRecord, position: CoordinatorRecordPosition): void
   /** Applies a transaction marker, which commits or discards the transaction's records. The rules of `replay` apply. */

@@ -80,19 +80,24 @@ interface Ending {
  */
 export class TransactionShard implements ShardState {
   readonly transactions: TimelineMap<string, Transaction>
-  /** The ids that wait to continue their completion after a failed write. */
+  /**
+   * The transactional ids whose transaction could not be completed because a write failed, and that wait for a retry.
+   */
   readonly retrying: Set<string>
   readonly #context: ShardContext<TransactionShard>
   readonly #options: TransactionShardOptions
-  /** Includes every id that is not idle, in the latest or the committed state. Others are removed lazily. */
+  /**
+   * The transactional ids that may have an open transaction, in the latest or the committed state. Ids that no longer
+   * do are removed lazily.
+   */
   readonly #open: Set<string>
   /** The ids whose latest record is `Ongoing` and precedes a corrupt batch, which may have held their outcome. */
   readonly #inDoubt: Set<string>
   readonly #endings: Map<Transaction, Ending>
   readonly #waiting: Map<string, Completion<void>[]>
   /**
-   * The latest record written here, with the state that it encodes. Replaying it keeps that state, which has fields
-   * that the record cannot store.
+   * The record that this coordinator wrote last, and the transaction state that it encodes. When the record is applied,
+   * this state is used instead of decoding it, because it has fields that the record cannot store.
    */
   #written: { readonly record: CoordinatorRecord; readonly transaction: Transaction } | undefined
 
@@ -167,7 +172,7 @@ export class TransactionShard implements ShardState {
     for (const id of this.#open) {
       const latest = this.transactions.get(id)
       if (latest !== undefined && !isIdle(latest)) open.push([id, latest])
-      // An uncommitted change may still be rolled back to an open transaction.
+      // Stop tracking an idle id only once its state is committed: a rollback could reopen its transaction.
       else if (latest === this.transactions.getAt(id, committedEpoch)) this.#open.delete(id)
     }
     return open
@@ -186,8 +191,8 @@ export class TransactionShard implements ShardState {
   }
 
   /**
-   * Returns a completion that settles when the prepared transaction completes, or soon. Returns undefined if its
-   * markers are already overdue. Waiting here spares the producer a retry backoff after every commit.
+   * Waits briefly for a prepared transaction to complete, which spares the producer a retry backoff after every commit.
+   * Returns undefined without waiting if the transaction's markers are already overdue.
    */
   whenCompleted(id: string, nowMs: number): Completion<void> | undefined {
     const leftMs = (this.transactions.get(id)?.updatedMs ?? 0) + WAIT_MS_MAX - nowMs
@@ -224,7 +229,10 @@ export class TransactionShard implements ShardState {
     }
   }
 
-  /** A failed write was either rolled back, or timed out and may still commit. The state shows which. */
+  /**
+   * Schedules another attempt to complete a transaction after a failed write. The attempt checks the state first,
+   * because the write was either rolled back, or timed out and may still commit.
+   */
   #resumeLater(id: string): void {
     this.retrying.add(id)
     this.#context.timers.set(`resume ${id}`, RETRY_MS, () => {
@@ -240,7 +248,7 @@ export class TransactionShard implements ShardState {
       if (current !== undefined && isPrepared(current)) {
         return { ...nothing, ...this.#endOnceCommitted(id, current) }
       }
-      // The completion may be uncommitted, and be rolled back yet.
+      // The transaction looks complete, but that record may be uncommitted. Try again if it is rolled back.
       return { ...nothing, onFailed: () => this.#resumeLater(id) }
     })
   }
@@ -277,7 +285,8 @@ export class TransactionShard implements ShardState {
       onDecided: () => this.#wake(id),
       onCommitted: () => this.#endings.delete(prepared),
       onFailed: (errorCode) => {
-        // After a timeout the record is still in the log. Otherwise the markers need not be written again.
+        // After a timeout, the record that completes the transaction is still in the log. After a rollback, remember
+        // that the markers are written, so that the retry does not send them again.
         if (errorCode === ErrorCode.REQUEST_TIMED_OUT) this.#endings.delete(prepared)
         this.#resumeLater(id)
       },
