@@ -67,9 +67,9 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'markers-precede-the-committed-decision',
     file: shard,
-    find: '    return { records: [record], response, onDecided, ...this.#endOnceCommitted(id, next) }',
+    find: '{ ...stored, ...this.#endOnceCommitted(id, next) }',
     replace:
-      '    return { records: [record], response, ...this.#endOnceCommitted(id, next), onDecided: () => this.#writeMarkers(id, next) }',
+      '{ ...stored, ...this.#endOnceCommitted(id, next), onDecided: () => this.#writeMarkers(id, next) }',
   },
   {
     name: 'open-transaction-expires',
