@@ -1,72 +1,36 @@
 /** The admin commands, run in this process against one node. */
 import { writeFileSync } from 'node:fs'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { silentLogger } from '@samsa/base'
-import { createNodeDoors } from '@samsa/base/node'
-import { loneNodeConfig, loneNodeProperties, type RunningNode } from '@samsa/broker'
-import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
-import { formatStorage, startRealNode } from '@samsa/broker/server'
-import { Consumer, Producer, type ProducerOptions } from '@samsa/client'
+import { loneNodeProperties } from '@samsa/broker'
+import { Consumer, Producer } from '@samsa/client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { normalizePrincipal } from '../src/admin/acl-options.ts'
-import { findCommand } from '../src/command-tree.ts'
-import { findCandidates } from '../src/completion/candidates.ts'
 import { splitLine } from '../src/completion/complete.ts'
 import { describeCommands } from '../src/described-commands.ts'
+import { type CommandNode, startCommandNode } from './support/command-node.ts'
 import { type CommandResult, run } from './support/run.ts'
-import { shapeFaults } from './support/shape-faults.ts'
 
 const home = process.cwd()
-let folder: string
-let node: RunningNode
-let client: ProducerOptions
-let environment: Readonly<Record<string, string>>
+let node: CommandNode
+const samsa: CommandNode['samsa'] = (line, replies) => node.samsa(line, replies)
+const json: CommandNode['json'] = (line, exitCode) => node.json(line, exitCode)
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'samsa-admin-commands-'))
-  process.chdir(folder)
-  const config = loneNodeConfig({
-    logDir: join(folder, 'data'),
-    overrides: [
-      'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-      'super.users=User:ANONYMOUS',
-      'group.consumer.assignment.interval.ms=0',
-      'transaction.state.log.num.partitions=1',
-    ],
-  })
-  await formatStorage({ config })
-  node = await startRealNode({ config, logger: silentLogger })
-  const address = node.addresses.get('PLAINTEXT')!
-  environment = { SAMSA_BOOTSTRAP_SERVERS: `${address.host}:${address.port}` }
-  const { net, clock, random } = createNodeDoors()
-  const tools = createBatchTools(loadNodeAccelerators())
-  client = { net, clock, random, tools, bootstrap: [address], clientId: 'test' }
+  node = await startCommandNode([
+    'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users=User:ANONYMOUS',
+    'group.consumer.assignment.interval.ms=0',
+    'transaction.state.log.num.partitions=1',
+  ])
+  process.chdir(node.folder)
 })
 
 afterAll(async () => {
   process.chdir(home)
   await node.stop()
-  await rm(folder, { recursive: true })
 })
 
-function samsa(line: string, replies?: readonly string[]): Promise<CommandResult> {
-  return run(line.split(' '), environment, replies)
-}
-
-/** Runs a command with `-o json`, and checks the output against its documented shape. */
-async function json(line: string): Promise<unknown> {
-  const { code, stdout, stderr } = await samsa(`${line} -o json`)
-  expect([code, stderr]).toEqual([0, ''])
-  const { json: shape } = await findCommand(line.split(' '))!.entry.load()
-  const value: unknown = JSON.parse(stdout)
-  expect(shapeFaults(shape!, value)).toEqual([])
-  return value
-}
-
 async function produce(topic: string, count: number): Promise<void> {
-  const producer = new Producer(client)
+  const producer = new Producer(node.client)
   for (let index = 0; index < count; index++) {
     await producer.send({ topic, partition: 0, key: null, value: Buffer.from('x') })
   }
@@ -96,8 +60,7 @@ test('topics are created, listed, described, altered and deleted', async () => {
       partitions: [{ leader: 1, startOffset: 0, endOffset: 3 }, { endOffset: 0 }],
     },
   ])
-  const candidates = await findCandidates(['topic', 'describe', 'ord'], environment)
-  expect(candidates).toEqual([{ value: 'orders', about: '' }])
+  await node.expectCompletions('topic describe ord', ['orders'])
   expect((await samsa('topic describe --under-replicated-partitions')).stdout).toBe('')
 
   const change =
@@ -156,7 +119,7 @@ test.for([
     await samsa('topic create read -p 2')
     await produce('read', 5)
     const consumer = new Consumer({
-      ...client,
+      ...node.client,
       groupId: 'readers',
       groupProtocol: type,
       offsetReset: 'earliest',
@@ -235,7 +198,7 @@ test('group describe shows the epochs and target owners of a rebalance that wait
   await samsa('topic create moving -p 2')
   await produce('moving', 1)
   const options = {
-    ...client,
+    ...node.client,
     groupId: 'movers',
     groupProtocol: 'consumer',
     offsetReset: 'earliest',
@@ -322,14 +285,14 @@ test('status fits on one screen and lists lagging groups', async () => {
 
 test('status counts a transaction marker as lag, but not as a problem', async () => {
   await samsa('topic create marked')
-  const producer = new Producer({ ...client, transactionalId: 'marker' })
+  const producer = new Producer({ ...node.client, transactionalId: 'marker' })
   await producer.initTransactions()
   producer.beginTransaction()
   await producer.send({ topic: 'marked', value: 'x' })
   await producer.commitTransaction()
   await producer.close()
   const consumer = new Consumer({
-    ...client,
+    ...node.client,
     groupId: 'done',
     groupProtocol: 'consumer',
     offsetReset: 'earliest',
@@ -349,7 +312,7 @@ test('status counts a transaction marker as lag, but not as a problem', async ()
 
 test('users are set, listed and deleted', async () => {
   const set = (input: string) =>
-    run(['user', 'set', 'alice'], environment, undefined, [Buffer.from(input)])
+    run(['user', 'set', 'alice'], node.environment, undefined, [Buffer.from(input)])
   for (const input of ['', 'two\nlines\n'])
     expect((await set(input)).stderr).toContain('as one line')
   expect((await set('secret\r\n')).code).toBe(0)
@@ -404,7 +367,7 @@ test('every help example succeeds', async () => {
       await samsa('topic create orders test-1 -c cleanup.policy=compact')
       await samsa('group reset billing --topic orders --to-earliest --execute')
     }
-    const ended = await run(splitLine(line).slice(1), environment)
+    const ended = await run(splitLine(line).slice(1), node.environment)
     if (ended.code !== 0) failed.push(ended)
   }
   expect(failed).toEqual([])
@@ -415,7 +378,7 @@ test('every help example succeeds', async () => {
 test('cluster info shows brokers, controllers and features', async () => {
   const { stdout } = await samsa('cluster info')
   expect(stdout).toContain('controller  node 1, epoch 1\n')
-  expect(stdout).toContain(environment['SAMSA_BOOTSTRAP_SERVERS'])
+  expect(stdout).toContain(node.environment['SAMSA_BOOTSTRAP_SERVERS'])
   expect(await json('cluster info')).toMatchObject({
     brokers: [{ nodeId: 1 }],
     quorum: { leader: 1 },

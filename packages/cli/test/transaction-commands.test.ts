@@ -1,13 +1,5 @@
 /** The transaction commands, run in this process against one node. */
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { silentLogger } from '@samsa/base'
-import { createNodeDoors } from '@samsa/base/node'
-import { loneNodeConfig, type RunningNode } from '@samsa/broker'
-import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
-import { formatStorage, startRealNode } from '@samsa/broker/server'
-import { ClientConnection, Producer, type ProducerOptions } from '@samsa/client'
+import { ClientConnection, Producer } from '@samsa/client'
 import {
   buildBatch,
   produceApi,
@@ -18,64 +10,37 @@ import {
 } from '@samsa/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { formatFenceCommand } from '../src/admin/transactions.ts'
-import { findCommand } from '../src/command-tree.ts'
-import { findCandidates } from '../src/completion/candidates.ts'
 import { formatDuration } from '../src/frame/duration.ts'
-import { type CommandResult, run } from './support/run.ts'
-import { shapeFaults } from './support/shape-faults.ts'
+import { type CommandNode, startCommandNode } from './support/command-node.ts'
+import { run } from './support/run.ts'
 
 const HOUR_MS = 3_600_000
 
-let folder: string
-let node: RunningNode
-let client: ProducerOptions
-let environment: Readonly<Record<string, string>>
+let node: CommandNode
+const samsa: CommandNode['samsa'] = (line, replies) => node.samsa(line, replies)
+const json: CommandNode['json'] = (line, exitCode) => node.json(line, exitCode)
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'samsa-transaction-commands-'))
-  const overrides = [
+  node = await startCommandNode([
     'transaction.partition.verification.enable=false',
     'transaction.state.log.num.partitions=2',
-  ]
-  const config = loneNodeConfig({ logDir: folder, overrides })
-  await formatStorage({ config })
-  node = await startRealNode({ config, logger: silentLogger })
-  const address = node.addresses.get('PLAINTEXT')!
-  environment = { SAMSA_BOOTSTRAP_SERVERS: `${address.host}:${address.port}` }
-  const { net, clock, random } = createNodeDoors()
-  const tools = createBatchTools(loadNodeAccelerators())
-  client = { net, clock, random, tools, bootstrap: [address], clientId: 'test' }
+  ])
   await samsa('topic create orders stuck -p 2')
 })
 
-afterAll(async () => {
-  await node.stop()
-  await rm(folder, { recursive: true })
-})
-
-function samsa(line: string, replies?: readonly string[]): Promise<CommandResult> {
-  return run(line.split(' '), environment, replies)
-}
-
-/** Runs a command with `-o json`, and checks the output against its documented shape. */
-async function json(line: string): Promise<unknown> {
-  const { json: shape } = await findCommand(line.split(' '))!.entry.load()
-  const value: unknown = JSON.parse((await samsa(`${line} -o json`)).stdout)
-  expect(shapeFaults(shape!, value)).toEqual([])
-  return value
-}
+afterAll(() => node.stop())
 
 /** Writes a transactional record that no coordinator knows about. */
 async function hang(partition: number, producerId: number, timestamp: number): Promise<void> {
   const fields = { producerId, producerEpoch: 3, baseSequence: 0, isTransactional: true }
-  const batch = buildBatch(client.tools, fields, [
+  const batch = buildBatch(node.client.tools, fields, [
     { timestamp, key: null, value: Buffer.from('lost') },
   ])
   const partitionData = [
     produceRequestTopicPartition({ index: partition, records: recordsOf(batch) }),
   ]
   const topicData = [produceRequestTopic({ name: 'stuck', partitionData })]
-  const { net, clock, clientId, bootstrap } = client
+  const { net, clock, clientId, bootstrap } = node.client
   const limits = { requestMsMax: 30_000, responseBytesMax: 1024 }
   const connection = await ClientConnection.open(bootstrap[0]!, { net, clock, clientId, ...limits })
   const request = produceRequest({
@@ -95,8 +60,8 @@ test('an open transaction is listed and described, and aborted only through its 
     stdout: '',
     stderr: 'No transactions found.\n',
   })
-  const idle = new Producer({ ...client, transactionalId: 'audit' })
-  const producer = new Producer({ ...client, transactionalId: 'billing-1' })
+  const idle = new Producer({ ...node.client, transactionalId: 'audit' })
+  const producer = new Producer({ ...node.client, transactionalId: 'billing-1' })
   await idle.initTransactions()
   await producer.initTransactions()
   producer.beginTransaction()
@@ -126,9 +91,7 @@ test('an open transaction is listed and described, and aborted only through its 
       'billing-2 does not exist (TRANSACTIONAL_ID_NOT_FOUND): did you mean billing-1?',
     ) as string,
   })
-  expect(await findCandidates(['transaction', 'abort', 'b'], environment)).toEqual([
-    { value: 'billing-1', about: '' },
-  ])
+  await node.expectCompletions('transaction abort b', ['billing-1'])
 
   expect((await samsa('transaction find-hanging -t orders')).stderr).toBe(
     'No hanging transactions older than 15m in 2 partitions.\n',
@@ -159,7 +122,7 @@ test('an open transaction is listed and described, and aborted only through its 
 test('status and find-hanging report a hanging transaction, and the command that they print aborts it', async () => {
   await hang(0, 7000, Date.now() - HOUR_MS)
   await hang(1, 7001, Date.now())
-  await run(['produce', 'stuck', '-p', '0'], environment, undefined, [Buffer.from('after\n')])
+  await run(['produce', 'stuck', '-p', '0'], node.environment, undefined, [Buffer.from('after\n')])
   const consume = 'consume stuck --until end --isolation-level read_committed'
   expect(await samsa(consume)).toMatchObject({ code: 0, stdout: '' })
 
@@ -169,7 +132,7 @@ test('status and find-hanging report a hanging transaction, and the command that
   expect(status.stdout).toContain(
     `1 hanging transaction (stuck-0) blocks read_committed consumers. To abort it, run "samsa ${abort}"`,
   )
-  expect(await json('status')).toMatchObject({ hangingTransactions: [{ producerId: 7000 }] })
+  expect(await json('status', 1)).toMatchObject({ hangingTransactions: [{ producerId: 7000 }] })
   expect(await samsa('transaction find-hanging')).toMatchObject({
     code: 1,
     stdout: expect.stringMatching(/\nstuck +0 +0 +7000 +3 +1h\w* +-\n$/) as string,

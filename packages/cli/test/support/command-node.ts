@@ -1,0 +1,66 @@
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { silentLogger } from '@samsa/base'
+import { createNodeDoors } from '@samsa/base/node'
+import { loneNodeConfig } from '@samsa/broker'
+import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
+import { formatStorage, startRealNode } from '@samsa/broker/server'
+import type { ProducerOptions } from '@samsa/client'
+import { expect } from 'vitest'
+import { findCommand } from '../../src/command-tree.ts'
+import { findCandidates } from '../../src/completion/candidates.ts'
+import { type CommandResult, run } from './run.ts'
+import { shapeFaults } from './shape-faults.ts'
+
+/** A node in this process, and ways to run commands against it. */
+export interface CommandNode {
+  /** A temporary directory, with the node's log directory in `data`. */
+  readonly folder: string
+  readonly client: ProducerOptions
+  readonly environment: Readonly<Record<string, string>>
+  readonly samsa: (line: string, replies?: readonly string[]) => Promise<CommandResult>
+  /** Runs a command with `-o json`, and checks its exit code, and its output against the documented shape. */
+  readonly json: (line: string, exitCode?: number) => Promise<unknown>
+  /** Asserts the names that complete a command line. */
+  readonly expectCompletions: (line: string, names: readonly string[]) => Promise<void>
+  readonly stop: () => Promise<void>
+}
+
+/** Starts a node. Each override is a `key=value` config. */
+export async function startCommandNode(overrides: readonly string[]): Promise<CommandNode> {
+  const folder = await mkdtemp(join(tmpdir(), 'samsa-commands-'))
+  const config = loneNodeConfig({ logDir: join(folder, 'data'), overrides })
+  await formatStorage({ config })
+  const node = await startRealNode({ config, logger: silentLogger })
+  const address = node.addresses.get('PLAINTEXT')!
+  const environment = { SAMSA_BOOTSTRAP_SERVERS: `${address.host}:${address.port}` }
+  const { net, clock, random } = createNodeDoors()
+  const tools = createBatchTools(loadNodeAccelerators())
+  const samsa: CommandNode['samsa'] = (line, replies) => run(line.split(' '), environment, replies)
+  return {
+    folder,
+    client: { net, clock, random, tools, bootstrap: [address], clientId: 'test' },
+    environment,
+    samsa,
+    json: async (line, exitCode = 0) => {
+      const { code, stdout, stderr } = await samsa(`${line} -o json`)
+      expect(code, stderr).toBe(exitCode)
+      // Only a failure or an empty list comes with a message.
+      if (exitCode === 0 && stdout.trim() !== '[]') expect(stderr).toBe('')
+      const { json: shape } = await findCommand(line.split(' '))!.entry.load()
+      const value: unknown = JSON.parse(stdout)
+      expect(shapeFaults(shape!, value)).toEqual([])
+      return value
+    },
+    // Completion offers nothing if the node takes more than a moment to respond, as it may on a busy machine.
+    expectCompletions: (line, names) =>
+      expect
+        .poll(() => findCandidates(line.split(' '), environment))
+        .toEqual(names.map((value) => ({ value, about: '' }))),
+    stop: async () => {
+      await node.stop()
+      await rm(folder, { recursive: true })
+    },
+  }
+}
