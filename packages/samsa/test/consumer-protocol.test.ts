@@ -1,16 +1,23 @@
 import { createNodeDoors } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
-import { Consumer } from '@samsa/client'
+import { Admin, Consumer, type ProducerOptions, valueOf } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { startKafka } from '../src/testing.ts'
 import type { TestKafka } from '../types/testing.d.ts'
+import { repeatUntilAnswered } from './support/repeat-until-answered.ts'
 
-function join(kafka: TestKafka, clientId: string): Consumer {
+const WAIT_MS_MAX = 60_000
+
+function clientOptions(kafka: TestKafka, clientId: string): ProducerOptions {
   const { net, clock, random } = createNodeDoors()
   const [host = '', port] = kafka.brokers[0]!.split(':')
+  const tools = createBatchTools(loadNodeAccelerators())
+  return { net, clock, random, clientId, tools, bootstrap: [{ host, port: Number(port) }] }
+}
+
+function join(kafka: TestKafka, clientId: string): Consumer {
   const consumer = new Consumer({
-    ...{ net, clock, random, clientId, tools: createBatchTools(loadNodeAccelerators()) },
-    bootstrap: [{ host, port: Number(port) }],
+    ...clientOptions(kafka, clientId),
     groupId: 'billing',
     groupProtocol: 'consumer',
     offsetReset: 'earliest',
@@ -19,26 +26,44 @@ function join(kafka: TestKafka, clientId: string): Consumer {
   return consumer
 }
 
-test('a consumer protocol group rebalances within the default timeout, and can be waited for', async () => {
-  await using kafka = await startKafka({ topics: { orders: 2 }, storage: 'memory' })
+// With Apache Kafka's intervals, a member would learn of a rebalance after 5 s, which exceeds the default timeout.
+test('consumer protocol groups have short heartbeat and assignment intervals', async () => {
+  await using kafka = await startKafka({ storage: 'memory', timeoutMs: WAIT_MS_MAX })
+  const admin = new Admin(clientOptions(kafka, 'admin'))
+  const [outcome] = await admin
+    .describeConfigs([{ type: 'broker', name: '1' }])
+    .finally(() => admin.close())
+  const configs = Object.fromEntries(valueOf(outcome!).map(({ name, value }) => [name, value]))
+  expect(configs).toMatchObject({
+    'group.consumer.heartbeat.interval.ms': '200',
+    'group.consumer.assignment.interval.ms': '0',
+  })
+})
+
+test('a consumer protocol group rebalances, and can be waited for', async () => {
+  await using kafka = await startKafka({
+    topics: { orders: 2 },
+    storage: 'memory',
+    timeoutMs: WAIT_MS_MAX,
+  })
   await using one = join(kafka, 'one')
-  await one.poll(4000, () => one.assignment.length === 2)
+  await one.poll(WAIT_MS_MAX, () => one.assignment.length === 2)
   expect(await kafka.waitForGroup('billing')).toEqual([
     { clientId: 'one', assignment: { orders: [0, 1] } },
   ])
 
-  // With Apache Kafka's heartbeat interval, the first member would learn of the second after 5 s.
   await using other = join(kafka, 'other')
-  await Promise.all([one, other].map((it) => it.poll(4000, () => it.assignment.length === 1)))
-  const members = await kafka.waitForGroup('billing', { members: 2, timeoutMs: 500 })
+  await Promise.all(
+    [one, other].map((it) => it.poll(WAIT_MS_MAX, () => it.assignment.length === 1)),
+  )
+  const members = await kafka.waitForGroup('billing', { members: 2 })
   expect(members.map(({ assignment }) => assignment['orders']?.length)).toEqual([1, 1])
 
   const { partition } = other.assignment[0]!
   await kafka.produce('orders', [{ value: 'a', partition }])
-  await expect(kafka.waitForNoLag('billing', { timeoutMs: 200 })).rejects.toThrow(
-    `lag in orders-${partition}: 1`,
-  )
-  await other.poll(4000)
+  const lag = repeatUntilAnswered(() => kafka.waitForNoLag('billing', { timeoutMs: 200 }))
+  await expect(lag).rejects.toThrow(`lag in orders-${partition}: 1`)
+  await other.poll(WAIT_MS_MAX)
   await other.commit()
   await kafka.waitForOffset('billing', 'orders', 1, { partition })
   await kafka.waitForNoLag('billing')

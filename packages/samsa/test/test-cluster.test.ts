@@ -1,6 +1,9 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { createNodeDoors } from '@samsa/base/node'
+import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
+import { Producer as SamsaProducer } from '@samsa/client'
 import { type Consumer, type EachMessagePayload, Kafka, logLevel, type Producer } from 'kafkajs'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { startKafka } from '../src/testing.ts'
@@ -87,20 +90,30 @@ test('committed offsets survive the loss of the coordinator', async () => {
 test('a transaction survives the loss of its coordinator, and faults spare its markers', async () => {
   await kafka.createTopic('atomic', 3)
   const markers = kafka.fail('WriteTxnMarkers', 'UNKNOWN_SERVER_ERROR')
-  const retry = { initialRetryTime: 5, maxRetryTime: 200, retries: 100 }
-  const writer = clientOf(kafka).producer({ transactionalId: 'writer', retry })
-  await writer.connect()
-  const transaction = await writer.transaction()
-  const messages = [0, 1, 2].map((partition) => ({ partition, value: `${partition}` }))
-  await transaction.send({ topic: 'atomic', messages })
+  const { net, clock, random } = createNodeDoors()
+  const bootstrap = kafka.brokers.map((broker) => {
+    const [host = '', port] = broker.split(':')
+    return { host, port: Number(port) }
+  })
+  // kafkajs cannot be used here, because it does not retry EndTxn while the coordinator moves or loads.
+  const writer = new SamsaProducer({
+    ...{ net, clock, random, bootstrap, tools: createBatchTools(loadNodeAccelerators()) },
+    clientId: 'app',
+    transactionalId: 'writer',
+  })
+  await writer.initTransactions()
+  writer.beginTransaction()
+  await writer.sendAll(
+    [0, 1, 2].map((partition) => ({ topic: 'atomic', partition, value: `${partition}` })),
+  )
   const coordinator = await kafka.leaderOf('__transaction_state')
   await coordinator.kill()
   await coordinator.start()
   expect(await kafka.read('atomic', { isolationLevel: 'read_committed' })).toEqual([])
-  await transaction.commit()
+  await writer.commitTransaction()
   const records = await kafka.read('atomic', { isolationLevel: 'read_committed' })
   expect([valuesOf(records), markers.hits]).toEqual([['0', '1', '2'], 0])
-  await writer.disconnect()
+  await writer.close()
 })
 
 test('after a rolling restart, each node serves the records that it missed', async () => {

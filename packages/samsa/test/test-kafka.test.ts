@@ -5,11 +5,15 @@ import { Kafka, logLevel } from 'kafkajs'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { startKafka } from '../src/testing.ts'
 import type { KafkaRecord, TestKafka } from '../types/testing.d.ts'
+import { repeatUntilAnswered } from './support/repeat-until-answered.ts'
 
 let kafka: TestKafka
 
 beforeAll(async () => {
-  kafka = await startKafka({ topics: { orders: 3, prices: { configs: { 'retention.ms': -1 } } } })
+  kafka = await startKafka({
+    topics: { orders: 3, prices: { configs: { 'retention.ms': -1 } } },
+    timeoutMs: 60_000,
+  })
 })
 
 afterEach(() => kafka.clearFaults())
@@ -72,7 +76,9 @@ test('read waits for count records, or times out with the number it saw', async 
   await kafka.produce('awaited', 'one')
   await kafka.produce('awaited', 'two')
   expect(valuesOf(await reading)).toEqual(['one', 'two'])
-  await expect(kafka.read('awaited', { count: 3, timeoutMs: 500 })).rejects.toThrow(
+  await expect(
+    repeatUntilAnswered(() => kafka.read('awaited', { count: 3, timeoutMs: 500 })),
+  ).rejects.toThrow(
     'timed out after 500 ms waiting for 3 records in awaited. Last seen: 2 of 3 records, the last one "two" at 0/1.',
   )
 })
@@ -113,9 +119,13 @@ test('waitForGroup, waitForOffset and waitForNoLag wait for a group', async () =
     ])
     await kafka.waitForOffset('readers', 'orders', 1, { partition: 2 })
     await kafka.waitForNoLag('readers')
-    const two = kafka.waitForGroup('readers', { members: 2, timeoutMs: 500 })
+    const two = repeatUntilAnswered(() =>
+      kafka.waitForGroup('readers', { members: 2, timeoutMs: 500 }),
+    )
     await expect(two).rejects.toThrow('Last seen: Stable, 1 member (reader).')
-    const far = kafka.waitForOffset('readers', 'orders', 9, { timeoutMs: 500 })
+    const far = repeatUntilAnswered(() =>
+      kafka.waitForOffset('readers', 'orders', 9, { timeoutMs: 500 }),
+    )
     await expect(far).rejects.toThrow(
       'timed out after 500 ms waiting for group readers to commit offset 9 in orders-0. Last seen: offset 2.',
     )
@@ -123,10 +133,12 @@ test('waitForGroup, waitForOffset and waitForNoLag wait for a group', async () =
     await leave()
   }
   await kafka.produce('orders', { value: 'd', partition: 2 })
-  await expect(kafka.waitForNoLag('readers', { timeoutMs: 500 })).rejects.toThrow(
-    'lag in orders-2: 1',
-  )
-  await expect(kafka.waitForNoLag('raeders', { timeoutMs: 500 })).rejects.toThrow('no such group')
+  await expect(
+    repeatUntilAnswered(() => kafka.waitForNoLag('readers', { timeoutMs: 500 })),
+  ).rejects.toThrow('lag in orders-2: 1')
+  await expect(
+    repeatUntilAnswered(() => kafka.waitForNoLag('raeders', { timeoutMs: 500 })),
+  ).rejects.toThrow('no such group')
 })
 
 test('injected errors reach the client, and the failed requests write nothing', async () => {

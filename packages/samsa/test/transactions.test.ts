@@ -2,6 +2,7 @@ import { Kafka, logLevel, type Producer, type Transaction } from 'kafkajs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { startKafka } from '../src/testing.ts'
 import type { TestKafka } from '../types/testing.d.ts'
+import { repeatUntilAnswered } from './support/repeat-until-answered.ts'
 
 let kafka: TestKafka
 let client: Kafka
@@ -9,7 +10,7 @@ let producer: Producer
 
 beforeAll(async () => {
   kafka = await startKafka({ topics: { invoices: 1, orders: 1, faults: 1 }, timeoutMs: 60_000 })
-  const retry = { initialRetryTime: 5 }
+  const retry = { initialRetryTime: 5, maxRetryTime: 200, retries: 300 }
   client = new Kafka({ brokers: kafka.brokers, logLevel: logLevel.NOTHING, retry })
   producer = client.producer({ transactionalId: 'billing' })
 })
@@ -49,8 +50,12 @@ test('read_committed skips aborted records, stops at an open transaction, and se
 })
 
 test('markers and aborted records are not lag, but unread and undecided records are', async () => {
-  const lag = (): Promise<void> => kafka.waitForNoLag('app', { timeoutMs: 500 })
+  const lag = (): Promise<void> =>
+    repeatUntilAnswered(() => kafka.waitForNoLag('app', { timeoutMs: 500 }))
   const commit = async (offset: number): Promise<void> => {
+    // This read waits for the previous transaction's markers. kafkajs does not retry AddOffsetsToTxn after
+    // CONCURRENT_TRANSACTIONS.
+    await readCommitted('orders')
     const transaction = await producer.transaction()
     const partitions = [{ partition: 0, offset: String(offset) }]
     await transaction.sendOffsets({
