@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { inspect } from 'node:util'
 import {
   Admin,
@@ -32,6 +33,12 @@ const connection = {
 // Print errors in depth, because @platformatic/kafka nests the broker's error message deep in their causes.
 inspect.defaultOptions.depth = 20
 
+/** The default of three retries does not outlast the creation of a coordinator's topic on a busy machine. */
+const retrying = { retries: 300, retryDelay: 100 }
+
+/** Each of the first three transactions writes one record and one marker. */
+const FIRST_ABORT_MARKER_OFFSET = 5n
+
 type TextMessage = Message<string, string, string, string>
 
 async function transact(): Promise<void> {
@@ -44,11 +51,14 @@ async function transact(): Promise<void> {
       // The default of 0 claims an earlier session, and any broker fences that claim once the ID is in use.
       producerId: -1n,
       producerEpoch: -1,
-      retryDelay: 50,
+      ...retrying,
+      // This is also the transaction timeout, by default 5 s.
+      timeout: 60_000,
     })
   const [first, second] = [connect(), connect()]
   const consumer = new Consumer({
     ...connection,
+    ...retrying,
     groupId: topic,
     deserializers: stringDeserializers,
   })
@@ -76,6 +86,10 @@ async function transact(): Promise<void> {
   await (await begin(first, 'a')).commit()
   await (await begin(first, 'b', await read())).commit()
   await (await begin(first, 'aborted', await read())).abort()
+  // This client keeps only one aborted transaction per producer from each Fetch response, and delivers the records of
+  // the others, from any broker. So let it read past the first abort marker before the second is written.
+  while (stream.offsetsToFetch.get(`${topic}:0`)! <= FIRST_ABORT_MARKER_OFFSET)
+    await once(stream, 'fetch')
   const fenced = await begin(first, 'fenced')
   const last = await begin(second, 'c')
   const error = await fenced.commit().catch((cause: unknown) => inspect(cause))
@@ -114,6 +128,7 @@ if (command === 'transact') {
   const consumer = new Consumer({
     groupId: group,
     ...connection,
+    ...retrying,
     deserializers: stringDeserializers,
     ...(isClassic
       ? { sessionTimeout: 10_000, rebalanceTimeout: 10_000, heartbeatInterval: 500 }
