@@ -33,6 +33,9 @@ describe('the leak check that runs after each input', () => {
   test.for(leakKinds)('detects a leak: %s', async (plant) => {
     await node.recordBaseline()
     await node.plant(plant)
-    await expect(node.expectHealthyWithoutLeaks(300)).rejects.toThrow('the node leaked resources')
+    // A single check misses a leaked timer if it counts while a periodic task runs, which has no timer then.
+    await expect
+      .poll(() => node.expectHealthyWithoutLeaks(300).catch(String))
+      .toMatch('the node leaked resources')
   })
 })

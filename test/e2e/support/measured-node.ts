@@ -1,5 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
+import { setTimeout } from 'node:timers/promises'
 import type { Address } from '@samsa/base'
 import { eventually } from '../../support/eventually.ts'
 import { sendRequest, CLOSED } from '../../support/schema-client.ts'
@@ -17,6 +18,8 @@ const allowed: ResourceUsage = {
 }
 const SETTLED_MS_MAX = 20_000
 const PERIODIC_TASK_MS_MAX = 500
+const TIMER_SAMPLES = 9
+const TIMER_SAMPLE_INTERVAL_MS = 20
 
 interface Addresses {
   readonly address: Address
@@ -49,7 +52,7 @@ export class MeasuredNode {
   /** Records the current resource usage as the baseline for `expectHealthyWithoutLeaks`. */
   async recordBaseline(): Promise<void> {
     const usage = await this.#measure('collected')
-    this.#baseline = { ...usage, timers: await this.#idleTimers(usage.timers) }
+    this.#baseline = { ...usage, timers: await this.#idleTimers(await this.#usualTimers()) }
   }
 
   /** Growth of the process's resident memory since the baseline, including uncollected garbage. */
@@ -91,6 +94,16 @@ export class MeasuredNode {
     const exited = once(this.#process, 'exit')
     this.#process.send({ ask: 'stop' } satisfies MeasuredMessage)
     await exited
+  }
+
+  /** The median of several counts, because a task that is running may have one timer more or less than usual. */
+  async #usualTimers(): Promise<number> {
+    const counts: number[] = []
+    while (counts.length < TIMER_SAMPLES) {
+      await setTimeout(TIMER_SAMPLE_INTERVAL_MS)
+      counts.push((await this.#measure('holdings')).timers)
+    }
+    return counts.toSorted((one, other) => one - other)[Math.floor(TIMER_SAMPLES / 2)]!
   }
 
   /**
