@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs'
-import type { Reporter, TestCase, TestModule } from 'vitest/node'
+import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node'
 import { formatSummary, OUTCOME_FILE, type TestCounts } from './outcome.ts'
 
 /** Counts the errors outside any test, such as a file that fails to load or a suite hook that throws. */
@@ -12,8 +12,15 @@ function countErrorsOutsideTests(module: TestModule): number {
 /**
  * Prints `N passed, N failed, N skipped` on the last line of a run, or writes the outcome to a file for `pnpm
  * test`. A test that is skipped without a reason (`context.skip(condition, reason)`) counts as a failure.
+ * Tests that `vitest -t` filters out are not counted, except in `pnpm test`, which must run every test.
  */
 export default class SummaryReporter implements Reporter {
+  #namePattern: RegExp | undefined
+
+  onInit({ config }: Vitest): void {
+    if (process.env[OUTCOME_FILE] === undefined) this.#namePattern = config.testNamePattern
+  }
+
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly unknown[]): void {
     const count = { passed: 0, failed: unhandled.length, skipped: 0 }
     const skips: string[] = []
@@ -33,7 +40,13 @@ export default class SummaryReporter implements Reporter {
     for (const module of modules) {
       const failures = countErrorsOutsideTests(module)
       count.failed += failures
-      for (const test of module.children.allTests()) countTest(test, failures > 0)
+      for (const test of module.children.allTests()) {
+        if (this.#namePattern?.test(test.fullName) !== false) countTest(test, failures > 0)
+      }
+    }
+    if (this.#namePattern !== undefined && count.passed + count.failed + count.skipped === 0) {
+      process.stdout.write(`No test's name matches ${this.#namePattern}.\n`)
+      count.failed++
     }
     this.#report({ ...count, skips })
   }

@@ -9,10 +9,19 @@ interface TestRun {
 
 /** Runs the real `pnpm test` script in a temporary tree with `files`. */
 function runTests(files: Files, ...groups: readonly string[]): TestRun {
+  return runNode(files, ['scripts/test.ts', ...groups])
+}
+
+function runNode(files: Files, args: readonly string[]): TestRun {
   const { root, remove } = plant(files)
   try {
-    const args = ['scripts/test.ts', ...groups]
-    const stdout = execFileSync('node', args, { cwd: root, stdio: ['ignore', 'pipe', 'ignore'] })
+    // Without this, a nested vitest would write its counts to the file of the run that this test is part of.
+    const env = { ...process.env, SAMSA_TEST_OUTCOME_FILE: undefined }
+    const stdout = execFileSync('node', args, {
+      cwd: root,
+      env,
+      stdio: ['ignore', 'pipe', 'ignore'],
+    })
     return { exitCode: 0, lines: stdout.toString().trimEnd().split('\n') }
   } catch (error) {
     const { status, stdout } = error as { status: number; stdout: Buffer }
@@ -82,6 +91,18 @@ test('a skip without a reason is a failure', () => {
   )
   expect(run.lines.at(-1)).toBe('1 passed, 1 failed, 0 skipped')
   expect(run.exitCode).toBe(1)
+})
+
+test.for([
+  ['number [01]', '2 passed, 1 failed, 0 skipped'],
+  ['number 9', '0 passed, 1 failed, 0 skipped'],
+] as const)('vitest -t "%s" over all projects ends with %s', ([pattern, summary]) => {
+  const files = {
+    'packages/one/test/a.test.ts': testFile(passing, '({ skip }) => { skip() }', failing),
+    'test/docker/b.test.ts': testFile(passing),
+  }
+  const run = runNode(files, ['node_modules/vitest/vitest.mjs', 'run', '-t', pattern])
+  expect([run.lines.at(-1), run.exitCode]).toEqual([summary, 1])
 })
 
 test('a group whose process dies is a failure', () => {
