@@ -50,7 +50,7 @@ export function explainQuorumWait(
     )
   }
   const all = raft.voters().map(nameOf).join(', ')
-  return `a majority of the voters must be running, or all of them if one has a new disk: ${all}${ifMoved}`
+  return `a majority of the voters must be running, or all of them if a voter has a new disk: ${all}${ifMoved}`
 }
 
 export interface QuorumReportOptions {

@@ -58,7 +58,7 @@ export function describeSharedAddress(
     .map(({ id }) => id)
     .sort((one, other) => one - other)
   if (ids.length < 2) return undefined
-  return `brokers ${ids.join(', ')} advertise the same address, ${listenerName}://${addressText(endpoint)}, so requests reach the wrong broker: give each its own in advertised.listeners`
+  return `brokers ${ids.join(', ')} advertise the same address, ${listenerName}://${addressText(endpoint)}, so requests reach the wrong broker: give each broker its own address in advertised.listeners`
 }
 
 function isSameAddress(one: Address, other: Address): boolean {

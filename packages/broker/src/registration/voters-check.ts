@@ -100,7 +100,7 @@ export function checkVoterPorts(
     if (registered === undefined || endpoints.some((it) => it.port === port)) continue
     return (
       `controller.quorum.voters lists ${id}@${addressText({ host, port })}, but controller ${id} ` +
-      `registered ${addressText(registered)}: use the same list on all nodes, and a unique id for each`
+      `registered ${addressText(registered)}: use the same list on all nodes, and give each node a unique node.id`
     )
   }
   return undefined

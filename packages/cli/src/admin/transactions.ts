@@ -41,7 +41,9 @@ export const hangingShape: JsonShape<HangingTransaction> = object('', {
   ),
   producerId: number('', 4001),
   producerEpoch: number('', 7),
-  transactionalId: nullable(string('null if no coordinator knows the producer ID', 'billing-1')),
+  transactionalId: nullable(
+    string("the producer's transactional ID; null if no coordinator knows it", 'billing-1'),
+  ),
   lastTimestamp: number(
     "timestamp of the transaction's last record, in milliseconds since 1970",
     1_777_627_800_000,

@@ -46,7 +46,9 @@ const memberShape = object('', {
   host: string('', '/10.0.0.7'),
   partitions: number('number of partitions assigned to the group member', 3),
   groupProtocol: string("the member's group.protocol: classic or consumer", 'consumer'),
-  memberEpoch: nullable(number('-2 for a static member that has left; null in a classic group', 4)),
+  memberEpoch: nullable(
+    number('the member epoch; -2 for a static member that has left; null in a classic group', 4),
+  ),
   targetPartitions: nullable(
     number("number of partitions in the member's target assignment; null in a classic group", 3),
   ),
@@ -61,7 +63,10 @@ const json = list(
     protocolType: string('', 'consumer'),
     assignor: string("the group's partition assignor; empty if the group has no members", 'range'),
     groupEpoch: nullable(
-      number('rises when members, subscriptions or topics change; null for a classic group', 4),
+      number(
+        'the group epoch, which rises when members, subscriptions or topics change; null for a classic group',
+        4,
+      ),
     ),
     assignmentEpoch: nullable(
       number(

@@ -77,7 +77,7 @@ const json = object('', {
     }),
   ),
   hangingTransactions: list(
-    'hanging transactions older than 15 minutes, as far as the user has the ACLs to find them',
+    'hanging transactions older than 15 minutes; may be incomplete if the user lacks ACLs',
     hangingShape,
   ),
 })

@@ -21,10 +21,12 @@ import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = object('the transaction that was aborted, or would be with --dry-run', {
-  transactionalId: nullable(string('null if no coordinator knows the producer ID', 'billing-1')),
+  transactionalId: nullable(
+    string("the producer's transactional ID; null if no coordinator knows it", 'billing-1'),
+  ),
   producerId: number('', 4001),
   isFenced: boolean(
-    'true if the coordinator aborted it and fenced the producer; false if it was hanging',
+    'true if the coordinator aborted the transaction and fenced its producer; false for a hanging transaction',
     true,
   ),
   partitions: list('', object('', { topic: string('', 'orders'), partition: number('', 0) })),
@@ -53,9 +55,21 @@ export const transactionAbortCommand: Command = command({
   options: {
     ...confirmationOptions,
     ...outputOption,
-    topic: text({ section, short: 't', value: 'TOPIC', about: 'its topic', completes: 'topic' }),
-    partition: integer({ section, short: 'p', value: 'N', about: 'its partition' }, 0),
-    'start-offset': integer({ section, value: 'N', about: 'the offset of its first record' }, 0),
+    topic: text({
+      section,
+      short: 't',
+      value: 'TOPIC',
+      about: 'topic of the hanging transaction',
+      completes: 'topic',
+    }),
+    partition: integer(
+      { section, short: 'p', value: 'N', about: 'partition of the hanging transaction' },
+      0,
+    ),
+    'start-offset': integer(
+      { section, value: 'N', about: "offset of the hanging transaction's first record" },
+      0,
+    ),
     'max-transaction-timeout': { ...maxTimeoutOption['max-transaction-timeout'], section },
     ...brokerOptions,
   },
@@ -63,8 +77,8 @@ export const transactionAbortCommand: Command = command({
 which must then be restarted. A commit that reaches the coordinator first still succeeds.
 
 With --topic, --partition and --start-offset, the command writes an abort marker to that partition only. It refuses
-if a coordinator still tracks the transaction, which could then commit in its other partitions. With ACLs, the user
-needs Alter on the cluster, besides the ACLs for "samsa transaction find-hanging".
+if a coordinator still tracks the transaction, because the transaction could still commit in its other partitions.
+With ACLs, the user needs Alter on the cluster, besides the ACLs for "samsa transaction find-hanging".
 
 On a terminal the command asks for confirmation.`,
   examples: [
@@ -181,7 +195,9 @@ async function describeHanging(admin: Admin, target: HangingTarget): Promise<Ope
   if (found === undefined) {
     const offsets = open.map((it) => it.startOffset).join(', ')
     const others =
-      open.length === 0 ? 'The partition has none' : `Open transactions start at ${offsets}`
+      open.length === 0
+        ? 'The partition has no open transactions'
+        : `Open transactions start at ${offsets}`
     throw new CommandError(`no open transaction starts ${where}. ${others}.`)
   }
   if (!found.isHanging) {

@@ -42,7 +42,8 @@ export const transactionFindHangingCommand: Command = command({
 blocks read_committed consumers and compaction until you abort it. Exits with 1 if there is one.
 
 With ACLs, the user needs Read on the topics, and Describe on all transactional IDs and on topic __transaction_state.
-Without Describe on the cluster too, a transaction whose ID an ACL hides from the user is reported as hanging.`,
+The user should also have Describe on the cluster. Otherwise, if an ACL hides a transactional ID from the user, that
+ID's open transaction is wrongly reported as hanging.`,
   json,
 
   async run({ options, terminal }) {

@@ -38,10 +38,14 @@ export const transactionListCommand: Command = command({
       about: 'list only transactions that have been open for longer than this',
       elsewhere: ['duration-filter'],
     }),
-    'producer-id': integer({ value: 'N', about: 'list only the ID that has this producer ID' }, 0),
+    'producer-id': integer(
+      { value: 'N', about: 'list only the transactional ID that has this producer ID' },
+      0,
+    ),
     match: text({
       value: 'REGEX',
-      about: 'list only IDs that match this regular expression as a whole, such as "billing-.*"',
+      about:
+        'list only transactional IDs that fully match this regular expression, such as "billing-.*"',
       elsewhere: ['transactional-id-pattern', 'regex'],
     }),
     ...outputOption,
@@ -50,7 +54,7 @@ export const transactionListCommand: Command = command({
   examples: [
     {
       line: 'samsa transaction list --open-for 1m',
-      about: 'find what holds up read_committed consumers',
+      about: 'find long-running transactions, which block read_committed consumers',
     },
   ],
   json,

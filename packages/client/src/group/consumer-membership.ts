@@ -313,7 +313,7 @@ export class ConsumerMembership {
     const api = consumerGroupHeartbeatApi
     if (!connection.serves(api) || connection.versionOf(api) < VERSION_MIN) {
       const remedy = "Upgrade it to Kafka 4.0 or later, or use groupProtocol 'classic'."
-      const message = `${this.#requestName}: the broker lacks the consumer protocol. ${remedy}`
+      const message = `${this.#requestName}: the broker does not support the consumer group protocol (KIP-848). ${remedy}`
       throw new ClientError('CLIENT_UNSUPPORTED', message)
     }
     const version = connection.versionOf(api)

@@ -20,8 +20,8 @@ export function translatePattern(pattern: RegExp): string {
   const reject = (what: string): never => {
     throw new ClientError(
       'CLIENT_UNSUPPORTED',
-      `cannot subscribe to ${String(pattern)}: the group coordinator matches patterns with RE2, in which ${what} ` +
-        "is missing or has another meaning. Rewrite the pattern, or use groupProtocol 'classic'.",
+      `cannot subscribe to ${String(pattern)}: the group coordinator uses RE2 regular expressions, where ${what} ` +
+        "is unsupported or means something else. Rewrite the pattern, or use groupProtocol 'classic'.",
     )
   }
   if (pattern.flags.includes('v')) reject('the v flag')

@@ -141,7 +141,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'fetch.max.bytes':
     "Maximum record bytes in one fetch response, regardless of the request's limit.",
   'group.consumer.assignment.interval.ms':
-    'Minimum time between two target assignments of a consumer protocol group, so that members that join together cause one rebalance. A group can override it.',
+    'Minimum time between assignment updates for a consumer protocol group, so that members that join together cause only one rebalance. A group can override it.',
   'group.consumer.assignors':
     'Assignors that consumer protocol groups may use: uniform, range or both. The first is the default. Custom classes are skipped with a warning.',
   'group.consumer.heartbeat.interval.ms':
@@ -434,7 +434,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
 
 /** Descriptions of the group configs that have an effect. */
 export const groupAbout: Readonly<Record<string, string>> = {
-  'consumer.assignment.interval.ms': 'Minimum time between two target assignments of the group.',
+  'consumer.assignment.interval.ms':
+    'Minimum time between assignment updates for a consumer protocol group.',
   'consumer.heartbeat.interval.ms':
     'How often members that use the consumer protocol send heartbeats.',
   'consumer.session.timeout.ms':

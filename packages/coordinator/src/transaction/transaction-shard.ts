@@ -138,9 +138,10 @@ export class TransactionShard implements ShardState {
     const [id] = this.#inDoubt
     if (id === undefined) return undefined
     return new Error(
-      `a corrupt batch may hold the outcome of the transaction of ${id}. Stop this broker and replace its ` +
-        'replica of the partition. If there is no other replica, run "samsa log repair", after which the ' +
-        'transaction is aborted in the partitions that have not committed it.',
+      `a corrupt batch may hold the commit or abort decision for transactional ID ${id}. Stop this broker. If another ` +
+        'broker then leads the partition, replace this replica as docs/looking-into-files.md describes. If no ' +
+        'broker has an intact replica, run "samsa log repair"; the transaction then times out and is aborted in ' +
+        'the partitions that have not committed it.',
     )
   }
 

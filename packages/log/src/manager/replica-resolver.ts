@@ -100,7 +100,7 @@ export class ReplicaResolver {
       const message =
         `${partition} has a stray directory, which is not used: ${strays.join(', ')}. To serve the stray ` +
         `instead, stop the node, move the directory ${partition} out of the log directories, and rename ` +
-        `the stray to ${partition}`
+        `the stray directory to ${partition}`
       logger.log('warn', message, { partition })
     }
   }

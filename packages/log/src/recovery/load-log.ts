@@ -159,7 +159,7 @@ class LogLoader {
     this.#environment.logger.log(
       'warn',
       isEmpty
-        ? 'empty log ends before its checkpointed start offset; restarting it at that offset'
+        ? 'empty log ends before its checkpointed start offset; the log now starts at that offset'
         : 'log ends before its checkpointed start offset; ignoring the checkpoint',
       { path: this.#path, logEndOffset, logStartOffset },
     )

@@ -43,7 +43,7 @@ import type { LogUse } from './log-use.ts'
 
 const MISSED_TOMBSTONES = 'the leader may have removed tombstones that this replica has not fetched'
 const LOST_SUCCESSORS =
-  'compaction removed values from this replica because of later records that the leader does not have'
+  'compaction removed records from this replica, and the leader does not have the newer records that replaced them'
 const UNKNOWN_EPOCHS = "this replica's log has leader epochs that the cluster metadata has lost"
 const UNFINISHED = 'the local log was found unusable at startup, or an earlier copy was interrupted'
 

@@ -209,7 +209,11 @@ export class TruncatedRecords {
       const path = `${directory}/${name}`
       if (clock.wallMs() - truncation.timeMs >= config.number(RETENTION_MS)) {
         await unlinkIfThere(disk, path)
-        logger.log('info', `deleted truncated records after ${RETENTION_MS}`, { path })
+        logger.log(
+          'info',
+          `deleted a saved copy of truncated records: it is older than ${RETENTION_MS}`,
+          { path },
+        )
         continue
       }
       const { sizeBytes = 0 } = this.#files.get(path) ?? (await disk.status(path)) ?? {}

@@ -66,7 +66,9 @@ function waitForMarkers({ admin }: InternalClient, clock: Clock, timeoutMs: numb
     async (): Promise<CheckResult<undefined>> => {
       const ending = await admin.listTransactions({ states: ['PrepareCommit', 'PrepareAbort'] })
       left = ending.map((it) => it.transactionalId).filter((id) => left?.includes(id) ?? true)
-      return left.length === 0 ? { found: undefined } : { seen: `${left.join(', ')} still ending` }
+      return left.length === 0
+        ? { found: undefined }
+        : { seen: `transactions still being committed or aborted: ${left.join(', ')}` }
     },
   )
 }

@@ -81,7 +81,7 @@ function readHostNameCheck(properties: SecurityProperties): boolean {
   throw invalid(
     properties,
     key,
-    `unknown algorithm ${JSON.stringify(text)}: use https, or leave the value empty to disable host name verification`,
+    `unknown endpoint identification algorithm ${JSON.stringify(text)}: use https, or leave the value empty to disable host name verification`,
   )
 }
 

@@ -49,7 +49,7 @@ export const transactionsSection: MetricsSection = unlabeledSection(
     {
       name: `${LOAD_TIME}_max`,
       type: 'gauge',
-      help: 'Longest load of a __transaction_state partition since the broker started, in milliseconds.',
+      help: 'Longest load time of a __transaction_state partition since the broker started, in milliseconds.',
       read: ({ transactions }) => transactions.loadTimes.longestMs,
     },
     {
@@ -61,7 +61,7 @@ export const transactionsSection: MetricsSection = unlabeledSection(
     {
       name: `${VERIFICATION}failurerate_count`,
       type: 'counter',
-      help: 'Partitions that a transaction coordinator did not confirm as part of a transaction before a write.',
+      help: 'Failed checks with the transaction coordinator that a partition belongs to the transaction that is writing to it.',
       read: ({ verifier }) => verifier.counts.failed,
     },
     {
