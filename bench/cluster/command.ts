@@ -41,7 +41,7 @@ const parts = new Map([
   ['topics', compareTopics],
 ])
 
-/** `pnpm bench compare-cluster`: prints one table for each selected part. */
+/** `pnpm bench compare-cluster`: runs the selected benchmarks on three-node clusters and prints one table for each. */
 export async function compareCluster(args: readonly string[]): Promise<void> {
   const { positionals, values } = parseArgs({
     args: [...args],

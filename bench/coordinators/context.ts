@@ -17,7 +17,7 @@ export interface CoordinatorsContext {
   /** A topic with 1,000 partitions, for groups to subscribe to and commit offsets for. */
   readonly wideTopic: KnownTopic
   readonly seconds: number
-  /** How long each load runs before it is measured. */
+  /** How long the benchmark applies each load before it starts measuring. */
   readonly warmSeconds: number
   readonly record: (figure: string, value: number, goal?: Goal) => void
 }
@@ -25,7 +25,7 @@ export interface CoordinatorsContext {
 export const ROUNDS = 3
 const RETRY_MS = 20
 
-/** Connections to group coordinators, which are all closed at the end. */
+/** The benchmark's connections to group coordinators. Disposing of this object closes them all. */
 export class Connections {
   readonly #bootstrap: string
   readonly #open: Promise<ClientConnection>[] = []
@@ -86,7 +86,7 @@ export async function retryWhileLoading(
   }
 }
 
-/** Runs each step in a loop of its own for the given time. Returns the steps finished per second. */
+/** Calls each of the given functions in its own loop for the given time. Returns the calls completed per second. */
 export async function runLoops(
   seconds: number,
   steps: readonly (() => Promise<void>)[],

@@ -11,16 +11,24 @@ import {
 } from './members.ts'
 
 const IDLE_GROUPS = 10_000
-/** Members of the idle groups share connections, so that the benchmark needs no raised file limit. */
+/** The benchmark's idle group members share connections, so that it stays within the default limit on open files. */
 const CONNECTIONS_PER_NODE = 100
 /** The Java consumer's default `heartbeat.interval.ms`. */
 const CLASSIC_HEARTBEAT_MS = 3000
-/** Short, so that the time measures the coordinator and not how late members notice a rebalance. */
+/**
+ * Joining members send heartbeats this often, so that the benchmark measures the coordinator's speed and not how long
+ * members take to notice a rebalance.
+ */
 const JOINING_HEARTBEAT_MS = 200
-/** A multiple of both heartbeat intervals, so that heartbeats stay evenly spread. */
+/**
+ * The period over which the group members' first requests are staggered. It is a multiple of the heartbeat intervals of
+ * both group protocols, so that later heartbeats stay evenly spread.
+ */
 const SPREAD_MS = 15_000
 
-/** Runs the members until `use` has finished. `spreadMs` staggers their first requests. */
+/**
+ * Keeps the group members running until the callback has finished. Their first requests are staggered over `spreadMs`.
+ */
 async function withRunning(
   members: readonly BenchMember[],
   spreadMs: number,
@@ -42,7 +50,7 @@ async function withRunning(
   }
 }
 
-/** Starts one member per partition at once, and measures until each has a partition of its own. */
+/** Starts as many group members as there are partitions, all at once, and measures the time until each owns one. */
 export async function measureJoins({
   cluster,
   record,
@@ -51,7 +59,8 @@ export async function measureJoins({
   const protocols = { classic: classicMembers(JOINING_HEARTBEAT_MS), consumer: newConsumerMember }
   const { length } = wideTopic.partitions
   for (const [protocol, newMember] of Object.entries(protocols)) {
-    // The first round warms up. Every round uses the same coordinator, because the hash of the ids is the same.
+    // The first round is a warm-up. These suffixes give group IDs with the same hash, so that every round uses the same
+    // coordinator.
     for (const [round, suffix] of ['AaAa', 'AaBB', 'BBAa', 'BBBB'].slice(0, ROUNDS + 1).entries()) {
       await using connections = new Connections(cluster)
       const groupId = `joining-${protocol}-${suffix}`
@@ -105,7 +114,8 @@ async function measureIdleGroups(
       members.every(({ partition }) => partition) || undefined
     await eventually('all members have joined', haveJoined, OPERATION_MS_MAX)
     await delay(warmSeconds * 1000)
-    // The median of the rounds leaves out the one in which the sessions of an earlier case expire.
+    // Measure several rounds. Sessions left by an earlier benchmark case may expire during one, and the median ignores
+    // that outlier.
     for (let round = 0; round < ROUNDS; round++) {
       const cpu = await measureCpuSeconds(cluster, () => delay(seconds * 1000))
       const figure = `heartbeats of 10,000 groups, ${protocol} protocol: % of a core, all nodes`

@@ -25,9 +25,9 @@ const SESSION_MS = 45_000
 const REBALANCE_MS = 300_000
 
 export interface BenchMember {
-  /** Identifies the member's one partition. Undefined while it has none, or several, or is rebalancing. */
+  /** Identifies the partition assigned to this member. Undefined during a rebalance, or unless it has exactly one. */
   readonly partition: string | undefined
-  /** Joins or sends a heartbeat. Returns the time until the next call is due. */
+  /** Joins the group or sends a heartbeat. Returns how long to wait before calling this method again. */
   step(): Promise<number>
 }
 
@@ -69,7 +69,7 @@ export const newConsumerMember: MemberFactory = (connection, groupId, topic) => 
   return member
 }
 
-/** The leader gives each member one partition number. */
+/** The group leader assigns one partition number to each member. */
 export function classicMembers(heartbeatMs: number): MemberFactory {
   return (connection, groupId, topic) => new ClassicMember(connection, groupId, topic, heartbeatMs)
 }

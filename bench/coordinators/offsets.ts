@@ -74,8 +74,8 @@ export async function measureCommits(context: CoordinatorsContext): Promise<void
 }
 
 /**
- * Moves the leadership of a `__consumer_offsets` partition with a million offsets, and measures until the new
- * coordinator serves them. An election, unlike a kill, leaves out the time to detect a failure.
+ * Moves the leadership of a `__consumer_offsets` partition that holds a million offsets, and measures the time until
+ * the new coordinator serves them. It uses an election instead of a kill, so that failure detection is not counted.
  */
 export async function measureTakeover({
   cluster,
@@ -99,7 +99,7 @@ export async function measureTakeover({
 
     const target = { topic: CONSUMER_OFFSETS, partition: 0 }
     let replicas = [...partitions[0]!.replicas]
-    // The first time round warms up each node.
+    // Rounds with a negative number are a warm-up, in which each node becomes the coordinator once.
     for (let round = -replicas.length; round < ROUNDS; round++) {
       replicas = [...replicas.slice(1), replicas[0]!]
       for (const outcome of await admin.alterPartitionReassignments([{ ...target, replicas }]))
