@@ -27,7 +27,10 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 )
 
-/** Writes an ID into the first and last byte of leased memory, so that overlapping leases can be detected. */
+/**
+ * Writes an ID into the first and last byte of a buffer from the memory pool, so that overlapping buffers can be
+ * detected.
+ */
 function mark(lease: Lease, id: number): void {
   if (lease.bytes.length === 0) return
   lease.bytes[0] = id & 0x7f
