@@ -7,7 +7,7 @@ import { groupResource, transactionalIdResource } from '../security/authorizer.t
 /** An internal topic that stores a coordinator's state. The leader of a key's partition is that key's coordinator. */
 export interface CoordinatorTopic {
   readonly name: string
-  /** The key type in FindCoordinator. */
+  /** The `keyType` with which a FindCoordinator request asks for this kind of coordinator. */
   readonly keyType: number
   resourceOf(key: string): Resource
   readonly authorizationErrorCode: number

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@samsa/protocol'
 
-/** Clients from before KIP-588 do not know PRODUCER_FENCED, and treat INVALID_PRODUCER_EPOCH the same way. */
+/** Replaces PRODUCER_FENCED with INVALID_PRODUCER_EPOCH for clients that predate KIP-588 and know only the latter. */
 export function withOldFencingError(errorCode: number, knowsProducerFenced: boolean): number {
   return errorCode === ErrorCode.PRODUCER_FENCED && !knowsProducerFenced
     ? ErrorCode.INVALID_PRODUCER_EPOCH

@@ -39,7 +39,8 @@ export const addPartitionsToTxnHandler: NodeHandler<
         const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
         return respondWith(addPartitionsToTxnResponse({ errorCode }))
       }
-      // A broker's requests are independent of each other, so the next one need not wait.
+      // AddPartitionsToTxn requests from a broker are independent, so the connection's next request need not wait for
+      // this response.
       return respondWith(addPartitionsForBroker(request, context.services))
     }
     const knowsProducerFenced = context.version >= PRODUCER_FENCED_SINCE

@@ -11,7 +11,10 @@ import {
 import { groupResource, topicResource, transactionalIdResource } from '../security/authorizer.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
 
-/** Older producers can crash on COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
+/**
+ * First TxnOffsetCommit version that may return COORDINATOR_LOAD_IN_PROGRESS. Older producers can crash on that error
+ * (KAFKA-7296).
+ */
 const LOAD_IN_PROGRESS_SINCE = 2
 const ABORTABLE_SINCE = 4
 const ADD_PARTITION_SINCE = 5

@@ -15,7 +15,7 @@ type Levels = readonly (readonly [name: string, level: number])[]
 /** The `upgradeType` of UpdateFeatures that raises a level. */
 const UPGRADE = 1
 
-/** Logs the command that raises the cluster's feature levels, if any is below what an upgrade would set. */
+/** If the cluster's feature levels can be upgraded, logs the command that upgrades them. */
 export function reportLowLevels({ features }: MetadataImage, logger: Logger): void {
   const low = findLowLevels(features)
   if (low.length === 0) return
@@ -27,11 +27,10 @@ export function reportLowLevels({ features }: MetadataImage, logger: Logger): vo
 }
 
 /**
- * Raises the features that did not exist when a development cluster was formatted. A level that is above 0, or that
- * formatting had enabled, was chosen by the user and is kept.
- *
- * The registrations of nodes that have not restarted yet still list an older release's features. In that case this
- * function resolves immediately, and the levels are raised once those nodes have registered again.
+ * Enables the features that did not exist yet when a development cluster was formatted. It leaves a feature alone if it
+ * is already enabled, or if it was enabled at formatting and the user has since disabled it. A feature can be enabled
+ * only when all nodes have registered support for it. If some have not yet, this function resolves immediately and
+ * enables the features later, in the background.
  */
 export async function raiseLevels(parts: NodeParts, channel: LeaderChannel): Promise<void> {
   const { config, doors, metadata, nodeId, tools } = parts
@@ -53,7 +52,10 @@ export async function raiseLevels(parts: NodeParts, channel: LeaderChannel): Pro
     .catch((error: unknown) => metadata.fail(error as Error))
 }
 
-/** Sends UpdateFeatures, and waits until this node has the new levels, so that its first client sees them. */
+/**
+ * Sends UpdateFeatures, and waits until this node's metadata has the new feature levels, so that its first client sees
+ * them.
+ */
 async function requestLevels(
   { loggers, metadata }: NodeParts,
   channel: LeaderChannel,

@@ -34,7 +34,7 @@ export interface SerializedError {
 /** A message from the node's thread to the parent thread. */
 export type NodeThreadEvent =
   | { readonly kind: 'ended' }
-  /** The controlled shutdown has finished. */
+  /** Reports that the node's controlled shutdown has finished. */
   | { readonly kind: 'left' }
   | { readonly kind: 'failed'; readonly error: SerializedError }
   | ({ readonly kind: 'log' } & LogEntry)

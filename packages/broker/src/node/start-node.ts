@@ -26,8 +26,8 @@ export interface StartNodeOptions {
    */
   readonly mayLackHttp?: boolean
   /**
-   * Whether to raise the feature levels of data from an older release. Only for clusters whose nodes all start
-   * together, because the older release can no longer run afterwards.
+   * Whether to raise the feature levels if the data directory comes from an older Samsa release. Set it only if all
+   * nodes of the cluster start together, because the older release cannot run with the raised levels.
    */
   readonly raisesLevels?: boolean
   /** Source of the process metrics. Without it, `/metrics` omits them. */

@@ -23,8 +23,8 @@ export class RegistrationRenewal implements MetadataPublisher {
 
   #isIncomplete({ cluster, features }: MetadataImage): boolean {
     const broker = cluster.brokers.get(this.#nodeId)
-    // A broker that is not registered need not register again now: it sends its log directories when it next
-    // registers.
+    // Do nothing if the broker has not registered yet, because its registration will include its log directories
+    // anyway.
     if (broker === undefined) return false
     return hasDirectoryAssignment(features.metadataVersion) && broker.directories.length === 0
   }

@@ -12,7 +12,7 @@ export const transactionalIdResource = (name: string): Resource => ({
   name,
 })
 
-/** The authorizer used if `authorizer.class.name` is not set. */
+/** The authorizer for nodes without `authorizer.class.name`. It allows everything. */
 export const allowEverything: Authorizer = {
   isEnabled: false,
   isReady: true,

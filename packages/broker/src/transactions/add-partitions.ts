@@ -96,7 +96,7 @@ export function topicResults(
   }))
 }
 
-/** Merges duplicates and drops topics without partitions. */
+/** Merges duplicate topics and partitions in the request, and drops topics without partitions. */
 function partitionsOf(topics: readonly AddPartitionsToTxnRequestTopic[]): PartitionsByTopic {
   const byTopic = new Map<string, Set<number>>()
   for (const { name, partitions } of topics) {

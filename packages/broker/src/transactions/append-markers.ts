@@ -16,7 +16,10 @@ import {
 import type { Partition } from '@samsa/replica'
 import type { NodeServices } from '../handlers/services.ts'
 
-/** Below the coordinator's request timeout, so that one slow partition does not cost it the connection. */
+/**
+ * How long to wait for a transaction marker to be committed. This is shorter than the transaction coordinator's request
+ * timeout, so that one slow partition does not make the coordinator close the connection.
+ */
 const COMMIT_MS_MAX = 20_000
 
 export type MarkerServices = Pick<NodeServices, 'groups' | 'replicas'>
@@ -74,11 +77,13 @@ function appendMarker(
   const { producerId, producerEpoch, coordinatorEpoch, transactionVersion } = marker
   const partition = replicas.partition(topic, index)
   if (partition === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-  // A control batch without a producer would end no transaction, and consumers could not parse it.
+  // Reject a transaction marker without a producer ID or epoch: it would end no transaction, and consumers could not
+  // parse it.
   if (producerId < 0 || producerEpoch < 0) return ErrorCode.INVALID_PRODUCER_EPOCH
   const isCommitted = marker.transactionResult
   if (topic === CONSUMER_OFFSETS) {
-    // The marker reaches the partition only after the group coordinator's own queue, which fixes its position.
+    // A marker for `__consumer_offsets` first waits in the group coordinator's write queue. Fail the transaction's
+    // writes that are still being verified now, because they would otherwise be queued behind the marker.
     partition.transactions.rejectEndedWrites(marker)
     const end = { isCommitted, coordinatorEpoch, transactionVersion }
     return groups.completeTransaction(index, { producerId, producerEpoch, end })

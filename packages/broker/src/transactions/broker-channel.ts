@@ -5,31 +5,36 @@ import type { MetadataImage } from '@samsa/metadata'
 import type { Api } from '@samsa/protocol'
 import type { ClientSecurity } from '@samsa/security'
 
-/** What a node needs to reach other brokers. All its channels share one. */
+/** The dependencies for sending requests to other brokers. All `BrokerChannel`s of a node share one such object. */
 export interface BrokerChannelOptions {
   readonly nodeId: NodeId
   readonly net: Net
   readonly clock: Clock
   readonly logger: Logger
   readonly security: ClientSecurity | undefined
-  /** `inter.broker.listener.name` */
+  /** The listener on which to connect to other brokers (`inter.broker.listener.name`). */
   readonly listenerName: string
   image(): MetadataImage
 }
 
-/** How a channel combines items, such as transaction markers, into the requests of one API. */
+/** Defines how queued items, such as transaction markers, are batched into inter-broker requests of one API. */
 export interface BatchedApi<Item, Request, Response> {
   readonly api: Api<Request, Response>
-  /** Items with the same key never share a request. */
+  /**
+   * Returns the key of a queued item, such as a marker's producer ID. Items with equal keys go in separate requests.
+   */
   keyOf(item: Item): string | number
   buildRequest(items: readonly Item[]): Request
   /** Handles a request that is addressed to this node, without a connection. */
   handleLocally(request: Request): MaybeCompletion<Response>
-  /** The response is undefined if the broker was unreachable or did not respond. It may have run the request. */
+  /**
+   * Receives the response for a batch of items. It is undefined if the broker was unreachable or did not respond, in
+   * which case the broker may still have executed the request.
+   */
   onResponse(items: readonly Item[], response: Response | undefined): void
 }
 
-/** While this many requests are in flight to a broker, new items collect for the next one. */
+/** Limit on requests in flight to one broker. At the limit, new items are queued and batched into the next request. */
 const IN_FLIGHT_MAX = 5
 const REQUEST_ITEMS_MAX = 1000
 const REQUEST_MS_MAX = 30_000
@@ -42,14 +47,14 @@ interface Destination<Item> {
   queued: Item[]
   inFlight: number
   connection: ClientConnection | undefined
-  /** Monotonic time of the first failure since the last response; Infinity once the failure has been logged. */
+  /** Monotonic time since which requests to this broker have been failing; Infinity once that has been logged. */
   failingSinceMs: number | undefined
 }
 
 /**
- * Sends one API's requests to other brokers, by node id. The items of one event loop turn share a request. Each
- * channel has its own connections, so that a slow response of one API never delays another API. The caller retries,
- * because it may have to pick another broker.
+ * Sends requests of one API to other brokers. Items (such as transaction markers) that are queued in the same event
+ * loop turn are batched into one request. Each instance has its own connections, so that a slow response to one API
+ * never delays another API. Retries are left to the caller, which may have to pick another broker.
  */
 export class BrokerChannel<Item, Request, Response> {
   readonly #options: BrokerChannelOptions
@@ -66,7 +71,9 @@ export class BrokerChannel<Item, Request, Response> {
     this.#isClosed = false
   }
 
-  /** Queues an item. `onResponse` reports it exactly once, and never synchronously. */
+  /**
+   * Queues an item for a request to the given broker. `onResponse` is called exactly once for it, never synchronously.
+   */
   send(nodeId: NodeId, item: Item): void {
     let destination = this.#destinations.get(nodeId)
     if (destination === undefined) {
@@ -89,8 +96,8 @@ export class BrokerChannel<Item, Request, Response> {
   }
 
   /**
-   * Fails the requests to brokers that the controller has fenced. Such a broker leads no partition, and a host that
-   * has died does not close its connections.
+   * Fails the pending requests to brokers that the controller has fenced. Such a broker leads no partitions, and if its
+   * host has died, its connections would not close by themselves.
    */
   dropFencedBrokers(): void {
     const { brokers } = this.#options.image().cluster
@@ -99,7 +106,7 @@ export class BrokerChannel<Item, Request, Response> {
     }
   }
 
-  /** Fails the items that are queued or in flight to other brokers, and all later ones. */
+  /** Fails everything that is queued for other brokers or in flight to them. Later sends fail too. */
   close(): void {
     this.#isClosed = true
     for (const { connection } of this.#destinations.values()) connection?.close()
@@ -115,7 +122,10 @@ export class BrokerChannel<Item, Request, Response> {
     }
   }
 
-  /** Each local item gets its own request: batching would save nothing and make it wait for the slowest. */
+  /**
+   * Handles an item that is addressed to this broker itself. Such items are not batched, because that would save
+   * nothing and make each wait for the slowest.
+   */
   #handleLocally(item: Item): void {
     const batched = this.#batched
     const items = [item]

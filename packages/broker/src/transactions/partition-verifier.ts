@@ -35,7 +35,7 @@ export interface VerifierServices extends AddPartitionsServices {
   readonly wheel: Wheel
 }
 
-/** Totals since the broker started, per partition. */
+/** Totals of transaction verifications since the broker started. Each partition of a request counts as one. */
 export interface VerificationCounts {
   finished: number
   failed: number
@@ -53,7 +53,9 @@ export class PartitionVerifier implements TransactionVerifier, MetadataPublisher
     AddPartitionsToTxnRequest,
     AddPartitionsToTxnResponse
   >
-  /** Items that are not in a request yet, which further partitions can join. */
+  /**
+   * Transactions whose AddPartitionsToTxn request has not been built yet, so more partitions can still be added to it.
+   */
   readonly #unsent: Map<string, TransactionItem>
   #hasLoggedDenial: boolean
 
@@ -67,7 +69,8 @@ export class PartitionVerifier implements TransactionVerifier, MetadataPublisher
       AddPartitionsToTxnResponse
     >(options, {
       api: { ...addPartitionsToTxnApi, versionMin: BROKER_VERSION },
-      // The response identifies a transaction by its transactional id only.
+      // Send entries with the same transactional ID in separate requests, because the AddPartitionsToTxn response
+      // identifies an entry only by that ID.
       keyOf: ({ transaction }) => transaction.transactionalId,
       buildRequest: (items) => {
         for (const item of items) this.#seal(item)
@@ -123,7 +126,8 @@ export class PartitionVerifier implements TransactionVerifier, MetadataPublisher
   }
 
   #onResponse(items: readonly TransactionItem[], response?: AddPartitionsToTxnResponse): void {
-    // If the connection failed, no request was built.
+    // Stop further partitions from being added to these entries. Building the request normally does that, but none is
+    // built if the connection fails.
     for (const item of items) this.#seal(item)
     const results = new Map<string, number>()
     for (const { transactionalId, topicResults } of response?.resultsByTransaction ?? []) {
@@ -144,7 +148,10 @@ export class PartitionVerifier implements TransactionVerifier, MetadataPublisher
     }
   }
 
-  /** Retrying here is cheaper than making the producer back off and send its batch again. */
+  /**
+   * Processes the transaction coordinator's result for one partition. The broker retries CONCURRENT_TRANSACTIONS
+   * itself, which is cheaper than making the producer back off and resend its batch.
+   */
   #onResult(transaction: VerifiedTransaction, waiting: WaitingPartition, errorCode: number): void {
     const { config, wheel } = this.#services
     if (errorCode === ErrorCode.CONCURRENT_TRANSACTIONS && transaction.addsPartition) {
@@ -184,7 +191,8 @@ function toProducerError(errorCode: number): number {
       return ErrorCode.INVALID_PRODUCER_EPOCH
     case ErrorCode.CLUSTER_AUTHORIZATION_FAILED:
       return ErrorCode.INVALID_TXN_STATE
-    // The coordinator does not know another partition of the same request yet. Producers would not retry this code.
+    // OPERATION_NOT_ATTEMPTED means that another partition in the same request is still unknown to the coordinator.
+    // Producers would not retry that error, so return a retriable one.
     case ErrorCode.OPERATION_NOT_ATTEMPTED:
       return ErrorCode.COORDINATOR_NOT_AVAILABLE
     default:

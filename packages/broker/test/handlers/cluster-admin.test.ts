@@ -32,7 +32,9 @@ import { AdminNode, type AdminNodeOptions, allowing } from './support/admin-node
 
 const TIMEOUT_MS = 1000
 
-/** Topic `t` with partition 0 on brokers 1 and 2, partition 1 on 2 and 1. */
+/**
+ * Creates a test node with a two-partition topic `t`. Partition 0 has the replicas [1, 2], and partition 1 has [2, 1].
+ */
 async function nodeWithTopic(options: AdminNodeOptions = {}): Promise<AdminNode> {
   const node = new AdminNode({ brokers: 2, ...options })
   const assignments = [
@@ -104,7 +106,8 @@ describe('ElectLeaders', () => {
       node.bench.run(fenceBroker(nodeId(1)))
       node.bench.run(unfenceBroker(nodeId(1)))
       expect(leaders()).toEqual([2, 2])
-      // Broker 1 has left the ISR, and without replication it cannot rejoin.
+      // The preferred leader election fails, because broker 1 has left the ISR and this test runs no replication to
+      // bring it back.
       const all = await node.ask(electLeadersApi, version, elections(0, null))
       expect(codes(all)).toEqual([ErrorCode.NONE, ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE])
     }

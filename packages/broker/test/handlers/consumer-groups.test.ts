@@ -29,7 +29,7 @@ const GROUP = 32
 const SAFE_DOWNGRADE = 2
 const ADMIN = ['create cluster kafka-cluster', 'alter cluster kafka-cluster']
 
-/** A node with topics `open` and `closed` and `group.version` 1. */
+/** Starts a test node with `group.version` 1 and two topics, named `open` and `closed`. */
 async function start(properties: Readonly<Record<string, string>> = {}, authorizer?: Authorizer) {
   const node = new GroupNode(properties, authorizer)
   onTestFinished(() => node[Symbol.dispose]())

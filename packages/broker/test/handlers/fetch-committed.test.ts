@@ -18,7 +18,7 @@ const READ_COMMITTED = 1
 const PLENTY_MS = 60_000
 const TIMESTAMP = 1_750_000_000_000
 
-/** Appends like the transaction coordinator, and waits for the write. */
+/** Appends a batch to the partition as a coordinator would, and waits until it is written. */
 async function append(node: TestNode, bytes: Uint8Array): Promise<void> {
   const partition = node.partition('t')
   const end = partition.log.logEndOffset

@@ -75,7 +75,7 @@ async function start(options: TestNodeOptions = {}) {
 
 test('a marker that is queued in the group coordinator during the verification fails the commit', async () => {
   const { abort, commit, node } = await start()
-  // This commit's append is in flight, so the marker does not reach the partition yet.
+  // Keep the append of an offset commit in flight, so that the abort marker below has to wait behind it.
   const other = commit(3, 6)
   node.verifier.respond(ErrorCode.NONE)
   const late = commit(3)

@@ -17,7 +17,10 @@ import { listenAsOldReplica } from '../quorum/support/old-replica.ts'
 
 const STEP_MS = 10
 
-/** Creates a verifier on the coordinator's broker, which always returns `errorCode`, or else on the `remote` one. */
+/**
+ * Creates a `PartitionVerifier` whose transaction coordinator always returns the given error code. The coordinator is
+ * on the same broker, unless the last argument changes the verifier's node ID and network.
+ */
 function start(
   errorCode: number,
   properties: Readonly<Record<string, string>> = {},

@@ -20,8 +20,8 @@ export class AuditLimit {
   }
 
   /**
-   * Returns the number of denials omitted since the last logged one, or undefined if this denial must be omitted
-   * too.
+   * Decides whether to log an authorization denial. Returns undefined if the rate limit suppresses it, otherwise the
+   * number of denials suppressed since the last logged one.
    */
   take(client: string): number | undefined {
     const nowMs = this.#clock.monotonicMs()

@@ -10,8 +10,8 @@ export class PrefixTable<Given, Merged> {
   readonly #starts: string[]
   readonly #values: (Merged | undefined)[]
   /**
-   * A cache for `getThrough`. For each table that has a subset of this table's prefixes, it holds the positions in
-   * this table at which that table's name ranges start.
+   * A cache that speeds up ACL prefix lookups (`getThrough`). Each key is a smaller prefix table, whose prefixes are
+   * all in this one. Its value lists the positions in this table at which the smaller table's name ranges start.
    */
   readonly #positions: WeakMap<object, readonly number[]> = new WeakMap()
   /** The resource name from the most recent search and the index of its range, cached for the next lookup. */

@@ -58,7 +58,7 @@ export class ConfigClient {
   readonly config: LayeredNodeConfig
   readonly loggers: NamedLoggers = new NamedLoggers(silentLogger, loggerNames)
   isActiveController = true
-  /** The records that the last request wrote. */
+  /** The metadata records that the last config request wrote. */
   records: readonly MetadataRecord[] = []
   #authorizer: Authorizer
 

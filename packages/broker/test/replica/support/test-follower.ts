@@ -9,7 +9,7 @@ const VERSION = 17
 
 export interface FollowerFetchOptions {
   readonly maxWaitMs?: number
-  /** The id of an incremental session; use with `sessionEpoch`. */
+  /** The fetch session ID, for an incremental fetch. Set `sessionEpoch` too. */
   readonly sessionId?: number
   readonly sessionEpoch?: number
   readonly more?: Partial<FetchRequestTopicPartition>
