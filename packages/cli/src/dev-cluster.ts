@@ -65,7 +65,7 @@ export function checkClusterDirectory(directory: string, brokers: number): void 
   )
 }
 
-/** A cluster of several nodes, each in its own worker thread. */
+/** A local Samsa cluster in which each node runs in its own worker thread. */
 export class DevCluster implements RunningService {
   readonly nodes: readonly RunningNode[]
   readonly configs: readonly StaticConfig[]

@@ -5,7 +5,10 @@ import { stopSignals } from './signals.ts'
 
 /** A warning is logged if shutdown takes longer than this. */
 const STOP_MS_MAX = 10_000
-/** After the nodes have stopped, the process exits within this time even if other handles are still open. */
+/**
+ * Once the nodes have stopped, the process is forced to exit after this delay, even if timers or sockets are still
+ * open.
+ */
 const EXIT_MS_MAX = 2000
 
 /** A running node, cluster or operator. */

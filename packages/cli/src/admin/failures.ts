@@ -5,7 +5,7 @@ import { CommandError } from '../command-error.ts'
 const MISSING_ACL_ADVICE =
   'This user needs an ACL for the operation; --command-config selects the user.'
 
-/** Advice for broker errors whose name and message do not say what to do. */
+/** Advice to print for those broker errors that do not tell the user what to do. */
 const remedies: Readonly<Record<string, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: 'Run "samsa topic list" to see all topics.',
   TOPIC_AUTHORIZATION_FAILED: MISSING_ACL_ADVICE,
@@ -27,7 +27,10 @@ const remedies: Readonly<Record<string, string>> = {
     'Stop the group\'s members first. Run "samsa group describe GROUP" to list them.',
 }
 
-/** Replacements for broker messages that describe the broker's view rather than the user's problem. */
+/**
+ * Error messages to print instead of the broker's own, where those describe broker internals rather than the user's
+ * problem.
+ */
 const reasons: Readonly<Record<string, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: 'the topic or partition does not exist',
 }

@@ -36,7 +36,7 @@ export interface GroupLagSum {
   readonly groupId: string
   readonly type: string
   readonly state: string
-  /** Offsets that the group has not consumed yet, including those of transaction markers. */
+  /** The group's lag: the number of offsets that it has not consumed yet. Transaction markers count too. */
   readonly lag: number
 }
 
@@ -269,8 +269,8 @@ function offlineBrokerProblems(
 }
 
 /**
- * Searches the online partitions. Failures are not reported: missing ACLs and APIs say nothing about the cluster's
- * health, and unreachable brokers are reported as problems of their own.
+ * Searches the online partitions for hanging transactions. Failed requests are ignored: a missing ACL or API says
+ * nothing about the cluster's health, and unreachable brokers are reported separately.
  */
 async function fetchHangingTransactions(
   admin: Admin,

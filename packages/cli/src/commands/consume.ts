@@ -264,7 +264,7 @@ async function consume(
   }
 }
 
-/** Joins the group. The returned function reports whether partitions have been assigned yet. */
+/** Joins the consumer group. The returned function reports whether partitions have been assigned yet. */
 function joinGroup(
   consumer: Consumer,
   topics: readonly string[],

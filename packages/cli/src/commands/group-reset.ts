@@ -199,7 +199,7 @@ async function shouldApply(
   return reply !== undefined
 }
 
-/** Commits exactly the offsets that were shown to the user. */
+/** Commits exactly the offsets that the user was shown as the plan for the reset. */
 async function applyResets(
   admin: Admin,
   groupId: string,

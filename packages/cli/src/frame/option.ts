@@ -108,8 +108,8 @@ export function oneOf<Choice extends string, const Spec extends OptionSpec>(
 }
 
 /**
- * A repeatable filter by state. Matches case-insensitively and rejects unknown states, which would otherwise silently
- * list nothing.
+ * A repeatable option that filters groups or transactions by state, ignoring case. An unknown state is rejected,
+ * because it would otherwise silently match nothing.
  */
 export function stateOption(known: readonly string[], about: string): Option<readonly string[]> {
   return {

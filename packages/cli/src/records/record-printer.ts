@@ -27,7 +27,7 @@ export interface RecordPrinterOptions {
   readonly stop: StopSignal
   /** Whether the consumer is a group member, and so commits the records that it printed. */
   readonly isGroup: boolean
-  /** Whether the reader of stdout has closed the pipe. */
+  /** Whether the program that reads this command's stdout has closed the pipe. */
   readonly isUnread: () => boolean
 }
 
