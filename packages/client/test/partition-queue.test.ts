@@ -48,7 +48,7 @@ function takeAll(queue: PartitionQueue, current: ProducerIdentity = identity): P
   return batch === undefined ? [] : [batch, ...takeAll(queue, current)]
 }
 
-/** Returns a queue of ten batches with two records each. The first has been acknowledged. */
+/** Returns a producer's queue of ten batches with two records each. The first batch has been acknowledged. */
 function acknowledgedQueue(): PartitionQueue {
   const queue = newQueue(350)
   append(queue, 20)
