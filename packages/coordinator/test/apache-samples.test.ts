@@ -29,7 +29,7 @@ interface ExpectedGroup {
   readonly offsets: Readonly<Record<string, { readonly offset: number }>>
 }
 
-/** Loads a coordinator's partition that Apache Kafka wrote. */
+/** Loads a coordinator's log partition from segment files that Apache Kafka wrote. */
 function partitionOf(directory: string): MemoryPartition {
   const partition = new MemoryPartition()
   for (const file of readdirSync(directory).filter((name) => name.endsWith('.log'))) {

@@ -69,7 +69,10 @@ test("assignments equal Apache Kafka's", ({ skip }) => {
 
 const topicIds = [1, 2, 3].map(topicIdOf)
 const someTopics = fc.subarray(topicIds)
-/** Previous assignments may overlap and name partitions that do not exist, like those of a classic group. */
+/**
+ * Generates random groups. The members' previous assignments may overlap or name partitions that do not exist, as can
+ * happen in a classic group.
+ */
 const groups = fc.record({
   sizes: fc.array(fc.integer({ min: 1, max: 12 }), { minLength: 3, maxLength: 3 }),
   common: fc.option(someTopics),

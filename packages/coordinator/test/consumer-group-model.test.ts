@@ -17,13 +17,13 @@ import {
   SESSION_MS,
 } from './support/model-consumers.ts'
 
-/** For a longer campaign, set SAMSA_GROUP_SEEDS. */
+/** The number of random seeds to test. Set SAMSA_GROUP_SEEDS for a longer run. */
 const SEEDS = Number(process.env['SAMSA_GROUP_SEEDS'] ?? 25)
 const STEPS = 400
 const SLOTS = 4
 const SUBSCRIPTIONS = [['a'], ['a', 'b'], ['a', 'b'], ['b']]
 
-/** Replays records into a shard, by default an empty one. A replay needs no services. */
+/** Replays `__consumer_offsets` records into a group coordinator's state, which by default starts empty. */
 function replay(
   records: readonly CoordinatorRecord[],
   shard: GroupShard = emptyShard(),
@@ -47,7 +47,7 @@ function storedState(shard: GroupShard, version: number = LATEST): unknown {
   ]
 }
 
-/** The invariants of KIP-848 on the coordinator's side. */
+/** Checks that the coordinator's state of a consumer group satisfies the invariants of KIP-848. */
 function checkGroup(group: ConsumerGroup): void {
   const { groupEpoch, assignmentEpoch } = group.epochs.get()
   ok(assignmentEpoch <= groupEpoch, 'the assignment epoch is ahead of the group epoch')
@@ -109,7 +109,10 @@ class World {
     else this.#disturbLog()
   }
 
-  /** Stops the consumer, with or without leaving, and may start another of any protocol. */
+  /**
+   * Stops a simulated consumer, which may or may not leave its group first. May then start a replacement that uses
+   * either group protocol.
+   */
   #restartConsumer(slot: number): void {
     if (this.#pick([true, true, true, false])) this.consumers[slot]?.leave()
     const instance = slot === 0 ? 'static' : undefined
@@ -189,7 +192,7 @@ class World {
     return this.consumers.flatMap((consumer) => [...(consumer?.owned ?? [])]).sort()
   }
 
-  /** Runs without faults, after which every subscribed partition must have one owner. */
+  /** Runs the simulated consumers without faults, then checks that every subscribed partition has exactly one owner. */
   async converge(): Promise<void> {
     const { bench } = this
     this.healLog()

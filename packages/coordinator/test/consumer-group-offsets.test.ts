@@ -10,7 +10,9 @@ import { expect, test } from 'vitest'
 import { beat, join, startBench } from './support/consumer-requests.ts'
 import { Call, type GroupBench, topicIdOf } from './support/group-bench.ts'
 
-/** Member a is at epoch 3. It has owned t-0 since epoch 2, and has given up t-1. */
+/**
+ * Sets up a group in which member "a" is at epoch 3. It has owned partition t-0 since epoch 2, and has given up t-1.
+ */
 async function afterRebalance(): Promise<GroupBench> {
   const bench = await startBench()
   join(bench, 'a')

@@ -20,7 +20,10 @@ import { type BenchConfigs, type GroupBench, topicIdOf } from './support/group-b
 const BOTH = ['t-0', 't-1']
 const describeGroup = ({ coordinator }: GroupBench) => coordinator.describeConsumerGroup('g')
 
-/** Member a is at epoch 2 and has been asked to revoke t-1, for which b waits at epoch 3. */
+/**
+ * Sets up a group in which member "a", at epoch 2, has been asked to revoke partition t-1. Member "b", at epoch 3, is
+ * waiting for that partition.
+ */
 async function revoking(configs?: BenchConfigs, fields?: HeartbeatFields): Promise<GroupBench> {
   const bench = await startBench(configs)
   expect(join(bench, 'a', fields)).toBe('2 [t-0 t-1]')

@@ -17,7 +17,7 @@ const BOTH = ['t-0', 't-1']
 const { NONE, REBALANCE_IN_PROGRESS } = ErrorCode
 const POLICY = 'group.consumer.migration.policy'
 
-/** A stable classic group in generation 1, whose only member has the assignment. */
+/** Sets up a stable classic group in generation 1, with one member that has received its assignment. */
 async function classicGroup(
   configs?: BenchConfigs,
   assignment = assignmentBytes(BOTH),
@@ -38,7 +38,9 @@ function rejoin(bench: GroupBench, id: string, owned: string[] = []): string {
   return `${generationId} [${readAssignment(assignment).join(' ')}]`
 }
 
-/** A stable consumer group at epoch 2, in which the classic member has t-0 and member c has t-1. */
+/**
+ * Sets up a stable consumer group at epoch 2. A classic-protocol member owns partition t-0, and member "c" owns t-1.
+ */
 async function mixedGroup(configs?: BenchConfigs, fields = {}) {
   const { bench, id } = await classicGroup(configs)
   expect(join(bench, 'c', fields)).toBe('2 []')
@@ -48,7 +50,7 @@ async function mixedGroup(configs?: BenchConfigs, fields = {}) {
   return { bench, id }
 }
 
-/** Holds a write until its response has timed out, and then rejects it. */
+/** Delays a coordinator's log append until the request has timed out, and then makes the append fail. */
 async function rejectLate(bench: GroupBench, write: () => unknown): Promise<void> {
   const { partition } = bench
   partition.isHolding = true

@@ -14,7 +14,10 @@ type Step =
   | { readonly kind: 'wait'; readonly ms: number }
   | { readonly kind: 'fault'; readonly errorCode: number }
   | { readonly kind: 'hold' | 'release' | 'lag' | 'catchUp' | 'crash' }
-  /** The coordinator fails over to a partition leader that has this many of the uncommitted batches. */
+  /**
+   * A test step that fails the coordinator over. The new partition leader has only this many of the uncommitted
+   * batches.
+   */
   | { readonly kind: 'failOver'; readonly uncommitted: number }
 
 const client = fc.nat(CLIENTS - 1)

@@ -7,7 +7,10 @@ import { OffsetDecoder } from '../src/group/offsets/offset-decoder.ts'
 import { topicIdOf } from './support/group-bench.ts'
 
 const int32 = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 })
-/** The fields that are reused have few values, so that neighbouring records often agree in them. */
+/**
+ * Generates offset commit records. The decoder reuses fields that repeat from one record to the next, so those fields
+ * get few distinct values here.
+ */
 const commit = fc.record({
   key: fc.record({
     group: fc.constantFrom('a', 'b'),
@@ -29,7 +32,7 @@ test('a record decodes to what was written, whatever came before it', () => {
       const decoder = new OffsetDecoder()
       for (const [recordOffset, { key, ...offset }] of commits.entries()) {
         const record = offsetRecord(key.group, key.topic, key.partition, offset, writer)
-        // The version with an expiry has neither a leader epoch nor a topic id.
+        // The version of the offset commit record that has an expiry timestamp stores no leader epoch or topic ID.
         const dropped = offset.expireTimestampMs < 0 ? {} : { leaderEpoch: -1, topicId: ZERO_UUID }
         expect(decoder.decodeKey(record.key)).toEqual(key)
         expect(decoder.decodeValue(record.value!, recordOffset)).toEqual({
@@ -37,7 +40,7 @@ test('a record decodes to what was written, whatever came before it', () => {
           ...dropped,
           recordOffset,
         })
-        // The loader reuses its buffers.
+        // Overwrite the record's bytes, because the coordinator reuses its read buffers while it loads a partition.
         record.key.fill(0)
         record.value!.fill(0)
       }

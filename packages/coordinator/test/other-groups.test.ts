@@ -83,6 +83,6 @@ test('unsupported group types are left unchanged, and only their offsets are ser
   await bench.clock.advance(DAY_MS)
   expect(bench.groups()).toEqual([])
   expect(bench.offsets('modern').now).toEqual({ 't-0': 3 })
-  // Expiry wrote only one batch: the tombstones for the classic group.
+  // Check that offset expiry wrote only one batch, which holds the tombstones for the classic group.
   expect(bench.partition.batches).toHaveLength(length + 1)
 })

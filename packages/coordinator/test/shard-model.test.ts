@@ -28,7 +28,7 @@ type Event =
   | { readonly kind: 'refused'; readonly errorCode: number }
   /** The simulated followers replicate this many more batches of the coordinator's log. */
   | { readonly kind: 'replicated'; readonly batches: number }
-  /** The partition's leadership moves to another node. */
+  /** A test step in which the coordinator stops leading its partition. */
   | { readonly kind: 'lost' | 'closed' }
 
 const operation: fc.Arbitrary<Operation> = fc.oneof(

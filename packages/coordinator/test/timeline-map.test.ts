@@ -48,7 +48,8 @@ test('a timeline map matches a full copy per epoch, at every readable epoch', ()
       const registry = new SnapshotRegistry(0)
       const map = new TimelineMap<number, number>(registry)
       const model = new Model()
-      // The registry starts with epoch 0 committed, so the test writes from epoch 1.
+      // Start writing at epoch 1, because the snapshot registry behind `TimelineMap` begins with epoch 0 already
+      // committed.
       model.next()
       registry.begin(1)
       for (const next of steps) {

@@ -108,7 +108,8 @@ test('a fenced producer or coordinator is rejected before its batch is queued', 
   bench.partition.isHolding = true
   expect(commit(bench, 1).now).toBe('INVALID_PRODUCER_EPOCH')
   expect(end(bench, true, { producerEpoch: 1 }).now).toBe('TRANSACTION_COORDINATOR_FENCED')
-  // The batches below are not in the log yet, but already count.
+  // The offset commits and markers below are queued but not written yet. The producer epoch checks must already take
+  // them into account.
   const marker = { coordinatorEpoch: 3, transactionVersion: 2 }
   const queued = [commit(bench, 2, { producerEpoch: 1 })]
   expect(end(bench, false, { ...marker, producerEpoch: 1 }).now).toBe('INVALID_PRODUCER_EPOCH')

@@ -12,7 +12,7 @@ import type { BatchTransaction, CoordinatorRecord } from '../src/runtime/operati
 import { BATCH_BYTES_MAX, configOf, tools } from './support/group-bench.ts'
 import { MemoryPartition } from './support/memory-partition.ts'
 
-/** Drives transactional offset commits directly through the runtime. */
+/** A test helper that sends transactional offset commits straight to the `CoordinatorRuntime`. */
 class Transactions {
   partition: MemoryPartition
   readonly #runtime: CoordinatorRuntime<GroupShard>

@@ -1,4 +1,4 @@
-/** The conditions under which Apache Kafka 4.3 fails to load consumer group records. */
+/** Models the checks that Apache Kafka 4.3 makes when it loads consumer group records from `__consumer_offsets`. */
 import { ok } from 'node:assert/strict'
 import {
   BatchView,
@@ -20,7 +20,7 @@ export function readRecords(batches: readonly Uint8Array[]): CoordinatorRecord[]
     )
 }
 
-/** Keeps the last record of each key among the first `count`, as the log cleaner does. */
+/** Simulates log compaction of the first `count` records: among those, only the last record of each key is kept. */
 export function compact(
   all: readonly CoordinatorRecord[],
   count: number = all.length,
@@ -84,7 +84,7 @@ class LoadedGroup {
   }
 }
 
-/** Throws if Apache Kafka would. The log must have only one group. */
+/** Throws if Apache Kafka would fail to load these `__consumer_offsets` records. They must all belong to one group. */
 export function checkApacheCanLoad(all: readonly CoordinatorRecord[]): void {
   let group: LoadedGroup | 'classic' | undefined
   for (const { key: bytes, value } of all) {

@@ -1,4 +1,4 @@
-/** Requests for group `g` on a bench, with partitions written as `topic-index`. */
+/** Sends requests for the group `g` to a test coordinator. Partitions are written as `topic-index`. */
 import type { Uuid } from '@samsa/base'
 import {
   type ConsumerGroupHeartbeatRequest,
@@ -18,7 +18,10 @@ import { type BenchConfigs, Call, GroupBench, topicIdOf } from './group-bench.ts
 
 export const REBALANCE_MS = 60_000
 
-/** Starts a bench with topic `t` of two partitions. When the test ends, Apache Kafka must be able to load the log. */
+/**
+ * Starts a test coordinator with a two-partition topic `t`. When the test ends, checks that Apache Kafka could load the
+ * records that the coordinator wrote.
+ */
 export async function startBench(configs: BenchConfigs = {}): Promise<GroupBench> {
   const bench = await GroupBench.start(configs)
   bench.publish([['t', topicIdOf(1), 2]])
@@ -65,7 +68,7 @@ export const JOINING: HeartbeatFields = {
   owned: [],
 }
 
-/** Sends a heartbeat, and returns the error's name, or the epoch and any assignment, such as `2 [t-0 t-1]`. */
+/** Sends a consumer group heartbeat. Returns the error name, or the member epoch and any assignment: `2 [t-0 t-1]`. */
 export function beat(
   bench: GroupBench,
   id: string,
@@ -98,7 +101,7 @@ export function namePartitions(
     .sort()
 }
 
-/** Groups partitions by the text before their last dash. */
+/** Groups partition names such as `t-0` by topic. */
 export function byTopic(
   partitions: Iterable<string>,
 ): { topic: string; partitions: number[]; unknownTaggedFields: null }[] {

@@ -241,7 +241,7 @@ export class GroupBench {
     this.#notify(before, changed, gone)
   }
 
-  /** Replaces a group's own configs. */
+  /** Replaces the group-level config overrides of one group. */
   configureGroup(name: string, configs: Readonly<Record<string, string>>): void {
     const before = this.#image
     const of = (type: number, other: string): ReadonlyMap<string, string> =>

@@ -8,7 +8,7 @@ export class GroupClient {
   readonly instance: string | undefined
   id = ''
   generation = -1
-  /** True if the client believes that it has an assignment for `generation`. */
+  /** True if this simulated consumer believes that it has an assignment for its current generation. */
   isStable = false
   /** True if the client has died without leaving the group. */
   isGone = false

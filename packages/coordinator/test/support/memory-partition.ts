@@ -28,7 +28,7 @@ export class MemoryPartition implements CoordinatorLog {
   readonly topic = '__consumer_offsets'
   readonly partition: number
   leaderEpoch: LeaderEpoch = leaderEpoch(0)
-  /** Error code for the next appends; 0 for none. */
+  /** The error code with which this fake partition fails appends; 0 lets them succeed. */
   appendError = 0
   /** If true, appends to this fake partition do not complete until the test calls `release`. */
   isHolding = false
@@ -38,10 +38,10 @@ export class MemoryPartition implements CoordinatorLog {
   /** Number of log reads whose buffers the caller has not released yet. */
   openReads = 0
   readError = 0
-  /** Offset of a corrupt batch; −1 for none. */
+  /** The offset of a batch that this fake partition treats as corrupt; −1 for none. */
   corruptOffset = -1
   logStartOffset = 0
-  /** The log's producer state. Appends do not change it; a test sets it. */
+  /** The producer state of this fake partition. Tests set it directly; appends do not update it. */
   readonly producers: Map<ProducerId, ActiveProducer> = new Map()
   readonly #batches: Kept[]
   readonly #watermark: Watermark

@@ -33,7 +33,7 @@ export class ScriptedLog implements ShardLog {
   readonly transactions: (BatchTransaction | undefined)[] = []
   /** If true, appends to this fake log complete immediately instead of waiting for the test. */
   isImmediate = false
-  /** Offset of the next batch. */
+  /** The log end offset. */
   endOffset = 0
   readonly #watermark = new Watermark()
   #built: readonly TextRecord[] = []
@@ -110,7 +110,10 @@ export class ScriptedLog implements ShardLog {
     this.#watermark.moveTo(endOffset)
   }
 
-  /** Simulates loss of leadership by failing all commit waiters. */
+  /**
+   * Simulates a loss of partition leadership, by failing every operation that is waiting for its records to be
+   * committed.
+   */
   lose(errorCode: number): void {
     this.#watermark.refuseAll(errorCode)
   }

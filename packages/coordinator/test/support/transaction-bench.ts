@@ -40,7 +40,7 @@ const numbers: Readonly<Record<string, number>> = {
   'transactional.id.expiration.ms': EXPIRATION_MS,
 }
 
-/** Returns a log that has one record, for the transactional id `id`. */
+/** Returns a `__transaction_state` log with one record, whose transactional ID is "id". */
 export function partitionWith(fields: Partial<Transaction>): MemoryPartition {
   const transaction: Transaction = {
     state: 'Empty',
@@ -71,7 +71,7 @@ export class TransactionBench {
   partition: MemoryPartition
   coordinator: TransactionCoordinator
   hasProducerIds = true
-  /** `max.message.bytes` of `__transaction_state` */
+  /** The `max.message.bytes` of the `__transaction_state` topic in this test. */
   maxMessageBytes: number = BATCH_BYTES_MAX
   readonly #wheel: Wheel = new Wheel(this.clock)
   readonly #level: number
@@ -123,7 +123,9 @@ export class TransactionBench {
     return producer
   }
 
-  /** Completes the pending markers and returns them, as `commit 100/1`. */
+  /**
+   * Completes the pending transaction markers, and returns each as text with its producer ID and epoch: `commit 100/1`.
+   */
   writeMarkers(): string[] {
     const pending = [...this.markers]
     this.markers.clear()
@@ -134,7 +136,9 @@ export class TransactionBench {
     )
   }
 
-  /** Reports that `__transaction_state` has this many partitions. The bench still leads only partition 0. */
+  /**
+   * Notifies the test coordinator that `__transaction_state` has this many partitions. It still leads only partition 0.
+   */
   publishPartitions(count: number): void {
     const topics = { byName: () => ({ partitions: new Array(count) }) }
     const image = { ...this.#image, topics } as unknown as MetadataImage
@@ -185,7 +189,7 @@ export class TransactionBench {
         },
       },
     })
-    // The coordinator reads only the image.
+    // An empty metadata delta is enough, because the transaction coordinator reads only the metadata image.
     coordinator.publish({} as MetadataDelta, this.#image)
     return coordinator
   }
