@@ -33,7 +33,7 @@ async function crashedLog(fixture: LogFixture) {
   return { bases, all: await everything(fixture) }
 }
 
-/** The bytes of all segments. */
+/** Reads all segment files of the test partition into one buffer. */
 async function everything(fixture: LogFixture): Promise<Buffer> {
   const names = readdirSync(fixture.path('.')).filter((name) => name.endsWith('.log'))
   return Buffer.concat(names.sort().map((name) => readFileSync(fixture.path(name))))

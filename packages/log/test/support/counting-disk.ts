@@ -24,7 +24,7 @@ export class CountingDisk implements Disk {
   protected readonly below: Disk
   readonly #paths: Map<FileDescriptor, string>
   readonly #counts: Map<string, ReadCount>
-  /** Writes succeed for this many more bytes, then fail with DISK_FULL. */
+  /** This test disk accepts this many more bytes, after which writes fail with DISK_FULL. */
   bytesLeft: number
   /** Maximum bytes that this test disk accepts per write; larger writes are cut short. */
   writeBytesMax: number

@@ -16,7 +16,7 @@ export interface SampleNode {
   readonly sample: string
   readonly node: string
   readonly isKilled: boolean
-  /** The log directory, read-only. */
+  /** Path of the log directory that Apache Kafka wrote. Tests must not modify it. */
   readonly data: string
   readonly dump: string
   readonly expect: string
