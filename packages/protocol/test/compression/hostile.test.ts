@@ -192,7 +192,7 @@ describe('snappy', () => {
 })
 
 describe('lz4', () => {
-  /** Builds a frame by hand from flags, descriptor, optional fields and blocks. */
+  /** Builds an lz4 frame by hand from flags, optional header fields and blocks. */
   function frameOf(flags: number, fields: Buffer, blocks: readonly Buffer[], end: Buffer): Buffer {
     const descriptor = Buffer.concat([Buffer.from([0x40 | flags, 0x40]), fields])
     const check = (xxh32(descriptor) >> 8) & 0xff

@@ -24,7 +24,7 @@ export interface ProduceResult {
   readonly lastOffset?: number
   readonly logAppendTime?: number
   readonly logEndOffset?: number
-  /** The batch as it is in the log; undefined for a duplicate. */
+  /** The batch as stored in the log; undefined if the produced batch was a duplicate and was not appended. */
   readonly stored?: Uint8Array
   readonly isRebuilt?: boolean
 }

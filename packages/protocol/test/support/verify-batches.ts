@@ -152,7 +152,8 @@ function encode(
     },
     newRecords(fields, walker.batch, tools),
   )
-  // The builder does not set undefined attribute bits, so patch them in.
+  // Write the test vector's attributes into the batch directly, because the batch builder cannot set bits that Kafka
+  // does not define.
   Buffer.from(built.buffer).writeUInt16BE(fields.attributes & 0xffff, ATTRIBUTES_OFFSET)
   patchCrc(built, 0, tools.checksum)
   return built
