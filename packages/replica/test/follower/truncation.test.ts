@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { inCluster } from './support/cluster.ts'
 
-/** A log's epochs in order, each with its number of records. */
+/** Describes a log as its leader epochs in order, each with its number of records. */
 type History = readonly (readonly [epoch: number, records: number])[]
 
 interface Case {

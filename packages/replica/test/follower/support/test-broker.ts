@@ -138,7 +138,9 @@ export class TestBroker {
   /** Whether the metadata has the broker in the ISR or the ELR. */
   isElectable = false
   needsRecopy = false
-  /** For test assertions: the log end offset each time the replica was marked as having lost records. */
+  /**
+   * For test assertions: the log end offset at each moment when the follower reported that it may have lost records.
+   */
   readonly markedAt: number[] = []
   #recordsCount: number
 
