@@ -53,7 +53,8 @@ async function start(
     for (const path of paths) await mkdir(path, { recursive: true })
   }
   await formatStorage({ config, clusterId, ignoreFormatted: true, prepare })
-  // A node with its own quorum settings may be part of a cluster that is being upgraded one node at a time.
+  // Raise feature levels automatically only on a standalone node. A node with a properties file or quorum settings may
+  // belong to a cluster that is being upgraded one node at a time.
   const isStandalone =
     propertiesFile === undefined &&
     !Object.keys(configs).some((key) => /^controller\.quorum\.(voters|bootstrap)/.test(key))

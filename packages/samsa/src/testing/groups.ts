@@ -4,7 +4,10 @@ import type * as api from '../../types/testing.d.ts'
 import type { InternalClient } from './internal-client.ts'
 import { type CheckResult, waitFor } from './wait.ts'
 
-/** A group's position in a partition, and the offsets between it and the high watermark; null without a leader. */
+/**
+ * A consumer group's offset in a partition, and its lag behind the high watermark. The lag is null if the partition has
+ * no leader.
+ */
 interface Progress extends TopicPartition {
   readonly offset: number
   readonly lag: number | null
@@ -14,7 +17,10 @@ interface Progress extends TopicPartition {
 export class GroupWaiter {
   readonly #client: InternalClient
   readonly #clock: Clock
-  /** By partition name, the offset of a record that consumers receive. Saves reading the log at every check. */
+  /**
+   * For each partition, the offset of a committed data record that an earlier lag check found. Until the group passes
+   * that offset it certainly has lag, so the log need not be read again.
+   */
   readonly #recordOffsets: Map<string, number>
 
   constructor(client: InternalClient, clock: Clock) {
@@ -111,7 +117,7 @@ export class GroupWaiter {
     return outcome?.ok === true ? outcome.value : undefined
   }
 
-  /** The lag in all partitions that have a committed offset or are assigned to a member, or are about to be. */
+  /** Returns the group's lag in each partition that has a committed offset, or is or will be assigned to a member. */
   async #lags(groupId: string): Promise<readonly Progress[]> {
     const { admin } = this.#client
     const committed = valueOf((await admin.groupLag([groupId])).get(groupId)!)

@@ -31,7 +31,10 @@ export class NodeAddresses {
   readonly #ids: readonly number[]
   /** Client ports by node ID; 0 until the OS has assigned one. */
   readonly #ports: Map<number, number>
-  /** Plaintext ports for other nodes and the internal client. They equal the client ports unless those are secured. */
+  /**
+   * The plaintext ports that other nodes and `samsa/testing` itself connect to. Without TLS or SASL, these are the
+   * client ports.
+   */
   readonly #plainPorts: Map<number, number>
   readonly #security: LocalSecurity | undefined
   readonly #controllerPorts: Map<number, number>

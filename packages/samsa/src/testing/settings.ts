@@ -43,7 +43,7 @@ export interface TestSettings {
   /** The node IDs. */
   readonly ids: readonly number[]
   readonly clock: Clock
-  /** Randomness for the internal client. Each node has its own source. */
+  /** The source of random numbers for the Kafka client inside `samsa/testing`. Each node has a separate source. */
   readonly random: Random
   readonly security: LocalSecurity | undefined
   readonly faults: Faults

@@ -22,7 +22,7 @@ export class TestKafka implements api.TestKafka {
   readonly clusterId: string
   readonly #cluster: TestCluster
 
-  /** Wraps a test cluster, whose nodes must all be running. */
+  /** Creates the `TestKafka` object for a test cluster whose nodes are all running. */
   constructor(cluster: TestCluster) {
     this.nodes = cluster.nodes.map((node) => new TestNode(cluster, node))
     this.brokers = this.nodes.map(({ broker }) => broker)
