@@ -55,7 +55,10 @@ function readOutcome(group: TestGroup, file: string, exitCode: number): TestCoun
   return { ...reported, failed: 1 }
 }
 
-/** A background group runs at low priority, and prints its output once `foreground` has finished. */
+/**
+ * Runs one group of tests. A group that runs in the background has low priority, and its output is held back until the
+ * foreground groups have finished.
+ */
 async function runGroup(
   group: TestGroup,
   directory: string,
@@ -96,7 +99,7 @@ async function main(wanted: readonly string[]): Promise<void> {
   const isWanted = (name: string) => wanted.length === 0 || wanted.includes(name)
   const directory = mkdtempSync(join(tmpdir(), 'samsa-test-'))
   const selected = listGroups(root).filter(({ name }) => isWanted(name))
-  // A group that is run by itself shows its output as it goes.
+  // If only one test group was selected, show its output as it is produced.
   const background = wanted.length === 1 ? [] : selected.filter(({ isSimulated }) => isSimulated)
   try {
     const foreground = runInOrder([

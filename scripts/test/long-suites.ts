@@ -10,8 +10,8 @@ export interface LongSuite {
   readonly script: readonly [string, ...string[]]
   readonly requires?: readonly Requirement[]
   /**
-   * A simulated suite runs in virtual time, so it can use the CPU while a suite with real processes waits. A latency
-   * suite needs an idle machine.
+   * Decides when the test suite may run. A simulated suite uses virtual time, so it can run beside a suite with real
+   * processes. A suite that measures latency must run alone.
    */
   readonly kind: 'simulated' | 'real' | 'latency'
 }

@@ -40,7 +40,8 @@ function lowerPriority(pid: number): void {
   const low = constants.priority.PRIORITY_BELOW_NORMAL
   try {
     setPriority(pid, low)
-    // Linux divides CPU time among sessions first, and the command has a session of its own.
+    // Also lower the priority of the command's session (its autogroup). Linux divides CPU time among sessions first, so
+    // lowering only the process's priority is not enough.
     writeFileSync(`/proc/${pid}/autogroup`, String(low))
   } catch {
     // The autogroup file exists only on Linux.
@@ -89,7 +90,7 @@ export function runCommand(
     }, options.minutesMax * 60_000)
     function stop(): void {
       killGroup('SIGTERM')
-      // Commands that run at the same time have their own listeners, which must run before the exit.
+      // Exit on the next tick, so that the signal handlers of other running commands get to run first.
       process.nextTick(() => process.exit(130))
     }
     for (const signal of STOP_SIGNALS) process.on(signal, stop)
@@ -104,7 +105,8 @@ export function runCommand(
       output.push(Buffer.from(`${error.message}\n`))
       finish(127)
     })
-    // A leftover process would keep the output pipes open, so `close` would never come.
+    // Kill any processes that the command left behind. They would keep its output pipes open, so the `close` event
+    // would never fire.
     child.on('exit', () => killGroup('SIGKILL'))
     child.on('close', (code) => finish(hasTimedOut ? TIMED_OUT : (code ?? 1)))
   })

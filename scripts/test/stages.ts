@@ -13,7 +13,10 @@ export interface TestGroup {
   readonly tests: string
   /** After this time the group is considered hung and is killed. The time budgets in CONTRIBUTING.md are much lower. */
   readonly minutesMax: number
-  /** The group runs in virtual time, so it can use the CPU while the other groups wait. */
+  /**
+   * Whether this test group runs in the background. That suits simulations, which use virtual time and can use the CPU
+   * while other tests wait.
+   */
   readonly isSimulated?: true
 }
 

@@ -100,15 +100,18 @@ const avoidedWords: readonly (readonly [pattern: RegExp, replacement: string])[]
 ]
 
 /**
- * Number of avoided words that each package or top-level directory still contains. A count may only fall.
- * Unlisted places, including new packages, must have none.
+ * For each package or top-level directory, how many uses of the forbidden words are still tolerated. A count may only
+ * be lowered. Anything not listed must have none.
  */
 const avoidedWordCounts: Readonly<Record<string, number>> = {}
 
 /** Matches one word, also inside an identifier: `hasUnsentHighWatermark` has four words. */
 const WORD = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g
 
-/** Matches an avoided word anywhere, even inside another word, so that most files need not be split into words. */
+/**
+ * A quick pre-check for the words that `pnpm tidy` forbids. It also matches inside other words. Files without a match
+ * need not be split into words.
+ */
 const MAYBE_AVOIDED = new RegExp(
   avoidedWords.map(([{ source }]) => source.slice(1, -1)).join('|'),
   'i',
