@@ -56,10 +56,13 @@ class Campaign {
   /** The number of records in each input partition. */
   readonly #sizes: readonly number[]
   readonly #records: number
-  /** The offset up to which each partition is known to be copied. */
+  /** For each input partition, the offset up to which its records are known to be in the output topic. */
   readonly #positions = indexes.map(() => 0)
   readonly #counts = { commits: 0, aborts: 0, failures: 0 }
-  /** The copiers pause at this total, so that the kills are spread over the whole copy on a machine of any speed. */
+  /**
+   * Copying pauses once this many records are copied. The test raises the limit in steps, so that the broker kills are
+   * spread over the whole run however fast the machine is.
+   */
   #copiedMax = 0
 
   constructor(cluster: ClusterProcesses, records: number) {
@@ -168,7 +171,10 @@ class Campaign {
     return ends.every((end, at) => valueOf(end).offset === valueOf(stable[at]!).offset) || undefined
   }
 
-  /** Copies one partition. After any failure, a new producer fences the old one and ends its transaction. */
+  /**
+   * Copies one input partition to the output topic in transactions. After any failure it creates a new producer, which
+   * fences the old one and ends its transaction.
+   */
   async #copyPartition(partition: number): Promise<void> {
     const input = { topic: INPUT, partition }
     let transactions = 0
@@ -200,7 +206,9 @@ class Campaign {
     }
   }
 
-  /** Continues at the committed offset, so that a wrong one shows as missing or duplicate output. */
+  /**
+   * Resumes reading at the group's committed offset, so that a wrong offset shows up as missing or duplicate output.
+   */
   async #rewind(consumer: Consumer, input: TopicPartition): Promise<void> {
     await consumer.assign([input])
     this.#positions[input.partition] = Math.max(0, consumer.position(input))
@@ -222,7 +230,7 @@ class Campaign {
     const sending = producer.sendAll(
       records.map(({ value }) => ({ topic: OUTPUT, partition, value })),
     )
-    // A failed record makes the commit fail, which reports the cause.
+    // Ignore a failed send here, because the transaction's commit then fails and reports the cause.
     await Promise.all([
       sending.catch(() => undefined),
       producer.sendOffsetsToTransaction([{ ...input, offset }], consumer.groupMetadata()),

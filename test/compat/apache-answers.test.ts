@@ -45,8 +45,9 @@ test('the recorded responses for every API version match Apache Kafka’s', asyn
   if (peer === undefined) throw new Error(reason)
   const record = async ({ name, versionMin, versionMaxStable }: AnyApi) =>
     [name, await buildTranscript(peer, name, [versionMin, versionMaxStable])] as const
-  // Produce runs alone. Apache Kafka batches the verifications of concurrent Produce and TxnOffsetCommit requests,
-  // and then picks the error code for all of them by the version of one.
+  // Record the Produce responses before those of the other APIs, not concurrently. Apache Kafka verifies concurrent
+  // transactional Produce and TxnOffsetCommit requests in one batch, and the version of one request then decides the
+  // error code for all of them.
   const produce = apiOf('Produce')
   const others = recordableApis.filter((api) => api !== produce)
   const stories = new Map([await record(produce), ...(await Promise.all(others.map(record)))])

@@ -46,7 +46,10 @@ async function settle(...members: readonly RawConsumer[]): Promise<void> {
   })
 }
 
-/** Each function fills a new group, starting with the given member, and returns the members that are left. */
+/**
+ * The kinds of consumer group to test. Each function builds a new group, starting with the given member, and returns
+ * the members that remain in it.
+ */
 const kinds = {
   dynamic: async (first) => {
     await (await first.heartbeat(range)).send('OffsetCommit', 9)
@@ -128,7 +131,7 @@ const changing = (active: Kind, empty: Kind): readonly Command[] => [
   [`--delete --group ${empty}`, 'GroupIdNotFoundException'],
 ]
 
-/** Each tool's commands, with text that Apache Kafka's output must contain. They run in order. */
+/** The commands to run with each Apache Kafka tool, in order. Each comes with text that its output must contain. */
 const commands: Readonly<Record<string, readonly Command[]>> = {
   'kafka-groups': [
     ['--list', 'mixed Consumer consumer'],
@@ -218,7 +221,9 @@ function sorted(json: Json): Json {
   return json.map(sorted).sort((one, other) => jsonText(one).localeCompare(jsonText(other)))
 }
 
-/** Lets the members of a group continue with a new coordinator, and then changes the group. */
+/**
+ * Checks that a group's members can continue after another broker has taken over the data, and then changes the group.
+ */
 async function continueGroup(group: WrittenGroup): Promise<void> {
   const { kind, admin, members } = group
   const [first, second] = members as [RawConsumer, RawConsumer]
@@ -251,10 +256,12 @@ async function continueGroup(group: WrittenGroup): Promise<void> {
     await settle(...members)
     await first.send('OffsetCommit', 9)
   }
-  // A coordinator that hashed the topics differently would have started a rebalance.
+  // Check the group epoch. If Samsa and Apache Kafka computed different hashes of the subscribed topics' metadata, the
+  // new coordinator would have bumped the epoch to start a rebalance.
   expect(await epochOf(), admin.groupId).toBe(kind === 'empty' ? epoch + 1 : epoch)
   if (kind !== 'empty' && kind !== 'restarting') await first.heartbeat({ memberEpoch: -1 })
-  // The group is now classic again. Neither broker stores a classic rebalance in progress, so complete it.
+  // The consumer group has been converted back to a classic group. Finish its rebalance, because neither Samsa nor
+  // Apache Kafka persists a classic rebalance that is in progress.
   if (kind === 'mixed') await second.joinClassic([0, 1])
 }
 
@@ -279,7 +286,8 @@ test('each broker continues the consumer groups in the other’s directory, at t
   let written: WrittenGroup[] = []
   let states: Json[] = []
   const readStates = (): Promise<Json[]> => Promise.all([...continued, ...written].map(stateOf))
-  // Each direction is tested after a clean stop and after a kill.
+  // Apache Kafka and Samsa take turns on one data directory. Each takes over once after a clean stop and once after a
+  // kill.
   for (const [round, program] of ['Apache', 'Samsa', 'Apache', 'Samsa', 'Apache'].entries()) {
     server = await (program === 'Apache'
       ? ApacheServer.start(kit!, directory, properties)

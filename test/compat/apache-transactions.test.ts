@@ -19,14 +19,14 @@ beforeEach(({ skip }) => {
   skip(kit === undefined, 'requires Apache Kafka: SAMSA_PEERS_KIT is not set')
 })
 
-/** The request versions with which a producer speaks the protocol before or since KIP-890. */
+/** The request versions of the old transaction protocol, and of the new one from KIP-890. */
 const protocols = {
   old: { Produce: 11, TxnOffsetCommit: 4, EndTxn: 4 },
   new: { Produce: 12, TxnOffsetCommit: 5, EndTxn: 5 },
 } as const
 type Protocol = keyof typeof protocols
 
-/** Opens a transaction with the record `first` and the pending offset 1. */
+/** Opens a transaction that writes one record with the value "first" and commits the consumer offset 1. */
 async function open(
   broker: TargetBroker,
   id: string,
@@ -45,7 +45,7 @@ async function end(producer: RawProducer, protocol: Protocol, committed: boolean
   await producer.waitForState(committed ? 'CompleteCommit' : 'CompleteAbort')
 }
 
-/** Each command, and text that Apache Kafka's output must contain. They run in order. */
+/** The kafka-transactions commands to run, in order. Each comes with text that its output must contain. */
 const commands: readonly (readonly [command: string, prints: string])[] = [
   ['list', 'committed 1 0 CompleteCommit'],
   ['list --transactional-id-pattern o.*n', 'open 1 2 Ongoing'],
@@ -81,7 +81,8 @@ describe('kafka-transactions prints the same for Samsa as for Apache Kafka', () 
     await end(await open(broker, 'committed', 'orders', 'new'), 'new', true)
     await end(await open(broker, 'aborted', 'orders', 'old'), 'old', false)
     const { topic } = await open(broker, 'open', 'orders', 'new')
-    // Without verification, a producer can write to a partition that its coordinator does not know of.
+    // Turn off transaction verification, so that the test can create a hanging transaction by writing to a partition
+    // that was never added to it.
     const configs = [{ name: 'transaction.partition.verification.enable', value: 'false' }]
     const resources = [{ resourceType: 4, resourceName: '', configs }]
     expect(await broker.outcome('IncrementalAlterConfigs', 1, { resources })).toBe('NONE')
@@ -123,7 +124,10 @@ interface OpenTransaction {
   readonly ending: 'commit' | 'abort' | 'fence'
 }
 
-/** Opens one transaction, each in its own topic, for every protocol and ending. */
+/**
+ * Opens one transaction for each combination of transaction protocol (old, new) and planned outcome (commit, abort,
+ * fence). Each has its own topic.
+ */
 async function openAll(broker: TargetBroker, prefix: string): Promise<OpenTransaction[]> {
   const opened: OpenTransaction[] = []
   for (const protocol of ['old', 'new'] as const) {
@@ -182,7 +186,8 @@ test('each broker continues the open transactions and pending offsets in the oth
   const broker = new TargetBroker({ host: '127.0.0.1', port })
   const finished: OpenTransaction[] = []
   let opened: readonly OpenTransaction[] = []
-  // Each direction is tested after a clean stop and after a kill.
+  // Apache Kafka and Samsa take turns on one data directory. Each takes over once after a clean stop and once after a
+  // kill.
   for (const [round, program] of ['Apache', 'Samsa', 'Apache', 'Samsa', 'Apache'].entries()) {
     server = await (program === 'Apache'
       ? ApacheServer.start(kit!, directory, properties)

@@ -30,7 +30,7 @@ const MINUTES_5_MS = 300_000
 /** A consumer group in the data directories recorded from Apache Kafka. Its members have all left. */
 const GROUP = 'g-quorum'
 
-/** The implementation that runs the three nodes in each phase. */
+/** Which broker, Samsa or Apache Kafka, runs on the three nodes in each phase of the test. */
 const phases = ['samsa', 'apache', 'samsa'] as const
 
 interface Origin {

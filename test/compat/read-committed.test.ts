@@ -84,7 +84,7 @@ const overrides = [
   'group.initial.rebalance.delay.ms=0',
   // Disable retention, because the records in the data directories recorded from Apache Kafka are old.
   'log.retention.ms=-1',
-  // Their open transaction has timed out, and must stay open.
+  // The recorded data has an open transaction that is long past its timeout. Keep the coordinator from aborting it.
   'transaction.abort.timed.out.transaction.cleanup.interval.ms=100000000',
 ]
 

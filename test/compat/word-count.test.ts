@@ -25,7 +25,7 @@ class WordCount implements AsyncDisposable {
   readonly #counts: Map<string, number> = new Map(WORDS.map((word) => [word, 0]))
   #child: ChildProcess | undefined
   #stderr = ''
-  /** The number of lines written. Each line has every word once. */
+  /** The number of lines written to the input topic. Each line contains every test word once. */
   lines = 0
 
   constructor(cluster: ClusterProcesses) {
@@ -39,7 +39,7 @@ class WordCount implements AsyncDisposable {
     })
   }
 
-  /** Starts the application, after killing it if it is running. */
+  /** Starts the Kafka Streams application. If it is already running, kills it first. */
   async start(): Promise<void> {
     const { bootstrap, folder } = this.#cluster
     if (this.#child === undefined) await this.#consumer.assignTopics(['counts'])
@@ -52,12 +52,14 @@ class WordCount implements AsyncDisposable {
     this.#child.stderr?.setEncoding('utf8').on('data', (text: string) => (this.#stderr += text))
   }
 
-  /** Returns once lines that are not written yet have been counted. Later lines are then still being processed. */
+  /**
+   * Writes more input, and returns once the application has counted some of it. The rest is then still being processed.
+   */
   advance(): Promise<void> {
     return this.#countUpTo(this.lines + 1, LINES_AHEAD)
   }
 
-  /** Returns once all lines have been counted. */
+  /** Waits until the Kafka Streams application has counted the words of all input lines. */
   drain(): Promise<void> {
     return this.#countUpTo(this.lines, 0)
   }
@@ -76,7 +78,7 @@ class WordCount implements AsyncDisposable {
         this.#counts.set(word, Number(count))
       }
       const counted = Math.min(...this.#counts.values())
-      // Small steps spread the input over time, so that the application always has a transaction open.
+      // Write only a few input lines at a time, so that the Kafka Streams application always has a transaction open.
       if (this.lines < counted + ahead) {
         const line = { topic: 'lines', value: WORDS.join(' ') }
         await this.#producer.sendAll([0, 1, 2].map((partition) => ({ ...line, partition })))
@@ -108,7 +110,8 @@ test('a Kafka Streams word count with exactly_once_v2 stays exact while brokers 
     await admin.createTopic({ name, partitions: 3, replicationFactor: 3 })
   const wordCount = started.use(new WordCount(cluster))
 
-  // Killing every broker in turn hits both coordinators and every partition leader.
+  // Kill every broker in turn, so that the group coordinator, the transaction coordinator and every partition leader
+  // fail at least once.
   for (let round = 0; round < 2; round++) {
     await wordCount.start()
     for (const id of cluster.ids) {

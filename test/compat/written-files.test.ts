@@ -112,7 +112,8 @@ test.for([
 
 test('kafka-metadata-shell reads a metadata snapshot', async ({ skip }) => {
   skip(shell === undefined, reason)
-  // Write the snapshot outside a partition directory, because the tool locks the directory that contains it.
+  // Write the metadata snapshot outside a partition directory, because kafka-metadata-shell locks the directory that
+  // contains it.
   const snapshot = {
     id: { offset: offset(9), epoch: leaderEpoch(3) },
     lastContainedLogTimestampMs: 5,
@@ -132,7 +133,8 @@ test('kafka-metadata-shell reads a metadata snapshot', async ({ skip }) => {
     tool: 'kafka-metadata-shell',
     arguments: ['--snapshot', file, 'ls', 'image/topics/byName'],
   }
-  // Run a separate process: this tool writes directly to the terminal, which `ToolShell` does not capture.
+  // Run kafka-metadata-shell in its own process, because it writes directly to the terminal, which the shared JVM for
+  // tools does not capture.
   const outcome = await runTool(kit!, step, { bootstrap: '', directory })
   // Look for the result on any line: another thread of kafka-metadata-shell logs the snapshot's footer before or
   // after it.

@@ -140,7 +140,7 @@ describe('producer and consumer', () => {
       sent.push(sending.then(() => delivered++))
       if (index % 100 === 99) {
         await producer.send({ topic, partition: 0, key: null, value: bytesOf('mark') })
-        // These records are in flight when the connections drop.
+        // Send a few more records, so that some are in flight when the test drops the connections.
         for (let more = 0; more < 3; more++) {
           const extra = { topic, partition: more, key: null, value: bytesOf(`extra${index}`) }
           sent.push(producer.send(extra))

@@ -6,7 +6,10 @@ import { PageShell } from '../support/documents/page-shell.ts'
 const page = new URL('../../docs/operations/disaster-recovery.md', import.meta.url)
 const FUNCTIONS = 'Practising'
 
-/** A list of sections of the docs page, each with its expected output. Their commands run in one shell. */
+/**
+ * A test scenario: sections of the disaster recovery guide, each with its expected output. Their commands run in one
+ * shell.
+ */
 interface Scenario {
   readonly name: string
   readonly quorum?: 'static'

@@ -119,7 +119,7 @@ export class Campaign {
     const startMs = performance.now()
     const injectFault = async (): Promise<void> => {
       const kind = kinds.next().value
-      // Some faults are so short that the node is back before the cluster notices.
+      // Make a quarter of the faults so short that the node is back before the cluster notices.
       const lastsMs = plan.chance(0.25) ? plan.integer(500) : plan.between(1000, FAULT_MS_MAX)
       const random = new Prng(plan.word())
       await cluster.operator.sleep(plan.integer(REST_MS_MAX))

@@ -7,7 +7,9 @@ import { limitOf } from './stream-shape.ts'
 /** The position up to which a producer's partition has been checked. The next check continues there. */
 export interface CheckedTo {
   readonly offset: number
-  /** Number of the last record before `offset`, or −1 if there is none. */
+  /**
+   * Each test record contains a running number. This is the number in the last record checked, or −1 if there is none.
+   */
   readonly lastNumber: number
 }
 

@@ -22,7 +22,10 @@ interface ScenarioContext {
   /** The IDs of a broker that runs Apache Kafka and of one that runs Samsa while the cluster is mixed. */
   readonly apache: number
   readonly samsa: number
-  /** Checks that the member which never leaves its group reads and commits this value next, with its first epoch. */
+  /**
+   * Checks that the consumer that stays in its group throughout the migration reads and commits this value next, and
+   * that its member epoch has not changed.
+   */
   readonly expectMemberToRead: (value: string) => Promise<string>
 }
 
@@ -183,7 +186,10 @@ async function verifyEverything({
   })
 }
 
-/** Repeats a command until it returns `response`, because transaction markers are written after the commit response. */
+/**
+ * Repeats a test client's command until it returns the expected response. Committed data is not visible at once,
+ * because transaction markers are written after the commit returns.
+ */
 function waitForResponse(
   clients: UnsupportedFeatureClients,
   command: string,

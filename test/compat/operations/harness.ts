@@ -63,7 +63,7 @@ export class OperationsHarness {
     ]
     await mkdir(join(this.cluster.directory, `node-${id}`))
     await this.write(`node-${id}/server.properties`, properties.join('\n'))
-    // Later releases default to feature levels that Samsa does not support.
+    // Format for release 3.9, because later releases default to feature levels that Samsa does not support.
     await this.run(
       `kafka-storage format -t ${CLUSTER_ID} -c FOLDER/node-${id}/server.properties --no-initial-controllers --release-version 3.9`,
     )

@@ -65,7 +65,10 @@ const logDirs = (topics: TopicPartitions | null) => () =>
       ) ?? null,
   })
 
-/** `DIRECTORY` in `path` is replaced with the node's log directory. */
+/**
+ * Builds an AlterReplicaLogDirs request. The placeholder `DIRECTORY` in the target path stands for the node's log
+ * directory.
+ */
 const alterLogDir =
   (path: string, name: string, partitions: readonly number[]) => (directory: string) =>
     alterReplicaLogDirsRequest({

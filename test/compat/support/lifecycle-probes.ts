@@ -133,7 +133,7 @@ const registrations: Probe = async (client) => {
   const responses: unknown[] = []
   for (let version = 0; version <= brokerRegistrationApi.versionMaxStable; version++) {
     for (const fields of variants) {
-      // Version 0 has no field for the ZooKeeper migration flag.
+      // Skip this case in BrokerRegistration v0, which has no field for the ZooKeeper migration flag.
       if (version === 0 && fields.isMigratingZkBroker === true) continue
       responses.push([version, variants.indexOf(fields), await broker.register(fields, version)])
     }

@@ -38,9 +38,12 @@ export async function readValues(
   return records.map(({ value }) => Buffer.from(value ?? []).toString())
 }
 
-/** What a single broker stores for a producer that used one name for its topic, group and transactional ID. */
+/**
+ * The data that a broker has stored for a transactional test producer, whose topic, group and transactional ID all have
+ * the same name.
+ */
 export interface Stored {
-  /** All values, including those of aborted and open transactions. */
+  /** The values of all records in the topic, including those of aborted and open transactions. */
   readonly values: readonly string[]
   /** The group's committed offset, or undefined if it has none. */
   readonly offset: bigint | undefined

@@ -16,7 +16,7 @@ export interface ConsumedRecord {
   readonly header: string
 }
 
-/** A third-party client, wrapped in a program that speaks the line protocol in `judges/support`. */
+/** A third-party Kafka client, wrapped in a program that tests control through lines of text (see `judges/support`). */
 export interface TestClient {
   /** The client's name in the result matrix. */
   readonly name: string
@@ -34,13 +34,16 @@ export interface TestClient {
     count: number,
   ): ClientCommand
   memberCommand(bootstrap: string, topic: string, group: string): ClientCommand
-  /** Returns the line protocol's `transact` command, which kcat and the kafka-python program do not implement. */
+  /** Returns the command that makes this test client run transactions. The kcat and kafka-python clients have none. */
   transactCommand?(bootstrap: string, topic: string): ClientCommand
   /** Adds the settings for a TLS listener to a command. */
   secured(command: ClientCommand, access: TlsAccess): ClientCommand
   /** Runs a command to completion. Provided by clients that have a cheaper way than one process per command. */
   run?(command: ClientCommand): Promise<ToolOutcome>
-  /** Converts a member's output to line protocol objects. Provided by clients that do not speak the protocol. */
+  /**
+   * Converts a consumer's output line to the event format that the tests expect. Needed only for clients that do not
+   * print that format themselves.
+   */
   readLine?(line: string, stream: 'stdout' | 'stderr'): unknown
   /** How to make a member leave its group: a line on stdin, or SIGTERM. */
   readonly leavesBy?: 'stdin' | 'SIGTERM'

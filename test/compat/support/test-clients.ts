@@ -41,7 +41,9 @@ function appending(settings: (access: TlsAccess) => readonly string[]): TestClie
   })
 }
 
-/** Defines a test client that runs as a separate program with the subcommands of the line protocol. */
+/**
+ * Defines a third-party test client that runs as a separate program, with the subcommands that all such programs share.
+ */
 function defineTestClient(
   name: string,
   file: string,

@@ -21,8 +21,8 @@ export interface ToolPlaceholders {
  */
 export class ToolShell {
   /**
-   * Closed shells whose JVMs keep running for reuse by the next test. They exit with this process, when their stdin
-   * closes.
+   * Idle JVMs for running Apache Kafka's tools, kept for reuse by the next test. They exit with this process, when
+   * their stdin closes.
    */
   static readonly #idle: ToolShell[] = []
   readonly #child: ChildProcessWithoutNullStreams

@@ -3,7 +3,10 @@ import { type ClusterNeeds, KubeCluster, whyNoCluster } from './kube-cluster.ts'
 
 export interface UsedCluster {
   (): KubeCluster
-  /** Whether the cluster was started. A later `beforeAll` needs this, because it runs even if the tests are skipped. */
+  /**
+   * Whether the Kubernetes cluster was started. A test file's own `beforeAll` must check this, because it runs even if
+   * the tests are skipped.
+   */
   isAvailable(): boolean
 }
 

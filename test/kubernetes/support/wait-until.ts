@@ -5,7 +5,10 @@ import { setTimeout as pause } from 'node:timers/promises'
  * server.
  */
 const POLL_MS = 300
-/** The longest wait is for three rolling restarts by an operator that is killed before every call. */
+/**
+ * The timeout for a test's wait. It must cover the slowest case: three rolling restarts by an operator that is killed
+ * before every API call.
+ */
 const WAIT_MS_MAX = 900_000
 /** How long the operator must make no API calls to count as idle. Longer than its polling interval. */
 const QUIET_MS = 1000

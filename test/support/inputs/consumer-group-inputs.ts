@@ -5,7 +5,10 @@ import { RawConsumer } from './raw-consumer.ts'
 type Send = (member: RawConsumer) => Promise<string>
 const HEARTBEAT = 'ConsumerGroupHeartbeat'
 
-/** A test case for a member that has not joined yet. Its group ID is the name of the case. */
+/**
+ * Builds a test case whose request comes from a consumer that has not joined its group yet. The case's name serves as
+ * the group ID.
+ */
 const input = (name: string, sent: string, expected: string, send: Send): Input => ({
   name,
   sent,
@@ -18,7 +21,7 @@ const input = (name: string, sent: string, expected: string, send: Send): Input 
   },
 })
 
-/** A test case for the only member of a consumer group. It has the instance ID `instance`. */
+/** Builds a test case whose request comes from the only member of a consumer group, a static member. */
 const memberInput = (name: string, sent: string, expected: string, send: Send): Input =>
   input(name, sent, expected, async (member) =>
     send(await member.other('first', 'instance').heartbeat()),

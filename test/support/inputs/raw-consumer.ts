@@ -23,7 +23,9 @@ export const rawConsumerConfigs: readonly string[] = [
   `group.consumer.session.timeout.ms=${TIMEOUT_MS}`,
 ]
 
-/** A group member that sends exactly the requests that a test names. It subscribes to one topic. */
+/**
+ * A consumer group member for tests, which sends only the requests that the test asks for. It subscribes to one topic.
+ */
 export class RawConsumer {
   readonly to: TargetBroker
   readonly groupId: string
@@ -66,7 +68,10 @@ export class RawConsumer {
     return untilAccepted(api, () => this.to.send(api, version, this.request(api, version, change)))
   }
 
-  /** Sends a ConsumerGroupHeartbeat, which joins the group if the epoch is 0, and adopts the response. */
+  /**
+   * Sends a ConsumerGroupHeartbeat, which joins the group if the member epoch is 0, and updates this member from the
+   * response.
+   */
   async heartbeat(change: JsonObject = {}): Promise<this> {
     const response = await this.send('ConsumerGroupHeartbeat', 1, change)
     const assignment = response['assignment'] as { topicPartitions: JsonObject[] } | null
@@ -75,7 +80,10 @@ export class RawConsumer {
     return this
   }
 
-  /** Joins with a regular expression, and waits for partitions, because Apache Kafka resolves it in the background. */
+  /**
+   * Joins the group with a regex subscription and waits until partitions are assigned, because Apache Kafka resolves
+   * the regex in the background.
+   */
   async joinByRegex(subscribedTopicRegex: string): Promise<void> {
     await this.heartbeat({ subscribedTopicNames: null, subscribedTopicRegex })
     await eventually(

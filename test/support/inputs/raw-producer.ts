@@ -19,8 +19,8 @@ export interface ProducerIdentity {
 }
 
 /**
- * A transactional producer that sends exactly the requests and versions that a test names. It writes to partition 0
- * of one topic, and commits that partition's offset for a group with the name of its transactional ID.
+ * A transactional producer for tests, which sends only the requests and versions that the test asks for. It writes to
+ * partition 0 of one topic, and commits offsets for that partition. Its transactional ID also serves as the group ID.
  */
 export class RawProducer {
   readonly identity: ProducerIdentity
@@ -48,7 +48,7 @@ export class RawProducer {
     return new RawProducer(to, { transactionalId, producerId, producerEpoch }, topic)
   }
 
-  /** Returns a producer that presents another identity. */
+  /** Returns a copy of this test producer with a different transactional ID, producer ID or epoch. */
   with(change: Partial<ProducerIdentity>): RawProducer {
     return new RawProducer(this.#to, { ...this.identity, ...change }, this.topic)
   }

@@ -63,7 +63,7 @@ const producerIds: readonly Input[] = [
   },
 ]
 
-/** The cases that every request of a producer to its coordinator has in common. */
+/** Test cases for invalid producer identities, repeated for AddPartitionsToTxn, AddOffsetsToTxn and EndTxn. */
 const identities: readonly Input[] = ['AddPartitionsToTxn', 'AddOffsetsToTxn', 'EndTxn'].flatMap(
   (api) => [
     input(

@@ -173,7 +173,8 @@ export const rows: readonly Row[] = [
     label: 'empty transactional id',
     fields: () => ({ transactionalId: '' }),
   },
-  // The default timeout of 0 is invalid, so the epoch stays as it is.
+  // This InitProducerId request leaves the transaction timeout at 0, which is invalid. It therefore cannot bump the
+  // producer epoch, even if it is authorized.
   { api: 'InitProducerId', label: 'transactional', fields: () => ({ transactionalId: KNOWN }) },
   { api: 'OffsetForLeaderEpoch', targets: both },
   { api: 'AddPartitionsToTxn', targets: both, versionMax: 3, fields: noProducer },
@@ -292,7 +293,7 @@ export const rows: readonly Row[] = [
   { api: 'DescribeTransactions', targets: ['absent'] },
   { api: 'ListTransactions', fields: () => ({ stateFilters: [], producerIdFilters: [] }) },
   { api: 'AllocateProducerIds', fields: noBroker },
-  // The group `absent` does not exist, so an authorized heartbeat changes nothing.
+  // The request names a group that does not exist, so the heartbeat changes nothing even if it is authorized.
   {
     api: 'ConsumerGroupHeartbeat',
     targets: both,

@@ -80,7 +80,10 @@ export function aclsOf(user: string): JsonObject[] {
   })
 }
 
-/** The first two listeners are for the super user. The other two require SASL authentication. */
+/**
+ * The listeners of the broker in the authorization tests. The first two are for the super user, and the other two
+ * require SASL authentication.
+ */
 export const listenerNames = ['PLAINTEXT', 'CONTROLLER', 'USERS', 'CONTROLLER_USERS'] as const
 export type ListenerName = (typeof listenerNames)[number]
 

@@ -2,7 +2,10 @@ import type { JsonObject } from '@samsa/protocol/schema'
 import { RawConsumer } from '../inputs/raw-consumer.ts'
 import type { TargetBroker } from '../inputs/target-broker.ts'
 
-/** Each function takes a member that has not joined a new group yet, and returns the member that sends the request. */
+/**
+ * The group states in which requests are tested. Each function takes a new member of a new group, brings the group into
+ * that state, and returns the member that will send the request.
+ */
 const states = {
   'a joining consumer': (member) => Promise.resolve(member),
   'a consumer group member': joinAndCommit,
@@ -64,7 +67,7 @@ const ofEpoch: readonly State[] = [
   'a member that must revoke a partition',
 ]
 
-/** The states that can affect each API's response. */
+/** For each API, the consumer group states that can affect its response. */
 const statesByApi: Readonly<Record<string, readonly State[]>> = {
   ConsumerGroupHeartbeat: Object.keys(states) as State[],
   ConsumerGroupDescribe: Object.keys(states) as State[],
@@ -77,12 +80,16 @@ const statesByApi: Readonly<Record<string, readonly State[]>> = {
   DeleteGroups: ofGroup,
   OffsetDelete: ofGroup,
 }
-/** The versions of these APIs can share a group, because their requests do not change its members. */
+/**
+ * Matches the APIs whose requests do not change a group's membership, so that all their versions can be tested on the
+ * same group.
+ */
 const keepsMembers = /Describe|^List|OffsetCommit|OffsetFetch/
 
 /**
- * Yields, for each state of a consumer group, a function that builds a member's request in that state. Group IDs
- * start with `own` and a space. Yields nothing for APIs without groups. Empties the groups at the end.
+ * For each consumer group state that the API is tested in, yields a function that builds a member's request. Yields
+ * nothing if the API does not concern groups. The last argument is a prefix for the group IDs. All members are removed
+ * from the groups at the end.
  */
 export async function* consumerGroupRequests(
   peer: TargetBroker,

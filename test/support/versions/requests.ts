@@ -31,7 +31,10 @@ export function emptyRequest(api: string, version: number): JsonObject {
   return Object.fromEntries(set)
 }
 
-/** Builds a request with one element in each array, `names` in the string and UUID fields, and defaults elsewhere. */
+/**
+ * Builds a request with one element in each array, the given values in its string and UUID fields, and defaults
+ * elsewhere.
+ */
 export function filledRequest(api: string, version: number, names: Names): JsonObject {
   return filled(schemaOf(api).request.fields, version, names)
 }

@@ -4,7 +4,7 @@ import type { TargetBroker } from '../inputs/target-broker.ts'
 
 const transactionalApis = /Txn|Transactions$|^(Produce|InitProducerId|FindCoordinator)$/
 
-/** Each function brings a new producer's transactional ID into a state. */
+/** The transaction states in which requests are tested. Each function brings a new producer into that state. */
 const states: Readonly<Record<string, (producer: RawProducer) => Promise<unknown>>> = {
   'a new producer': () => Promise.resolve(),
   'an open transaction': (producer) => producer.begin(),
@@ -18,8 +18,9 @@ const states: Readonly<Record<string, (producer: RawProducer) => Promise<unknown
 }
 
 /**
- * Returns, for each state of a transactional ID, a function that builds a producer's request in that state. Every
- * request has its own ID, which starts with `own` and a space. Returns nothing for APIs without transactions.
+ * For each transaction state that the API is tested in, returns a function that builds a producer's request. Returns
+ * none if the API does not concern transactions. Every request gets a new transactional ID, prefixed with the last
+ * argument.
  */
 export function transactionRequests(
   peer: TargetBroker,
@@ -28,7 +29,7 @@ export function transactionRequests(
 ): readonly (readonly [state: string, build: (version: number) => Promise<JsonObject>])[] {
   if (!transactionalApis.test(api)) return []
   const all = Object.entries(states)
-  // The coordinator's address does not depend on the state.
+  // Test FindCoordinator in only one transaction state, because its response does not depend on the state.
   return (api === 'FindCoordinator' ? all.slice(0, 1) : all).map(([state, enter], index) => [
     state,
     async (version) => {

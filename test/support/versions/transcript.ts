@@ -15,7 +15,10 @@ const runSpecificFields = new Set(
     .concat(' apiKeys supportedFeatures finalizedFeatures finalizedFeaturesEpoch')
     .split(' '),
 )
-/** Samsa words its Produce errors differently (docs/differences.md), and every request moves the log's end. */
+/**
+ * Matches the parts of a Produce response that are not compared: the error message, which Samsa words differently from
+ * Apache Kafka (docs/differences.md), and the base offset, which changes with every request.
+ */
 const PRODUCE_DETAILS = /,"errorMessage":(null|"(\\.|[^"\\])*")|,"baseOffset":\d+/g
 /** Samsa shortens the heartbeat interval of a member that waits for partitions (docs/differences.md). */
 const WAITING_INTERVAL = /"heartbeatIntervalMs":500\b/
