@@ -23,7 +23,10 @@ Measures the transaction and group coordinators of a three-node Apache Kafka clu
 
 const WIDE_PARTITIONS = 1000
 
-/** Apache Kafka's defaults, which the development setups of both brokers change, except that no rebalance is delayed. */
+/**
+ * Broker configs that restore Apache Kafka's defaults, which both brokers change in their development setups. The
+ * exception is the initial rebalance delay, which is off.
+ */
 const SETTINGS = [
   'group.initial.rebalance.delay.ms=0',
   'group.consumer.assignment.interval.ms=1000',
