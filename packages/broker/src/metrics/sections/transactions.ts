@@ -2,7 +2,10 @@ import { ErrorCode } from '@samsa/protocol'
 import { type MetricsSection, unlabeledSection } from '../section.ts'
 import type { ServedParts } from '../watched-node.ts'
 
-/** How long after the longest possible timeout a transaction counts as late, as in Apache Kafka. */
+/**
+ * As in Apache Kafka, a transaction counts as late once it has been open this much longer than the maximum transaction
+ * timeout.
+ */
 const LATE_AFTER_MS = 5 * 60_000
 const VERIFICATION = 'kafka_server_addpartitionstotxnmanager_verification'
 const LOAD_TIME = 'kafka_server_transaction_coordinator_metrics_partition_load_time'
