@@ -111,7 +111,7 @@ test('an open transaction is listed and described, and aborted only through its 
     { state: 'Empty', timeoutMs: 60_000, partitions: [] },
   ])
 
-  // Neither a mistyped ID nor an idle producer is fenced.
+  // The abort command must fence no producer if the transactional ID is mistyped or has no open transaction.
   expect((await samsa('transaction abort audi')).stderr).toContain('does not exist')
   expect((await samsa('transaction abort audit')).stderr).toContain('has no open transaction')
   expect(await json('transaction list')).toHaveLength(2)

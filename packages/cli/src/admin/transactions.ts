@@ -5,7 +5,7 @@ import type { Option } from '../frame/option.ts'
 import { type JsonShape, nullable, number, object, string } from '../frame/shape.ts'
 import { failedWith, type Failures } from './failures.ts'
 
-/** The states of a transaction that has begun and does not have all its markers yet. */
+/** The transaction states in which a transaction has begun but its commit or abort markers are not all written yet. */
 export const openStates: readonly string[] = [
   'Ongoing',
   'PrepareCommit',
@@ -77,7 +77,10 @@ export function formatAbortCommand({ topic, partition, startOffset }: HangingTra
   return `samsa transaction abort --topic${separator}${topic} --partition ${partition} --start-offset ${startOffset}`
 }
 
-/** The command line that aborts a transaction through its coordinator. Quotes the ID, which may be any text. */
+/**
+ * Builds the command line that aborts a transaction through its coordinator. The transactional ID is quoted for the
+ * shell, because it may contain any character.
+ */
 export function formatFenceCommand(transactionalId: string): string {
   const quoted = /^[\w.:@/-]+$/.test(transactionalId)
     ? transactionalId

@@ -97,7 +97,10 @@ async function run(
   return ExitCode.done
 }
 
-/** Lists the levels that change. With `raisesDefaults`, adds those that go with the target `metadata.version`. */
+/**
+ * Lists the feature levels that would change. With `raisesDefaults`, other features are also raised to their defaults
+ * for the target `metadata.version`.
+ */
 export function planChanges(
   wanted: ReadonlyMap<string, number>,
   features: readonly FeatureDescription[],
@@ -106,7 +109,7 @@ export function planChanges(
   const known = new Map(features.map((feature) => [feature.name, feature]))
   const levelOf = (name: string): number => known.get(name)?.level ?? 0
   const target = wanted.get(METADATA_VERSION) ?? known.get(METADATA_VERSION)?.levelMax ?? 0
-  // The cluster may run an earlier release than this command, which lacks some of the levels.
+  // Skip feature levels that the cluster does not support, because it may run an older release than this command.
   const raised = [...upgradeLevels(target)].filter(
     ([name, level]) => level > levelOf(name) && level <= (known.get(name)?.levelMax ?? 0),
   )
@@ -118,11 +121,17 @@ export function planChanges(
     .filter(({ name, level, levelBefore }) => level !== levelBefore || !known.has(name))
 }
 
-/** Kafka's message for a node that lacks a level. The error code, INVALID_UPDATE_VERSION, has many other causes. */
+/**
+ * Matches Kafka's error message for a node that does not support a feature level. The error code alone is not enough,
+ * because INVALID_UPDATE_VERSION has many other causes.
+ */
 const UNSUPPORTED_BY_NODE =
   /version (\d+) for feature (\S+)\. (?:Local )?(broker|controller) (\d+) (?:does not support|only supports)/i
 
-/** Adds the remedy if a node lacks a level that this release supports. Returns any other error unchanged. */
+/**
+ * Adds advice to the error if a node is too old for a feature level that this Samsa release supports. Returns any other
+ * error unchanged.
+ */
 export function explainOldNode(error: unknown): unknown {
   const found = error instanceof RejectedError ? UNSUPPORTED_BY_NODE.exec(error.reason) : null
   const [, level, name, role = '', id] = found ?? []

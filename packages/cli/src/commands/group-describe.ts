@@ -170,7 +170,9 @@ async function addUncommittedPartitions(
   return partitions.sort(byPartition)
 }
 
-/** Returns a look-up for the current owner and the target owner of a partition. */
+/**
+ * Returns a function that finds which group member owns a partition now, and which owns it in the target assignment.
+ */
 function indexOwners(
   members: GroupDescription['members'],
 ): (partition: TopicPartition) => Pick<Partition, 'memberId' | 'targetMemberId'> {
@@ -254,7 +256,10 @@ function membersText({ type, members }: Described): string {
   )
 }
 
-/** Shows the target owners only while a partition has yet to move. */
+/**
+ * Formats the table of a group's partitions. The TARGET-MEMBER column appears only while some partition has yet to move
+ * to the member in its target assignment.
+ */
 function partitionsText({ type, partitions }: Described): string {
   const isMoving = type === 'consumer' && partitions.some((it) => it.targetMemberId !== it.memberId)
   const titles = ['TOPIC', 'PARTITION', 'CURRENT-OFFSET', 'LOG-END-OFFSET', 'LAG', 'MEMBER']

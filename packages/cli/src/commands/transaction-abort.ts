@@ -132,7 +132,8 @@ async function abortById(admin: Admin, id: string, confirm: Confirm): Promise<Ab
   if (confirm === undefined) return aborted
   await confirm(`Abort ${abortedText(aborted, 'fence')}?`)
   const name = escapeUnprintable(id)
-  // The prompt may have been open for long, and fencing aborts whichever transaction is open now.
+  // Check that the same transaction is still open. The user may have taken long to confirm, and fencing the producer
+  // would abort any newer transaction instead.
   if ((await describeOngoing(admin, id)).startTimeMs !== startTimeMs) {
     throw new CommandError(
       `the transaction of ${name} has ended, and its producer has begun another. Nothing was changed.`,
@@ -181,7 +182,8 @@ async function abortHanging(
   }
   if (confirm === undefined) return aborted
   await confirm(`Abort ${abortedText(aborted, 'fence')}?`)
-  // Check again, because the producer may have added the partition to a new transaction during the prompt.
+  // Check again that the transaction is hanging. While the user was confirming, the producer may have added the
+  // partition to a new transaction.
   await admin.abortTransaction(await describeHanging(admin, target))
   return aborted
 }

@@ -61,7 +61,8 @@ export const transactionListCommand: Command = command({
 
   async run({ options, terminal }) {
     const { state, match: pattern, 'open-for': durationMs, 'producer-id': producerId } = options
-    // Brokers apply the duration filter to completed transactions too.
+    // With a duration filter and no state filter, ask only for open transactions. Brokers would otherwise list
+    // completed ones too.
     const states = state.length === 0 && durationMs !== undefined ? openStates : state
     const producerIds = producerId === undefined ? [] : [producerId]
     const listed = await withAdmin(terminal, options, (admin) =>
