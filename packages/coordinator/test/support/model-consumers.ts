@@ -21,7 +21,7 @@ import type { Call, GroupBench } from './group-bench.ts'
 export const SESSION_MS = 10_000
 const REBALANCE_MS = 15_000
 
-/** The errors after which a consumer has lost its partitions. */
+/** The heartbeat errors after which a consumer must treat its partitions as lost. */
 const fencing = new Set<number>([
   ErrorCode.FENCED_INSTANCE_ID,
   ErrorCode.FENCED_MEMBER_EPOCH,
@@ -38,14 +38,17 @@ const retriable = new Set<number>([
 ])
 
 export abstract class ModelConsumer {
-  /** Partitions as `topicId-index`. */
+  /** The partitions that this simulated consumer believes it owns, each as `topicId-index`. */
   owned: Set<string> = new Set()
   topics: readonly string[]
   protected readonly bench: GroupBench
   protected readonly instance: string | undefined
   /** Handles the response to the request in flight. Does nothing until it has arrived. */
   #receive: (() => void) | undefined
-  /** No protocol can keep a consumer that is out of touch from reading, so it stops when its session may be over. */
+  /**
+   * The time at which this simulated consumer stops reading, because its session may have expired. It must stop by
+   * itself, because the coordinator cannot stop a consumer that it cannot reach.
+   */
   #leaseEndMs = 0
 
   constructor(bench: GroupBench, instance: string | undefined, topics: readonly string[]) {
@@ -55,13 +58,16 @@ export abstract class ModelConsumer {
   }
 
   abstract leave(): void
-  /** Called when the subscription or a topic has changed. */
+  /** Notifies the simulated consumer that its subscription or a topic has changed. */
   abstract refresh(): void
   protected abstract send(): void
-  /** `errorCode` is undefined if the response was lost. */
+  /** Reacts to a failed request. The error code is undefined if the response was lost. */
   protected abstract recover(errorCode: number | undefined): void
 
-  /** Receives a response or sends a request. */
+  /**
+   * Advances the simulated consumer by one step: it processes the pending response or, if no request is in flight,
+   * sends one.
+   */
   step(): void {
     if (this.#receive === undefined) this.send()
     else this.#receive()
@@ -101,7 +107,10 @@ export abstract class ModelConsumer {
   }
 }
 
-/** Uses the consumer protocol. Like the Java client, it omits unchanged fields unless a request has failed. */
+/**
+ * A simulated consumer that uses the KIP-848 protocol. Like the Java client, it omits unchanged fields from its
+ * heartbeats, except after a failed request.
+ */
 export class HeartbeatConsumer extends ModelConsumer {
   id = ''
   usesRegex = false
@@ -119,7 +128,7 @@ export class HeartbeatConsumer extends ModelConsumer {
     this.#sendsAll = true
   }
 
-  /** Completes the revocation, if any, and takes the new partitions. */
+  /** Finishes revoking partitions, if any are being revoked, and starts owning the newly assigned ones. */
   revoke(): void {
     this.owned = new Set(this.#assigned)
   }
@@ -173,14 +182,17 @@ export class HeartbeatConsumer extends ModelConsumer {
   }
 }
 
-/** Uses the classic protocol. An eager consumer revokes everything before it joins; a cooperative one only what moves. */
+/**
+ * A simulated consumer that uses the classic protocol. In eager mode it revokes all its partitions before it rejoins;
+ * in cooperative mode, only those that move to another member.
+ */
 export class ClassicConsumer extends ModelConsumer {
   isCooperative = false
   #id = ''
   #generation = -1
   #mustJoin = true
   #assigned = new Set<string>()
-  /** Sent as user data, so that a change makes a classic group rebalance. */
+  /** A counter that is sent as the subscription's user data. Incrementing it makes a classic group rebalance. */
   #version = 0
   #syncedVersion = -1
 
@@ -214,9 +226,11 @@ export class ClassicConsumer extends ModelConsumer {
       return name === undefined ? [] : partitions.map((index) => `${name}-${index}`)
     })
     const version = this.#version
-    // SyncGroup does not always restart the session, so the lease counts from the JoinGroup.
+    // Measure the session timeout from when JoinGroup was sent, because SyncGroup does not always restart the
+    // coordinator's session timer.
     const sentMs = bench.clock.monotonicMs()
-    // A restarted static member causes no rebalance, although its subscription may be new, so it joins twice.
+    // A restarted static member joins twice. Its first JoinGroup causes no rebalance, even if its subscription has
+    // changed.
     if (this.#id === '' && instance !== undefined) this.refresh()
     const call = bench.join('g', {
       v: 9,
