@@ -53,8 +53,8 @@ test('markers and aborted records are not lag, but unread and undecided records 
   const lag = (): Promise<void> =>
     repeatUntilAnswered(() => kafka.waitForNoLag('app', { timeoutMs: 500 }))
   const commit = async (offset: number): Promise<void> => {
-    // This read waits for the previous transaction's markers. kafkajs does not retry AddOffsetsToTxn after
-    // CONCURRENT_TRANSACTIONS.
+    // Read the topic to wait for the previous transaction's markers. Until they are written, AddOffsetsToTxn gets
+    // CONCURRENT_TRANSACTIONS, which kafkajs does not retry.
     await readCommitted('orders')
     const transaction = await producer.transaction()
     const partitions = [{ partition: 0, offset: String(offset) }]

@@ -54,8 +54,8 @@ export async function readTopic(
 }
 
 /**
- * Waits for the transactions that are ending now. EndTxn returns before the markers are written, so a test that reads
- * right after its commit would otherwise miss records at random.
+ * Waits until transactions that are being committed or aborted have their markers written. EndTxn returns before that,
+ * so a test that reads right after its commit would otherwise sometimes miss records.
  */
 function waitForMarkers({ admin }: InternalClient, clock: Clock, timeoutMs: number): Promise<void> {
   let left: readonly string[] | undefined
