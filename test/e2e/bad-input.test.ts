@@ -33,7 +33,7 @@ describe('the leak check that runs after each input', () => {
   test.for(leakKinds)('detects a leak: %s', async (plant) => {
     await node.recordBaseline()
     await node.plant(plant)
-    // A single check misses a leaked timer if it counts while a periodic task runs, which has no timer then.
+    // Repeat the leak check. A periodic task has no timer while it runs, so one count may hide the leaked timer.
     await expect
       .poll(() => node.expectHealthyWithoutLeaks(300).catch(String))
       .toMatch('the node leaked resources')

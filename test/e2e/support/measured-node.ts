@@ -96,7 +96,7 @@ export class MeasuredNode {
     await exited
   }
 
-  /** The median of several counts, because a task that is running may have one timer more or less than usual. */
+  /** Returns the median of several counts of the node's timers, because a running task can change a count by one. */
   async #usualTimers(): Promise<number> {
     const counts: number[] = []
     while (counts.length < TIMER_SAMPLES) {
@@ -108,7 +108,8 @@ export class MeasuredNode {
 
   /**
    * A periodic task has no timer while it runs. A baseline taken at that moment would be one timer short, and the
-   * task's next timer would look like a leak. So a count below the previous baseline's gets time to come back.
+   * task's next timer would look like a leak. So if the node has fewer timers than at the previous baseline, this
+   * waits a while for the count to recover.
    */
   async #idleTimers(counted: number): Promise<number> {
     const previous = this.#baseline?.timers ?? 0
