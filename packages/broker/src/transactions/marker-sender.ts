@@ -23,20 +23,26 @@ const RETRY_MS_MAX = 500
 /** Markers that are still not written after this long are logged, because they block read_committed consumers. */
 const WARN_AFTER_MS = 30_000
 const OVERDUE_MESSAGE = 'cannot write a transaction marker yet; retrying'
-/** The coordinator epoch is a leader epoch of `__transaction_state`, so every change of leader raises it. */
+/**
+ * The warning for transaction markers that are rejected for a stale coordinator epoch. A restart helps because that
+ * epoch is the leader epoch of a `__transaction_state` partition, which every leader change raises.
+ */
 const FENCED_MESSAGE =
   `${OVERDUE_MESSAGE}. The partition has seen a higher coordinator epoch. If cluster metadata was restored from a ` +
-  'backup, restart the broker that logs this warning, which raises the epoch, until the warning stops'
+  'backup, restart the broker that logs this warning, which raises the epoch. Repeat if any broker logs it again ' +
+  `about ${WARN_AFTER_MS / 1000} seconds later`
 
 /** The markers of one transaction. */
 interface PendingMarkers {
   readonly marker: TransactionMarker
   readonly onWritten: () => void
-  /** Monotonic time at which to log that the markers are overdue; Infinity once that is done. */
+  /**
+   * Monotonic time at which to warn that the transaction's markers are still not written; Infinity after the warning.
+   */
   warnAtMs: number
   partitionsLeft: number
   retryMs: number
-  /** Partitions that wait for the retry timer. */
+  /** Partitions whose transaction marker will be sent again when the retry timer fires. */
   toRetry: TopicPartition[]
   timer: Timer | undefined
 }
@@ -68,7 +74,8 @@ export class MarkerSender implements MarkerWriter, MetadataPublisher {
       WriteTxnMarkersResponse
     >(options, {
       api: writeTxnMarkersApi,
-      // The response identifies a marker by its producer id only.
+      // Send markers of the same producer in separate requests, because a WriteTxnMarkers response identifies a marker
+      // only by its producer ID.
       keyOf: ({ pending }) => pending.marker.producerId,
       buildRequest: (items) => ({ markers: items.map(requestMarker), unknownTaggedFields: null }),
       handleLocally,
@@ -105,14 +112,16 @@ export class MarkerSender implements MarkerWriter, MetadataPublisher {
     }
   }
 
-  /** A new leader may have been elected, so waiting markers are sent now. */
+  /**
+   * Retries the waiting transaction markers when topic metadata changes, because their partitions may have new leaders.
+   */
   publish({ topics }: MetadataDelta): void {
     this.#channel.dropFencedBrokers()
     if (topics.changed.length === 0) return
     for (const pending of this.#pending) if (pending.timer !== undefined) this.#retry(pending)
   }
 
-  /** Call after the coordinator has closed, which cancels its markers. */
+  /** Close the transaction coordinator before calling this, because that cancels the markers that are still pending. */
   close(): void {
     this.#channel.close()
   }
@@ -159,7 +168,8 @@ export class MarkerSender implements MarkerWriter, MetadataPublisher {
    */
   #onResult(pending: PendingMarkers, target: TopicPartition, errorCode: number): void {
     if (errorCode === ErrorCode.INVALID_PRODUCER_EPOCH) {
-      // The partition has seen a later transaction of this producer, so this one is over there.
+      // The partition already has a newer epoch of this producer, so the transaction has ended there and needs no
+      // marker.
       const message = 'skipped a transaction marker: the partition has a newer producer epoch'
       this.#options.logger.log('warn', message, fieldsOf(pending.marker, target))
     } else if (errorCode !== ErrorCode.NONE) return this.#retryLater(pending, target, errorCode)
