@@ -22,11 +22,16 @@ export const batchAction = {
   keepIfEmpty: 8,
   /** Flag for a transaction marker whose transaction has no data batches left in the log. */
   isOrphanMarker: 16,
+  /** Flag for a batch whose delete horizon has passed, so that the cleaner drops its tombstones. */
+  isExpired: 32,
+  /** Flag for a batch whose delete horizon does not count, and is set again if the batch needs one. */
+  resetHorizon: 64,
 } as const
 
 /** State outside a batch that determines whether the cleaner keeps it. */
 export interface BatchRetentionRules {
   readonly nowMs: number
+  readonly firstDirtyOffset: Offset
   /**
    * Compaction keeps the batch that ends at this offset, even if it is empty, so that the log does not appear to
    * end earlier.
@@ -80,16 +85,30 @@ function decideBatch(batch: BatchView, rules: BatchRetentionRules): number {
   const isSpent = isControl
     ? transactions.isMarkerObsolete(batch, rules.onAborted)
     : transactions.isAborted(batch)
-  const dropRecords = isSpent && (!isControl || (batch.deleteHorizonMs ?? Infinity) <= rules.nowMs)
+  const horizon = decideHorizon(batch, rules)
+  const dropRecords = isSpent && (!isControl || horizon === batchAction.isExpired)
   const keepIfEmpty = batch.nextOffset === rules.endOffset || isLastOfProducer(batch, rules)
   if (dropRecords)
     return keepIfEmpty ? batchAction.dropRecords | batchAction.keepIfEmpty : batchAction.drop
   const records = isControl ? batchAction.keepRecords : batchAction.filterRecords
   return (
     records |
+    horizon |
     (keepIfEmpty ? batchAction.keepIfEmpty : 0) |
     (isControl && isSpent ? batchAction.isOrphanMarker : 0)
   )
+}
+
+/**
+ * A delete horizon in the dirty range was usually set by the leader that this replica copied the batch from. This
+ * replica still has the records that the tombstone or marker applies to. If both were removed at once, a consumer or
+ * follower that had just read the records would never see the deletion.
+ */
+function decideHorizon(batch: BatchView, { firstDirtyOffset, nowMs }: BatchRetentionRules): number {
+  const { deleteHorizonMs } = batch
+  if (deleteHorizonMs === undefined) return 0
+  if (batch.lastOffset >= firstDirtyOffset) return batchAction.resetHorizon
+  return deleteHorizonMs <= nowMs ? batchAction.isExpired : 0
 }
 
 /**

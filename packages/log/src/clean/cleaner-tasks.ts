@@ -44,7 +44,6 @@ export interface FilterInput extends BatchesInput {
   readonly output: SharedArrayBuffer
   /** Last offset that the cleaner's first pass added to the offset map. */
   readonly latestOffset: number
-  readonly nowMs: number
   readonly deleteHorizonMs: number
 }
 
@@ -124,7 +123,7 @@ function filterBatches(
   output: ByteSink,
   tools: BatchTools,
 ): FilterBatchesResult {
-  const { map, latestOffset, nowMs, deleteHorizonMs } = input
+  const { map, latestOffset, deleteHorizonMs } = input
   const recordFilter = new NewestRecordFilter(new OffsetMap(map), latestOffset)
   const { walker, actions } = batchesOf(input)
   output.sizeBytes = 0
@@ -141,13 +140,14 @@ function filterBatches(
         : (decided & batchAction.keepRecords) !== 0
           ? 'keep all'
           : 'keep the newest'
-    recordFilter.dropsTombstones = (batch.deleteHorizonMs ?? Infinity) <= nowMs
+    recordFilter.dropsTombstones = (decided & batchAction.isExpired) !== 0
     const staysEmpty = (decided & batchAction.keepIfEmpty) !== 0
     const isMarkerOfNothing = (decided & batchAction.isOrphanMarker) !== 0
     const batchRetention = {
       keepsEmptyBatch: staysEmpty,
       isObsoleteMarker: isMarkerOfNothing,
       deleteHorizonMs,
+      resetsDeleteHorizon: (decided & batchAction.resetHorizon) !== 0,
     }
     recordsRead += batch.magic === MAGIC_V2 ? batch.recordsCount : 1
     recordsKept += filter.filter(batch, batchRetention, recordFilter, output)

@@ -216,7 +216,7 @@ export class LogCleaning {
     latestOffset: Offset,
     transactions: CleanedTransactions,
   ): Promise<void> {
-    const { endOffset, throttle, signal, compute, tasks, map } = this.#options
+    const { firstDirtyOffset, endOffset, throttle, signal, compute, tasks, map } = this.#options
     const { config, producers } = this.#core
     const nextOffset = this.#endOf(segment)
     transactions.add(await this.#log.abortedTransactions(segment.baseOffset, nextOffset))
@@ -224,6 +224,7 @@ export class LogCleaning {
     const rules: BatchRetentionRules = {
       // Once the cleaner has skipped a corrupt segment, no later tombstone or transaction marker counts as expired.
       nowMs: transactions.hasSkipped ? Number.NEGATIVE_INFINITY : this.#nowMs,
+      firstDirtyOffset,
       endOffset,
       producers,
       transactions,
@@ -239,8 +240,7 @@ export class LogCleaning {
         // Send the batches to the cleaner task even if all of them are to be dropped. That decision may rest on a
         // corrupt header, and the task would detect the corruption.
         decideBatches(chunk, rules)
-        const { nowMs } = rules
-        const input = { map, ...batchesIn(chunk), latestOffset, nowMs, deleteHorizonMs }
+        const input = { map, ...batchesIn(chunk), latestOffset, deleteHorizonMs }
         return () => compute.run(tasks.filterBatches, { ...input, output: this.#nextOutput() })
       },
       take: async (filtered) => {

@@ -3,10 +3,13 @@ import { join } from 'node:path'
 import { createMetrics, offset } from '@samsa/base'
 import type { LogRead } from '@samsa/log'
 import { expect, test } from 'vitest'
+import type { Log } from '../../src/partition/log.ts'
 import { compactedConfig, contentOf, logOf, openCompacted, write } from '../support/compacted.ts'
 import { Directories } from '../support/directories.ts'
 import { formatted } from '../support/formatted.ts'
+import { append, readAll } from '../support/log-calls.ts'
 import { tools, type LogFixture } from '../support/log-fixture.ts'
+import { appendAsCoordinator, markerOf } from '../support/transactions.ts'
 
 const abc = ['a', 'b', 'c']
 
@@ -107,6 +110,40 @@ test('tombstones stay for delete.retention.ms after the older values are removed
   expect(await cleanAt(5000)).toEqual([['1 b'], ['2 a!'], ['3 dirt']])
   expect(await cleanAt(5099)).toEqual([['1 b'], ['2 a!'], ['4 dirt']])
   expect(await cleanAt(5100)).toEqual([['1 b'], ['5 dirt']])
+})
+
+test('a follower keeps copied tombstones and markers for delete.retention.ms after its own cleaning', async () => {
+  await using fixture = await formatted()
+  const manager = await openCompacted(fixture)
+  const leader = await logOf(manager, { deleteRetentionMs: 100 })
+  const follower = await logOf(manager, { deleteRetentionMs: 100 }, 1)
+  const cleanAt = async (log: Log, nowMs: number): Promise<number[]> => {
+    fixture.clock.setWallMs(nowMs)
+    await write(log, ['dirt'])
+    await log.roll()
+    // A marker stays for as long as its producer is known.
+    log.removeExpiredProducers(Number.MAX_SAFE_INTEGER)
+    await manager.runCleaner()
+    const offsets = (await contentOf(log)).flat().map((record) => parseInt(record))
+    return offsets.filter((at) => at < 4)
+  }
+  const aborting = { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true }
+  for (const log of [leader, follower]) {
+    await write(log, ['a'])
+    await write(log, ['aborted'], aborting)
+  }
+  await write(leader, ['a!'])
+  await appendAsCoordinator(leader, markerOf(1, 'abort'))
+  await cleanAt(leader, 5000)
+  expect(await cleanAt(leader, 5000)).toEqual([2, 3])
+  const copied = await append(follower, await readAll(leader, 2), { origin: 'replication' })
+  expect(copied.errorCode).toBe(0)
+
+  // The leader's delete horizons have passed by now.
+  expect(await cleanAt(follower, 6000)).toEqual([2, 3])
+  expect(await cleanAt(follower, 6099)).toEqual([2, 3])
+  expect(await cleanAt(follower, 6100)).toEqual([3])
+  expect(await cleanAt(follower, 6199)).toEqual([])
 })
 
 test("a producer's last batch is kept, empty, until the producer expires", async () => {

@@ -108,7 +108,10 @@ export class CompactionModel {
     const isCleaned = cleanedTo > cleanBefore
     for (const record of before) {
       const stays = after.has(record.offset)
-      if (stays !== (!isCleaned || record.offset >= cleanedTo || this.#isKept(record, cleanedTo))) {
+      if (
+        stays !==
+        (!isCleaned || record.offset >= cleanedTo || this.#isKept(record, cleanBefore, cleanedTo))
+      ) {
         const what = JSON.stringify(record)
         throw new Error(`${what} ${stays ? 'is left' : 'is gone'} after cleaning to ${cleanedTo}`)
       }
@@ -120,8 +123,10 @@ export class CompactionModel {
    * Whether compaction must keep the record. It must if the record is the newest for its key in the compacted range
    * and is not an expired tombstone. Records of open and aborted transactions do not count.
    */
-  #isKept(record: Found, cleanedTo: number): boolean {
-    if (record.value === null && (record.deleteHorizonMs ?? Infinity) <= this.nowMs) return false
+  #isKept(record: Found, dirtyFrom: number, cleanedTo: number): boolean {
+    const isExpired =
+      record.offset < dirtyFrom && (record.deleteHorizonMs ?? Infinity) <= this.nowMs
+    if (record.value === null && isExpired) return false
     const newest = this.#written.findLast(
       ({ key, offset: at, isCounted }) => key === record.key && at < cleanedTo && isCounted,
     )

@@ -69,13 +69,13 @@ export class BatchFilter {
     selector.select(scan)
     scan.dropUnretained()
     if (scan.count === 0) return this.#finishEmpty(batch, retention, into)
-    const getsHorizon =
-      (scan.hasTombstones || retention.isObsoleteMarker) && batch.deleteHorizonMs === undefined
-    if (scan.count === recordsCount && !getsHorizon) {
+    const needsHorizon = scan.hasTombstones || retention.isObsoleteMarker
+    const horizonMs =
+      (retention.resetsDeleteHorizon === true ? undefined : batch.deleteHorizonMs) ??
+      (needsHorizon ? retention.deleteHorizonMs : undefined)
+    if (scan.count === recordsCount && horizonMs === batch.deleteHorizonMs) {
       into.append(batch.bytes, batch.position, batch.endPosition)
-    } else {
-      this.#rebuild(batch, payload, getsHorizon ? retention.deleteHorizonMs : undefined, into)
-    }
+    } else this.#rebuild(batch, payload, horizonMs, into)
     return scan.count
   }
 
@@ -120,13 +120,12 @@ export class BatchFilter {
   #rebuild(
     batch: BatchView,
     payload: Uint8Array,
-    newHorizonMs: number | undefined,
+    horizonMs: number | undefined,
     into: ByteSink,
   ): void {
     const scan = this.#scan
     const { baseTimestamp, codec } = batch
     const maxTimestamp = maxTimestampOf(batch, scan)
-    const horizonMs = newHorizonMs ?? batch.deleteHorizonMs
     const first = batch.isLogAppendTime ? maxTimestamp : baseTimestamp + scan.timestampDeltas[0]!
     const newBase = horizonMs ?? first
     const isRebased = rebaseTimestamps(batch, scan, newBase, maxTimestamp)

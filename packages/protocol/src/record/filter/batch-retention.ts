@@ -15,4 +15,6 @@ export interface BatchRetention {
    * (KIP-534).
    */
   readonly deleteHorizonMs: number
+  /** If true, a batch that already has a delete horizon is treated as if it had none. */
+  readonly resetsDeleteHorizon?: boolean
 }

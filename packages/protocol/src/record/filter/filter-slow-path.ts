@@ -72,10 +72,10 @@ export function filterSlowPath(
 ): number {
   const kept = selectRecords(selector, decodeRecords(batch, payload), scan)
   if (kept.length === 0) return 0
-  const getsHorizon =
-    retention.isObsoleteMarker || kept.some(({ value }) => value === null) || batch.hasDeleteHorizon
-  const isWhole = kept.length === batch.recordsCount
-  if (isWhole && getsHorizon === batch.hasDeleteHorizon) {
+  const keepsHorizon = batch.hasDeleteHorizon && retention.resetsDeleteHorizon !== true
+  const needsHorizon = retention.isObsoleteMarker || kept.some(({ value }) => value === null)
+  const hasSameHorizon = keepsHorizon || !(batch.hasDeleteHorizon || needsHorizon)
+  if (kept.length === batch.recordsCount && hasSameHorizon) {
     into.append(batch.bytes, batch.position, batch.endPosition)
     return kept.length
   }
@@ -90,9 +90,9 @@ export function filterSlowPath(
     isTransactional: batch.isTransactional,
     isControl: batch.isControl,
     lastOffsetDelta: batch.lastOffsetDelta,
-    deleteHorizonMs: batch.hasDeleteHorizon
+    deleteHorizonMs: keepsHorizon
       ? batch.baseTimestampWide
-      : getsHorizon
+      : needsHorizon
         ? retention.deleteHorizonMs
         : undefined,
   })
