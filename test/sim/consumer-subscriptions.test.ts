@@ -135,3 +135,20 @@ test('poll keeps its timeout while a transaction holds the offsets, then starts 
     await producer.close()
   })
 })
+
+test('a static member that restarts with fewer topics gives up the others', async () => {
+  await inClientWorld(1, async (world) => {
+    for (const name of ['work', 'other']) await world.admin.createTopic({ name, partitions: 1 })
+    const earlier = member(world, { groupInstanceId: 'one' })
+    earlier.subscribe(['work', 'other'])
+    await drain(earlier)
+    await earlier.close()
+    await write(world, 'work', ['wanted'])
+    await write(world, 'other', ['unwanted'])
+
+    await using consumer = member(world, { groupInstanceId: 'one' })
+    consumer.subscribe(['work'])
+    expect(await drain(consumer)).toEqual(['wanted'])
+    expect(consumer.assignment).toEqual([first])
+  })
+})

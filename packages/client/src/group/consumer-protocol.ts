@@ -11,9 +11,9 @@ import {
 } from '@samsa/protocol'
 import type { MemberSubscription } from './range-assignor.ts'
 
-export function encodeSubscription(topics: readonly string[]): Uint8Array {
+export function encodeSubscription(topics: readonly string[], generationId = -1): Uint8Array {
   const { versionMax } = consumerProtocolSubscriptionSchema
-  const subscription = consumerProtocolSubscription({ topics: [...topics].sort() })
+  const subscription = consumerProtocolSubscription({ topics: [...topics].sort(), generationId })
   return encodeVersioned(consumerProtocolSubscriptionSchema, versionMax, subscription)
 }
 

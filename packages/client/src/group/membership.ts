@@ -141,14 +141,18 @@ export class Membership {
     const call = ++this.#calls
     this.#state = 'out'
     const { settings } = this.#cluster
+    let metadata = encodeSubscription(topics)
     for (;;) {
-      const joined = await this.#retrying('JoinGroup', () => this.#joinOnce(topics, call))
+      const joined = await this.#retrying('JoinGroup', () => this.#joinOnce(metadata, call))
       const assigned = joined && (await this.#retrying('SyncGroup', () => this.#sync(joined, call)))
-      if (assigned !== undefined) {
+      if (assigned?.every(({ topic }) => topics.includes(topic)) === true) {
         this.#topics = topics
         this.#state = 'member'
         return assigned
       }
+      // A restarted static member gets its previous assignment, even if its subscription has changed. The coordinator
+      // rebalances only if the member joins again with different metadata.
+      if (assigned !== undefined) metadata = encodeSubscription(topics, this.#generationId)
       await settings.timers.pause(settings.retryBackoffMs)
     }
   }
@@ -218,13 +222,12 @@ export class Membership {
     throw new ClientError('CLIENT_CLOSED', `the member has left group ${this.#groupId}.`)
   }
 
-  async #joinOnce(topics: readonly string[], call: number): Promise<JoinGroupResponse> {
+  async #joinOnce(metadata: Uint8Array, call: number): Promise<JoinGroupResponse> {
     const { sessionTimeoutMs, rebalanceTimeoutMs, groupInstanceId } = this.#settings
     const connection = await this.#link.connection('group')
     this.#ensureCurrent(call)
     // A pending JoinGroup keeps the session alive, so no heartbeats are needed.
     this.#stop()
-    const metadata = encodeSubscription(topics)
     const request = joinGroupRequest({
       groupId: this.#groupId,
       sessionTimeoutMs,
@@ -239,7 +242,7 @@ export class Membership {
     this.#ensureCurrent(call)
     if (response.errorCode === ErrorCode.MEMBER_ID_REQUIRED && this.#memberId === '') {
       this.#memberId = response.memberId
-      return this.#joinOnce(topics, call)
+      return this.#joinOnce(metadata, call)
     }
     ensureNoError(`JoinGroup for group ${this.#groupId}`, response.errorCode)
     this.#memberId = response.memberId

@@ -119,7 +119,9 @@ class Committer {
   #subscribe(): void {
     const { consumer } = this.#member
     const { random } = this.#incarnation
-    this.#member.subscribe(random.pick(subscriptions), {
+    // As in Apache Kafka, a classic group does not rebalance when a static member restarts with more topics.
+    const choices = this.#member.isStaticClassic ? subscriptions.slice(0, 1) : subscriptions
+    this.#member.subscribe(random.pick(choices), {
       onAssigned: (partitions) => consumer.pause(partitions),
       onLost: (partitions) => this.#commitLater(partitions),
       onRevoked: async (partitions) => {

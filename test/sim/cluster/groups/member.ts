@@ -88,6 +88,10 @@ export class GroupMember {
     run.trace(`${client} starts with the ${this.protocol} protocol`)
   }
 
+  get isStaticClassic(): boolean {
+    return this.protocol === 'classic' && this.#run.staticMembers.has(this.#client)
+  }
+
   subscribe(subscription: Subscription, listener: RebalanceListener): void {
     const run = this.#run
     if (subscription instanceof RegExp && this.protocol === 'consumer')
