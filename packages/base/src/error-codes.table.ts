@@ -450,7 +450,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
 
   TESTING_NO_TOPIC: {
-    meaning: 'A test reads a topic or partition that does not exist.',
+    meaning: 'Your test tried to read a topic or partition that does not exist.',
     remedy:
       'Create the topic before reading it, or use the `count` option to wait for its records.',
   },

@@ -20,8 +20,8 @@ export const WAIT_FOR_AUTO_CREATED_TOPICS = 'samsa.auto.create.topics.wait.ms=30
 
 /**
  * The properties that make consumer groups (KIP-848) rebalance quickly, for development and tests. A member learns of
- * a rebalance only from its next heartbeat. No value is below a minimum that the user's `key=value` overrides set,
- * because the node would reject that.
+ * a rebalance only from its next heartbeat. If the user has configured a minimum for one of these
+ * properties, its value is raised to that minimum, because the node would reject a lower one.
  */
 export function fastRebalanceProperties(overrides: readonly string[]): string {
   const atLeastMinimum = (setting: string, valueMs: number): string => {

@@ -38,7 +38,7 @@ export interface TestClient {
   transactCommand?(bootstrap: string, topic: string): ClientCommand
   /** Adds the settings for a TLS listener to a command. */
   secured(command: ClientCommand, access: TlsAccess): ClientCommand
-  /** Runs a command to completion. Provided by clients that have a cheaper way than one process per command. */
+  /** Runs a command without starting a new process for it. Only Kafka clients that are slow to start provide this. */
   run?(command: ClientCommand): Promise<ToolOutcome>
   /**
    * Converts a consumer's output line to the event format that the tests expect. Needed only for clients that do not

@@ -48,7 +48,7 @@ up. The cluster must be at kraft.version 1.`,
 export const controllerRemoveCommand: Command = command({
   words: { id: idWord },
   options: brokerOptions,
-  notes: `The controller may be offline. A running controller continues as an observer, and as a broker if it has that role.
+  notes: `The controller need not be online. If it runs, it continues as an observer, and as a broker if it has that role.
 The command fails if the remaining voters would have no majority online.`,
   examples: [{ line: 'samsa controller remove 3' }],
 

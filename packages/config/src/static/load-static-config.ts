@@ -82,8 +82,8 @@ export function loadStaticConfig(
   }
   if (unresolved.length === 0) return loaded
   if (isSecured(loaded.value)) return failure(unresolved)
-  // On a node without TLS or SASL, an unresolved config provider placeholder cannot end up as a password, so only
-  // warn. The properties file may come from a secured cluster and be used with its listeners overridden.
+  // An unresolved config provider placeholder is dangerous because its literal text could be used as a password. A node
+  // without TLS or SASL uses no passwords, so it only warns. It can then use a secured cluster's properties file.
   const warnings = unresolved.map(({ key, message }) => ({
     key,
     message,

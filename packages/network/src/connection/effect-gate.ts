@@ -15,8 +15,8 @@ export interface OrderRule {
 export class EffectGate {
   #pendingEffects: number
   /**
-   * The API key shared by all of the connection's requests that have not yet taken effect. It is −1 unless they all
-   * belong to one API that keeps its own requests in order, as Produce does.
+   * If the connection's unfinished writes all belong to one API that keeps its own requests in order, as Produce
+   * does, this is that API's key. Otherwise it is −1.
    */
   #pendingApiKey: number
   /**

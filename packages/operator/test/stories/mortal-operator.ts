@@ -20,7 +20,7 @@ type Connect = ClusterOperatorOptions['connect']
  */
 export class MortalOperator {
   killPolicy: KillPolicy = neverDies
-  /** The calls before which the operator was killed. */
+  /** For each kill, the Kubernetes or Kafka call that the operator was about to make. */
   readonly deaths: Call[] = []
   /** The monotonic time of the operator's last call. */
   lastCallMs = 0

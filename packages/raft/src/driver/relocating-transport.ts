@@ -9,7 +9,7 @@ export interface RelocatingTransportOptions {
   readonly config: Pick<RaftConfig, 'bootstrap' | 'electionTimeoutMs' | 'staticPeers'>
 }
 
-/** A voter that was found at a different address than the metadata log records. */
+/** A voter whose actual address differs from its address in the metadata log. */
 interface Relocation {
   /**
    * The voter's outdated address in the metadata log. Once the log records a different one, requests are no longer

@@ -19,8 +19,8 @@ const FILE_HEAD =
   '# Replicas that may lack records they once acknowledged, until they are in the ISR again.\n' +
   '# topic id, partition, and the directory.id of the missing log directory if that is the cause\n'
 /**
- * Keywords in the file that lists replicas that may lack committed records. Each keyword goes on its own line after
- * the replica's line, so that older releases skip it.
+ * In the file of incomplete replicas, these keywords say that a replica must be copied again, or that its leader
+ * epochs are unknown. Each goes on its own line after the replica's line, so that older releases skip it.
  */
 const RECOPY = 'recopy'
 const UNKNOWN_EPOCHS = 'unknown-epochs'

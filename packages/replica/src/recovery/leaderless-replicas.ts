@@ -61,7 +61,7 @@ export class LeaderlessReplicas implements MetadataPublisher {
   readonly name = 'leaderless replicas'
   readonly #options: LeaderlessReplicasOptions
   readonly #leaderless: Map<LocalPartition, PartitionImage>
-  /** Leaderless partitions for which no heartbeat has been requested yet to report their replicas to the controller. */
+  /** Leaderless partitions whose local replica still needs an early broker heartbeat to report it to the controller. */
   readonly #unannounced: Set<LocalPartition>
   /** Replicas whose only data on disk is in `-stray` or `-future` directories, keyed by topic ID and partition. */
   readonly #withOnlyLeftovers: ReadonlySet<string>
