@@ -1,6 +1,6 @@
 import { partitionName, partitionNameOf, type TopicPartition } from '@samsa/base'
 import { type ClientError, Consumer, valueOf as resultOf } from '@samsa/client'
-import { CONSUMER_OFFSETS } from '@samsa/protocol'
+import { CONSUMER_OFFSETS, ErrorCode } from '@samsa/protocol'
 import type { Prng } from '@samsa/testkit'
 import type { ClientIncarnation, ClusterClient } from '../cluster-client.ts'
 import type { ClusterWorld } from '../cluster-world.ts'
@@ -116,7 +116,12 @@ export class GroupLoad {
   async settle(): Promise<void> {
     this.run.isSettling = true
     const topic = { name: LATE_TOPIC, partitions: PARTITIONS }
-    await this.#world.admin.createTopic({ ...topic, replicationFactor: this.#replicationFactor })
+    try {
+      await this.#world.admin.createTopic({ ...topic, replicationFactor: this.#replicationFactor })
+    } catch (error) {
+      // The client retries after a timeout, and its first attempt may have created the topic.
+      if ((error as ClientError).errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) throw error
+    }
   }
 
   /**
