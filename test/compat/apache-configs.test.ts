@@ -110,7 +110,11 @@ describe('Apache Kafka’s config tools print the same for Samsa as for Apache K
 
   beforeAll(async () => {
     if (kit === undefined) return
-    both = await BothBrokers.start(kit)
+    // A single Samsa node has shorter intervals than Apache Kafka's defaults, so set the same on both brokers.
+    both = await BothBrokers.start(kit, [
+      'group.consumer.heartbeat.interval.ms=6000',
+      'group.consumer.assignment.interval.ms=500',
+    ])
     await both.each(async ({ bootstrap }) => {
       const [host = '', port] = bootstrap.split(':')
       const client = await PlainClient.open({ host, port: Number(port) })
