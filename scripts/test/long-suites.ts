@@ -54,7 +54,7 @@ const registry = succeeds(
 
 /**
  * The randomized suites run fewer seeds or minutes here than they do by default, so that a whole run takes
- * about an hour and a half on two cores. Run a suite's own script for a longer campaign.
+ * about two hours on two cores. Run a suite's own script for a longer campaign.
  */
 export const longSuites: readonly LongSuite[] = [
   { name: 'fuzz-codecs', kind: 'simulated', script: ['fuzz:codecs'] },
