@@ -81,7 +81,7 @@ export class NodeSocket implements Socket {
   #isEnding: boolean
   /** Finished writes whose callbacks have not run yet. While this is not empty, a microtask to run them is queued. */
   #finished: FinishedWrite[]
-  readonly #reportFinished: () => void
+  readonly #reportFinished = (): void => this.#report()
 
   /**
    * If `hasReadHook` is set, the socket delivers data through its `onread` callback instead of the stream's `data`
@@ -109,7 +109,6 @@ export class NodeSocket implements Socket {
     this.#failure = null
     this.#isEnding = false
     this.#finished = []
-    this.#reportFinished = () => this.#report()
     this.#listen()
   }
 
@@ -226,7 +225,9 @@ export class NodeSocket implements Socket {
     for (const { sizeBytes, done } of early) this.#finish(sizeBytes, done, this.#closedError())
     this.#report()
     this.#handlers?.onClose(this.#failure)
+    // Node's socket survives minor garbage collections, and so does everything that it still refers to.
     this.#handlers = undefined
+    this.#failure = null
     if (this.#handle !== undefined) forgetOwner(this.#handle)
   }
 

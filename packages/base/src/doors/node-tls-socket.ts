@@ -35,7 +35,7 @@ export class NodeTlsSocket implements Socket {
   readonly #writes: Write[]
   /** Decrypted TLS records that arrived while the socket was paused. */
   readonly #held: Uint8Array[]
-  readonly #onWritten: (error?: Error | null) => void
+  readonly #onWritten = (error?: Error | null): void => this.#written(error ?? null)
   #handlers: SocketHandlers | undefined
   #state: 'connecting' | 'open' | 'destroyed'
   /** Size of the data in the current TLS write; 0 if no write is in progress. */
@@ -62,7 +62,6 @@ export class NodeTlsSocket implements Socket {
     this.#slices = new SliceQueue(buffers.slice)
     this.#writes = []
     this.#held = []
-    this.#onWritten = (error) => this.#written(error ?? null)
     this.#handlers = undefined
     this.#state = isOutgoing ? 'connecting' : 'open'
     this.#writingBytes = 0

@@ -113,7 +113,12 @@ export class Connection implements ConnectionInfo, TurnJob {
   #lastActiveMs: number
   #partialSinceMs: number
   readonly #closeCallbacks: Set<() => void>
-  readonly #flushSoon: () => void
+  // Not assigned in the constructor: V8 would allocate the function in the old generation, where it keeps a closed
+  // connection alive until the next major garbage collection and makes every minor one slow.
+  readonly #flushSoon = (): void => {
+    this.#flush()
+    this.#pump()
+  }
 
   constructor(id: number, listenerName: string, socket: Socket, host: ConnectionHost) {
     this.id = id
@@ -150,10 +155,6 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#lastActiveMs = host.clock.monotonicMs()
     this.#partialSinceMs = -1
     this.#closeCallbacks = new Set()
-    this.#flushSoon = () => {
-      this.#flush()
-      this.#pump()
-    }
   }
 
   get local(): Address {

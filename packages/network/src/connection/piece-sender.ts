@@ -48,9 +48,10 @@ export class PieceSender implements TurnJob {
   readonly #socket: Socket
   readonly #buffers: ChunkBuffers
   readonly #host: PieceSenderHost
-  readonly #onWritten: (error: NetError | null) => void
-  readonly #onRead: (error: DiskError | null, count: number) => void
-  readonly #sendFile: FileSend
+  readonly #onWritten = (error: NetError | null): void => this.#written(error)
+  readonly #onRead = (error: DiskError | null, count: number): void => this.#read(error, count)
+  readonly #sendFile: FileSend = (file, position, sizeBytes) =>
+    this.#socket.sendFile(file, position, sizeBytes)
   #pieces: readonly Piece[]
   /** Index of the next part of the response to send and, if that part is a range of a file, the position within it. */
   #index: number
@@ -71,9 +72,6 @@ export class PieceSender implements TurnJob {
     this.#socket = socket
     this.#buffers = buffers
     this.#host = host
-    this.#onWritten = (error) => this.#written(error)
-    this.#onRead = (error, count) => this.#read(error, count)
-    this.#sendFile = (file, position, sizeBytes) => socket.sendFile(file, position, sizeBytes)
     this.#pieces = NOTHING
     this.#index = 0
     this.#at = 0
