@@ -24,5 +24,5 @@ test.for([
   ['\u212A', 'i', 'a character outside printable ASCII'],
   ['a', 'v', 'the v flag'],
 ] as const)('/%s/%s is rejected because of %s', ([source, flags, what]) => {
-  expect(() => translatePattern(new RegExp(source, flags))).toThrow(`in which ${what} is missing`)
+  expect(() => translatePattern(new RegExp(source, flags))).toThrow(`where ${what} is unsupported`)
 })
