@@ -154,6 +154,9 @@ if (command === 'transact') {
   const nextOffsets = new Map<string, bigint>()
   for await (const message of stream) {
     const { partition, offset, key, value, headers } = message
+    // The client also delivers what a pending Fetch returns for a partition that has been revoked meanwhile.
+    const owned = consumer.assignments?.find((assigned) => assigned.topic === message.topic)
+    if (owned?.partitions.includes(partition) !== true) continue
     const name = `${message.topic}-${partition}`
     if (offset < (nextOffsets.get(name) ?? 0n)) continue
     nextOffsets.set(name, offset + 1n)
