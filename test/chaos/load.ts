@@ -9,6 +9,11 @@ import { cases, type LoadCase } from './load/cases.ts'
 import { LoadCampaign, type WindowFigures } from './load/load-campaign.ts'
 
 const ROUNDS = 5
+/**
+ * On a shared machine the p99 of one window varies several-fold even without load. A case that misses a limit is
+ * therefore measured for this many times the rounds, and is evaluated on all of them, the first ones included.
+ */
+const ROUNDS_FACTOR_ON_MISS = 4
 const WINDOW_SECONDS = 2
 const WARM_UP_MS = 2000
 
@@ -27,16 +32,21 @@ function row(cells: readonly string[]): string {
 
 async function run(
   campaign: LoadCampaign,
-  { name }: LoadCase,
+  loadCase: LoadCase,
   { rounds, windowMs }: Options,
-): Promise<Omit<CaseReport, 'case'>> {
+): Promise<CaseReport> {
   const quiet: WindowFigures[] = []
   const loaded: WindowFigures[] = []
-  for (let round = 0; round < rounds; round++) {
-    quiet.push(await campaign.window(undefined, windowMs))
-    loaded.push(await campaign.window(name, windowMs))
+  const report = { case: loadCase, quiet, loaded }
+  async function measureUpTo(roundsInAll: number): Promise<void> {
+    while (loaded.length < roundsInAll) {
+      quiet.push(await campaign.window(undefined, windowMs))
+      loaded.push(await campaign.window(loadCase.name, windowMs))
+    }
   }
-  return { quiet, loaded }
+  await measureUpTo(rounds)
+  if (!evaluateCase(report).isPassed) await measureUpTo(rounds * ROUNDS_FACTOR_ON_MISS)
+  return report
 }
 
 async function main(wanted: readonly LoadCase[], options: Options): Promise<void> {
@@ -48,10 +58,7 @@ async function main(wanted: readonly LoadCase[], options: Options): Promise<void
     await campaign.window(undefined, WARM_UP_MS)
     print(row(columns))
     for (const one of wanted) {
-      const { cells, isPassed } = evaluateCase({
-        case: one,
-        ...(await run(campaign, one, options)),
-      })
+      const { cells, isPassed } = evaluateCase(await run(campaign, one, options))
       if (!isPassed) failed++
       rows.push(row(cells))
       print(row(cells))

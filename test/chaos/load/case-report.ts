@@ -10,6 +10,7 @@ export interface CaseReport {
 
 export const columns: readonly string[] = [
   'case',
+  'rounds',
   'quiet p99 ms',
   'loaded p99 ms',
   'ratio',
@@ -81,6 +82,7 @@ export function evaluateCase({ case: which, quiet, loaded }: CaseReport): {
   ]
   const cells = [
     description,
+    String(loaded.length),
     quietMs.toFixed(2),
     loadedMs.toFixed(2),
     ratio.toFixed(2),
