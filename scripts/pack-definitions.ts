@@ -9,7 +9,10 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'yaml'
 
-/** Strimzi releases, oldest first. Names, printer columns and subresources come from the newest. */
+/**
+ * Strimzi releases, oldest first. Each CRD's names, printer columns and subresources are taken from the newest
+ * release.
+ */
 const releases = ['0.45.2', '0.51.0', '1.2.0']
 const plurals = ['kafkas', 'kafkanodepools', 'kafkatopics', 'kafkausers', 'strimzipodsets']
 
@@ -43,8 +46,8 @@ const dropped = ['description', 'example']
 const shapes = new Map<string, number>()
 
 /**
- * Merges several versions of a CRD schema. Returns the type name if the result has nothing but a type, otherwise
- * its index in the table of deduplicated schemas.
+ * Merges several versions of a CRD schema. Returns the merged schema's index in the table of deduplicated schemas.
+ * A schema that only specifies a type is returned as that type's name instead.
  */
 function pack(schemas: readonly Schema[]): string | number {
   const isOneType = schemas.every(({ type }) => type === schemas[0]!.type)
@@ -80,8 +83,8 @@ function mergeSchemas(schemas: readonly Schema[]): object {
     required: required?.length === 0 ? undefined : required,
     // Drop a `oneOf` in which no choice has required fields: it does not constrain the value.
     oneOf: newest.oneOf?.some((choice) => choice.required) === true ? newest.oneOf : undefined,
-    // Keep the newest release's CRD validation rules. They cover newer fields, or replace the `required` lists of
-    // older releases.
+    // Take the validation rules from the newest Strimzi release. Its rules check fields that older releases lack,
+    // or replace their `required` lists.
     [RULES]: newest[RULES],
     items: packed((one) => one.items),
     additionalProperties: packed((one) => one.additionalProperties),

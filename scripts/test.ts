@@ -41,8 +41,8 @@ async function runCheck({ name, command }: StaticCheck): Promise<TestCounts> {
 }
 
 /**
- * Reads the outcome file that the group's reporter wrote. A non-zero exit code without a reported failure counts as
- * one failure.
+ * Reads a test group's counts from the file that its reporter wrote. A non-zero exit code without a reported
+ * failure counts as one failure.
  */
 function readOutcome(group: TestGroup, file: string, exitCode: number): TestCounts {
   const reported = existsSync(file)

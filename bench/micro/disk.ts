@@ -42,8 +42,8 @@ const writeModes = ['sync', 'pool'] as const
 type WriteMode = (typeof writeModes)[number] | 'paced'
 
 /**
- * Limits from `packages/log`: when a write counts as slow, and the maximum time for synchronous writes per event
- * loop turn.
+ * Copies of two limits in `packages/log`: the duration above which a write counts as slow, and the time allowed for
+ * synchronous writes per event loop turn.
  */
 const SLOW_MS = 5
 const TURN_MS_MAX = 10

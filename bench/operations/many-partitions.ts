@@ -60,8 +60,8 @@ export async function moveLeadershipTo(
 }
 
 /**
- * Elects preferred leaders and resolves once all ISRs are full and each partition is led by its first replica. Pass
- * the expected leader as `firstId` to guard against stale metadata that still lists another first replica.
+ * Elects preferred leaders, and resolves once all ISRs are full and each partition is led by its first replica. If
+ * a broker ID is given, that broker must be the first replica, so that stale metadata cannot end the wait early.
  */
 export async function restorePreferredLeaders(
   admin: Admin,

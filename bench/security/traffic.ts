@@ -6,10 +6,13 @@ import { type SecurityBenchPlan, interleaveRounds } from './plan.ts'
 import type { SecuredBroker } from './secured-brokers.ts'
 
 const KINDS = ['produce', 'consume'] as const
-/** Each load's topic is deleted afterwards, so short warm-up loads keep the disk from filling up. */
+/** Limits the length of one warm-up load, so that its topic is deleted before it can fill the disk. */
 const WARM_LOAD_SECONDS_MAX = 7.5
 
-/** Saturates the SSL listeners. Resolves with the table's caption. */
+/**
+ * Measures produce and consume traffic at full load on each broker's SSL listener. Resolves with a caption for the
+ * results table.
+ */
 export async function compareTraffic(
   plan: SecurityBenchPlan,
   figures: Measurements,

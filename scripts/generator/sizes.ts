@@ -24,7 +24,7 @@ export function scalarBytesMin(scalar: ScalarType, isFlexible: boolean): number 
   return scalar === 'string' ? 2 : 4
 }
 
-/** Minimum encoded size of a structure across its flexible or its non-flexible versions. */
+/** Minimum encoded size of a structure, over either all its flexible versions or all its non-flexible ones. */
 export function structBytesMin(struct: StructModel, isFlexible: boolean): number {
   let least = Number.POSITIVE_INFINITY
   for (let version = struct.versions.min; version <= struct.versions.max; version++) {

@@ -25,8 +25,8 @@ const OBSERVER_ID = 2
 /** Size of a batch's base offset and length fields. */
 const BATCH_PREFIX_BYTES = 12
 /**
- * Each topic adds a few hundred bytes of metadata, so snapshots are taken early and the start of the log is
- * deleted.
+ * These limits are tiny, so that creating a few topics triggers a metadata snapshot and the deletion of the oldest
+ * metadata log segments.
  */
 const snapshots = [
   'metadata.log.max.record.bytes.between.snapshots=2000',
@@ -114,10 +114,12 @@ async function expectSameLog({ directory, samsa }: ObservedCluster): Promise<voi
   const [ours, theirs] = [await metadataOf(samsa.data), await metadataOf(join(directory, 'data'))]
   const [[name, snapshot] = []] = theirs.snapshots
   expect(name).toMatch(/^0*[1-9]\d*-\d{10}\.checkpoint$/)
-  // Samsa may no longer have the same metadata snapshot as Apache Kafka, because it deletes old ones.
+  // Compare the metadata snapshots only if Samsa still has the one that Apache Kafka fetched. Samsa deletes old
+  // snapshots.
   const own = ours.snapshots.get(name ?? '')
   if (own !== undefined) expect(snapshot?.equals(own)).toBe(true)
-  // Compare by offset, since the log keeps growing while the two copies are read.
+  // Compare only the batches that both copies of the metadata log have, since the log keeps growing while they are
+  // read.
   const [our, their] = [batchesOf(ours.log), batchesOf(theirs.log)]
   const common = [...their.keys()].filter((offset) => our.has(offset))
   expect(common).not.toEqual([])

@@ -211,7 +211,8 @@ test('a connection flood that would exhaust file descriptors does not affect exi
     await eventually('some connections are rejected', () =>
       flood.some(({ socket }) => socket.destroyed) ? true : undefined,
     )
-    // Check that file descriptors remain by creating a topic. Without free descriptors, its logs would go offline.
+    // Create a topic to check that the broker still has free file descriptors. Without them, the topic's logs would
+    // go offline.
     const topic = await client.createTopic('after', 4)
     expect((await client.fetch(topic, 3, 0)).errorCode).toBe(ErrorCode.NONE)
     expect(broker.stderr).toContain('ulimit -n')

@@ -281,7 +281,7 @@ test('a directory whose name Apache Kafka decoded with the wrong charset is foun
   const topic = await node.client.createTopic('t', 1)
   expect(await node.write(topic, 0)).toEqual([0])
   await node.stop()
-  // The UTF-8 bytes of the directory name, decoded as ISO 8859-1.
+  // The name "größe" as it appears when its UTF-8 bytes are decoded as ISO 8859-1.
   const misread = join(node.folder, 'gr\u00c3\u00b6\u00c3\u009fe')
   await rename(join(node.folder, 'a'), misread)
   node.reconfigure(['größe', 'b', 'c'], `cordoned.log.dirs=${join(node.folder, 'größe')}`)

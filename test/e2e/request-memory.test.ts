@@ -20,7 +20,7 @@ afterAll(async () => {
   await samsa.dispose()
 })
 
-/** This request is too large for the memory reserved for small requests. */
+/** A test request that is too large to use the memory that the broker reserves for small requests. */
 const request = frameOf('ApiVersions', 3, {
   clientSoftwareName: 'x'.repeat(20_000),
   clientSoftwareVersion: '1',

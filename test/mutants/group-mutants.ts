@@ -4,7 +4,10 @@ const consumer = 'packages/coordinator/src/group/consumer'
 
 export const GROUP_MODEL_SUITE = 'consumer group model'
 
-/** Bugs in consumer groups (KIP-848), and in their migration from and to classic groups. */
+/**
+ * Deliberate bugs for mutation testing, in consumer groups (KIP-848) and their migration from and to classic
+ * groups.
+ */
 export const groupMutants: readonly Mutant[] = [
   {
     name: 'unreleased-partition-is-assigned',

@@ -8,7 +8,10 @@ const gate = 'packages/replica/src/produce/transaction-gate.ts'
 
 export const MARKERS_SUITE = 'marker replication test'
 
-/** Bugs in the transaction coordinator, markers, partition verification and transactional offsets. */
+/**
+ * Deliberate bugs for mutation testing, in the transaction coordinator, markers, partition verification and
+ * transactional offsets.
+ */
 export const transactionMutants: readonly Mutant[] = [
   {
     name: 'old-producer-epoch-is-accepted',

@@ -24,7 +24,8 @@ test('a coordinator whose epoch is too low advises a restart, which completes th
       await world.node.stop()
       let node = await start()
 
-      // This marker leaves the partition as a restore of older cluster metadata would: ahead of the coordinator.
+      // Write an abort marker with a higher coordinator epoch than the coordinator's own. Restoring older cluster
+      // metadata would leave the partition in the same state.
       const { producerId, producerEpoch } = await describe()
       const [state] = (await admin.describeTopic('__transaction_state')).partitions
       const coordinatorEpoch = state!.leaderEpoch + 1

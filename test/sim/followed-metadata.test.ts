@@ -104,8 +104,8 @@ test('a metadata observer can fetch the current snapshot in chunks, and no other
     expect(await errorOf(id, 1_000_000)).toBe('POSITION_OUT_OF_RANGE')
     expect(await errorOf(id, -1)).toBe('POSITION_OUT_OF_RANGE')
     expect(await errorOf({ ...id, epoch: 7 }, 0)).toBe('SNAPSHOT_NOT_FOUND')
-    // The snapshot written by formatting is not served to observers, because its contents are also in the metadata
-    // log.
+    // Observers cannot fetch the snapshot that was written when the storage was formatted, because its contents are
+    // also in the metadata log.
     expect(await errorOf({ endOffset: 0, epoch: 0 }, 0)).toBe('SNAPSHOT_NOT_FOUND')
     client.close()
     controller.close()

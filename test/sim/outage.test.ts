@@ -56,12 +56,18 @@ class Outage extends WrittenTopic {
     return valueOf((await this.world.admin.describeTopics(['t'])).get('t')!).partitions[0]!.leaderId
   }
 
-  /** Waits until the controller has fenced a dead broker, and has stopped waiting for it before an unclean election. */
+  /**
+   * Waits long enough for the controller to fence a dead broker, and for unclean recovery to give up waiting for
+   * that broker's log.
+   */
   waitOutTimeout(): Promise<void> {
     return this.world.operator.sleep(3 * TIMEOUT_MS)
   }
 
-  /** Waits for a full ISR. Returns the records, followed by any log lines that report a truncation as a loss. */
+  /**
+   * Waits for a full ISR, and returns the topic's records. Any warnings that a truncation may have removed
+   * acknowledged records are appended to the result.
+   */
   async recovered(): Promise<string[]> {
     await this.world.awaitHealthy('after the outage', HEALTHY_MS_MAX)
     return [...(await this.read()), ...this.linesWith('may have removed acknowledged')]
@@ -200,8 +206,8 @@ describe('after all nodes were killed', () => {
       await it.stop(3)
       await it.start(3)
       await it.waitOutTimeout()
-      // Wait for a new log message. The controller repeats it only once a minute, so the latest one may date from
-      // when node 3 was down.
+      // Wait for the controller to log again why partitions stay offline. It does so only once a minute, so its
+      // latest message may date from when node 3 was down.
       await it.world.eventually('the controller waits only for broker 1', 90_000, () => {
         const last = it.linesWith('error: partitions stay offline').at(-1) ?? 'no message'
         return last.includes('on broker 1') ? undefined : last
@@ -307,8 +313,8 @@ describe('a truncation', () => {
     await it.write(10)
     it.kill(1, 2, 3)
     for (const id of [2, 3]) await truncateToHalf(it.disk(id), SEGMENT)
-    // Remove node 1's high watermark checkpoint, which would show that records are missing. A crash within seconds
-    // of the writes would not have updated it either.
+    // Remove node 1's high watermark checkpoint, so that it cannot reveal the missing records. This is realistic:
+    // after a crash within seconds of the writes, the checkpoint would not cover them either.
     await removeRecursively(it.disk(1), `${DATA}/replication-offset-checkpoint`).catch(
       () => undefined,
     )

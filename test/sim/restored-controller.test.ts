@@ -98,7 +98,10 @@ class Restore extends WrittenTopic {
     await replaceFile(disk, METADATA, 'quorum-state', Buffer.from(text))
   }
 
-  /** Waits until all replicas are in sync, and returns the records. Throws if replicas differ after one more write. */
+  /**
+   * Waits until all replicas are in sync, writes one more record, and returns all records. Throws if the replicas'
+   * logs then differ.
+   */
   async settledRecords(): Promise<string[]> {
     await this.world.awaitHealthy('after the restore', HEALTHY_MS_MAX)
     await this.write(1)

@@ -32,7 +32,7 @@ export function findKeys(word: string): FoundKeys {
   throw new CommandError(`unknown config key ${word}: ${hint}`)
 }
 
-/** Formats the full description of an exact match, or one line per partial match. */
+/** Formats the result of a config key search: the full description of an exact match, or one line per partial match. */
 export function formatFoundKeys({ keys, isExact }: FoundKeys): string {
   return isExact ? keys.map(keyText).join('\n') : list(keys)
 }

@@ -35,7 +35,10 @@ export class MetadataBatchError extends BrokerError {
   }
 }
 
-/** Whether the batch is intact but has records unknown to this release, so that reading it again cannot help. */
+/**
+ * Whether the error is about an intact metadata batch with records that this release does not know. Reading such a
+ * batch again cannot help.
+ */
 export function isOfNewerRelease(error: unknown): error is MetadataBatchError {
   return error instanceof MetadataBatchError && error.cause instanceof MetadataRecordError
 }
@@ -69,7 +72,7 @@ export class RaftFileFormatError extends BrokerError {
   }
 }
 
-/** This node is not among the KRaft voters that its metadata log directory or its config names. */
+/** This node is missing from the KRaft voter list, which comes from its metadata log directory or its config. */
 export class RaftVotersError extends BrokerError {
   override readonly name = 'RaftVotersError'
   readonly code = 'RAFT_VOTERS'
@@ -94,7 +97,7 @@ export class RaftNotLeaderError extends BrokerError {
   }
 }
 
-/** A majority of the voters has lost committed records, or an epoch was used twice. */
+/** A majority of the KRaft voters has lost committed records, or two leaders were elected in the same epoch. */
 export class RaftDataLostError extends BrokerError {
   override readonly name = 'RaftDataLostError'
   readonly code = 'RAFT_DATA_LOST'

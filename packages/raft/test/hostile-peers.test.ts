@@ -115,7 +115,7 @@ const place = (end: number, epoch: number): OffsetAndEpoch => ({
 })
 
 const snapshots = { oldestSnapshot: place(100, 3), newestSnapshot: place(100, 3) }
-/** A log whose snapshot covers its older records but not its newer ones. */
+/** A test log with offsets 80 to 150, and a snapshot at offset 100. */
 const keptLog: LogView = {
   startOffset: offset(80),
   endOffset: offset(150),
@@ -159,7 +159,10 @@ const withTail: LogView = {
   ...keptLog,
   epochs: [...keptLog.epochs, { epoch: leaderEpoch(4), startOffset: offset(140) }],
 }
-/** The log of a replica that was elected in epoch 4 but wrote nothing before the next leader took over. */
+/**
+ * The log of a replica that was elected KRaft leader in epoch 4, but wrote nothing before the next leader took
+ * over.
+ */
 const withoutRecords: LogView = {
   ...keptLog,
   epochs: [...keptLog.epochs, { epoch: leaderEpoch(4), startOffset: offset(150) }],

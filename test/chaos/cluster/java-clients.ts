@@ -96,8 +96,8 @@ export class JavaProducer {
   }
 
   /**
-   * Stops the producer and writes its history. Records are numbered, so the sent ones can be inferred from the
-   * acknowledged ones.
+   * Stops the producer and writes its operation history. The Java client does not report every send, but records
+   * are numbered, so the sends are inferred from the acknowledged numbers.
    */
   async stop(): Promise<void> {
     await this.#client.stop()

@@ -19,7 +19,7 @@ const START_MS_MAX = 90_000
 const PROGRESS_MS_MAX = 90_000
 const FAULT_MS_MAX = 7000
 const REST_MS_MAX = 1500
-/** One in this many faults is injected while a broker is being replaced. */
+/** The chaos test replaces a broker once in this many faults, and injects that fault during the replacement. */
 const REPLACEMENT_FAULTS = 12
 const PRODUCERS = ['producer1', 'producer2'] as const
 /**
@@ -75,7 +75,7 @@ export class Campaign {
     return [...this.faultCounts.values()].reduce((sum, count) => sum + count, 0)
   }
 
-  /** Throws on any violation other than history anomalies, which are checked separately. */
+  /** Runs the chaos test, and throws if a check fails. The history of client operations is checked separately. */
   async run(minutes: number): Promise<void> {
     const cluster = this.#cluster
     for (const node of cluster.nodes) node.start()

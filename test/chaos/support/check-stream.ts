@@ -16,11 +16,11 @@ export interface CheckedTo {
 export const CHECKED_NOTHING: CheckedTo = { offset: 0, lastNumber: -1 }
 
 /**
- * Reads a producer's partition from `from` to its end and throws if a guarantee is violated. Offsets must have no
- * gaps, every acknowledged batch must be at the offset in its response, and no record may appear twice. For an
- * idempotent producer each record's offset must equal its number, so none can be missing. With a retention limit
- * the first records may be gone, but no more than the limit allows. With `retention.bytes` the whole log is read
- * each time.
+ * Reads a test producer's partition from the last checked position to its end, and throws if a guarantee is
+ * violated. Offsets must have no gaps, every acknowledged batch must be at the offset in its response, and no
+ * record may appear twice. Test records are numbered. For an idempotent producer each record's offset must equal
+ * its number, so none can be missing. With a retention limit the first records may be gone, but no more than the
+ * limit allows. With `retention.bytes` the whole log is read each time.
  */
 export async function checkStream(
   stream: ProduceStream,

@@ -15,7 +15,7 @@ export interface DirectoryView {
   /** The output of `kafka-consumer-groups --describe`. */
   readonly offsets: string
   readonly logs: Readonly<Record<string, LogView>>
-  /** The responses to the idempotent producer's retry of its last batch and to its next two batches. */
+  /** The responses to three batches from an idempotent producer: a resend of its last batch, then two new ones. */
   readonly sequence: readonly (readonly [errorCode: number, baseOffset: number])[]
 }
 

@@ -59,7 +59,7 @@ function end(
   return endQuorumEpochRequest({ topics, ...rest })
 }
 
-/** Returns the leader epoch of the connected node. */
+/** Returns the KRaft leader epoch that the connected node reports. */
 async function epochOf({ connection }: PlainClient): Promise<number> {
   const partitions = [fetchRequestTopicPartition({ currentLeaderEpoch: 0, lastFetchedEpoch: 0 })]
   const topics = [fetchRequestTopic({ topicId: METADATA_TOPIC_ID, partitions })]
@@ -119,7 +119,7 @@ export async function probeElections(client: PlainClient, id: number): Promise<r
   return responses
 }
 
-/** Masks the ID, epoch and address, which differ between two KRaft leaders. */
+/** Masks the node ID, epoch and address in a response, so that responses from two KRaft leaders can be compared. */
 function maskLeader(response: unknown, id: number): unknown {
   const text = JSON.stringify(response, (key, value: unknown) => {
     if (key === 'leaderEpoch' || key === 'port' || key === 'host') return 'OWN'

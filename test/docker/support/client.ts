@@ -37,7 +37,7 @@ async function count(): Promise<void> {
 async function read(): Promise<void> {
   const consumer = kafka.consumer({
     groupId: `reader-${process.pid}-${Date.now()}`,
-    // Keep fetches short, because the consumer can exit only after its last, empty fetch returns.
+    // Keep the fetch wait short, because the consumer cannot exit until its last, empty fetch has returned.
     maxWaitTimeInMs: 100,
   })
   await consumer.connect()

@@ -50,7 +50,7 @@ function linkOf(descriptor: string): string | undefined {
   try {
     return readlinkSync(`/proc/self/fd/${descriptor}`)
   } catch {
-    // The descriptor that was used to list /proc/self/fd is already closed.
+    // The descriptor is already closed, as happens to the one that was used to list /proc/self/fd.
     return undefined
   }
 }

@@ -37,7 +37,10 @@ export function ratesOf(random: Prng): FaultRates {
 
 const EVERY_MS = 200
 
-/** Injects random faults for the next `forMs`, alongside the scenario. Links that the scenario has cut stay cut. */
+/**
+ * Injects random faults for the given duration, while the test scenario runs. Network links that the scenario has
+ * cut stay cut.
+ */
 export function injectRandomFaults(
   world: QuorumWorld,
   forMs: number,

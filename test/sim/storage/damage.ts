@@ -13,14 +13,17 @@ export interface Damage {
   readonly bytes: Uint8Array
 }
 
-/** Maximum number of bytes to zero. This resembles the start of a lost disk block. */
+/** Maximum number of bytes that a test corruption overwrites with zeros, to mimic the start of a lost disk block. */
 const ZEROS_MAX = 64
 
 function pick<Item>(random: Prng, items: readonly Item[]): Item {
   return items[random.integer(items.length)]!
 }
 
-/** Picks the kind of file first and then the region, so that rare ones are chosen as often as common ones. */
+/**
+ * Picks a random corruption. The kind of file is chosen first and then a region within it, so that rare kinds and
+ * small regions are hit as often as the others.
+ */
 export function drawDamage(random: Prng, files: ReadonlyMap<string, Uint8Array>): Damage {
   const paths = [...files.keys()]
   for (;;) {

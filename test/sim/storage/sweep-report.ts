@@ -13,7 +13,7 @@ export interface SweepReport {
   readonly slowestMs: number
   /** The corruptions that Samsa failed to detect although Apache Kafka would detect them. */
   readonly violations: readonly SweepFinding[]
-  /** One example per file region of a corruption that both Samsa and Apache Kafka accept. */
+  /** Examples of corruption that neither Samsa nor Apache Kafka detects, one for each region of a file. */
   readonly acceptedByApache: readonly SweepFinding[]
 }
 

@@ -9,8 +9,8 @@ export async function eventsOf(options: LogWorldOptions): Promise<number> {
 }
 
 /**
- * Runs the test's log operations up to a simulation event, crashes and verifies. Then crashes the process again and
- * verifies once more.
+ * Runs the test's log operations up to the given simulation event, simulates a crash, and verifies the recovered
+ * log. Then crashes the process again and verifies the log once more.
  */
 export async function crashAt(
   options: LogWorldOptions,

@@ -53,7 +53,10 @@ export class RawProducer {
     return new RawProducer(this.#to, { ...this.identity, ...change }, this.topic)
   }
 
-  /** Builds this producer's usual request for an API. `change` overrides top-level fields. */
+  /**
+   * Builds a request for the given API with this test producer's IDs and default fields. The last argument
+   * overrides top-level fields.
+   */
   request(api: string, version: number, change: JsonObject = {}): JsonObject {
     return inVersion(api, version, { ...this.identity, ...this.#fieldsOf(api), ...change })
   }
@@ -81,7 +84,10 @@ export class RawProducer {
     return { topicData: [{ ...this.topic, partitionData: [{ index: 0, records }] }] }
   }
 
-  /** Returns the TxnOffsetCommit fields for one offset. `change` overrides the partition's fields. */
+  /**
+   * Returns the TxnOffsetCommit request fields for committing one offset. The argument overrides the partition's
+   * fields.
+   */
   offsets(change: JsonObject = {}): JsonObject {
     const partitions = [{ partitionIndex: 0, committedOffset: 1, ...change }]
     return { topics: [{ name: this.topic.name, partitions }] }

@@ -4,11 +4,14 @@ import { batch } from '../inputs/batches.ts'
 import { frameOf } from '../schema-client.ts'
 import type { Names } from '../versions/requests.ts'
 
-/** Name shared by an existing topic, group and transactional ID, and the owner of a delegation token. */
+/**
+ * The name of the test topic, group and transactional ID that already exist. It is also the user who owns the test
+ * delegation token.
+ */
 export const KNOWN = 'known'
-/** A transactional ID whose open transaction includes the existing topic. */
+/** A transactional ID whose open transaction includes the test topic. */
 export const OPEN = 'open'
-/** A consumer group whose member is assigned the existing topic. */
+/** ID of a test consumer group with one member, which is assigned the test topic. */
 export const MEMBERS = 'members'
 /** A name and a topic ID that do not exist. */
 export const ABSENT: Names = { text: 'absent', topicId: 'AAAAAAAAAAAAAAAAAAAAYw' }

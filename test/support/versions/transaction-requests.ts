@@ -18,8 +18,8 @@ const states: Readonly<Record<string, (producer: RawProducer) => Promise<unknown
 }
 
 /**
- * For each transaction state that the API is tested in, returns a function that builds a producer's request. Returns
- * none if the API does not concern transactions. Every request gets a new transactional ID, prefixed with the last
+ * Returns request builders for an API, one for each transaction state in which the API is tested. Returns none if
+ * the API does not concern transactions. Every request gets a new transactional ID, prefixed with the last
  * argument.
  */
 export function transactionRequests(

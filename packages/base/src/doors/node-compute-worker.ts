@@ -16,7 +16,7 @@ export function isComputeWorker(): boolean {
   return !isMainThread && (workerData as ComputeWorkerData | null)?.role === COMPUTE_WORKER_ROLE
 }
 
-/** Serves requests for `tasks` until the thread exits. Task names must be unique. */
+/** Runs the given tasks in this worker thread, on request, until the thread exits. Task names must be unique. */
 export function serveComputeTasks(tasks: readonly ComputeTask<never, unknown>[]): void {
   const byName = new Map(tasks.map((task) => [task.name, task]))
   assert(byName.size === tasks.length, 'two compute tasks have the same name')

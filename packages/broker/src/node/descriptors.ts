@@ -7,7 +7,7 @@ const FILES_SHARE = 0.4
 /** The process's limit on open file descriptors; `Infinity` if the system does not report one. */
 export function descriptorsMax(): number {
   try {
-    // Node.js raises the soft limit on open files to the hard limit when it starts.
+    // Read the soft limit on open files. Node.js raised it to the hard limit at startup.
     const limits = readFileSync('/proc/self/limits', 'utf8')
     return Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1] ?? Infinity)
   } catch {
@@ -22,8 +22,8 @@ export interface DescriptorShares {
 
 /**
  * Splits the file descriptor limit between logs and connections. Connections must not exhaust it, because a Produce
- * or Fetch that cannot open a segment gets KAFKA_STORAGE_ERROR until a descriptor is free. `filesWanted` is
- * `samsa.open.files.max`.
+ * or Fetch that cannot open a segment gets KAFKA_STORAGE_ERROR until a descriptor is free. The second argument is
+ * the `samsa.open.files.max` setting.
  */
 export function shareDescriptors(descriptors: number, filesWanted: number): DescriptorShares {
   const openFilesMax = Math.min(filesWanted, Math.floor(descriptors * FILES_SHARE))

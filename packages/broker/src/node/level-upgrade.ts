@@ -27,10 +27,9 @@ export function reportLowLevels({ features }: MetadataImage, logger: Logger): vo
 }
 
 /**
- * Enables the features that did not exist yet when a development cluster was formatted. It leaves a feature alone if it
- * is already enabled, or if it was enabled at formatting and the user has since disabled it. A feature can be enabled
- * only when all nodes have registered support for it. If some have not yet, this function resolves immediately and
- * enables the features later, in the background.
+ * Enables the features that did not exist yet when a development cluster was formatted. A feature that the user has
+ * disabled since formatting stays disabled. All nodes must have registered support for a feature first. If some
+ * have not yet, this function resolves immediately and enables the features later, in the background.
  */
 export async function raiseLevels(parts: NodeParts, channel: LeaderChannel): Promise<void> {
   const { config, doors, metadata, nodeId, tools } = parts

@@ -48,8 +48,8 @@ function adapted(config: DescribedConfig): DescribedConfig {
   // Unlike Apache Kafka, Samsa reports the listener configs as read-only, because its listeners cannot change at
   // runtime.
   const isFixedHere = name === 'listeners' || name === 'listener.security.protocol.map'
-  // Once a higher-precedence synonym is set dynamically, Apache Kafka reports the default of `log.retention.hours`
-  // instead of its static value, but still reports the source as static.
+  // Apache Kafka reports the default of `log.retention.hours` instead of the configured value once a
+  // higher-precedence synonym is set dynamically. It still reports the source as static.
   const isForgotten = name === 'log.retention.hours' && value === '168' && source === 4
   return [name, isForgotten ? '100' : value, source, isReadOnly || isFixedHere, ...rest]
 }

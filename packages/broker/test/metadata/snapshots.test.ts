@@ -116,7 +116,8 @@ test('a snapshot waits for the end of a transaction', async () => {
   await fixture.format()
   const opened = await fixture.open({ snapshots: often })
   const { metadata } = opened
-  // Simulate an open transaction from an earlier leader. The controller itself never leaves one open.
+  // Simulate a metadata transaction that an earlier KRaft leader left open. Samsa's controller never leaves one
+  // open.
   const { epoch } = metadata.raft.leaderAndEpoch()
   const append = async (records: readonly MetadataRecord[]): Promise<void> => {
     const last = metadata.raft.append(epoch, records)

@@ -157,7 +157,7 @@ test("after a crash a single replica's log is intact and fully committed", async
   await first.crash()
   await using node = await TestNode.start({ directory: first.directory })
   node.publish([topic])
-  // The log is already loaded, so the partition is available immediately.
+  // The node loaded the log at startup, so the partition is available as soon as the metadata is published.
   expect(node.partition('t').highWatermark).toBe(2)
   using again = node.client()
   expect(summarizeFetch(await fetch(again, [['t', 0, 0]]))).toEqual(['t-0: a b'])

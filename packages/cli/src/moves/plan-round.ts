@@ -38,8 +38,8 @@ export async function planRound(
   let placement!: ClusterPlacement
   await pollUntil(METADATA_LAG_MS_MAX, async () => {
     placement = await readPlacement(admin)
-    // Validate the broker IDs from the command line only before any replica has moved. An unregistered broker
-    // appears only in replica lists, so it would be rejected as unknown once it has been emptied.
+    // Validate the command's broker IDs only until the first replica has moved. An unregistered broker is known
+    // only from replica lists, so once emptied it would be rejected as unknown.
     return moved.size === 0 ? checkBrokers(change, placement) : undefined
   })
   const { leaving, joining } = change

@@ -6,7 +6,6 @@ import type { EndOffsets } from './read-bounds.ts'
 import type { StopSignal } from './stop-signal.ts'
 import type { RecordWriter } from './writers.ts'
 
-/** The timeout of one poll. */
 const POLL_MS = 1000
 const FLUSH_BYTES = 65_536
 const COMMIT_MS = 5000
@@ -61,7 +60,8 @@ export class RecordPrinter {
     const isAtEnd = (): boolean => isSettled() && ends.areReached(consumer.assignment)
     while (this.#printed < countMax && stop.reason === undefined && !isAtEnd()) {
       const records = await stop.race(consumer.poll(POLL_MS, isAtEnd))
-      // The command was stopped during the poll. The abandoned poll may still advance the consumer's positions.
+      // Do not poll again if the command was stopped during this poll. The abandoned poll may still advance the
+      // consumer's positions.
       if (records === undefined) break
       if (records.length === 0 && this.#options.isUnread()) stop.request('unread')
       if (!isSettled() && ++unsettledPolls === UNSETTLED_POLLS) {

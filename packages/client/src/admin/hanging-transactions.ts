@@ -12,7 +12,10 @@ import { describeTransactions, listTransactions } from './transactions.ts'
 import { describeTopics } from './topics.ts'
 
 const STATE_TOPIC = '__transaction_state'
-/** An unused transactional ID, described to find out whether the client has an ACL for all transactional IDs. */
+/**
+ * A transactional ID that nobody uses. Describing it shows whether this client has a wildcard ACL for transactional
+ * IDs.
+ */
 const UNUSED_ID = '~ any transactional ID'
 /** Kafka's default `transaction.max.timeout.ms`. */
 const TRANSACTION_MS_MAX = 900_000
@@ -37,7 +40,7 @@ export interface HangingOptions {
 
 export interface HangingTransactions {
   readonly hanging: readonly OpenTransaction[]
-  /** The partitions that could not be searched. */
+  /** The partitions that could not be searched for hanging transactions. */
   readonly failures: readonly (TopicPartition & { readonly failure: ClientError })[]
 }
 
@@ -149,8 +152,8 @@ async function checkWithCoordinators(
 }
 
 /**
- * Maps producer IDs to their transactional IDs. ListTransactions silently omits the IDs of an offline coordinator and
- * those that the client may not describe, which would make healthy transactions appear to hang. Rejects in both cases.
+ * Maps producer IDs to their transactional IDs. Rejects if a coordinator is offline or the client may not describe
+ * some IDs. ListTransactions silently omits those IDs, which would make healthy transactions appear to hang.
  */
 async function findTransactionalIds(
   cluster: Cluster,
@@ -174,8 +177,9 @@ async function findTransactionalIds(
 }
 
 /**
- * Rejects if ACLs hide a transactional ID from this client. Describes one ID for each ACL's resource pattern, so that
- * the brokers decide which ACLs apply to the client. A client that cannot list the ACLs checks only the wildcard.
+ * Rejects if ACLs hide any transactional ID from this client. To find out, it describes one matching ID for each
+ * ACL's resource pattern and checks for an authorization error. A client that cannot list the ACLs tests only the
+ * wildcard pattern.
  */
 async function ensureNoIdIsHidden(cluster: Cluster): Promise<void> {
   const acls = await describeAcls(cluster, { resourceType: 'transactionalId' }).catch(
@@ -201,7 +205,10 @@ async function ensureNoIdIsHidden(cluster: Cluster): Promise<void> {
   }
 }
 
-/** Returns the leader epochs of `__transaction_state` as one comparable value; undefined if it does not exist. */
+/**
+ * Returns the leader epochs of all `__transaction_state` partitions as one string, for detecting a coordinator
+ * change. Undefined if the topic does not exist.
+ */
 async function fetchCoordinatorEpochs(cluster: Cluster): Promise<string | undefined> {
   const outcome = (await describeTopics(cluster, [STATE_TOPIC])).get(STATE_TOPIC)!
   const errorCode = outcome.ok ? ErrorCode.NONE : outcome.failure.errorCode

@@ -84,8 +84,8 @@ export class Consumer {
   }
 
   /**
-   * Replaces the assignment with these partitions and leaves the group, if subscribed. Each starts at the group's
-   * committed offset if there is one, otherwise according to `offsetReset`.
+   * Assigns these partitions to the consumer, replacing its current ones. A subscribed consumer leaves its group.
+   * Each partition starts at the group's committed offset if there is one, otherwise according to `offsetReset`.
    */
   async assign(partitions: readonly TopicPartition[]): Promise<void> {
     const group = this.#group
@@ -95,8 +95,8 @@ export class Consumer {
     const assigned = this.#assigned
     assigned.drop(assigned.states)
     const states = await assigned.prepare(partitions, () => group?.offsets.committed(partitions))
-    // Another call may have assigned partitions during the wait. Replace them, so that the call that finishes last
-    // wins.
+    // Another call may have assigned partitions while this one was waiting. Replace them, so that the call that
+    // finishes last wins.
     assigned.drop(assigned.states)
     assigned.add(states)
   }
@@ -218,8 +218,8 @@ export class Consumer {
         const records = this.#take()
         const leftMs = deadlineMs - clock.monotonicMs()
         if (records.length > 0 || leftMs <= 0 || isEnough()) return records
-        // Let the fetcher send again. It pauses while its buffer is full, and the buffer may have held only records
-        // that were skipped.
+        // Resume fetching. The fetcher pauses while its buffer is full, and this poll may have emptied the buffer
+        // by skipping records rather than returning them.
         this.#fetcher.pump()
         await this.#waitForChange(leftMs)
       }

@@ -2,7 +2,10 @@ import { readSecretFile, type SecretSources, SecurityConfigError } from '@samsa/
 
 const SECRETS_DIRECTORY = '/etc/kafka/secrets'
 
-/** Variables of Apache Kafka's image that name a file in its secrets directory, and the keys that they set. */
+/**
+ * Maps each environment variable of Apache Kafka's Docker image that names a secret file to the config key that it
+ * sets.
+ */
 export const secretVariables: ReadonlyMap<string, string> = new Map([
   ['KAFKA_SSL_KEYSTORE_FILENAME', 'ssl.keystore.location'],
   ['KAFKA_SSL_KEYSTORE_CREDENTIALS', 'ssl.keystore.password'],

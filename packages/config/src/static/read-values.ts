@@ -29,7 +29,10 @@ function missingKeys(given: ReadonlyMap<string, GivenValue>): ConfigError[] {
     })
 }
 
-/** Whether a key takes effect. Of the listener-prefixed keys, only security and connection limit keys do. */
+/**
+ * Whether Samsa applies a config key. A key with a listener prefix is applied only if it is a security setting or a
+ * connection limit.
+ */
 function takesEffect(name: string): boolean {
   const base = listenerBaseName(name)
   // As in Kafka, `sasl.jaas.config` takes effect only with a mechanism prefix.

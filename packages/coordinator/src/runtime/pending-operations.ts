@@ -16,8 +16,8 @@ interface PendingOperation {
 }
 
 /**
- * Operations that are waiting for their commit, in order, with one shared timer. An operation that waits longer
- * than `timeoutMs` gets REQUEST_TIMED_OUT, but its records are not rolled back.
+ * Coordinator operations that are waiting for their records to be committed, in order, with one shared timer. An
+ * operation that times out gets REQUEST_TIMED_OUT, but its records are not rolled back.
  */
 export class PendingOperations {
   readonly #wheel: Wheel
@@ -39,8 +39,8 @@ export class PendingOperations {
   }
 
   /**
-   * Adds a write operation that takes effect and responds once the log is committed up to the given offset. An
-   * operation with a delayed response (a `Completion`) sends that response itself.
+   * Adds a coordinator write operation that takes effect and responds once the log is committed up to the given
+   * offset. If its response is a `Completion`, the operation sends that response itself, later.
    */
   add<State, Response>(
     epoch: number,

@@ -47,7 +47,7 @@ export interface Transaction extends ProducerIdAndEpoch {
   readonly clientTransactionVersion: number
 }
 
-/** Whether the outcome is decided and the markers are not all written yet. */
+/** Whether the transaction is decided (commit or abort) but its markers are not all written yet. */
 export function isPrepared({ state }: Transaction): boolean {
   return state === 'PrepareCommit' || state === 'PrepareAbort'
 }

@@ -6,10 +6,7 @@ export const TAIL_BLOCK_BYTES = 1_048_576
 export class TailBlock {
   bytes: Uint8Array
   usedBytes: number
-  /**
-   * Number of reads that use this tail cache block and whose responses are not sent yet. The block is not recycled
-   * until this is 0.
-   */
+  /** Number of unsent responses that use bytes from this cache block. The block is not recycled until this is 0. */
   holds: number
   /**
    * Incremented when this tail cache block is recycled, which invalidates the batches that were cached in it

@@ -29,7 +29,7 @@ export interface CleanerHost {
 /** Largest chunk passed to a cleaner task, unless a single batch is larger. */
 const CHUNK_BYTES_MAX = 1_048_576
 const CHUNK_BYTES_MIN = 4096
-/** Yield to the event loop after this many logs. */
+/** While searching for the dirtiest log, yield to the event loop after checking this many logs. */
 const LOGS_PER_TURN = 64
 /** Offset map memory is kept this long after a cleaning, for reuse by the next one. */
 const MEMORY_KEPT_MS = 60_000
@@ -64,8 +64,8 @@ export class CleanerWork {
   }
 
   /**
-   * Returns the range with the highest dirty ratio among the logs that are due for cleaning, or undefined if none
-   * is due.
+   * Among the logs that are due for compaction, picks the one with the highest dirty ratio and returns its range to
+   * compact. Undefined if none is due.
    */
   async findDirtiest(): Promise<CleanableRange | undefined> {
     const { clock } = this.#environment

@@ -156,8 +156,9 @@ export class OffsetMap {
   }
 
   /**
-   * Doubles the number of slots and rehashes in place, last entry first, so that entries land in slots that are
-   * already emptied. The few entries that would land before their old slot are moved at the end.
+   * Doubles the number of hash table slots and rehashes in place. It goes from the last entry to the first, so that
+   * entries move into slots that are already vacated. The few entries that must move to a lower slot are handled
+   * last.
    */
   #grow(): void {
     const words = this.#words

@@ -32,7 +32,7 @@ const kindsByEnd: readonly (readonly [end: string, kind: FileKind])[] = [
   ['.kafka_cleanshutdown', 'checkpoint'],
 ]
 
-/** Extra suffixes of files that are being created or deleted. */
+/** Suffixes that are added to a file's name while the file is being created or deleted. */
 const TRANSIENT = /(\.(deleted|cleaned|swap|part|tmp))+$/
 
 /** Determines the kind of a file in a log directory from its name. Returns undefined for unknown names. */

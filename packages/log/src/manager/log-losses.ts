@@ -24,8 +24,8 @@ export function findLosses(
   for (const { topic, partition } of partitions) {
     const name = partitionName(topic, partition)
     const log = logs.get(topic, partition)
-    // Skip a log directory that has another copy of this partition, because its checkpoint entry describes that
-    // copy.
+    // Ignore checkpoints from a log directory that holds a different copy of this partition, because they describe
+    // that copy.
     const ends = directories
       .filter(({ names, state }) => state === log?.core.identity.directory || !names.has(name))
       .map(({ checkpoints }) => checkpointedEnd(checkpoints, name))

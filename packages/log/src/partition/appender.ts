@@ -23,13 +23,13 @@ export interface AppendHost {
 }
 
 /**
- * Runs a partition's append queue. One group is written at a time while the next one accumulates.
+ * Runs a partition's append queue. Queued appends are written together while the next ones accumulate.
  *
  * | state | event | next |
  * | --- | --- | --- |
  * | idle | append | gathering |
- * | gathering | the turn ends, or enough has gathered | the queued appends are planned and written |
- * | idle | exclusive work | the work runs and appends wait |
+ * | gathering | the event loop turn ends, or enough is queued | the queued appends are checked and written |
+ * | idle | exclusive work, such as a truncation | the work runs and appends wait |
  * | busy (opening, rolling, writing, syncing, exclusive) | append, exclusive work | it is queued |
  * | busy | the work ends | queued exclusive work runs first, then appends |
  */
@@ -84,7 +84,7 @@ export class Appender implements TurnJob {
     this.#run()
   }
 
-  /** Runs `work` with no append in flight, ahead of the queued appends. */
+  /** Runs the callback while no append is in flight. Queued appends wait until it has finished. */
   exclusive<Value>(work: () => Promise<Value>): Promise<Value> {
     // Appends that are waiting for the end of the event loop turn arrived before this work, so write them first.
     if (this.#isGathering) this.#run()
@@ -121,7 +121,7 @@ export class Appender implements TurnJob {
     this.#rejectAll()
   }
 
-  /** Blocks the append queue until the given promise resolves. It must not reject. */
+  /** Blocks the append queue until the given promise resolves. The promise must not reject. */
   #wait(work: Promise<void>): void {
     this.#isBusy = true
     work
@@ -211,8 +211,8 @@ export class Appender implements TurnJob {
     try {
       await this.#host.flush('flush')
     } catch {
-      // The flush has already reported the error. If the disk is merely full, the batches stay in the log and are
-      // readable.
+      // The failed flush has already reported its error. If the disk is merely full, the appended batches stay in
+      // the log and are readable.
       if (!this.#core.isOffline) this.#host.onAppended()
       return this.#settle(this.#failed(plan))
     }
@@ -249,7 +249,8 @@ export class Appender implements TurnJob {
   /** Completes the appends at the front of the queue with these outcomes, in order. */
   #settle(outcomes: readonly AppendOutcome[]): void {
     this.#plan = undefined
-    // Clear the batch view, or an idle partition would keep the whole request buffer of its last batch in memory.
+    // Drop the reference to the last batch, or an idle partition would keep that batch's whole request buffer in
+    // memory.
     this.#batch.reset(EMPTY, 0)
     for (const outcome of outcomes) {
       const entry = this.#queue.shift()
@@ -277,8 +278,8 @@ export class Appender implements TurnJob {
 }
 
 /**
- * Whether the bytes consist of whole batches. This is checked when an append is queued, so that the faulty caller
- * gets the error.
+ * Whether the bytes consist of whole batches. This is checked when an append is queued, so that the error goes to
+ * the caller that passed the bytes.
  */
 function isWhole(bytes: Uint8Array, batch: BatchView): boolean {
   batch.bytes = bytes

@@ -337,14 +337,14 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
       await this.#owner.checkpointHighWatermark?.(this)
       core.checkpointedEndMax = core.truncatingTo
     } catch (error) {
-      // On a full disk, continue anyway: the truncation is what frees space.
+      // If the checkpoint cannot be written because the disk is full, continue anyway: the truncation frees space.
       if (!(error instanceof LogPostponedError)) throw error
     }
   }
 
   /**
-   * False while a cleaning or truncation is running. A cleaning during a truncation could drop records in favor of
-   * newer ones that are being truncated, or restore truncated ones.
+   * False while the log is being compacted or truncated. Compacting during a truncation could drop a record whose
+   * newer value is about to be truncated, or bring truncated records back.
    */
   get mayBeginCleaning(): boolean {
     return this.#cleaning.mayBegin
@@ -536,7 +536,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     const before = core.logStartOffset
     if (core.recoveryPoint < core.segments.at(count)!.baseOffset) {
       await this.#flusher.flushNow('flush').catch((error: unknown) => {
-        // On a full disk, continue anyway: deleting the segments frees the space.
+        // If the flush fails because the disk is full, continue anyway: deleting the segments frees space.
         if (!(error instanceof LogPostponedError)) throw error
       })
     }
@@ -589,9 +589,9 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   /**
-   * Advances a future log's end offset to that of the source log, whose last batches were removed by compaction.
-   * This rolls an empty segment to record the offset on disk. Call it before the swap, or a crash could let those
-   * offsets be assigned again. Rejects like `roll`.
+   * Advances a future log's end offset to match its source log. The two differ if compaction removed the source's
+   * last batches. An empty segment is rolled to record the offset on disk. Call this before the future log replaces
+   * the source, or a crash could let those offsets be assigned again. Rejects like `roll`.
    */
   extendTo(endOffset: Offset): Promise<void> {
     if (endOffset <= this.core.logEndOffset) return Promise.resolve()
@@ -606,9 +606,9 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   /**
-   * Switches this log to the files of its copy in another log directory, after the callback has completed and
-   * renamed that copy. Appends wait meanwhile, and reads continue. Nothing changes if the callback resolves to
-   * false. Resolves with the old segments, which readers may still be using.
+   * Switches this log to the files of its copy in another log directory. First runs the callback, which must finish
+   * the copy and rename it; nothing changes if it resolves to false. Appends wait meanwhile, and reads continue.
+   * Resolves with the old segments, which readers may still be using.
    */
   takeOver(copy: Log, finish: () => Promise<boolean>): Promise<readonly Segment[] | undefined> {
     return this.#appender.exclusive(() =>

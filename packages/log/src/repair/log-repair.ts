@@ -86,8 +86,8 @@ export class LogRepair {
   }
 
   /**
-   * Fetches another replica's batches for the offsets that this log's closed segments cover. The callback receives
-   * the batches and returns the next offset to fetch.
+   * Fetches the offset range of this log's closed segments from another replica. The callback receives the fetched
+   * batches and returns the next offset to fetch.
    */
   async #readAll(
     copy: ReplicaBatchSource,
@@ -182,8 +182,8 @@ export class LogRepair {
   }
 
   /**
-   * Returns the replacement segment at this index for a log that is being repaired. Earlier replacement segments
-   * are created and finished first.
+   * Returns the new segment that replaces the old one at this index in a log repair. All earlier new segments are
+   * created and finished first.
    */
   async #segmentOf(index: number): Promise<CleanedSegment> {
     while (this.#new.length <= index) {

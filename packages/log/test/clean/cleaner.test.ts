@@ -121,7 +121,8 @@ test('a follower keeps copied tombstones and markers for delete.retention.ms aft
     fixture.clock.setWallMs(nowMs)
     await write(log, ['dirt'])
     await log.roll()
-    // A marker stays for as long as its producer is known.
+    // Expire the producers first, because compaction keeps a transaction marker as long as the log has state for
+    // its producer.
     log.removeExpiredProducers(Number.MAX_SAFE_INTEGER)
     await manager.runCleaner()
     const offsets = (await contentOf(log)).flat().map((record) => parseInt(record))
@@ -139,7 +140,7 @@ test('a follower keeps copied tombstones and markers for delete.retention.ms aft
   const copied = await append(follower, await readAll(leader, 2), { origin: 'replication' })
   expect(copied.errorCode).toBe(0)
 
-  // The leader's delete horizons have passed by now.
+  // By this time, the delete horizons that the partition leader set on these batches have passed.
   expect(await cleanAt(follower, 6000)).toEqual([2, 3])
   expect(await cleanAt(follower, 6099)).toEqual([2, 3])
   expect(await cleanAt(follower, 6100)).toEqual([3])

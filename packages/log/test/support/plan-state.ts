@@ -20,7 +20,7 @@ export interface PlanStateOptions {
   readonly latestLeaderEpoch?: number
 }
 
-/** Builds the log state that is needed to plan a write. */
+/** Builds the part of a log's state that is needed to validate an append and assign its offsets. */
 export function planState(options: PlanStateOptions = {}): AppendState & {
   readonly producerState: ProducerState
 } {
@@ -75,7 +75,7 @@ export function planOf(
   )
 }
 
-/** Updates the state as if the batch had been appended at its base offset. */
+/** Updates the producer state as if the batch had been appended at its base offset. */
 export function learn(state: { producerState: ProducerState }, bytes: Uint8Array): void {
   state.producerState.replay(new BatchView(bytes))
 }

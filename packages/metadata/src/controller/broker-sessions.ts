@@ -19,11 +19,11 @@ export interface BrokerHeartbeatInfo {
 }
 
 export interface ReportedLog extends LeaderlessLog {
-  /** Monotonic time at which the log was first reported in this leader epoch. */
+  /** Monotonic time at which the broker first reported this leaderless partition's log in the current leader epoch. */
   readonly sinceMs: number
 }
 
-/** Reported logs by topic id and partition. */
+/** A broker's reported logs of leaderless partitions, by topic ID and partition. */
 type ReportedLogs = ReadonlyMap<Uuid, ReadonlyMap<number, ReportedLog>>
 
 /** The active controller's session for one broker incarnation. */
@@ -40,8 +40,8 @@ export interface BrokerSession {
    */
   readonly shutdownOffset: number | undefined
   /**
-   * True if the session may belong to an earlier broker process on the controller's own node. A new registration
-   * then need not wait for it to expire.
+   * True if the broker runs on this controller's own node, and its session may date from before that node
+   * restarted. The broker may then register again without waiting for the session to expire.
    */
   readonly isReplaceable: boolean
   /** The broker has sent a heartbeat since this controller became active. */
@@ -71,8 +71,9 @@ export class BrokerSessions {
   }
 
   /**
-   * Starts a session for every unfenced broker when this controller becomes active. The session of this node's own
-   * broker is marked as replaceable, because its registration may date from before this process started.
+   * Starts a session for every unfenced broker when this controller becomes active. The broker on this same node
+   * may register again without waiting for its session to expire, because its registration may date from before
+   * this process started.
    */
   begin({ brokers }: ClusterImage, self: NodeId, nowMs: number): void {
     this.clear()
@@ -92,8 +93,8 @@ export class BrokerSessions {
   }
 
   /**
-   * Records a broker's heartbeat in its session. The caller passes the last metadata log offset after the heartbeat
-   * was handled, and passes it again as the written offset if the heartbeat wrote records.
+   * Records a heartbeat in the broker's session. Both offsets are the metadata log's last offset after the
+   * heartbeat was processed, but `writtenOffset` is undefined if the heartbeat wrote no records.
    */
   recordHeartbeat(
     heartbeat: BrokerHeartbeatInfo,
@@ -141,7 +142,7 @@ export class BrokerSessions {
     this.#sessions.set(brokerId, { ...session, leaderlessLogs: byTopic })
   }
 
-  /** Returns the session with the oldest last contact, if that is more than `timeoutMs` ago. */
+  /** Returns the broker session that has gone longest without contact, or undefined if no session has timed out. */
   oldestExpired(timeoutMs: number, nowMs: number): BrokerSession | undefined {
     let longest: BrokerSession | undefined
     for (const session of this.#sessions.values()) {

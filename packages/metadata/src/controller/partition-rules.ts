@@ -8,8 +8,8 @@ import { isActive } from './placement/new-partition.ts'
 import { uncleanRecoveryScope } from './unclean-recovery.ts'
 
 /**
- * Looks up a partition's leader election rules, and returns them in a `PartitionChange` that changes nothing yet.
- * The partition's state comes from the metadata image, unless one is passed in.
+ * Returns an empty `PartitionChange` for a partition, set up with its leader election rules. The partition's state
+ * comes from the metadata image, unless one is passed in.
  */
 export type PartitionRulesLookup = (
   topic: TopicImage,
@@ -18,8 +18,8 @@ export type PartitionRulesLookup = (
 ) => PartitionChange
 
 /**
- * Derives partition rules from the metadata image and topic configs. By default any active broker is an acceptable
- * leader. A replica in a failed log directory never is.
+ * Returns a function that looks up each partition's leader election rules in the metadata image and topic configs.
+ * By default any active broker may lead. A replica in a failed log directory never may.
  */
 export function partitionRules(
   image: MetadataImage,

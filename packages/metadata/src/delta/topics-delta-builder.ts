@@ -19,7 +19,7 @@ export const NO_RECOVERY_CHANGE = -1
 
 const NO_NODES: readonly NodeId[] = []
 
-/** A topic changed by this delta. Its partition array is copied once, on construction. */
+/** A topic that a metadata delta changes. Its partition array is copied once, on construction. */
 class ChangedTopic {
   readonly name: string
   readonly id: Uuid
@@ -210,7 +210,10 @@ export class TopicsDeltaBuilder {
     return ids === null ? before : this.#nodes(ids)
   }
 
-  /** Records written before directory assignment have no directories, so each replica gets `MIGRATING_DIRECTORY`. */
+  /**
+   * Older partition records assign no log directories to replicas. Each replica then gets the placeholder
+   * `MIGRATING_DIRECTORY`.
+   */
   #directories(directories: readonly Uuid[], replicaCount: number): readonly Uuid[] {
     const isAssigned = directories.some((directory) => directory !== MIGRATING_DIRECTORY)
     if (isAssigned) return this.#interner.intern(directories)

@@ -24,18 +24,21 @@ export interface MetadataImage {
   readonly nextProducerId: number
   /** ACLs by id. */
   readonly acls: ReadonlyMap<Uuid, AccessControlEntryRecord>
-  /** Client quotas by `quotaKey`. */
+  /** Client quotas, keyed by entity and quota name (see `quotaKey`). */
   readonly clientQuotas: ReadonlyMap<string, ClientQuotaRecord>
-  /** SCRAM credentials by `scramKey`. */
+  /** SCRAM credentials, keyed by mechanism and user name (see `scramKey`). */
   readonly scramCredentials: ReadonlyMap<string, UserScramCredentialRecord>
   /** Delegation tokens by token id. */
   readonly delegationTokens: ReadonlyMap<string, DelegationTokenRecord>
-  /** Migration state of a cluster that once used ZooKeeper. Preserved only for Apache Kafka. */
+  /**
+   * Migration state of a cluster that once used ZooKeeper. Samsa does not use it, but keeps it in case the cluster
+   * returns to Apache Kafka.
+   */
   readonly zkMigration: ZkMigrationStateRecord | undefined
 }
 
 export interface FeaturesImage {
-  /** `metadata.version`; 0 before the first feature record. */
+  /** The `metadata.version` feature level; 0 until a record sets it. */
   readonly metadataVersion: number
   /** Finalized level by feature name, including `metadata.version`. Features at level 0 are omitted. */
   readonly levels: ReadonlyMap<string, number>
@@ -52,7 +55,7 @@ export interface BrokerRegistrationImage {
   readonly id: NodeId
   readonly epoch: number
   readonly incarnationId: Uuid
-  /** Endpoints sorted by name, like `features`. */
+  /** Endpoints and features are each sorted by name. */
   readonly endpoints: readonly EndpointImage[]
   readonly features: readonly { name: string; min: number; max: number }[]
   readonly rack: string | null
@@ -67,7 +70,7 @@ export interface BrokerRegistrationImage {
 export interface ControllerRegistrationImage {
   readonly id: NodeId
   readonly incarnationId: Uuid
-  /** Endpoints sorted by name, like `features`. */
+  /** Endpoints and features are each sorted by name. */
   readonly endpoints: readonly EndpointImage[]
   readonly features: readonly { name: string; min: number; max: number }[]
 }

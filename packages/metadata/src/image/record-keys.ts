@@ -1,6 +1,6 @@
 import type { ClientQuotaRecord } from '@samsa/protocol'
 
-/** Key of `MetadataImage.scramCredentials`. `mechanism` is Kafka's numeric code. */
+/** Builds the map key for a user's SCRAM credential in the metadata image. The mechanism is Kafka's numeric code. */
 export function scramKey(mechanism: number, user: string): string {
   return `${mechanism}:${user}`
 }

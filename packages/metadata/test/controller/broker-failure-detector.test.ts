@@ -99,7 +99,8 @@ describe('a broker whose last heartbeat connection has closed', () => {
       connection.close()
       await scene.clock.advance(3000)
       expect(scene.dead).toEqual([])
-      // The broker's process may take a while to exit and start refusing connections.
+      // A broker's process may take a while to exit, so the detector must still notice if connections are refused
+      // only later.
       scene.results.set('host-2', 'refused')
       await scene.clock.advance(500)
       expect(scene.dead).toEqual(['2 20'])
@@ -206,7 +207,7 @@ test('a new active controller immediately probes unconnected brokers, but never 
   for (const id of [1, 2, 4, 5]) scene.results.set(`host-${id}`, 'refused')
   scene.lead()
   await scene.clock.advance(0)
-  // A host that refuses the connection is probed a second time.
+  // The failure detector probes host-2 twice, because it refused the first connection.
   expect([scene.dialled, scene.dead]).toEqual([['host-2', 'host-3', 'host-2'], ['2 20']])
 })
 

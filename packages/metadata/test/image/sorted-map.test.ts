@@ -3,8 +3,8 @@ import { expect, test } from 'vitest'
 import { SortedMap } from '../../src/image/sorted-map.ts'
 
 /**
- * Generates map keys from a range that is small enough for random deletions to hit existing keys, and large enough
- * for a tree of three levels.
+ * Generates map keys. There are few enough that random deletions hit existing keys, yet enough to grow the map's
+ * tree to three levels.
  */
 const key = fc.oneof(
   fc.nat(3000).map((number) => `key-${number}`),

@@ -15,12 +15,12 @@ export interface OrderRule {
 export class EffectGate {
   #pendingEffects: number
   /**
-   * If the connection's unfinished writes all belong to one API that keeps its own requests in order, as Produce
-   * does, this is that API's key. Otherwise it is −1.
+   * The API key of the requests on this connection that have started but not yet taken effect. It is −1 unless they
+   * all belong to one API that orders its own requests, as Produce does.
    */
   #pendingApiKey: number
   /**
-   * Keys of the APIs that allow only one request at a time and have one in flight. There is almost never more than
+   * API keys of the in-flight requests whose API allows only one request at a time. There is almost never more than
    * one.
    */
   #inFlight: readonly number[]

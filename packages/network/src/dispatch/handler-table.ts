@@ -2,7 +2,7 @@ import type { ServedVersions } from '@samsa/protocol'
 import type { OrderRule } from '../connection/effect-gate.ts'
 import type { AnyHandler } from './handler.ts'
 
-/** A handler with its ordering rule and supported versions. */
+/** A request handler, with the API versions that it serves and the rule for ordering its requests on a connection. */
 export interface ServedApi<in Services> {
   readonly handler: AnyHandler<Services>
   readonly order: OrderRule

@@ -15,8 +15,8 @@ export class RequestTimes {
   readonly #queueMs: number
   readonly #startedMs: number
   /**
-   * When the request began waiting for replicas, group members or records, and when its response was ready. Each is
-   * −1 until then.
+   * Two times, each −1 until it is reached: when the request began waiting for replicas, group members or records,
+   * and when its response was ready.
    */
   #waitsFromMs: number
   #respondedMs: number
@@ -68,8 +68,8 @@ export class RequestTimes {
   }
 
   /**
-   * Records the timings of a request whose response has been sent. `sentFromMs` is when the response stopped
-   * waiting for earlier responses, or −1 if it did not wait. `endMs` is when sending finished.
+   * Records the timings of a request once its response is sent. The first argument is when the response stopped
+   * waiting behind earlier responses, or −1 if it did not wait. The second is when sending finished.
    */
   sent(sentFromMs: number, endMs: number): void {
     const api = this.#api

@@ -48,7 +48,7 @@ interface Issued {
   readonly isOld: boolean
 }
 
-/** Names of the Secrets that the user may have provided, which therefore lack the operator's label. */
+/** Names of the Secrets that the user may have provided. Such Secrets lack the operator's label. */
 export function givenSecretNames({ name, listeners }: ClusterPlan): string[] {
   const names = [
     ...roles.flatMap((role) => [caKeySecretName(name, role), caCertSecretName(name, role)]),

@@ -10,9 +10,9 @@ import { type ClusterName, ownLabels } from './observe.ts'
 import { releaseTopics } from './release-topics.ts'
 
 /**
- * Removes an Entity Operator's RBAC objects from namespaces that it no longer watches, since owner references do
- * not work across namespaces. The RoleBinding is deleted last, because it is the only object that shows which
- * cluster they belong to.
+ * Removes an Entity Operator's RBAC objects from namespaces that it no longer watches. Kubernetes cannot
+ * garbage-collect them, because owner references do not work across namespaces. The RoleBinding is deleted last,
+ * because only it shows which cluster the objects belong to.
  */
 export async function removeCrossNamespaceRbac(
   context: OperatorContext,
@@ -41,7 +41,8 @@ export async function removeCrossNamespaceRbac(
     }
   }
   for (const namespace of namespaces) {
-    // A failure in another namespace must not block this cluster. The next reconciliation retries.
+    // A failed cleanup in another namespace must not block this Kafka cluster's reconciliation. The next
+    // reconciliation retries the cleanup.
     await removeIn(namespace).catch((error: unknown) => {
       const isElsewhere = namespace !== undefined && namespace !== cluster.namespace
       if (!(error instanceof KubeError) || !isElsewhere) throw error

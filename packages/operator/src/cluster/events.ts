@@ -49,7 +49,10 @@ export async function recordEvent(
   }
 }
 
-/** Adds a Warning condition, and an Event unless the status already has the same message. */
+/**
+ * Adds a Warning condition to the `Kafka` status. Also creates a Kubernetes Event, unless the status already had
+ * the same warning.
+ */
 export async function warnWithEvent(pass: ClusterPass, warning: Warning): Promise<void> {
   const { reason, message } = warning
   const { metadata, status } = pass.kafka

@@ -27,7 +27,7 @@ export async function listenerStatusOf(
   })
 }
 
-/** Returns a listener's bootstrap addresses. If it has none of its own, the brokers' hosts are used. */
+/** Returns a listener's bootstrap addresses, or the brokers' hosts if it has no dedicated bootstrap address. */
 function bootstrapOf(
   { configuration }: KafkaListener,
   { bootstrap, bootstrapNodePort, brokers }: ListenerAddresses,

@@ -17,9 +17,8 @@ export interface BrokerPod {
   readonly podName: string
 }
 
-/** Why a query to the cluster failed. */
 export interface QueryFailure {
-  /** A sentence for the status condition. */
+  /** A sentence for the `Kafka` resource's status condition. */
   readonly message: string
   /** True if mutual TLS between the operator and the brokers failed. */
   readonly isLockedOut?: boolean

@@ -21,8 +21,8 @@ export async function removeUnwanted(
 ): Promise<PassWait | undefined> {
   const keptSecrets = new Set([...caSecretNames(plan.name), ...givenSecretNames(plan)])
   const unwanted = inventory.unwanted().filter((one) => isRemovable(one, keptSecrets))
-  // Objects that a pod uses must be kept. That includes pods that a StrimziPodSet listed before this
-  // reconciliation, because they may be about to start.
+  // Keep the objects that any pod uses. Also count the pods that a StrimziPodSet listed before this reconciliation,
+  // because they may be about to start.
   const listed = inventory.observed(podSetKind).flatMap(({ spec }) => spec.pods)
   const pods = [...inventory.observed(podKind), ...listed]
   const free = unwanted.filter((one) => !pods.some((pod) => isUsedBy(pod, one)))

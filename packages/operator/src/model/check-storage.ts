@@ -60,8 +60,8 @@ export function storageInEffect(
 }
 
 /**
- * Returns the current storage plus any newly added volumes, because replicas from the removed volumes may need the
- * space.
+ * Returns a node pool's current volumes plus those that its spec adds. The new volumes are added right away,
+ * because replicas may need that space to move off the volumes being removed.
  */
 function withNewVolumes(before: Storage, after: Storage): Storage {
   if (before.type !== 'jbod' || after.type !== 'jbod') return before

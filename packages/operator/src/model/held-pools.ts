@@ -47,7 +47,7 @@ function deletedPool(
   }
 }
 
-/** Returns the nodes among `ids` that the pool no longer has in the given role. */
+/** Returns those of the given nodes that the node pool removes, or takes the given role from. */
 function leaving({ nodeIds, spec }: PoolPlan, role: NodeRole, ids: readonly number[]): number[] {
   return ids.filter((id) => !spec.roles.includes(role) || !nodeIds.includes(id))
 }
@@ -64,7 +64,7 @@ function keeping(pool: PoolPlan, role: NodeRole, ids: readonly number[]): PoolPl
 }
 
 /**
- * Limits a pool's plan to the given controllers, so that no controller is added yet. If one of the pool's current
+ * Limits a node pool's plan to the given controllers, to postpone adding new ones. If one of the pool's current
  * brokers would become a controller, the pool keeps only the broker role instead.
  */
 function withOnly(

@@ -14,9 +14,9 @@ import { userConfigOf } from './user-config.ts'
 import { logDirectoriesOf, logDirectory, metadataVolumeOf } from './volumes.ts'
 
 /**
- * The config that the operator sets to list all controllers, even with a dynamic quorum. A node with an empty
- * metadata log does not vote or lead until it has reached all of them, so it cannot start a second cluster. A node
- * with a stale log uses the list to find the leader.
+ * The operator lists all controllers in this config, even with a dynamic quorum. A node with an empty metadata log
+ * does not vote or lead until it has reached all of them, so it cannot start a second cluster. A node with a stale
+ * log uses the list to find the KRaft leader.
  */
 const VOTERS = 'controller.quorum.voters'
 

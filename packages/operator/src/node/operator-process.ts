@@ -23,7 +23,7 @@ export interface ProcessOptions extends KubeChoice {
  * leader election.
  */
 export interface OperatorWork {
-  /** Leader election settings. If absent, the controller starts immediately. */
+  /** Kubernetes leader election settings. If absent, the operator starts reconciling immediately. */
   readonly lease?: LeaseSettings | undefined
   start(context: OperatorContext): ResourceController
 }

@@ -87,7 +87,8 @@ function summarize(
     kind: kind.name,
     metadata: { name, namespace, resourceVersion },
     wakes: resource === undefined ? undefined : keyOf({ namespace, name: resource }),
-    // A digest of the metadata is enough to detect spec changes, because they increment `generation`.
+    // A digest of the object's Kubernetes metadata is enough to detect spec changes, because they increment
+    // `metadata.generation`.
     digest: ignoresStatus === true ? digestOf(rest) : undefined,
   }
 }

@@ -23,7 +23,7 @@ export interface TopicWork {
 }
 
 export interface BatchResult {
-  /** Topics to retry with backoff. */
+  /** Topics whose reconciliation must be retried, with backoff. */
   readonly open: ReadonlySet<string>
   /** Topics that do not match their KafkaTopics. */
   readonly failed: ReadonlySet<string>
@@ -36,8 +36,8 @@ export async function reconcileTopics(
 ): Promise<BatchResult> {
   const { context, resources, usesFinalizers, alterableConfigs } = work
   const writes = new TopicWrites(context, (resource) => resources.written(resource))
-  // Read the pending topic deletions and the current KafkaTopics without an `await` in between. If a KafkaTopic is
-  // recreated, this ensures that its old topic is deleted before the new resource is reconciled, never after.
+  // Read the pending topic deletions and the current KafkaTopics without an `await` in between. That way, if a
+  // KafkaTopic is recreated, its old topic is deleted before the new resource is reconciled, never after.
   const abandoned = topics.filter((topic) => work.abandoned.delete(topic))
   const claims = topics.flatMap((topic) =>
     claimsOn(topic, resources.claiming(topic), usesFinalizers),
@@ -100,8 +100,8 @@ async function deleteAbandoned(work: TopicWork, topics: readonly string[]): Prom
 }
 
 /**
- * Deletes the topics of deleted resources. This is irreversible, so the cached state is first confirmed with the
- * API server.
+ * Deletes the topics of deleted KafkaTopics. This is irreversible, so the cached resources are first confirmed with
+ * the API server.
  */
 async function deleteOwned(
   work: TopicWork,

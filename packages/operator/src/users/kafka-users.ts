@@ -16,7 +16,7 @@ export type UserAdmin = AdminOf<
 >
 
 export interface LiveUsers {
-  /** Each user's state in Kafka, by the name that its KafkaUser would have. */
+  /** Each user's ACLs, quotas and credentials in Kafka, keyed by the name that its KafkaUser would have. */
   readonly byName: ReadonlyMap<string, LiveAccess>
   readonly hasAuthorizer: boolean
 }
@@ -67,7 +67,10 @@ export class KafkaUsers {
     return { byName, hasAuthorizer: acls !== undefined }
   }
 
-  /** Applies the desired state, and returns the first error for each user that failed. */
+  /**
+   * Updates the users' ACLs, quotas and credentials in Kafka to the desired state. Returns the first error for each
+   * user that failed.
+   */
   async converge(
     wanted: ReadonlyMap<string, Access>,
     live: LiveUsers,

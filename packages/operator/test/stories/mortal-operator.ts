@@ -20,9 +20,9 @@ type Connect = ClusterOperatorOptions['connect']
  */
 export class MortalOperator {
   killPolicy: KillPolicy = neverDies
-  /** For each kill, the Kubernetes or Kafka call that the operator was about to make. */
+  /** The Kubernetes or Kafka calls at which the test killed the operator. */
   readonly deaths: Call[] = []
-  /** The monotonic time of the operator's last call. */
+  /** The monotonic time of the operator's last call to Kubernetes or Kafka. */
   lastCallMs = 0
   readonly #context: OperatorContext
   readonly #options: ClusterOperatorOptions
@@ -111,7 +111,7 @@ function mortalApi(api: KubeApi, incarnation: Incarnation): KubeApi {
     of: ObjectName,
     perform: () => Promise<Value>,
   ) => {
-    // Leave a Kubernetes Event's name out of the call's description, because it differs each time.
+    // Identify a call that writes a Kubernetes Event without the Event's name, because the name differs each time.
     const name = kind.name === 'Event' ? '' : of.name
     return incarnation.send({ text: `${verb} ${kind.name} ${name}`, isWrite: true }, perform)
   }
@@ -150,8 +150,8 @@ function mortalConnect(connect: Connect, incarnation: Incarnation): Connect {
 }
 
 /**
- * Omits timestamps from the description of a call. The test kills the operator before each call that it has not
- * seen yet, so with timestamps every retry would be killed too.
+ * Omits timestamps from the text that identifies an operator call. The test kills the operator before each call
+ * that it has not seen yet, and a timestamp would make every retry look new.
  */
 function withoutTimestamps(key: string, value: unknown): unknown {
   return key.endsWith('Timestamp') ? undefined : value

@@ -71,8 +71,8 @@ export function negotiate(
         `${api.name} version ${version} is not supported (supported: ${served.min}-${served.max})`,
       )
     }
-    // The request header version for an unknown ApiVersions version has to be guessed: 2 if it is too new, 1 if it
-    // is negative.
+    // For an unknown ApiVersions version, guess the request header version: 2 if the API version is too new, 1 if
+    // it is negative.
     const header = requestHeader.decode(reader, version < 0 ? 1 : 2)
     return { kind: 'answer', header, response: unsupportedApiVersions(served) }
   } catch (error) {

@@ -45,7 +45,7 @@ export class Writer {
   /** The buffer and position of the current message's 4-byte size prefix; null unless `beginFrame` has reserved one. */
   #frameChunk: Buffer | null
   #frameAt: number
-  /** Created on first use, because many writers never write a UUID. */
+  /** Cache of encoded UUIDs. It is created on first use, because many writers never write a UUID. */
   #uuids: UuidCache | null
   readonly #chunkBytes: number
   readonly #isExact: boolean
@@ -421,7 +421,10 @@ export class Writer {
     this.#hasSpan = true
   }
 
-  /** Adds the recently written bytes to the message's list of finished slices. Writing continues in the same buffer. */
+  /**
+   * Completes the current slice of the write buffer and adds it to the message. Writing continues in the same
+   * buffer.
+   */
   #endPiece(): void {
     const size = this.#position - this.#start
     if (size === 0) return
@@ -435,8 +438,8 @@ export class Writer {
   }
 
   /**
-   * Allocates a new write buffer and moves the message's unfinished slice to it. Finished slices still point into
-   * the old buffer.
+   * Allocates a new write buffer and moves into it the bytes written since the last completed slice of the message.
+   * Completed slices still point into the old buffer.
    */
   #grow(size: number): void {
     const written = this.#position - this.#start

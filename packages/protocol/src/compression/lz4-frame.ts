@@ -110,7 +110,7 @@ export class Lz4Source extends ChunkSource {
     return LZ4_HISTORY_BYTES
   }
 
-  /** Emits `bytes[start, end)` as the next chunk; returns false if the range is empty. */
+  /** Outputs a range of the buffer as the next decompressed chunk; returns false if the range is empty. */
   #emit(bytes: Uint8Array, start: number, end: number): boolean {
     if (start === end) return false
     if (this.#rules.checksLz4Content) this.#contentHash.update(bytes, start, end)

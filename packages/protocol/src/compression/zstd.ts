@@ -58,7 +58,7 @@ export class ZstdSource extends ChunkSource {
     }
   }
 
-  /** Starts the next frame; returns false if there is none. */
+  /** Starts decoding the next zstd frame; returns false if there is none. */
   #beginFrame(): boolean {
     let frame: ZstdFrame
     do {

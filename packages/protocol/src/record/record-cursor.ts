@@ -132,12 +132,12 @@ export class RecordCursor {
     return true
   }
 
-  /** Offset of the current record; rounded above 2^53, like the batch's base offset. */
+  /** Offset of the current record. Values above 2^53 are rounded. */
   get offset(): number {
     return this.#baseOffset + this.offsetDelta
   }
 
-  /** Timestamp of the current record; rounded above 2^53, unlike `exactTimestamp`. */
+  /** Timestamp of the current record. Values above 2^53 are rounded; `exactTimestamp` avoids that. */
   get timestamp(): number {
     return this.#fixedTimestamp ?? this.#baseTimestamp + Number(this.#timestampDelta)
   }
@@ -212,7 +212,10 @@ export class RecordCursor {
     return length < 0 ? null : this.#bytes.subarray(at, at + length)
   }
 
-  /** Skips a field and returns its start position. Any negative length means null. */
+  /**
+   * Skips a record field of the given length and returns its start position. A negative length means a null field,
+   * which has no bytes.
+   */
   #skip(length: number, end: number): number {
     const start = this.#at
     if (length > 0) this.#at = start + length

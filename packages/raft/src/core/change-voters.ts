@@ -110,8 +110,8 @@ export function onApiVersionsResponse(
 }
 
 /**
- * Whether the observer has caught up at least once and is still fetching. Kafka accepts any fetch within the last
- * hour, which could make a replica that has since lost its disk a voter that stalls the quorum.
+ * Whether the observer has caught up at least once and is still fetching. Apache Kafka accepts any fetch within the
+ * last hour. It could therefore promote a replica that has since lost its disk, which would stall the quorum.
  */
 function isCaughtUp(
   { config, nowMs }: StepContext,
@@ -193,7 +193,7 @@ function setChange(context: StepContext, change: PendingVoterChange | null): voi
   if (role.name === 'leader') context.update({ role: { ...role, change } })
 }
 
-/** Starts a voter change that has no request waiting for a response. */
+/** Starts a voter set update for which no request is waiting, so no response is sent when it ends. */
 export function beginInternalChange(context: StepContext, voter: Voter): void {
   setChange(context, {
     api: 'UpdateRaftVoter',

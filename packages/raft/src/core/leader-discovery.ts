@@ -35,9 +35,9 @@ export function handleLeaderInfo(context: StepContext, info: LeaderInfo): boolea
 }
 
 /**
- * Checks whether a response shows that two nodes have led this replica's epoch, and describes the conflict if so.
- * The response must come from one of those two nodes, and this replica must have no live leader. These conditions
- * ensure that only a stale replica stops, while the running majority continues.
+ * Returns a description of the conflict if a response shows that two nodes have been KRaft leader in this replica's
+ * epoch. A conflict stops this replica, so it is reported only if the response comes from one of those two nodes
+ * and this replica has no live leader. That way only a stale replica stops, and the running majority continues.
  */
 export function conflictingLeader(
   { nowMs, state }: StepContext,
@@ -59,8 +59,8 @@ export function conflictingLeader(
 }
 
 /**
- * Follows the leader that another replica has named, if that leader is from a later epoch or no leader is known in
- * the current one.
+ * Follows the KRaft leader that another replica has reported. That happens only if the report is from a later
+ * epoch, or no leader is known in the current one.
  */
 export function updateLeader(context: StepContext, info: Omit<LeaderInfo, 'error'>): void {
   const { epoch, leaderId } = info
@@ -74,8 +74,8 @@ export function updateLeader(context: StepContext, info: Omit<LeaderInfo, 'error
   if (isNamed && endpoints.length > 0 && (epoch > state.epoch || isLeaderless(context))) {
     return toFollower(context, epoch, leaderId, endpoints)
   }
-  // Move to the later epoch even if this replica cannot follow that epoch's leader. For example, the named leader
-  // may be this replica itself, from before it lost its state.
+  // Move to the later epoch even if this replica cannot follow that epoch's leader. For example, this replica may
+  // itself have led that epoch before it lost its state.
   if (epoch > state.epoch) toUnattached(context, epoch, leaderId)
 }
 

@@ -19,7 +19,7 @@ import type { Voter, VoterEndpoint } from './voter-set.ts'
  * | follower | fetches from the leader | prospective if the leader times out, is down or resigns |
  * | resigned | notifies the voters to elect a new leader | unattached in the next epoch |
  *
- * A voter with a new log does not vote or become a candidate until it has caught up with a leader or knows the log
+ * A voter whose log started empty does not vote or become a candidate until it has caught up or knows the log
  * ends of all other voters (`new-log.ts`). It requests pre-votes immediately, which reports its own log end.
  *
  * An observer (a non-voting replica) is always unattached or a follower, and searches for the leader. A voter whose
@@ -53,7 +53,7 @@ export interface Follower {
   readonly name: 'follower'
   readonly fetchDeadlineMs: number
   /**
-   * True if the follower has fetched from the leader in this epoch and has not learned since that the leader is
+   * True once the follower has fetched from the KRaft leader in this epoch. Reset when it learns that the leader is
    * gone.
    */
   readonly hasFetchedFromLeader: boolean
@@ -79,8 +79,8 @@ export interface Leader {
   /** Parked fetches waiting for new data, in arrival order. */
   readonly parked: readonly ParkedFetch[]
   /**
-   * When the leader began to expect fetches. It resigns if a majority has not fetched for the check-quorum timeout,
-   * counted from no earlier than this time.
+   * The earliest start of the check-quorum timeout. The KRaft leader resigns if a majority of the voters has not
+   * fetched within that timeout.
    */
   readonly checkQuorumSinceMs: number
   readonly change: PendingVoterChange | null
@@ -136,8 +136,8 @@ export interface Resigned {
 }
 
 /**
- * The other voters' log ends, tracked while this replica's log started empty and may lack records that it once
- * acknowledged.
+ * The log end offsets that the other voters have reported. A replica that started with an empty log tracks them
+ * until it catches up, because it may have lost records that it once acknowledged.
  */
 export interface NewLog {
   /** The epoch in which the other voters reported their log ends. */
@@ -152,7 +152,7 @@ export interface PeerLink {
   readonly peerId: NodeId
   /** ID of the request in flight; 0 if there is none. */
   readonly requestId: OutboundId
-  /** Number of consecutive failures. */
+  /** Number of consecutive failed requests to this replica. */
   readonly failures: number
   readonly retryMs: number
 }
@@ -168,8 +168,8 @@ export interface RaftState {
   readonly role: RaftRole
   readonly log: LogView
   /**
-   * Set while this replica's log started empty and may lack records that it once acknowledged. Null once it has
-   * caught up.
+   * Set if this replica started with an empty log, and so may have lost records that it once acknowledged. Null
+   * once it has caught up.
    */
   readonly newLog: NewLog | null
   /**

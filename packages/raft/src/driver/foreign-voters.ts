@@ -20,9 +20,9 @@ const REJECTION = {
 } as const
 
 /**
- * Rejects election requests from other nodes if this node is configured as the only static voter. Otherwise it
- * would win every epoch with its own vote, and those nodes would follow a log that lacks their committed records.
- * The senders treat a rejection like a lost request.
+ * Rejects election requests from other nodes if this node is configured as the only static voter. Otherwise this
+ * node would win every election with its own vote, and the others would follow its log, which lacks their committed
+ * records. They treat a rejection like a lost request.
  */
 export class ForeignVoters {
   readonly #self: ReplicaKey
@@ -35,13 +35,16 @@ export class ForeignVoters {
     this.#hasLogged = false
   }
 
-  /** Returns a rejection, or undefined if the Raft core should handle the request. */
+  /**
+   * Returns an error response if the election request must be rejected, or undefined if it should be processed
+   * normally.
+   */
   maybeReject(state: RaftState, request: RaftRequest): RaftResponse | undefined {
     const { api } = request
     if (api !== 'Vote' && api !== 'BeginQuorumEpoch' && api !== 'EndQuorumEpoch') return undefined
     const { kraftVersion, voters } = latestVoters(state.voters)
-    // With dynamic voters, do not reject the request here. The sender may be a removed voter, which learns of its
-    // removal through the Raft core's normal response.
+    // With dynamic voters, do not reject the request. The sender may be a removed voter, which needs the normal
+    // response to learn of its removal.
     if (kraftVersion > 0 || !isOnlyVoter(voters, this.#self)) return undefined
     this.#logOnce(api === 'Vote' ? request.candidate.id : request.leaderId)
     return api === 'Vote' ? { api, ...REJECTION, isGranted: false } : { api, ...REJECTION }

@@ -87,7 +87,10 @@ function problemOf(leader: Leader, start: Follower): string | undefined {
   return 'is corrected for ever'
 }
 
-/** Whether one quorum could have produced both logs, given that every leader had all committed records. */
+/**
+ * Whether the leader's and the follower's test logs could both occur in one quorum, given that every elected leader
+ * had all committed records.
+ */
 function arePossible(leader: Epochs, committedEnd: number, own: Epochs, begun: number): boolean {
   const shared = sharedEnd(own, leader)
   const tail = [...own.slice(shared), ...(begun === 0 ? [] : [begun])]

@@ -53,7 +53,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
   /** Number of fetch sessions evicted to make room for others. */
   evictionCount: number
   readonly #turns: TurnQueue
-  /** Parked fetches that have a changed partition, in the order they were woken. */
+  /** Parked fetches that were woken by a change to one of their partitions, in the order of waking. */
   #woken: FetchOperation[]
   #isTurnDue: boolean
   /** Pool of reusable request objects for fetches without a session. */
@@ -167,8 +167,8 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     this.#table.delete(session)
     const { operation } = session
     operation?.close()
-    // If the removed fetch session has a fetch in flight, that fetch completes normally and then stops watching the
-    // partitions itself.
+    // If a fetch is still in flight, let it complete normally. That fetch then stops watching the removed session's
+    // partitions.
     if (operation === undefined || operation.isIdle) session.unwatchAll()
   }
 

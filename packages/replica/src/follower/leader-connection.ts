@@ -34,19 +34,22 @@ export interface LeaderConnectionOptions {
  */
 const RESPONSE_BYTES_MAX = 0x7fffffff
 
-/** An unreachable leader is logged only after this long. A normal failover or restart is shorter. */
+/**
+ * An unreachable partition leader is logged only after this long, so that a normal failover or restart causes no
+ * warning.
+ */
 const WARN_AFTER_MS = 5000
 
 /**
- * Manages the single connection to a leader. It connects on demand and retries until the leader responds. A single
- * failure is retried immediately; a persistent one is logged, as is the recovery from it.
+ * A follower's single connection to a partition leader. It connects on demand and retries until the leader
+ * responds. The first retry is immediate. A persistent failure is logged, and so is the recovery.
  */
 export class LeaderConnection {
   readonly #leader: NodeId
   readonly #options: LeaderConnectionOptions
   readonly #connecting: ClientConnectionOptions
   #connection: ClientConnection | undefined
-  /** Monotonic time since which the leader has been failing; −1 while it responds normally. */
+  /** Monotonic time at which requests to the partition leader began to fail; −1 while it responds normally. */
   #failingSinceMs: number
   #hasWarned: boolean
   #isClosed: boolean
@@ -116,7 +119,10 @@ export class LeaderConnection {
     this.#options.logger.log('warn', 'cannot fetch from leader', fields)
   }
 
-  /** Resets the backoff and restarts a slow connection attempt, because the leader is probably back. */
+  /**
+   * Resets the backoff, and starts over if a connection attempt is taking long. Call it when the partition leader
+   * is probably reachable again.
+   */
   resetBackoff(): void {
     if (this.#failingSinceMs < 0) return
     this.#failingSinceMs = this.#options.clock.monotonicMs()

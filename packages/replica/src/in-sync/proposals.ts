@@ -4,9 +4,9 @@ import { type Brokers, isCaughtUp, isEligible } from '../partition/role/follower
 import { followerIn, type InSyncProposal, type Leading } from '../partition/role/role.ts'
 
 /**
- * Proposes adding a follower to the ISR. It must have reached the high watermark and the start of the leader's
- * epoch, because records before that may be committed without the leader knowing yet. Only one proposal is pending
- * at a time.
+ * Proposes adding a follower to the ISR. The follower must have reached both the high watermark and the start of
+ * the leader's epoch, because records from earlier epochs may be committed without this leader knowing yet. Only
+ * one proposal is pending at a time.
  */
 export function proposeIsrExpansion(
   role: Leading,
@@ -42,8 +42,8 @@ export function proposeIsrShrink(
 }
 
 /**
- * The controller's result for an ISR proposal. All fields but the error code describe the partition's state at that
- * time.
+ * The controller's response to a proposed ISR change: an error code, and the partition's state when the controller
+ * responded.
  */
 export interface ProposalResult {
   readonly errorCode: number
@@ -65,8 +65,8 @@ export interface ProposalResult {
 export type ProposalOutcome = 'committed' | 'dropped' | 'kept' | 'again'
 
 /**
- * Errors that mean the change was not applied and never will be, because the controller evaluated the latest
- * partition state.
+ * Errors that mean a proposed ISR change was not applied and never will be, because the controller checked it
+ * against the latest partition state.
  */
 const rejections: ReadonlySet<number> = new Set([
   ErrorCode.INELIGIBLE_REPLICA,

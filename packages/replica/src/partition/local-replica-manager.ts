@@ -45,7 +45,10 @@ export interface ReplicaManagerOptions extends ClientAppendsOptions {
    * assignment.
    */
   readonly onOpened?: (log: PartitionLog) => void
-  /** Replicates the partitions that other nodes lead. Without it, follower logs are never updated. */
+  /**
+   * The fetchers that replicate partitions from leaders on other nodes. If omitted, follower logs are never
+   * updated.
+   */
   readonly followers?: Followers
   /** The controller to which a leader sends ISR changes. Without it, the ISR changes only through the metadata. */
   readonly controller?: BrokersController
@@ -69,11 +72,11 @@ const LOG_CONCURRENCY_MAX = 16
 const OPEN_RETRY_MS = 5000
 
 /**
- * Creates a node's replica manager. Subscribe it to the metadata after the configuration. It applies every delta
- * immediately, and opens and deletes logs in the background. Until a partition's log is open, clients get
- * NOT_LEADER_OR_FOLLOWER, as they do from Apache Kafka. Code that announces a partition to clients should first
- * check whether it is still opening (`whenOpened` or `HostedTopic.isOpening`), so that few clients arrive too
- * early.
+ * Creates a node's replica manager. The caller must subscribe it to metadata changes, after subscribing the topic
+ * configs. It applies every metadata delta immediately, and opens and deletes logs in the background. Until a
+ * partition's log is open, clients get NOT_LEADER_OR_FOLLOWER, as they do from Apache Kafka. Code that announces a
+ * partition to clients should first check whether it is still opening (`whenOpened` or `HostedTopic.isOpening`), so
+ * that few clients arrive too early.
  */
 export function createReplicaManager(options: ReplicaManagerOptions): LocalReplicaManager {
   return new LocalReplicaManager(options)
@@ -92,7 +95,10 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   readonly #environment: PartitionEnvironment<LocalPartition>
   readonly #lagWatch: LagWatch
   readonly #work: KeyedWork
-  /** Partitions whose logs are in an unavailable directory, and whose records no other node is known to have. */
+  /**
+   * Partitions that must wait for an unavailable log directory, because no other node is known to have their
+   * records.
+   */
   readonly #awaited: Set<LocalPartition>
   #image: MetadataImage | undefined
 
@@ -312,7 +318,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
         const isReplicated = image.replicas.length > 1
         this.#open(partition, { isNew, isReplicated, isHeldElsewhere, directoryId })
       } else if (directoryId === UNASSIGNED_DIRECTORY && partition.isOpen) {
-        // Have the log's directory reported to the controller again. A replica that was removed and added back
+        // Report the replica's log directory to the controller again. A replica that was removed and added back
         // within one metadata update keeps its log, but loses its directory assignment.
         this.#options.onOpened?.(partition.log)
       }

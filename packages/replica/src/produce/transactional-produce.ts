@@ -17,7 +17,10 @@ const ABORTABLE_VERSION = 11
 /** First Produce version in which the broker adds the partition to the transaction (KIP-890). */
 const ADD_PARTITION_VERSION = 12
 
-/** The transactional id of a Produce request. The client is authorized for it if it sent a transactional batch. */
+/**
+ * The transactional ID of a Produce request. If the request has a transactional batch, the client is already
+ * authorized to use this ID.
+ */
 export interface ProduceTransaction {
   readonly transactionalId: string
   readonly verifier: TransactionVerifier
@@ -53,7 +56,8 @@ export function verifyBatch(
 }
 
 /**
- * Older producers do not retry a Produce request after a coordinator's error. They all retry NOT_ENOUGH_REPLICAS,
+ * Rejects a batch whose transaction could not be verified. Temporary coordinator errors are reported as
+ * NOT_ENOUGH_REPLICAS, because older producers would not retry them. All producers retry NOT_ENOUGH_REPLICAS,
  * without refreshing their metadata.
  */
 function reject(part: PartitionProduce, errorCode: number, addsPartition: boolean): void {

@@ -49,7 +49,8 @@ export function providedValue(
     )
   }
   const key = `${prefix}param.${found.parameter}`
-  // Reject unknown parameters, because a misspelled allow-list key would allow everything.
+  // Reject unknown parameters, because a misspelled allow-list parameter would leave the config provider
+  // unrestricted.
   const stray = given.keys().find((each) => each.startsWith(`${prefix}param.`) && each !== key)
   if (stray !== undefined)
     reject(stray, `this config provider's only parameter is ${found.parameter}`)

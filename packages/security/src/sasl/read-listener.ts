@@ -23,12 +23,12 @@ export interface SaslServerEnvironment extends SaslEnvironment {
   readonly logger: Pick<Logger, 'log'>
 }
 
-/** A listener's SASL mechanism with a validated configuration. */
+/** A SASL mechanism that is enabled on a listener and whose configuration has been validated. */
 export interface EnabledMechanism {
   readonly name: MechanismName
   /** Time after which a SASL client must re-authenticate (`connections.max.reauth.ms`); 0 or less for no limit. */
   readonly sessionMsMax: number
-  /** Returns a factory that creates the server side of each exchange. */
+  /** Returns a factory that creates the server side of each SASL exchange. */
   readonly serve: (environment: SaslServerEnvironment) => () => SaslServer
 }
 

@@ -11,8 +11,8 @@ const TLS13_SUITE = /^TLS_(AES_128_GCM_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY13
 const TLS12_SUITE =
   /^TLS_((ECDHE_ECDSA|ECDHE_RSA|RSA)_WITH_AES_(128_(GCM_SHA256|CBC_SHA|CBC_SHA256)|256_(GCM_SHA384|CBC_SHA))|ECDHE_(ECDSA|RSA)_WITH_(AES_256_CBC_SHA384|CHACHA20_POLY1305_SHA256)|RSA_WITH_AES_256_CBC_SHA256)$/
 /**
- * Cipher suites that Java knows and Samsa does not offer. Ignoring one never enables anything that the list
- * forbids.
+ * Cipher suites that Java knows and Samsa does not offer. They are ignored in `ssl.cipher.suites`, which is safe
+ * because no other suite is enabled in their place.
  */
 const OLD_SUITE =
   /^(TLS|SSL)_((DHE?|ECDH)_\w+_WITH_\w+|\w+_WITH_(3DES|DES|DES40|RC4|NULL)_\w+|EMPTY_RENEGOTIATION_INFO_SCSV)$/

@@ -35,7 +35,6 @@ export class DisasterRound {
   readonly #world: DisasterWorld
   readonly #admin: Administrator
   readonly #disks: DiskTamperer
-  /** Admin requests that have not been awaited yet. */
   readonly #pending: Promise<void>[] = []
 
   constructor(world: DisasterWorld, admin: Administrator, disks: DiskTamperer) {
@@ -185,8 +184,8 @@ export class DisasterRound {
   }
 
   /**
-   * Brings every replica back, or declares its log directory lost if the broker's log output advises that. No
-   * leader is elected manually.
+   * Brings every replica back, without electing any leader manually. If a broker's log output advises declaring a
+   * log directory lost, the test does so.
    */
   async #heal(): Promise<void> {
     const world = this.#world

@@ -52,7 +52,7 @@ export class LateRequests {
     return random.pick(['pass', 'loseRequest', 'loseResponse'] as const)
   }
 
-  /** Sends the request to every broker, because the leader or coordinator may have moved. */
+  /** Sends the delayed request to every broker, because the partition leader or coordinator may have moved. */
   async #deliver({ api, request, version }: Exchange): Promise<void> {
     const { options } = this.#incarnation
     const view = new ClusterView(options)

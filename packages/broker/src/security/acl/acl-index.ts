@@ -73,8 +73,8 @@ const clientKey = (resourceType: number, principal: string, host: string): strin
   `${resourceType} ${host.length} ${host}${principal}`
 
 /**
- * Returns the two index keys of an ACL. The first groups all ACLs of its resource type, and the second only those
- * with its principal and host. The order matters, because the second index entry refers to the first.
+ * Returns the two keys under which an ACL is indexed: first its resource type, then its resource type with its
+ * principal and host. The order matters, because the second index entry refers to the first.
  */
 const keysOf = ({ host, principal, resourceType }: Acl): (string | number)[] => [
   resourceType,

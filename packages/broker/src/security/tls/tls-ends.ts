@@ -11,7 +11,10 @@ export interface TlsEnds {
   readonly client: TlsSettings | undefined
   /** The node's own certificate. A node that only connects to the listener may have none. */
   readonly certificate: X509Certificate | undefined
-  /** Earliest expiry among the certificates in the chain that peers may need; Infinity without a certificate. */
+  /**
+   * When the first certificate in the node's chain expires, ignoring those that peers do not need. Infinity if the
+   * node has no certificate.
+   */
   readonly expiresMs: number
   readonly outOfDateIssuers: readonly OutOfDateIssuer[]
   readonly inputs: TlsInputs
@@ -45,11 +48,11 @@ export async function readTlsEnds(
   const identity = (server ?? client)?.identity
   const chain = identity?.chain.map((pem) => new X509Certificate(pem)) ?? []
   const outOfDate = identity === undefined ? [] : outOfDateIssuers(identity, nowMs)
-  // When computing the chain's expiry time, ignore the first out-of-date CA certificate above the direct issuer,
-  // and everything above it. That is typically a cross-signed root, which peers do not need, and its date would
-  // hide the expiry of the certificates that they do need.
+  // When computing the chain's expiry time, ignore an out-of-date CA certificate above the direct issuer, and all
+  // certificates above that one. It is typically a cross-signed root, which peers do not need. Its date would hide
+  // the expiry of the certificates that they do need.
   const needed = chain.slice(0, outOfDate.find(({ index }) => index > 1)?.index)
-  // Skip root certificates, because peers use their own copy.
+  // Ignore the expiry of root certificates, because peers use their own copy of the root.
   const checked = needed.filter(({ issuer, subject }, index) => index === 0 || issuer !== subject)
   const expiresMs = Math.min(...checked.map(({ validToDate }) => validToDate.getTime()))
   return { server, client, certificate: chain[0], expiresMs, outOfDateIssuers: outOfDate, inputs }

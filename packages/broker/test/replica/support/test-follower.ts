@@ -22,7 +22,7 @@ export class TestFollower implements Disposable {
   readonly #node: TestNode
   readonly #client: TestClient
 
-  /** Registers the follower, unfenced, with this broker epoch. */
+  /** Registers the follower as an unfenced broker with the given broker epoch. */
   constructor(node: TestNode, id: number, epoch: number = 1) {
     this.id = id
     this.epoch = epoch
@@ -31,7 +31,7 @@ export class TestFollower implements Disposable {
     node.setBroker(id, { epoch })
   }
 
-  /** Fetches partition 0 of each topic from an offset, which acknowledges all earlier records. */
+  /** Fetches partition 0 of each topic from the given offset. This acknowledges all earlier records to the leader. */
   fetch(
     offsets: Readonly<Record<string, number>>,
     ask: FollowerFetchOptions = {},

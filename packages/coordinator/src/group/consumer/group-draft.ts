@@ -84,8 +84,8 @@ function watchRollback(shard: GroupShard, onRolledBack: () => void): (errorCode:
 }
 
 /**
- * A change to a consumer group that is being prepared, with the steps that operations are made of. State that is not
- * stored in records must be changed only in the callbacks, such as `onCommitted`.
+ * A consumer group change that is being prepared. Its methods are the steps from which group operations are built.
+ * State that is not stored in records must be changed only in callbacks such as `onCommitted`.
  */
 export class GroupDraft {
   readonly shard: GroupShard
@@ -96,8 +96,8 @@ export class GroupDraft {
   readonly onDecided: (() => void)[] = []
   readonly onCommitted: (() => void)[] = []
   /**
-   * Callbacks that run if this change's records, or the uncommitted ones that it depends on, are rolled back, or if its
-   * records are too large to write.
+   * Callbacks that run if this group change is undone. That happens if its records are too large to write, or if
+   * they, or earlier uncommitted records that it depends on, are rolled back.
    */
   readonly onRolledBack: (() => void)[] = []
   /** Set when the members or their topics have changed, so that the group needs a new target assignment. */
@@ -110,7 +110,7 @@ export class GroupDraft {
     this.records = new ConsumerRecords(groupId, shard.writer)
   }
 
-  /** The group with this change's records applied. A group that does not exist yet appears empty. */
+  /** The consumer group as it is with the records prepared so far. A group that does not exist yet appears empty. */
   get group(): ConsumerGroup {
     const { shard, groupId } = this
     return shard.consumerGroup(groupId) ?? new ConsumerGroup(shard.context.registry, groupId)
@@ -193,7 +193,7 @@ export class GroupDraft {
     const { environment } = this.shard
     const { groupEpoch, assignmentEpoch, assignedMs } = group.epochs.get()
     if (assignmentEpoch >= groupEpoch) return
-    // Use the absolute age, so that a clock that was set back does not delay the assignment.
+    // Take the absolute value of the age, so that setting the clock back does not delay the next target assignment.
     const ageMs = Math.abs(nowMs - assignedMs)
     if (ageMs < environment.setting(groupId, 'assignment.interval.ms')) return
     for (const [id, target] of computeTargets(group, environment)) {

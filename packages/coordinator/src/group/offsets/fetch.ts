@@ -14,8 +14,8 @@ import type { GroupShard } from '../shard/group-shard.ts'
 /** Which version of the offsets an OffsetFetch request reads. */
 export interface OffsetFetchView {
   /**
-   * Which version of the stored offsets to read. Either the committed version, or `LATEST` to include uncommitted
-   * writes, in which case the response must wait until they commit.
+   * Which version of the stored offsets to read: the committed version, or `LATEST` to include uncommitted writes.
+   * With `LATEST`, the response must wait until those writes commit.
    */
   readonly epoch: number
   /** KIP-447: report offsets of open transactions as UNSTABLE_OFFSET_COMMIT. */
@@ -28,7 +28,8 @@ export function fetchOffsets(
   { groupId, memberId, memberEpoch, topics }: OffsetFetchRequestGroup,
   view: OffsetFetchView,
 ): OffsetFetchResponseGroup {
-  // Validate the member against the latest state, even if uncommitted, so that its newest epoch is always known.
+  // Validate the member against the latest group state, even if uncommitted, so that the check uses its newest
+  // member epoch.
   const group = shard.consumerGroup(groupId)
   const errorCode = group && validateConsumerFetch(group, memberId, memberEpoch)
   if (errorCode !== undefined && errorCode !== ErrorCode.NONE) {
@@ -60,7 +61,8 @@ function allOffsets(
 ): OffsetFetchResponseGroupTopic[] {
   const topics: OffsetFetchResponseGroupTopic[] = []
   let last: OffsetFetchResponseGroupTopic | undefined
-  // The offset store yields all offsets of one topic consecutively.
+  // Comparing with the previous topic is enough to group the offsets, because all offsets of one topic come
+  // consecutively.
   for (const { topic, partition, stored } of shard.offsets.entries(groupId, view.epoch)) {
     if (last?.name !== topic) {
       last = { name: topic, topicId: ZERO_UUID, partitions: [], unknownTaggedFields: null }

@@ -12,8 +12,8 @@ import {
 import { describeEntry, selectNames, type DescribedConfig, type DescribeOptions } from './entry.ts'
 
 /**
- * Returns a config's values from all sources, highest priority first. Leading values that were set under a synonym,
- * and not under this exact name, are skipped.
+ * Returns a config's values from all sources, highest priority first. The list starts at the first value that was
+ * set under this exact name, so higher-priority synonyms are left out.
  */
 function valuesFrom(layers: ConfigLayers, name: string): SetValue[] {
   const values = valuesOf(layers, name)

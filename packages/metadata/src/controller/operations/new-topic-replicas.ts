@@ -7,7 +7,6 @@ import { isActive } from '../placement/new-partition.ts'
 import type { StripedPlacer } from '../placement/striped-placer.ts'
 import type { ApiError } from '../api-error.ts'
 
-/** The replica list of each partition, or an error. */
 type Replicas = Result<readonly (readonly NodeId[])[], ApiError>
 
 const reject = (errorCode: number, message: string): Replicas => failure({ errorCode, message })

@@ -129,8 +129,8 @@ function waitMessage(absent: string, isOverdue: boolean): string {
 }
 
 /**
- * Groups recovery outcomes by their absent brokers, keyed as "broker 3" or "brokers 2, 3". The key is empty if no
- * replica is absent.
+ * Groups unclean recovery outcomes by the brokers whose replicas are absent. The key is text such as "broker 3" or
+ * "brokers 2, 3", or empty if none is absent.
  */
 function byAbsentBrokers(outcomes: readonly RecoveryOutcome[]): Map<string, RecoveryOutcome[]> {
   return Map.groupBy(outcomes, ({ absent }) => {

@@ -71,8 +71,8 @@ export async function advanceRoll(
 }
 
 /**
- * Waits for the last restarted broker to rejoin its ISRs (rule 6 in `next-restart.ts`). Skipped if the cluster is
- * already ready or has timed out.
+ * Waits for the last restarted broker to rejoin its ISRs (rule 6 in `next-restart.ts`). Does nothing unless the
+ * cluster's status shows a reconciliation in progress.
  */
 export async function finishRoll(
   pass: ClusterPass,
@@ -94,7 +94,7 @@ export async function finishRoll(
   return undefined
 }
 
-/** Whether a broker has become ready within `RECOVERY_WAIT_MS`. */
+/** Whether any broker became ready recently, meaning within the last `RECOVERY_WAIT_MS`. */
 function hasRecentStart({ context, inventory }: ClusterPass): boolean {
   const since = isoTime(context.clock.wallMs() - RECOVERY_WAIT_MS)
   return inventory.observed(podKind).some(({ metadata, status }) => {
@@ -105,8 +105,8 @@ function hasRecentStart({ context, inventory }: ClusterPass): boolean {
 }
 
 /**
- * Marks unready nodes that are recovering their logs. Prefers the pod IP, because the DNS name may still resolve to
- * the previous pod.
+ * Marks the unready Kafka nodes that are still recovering their logs. Each is queried by pod IP if possible,
+ * because its DNS name may still resolve to the previous pod.
  */
 function withRecovery(
   { options, inventory }: ClusterPass,

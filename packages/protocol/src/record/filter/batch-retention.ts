@@ -11,10 +11,10 @@ export interface BatchRetention {
    */
   readonly isObsoleteMarker: boolean
   /**
-   * The delete horizon to set on a batch that has none yet and holds tombstones or an obsolete transaction marker
-   * (KIP-534).
+   * The delete horizon (KIP-534) for a batch that has none yet. It is set only if the batch holds tombstones or an
+   * obsolete transaction marker.
    */
   readonly deleteHorizonMs: number
-  /** If true, a batch that already has a delete horizon is treated as if it had none. */
+  /** If true, a batch's existing delete horizon is discarded, and the batch gets a new one if it needs one. */
   readonly resetsDeleteHorizon?: boolean
 }

@@ -37,11 +37,10 @@ export function targetCodecOf(batch: BatchView, rules: AppendRules): number {
 
 /** Limits on the work spent on one attempt to validate a batch's records. */
 export interface ValidationLimits {
-  /** Maximum decompressed size of the records. */
   readonly outputBytesMax: number
   /**
-   * Maximum number of records to check on the slow path, which takes ten times as long per record as the fast scan.
-   * Valid batches rarely need the slow path.
+   * Maximum number of records to check with the slow parser, which takes ten times as long per record as the fast
+   * one. Valid batches rarely need the slow parser.
    */
   readonly oneByOneMax: number
   /** Whether an earlier scan has already found all records to be well formed. */

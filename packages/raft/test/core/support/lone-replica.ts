@@ -18,7 +18,7 @@ import { HostileMessages } from './hostile-messages.ts'
 import { configOf, formattedFor } from './memory-config.ts'
 
 /**
- * The kinds of Raft action that change the log. Their completion is reported to the Raft core with a `settled`
+ * The actions of the Raft state machine that change the log. The test reports their completion with a `settled`
  * event.
  */
 const CHANGES_LOG: ReadonlySet<string> = new Set([
@@ -28,7 +28,7 @@ const CHANGES_LOG: ReadonlySet<string> = new Set([
   'truncate',
 ])
 
-/** One replica that receives arbitrary messages. Its own log and disk are healthy. */
+/** A test fixture: one KRaft replica that receives random messages. Its own log and disk are healthy. */
 export class LoneReplica {
   readonly #random: Prng
   readonly #words: HostileMessages
@@ -38,7 +38,10 @@ export class LoneReplica {
   #inbound: number
   /** The API of each outbound request, by request id. */
   readonly #asked: Map<number, RaftRequest['api']>
-  /** The log change that is in progress and has not been reported to the Raft core as done. */
+  /**
+   * The log change, such as a truncation, that the Raft state machine has requested and that the test has not
+   * completed yet.
+   */
   #pending: RaftEffect | undefined
   hasFailed: boolean
 

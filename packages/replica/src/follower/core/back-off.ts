@@ -1,4 +1,4 @@
-/** First retry delay. It is short because a failover must complete within a second. */
+/** Delay before a follower's first fetch retry. It is short because a failover must complete within a second. */
 
 const FIRST_PAUSE_MS = 25
 /**
