@@ -35,7 +35,7 @@ const settings = ['pnpm-lock.yaml', 'scripts/bundle.ts', 'scripts/bundle/options
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 
-/** Writes a file atomically. `modified` becomes its mtime and is the time when the inputs were read. */
+/** Writes a file atomically and sets its mtime. Callers pass the time at which the bundle's sources were read. */
 function writeAtomically(path: string, contents: string | Uint8Array, modified: Date): void {
   const temporaryPath = join(dirname(path), `.${basename(path)}.${process.pid}`)
   writeFileSync(temporaryPath, contents)

@@ -11,7 +11,10 @@ const STOP_MS_MAX = 600_000
 
 export const NODE_IDS: readonly number[] = [1, 2, 3]
 
-/** Samsa always lets the OS size receive buffers. Apache Kafka's defaults would fix them at a small size. */
+/**
+ * Broker settings for the benchmark. Samsa always lets the OS size socket receive buffers, so make Apache Kafka do
+ * the same instead of using its small fixed default.
+ */
 const SETTINGS = [
   DELETE_IMMEDIATELY,
   'socket.receive.buffer.bytes=-1',

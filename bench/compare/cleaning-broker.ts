@@ -103,7 +103,7 @@ export async function* parseCleanings(
   let partition = ''
   for await (const line of lines) {
     if (line.includes('"log cleaned"')) yield parseSamsaCleaning(line)
-    // Apache Kafka logs the partition and the statistics on separate lines.
+    // Apache Kafka's log cleaner logs the partition name and its statistics on separate lines.
     partition = /cleaned log (\S+) \(dirty section/.exec(line)?.[1] ?? partition
     const theirs = /([\d.,]+) MB of log processed in ([\d.,]+) seconds/.exec(line)
     if (theirs !== null) {

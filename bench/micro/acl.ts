@@ -66,8 +66,8 @@ for (const [name, shape] of Object.entries(shapes)) {
     return accessControlEntryRecord({ ...acl, resourceName: decoded(acl.resourceName) })
   })
   const images = [acls, acls.slice(1)].map((some) => new Map(some.map((acl) => [acl.id, acl])))
-  // Allow access to resources without ACLs, which is the more expensive setting: a denial must also check the ACLs
-  // of all other clients.
+  // Allow access to resources without ACLs. This is the slower setting, because before denying a request the
+  // authorizer must also check whether any other client has an ACL for the resource.
   const authorizer = new StandardAuthorizer(
     { superUsers: [], allowsWithoutAcl: true, earlyListeners: [] },
     silentLogger,

@@ -107,8 +107,8 @@ for (const partitions of [1, 50]) {
 }
 
 /**
- * Measures the time from a Produce request to the response of the waiting fetch that it wakes, over the faster half
- * of the rounds.
+ * Measures the time from a Produce request until a waiting Fetch returns its record. Only the faster half of the
+ * measurements counts.
  */
 async function wakeMicroseconds(): Promise<number> {
   await node.createTopic('w', 1)

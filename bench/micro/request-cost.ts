@@ -22,8 +22,8 @@ function turnPassed(): Promise<void> {
 }
 
 /**
- * Measures the cost of a request that completes in the event loop turn in which it arrives. If the request appends
- * records, `send` must also run the node's `endOfTurn` callbacks.
+ * Measures the time and heap allocation of a request that completes in the event loop turn in which it arrives. If
+ * the request appends records, the `send` callback must also run the node's end-of-turn callbacks.
  *
  * As in a real node, each turn processes only a few requests. A turn in which a slow disk delayed a response is
  * discarded. The time is the mean over the faster half of the turns.

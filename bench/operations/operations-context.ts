@@ -4,7 +4,7 @@ import type { Goal } from '../cluster/figures.ts'
 /** The inputs of a benchmark case: the cluster, the size parameters, and the callback that records results. */
 export interface OperationsContext {
   readonly cluster: BenchCluster
-  /** Amount of data on the broker whose partitions are all reassigned away. */
+  /** Amount of data on the broker that the benchmark empties by reassigning its partitions. */
   readonly gigabytes: number
   /** Duration of each throttled reassignment and each idle measurement. */
   readonly seconds: number

@@ -1,6 +1,6 @@
 /**
- * One of two operators that run the same scenarios on real Kubernetes nodes. One operator runs undisturbed, and the
- * other is killed ten times.
+ * Runs the same scenarios with two operators on real Kubernetes nodes. One operator runs undisturbed, and the other
+ * is killed ten times.
  */
 import { type OpenKubeApi, openKubeApi } from '@samsa/operator/node'
 import {
@@ -25,9 +25,9 @@ interface OperatorUnderTest {
 
 const SEED = Number(process.env['SAMSA_KILL_SEED'] ?? 1)
 /**
- * The points at which the operator is killed, one list per test scenario: before a Kubernetes API read or before a
- * write. There are ten kills in total. Most come before writes, because writes are rare and a kill there leaves
- * work half done.
+ * For each test scenario, the kinds of Kubernetes API request (read or write) before which the operator is killed.
+ * There are ten kills in total. Most come before writes, because writes are rare and a kill there leaves work half
+ * done.
  */
 const KILLS: readonly (readonly CallKind[])[] = [
   ['write', 'read'],
@@ -39,8 +39,8 @@ const KILLS: readonly (readonly CallKind[])[] = [
   ['write', 'write', 'read'],
 ]
 /**
- * Kills are scheduled only within this fraction of the number of API calls that an undisturbed operator made. The
- * number varies between runs, so a kill scheduled later might never happen.
+ * Kills are scheduled only within this first fraction of a scenario's Kubernetes API calls, as counted for an
+ * operator that is not killed. The count varies between runs, so a later kill might never happen.
  */
 const CERTAIN_SHARE = 0.75
 const cluster = useCluster({ nodes: 'real' })

@@ -105,7 +105,8 @@ test(
     for (const name of ['c2', 'c3']) expect(await cluster.add(name)).toBe('NONE')
     await cluster.sleep(10_000)
     for (const name of CONTROLLERS) cluster.kill(name)
-    // The bootstrap snapshot from formatting remains, and lists c1 as the only voter.
+    // Delete only the metadata log of controller c1. Its bootstrap snapshot remains, and lists c1 as the only
+    // voter.
     const { disk } = cluster.simulation.host('c1').restart()
     await removeRecursively(disk, `${DATA}/__cluster_metadata-0/00000000000000000000.log`)
 

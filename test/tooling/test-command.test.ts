@@ -15,7 +15,8 @@ function runTests(files: Files, ...groups: readonly string[]): TestRun {
 function runNode(files: Files, args: readonly string[]): TestRun {
   const { root, remove } = plant(files)
   try {
-    // Without this, a nested vitest would write its counts to the file of the run that this test is part of.
+    // Unset the outcome file variable, or the nested vitest would write its test counts to the outer test run's
+    // file.
     const env = { ...process.env, SAMSA_TEST_OUTCOME_FILE: undefined }
     const stdout = execFileSync('node', args, {
       cwd: root,

@@ -43,7 +43,7 @@ const options = {
   broker: '--broker ID',
 } as const
 
-/** Describes when a change to the key takes effect, and the command that changes it. */
+/** Describes when a change to a config key takes effect, and which command changes it. */
 function changeText({ name, scope, update, isStatic, isUsed }: KeyDescription): string {
   if (update === 'read-only') return 'requires a restart'
   const when = isUsed ? 'immediate' : 'dynamic'

@@ -1,4 +1,4 @@
-/** How commands find a cluster, and their errors when they cannot. */
+/** Tests how CLI commands find a cluster, and which errors they print when they cannot. */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type AddressInfo, type Server } from 'node:net'

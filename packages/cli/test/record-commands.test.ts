@@ -104,7 +104,7 @@ test('JSON lines include topic, partition and offset, and can be produced again 
   const copy = await printed('consume copy -e -o json')
   const sorted = (text: string): readonly string[] => text.split('\n').sort()
   expect(sorted(copy.replaceAll('"copy"', '"source"'))).toEqual(sorted(source))
-  // Without a TOPIC argument, the record's own topic is used.
+  // Without a TOPIC argument, each record goes to the topic named in its JSON line.
   await printed('produce -f json', '{"topic":"named","value":"x"}\n\n')
   expect(await printed('consume named -f json -e')).toContain('"value":"x"')
 })

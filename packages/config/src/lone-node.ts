@@ -13,8 +13,8 @@ export interface LoneNodeOptions {
 }
 
 /**
- * Makes a Metadata response wait for auto-created topics, for development and tests. kafkajs and kafka-go do not
- * retry if the first response for a new topic is an error.
+ * A setting for development and tests that delays a Metadata response until auto-created topics are ready. kafkajs
+ * and kafka-go do not retry if the first response for a new topic is an error.
  */
 export const WAIT_FOR_AUTO_CREATED_TOPICS = 'samsa.auto.create.topics.wait.ms=3000'
 

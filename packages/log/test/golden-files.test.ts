@@ -50,8 +50,8 @@ for (const vector of vectors) {
 }
 
 /**
- * Returns a recorded batch for the test to append. For a LogAppendTime topic, it is taken from the segment that
- * Apache Kafka wrote, so that it has the timestamp that Kafka assigned.
+ * Returns a test vector's batch for the test to append. For a LogAppendTime topic, the batch comes from the segment
+ * that Apache Kafka wrote, so that it has the timestamp that Kafka assigned.
  */
 function stampedTime(vector: LogVector, hex: string): Uint8Array {
   const bytes = Buffer.from(hex, 'hex')

@@ -18,8 +18,8 @@ export class RecordedProducer {
   longestPauseMs: number
 
   constructor(kafka: Kafka, recorder: Recorder, name: string, topic: string, partitions: number) {
-    // Retry for longer than any outage, because kafkajs reuses a batch's sequence numbers once it gives up on that
-    // batch.
+    // Retry for longer than any outage lasts. If kafkajs gave up on a batch, it would reuse that batch's sequence
+    // numbers for other records.
     const retry = { retries: 500, maxRetryTime: 200 }
     this.#producer = kafka.producer({ idempotent: true, retry })
     this.#recorder = recorder

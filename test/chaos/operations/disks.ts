@@ -19,7 +19,7 @@ export type PowerCutImage = (typeof powerCutImages)[number]
 
 const mount = (...args: readonly string[]): void => void execFileSync('mount', args)
 
-/** The volumes of a node: tmpfs mounts that are private to the run. */
+/** A test node's volumes, which are tmpfs mounts private to the test run. */
 export class Disks implements NodeFiles {
   readonly directories: readonly string[]
   /** Path of the file in which `sync-journal.ts` records how much of each of the node's files has been synced. */

@@ -6,7 +6,10 @@ import type { ProduceStream } from './produce-stream.ts'
 export interface UnfinishedWork {
   /** Number of records that were sent but not yet acknowledged when the broker was killed. */
   readonly unacknowledgedRecords: number
-  /** Number of partitions whose newest segment begins with records that were not acknowledged at the kill. */
+  /**
+   * Number of partitions whose newest segment begins with records that were not yet acknowledged when the broker
+   * was killed.
+   */
   readonly straddlingPartitions: number
   /** Number of partitions with cleaned segments that compaction has not yet swapped in. */
   readonly cleanedPartitions: number

@@ -5,7 +5,7 @@ import type { CommandStep } from './steps.ts'
 
 export interface Comparison {
   readonly hasPassed: boolean
-  /** The reason for the failure, or the intentional difference between the clusters. */
+  /** Why the comparison failed, or a note on an intentional difference between the clusters. */
   readonly remarks: readonly string[]
 }
 

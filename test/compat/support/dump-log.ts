@@ -57,7 +57,7 @@ export async function dumpBy(
   return parseDump(files, await shell.run(step, { bootstrap: '', controller: '', directory: '' }))
 }
 
-/** Parses the tool's output and extracts the reported problems. */
+/** Parses the output of kafka-dump-log and extracts the reported problems. */
 function parseDump(files: readonly string[], { exitCode, output }: ToolOutcome): Dump {
   const lines = output.split('\n')
   // Ignore record payloads, which may contain words that look like a problem report.

@@ -20,7 +20,7 @@ import {
 import type { PlainClient } from '../../support/plain-client.ts'
 import type { Probe } from './probe.ts'
 
-/** The state of the metadata log, which differs between any two clusters. */
+/** The values that the test reads from the KRaft quorum, because they differ between any two clusters. */
 interface Quorum {
   readonly epoch: number
   readonly highWatermark: number

@@ -73,12 +73,15 @@ export class ClusterNode implements OperatedNode {
   readonly address: Address
   readonly controllerAddress: Address
   readonly directories: readonly string[] = [DATA, SECOND_DIRECTORY]
-  /** True while the simulated disk is full, because a node is expected to stop if it cannot write metadata. */
+  /**
+   * Whether a node failure is expected. True while the simulated disk is full, because a node stops if it cannot
+   * write metadata.
+   */
   mayFail: boolean
   readonly #configOf: (id: number) => StaticConfig
   readonly #logger: Logger
   readonly #onFailure: (node: ClusterNode, error: Error) => void
-  /** The node's startup while it is in progress, and a function that aborts it. */
+  /** The startup in progress, if any: a promise for its completion and a function that aborts it. */
   #starting: { readonly done: Promise<void>; abort(): void } | undefined
   /** The running node; undefined while it is down or starting. */
   running: RunningNode | undefined
@@ -141,8 +144,8 @@ export class ClusterNode implements OperatedNode {
   }
 
   /**
-   * Powers the host on if it is down, and starts the node. `formats` acts like `--format`. Failures are passed to
-   * `onFailure`.
+   * Powers the simulated host on if it is down, and starts the node, optionally as with `--format`. Failures go to
+   * the `onFailure` callback.
    */
   start(formats = false): void {
     if (this.host.state !== 'running') this.host.restart()

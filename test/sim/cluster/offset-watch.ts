@@ -58,7 +58,8 @@ export class OffsetWatch {
   }
 
   async run(incarnation: ClientIncarnation): Promise<void> {
-    // Start at the slow poll interval, because the group has no coordinator yet.
+    // Start with the failure count at its limit, which selects the slow poll interval. The group has no coordinator
+    // yet, so this is not a failover.
     let failures = FAIL_OVER_TRIES_MAX
     while (!incarnation.isOver) {
       this.coordinatorId = await this.#round(incarnation)
@@ -108,8 +109,8 @@ export class OffsetWatch {
     const known = await firstOf([...responses.values()], Math.max(1, nodes.length - 1))
     const [latest] = known.toSorted((one, other) => other.leaderEpoch - one.leaderEpoch)
     if (latest === undefined) return undefined
-    // Use the partition leader only if it reports the latest leader epoch itself. Otherwise it may not know of its
-    // re-election yet, and still serve state from an earlier epoch.
+    // Use the partition leader only if it reports the latest leader epoch itself. A re-elected leader that does not
+    // know its new epoch yet may still serve offsets from an earlier one.
     const own = await responses.get(latest.leaderId)
     return own?.leaderEpoch === latest.leaderEpoch ? latest.leaderId : undefined
   }

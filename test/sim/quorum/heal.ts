@@ -36,8 +36,8 @@ export async function healAndProgress(world: QuorumWorld): Promise<void> {
 
 async function progressOfMajority(world: QuorumWorld): Promise<void> {
   const { firstVoters, history, random, simulation } = world
-  // Wait until all voters have caught up. A voter with a new disk does not know what it has lost, so until then
-  // every voter is needed.
+  // Wait until all voters have caught up before isolating any. A voter with a replaced disk cannot stand in for the
+  // others until it has copied the log.
   const haveCaughtUp = (): boolean => firstVoters.every(({ raft }) => raft?.state.newLog === null)
   if (!(await world.run(HEAL_MS_MAX, haveCaughtUp))) throw noProgressError(world)
   const lost = pickNodes(firstVoters, Math.ceil(firstVoters.length / 2) - 1, random)

@@ -8,8 +8,8 @@ import { filesAbsentAt, type Sample, type Start, starts } from './samples.ts'
 import { openNode } from './storage-node.ts'
 
 /**
- * The possible results of a corruption test. The result `apache` means that Samsa missed the corruption and Apache
- * Kafka would too; `ours` means that only Samsa misses it.
+ * The possible results of a corruption test. `apache`: Samsa missed the corruption, and Apache Kafka would too.
+ * `ours`: only Samsa misses it.
  */
 export const classifications = ['detected', 'harmless', 'apache', 'ours'] as const
 export type Classification = (typeof classifications)[number]
@@ -77,7 +77,7 @@ class WarningCollector implements Logger {
 export class Sweep {
   readonly #samples: readonly Sample[]
   readonly #seed: number
-  /** The result of starting without corruption, for each test log directory and startup condition. */
+  /** Baseline results from starting a node on uncorrupted files, for each test log directory and startup condition. */
   readonly #baselines: Map<string, StartResult>
   readonly #files: Map<Sample, ReadonlyMap<string, Uint8Array>>
 
@@ -157,7 +157,7 @@ async function startOnSample(
   })
 }
 
-/** Fails the run on an endless read loop or an oversized read buffer. */
+/** Makes the test fail if the node reads from disk in an endless loop or into an oversized buffer. */
 function watchReads(host: SimHost): void {
   let operations = 0
   host.volume.watch(() => {

@@ -18,7 +18,10 @@ export class LogGuarantees {
   deletedTo: number
   /** The highest log start offset so far. */
   startMax: number
-  /** True while the topic is being deleted or its directory renamed as a stray, so it may be missing after a crash. */
+  /**
+   * True while the topic is being deleted or its directory is being renamed to `-stray`. The log may then be
+   * missing after a crash.
+   */
   isBeingRemoved: boolean
   readonly #holes: Set<string>
 

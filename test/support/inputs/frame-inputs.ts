@@ -143,7 +143,7 @@ export const bodyInputs: readonly Input[] = [
 const software = (name: string, version: string): Buffer =>
   Buffer.concat([name, version].map((text) => Buffer.from([text.length + 1, ...Buffer.from(text)])))
 
-/** An unusual ApiVersions request that still gets a response. */
+/** Builds a test case that sends an unusual ApiVersions request and expects a response. */
 function apiVersions(
   name: string,
   sent: string,

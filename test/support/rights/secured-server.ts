@@ -38,7 +38,8 @@ export class SecuredServer implements Disposable {
   async prepare(): Promise<Names> {
     await this.asSuperUser('CreateAcls', 3, { creations: users.flatMap(aclsOf) })
     await this.as(TOKEN_OWNER, 'broker', 'CreateDelegationToken', 2, {})
-    // Once the broker has the topic, it has also applied the earlier metadata records: the ACLs and the token.
+    // Creating a topic also waits for the broker to apply the ACLs and the delegation token, which come earlier in
+    // the metadata log.
     const known = await this.createTopic(KNOWN)
     for (const api of ['Produce', 'FindCoordinator', 'OffsetCommit', 'InitProducerId']) {
       const request = {

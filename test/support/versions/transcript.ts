@@ -26,9 +26,10 @@ const nameFields = ['name', 'groupId', 'topicName', 'resourceName', 'transaction
 const UUIDS = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
 
 /**
- * Sends three requests in each version of an API: an empty one, one for a missing resource and one for an existing
- * resource. The APIs of transactions and groups also get a request for each state of a transaction or consumer
- * group. Returns one line per version with its response, merging consecutive versions with equal responses.
+ * Records a broker's responses to every version of an API. Each version gets three requests: an empty one, one for
+ * a missing resource and one for an existing resource. Transaction and group APIs also get one request per
+ * transaction or consumer group state. Returns one line per version, merging consecutive versions with equal
+ * responses.
  */
 export async function buildTranscript(
   peer: TargetBroker,

@@ -15,13 +15,13 @@ export interface Clock {
   /** Runs `callback` once after at least `delayMs` (0 … 2^31−1) milliseconds. Never synchronously. */
   setTimer(delayMs: number, callback: () => void): Timer
   /**
-   * Runs `callback` once the socket data that had arrived at the start of this event loop turn has been delivered.
-   * From a socket's data handler, that is the end of the same turn, so work can be batched without added delay.
+   * Runs the callback at the end of an event loop turn, after that turn's socket data has been delivered. When
+   * called from a socket's data handler, it runs in the same turn, so work can be batched without added delay.
    */
   endOfTurn(callback: () => void): void
   /**
-   * Runs the callback after one full I/O poll, when all socket data that had arrived before the call has been
-   * delivered. An overdue deadline is rechecked this way before it expires, because that data may cancel it.
+   * Runs the callback after the event loop has polled for I/O, so that all socket data that arrived before the call
+   * has been delivered. Timeouts use this before they expire, because the awaited data may already have arrived.
    */
   afterIo(callback: () => void): void
 }

@@ -180,8 +180,8 @@ export class NodeCompute implements Compute {
   }
 
   /**
-   * Takes the next group of tasks for a worker thread. It is at most half of the queue, so that another thread or
-   * the event loop can start on the rest.
+   * Dequeues the next tasks to send to a worker thread. It takes at most half of the queue, so that another thread
+   * or the event loop can start on the rest.
    */
   #takeGroup(): readonly ComputeJob[] {
     const queue = this.#queue

@@ -14,7 +14,7 @@ export const uncloneableTask: ComputeTask<null, unknown> = {
   run: () => () => {},
 }
 
-/** A compute task that returns the ID of the thread that runs it. It is not registered in the worker thread. */
+/** A test task that returns the ID of the thread that runs it. Worker threads do not have this task registered. */
 export const threadTask: ComputeTask<null, number> = {
   name: 'test/thread',
   run: () => threadId,

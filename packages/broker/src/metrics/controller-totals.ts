@@ -16,7 +16,7 @@ export class ControllerTotals implements MetadataPublisher {
   underReplicatedPartitions: number
   /** Partitions not led by their preferred replica. */
   imbalancedPartitions: number
-  /** Elections of a leader outside the ISR and ELR, which may have lost records. */
+  /** Number of elections of a leader from outside the ISR and ELR. Such a leader may lack committed records. */
   uncleanElections: number
   /** Elections of an eligible leader replica (KIP-966), which is outside the ISR but has all committed records. */
   eligibleElections: number

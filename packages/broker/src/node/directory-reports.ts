@@ -78,8 +78,8 @@ export class DirectoryReports {
   }
 
   /**
-   * Reports to the controller a replica that was left offline at startup. The replica is assigned to its missing
-   * log directory, or else to the LOST directory, so that the controller treats it as offline.
+   * Reports a replica that was left offline at startup to the controller. The report assigns it to its missing log
+   * directory, or else to the reserved LOST directory ID, so that the controller treats it as offline.
    */
   withheld({ directoryId = LOST_DIRECTORY, partition, topicId }: WithheldReplica): void {
     this.#enqueue({ topicId, partition }, directoryId)

@@ -4,7 +4,10 @@ import { METADATA_VERSION, type MetadataImage } from '@samsa/metadata'
 import { type BatchTools, type FeatureLevelRecord, featureLevelRecordSchema } from '@samsa/protocol'
 import { readCommitted } from '@samsa/raft'
 
-/** The feature levels of a metadata image after applying all later records in the log, committed or not. */
+/**
+ * Returns the feature levels at the end of the metadata log: those of the given image, updated with all later
+ * records, committed or not.
+ */
 export async function levelsAtLogEnd(
   image: MetadataImage,
   log: PartitionLog,

@@ -13,7 +13,10 @@ export interface NodeSecurityOptions {
   readonly config: LayeredNodeConfig
   readonly doors: Doors
   readonly loggers: NamedLoggers
-  /** Returns the stored credentials. Called only after the node has started listening. */
+  /**
+   * Returns the credentials against which SASL logins are checked. Called only after the node has started
+   * listening.
+   */
   readonly credentials: () => StoredCredentials
 }
 

@@ -93,7 +93,8 @@ export class RequestCharge implements Charge, Client {
     this.#workingSinceMs = nowMs
     const response = unthrottled as { readonly throttleTimeMs?: number }
     if (response.throttleTimeMs === undefined) return unthrottled
-    // The controller's response to a forwarded request can already have a throttle time.
+    // Include any throttle time that the response already has, as when the controller throttled a forwarded
+    // request.
     const quota = strictSince.has(this.#context.apiKey) ? quotas.mutation : quotas.request
     this.#throttle(quota, undefined, response.throttleTimeMs, nowMs)
     // Clients treat an empty response to a full fetch as invalid unless it has a throttle time.
@@ -103,8 +104,8 @@ export class RequestCharge implements Charge, Client {
   }
 
   /**
-   * Charges the encoding time and, for a fetch, the response bytes other than records. This response's throttle
-   * time is already set, so they affect only the next request.
+   * Charges the client's quotas for the time spent encoding the response and, for a fetch, for the response bytes
+   * other than records. This response's throttle time is already set, so the charges affect only the next request.
    */
   encoded(sizeBytes: number): void {
     const nowMs = this.#quotas.nowMs()
@@ -128,8 +129,8 @@ export class RequestCharge implements Charge, Client {
     const meter = fetch.meterOf(this, nowMs)
     if (meter === undefined) return true
     const { limit, rate } = meter
-    // A batch larger than a whole window's quota would never fit, so it is sent anyway and the client is throttled
-    // afterwards.
+    // A batch that exceeds the quota for a whole window could never be fetched, so send it anyway and throttle the
+    // client afterwards.
     const isOnCredit = sizeBytes > this.#windowBytes(meter) && rate.room(limit, nowMs) >= 0
     rate.record(sizeBytes, nowMs)
     const delayMs = rate.delayMs(limit, nowMs)

@@ -215,8 +215,8 @@ function connectionOption(
 }
 
 /**
- * Unless Samsa is on the PATH, the suggested commands must be run in the current directory. Elsewhere npx would
- * download a package named `samsa`, which may be a different one.
+ * Returns the heading above the example commands. If `samsa` is not on the PATH, they must be run in the current
+ * directory: elsewhere npx would download a package named `samsa`, which may be a different one.
  */
 function tryHeading(samsa: string): string {
   return `Try this in another terminal${samsa === 'samsa' ? '' : ', in this directory'}:`

@@ -94,7 +94,8 @@ function readOptionValue(known: OptionMap, token: OptionToken): string {
     if (value === undefined) return ''
     throw new UsageError(`${rawName} takes no value, got "${value}".`)
   }
-  // A value that starts with a dash is taken as the next option, unless it is a number, `-` (stdin) or follows `=`.
+  // An argument that starts with a dash is taken as the next option, not as this option's value. The exceptions are
+  // a number, a lone `-` (stdin), and a value after `=`.
   if (value !== undefined && (inlineValue === true || !/^-[^\d]/.test(value))) return value
   const isName = value !== undefined && /^-[^-]./.test(value)
   const hint = isName ? ` If the value is "${value}", write --${name}=${value}.` : ''

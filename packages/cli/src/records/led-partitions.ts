@@ -13,8 +13,8 @@ export interface LedPartitions {
 }
 
 /**
- * Separates partitions that have a leader from offline ones. If none has a leader, all are treated as readable,
- * because their broker may be about to start.
+ * Separates partitions that have a leader from offline ones. If all are offline, none is skipped, because their
+ * broker may be about to start.
  */
 export async function findLedPartitions(
   admin: Admin,

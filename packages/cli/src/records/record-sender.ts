@@ -12,7 +12,7 @@ export interface UnwrittenRecord {
   readonly name: string
   readonly topic: string
   readonly sizeBytes: number
-  /** Whether all records that were read from the same input chunk have keys. */
+  /** Whether this record and all others that were read together with it have keys. */
   readonly hasKeys: boolean
   readonly error: ClientError
 }
@@ -61,8 +61,7 @@ export class RecordSender {
       const batch = this.#limit(next.value, countMax - this.#readCount)
       this.#readCount += batch.records.length
       const sending = producer.sendAll(batch.records)
-      // The send error is reported later, by `#onSent`. This empty handler only prevents an unhandled rejection
-      // until then.
+      // This empty handler only prevents an unhandled rejection. A send error is reported later, in input order.
       sending.catch(() => {})
       last = last.then(() => this.#onSent(batch, sending))
       inFlight.push(last)

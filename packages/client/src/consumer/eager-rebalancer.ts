@@ -24,8 +24,8 @@ export class EagerRebalancer implements Rebalancer {
    */
   #joining: Promise<readonly TopicPartition[]> | undefined
   /**
-   * The pending lookup of the new assignment's committed offsets. It may also outlast a `poll`, because it waits for
-   * open transactions that have sent offsets.
+   * The pending lookup of committed offsets for newly assigned partitions. It can take longer than one `poll` call,
+   * because it waits for open transactions that are committing offsets.
    */
   #starting: Promise<readonly PartitionState[]> | undefined
 

@@ -28,7 +28,7 @@ interface Now {
   readonly unthrottledMs: number
 }
 
-/** A record's place in a producer batch, or the error that kept it from being added to one. */
+/** The result of appending a record to a producer batch: the record's position, or an error. */
 type Appended = Receipt | ClientError
 
 /**
@@ -335,8 +335,8 @@ export class Producer {
   }
 
   async #flushLane(lane: TopicLane): Promise<void> {
-    // Wait for the topic's FIFO lock. When the wait ends, every record sent earlier has been appended to a batch or
-    // has failed.
+    // Acquire and release the topic's FIFO lock. After that, every record sent earlier has been appended to a batch
+    // or has failed.
     await lane.enter().then(
       () => lane.leave(),
       () => {},

@@ -12,8 +12,8 @@ export function selectsByRack(parsed: ReadonlyMap<string, ConfigValue>): boolean
 }
 
 /**
- * An unknown `replica.selector.class` causes only a warning, unlike other unknown Java classes: earlier releases
- * started with it, and consumers get the same records from the partition leaders.
+ * Returns a warning for an unknown `replica.selector.class`. Unlike other unknown Java classes, it is not an error:
+ * earlier Samsa releases accepted it, and consumers can still fetch from the partition leaders.
  */
 export function selectorWarnings(given: ReadonlyMap<string, GivenValue>): ConfigWarning[] {
   const { value = '', source = '' } = given.get(KEY) ?? {}

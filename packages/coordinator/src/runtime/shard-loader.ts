@@ -46,9 +46,9 @@ const TURN_BYTES_MAX = 256 * 1024
 type Done = (outcome: LoadOutcome) => void
 
 /**
- * Replays a partition from log start to log end. Reads and event loop turns are bounded in size, so a large
- * partition does not stall the node. A corrupt batch is skipped, and the affected groups continue from an earlier
- * commit.
+ * Loads a coordinator's state by replaying its partition from start to end. It does a limited amount of work per
+ * event loop turn, so a large partition does not stall the node. A corrupt batch is skipped, and the affected
+ * groups continue from an earlier commit.
  */
 export class ShardLoader {
   readonly #partition: CoordinatorLog
@@ -116,7 +116,7 @@ export class ShardLoader {
     })
   }
 
-  /** Replays the records of one read, yielding at the end of each event loop turn. */
+  /** Replays the records from one log read. Yields whenever it has done enough work for one event loop turn. */
   *#replaying(read: LogRead): Generator<void, void> {
     let records = 0
     let bytes = 0

@@ -34,18 +34,18 @@ export interface ProducerResult extends ProducerIdAndEpoch {
 }
 
 export type Decision =
-  /** Respond with this result, after the new state (`next`), if there is one, is committed. */
+  /** Respond with this result. If there is a new transaction state, commit it first. */
   | { readonly kind: 'respond'; readonly result: ProducerResult; readonly next?: Transaction }
   /** The previous transaction's markers are still being written. */
   | { readonly kind: 'wait' }
-  /** The state change needs a new producer id. The caller allocates one and runs the change again. */
+  /** The state change needs a new producer ID. The caller allocates one and retries the change. */
   | { readonly kind: 'needsProducerId' }
 
 export interface TransitionContext {
   readonly nowMs: number
   /** The cluster's `transaction.version`. */
   readonly featureLevel: number
-  /** An unused producer id, or −1. */
+  /** A newly allocated producer ID for the state change to use if it needs one; −1 if none has been allocated. */
   readonly spareProducerId: number
 }
 
@@ -73,8 +73,8 @@ function change(current: Transaction, nowMs: number, fields: Partial<Transaction
 }
 
 /**
- * Starts a new producer session, which fences all earlier ones. A producer that only wants a new epoch after an
- * error presents its current identity as `expected` (KIP-360).
+ * Handles InitProducerId, which fences all earlier producers with this transactional ID. A producer that only wants
+ * a new epoch after an error passes its current ID and epoch (KIP-360).
  */
 export function initProducer(
   current: Transaction | undefined,
@@ -90,8 +90,8 @@ export function initProducer(
   }
   if (isPrepared(current)) return WAIT
   const isCurrent = expected === undefined || checkProducer(current, expected) === ErrorCode.NONE
-  // Apache Kafka aborts the open transaction before it checks the epoch. Checking first keeps a fenced producer
-  // from aborting its successor's transaction.
+  // Check the producer epoch first, so that a fenced producer cannot abort its successor's transaction. Apache
+  // Kafka differs: it aborts the open transaction before this check.
   if (!isCurrent && !isInitRetry(current, expected)) return respond(ErrorCode.PRODUCER_FENCED)
   if (current.state === 'Ongoing') {
     return fenceProducer(current, resultOf(ErrorCode.CONCURRENT_TRANSACTIONS), context)
@@ -176,8 +176,8 @@ export function addPartitions(
   { nowMs }: TransitionContext,
 ): Decision {
   if (current === undefined) return respond(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
-  // Wait for a prepared transaction to complete before checking the producer id. If the epochs ran out, the producer
-  // may already be using the new id that takes effect on completion.
+  // If the transaction is in a Prepare state, wait for it to complete before checking the producer ID. After an
+  // epoch overflow, the producer may already be using a new ID that takes effect only on completion.
   if (isPrepared(current)) return WAIT
   const errorCode = checkProducer(current, producer)
   if (errorCode !== ErrorCode.NONE) return respond(errorCode)
@@ -266,15 +266,18 @@ function endWithEpochBump(
   }
   const errorCode = checkProducer(current, producer)
   if (errorCode !== ErrorCode.NONE) return respond(errorCode)
-  // A producer may abort without an ongoing transaction, because it cannot know whether a Produce request that
-  // failed has begun one.
+  // Only a commit needs an ongoing transaction. An abort is allowed without one, because a producer cannot know
+  // whether its failed Produce request began a transaction.
   if (isCommit && current.state !== 'Ongoing') return respond(ErrorCode.INVALID_TXN_STATE)
   const next = prepareWithEpochBump(current, isCommit, context)
   if (next === undefined) return NEEDS_PRODUCER_ID
   return { kind: 'respond', result: successFor(completeTransaction(next, context.nowMs)), next }
 }
 
-/** Whether the producer presents the identity with which it ran the transaction that has just completed. */
+/**
+ * Whether an EndTxn request is a retry: it has the producer ID and epoch of the transaction that has just
+ * completed.
+ */
 function isEndRetry(current: Transaction, producer: ProducerIdAndEpoch): boolean {
   if (current.state !== 'CompleteCommit' && current.state !== 'CompleteAbort') return false
   const { producerId, producerEpoch } = producer

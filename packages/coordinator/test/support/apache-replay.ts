@@ -91,7 +91,7 @@ export function checkApacheCanLoad(all: readonly CoordinatorRecord[]): void {
     const key = groupRecords.decodeKey(bytes)!
     if (key.type === 2) {
       const stored = value && (groupRecords.decodeValue(2, value).message as GroupMetadataValue)
-      // A consumer group may replace a classic group that has no protocol type.
+      // Treat a classic group without a protocol type as absent, because a consumer group may replace it.
       group = stored === null || stored.protocolType === '' ? undefined : 'classic'
     } else if (key.type > 2) {
       ok(group !== 'classic', `a classic group is followed by a record of type ${key.type}`)

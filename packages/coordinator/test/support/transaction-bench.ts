@@ -92,7 +92,7 @@ export class TransactionBench {
     return bench
   }
 
-  /** Replaces the coordinator with a new one that has only the given log. */
+  /** Simulates a restart: creates a new transaction coordinator that loads its state from the given partition. */
   async restart(partition: MemoryPartition = this.partition.reopened()): Promise<void> {
     this.coordinator.close()
     this.partition = partition
@@ -137,7 +137,8 @@ export class TransactionBench {
   }
 
   /**
-   * Notifies the test coordinator that `__transaction_state` has this many partitions. It still leads only partition 0.
+   * Notifies the coordinator under test that `__transaction_state` has this many partitions. The coordinator still
+   * leads only partition 0.
    */
   publishPartitions(count: number): void {
     const topics = { byName: () => ({ partitions: new Array(count) }) }

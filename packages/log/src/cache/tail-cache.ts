@@ -24,7 +24,7 @@ export class TailCache {
     this.#onIdleScan = () => this.#freeIdleBlocks()
   }
 
-  /** Memory allocated so far. It grows with use, up to the limit. */
+  /** Bytes that the cache has allocated so far. They grow with use, up to the cache's size limit. */
   get bytes(): number {
     return this.#blocks.length * TAIL_BLOCK_BYTES
   }
@@ -34,7 +34,10 @@ export class TailCache {
     return this.#blocks.filter((block) => block.holds > 0).length
   }
 
-  /** Copies the batches `[baseOffset, nextOffset)` into the cache, after the partition's cached batches. */
+  /**
+   * Appends batches to a partition's cached batches by copying them. They cover the offsets `[baseOffset,
+   * nextOffset)`.
+   */
   add(chunks: TailChunks, bytes: Uint8Array, baseOffset: number, nextOffset: number): void {
     const block = this.#blockFor(bytes.length)
     if (block === undefined) {

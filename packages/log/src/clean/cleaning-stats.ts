@@ -1,4 +1,4 @@
-/** Statistics of one cleaning, counted the same way as in Apache Kafka. */
+/** Statistics for one log cleaner run, counted the same way as in Apache Kafka. */
 export interface CleaningStats {
   /** Bytes read in the cleaner's second pass, which rewrites the segments. All reported rates are based on this. */
   bytesRead: number
@@ -11,7 +11,7 @@ export interface CleaningStats {
   bytesIndexed: number
   /** Duration of the cleaner's first pass, which builds the offset map. */
   indexMs: number
-  /** Total duration of the cleaning. */
+  /** Total duration of the log cleaner run. */
   totalMs: number
   /** Fraction of the offset map that was used. */
   mapUtilization: number

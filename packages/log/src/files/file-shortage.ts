@@ -62,9 +62,9 @@ export class FileShortage {
   }
 
   /**
-   * Wraps a disk for opening segment files. When file descriptors run out, such an open waits only inside
-   * `withRetries`, and fails otherwise. Always waiting could deadlock: a segment needs several descriptors at once,
-   * so many logs could each hold one while waiting for another.
+   * Wraps a disk for opening segment files. When file descriptors run out, opening a file fails, except during
+   * `withRetries`, where it waits. Always waiting could deadlock: a segment needs several descriptors at once, so
+   * many logs could each hold one while waiting for another.
    */
   segmentDisk(disk: Disk): Pick<Disk, 'close' | 'open' | 'rename'> {
     return {
@@ -101,8 +101,8 @@ export class FileShortage {
   }
 
   /**
-   * Runs a disk call, and retries it while too many files are open. If given a segment file's path, retries only if
-   * that has been enabled for the path.
+   * Runs a disk call, and retries it while too many files are open. Opening a segment file is retried only if
+   * retries are enabled for its path.
    */
   async #retry<Value>(call: () => Promise<Value>, waits: string | true): Promise<Value> {
     for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {

@@ -26,7 +26,10 @@ export class EntryFile {
   #pending: Uint8Array
   /** Whether the file was written or truncated since its last sync. */
   needsSync: boolean
-  /** The buffer that holds the most recently selected or appended index entry. `at` is the entry's position in it. */
+  /**
+   * The buffer that holds the current index entry, which is the one most recently selected or appended. The next
+   * field is the entry's position in this buffer.
+   */
   view: Uint8Array
   at: number
 
@@ -54,8 +57,8 @@ export class EntryFile {
   }
 
   /**
-   * Whether a page or more of index entries is buffered in memory because the index file is closed. The next append
-   * should then open the file.
+   * Whether at least a page of index entries is waiting in memory because the index file is closed. If so, the next
+   * append should open the file.
    */
   get isOverdue(): boolean {
     const pendingBytes = (this.count - this.#writtenCount) * this.entryBytes
@@ -76,7 +79,7 @@ export class EntryFile {
     return { hasPartialEntry: sizeBytes % this.entryBytes !== 0 }
   }
 
-  /** Moves the cursor (`view` and `at`) to the index entry with the given number. Throws `DiskError`. */
+  /** Makes the index entry with the given number the current entry. Throws `DiskError`. */
   seek(index: number): void {
     assert(index >= 0 && index < this.count, 'index entry out of range')
     if (index >= this.#writtenCount) {
@@ -98,7 +101,7 @@ export class EntryFile {
     this.at = at
   }
 
-  /** Adds an empty index entry and moves the cursor (`view` and `at`) to it. The caller must fill it in immediately. */
+  /** Appends an empty index entry and makes it the current entry. The caller must fill it in immediately. */
   extend(): void {
     const pendingBytes = (this.count - this.#writtenCount) * this.entryBytes
     if (pendingBytes >= INDEX_PAGE_BYTES_MAX - this.entryBytes) this.#spill()
@@ -171,7 +174,7 @@ export class EntryFile {
     await this.trim()
   }
 
-  /** Truncates the file to the entries known to be written. Rejects with `DiskError`. */
+  /** Truncates the index file after the last entry that is known to have been written. Rejects with `DiskError`. */
   async trim(): Promise<void> {
     const descriptor = await this.#environment.files.open(this.file, 'create')
     this.needsSync = true

@@ -26,8 +26,8 @@ export class FileWindow {
   }
 
   /**
-   * Reads a byte range of the file into the window buffer, and returns where it starts in that buffer. Returns −1
-   * if the file is too short. Throws `DiskError`.
+   * Reads a byte range of the file into the read buffer, and returns its position in that buffer. Returns −1 if the
+   * file is too short. Throws `DiskError`.
    */
   load(position: number, count: number): number {
     if (position + count > this.sizeBytes) return -1

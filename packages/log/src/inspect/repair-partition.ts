@@ -18,7 +18,7 @@ import { takeCleanShutdown } from '../meta/clean-shutdown.ts'
 import type { LogDependencies } from '../options.ts'
 import { segmentParts } from './segment-parts.ts'
 
-/** Summary of the data that a repair discarded. */
+/** The result of repairing a partition: how much data was discarded, and the new log end offset. */
 export interface RepairedPartition {
   /** Number of unreadable byte ranges. */
   readonly faults: number
@@ -26,7 +26,7 @@ export interface RepairedPartition {
   readonly endOffset: Offset
 }
 
-/** A byte range of valid batches. */
+/** A byte range in a segment file that contains only valid batches. */
 interface Run {
   readonly from: number
   to: number

@@ -75,7 +75,10 @@ export class LocalLogManager implements LogManager, LogOwner {
   readonly #intervals: LogIntervals
   readonly #logs: PartitionMap
   readonly #creating: Map<string, Promise<Log>>
-  /** Partitions whose directories are being renamed. The name is free once the promise resolves. */
+  /**
+   * The partition directory renames in progress. Once a promise resolves, a partition with that name can be created
+   * again.
+   */
   readonly #leaving: Map<string, Promise<void>>
   readonly #partitionDirectories: PartitionDirectories
   readonly #newLogs: NewLogs
@@ -85,8 +88,8 @@ export class LocalLogManager implements LogManager, LogOwner {
   readonly #volumes: Volumes
   readonly #work: PeriodicWork
   /**
-   * Schedules a write of the recovery point checkpoint, because crash recovery detects offset gaps only in logs
-   * that the checkpoint lists.
+   * Schedules a write of the recovery point checkpoint, to add newly created logs to it. Crash recovery detects
+   * offset gaps only in logs that the checkpoint lists.
    */
   readonly #listNewLogs: () => void
   readonly #cleaner: LogCleaner
@@ -554,9 +557,9 @@ export class LocalLogManager implements LogManager, LogOwner {
 }
 
 /**
- * Returns the log start offset to checkpoint. It is written even if it equals the first segment's base offset,
- * because a power failure can bring back deleted segments. It is capped at the recovery point, so that the log
- * cannot end below it after a crash.
+ * Returns the log start offset to checkpoint. It is needed even if it equals the first segment's base offset,
+ * because a power failure can bring back deleted segments. It is capped at the recovery point, so that after a
+ * crash the log cannot end before its start offset.
  */
 function startOffsetToCheckpoint(log: Log): Offset | undefined {
   const at = Math.min(log.logStartOffset, log.recoveryPoint)

@@ -59,7 +59,10 @@ export class ReplicaMoves {
     })
   }
 
-  /** Starts copying from the end of the future log. The source log is not cleaned until the move is done. */
+  /**
+   * Starts moving a partition to another log directory, copying from the end offset of its future log. The source
+   * log is not cleaned until the move is done.
+   */
   begin(log: Log, copy: Log): void {
     const move = new ReplicaMove(this.#environment, log, copy, this.#throttle, this.#futureLogs)
     this.#moves.set(log.name, move)
@@ -83,7 +86,10 @@ export class ReplicaMoves {
     await move.copy.abandon().catch(() => undefined)
   }
 
-  /** Cancels the move of a partition that is being deleted or should stay where it is. */
+  /**
+   * Cancels a partition's move to another log directory, because the partition is being deleted or should stay
+   * where it is.
+   */
   cancel(name: string): Promise<void> {
     return this.#requests.run(() => this.#end(name))
   }

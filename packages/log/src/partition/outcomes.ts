@@ -31,8 +31,8 @@ export function appended(
 }
 
 /**
- * Returns the original outcome for a duplicate batch. As in Kafka, the log append time is the original batch's max
- * timestamp.
+ * Builds the append result for a duplicate batch, with the offsets of the original batch. As in Kafka, the log
+ * append time is the original batch's max timestamp.
  */
 export function duplicateOf(batch: ProducerBatch, logStartOffset: Offset): AppendOutcome {
   return {

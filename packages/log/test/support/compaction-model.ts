@@ -133,7 +133,7 @@ export class CompactionModel {
     return newest?.offset === record.offset
   }
 
-  /** A tombstone that survived a cleaning must have a delete horizon. */
+  /** A tombstone that survived a log cleaner run must have a delete horizon. */
   #checkHorizon({ value, offset: at, deleteHorizonMs }: Found, cleanedTo: number): void {
     if (value !== null || at >= cleanedTo) return
     if (deleteHorizonMs === undefined) throw new Error(`tombstone ${at} would stay forever`)

@@ -1,6 +1,9 @@
 import type { ControllerOperation, Decision, PartialDecision } from './controller.ts'
 
-/** Maximum partitions processed per event loop turn. Takes a few milliseconds before the JIT has warmed up. */
+/**
+ * Maximum number of partitions that the controller processes per event loop turn. That takes a few milliseconds
+ * before the JIT has warmed up.
+ */
 export const TURN_PARTITIONS_MAX = 500
 
 /** Transforms the response of a controller operation, even if the response comes in a later event loop turn. */

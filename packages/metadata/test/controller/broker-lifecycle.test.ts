@@ -82,8 +82,8 @@ function beat(bench: ControllerBench, given: Command) {
 }
 
 /**
- * Checks that every leader is active, and that a replica in a failed directory is in the ISR only as its last
- * member.
+ * Checks that every partition leader is an active broker, and that a replica in a failed log directory stays in the
+ * ISR only if it is the sole member.
  */
 function expectLeadersAlive({ cluster, topics }: MetadataImage): void {
   for (const { partitions } of topics.values()) {

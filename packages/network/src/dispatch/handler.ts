@@ -8,7 +8,7 @@ import type { RequestContext } from './context.ts'
  */
 export interface Handler<Request, Response, in Services> {
   readonly api: Api<Request, Response>
-  /** The supported versions, inclusive; a subset of the schema's. */
+  /** The API versions that the handler supports, inclusive. The API's schema may define more. */
   readonly versions: readonly [min: number, max: number]
   /**
    * True if a later request of the same API may start before this one has taken effect, because another queue keeps

@@ -1,6 +1,6 @@
 import { apiSchemas, type Fields, type VersionRange } from '@samsa/protocol/schema'
 
-/** Derives the rows of `error-places.table.ts` from the schemas. */
+/** Lists where each API's response schema has error code fields, in the row format of `error-places.table.ts`. */
 export function schemaErrorPlaces(): string {
   const rows = apiSchemas.map(({ name, response, versions }) => {
     const places = placesIn(response.fields, '', versions).map(

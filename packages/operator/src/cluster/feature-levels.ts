@@ -14,8 +14,8 @@ const FEATURE = 'metadata.version'
 type ReachedLevels = Readonly<Record<string, number>>
 
 /**
- * Updates `metadata.version`, then raises the features that go with it. Must run only after all nodes use the new
- * image, because an older release may not support the new levels.
+ * Updates `metadata.version`, then raises the other features to their levels for that version. Must run only after
+ * all nodes use the new container image, because an older release may not support the new levels.
  */
 export async function updateFeatureLevels(
   pass: ClusterPass,
@@ -40,7 +40,7 @@ export async function updateFeatureLevels(
       const wanted = targets.get(name)
       // Leave a feature alone if its level is lower than it once was, because an administrator has downgraded it.
       if (wanted === undefined || current < (reached[name] ?? 0)) continue
-      // Raise the feature only if the nodes support the new level. `spec.kafka.image` can keep them on an older
+      // Raise the feature only if the nodes support the new level. They may not if `spec.kafka.image` pins an older
       // release.
       const isDue = current < wanted && wanted <= levelMax
       reached[name] = isDue && (await raiseFeature(pass, admin, name, wanted)) ? wanted : current

@@ -26,8 +26,8 @@ type Change = readonly [key: string, value: string | undefined]
 
 /**
  * Updates the cluster-wide dynamic broker configs to match the spec, and returns the keys that the operator still
- * manages. A running node keeps the value from its config file, so a key removed from the spec is dynamically set
- * to its default until all pods have restarted.
+ * manages. When a key is removed from the spec, running nodes still have its old value from their config file. The
+ * key is therefore dynamically set to its default until all pods have restarted.
  */
 export async function applyLiveConfigs(
   admin: ClusterAdmin,

@@ -79,8 +79,8 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
   await step('partitions', () => warnOfOfflinePartitions(pass, plan, queryCluster))
   if (nodesWait !== undefined) return nodesWait
 
-  // Update the Entity Operator after the nodes, also in each phase of a CA key replacement, so that both always
-  // trust each other's certificates.
+  // Update the Entity Operator after the Kafka nodes. Keeping this order in each phase of a CA key replacement
+  // ensures that they always trust each other's certificates.
   const created = await step('Entity Operator', () =>
     inventory.applyAll(entityOperatorOf(plan, facts)),
   )

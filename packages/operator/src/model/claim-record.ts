@@ -1,6 +1,6 @@
 /**
- * Builds the backup of a StrimziPodSet's state that is stored on each of its PVCs. The PVCs can outlive the
- * StrimziPodSet, and only the same Kafka nodes of the same cluster can reuse their data.
+ * Backs up a node pool's state (cluster ID, node IDs, storage) in an annotation on each of its PVCs. PVCs can
+ * outlive their StrimziPodSet, and their data can be reused only by the same nodes of the same cluster.
  */
 import type { PersistentVolumeClaim } from '../kube/objects.ts'
 import { annotation, label } from '../resources/labels.ts'

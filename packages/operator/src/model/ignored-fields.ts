@@ -4,20 +4,26 @@ import { type FieldSupport, supportIn, type GivenField } from './field-support.t
 import { kafkaFieldSupport, nodePoolFieldSupport } from './field-support.table.ts'
 import type { ClusterPlan, Warn } from './plan.ts'
 
-/** A field that is ignored, rejected or unknown. */
+/** A resource field that the operator ignores, rejects or does not know. */
 interface Finding {
   readonly path: string
   /**
-   * The field's entry in the support table; undefined if it has none, since Strimzi's CRDs may be newer than this
-   * operator.
+   * Whether and how the operator supports the field; undefined for an unknown field, since Strimzi's CRDs may be
+   * newer than this operator.
    */
   readonly support: FieldSupport | undefined
 }
 
-/** Maximum field paths listed per cause, to keep the status readable and within the resource size limit. */
+/**
+ * Maximum number of field paths listed in one message. This keeps the resource's status readable and within
+ * Kubernetes' size limit.
+ */
 const PATHS_NAMED_MAX = 20
 
-/** Checks the `Kafka` and its pools against the field support table. Throws `InvalidResourceError`. */
+/**
+ * Checks whether the operator supports the fields that are set in the `Kafka` and its node pools. Throws
+ * `InvalidResourceError`.
+ */
 export function checkFields(plan: ClusterPlan, warn: Warn): void {
   const ofSpec = (support: FieldSupport, value: unknown): Finding[] =>
     findingsOf('spec', support, { value, owner: {}, plan })

@@ -86,7 +86,10 @@ export function startTopicOperator(
   }
 }
 
-/** Reconciles a batch and records metrics. Each topic counts as one reconciliation with the duration of the batch. */
+/**
+ * Reconciles a batch of topics. In the metrics, each topic counts as one reconciliation that took as long as the
+ * whole batch.
+ */
 async function measuredBatch(
   work: TopicWork,
   topics: readonly string[],

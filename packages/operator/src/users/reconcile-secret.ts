@@ -69,8 +69,8 @@ async function givenPassword(
   if (!name || !key) throw new InvalidResourceError(`${path} needs a name and a key.`)
   const secret = await context.api.get(secretKind, { name, namespace })
   const password = secretText(secret, key)
-  // Reject a private key as a password: it would be copied into the user's Secret, and a cluster's keys grant super
-  // user access.
+  // Reject a private key as a password. It would be copied into the user's Secret, and if it is one of the
+  // cluster's keys, that would give the user super user access.
   if (password?.includes('PRIVATE KEY-----')) {
     throw new InvalidResourceError(
       `Secret ${name}, referenced by ${path}, has a private key in ${key}. Refer to a key that holds a password.`,

@@ -76,7 +76,7 @@ export class Story extends ClusterWorld {
     return this.api.all(kafkaKind)[0]?.status
   }
 
-  /** Returns the first condition that is not a Warning. */
+  /** Returns the first status condition of the `Kafka` that is not a Warning. */
   condition(): Condition | undefined {
     return this.status()?.conditions?.find(({ type }) => type !== 'Warning')
   }

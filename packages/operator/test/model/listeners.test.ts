@@ -18,7 +18,10 @@ function planWith(...listeners: readonly Partial<KafkaListener>[]): ClusterPlan 
   return planOf({ kafka, pools: [poolOf('a')] })
 }
 
-/** Loads the first node's config. Each mounted file is simulated as containing its own path. */
+/**
+ * Loads the config that the operator generates for the first node. In this test, the content of each mounted file
+ * is its own path.
+ */
 function givenOf(plan: ClusterPlan): Record<string, string> {
   const propertiesText = nodeConfigMapsOf(plan, factsOf(plan))[0]?.data?.['server.config']
   const readFile = (path: string) => new TextEncoder().encode(path)

@@ -201,7 +201,7 @@ export class BatchView {
     return this.bytes.subarray(this.position, this.endPosition)
   }
 
-  /** Computes the CRC that `crc` should equal. */
+  /** Computes the batch's CRC from its bytes, for comparison with the stored one. */
   computeCrc(checksum: Checksum): number {
     return checksum.crc32c(this.bytes, this.position + ATTRIBUTES_OFFSET, this.endPosition)
   }

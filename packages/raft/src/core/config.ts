@@ -26,11 +26,11 @@ export interface RaftConfig {
   /** Addresses of the other nodes in `controller.quorum.voters`. Used as bootstrap servers if `bootstrap` is empty. */
   readonly staticPeers?: readonly Peer[]
   /**
-   * True if the node has run before but has no metadata log. It then never votes for an empty log, which would
-   * start an empty cluster.
+   * True if the node has run before but has no metadata log. It then never votes for a candidate with an empty log,
+   * because that would restart the cluster with no metadata.
    */
   readonly hasLostLog?: boolean
-  /** True on a controller with `controller.quorum.auto.join.enable`, which asks the leader to add it as a voter. */
+  /** Whether this controller asks the KRaft leader to add it as a voter (`controller.quorum.auto.join.enable`). */
   readonly isJoining: boolean
   /**
    * How long a voter without a leader waits before it starts an election (`controller.quorum.election.timeout.ms`).

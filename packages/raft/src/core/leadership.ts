@@ -67,8 +67,8 @@ export function successorsOf(role: Leader, self: ReplicaKey): readonly ReplicaKe
 }
 
 /**
- * Records a replica's fetch, which shows that it has all records below `endOffset`. A replica that has not received
- * a high watermark yet does not count as caught up, because it would not vote yet.
+ * Updates a replica's progress after its fetch, which shows that it has all records below the fetch offset. A
+ * replica does not count as caught up until it has received a high watermark, because it does not vote before then.
  */
 export function recordFetch(
   context: StepContext,
@@ -110,7 +110,10 @@ export function recordFetch(
  */
 const OBSERVERS_MAX = 1000
 
-/** Returns the active observers with room for one more, evicting the one with the oldest fetch if needed. */
+/**
+ * Drops inactive observers and returns the rest. If the list is still full, it also drops the observer that fetched
+ * least recently, to make room for a new one.
+ */
 function evictObservers(
   observers: readonly ReplicaProgress[],
   nowMs: number,

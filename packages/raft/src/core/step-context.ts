@@ -15,8 +15,8 @@ export interface Step {
 }
 
 /**
- * Accumulates the new state and the requested actions while the Raft core handles one event. At the end, further
- * actions are derived by comparing the old and new state, so that no transition can omit them.
+ * Collects the new Raft state and the actions to perform while one event is processed. Actions that follow from a
+ * state change are added at the end by comparing the old and new state, so that no transition can forget them.
  */
 export class StepContext {
   readonly config: RaftConfig
@@ -43,8 +43,8 @@ export class StepContext {
   }
 
   /**
-   * Whether this replica is eligible to become the KRaft leader. A log change in progress is not taken into
-   * account.
+   * Whether this replica is eligible to become the KRaft leader. The caller must check separately whether a log
+   * write is in progress.
    */
   get isElectable(): boolean {
     const { highWatermark, voters } = this.state
@@ -66,8 +66,8 @@ export class StepContext {
   /** Returns the error, epoch and leader fields that Raft responses have in common. */
   leaderInfo(error: RaftError = 'NONE'): LeaderInfo {
     const { epoch, leaderEndpoints, role } = this.state
-    // Name the leader in a response only if its address is known, or if it is this replica, whose address the
-    // requester already has.
+    // Name the KRaft leader in a response only if the requester can reach it: either the leader's address is known,
+    // or this replica is the leader.
     const isKnown = role.name === 'leader' || leaderEndpoints.length > 0
     const leaderId = isKnown ? this.state.leaderId : NO_NODE_ID
     return { error, epoch, leaderId, leaderEndpoints }
@@ -127,8 +127,8 @@ function hasNewElection(before: RaftState, after: RaftState): boolean {
 }
 
 /**
- * Returns the current leader. There is none if the stored leader is this replica and it has since resigned or lost
- * its disk.
+ * Returns the current KRaft leader's ID. There is no leader if the stored ID is this replica's own, but the replica
+ * has since resigned or lost its disk.
  */
 export function leaderOf({ leaderId, role }: RaftState, self: ReplicaKey): NodeId {
   return leaderId === self.id && role.name !== 'leader' ? NO_NODE_ID : leaderId

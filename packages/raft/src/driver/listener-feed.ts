@@ -26,7 +26,10 @@ interface PendingLeaderChange {
   readonly after: Offset
 }
 
-/** Limit on the batches that a leader caches until they commit, to avoid reading them back. */
+/**
+ * Maximum bytes of uncommitted batches that the KRaft leader keeps in memory, so that it need not read them from
+ * the log once they commit.
+ */
 const CACHED_BYTES_MAX = 16_777_216
 
 /**
@@ -80,8 +83,8 @@ export class ListenerFeed {
   }
 
   /**
-   * Drops the cached batches, because they may be truncated from the log. Any that do commit are read back from the
-   * log.
+   * Drops the cached uncommitted batches, because they may be truncated from the log. Those that are committed
+   * later are read back from the log.
    */
   forget(): void {
     this.#cached = []

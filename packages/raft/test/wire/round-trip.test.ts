@@ -102,7 +102,8 @@ test('encoding a request in a version that cannot express it throws', () => {
     fc.property(requests, (request) => {
       const wire = wires[request.api]
       const versionMin = wire.versionMin(request)
-      // An old Fetch version can be encoded, but it identifies the topic by name, which replicas no longer accept.
+      // Skip Fetch: its old versions can still be encoded. They identify the topic by name, which replicas no
+      // longer accept.
       if (versionMin === 0 || request.api === 'Fetch') return
       expect(() => roundTripRequest(wire, request, versionMin - 1)).toThrow(EncodeError)
     }),

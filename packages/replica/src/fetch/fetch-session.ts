@@ -121,7 +121,7 @@ export class FetchSession implements FetchOwner {
     this.#polls++
   }
 
-  /** Adds the fetch session's requests so far to the request counters of its topics. */
+  /** Updates the per-topic fetch request counters with the requests that this fetch session has served so far. */
   countPolls(): void {
     for (const topic of this.#topics.values()) topic.countUpTo(this.#polls)
   }

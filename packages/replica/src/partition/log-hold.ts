@@ -2,15 +2,16 @@ import type { NodeId } from '@samsa/base'
 import type { FollowedPartition, Followers } from '../follower/followers.ts'
 
 /**
- * Tracks whether the follower fetcher may still write to a replica's log. If not, the log is free for leader appends.
+ * Tracks whether the follower fetcher may still write to a replica's log. If not, the log is free for leader
+ * appends.
  *
  * | state | event | next state |
  * | --- | --- | --- |
- * | free | follow | taken |
- * | taken | follow, in another epoch | taken |
- * | taken | release | leaving, or free if replication releases the log at once |
- * | leaving | follow, release | leaving |
- * | leaving | replication has released the log | free; `onFree` then decides which leader to follow |
+ * | free | `follow()` | taken (the fetcher writes to the log) |
+ * | taken | `follow()` in a new leader epoch | taken |
+ * | taken | `release()` | leaving if a write is in flight, otherwise free |
+ * | leaving | `follow()`, `release()` | leaving |
+ * | leaving | the fetcher's last write ends | free; the `onFree` callback decides which leader to follow |
  */
 export class LogHold {
   readonly #followers: Followers | undefined

@@ -10,8 +10,8 @@ import type { MetadataDelta, MetadataImage, MetadataPublisher, TopicImage } from
 import { parseUuid } from '@samsa/protocol'
 
 /**
- * The file is written to every log directory, so that it survives the loss of one. See
- * docs/formats/incomplete-replicas.md.
+ * The file that lists replicas with lost records. It is written to every log directory, so that it survives the
+ * loss of one. See docs/formats/incomplete-replicas.md.
  */
 const FILE_NAME = 'incomplete-replicas'
 const FILE_BYTES_MAX = 67_108_864
@@ -19,8 +19,9 @@ const FILE_HEAD =
   '# Replicas that may lack records they once acknowledged, until they are in the ISR again.\n' +
   '# topic id, partition, and the directory.id of the missing log directory if that is the cause\n'
 /**
- * In the file of incomplete replicas, these keywords say that a replica must be copied again, or that its leader
- * epochs are unknown. Each goes on its own line after the replica's line, so that older releases skip it.
+ * Keywords in the `incomplete-replicas` file. The first marks a log that must be copied again from the leader, the
+ * second a log with leader epochs later than the metadata's. Each goes on its own line after the replica's line, so
+ * that older releases skip it.
  */
 const RECOPY = 'recopy'
 const UNKNOWN_EPOCHS = 'unknown-epochs'
@@ -36,8 +37,8 @@ interface IncompleteReplica {
   readonly topicId: Uuid
   readonly partition: number
   /**
-   * If the replica lacks records because its log directory is missing, the ID of that directory. The replica is
-   * intact again if the directory returns.
+   * The ID of the replica's log directory, if the replica lacks records only because that directory is missing. The
+   * replica is intact again if the directory returns.
    */
   readonly missingDirectoryId: Uuid | undefined
   /**
@@ -147,9 +148,8 @@ export class IncompleteReplicas implements MetadataPublisher {
   }
 
   /**
-   * Drops replicas from the list of those that have lost records, once they rejoin the ISR or are reassigned.
-   * Subscribe to metadata updates only after the broker has registered: until then, an ISR that includes this
-   * broker refers to its previous process.
+   * Removes a replica from the list of replicas with lost records once it rejoins the ISR or is reassigned. Call
+   * this only after the broker has registered: until then, the ISRs still describe the broker's previous process.
    */
   publish({ topics: changes }: MetadataDelta, { topics }: MetadataImage): void {
     const { count } = this
@@ -209,7 +209,7 @@ export class IncompleteReplicas implements MetadataPublisher {
   }
 
   /**
-   * Reads the list of incomplete replicas from every online log directory and merges the copies, because a
+   * Reads the list of replicas with lost records from every online log directory. The copies are merged, because a
    * directory may have been offline during the last write.
    */
   async #read(): Promise<ReadonlyMap<string, IncompleteReplica>> {
@@ -242,7 +242,7 @@ export class IncompleteReplicas implements MetadataPublisher {
 
   /**
    * Runs the callback for each online log directory. Disk errors are only logged, because a full or failing disk
-   * must not keep the broker from replicating the records that it has lost.
+   * must not keep the broker from fetching its lost records again.
    */
   async #inEachDirectory(action: string, work: (path: string) => Promise<void>): Promise<void> {
     for (const { path } of this.#onlineDirectories()) {

@@ -9,7 +9,7 @@ import { type TlsSources, withStore } from './stores/open-store.ts'
 import { type Store, StoreError } from './stores/store.ts'
 import { choiceOf, invalid, textOf } from './values.ts'
 
-/** Keys that select Java implementations, with the values that mean Java's default behavior. */
+/** Config keys that select Java implementations, each with the values that are equivalent to Java's default. */
 const javaChoices: Readonly<Record<string, readonly string[]>> = {
   'ssl.engine.factory.class': ['org.apache.kafka.common.security.ssl.DefaultSslEngineFactory'],
   'ssl.provider': ['SunJSSE'],

@@ -83,10 +83,7 @@ export class SocketProbe {
   }
 }
 
-/**
- * A test connection: the client socket (`near`), the socket that the node under test accepted (`far`), and the
- * node's listener.
- */
+/** A test connection: the client socket, the socket that the node under test accepted, and the node's listener. */
 export interface ProbedConnection {
   readonly listener: Listener
   readonly near: SocketProbe
@@ -95,7 +92,7 @@ export interface ProbedConnection {
   readonly close: () => Promise<void>
 }
 
-/** Options with which the node listens for its peer; port 0 picks a free port. */
+/** Returns the options for listening on the node under test. Port 0 picks a free port. */
 export function listenOptions(world: DoorWorld, port: number): ListenOptions {
   return { host: world.host === 'localhost' ? '127.0.0.1' : '', port, backlog: 10 }
 }

@@ -33,7 +33,7 @@ export interface DiskFault {
 }
 
 export interface InjectedFault {
-  /** Number of operations that this fault has failed. */
+  /** Number of disk operations that have failed because of this injected fault. */
   readonly hits: number
   remove(): void
 }

@@ -7,8 +7,8 @@ export interface Step {
   readonly what: 'write' | 'lose' | 'refuse' | 'read' | 'rebalance' | 'commit' | 'ask'
   readonly partition: number
   /**
-   * Random choices for one step of the modeled cluster: which of two clients acts (`isOne`), and whether an
-   * operation with an unknown outcome takes effect (`isDone`).
+   * A random choice of which of the two modeled clients acts in this step. The next field decides whether an
+   * operation with an unknown outcome takes effect.
    */
   readonly isOne: boolean
   readonly isDone: boolean

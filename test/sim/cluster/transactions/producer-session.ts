@@ -84,8 +84,8 @@ export class ProducerSession {
   }
 
   /**
-   * Sends a record with a unique value that ends in the given suffix. Never rejects: a failure makes the commit
-   * fail.
+   * Sends a record with a unique value that ends in the given suffix. Never rejects; if the send fails, the
+   * transaction's commit fails.
    */
   async send(topic: string, partition: number, suffix = ''): Promise<void> {
     const { record } = this.#incarnation
@@ -116,8 +116,8 @@ export class ProducerSession {
    */
   async commit(): Promise<boolean> {
     const run = this.#run
-    // A fenced producer's commit must have no effect. Do not record the attempt, so that the consistency checker
-    // reports any of the transaction's records that become visible.
+    // A fenced producer's commit must have no effect, so leave it out of the test history. The consistency checker
+    // then reports a violation if any of the transaction's records become visible.
     const isFenced = run.initializedMs.get(this.#transactionalId)! > this.#beganMs
     if (isFenced) run.countEvent(sessionEvents.fenced)
     else this.#record('transactionCommit')
@@ -166,7 +166,7 @@ export class ProducerSession {
   }
 }
 
-/** The errors after which an application starts a new producer. Any other error fails the run. */
+/** The errors after which the simulated application starts a new producer. Any other error fails the simulation. */
 const expectedErrors: ReadonlySet<string> = new Set([
   'CLIENT_TIMED_OUT',
   'CLIENT_TRANSACTION_FATAL',
@@ -174,8 +174,8 @@ const expectedErrors: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Runs the callback with a new transactional producer. Also resolves if an expected error makes that producer
- * unusable.
+ * Runs the callback with a new transactional producer. Ignores timeouts and the other errors after which an
+ * application would replace the producer.
  */
 export async function withSession(
   incarnation: ClientIncarnation,

@@ -30,8 +30,8 @@ export class AclPatterns {
   readonly #whole: AclPatterns
 
   /**
-   * Creates an empty set of ACLs. The optional argument is a larger set, which must always contain all ACLs of this
-   * one.
+   * Creates an empty ACL set. The optional argument is a superset whose prefix index this set reuses, so it must
+   * always contain all ACLs of this set.
    */
   constructor(whole?: AclPatterns) {
     this.#whole = whole ?? this

@@ -585,7 +585,7 @@ function byGroupId<Group extends { readonly groupId: string }>(groups: readonly 
   return [...groups].sort((one, other) => (one.groupId < other.groupId ? -1 : 1))
 }
 
-/** The partition count of each topic, sorted. */
+/** Returns a sorted list with each topic's name and partition count. */
 const counts = (topics: readonly { readonly name: string; readonly partitions: unknown[] }[]) =>
   topics.map(({ name, partitions }) => `${name} ${partitions.length}`).sort()
 

@@ -83,7 +83,10 @@ export interface TestNodeOptions {
   readonly slotsMax?: number
   /** Replicates partitions from their leaders. If absent, the test node replicates nothing. */
   readonly followers?: Followers
-  /** The controller for ISR changes. If absent, the ISR changes only through the metadata. */
+  /**
+   * The controller to which the test node sends ISR changes. If absent, the ISR changes only when the test
+   * publishes metadata.
+   */
   readonly controller?: BrokersController
   /** The log directory of an earlier test node, to simulate a restart. */
   readonly directory?: string

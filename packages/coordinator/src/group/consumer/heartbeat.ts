@@ -46,7 +46,10 @@ export function heartbeatErrorResponse({
   return consumerGroupHeartbeatResponse({ errorCode, errorMessage: message })
 }
 
-/** Checks a request without the group's state. The messages are Apache Kafka's. */
+/**
+ * Runs the checks on a ConsumerGroupHeartbeat request that do not need the group's state. The error messages match
+ * Apache Kafka's.
+ */
 export function validateHeartbeat(
   request: ConsumerGroupHeartbeatRequest,
   version: number,
@@ -204,7 +207,8 @@ function join(
   if (previous.current.epoch === STATIC_LEAVE_EPOCH || previous.metadata.classic !== null) {
     return draft.replaceMember(previous, memberId)
   }
-  // The member that holds the instance id may join again, as it does after being fenced or missing its join response.
+  // The member that already holds the instance ID may join again, for example after it was fenced or missed its
+  // join response.
   if (previous.id === memberId) return previous
   return new Rejection(
     ErrorCode.UNRELEASED_INSTANCE_ID,
@@ -233,7 +237,7 @@ function identify(
   )
 }
 
-/** A request omits the fields that have not changed. */
+/** Merges a heartbeat into the member's metadata. A heartbeat omits the fields that have not changed. */
 function updatedMetadata(
   before: MemberMetadata,
   request: ConsumerGroupHeartbeatRequest,
@@ -269,8 +273,8 @@ function leave(
   if (member instanceof Rejection) return member
   if (memberEpoch === LEAVE_EPOCH) removeMembers(draft, new Set([memberId]))
   else {
-    // Reset the partitions' assignment epochs to 0. The restarted static member begins at that epoch, and must be able
-    // to commit offsets for them.
+    // A static member is leaving temporarily. It will rejoin with member epoch 0, so reset its partitions'
+    // assignment epochs to 0, or it could not commit offsets for them.
     const assigned = withEpoch(member.current.assigned, JOIN_EPOCH)
     const current = { ...member.current, epoch: memberEpoch, assigned, revoking: NO_PARTITIONS }
     draft.add(draft.records.current(memberId, current))

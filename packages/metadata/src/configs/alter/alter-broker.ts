@@ -80,8 +80,8 @@ const NOTHING: ReadonlyMap<string, string> = new Map()
 const CORDONED = 'cordoned.log.dirs'
 
 /**
- * Restricts a request that was sent directly to a controller. Only a broker knows its log directory paths, so such
- * a request may remove cordons but not add them (KIP-1066).
+ * Keeps a request that was sent directly to a controller from adding paths to `cordoned.log.dirs`, because only a
+ * broker knows its log directory paths. Removing paths is allowed (KIP-1066).
  */
 export function forbidNewCordons(alteration: ConfigAlteration): ConfigAlteration {
   const pathsOf = (text?: string | null): string[] => text?.trim().split(/\s*,\s*/) ?? []
@@ -118,9 +118,9 @@ function checkFeatureLevels(
 }
 
 /**
- * Computes the new dynamic configs of one broker or of the cluster default. Unchanged values are kept in the
- * result, because brokers reload files when a value is set again. Conflicts with the static config can be checked
- * only for this node.
+ * Computes the new dynamic configs for one broker or for the cluster default. The result includes values that were
+ * set but did not change, because setting a file path again makes brokers reload the file. Conflicts with the
+ * static config can be checked only for this node.
  */
 export function alterBroker(
   image: MetadataImage,

@@ -81,8 +81,8 @@ function respond<Response>(
 }
 
 /**
- * Builds the error response for a request that this node cannot process. Resources that already have an outcome
- * keep it.
+ * Builds the AlterConfigs error response for a request that this node cannot process. Resources that already have
+ * their own result keep it.
  */
 export function alterConfigsErrorResponse<Response>(
   input: AlterConfigsInput<Response>,

@@ -103,7 +103,10 @@ export class BatchValidator {
     )
   }
 
-  /** Like `validate`, but returns a `DeferredValidation` if checking the records is expensive. */
+  /**
+   * Validates a batch, unless checking its records is expensive. In that case it returns a `DeferredValidation` to
+   * run on a worker thread.
+   */
   begin(
     bytes: Uint8Array,
     rules: AppendRules,
@@ -115,8 +118,8 @@ export class BatchValidator {
   }
 
   /**
-   * Validates a large batch incrementally, yielding about every 0.1 ms so that other batches can be validated in
-   * between. Returns the same result as `begin`.
+   * Like `begin`, but validates a large batch in steps of about 0.1 ms, so that other batches can be validated in
+   * between.
    */
   *beginInSteps(
     bytes: Uint8Array,
@@ -137,7 +140,7 @@ export class BatchValidator {
     return this.#finishOrDefer(bytes, rules, nowMs, result)
   }
 
-  /** Completes a deferred validation with the result of `validationTask`. */
+  /** Finishes validating a batch, given the result of checking its records on a worker thread. */
   finish(
     bytes: Uint8Array,
     input: ValidationInput,

@@ -47,8 +47,8 @@ export type FetchEffect =
   /** Requests the leader's log start and end offsets. */
   | { readonly kind: 'locate' }
   /**
-   * Pauses fetching for the given time. The warning to log is '' if the problem was already logged or is not worth
-   * logging.
+   * Pauses fetching for the given time and logs the warning. The warning is empty if the problem was already logged
+   * or is not worth logging.
    */
   | { readonly kind: 'pause'; readonly ms: number; readonly warning: string }
 
@@ -89,8 +89,8 @@ const transientErrors: ReadonlySet<number> = new Set([
 const PERSISTENT_FAILURES = 7
 
 /**
- * Handles a Fetch response that may no longer apply, because the follower's log changed after the request was sent.
- * That happens if appends from this node's time as partition leader were still in flight.
+ * Discards a Fetch response and backs off, because the follower's log changed after the request was sent. That
+ * happens if this node was the partition leader until recently and still had appends in flight.
  */
 export function onLogChanged(state: FetchState, params: FollowerFetchParams): FetchStep {
   return failed(state, '', params)
@@ -128,7 +128,8 @@ function onRecords(
   leaderStartOffset: Offset,
   params: FollowerFetchParams,
 ): FetchStep {
-  // If the leader has deleted all records that the follower's log has, treat that log as empty.
+  // Use the leader's log start offset if it is higher. The follower's log then counts as empty if the leader has
+  // deleted all of those records.
   const logStartOffset = offset(Math.max(log.logStartOffset, leaderStartOffset))
   const { bytes, fault, hasGap, restartOffset } = checkFetched(
     records,
@@ -164,7 +165,7 @@ export function onLeaderRange(
 const NOT_AUTHORIZED =
   "The leader denies ClusterAction to this node's principal: add it to super.users on all nodes."
 
-/** Handles an error from the leader or from the local disk. */
+/** Returns the follower's next state after an error from the partition leader or the local disk. */
 export function onError(
   state: FetchState,
   errorCode: number,
@@ -193,8 +194,8 @@ export function onAppended(): FetchStep {
 }
 
 /**
- * Returns the follower's next state after its log was truncated or restarted. If that changed nothing, it backs
- * off, because the leader would send the same response again.
+ * Returns the follower's next state after its log was truncated or reset to a new offset. If the log did not
+ * change, the follower backs off, because the leader would send the same response again.
  */
 export function onLogTruncated(
   state: FetchState,

@@ -55,9 +55,9 @@ export const unassigned: Following = {
 }
 
 /**
- * Computes this node's role for a partition from committed metadata. A leader keeps its record of the followers'
- * progress only if no other node can have led in between, because their logs might have been truncated then. A
- * pending ISR proposal is dropped when the partition epoch advances.
+ * Computes this node's role for a partition from committed metadata. A leader keeps its followers' progress across
+ * leader epochs only if no other node can have led in between, since another leader might have truncated their
+ * logs. A pending ISR proposal is dropped when the partition epoch advances.
  */
 export function roleOf(image: PartitionImage, self: NodeId, before: ReplicaRole): ReplicaRole {
   const { addingReplicas, leader, leaderEpoch: epoch, partitionEpoch, replicas } = image

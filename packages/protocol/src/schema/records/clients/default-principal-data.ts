@@ -1,7 +1,7 @@
 import { defineRecord, bool, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Principal of a client inside a forwarded request. */
+/** The client's principal, as a broker sends it with a request that it forwards to the controller. */
 export const defaultPrincipalData: StoredSchema = defineRecord({
   origin: 'clients',
   name: 'DefaultPrincipalData',

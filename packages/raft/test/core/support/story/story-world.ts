@@ -28,8 +28,8 @@ const MESSAGES_MAX = 500
 const STEP_MS = 50
 
 /**
- * Replicas that act only on the commands of a scripted scenario. Each has its own clock, and messages and disk
- * operations wait for a command. Everything they do is logged.
+ * A test cluster of Raft replicas driven by a script. Each replica has its own clock, and messages and disk
+ * operations complete only when the script says so. Everything the replicas do is logged.
  */
 export class StoryWorld implements World {
   readonly prefixes: Prefixes
