@@ -252,7 +252,7 @@ async function benchRead(doors: Doors): Promise<void> {
   printTable(rows)
 }
 
-/** Returns the CPU seconds per GB appended, if each 16 KiB append is immediately read `readers` times. */
+/** Measures the CPU seconds per GB when each 16 KiB append is immediately read by the given number of readers. */
 async function tailCost(doors: Doors, tailCacheBytesMax: number, readers: number): Promise<number> {
   const opened = await openLog(doors, doors.disk, { tailCacheBytesMax }, 2_000_000_000)
   const { log } = opened

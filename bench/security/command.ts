@@ -25,8 +25,8 @@ Compares one Samsa and one Apache Kafka node with the same RSA-2048 certificate.
   --markdown FILE     write the tables between the "security" markers in FILE, or create FILE`
 
 /**
- * The TLS handshake storm runs last: the other cases warm up its code paths, and it leaves many sockets for the OS
- * to clean up.
+ * The benchmark of many simultaneous TLS handshakes runs last. The other cases warm up its code, and it leaves many
+ * sockets for the OS to clean up.
  */
 const cases = new Map([
   ['traffic', compareTraffic],
@@ -62,8 +62,8 @@ export async function compareSecurity(args: readonly string[]): Promise<void> {
     stormSeconds: parseNumberOption('--seconds', values.seconds, 1),
     stormPerSecond: parseNumberOption('--rate', values.rate, 1),
   }
-  // Offer only X25519, which Java clients prefer. With Node's default list, the brokers would choose key exchanges
-  // of different cost.
+  // Offer only the X25519 key exchange, which Java clients prefer. Otherwise Samsa and Apache Kafka would choose
+  // different ones, which would skew the benchmark.
   tls.DEFAULT_ECDH_CURVE = 'X25519'
   const texts: string[] = []
   const report = (text: string): void => {

@@ -84,7 +84,7 @@ export async function createTopic(port: number, name: string, partitions: number
   const request = createTopicsRequest({ topics: [topic], timeoutMs: 60_000 })
   const create = async (): Promise<number | undefined> =>
     (await connection.send(createTopicsApi, 7, request)).topics[0]?.errorCode
-  // A new broker accepts requests shortly before partitions can be assigned to it.
+  // Retry, because a new broker accepts requests slightly earlier than partitions can be assigned to it.
   while ((await create()) === ErrorCode.INVALID_REPLICATION_FACTOR) {
     await new Promise((resolve) => setTimeout(resolve, POLL_MS))
   }

@@ -110,7 +110,10 @@ function notesText(notes: string): string {
     .join('\n')
 }
 
-/** Renders a command's JSON output format as an example with comments. `comma` is appended if another field follows. */
+/**
+ * Renders a command's JSON output format as an example with comments. The last argument is the separator before the
+ * next field.
+ */
 function shapeText(
   shape: JsonShape<unknown>,
   indent: string = '',

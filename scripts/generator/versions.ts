@@ -6,7 +6,7 @@ export interface VersionGroup {
   readonly code: string
 }
 
-/** Calls `codeOf` for each version of `range` and merges adjacent versions with the same code. */
+/** Generates code for each protocol version in the range, and merges adjacent versions whose code is the same. */
 export function groupVersions(
   range: VersionRange,
   codeOf: (version: number) => string,

@@ -7,7 +7,7 @@ export interface TestCounts {
   readonly skips: readonly string[]
 }
 
-/** Environment variable that names the file to which a group started by `pnpm test` writes its outcome as JSON. */
+/** Environment variable with a file path. Each test group that `pnpm test` starts writes its results there as JSON. */
 export const OUTCOME_FILE = 'SAMSA_TEST_OUTCOME_FILE'
 
 export const zeroCounts: TestCounts = { passed: 0, failed: 0, skipped: 0, skips: [] }

@@ -44,7 +44,7 @@ const OFFSETS_PARTITIONS = 50
 /** Timestamp of all records: the same on both brokers, and recent enough to escape retention. */
 const timestamp = BigInt(clock.wallMs())
 
-/** The connections to one broker, and a member of group `readers` that has read topic `t`. */
+/** The test's connections to one broker, and a consumer in group `readers` that has read topic `t`. */
 interface BrokerClients {
   readonly client: PlainClient
   /** A connection to the controller listener. */

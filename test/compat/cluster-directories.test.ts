@@ -30,7 +30,7 @@ const MINUTES_5_MS = 300_000
 /** A consumer group in the data directories recorded from Apache Kafka. Its members have all left. */
 const GROUP = 'g-quorum'
 
-/** Which broker, Samsa or Apache Kafka, runs on the three nodes in each phase of the test. */
+/** The Kafka implementation that the three nodes run in each phase of the test. */
 const phases = ['samsa', 'apache', 'samsa'] as const
 
 interface Origin {
@@ -38,7 +38,7 @@ interface Origin {
   /** Extra arguments for the first `samsa broker start`. */
   readonly args: readonly string[]
   readonly ending: 'stop' | 'kill'
-  /** The subdirectory of a recorded Apache Kafka cluster's data that stores what its clients read from it. */
+  /** The subdirectory with the expected results: what clients read from the original Apache Kafka cluster. */
   readonly expected?: string
 }
 
@@ -89,7 +89,7 @@ interface RoundTrip {
   readonly phases: readonly Phase[]
   /** The kafka-dump-log output for all logs of all nodes. */
   readonly dump: Dump
-  /** For each partition, one hash of the log per node that has it. */
+  /** For each partition, the hashes of its replicas' logs. */
   readonly logs: ReadonlyMap<string, readonly string[]>
 }
 

@@ -75,7 +75,7 @@ test('a client that never reads uses bounded memory and is closed at the idle ti
   connection.socket.pause()
   // Send enough requests for the responses to overflow the socket buffers of both ends.
   connection.send(Buffer.concat(Array.from({ length: 60_000 }, () => request)))
-  // A client that does not read notices the close only when it writes.
+  // Keep writing, because a client that does not read has no other way to notice that the connection was closed.
   await eventually('the connection is closed', async () => {
     expect(await node.grownBytes()).toBeLessThan(64 * MIB)
     connection.send(Buffer.alloc(1))

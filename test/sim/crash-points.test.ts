@@ -6,7 +6,10 @@ import { crashScripts } from './storage/scripts.ts'
 
 beforeAll(keepGuardsInstalled)
 
-/** This test tries about one in 83 of the possible crashes. `pnpm crash:log` tries them all. */
+/**
+ * To save time, this test tries only about one in 83 of the points at which a crash can occur. `pnpm crash:log`
+ * tries them all.
+ */
 const STRIDE = 83
 const OPERATIONS_MIN = 100
 

@@ -24,7 +24,10 @@ async function formatUntil(event: number, mode: KillMode): Promise<boolean> {
 
 const modes: readonly KillMode[] = ['process', ...crashModes]
 
-/** Kills the node at each of `events`, then runs it twice to a clean shutdown, checking its metadata at each start. */
+/**
+ * Kills the node after each given number of simulation events. Then runs it twice more to a clean shutdown. Its
+ * metadata is checked at every start.
+ */
 async function runWithCrashes(
   options: MetadataWorldOptions,
   events: number[],

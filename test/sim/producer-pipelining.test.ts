@@ -17,7 +17,10 @@ async function createTopic({ admin }: ClientWorld, partitions = 1): Promise<void
   await admin.createTopic({ name: TOPIC, partitions, replicationFactor: 1, configs })
 }
 
-/** Sends the values together. Returns the errors of those that failed, and the values in the log. */
+/**
+ * Produces the values concurrently. Returns the error for each value that failed, and the values that reached the
+ * log.
+ */
 async function produce(
   world: ClientWorld,
   values: readonly string[],
@@ -126,7 +129,8 @@ test('only records that are too large fail, whatever happens to the batches in f
 test('batches that are split while later ones are in flight keep their order', async () => {
   await inClientWorld(1, async (world) => {
     await createTopic(world)
-    // The large first record gets a batch of its own and compresses well, so the next five batches are sent together.
+    // The producer waits for the first batch, which holds only the large, compressible record. It then has five
+    // batches in flight at once.
     const random = world.simulation.random('values')
     const noise = (): string =>
       numbers(20)

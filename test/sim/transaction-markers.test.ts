@@ -10,8 +10,8 @@ import { ClusterWorld } from './cluster/cluster-world.ts'
 
 const FROZEN_MS = 500
 
-// This needs its own test, because in the randomized cluster simulation followers almost always get a marker as
-// soon as the coordinator gets the response.
+// The randomized cluster simulation rarely catches a marker that is confirmed too early, because its followers get
+// markers almost immediately. Hence this separate test.
 test('a leader confirms a transaction marker only once its followers have the marker', async () => {
   const world = new ClusterWorld({ seed: 1, nodes: 3 })
   const { nodes, simulation } = world

@@ -20,7 +20,7 @@ export const programs: Readonly<Record<'sources' | 'bundle', string>> = {
 export interface SamsaServerOptions {
   /** Directory for the server's `server.properties`, log file and ready file. */
   readonly folder: string
-  /** A key of `programs`, or the path to the launcher of another Samsa release. */
+  /** How to run Samsa: from its sources, from its bundle, or through the launcher script of another release. */
   readonly program: keyof typeof programs | { readonly path: string }
   readonly properties: readonly string[]
   /** Extra arguments after `samsa broker start FILE`. */

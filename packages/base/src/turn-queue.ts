@@ -23,8 +23,8 @@ export class TurnQueue {
   readonly #run: () => void
 
   /**
-   * Takes the function that schedules a run of the queued jobs after the current call stack has unwound. Tests can
-   * replace it to control the timing.
+   * The argument decides when the queued jobs run, which must be after the current call stack has unwound. Tests
+   * pass their own to control the timing.
    */
   constructor(defer: (run: () => void) => void = queueMicrotask) {
     this.#jobs = []
@@ -34,7 +34,6 @@ export class TurnQueue {
     this.#run = () => this.#runAll()
   }
 
-  /** The number of queued jobs. */
   get length(): number {
     return this.#jobs.length
   }

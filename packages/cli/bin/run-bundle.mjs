@@ -28,7 +28,8 @@ const checksumBytes = 4
  */
 export function runBundle(path, cacheDirectories, command = commandOfProcess()) {
   const load = createRequire(path)
-  // Node.js applies source maps only to code that it loads as a module.
+  // If source maps are enabled, load the bundle as an ordinary module, because Node.js applies them only to
+  // modules.
   if (process.sourceMapsEnabled && existsSync(`${path}.map`)) return load(path)
   const source = readFileSync(path)
   const codeFile = join(`${v8.cachedDataVersionTag()}`, codeName(path, command))

@@ -66,7 +66,7 @@ export const topicWord: Word<string> = word('TOPIC', 'the topic name', {
   completes: 'topic',
 })
 
-/** The parsed values of `brokerOptions`. */
+/** The parsed command-line options for connecting to brokers. */
 export interface ConnectionArgs {
   readonly 'bootstrap-server': readonly Address[] | undefined
   readonly 'command-config': string | undefined

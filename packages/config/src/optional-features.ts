@@ -15,13 +15,14 @@ export interface OptionalFeature {
   readonly max: number
   /** The `metadata.version` from which Apache Kafka enables the feature in new clusters. */
   readonly defaultFrom: number
-  /** Whether upgrading the cluster's features raises this one even if the user does not name it. */
+  /** Whether a feature upgrade also raises this feature when the user does not list it. */
   readonly isRaisedOnUpgrade: boolean
 }
 
 /** The implemented features that can be raised from level 0 and lowered again. */
 export const optionalFeatures: readonly OptionalFeature[] = [
-  // Enabling ELR deletes per-broker `min.insync.replicas` configs, so an administrator must request it.
+  // An upgrade enables eligible leader replicas only on request, because that deletes per-broker
+  // `min.insync.replicas` configs.
   { name: ELIGIBLE_LEADER_REPLICAS_VERSION, max: 1, defaultFrom: 26, isRaisedOnUpgrade: false },
   { name: GROUP_VERSION, max: 1, defaultFrom: 22, isRaisedOnUpgrade: true },
   { name: TRANSACTION_VERSION, max: 2, defaultFrom: 24, isRaisedOnUpgrade: true },
@@ -32,7 +33,7 @@ export function defaultLevels(metadataVersion: number): ReadonlyMap<string, numb
   return levelsAt(metadataVersion, optionalFeatures)
 }
 
-/** Returns the levels that an upgrade raises an existing cluster to at this `metadata.version`. */
+/** Returns the feature levels that an existing cluster gets when it is upgraded to this `metadata.version`. */
 export function upgradeLevels(metadataVersion: number): ReadonlyMap<string, number> {
   const raised = optionalFeatures.filter(({ isRaisedOnUpgrade }) => isRaisedOnUpgrade)
   return levelsAt(metadataVersion, raised)
@@ -54,7 +55,7 @@ export interface UnsupportedLevel {
 }
 
 /**
- * Finds the levels that must be lowered before Samsa can run, sorted by name. Skips `metadata.version` and
+ * Finds the feature levels that must be lowered before Samsa can run, sorted by name. Skips `metadata.version` and
  * `kraft.version`, which cannot generally be lowered.
  */
 export function findUnsupportedLevels(
@@ -70,7 +71,7 @@ export function findUnsupportedLevels(
     .sort((one, other) => (one.name < other.name ? -1 : 1))
 }
 
-/** Lists levels for a message, such as "share.version finalized at level 1". */
+/** Formats feature levels for an error message, such as "share.version finalized at level 1". */
 export function describeUnsupportedLevels(levels: readonly UnsupportedLevel[]): string {
   return levels.map(({ name, level }) => `${name} finalized at level ${level}`).join(', ')
 }

@@ -57,8 +57,8 @@ async function strayed(directories: Directories): Promise<string> {
 }
 
 /**
- * Creates two diverging copies of a partition in different log directories. The first has ten records. The second
- * has one other record, written while the first copy was missing.
+ * Creates two diverging copies of a partition in different log directories. One has ten records. The other has a
+ * single different record, written while the first copy was missing.
  */
 async function diverged(directories: Directories): Promise<void> {
   const [place, away] = [directories.paths[0]!, directories.fixture.directory].map((path) =>

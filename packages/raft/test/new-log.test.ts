@@ -15,8 +15,8 @@ const staticVoters = [1, 2, 3].map((id) => ({
 const leader = { epoch, leaderId: nodeId(2), leaderEndpoints: staticVoters[1]!.endpoints }
 
 /**
- * Sends a vote request from another voter with the given log end offset. That voter's last record, if it has any,
- * is in epoch 5.
+ * Sends a vote request from a candidate with the given log end offset. The candidate's last record, if any, is in
+ * epoch 5.
  */
 async function requestVote(
   raft: RaftNode,

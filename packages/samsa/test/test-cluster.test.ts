@@ -201,7 +201,7 @@ test('a given directory has one subdirectory per node, and is rejected for a dif
     await first.produce('kept', 'one')
     await first.stop()
     expect(readdirSync(directory).sort()).toEqual(['node-1', 'node-2', 'node-3'])
-    // Delete node 1's data. The other nodes have replicas of its records.
+    // Delete node 1's data, to test that the cluster recovers it from the other nodes' replicas.
     rmSync(join(directory, 'node-1'), { recursive: true })
     for (const brokers of [1, 5]) {
       const reason = `${directory} holds the data of 3 nodes. Set brokers: 3`

@@ -35,7 +35,7 @@ const SIZE_BYTES = 4
 /** Spreads connections over several loopback addresses, because one address has too few ports. */
 const localAddressOf = (index: number): string => `127.0.0.${2 + (index % 8)}`
 
-/** Runs several tasks concurrently. Each task restarts when it calls the callback that it is given. */
+/** Runs several tasks concurrently and forever. Each task gets a callback with which it restarts itself. */
 function keepRunning(count: number, begin: (index: number, again: () => void) => void): void {
   const beginAt = (index: number): void => begin(index, () => setImmediate(beginAt, index))
   for (let index = 0; index < count; index++) beginAt(index)
@@ -79,7 +79,7 @@ async function pipelines(target: LoadTarget): Promise<void> {
   while (responses < PIPELINED) await after(10)
 }
 
-/** Fetches the whole partition and never reads the responses. */
+/** A misbehaving client that fetches the whole partition and never reads the responses. */
 async function slowReaders(target: LoadTarget): Promise<void> {
   const burst = Buffer.concat(Array<Buffer>(20).fill(fetchFrame(target.full, {})))
   keepRunning(50, (_, again) => {
@@ -103,7 +103,7 @@ async function slowSenders(target: LoadTarget): Promise<void> {
   await after(2_000)
 }
 
-/** Half-closes each connection while its fetch is parked, and keeps the other direction open for a while. */
+/** A misbehaving client that half-closes each connection while the broker is still delaying its Fetch response. */
 async function halfOpenPeers(target: LoadTarget): Promise<void> {
   const waiting = fetchFrame(target.idle, { waitMs: 600_000, minBytes: 1 })
   keepRunning(100, (index, again) => {
@@ -163,7 +163,7 @@ async function fullFrames(target: LoadTarget): Promise<void> {
   await sendRepeatedly(target, [one, many])
 }
 
-/** Opens one connection per frame and resends the frame after each response. */
+/** Opens one connection for each given request, and sends that request again after every response. */
 async function sendRepeatedly(target: LoadTarget, frames: readonly Buffer[]): Promise<void> {
   let responses = 0
   keepRunning(frames.length, (index, again) => {
@@ -209,7 +209,7 @@ async function waitingConsumers(target: LoadTarget): Promise<void> {
     if (epoch === 0) return peer.send(first)
     // In a Fetch response, the session ID follows the correlation ID, tagged fields, throttle time and error code.
     const sessionId = frame.readInt32BE(11)
-    // The fetch session cache is limited: consumers without a session send a full fetch every time.
+    // The broker's fetch session cache may be full. A consumer that got no session sends a full fetch every time.
     if (sessionId === 0) return peer.send(first)
     peer.send(fetchFrame(target.idle, { waitMs: 500, minBytes: 1, sessionId, sessionEpoch: epoch }))
   })

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import type { Address } from '@samsa/base'
 
-/** The sender ID that stands for all clients, as opposed to nodes. */
+/** The pseudo node ID for traffic that comes from clients. */
 export const CLIENTS = 0
 const CLIENT_ID_AT = 14
 

@@ -134,7 +134,7 @@ export class KillCampaign {
     return this.#acknowledgedRecords()
   }
 
-  /** Stops after a failure, keeping the data. Returns the data's path. */
+  /** Kills the broker after a test failure, and returns the path of its data, which is kept for debugging. */
   keepData(): Promise<string> {
     this.#storage.close()
     return this.#broker.killAndKeepData()

@@ -12,8 +12,8 @@ const GROUP = 'load'
 const PARTITIONS = 3
 
 /**
- * Recorded client load: idempotent Java and kafkajs producers with acks=all, and a Java consumer group that
- * commits.
+ * A test workload whose operations are recorded for checking: idempotent Java and kafkajs producers with acks=all,
+ * and a Java consumer group that commits offsets.
  */
 export class MigrationLoad {
   readonly #cluster: MixedCluster
@@ -50,7 +50,7 @@ export class MigrationLoad {
       await work(load)
       await load.waitForProgress()
     } catch (error) {
-      // Do not wait for kafkajs, which may retry for minutes.
+      // On failure, stop only the Java clients. Waiting for kafkajs could take minutes, because it keeps retrying.
       await Promise.all([load.#java.stop(), load.#consumer.stop()])
       throw error
     }
@@ -86,9 +86,9 @@ export class MigrationLoad {
   }
 
   /**
-   * Waits for client progress after a partition leader change, then adds the group's committed offsets to the
-   * history. If the new group coordinator is Samsa, also adds them before the wait. Apache Kafka's would return
-   * stale offsets until its high watermark catches up.
+   * After a leader change, waits until the clients make progress and then records the group's committed offsets. If
+   * Samsa is now the group coordinator, records them before the wait too. An Apache Kafka coordinator may still
+   * return stale offsets at that point.
    */
   async waitForProgressUnder(program: Implementation): Promise<void> {
     if (program === 'Samsa') await this.#recordOffsets()

@@ -118,7 +118,7 @@ export class OperationsHarness {
 
   #maskOutput(output: string): string {
     let text = output.replaceAll(this.cluster.directory, 'FOLDER')
-    // The placeholder is as long as a directory ID, so that the output's columns stay aligned.
+    // Replace each directory ID with a placeholder of the same length, so that the output's columns stay aligned.
     for (const [id, directoryId] of this.#directoryIds) {
       text = text.replaceAll(directoryId, `directory-of-node-000${id}`)
     }

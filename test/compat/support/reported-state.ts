@@ -28,8 +28,8 @@ export interface SampleServer {
 export type LinesByKey = Readonly<Record<string, readonly string[]>>
 
 /**
- * Everything that Apache Kafka reports when it runs on a data directory, except the resources that the test created
- * on Samsa.
+ * Everything that Apache Kafka reports about a data directory's contents. Resources that the test added while Samsa
+ * was running are left out.
  */
 export interface ReportedState {
   /** The output lines of each command. */
@@ -44,7 +44,7 @@ export interface ReportedState {
   readonly committed: ReadonlyMap<string, readonly number[]>
 }
 
-/** The name prefix of all resources that are created on Samsa. */
+/** The name prefix of the resources that the test creates while Samsa is running. */
 export const ADDED = 'by-samsa'
 /** Group IDs that together map to every partition of `__consumer_offsets`. */
 export const addedGroups: readonly string[] = Array.from(
@@ -186,7 +186,10 @@ async function runCommand(server: SampleServer, command: string): Promise<readon
   return [...new Set(lines)].filter((line) => line !== '' && !line.includes(ADDED)).toSorted()
 }
 
-/** Removes the metadata epoch and elapsed times, and normalizes the order of credentials. */
+/**
+ * Makes a line of tool output comparable between runs: removes epochs and elapsed times, and sorts SCRAM
+ * credentials.
+ */
 function comparable(line: string): string {
   return line
     .replaceAll(/\s+/g, ' ')

@@ -24,7 +24,7 @@ export interface Tenant {
   readonly token: ScramLogin
 }
 
-/** The outcome of producing to a test user's allowed topic and denied topic, for each login method. */
+/** For each way of logging in, the result of a test user's writes to one permitted and one forbidden topic. */
 export type ProduceResults = Readonly<Record<'password' | 'token' | 'wrongPassword', string>>
 
 /** The last Produce version that identifies topics by name. */

@@ -11,8 +11,8 @@ import { MixedReleases } from './mixed-releases.ts'
 import { upgradeAndGrow, rollingUpgrade } from './scenarios.ts'
 
 /**
- * The default commits to upgrade from: the first whose data directories all later commits can open, and an early
- * one that supports multi-node clusters.
+ * The Git commits that the test upgrades from by default. One is the oldest whose data directories are still
+ * supported; the other is an early commit with multi-node clusters.
  */
 const REVISIONS = ['f1d8d11f', '3679a6c2']
 

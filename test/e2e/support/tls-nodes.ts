@@ -30,7 +30,7 @@ export function pemOf({ chain, key }: TlsIdentity): string {
   return [key, ...chain].join('\n')
 }
 
-/** Client options with a valid certificate, unless `changes` overrides it. */
+/** Builds client options with a valid certificate. The argument overrides individual TLS settings. */
 export function tlsOptions(changes: Partial<TlsSettings> = {}): Doors & ClientConnectionOptions {
   const settings: TlsSettings = {
     identity: issueNodeCertificate(),

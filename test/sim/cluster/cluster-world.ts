@@ -38,8 +38,8 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
   readonly hasMoves: boolean
   readonly hasTransactions: boolean
   /**
-   * An optional hook that delays each injected fault until a chosen moment. It gets the target node, and may return
-   * another.
+   * An optional test hook that is awaited before each injected fault, to choose its timing. It gets the target node
+   * and returns the node to hit.
    */
   aimFault: ((node: ClusterNode) => Promise<ClusterNode>) | undefined
   /** Called with each operation as it is recorded. */

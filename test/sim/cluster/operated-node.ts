@@ -7,7 +7,7 @@ export interface NodeFiles {
   bytesOf(path: string): Uint8Array | undefined
 }
 
-/** A combined broker and controller, simulated or a real process, as its administrator sees it. */
+/** The administrator's view of a node that is both broker and controller. The node is simulated or a real process. */
 export interface OperatedNode {
   readonly id: number
   /** The host's name. It stays the same if the node's ID changes. */
@@ -21,7 +21,7 @@ export interface OperatedNode {
   /** Starts the node without waiting until it is serving. */
   start(): void
   stop(): Promise<void>
-  /** Gives a stopped node empty disks and this node ID. It will next start as an observer. */
+  /** Erases a stopped node's disks and gives it this node ID. It next starts as a KRaft observer. */
   wipe(id: number): Promise<void>
 }
 

@@ -3,7 +3,7 @@ import type { Start } from './samples.ts'
 
 interface Rule {
   readonly region: RegExp
-  /** The startup conditions (clean or unclean) under which Kafka accepts this corruption; all by default. */
+  /** Whether Kafka accepts this corruption after a clean shutdown or after an unclean one; both by default. */
   readonly start?: RegExp
   readonly why: string
 }

@@ -150,7 +150,10 @@ export class LogDriver {
     this.#change(name, { truncatingTo: Number.POSITIVE_INFINITY })
   }
 
-  /** Empties the log and restarts it the given number of offsets past its end, as after fetching a snapshot. */
+  /**
+   * Empties the log and moves its start beyond its old end by the given number of offsets, as after fetching a
+   * snapshot.
+   */
   async truncateFully(name: string, offsets: number): Promise<void> {
     const log = await this.#log(name)
     const at = log.logEndOffset + offsets

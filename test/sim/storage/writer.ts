@@ -9,7 +9,7 @@ export interface BatchOptions {
   readonly count?: number
   /** Size of each record value in bytes; 60 by default. */
   readonly valueBytes?: number
-  /** Producer number; 1 by default, 0 for a non-idempotent producer. */
+  /** Which test producer writes the batch; 1 by default. 0 means a non-idempotent producer. */
   readonly producer?: number
   readonly isTransactional?: boolean
   readonly codec?: number
@@ -66,7 +66,7 @@ export function batchAt(
   return writtenBatch(buildBatch(tools, fields, records))
 }
 
-/** Returns a value that is unique within the topic. */
+/** Returns a record value that is unique within the topic. */
 function valueOf(topic: TopicGuarantees, index: number, bytes: number): Uint8Array {
   const serial = topic.attempted.length
   const text = `${topic.name} ${topic.generation} ${serial} ${index} `

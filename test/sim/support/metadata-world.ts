@@ -28,8 +28,8 @@ type TopicState = { readonly id: Uuid | undefined; readonly partitions: number }
 
 interface Topic {
   /**
-   * The states that the topic may be in: normally one, or two if a request to change it is in flight or was when
-   * the node was killed.
+   * The states that the test allows for the topic. There are two if a request to change the topic is still in
+   * flight, or was cut off by a kill of the node. Otherwise there is one.
    */
   possible: readonly TopicState[]
   hasPendingRequest: boolean
@@ -39,7 +39,10 @@ interface Topic {
 
 export interface MetadataWorldOptions {
   readonly seed: number
-  /** Number of rounds, of up to three topic requests each, per run of the node. */
+  /**
+   * How many rounds of requests the test sends between restarts of the node. A round has up to three topic
+   * requests.
+   */
   readonly rounds: number
   /** Config overrides for every start of the node. */
   readonly overrides?: readonly string[]
@@ -290,8 +293,8 @@ function isSame(a: TopicState, b: TopicState): boolean {
 }
 
 /**
- * Makes the observed state the only one that the test expects for a topic, unless a request in flight may still
- * change it.
+ * Updates the test's expected state for a topic to the observed one, unless a request in flight may still change
+ * the topic.
  */
 function narrowStates(topic: Topic, known: TopicState): void {
   if (!topic.hasPendingRequest) {

@@ -62,7 +62,8 @@ export class NodeTlsHandshake implements TlsHandshake {
   #onSecure(settings: TlsSettings, open: () => Socket): void {
     const socket = this.#socket
     if (socket.destroyed) return
-    // If a certificate is required, OpenSSL has already rejected clients that sent none.
+    // A missing client certificate needs no check here. If one is required, OpenSSL has already rejected the
+    // client.
     const { certificate, error } = checkClient(socket, settings)
     if (error) this.#rejectCertificate(error)
     else this.#finish()?.onSecured(open(), certificate)

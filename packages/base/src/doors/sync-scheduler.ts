@@ -43,9 +43,9 @@ const RUNNING_MAX = 2
 const RUNNING_FLUSHES_MAX = 1
 
 /**
- * Schedules fsyncs. At most two run per directory, and at most one of them is a segment flush, so a quorum sync
- * never queues behind a flush. A waiting file is in exactly one of its directory's two FIFO queues. If a quorum
- * caller joins a waiting flush, the file moves to the quorum queue.
+ * Schedules fsyncs. At most two run per directory, and at most one of them is a segment flush, so a sync of the
+ * metadata log never queues behind a flush. Each directory has one FIFO queue for each of these two priorities, and
+ * a waiting file is in exactly one. It moves to the metadata log's queue if a later caller asks for that priority.
  *
  * | state of a file | `running` | `waiting` | `isQueued` |
  * | --- | --- | --- | --- |

@@ -73,8 +73,8 @@ function decide<
   const local = alterConfigsErrorResponse({ ...input, resources }, ErrorCode.REQUEST_TIMED_OUT)
   const isUndecided = (index: number): boolean => resources[index]!.outcome === undefined
   const undecided = request.resources.filter((_, index) => isUndecided(index))
-  // Respond now if no config resource is left for the controller. Also do so if the whole request could be
-  // forwarded: the dispatcher has then already tried that and timed out.
+  // Respond now if no config resource is left for the controller. Also respond now if all of them are left:
+  // forwarding the whole request has then already been tried, and timed out.
   if (undecided.length === 0 || (wasForwardable && undecided.length === resources.length))
     return respondWith(local)
   const effect = new Completion<void>()
@@ -105,7 +105,10 @@ function restricted(
 
 const keyOf = (outcome: AlterOutcome): string => `${outcome.resourceType} ${outcome.resourceName}`
 
-/** If the config resource is this broker and its new configs are invalid, returns the resource with an error set. */
+/**
+ * Validates a config change that targets this broker, and attaches the error if it is invalid. Other resources are
+ * returned unchanged.
+ */
 function validated({ services }: SharedContext, resource: AlteredResource): AlteredResource {
   const isOwn =
     resource.resourceType === resourceType.broker &&

@@ -70,7 +70,10 @@ function singleGroupRequest({ groupId, topics }: OffsetFetchRequest): OffsetFetc
   return offsetFetchRequestGroup({ groupId, topics: named ?? null })
 }
 
-/** Builds the single-group response. Before v2, a group error is repeated on every requested partition. */
+/**
+ * Builds an OffsetFetch response for versions that carry one group. Before v2, the group's error is repeated on
+ * every requested partition.
+ */
 function singleGroupResponse(
   requested: OffsetFetchRequestGroup,
   { topics, errorCode }: OffsetFetchResponseGroup,
@@ -112,8 +115,8 @@ function fetchGroup(
 }
 
 /**
- * Filters one topic of an OffsetFetch response for all of a group's offsets. The topic is dropped if the client may
- * not describe it, or if the response needs a topic ID and the topic no longer exists.
+ * Decides whether to list a topic when a client fetches all of a group's offsets. The topic is left out if the
+ * client may not describe it. It is also left out if it no longer exists and the response needs its ID.
  */
 function visible(
   topic: OffsetFetchResponseGroupTopic,
@@ -126,7 +129,7 @@ function visible(
 }
 
 interface ScreenedTopics {
-  /** Valid topics, with the name and, if the topic exists, the id filled in. */
+  /** The requested topics that passed validation. Each has its name and, if it exists, its ID. */
   readonly topics: OffsetFetchRequestGroupTopic[]
   readonly rejected: OffsetFetchResponseGroupTopic[]
 }

@@ -1,6 +1,6 @@
 /**
- * Records a node's first fatal error and reports it to the node. Operations that are waiting through `race()` are
- * rejected with that error.
+ * Holds a node's first fatal error. It passes the error to the node's failure callback, and rejects the operations
+ * that are being watched for a failure.
  */
 export class FailureLatch {
   readonly #onFailure: (error: Error) => void
@@ -10,8 +10,8 @@ export class FailureLatch {
   constructor(onFailure: (error: Error) => void) {
     this.#onFailure = onFailure
     this.#failed = Promise.withResolvers<never>()
-    // This only prevents an unhandled promise rejection. The error still reaches the node's failure callback and
-    // all callers of `race()`.
+    // This empty handler only prevents an unhandled promise rejection. The error still reaches the node's failure
+    // callback and all waiting operations.
     this.#failed.promise.catch(() => undefined)
     this.#error = undefined
   }
@@ -23,12 +23,15 @@ export class FailureLatch {
     this.#onFailure(error)
   }
 
-  /** Aborts the operations that are waiting through `race()`, without reporting a node failure. */
+  /**
+   * Rejects the operations that are being watched for a node failure (see `race`), although the node has not
+   * failed.
+   */
   abort(reason: Error): void {
     this.#failed.reject(reason)
   }
 
-  /** Returns the given promise's result, but rejects early if the node fails or is aborted. */
+  /** Returns the given promise's result, but rejects early if the node fails or `abort` is called. */
   race<Value>(work: Promise<Value>): Promise<Value> {
     return Promise.race([work, this.#failed.promise])
   }

@@ -59,9 +59,9 @@ export function sharedServicesOf(
 }
 
 /**
- * Returns the address that this broker has registered for a listener, or undefined if there is no other unfenced
- * broker. Other brokers advertise the registered address to clients. This broker must advertise the same one,
- * because clients reconnect whenever a broker's address changes.
+ * Returns this broker's registered address for a listener, or undefined if no other broker is unfenced. Other
+ * brokers give clients that address, so this broker must give the same one: clients reconnect whenever a broker's
+ * address changes.
  */
 function addressAmongBrokers(
   { metadata, nodeId }: NodeParts,

@@ -18,7 +18,10 @@ export interface StartNodeOptions {
   readonly metrics?: Metrics
   /** Pool for request frames and read buffers. Tests pass a poisoning pool and check it for leaks. */
   readonly memory?: MemoryPool
-  /** Limit on open log files, if the process allows fewer than `samsa.open.files.max`. */
+  /**
+   * A lower limit on open log files, for when the process's file descriptor limit is too small for
+   * `samsa.open.files.max`.
+   */
   readonly openFilesMax?: number
   /**
    * Whether to log a warning and start without HTTP, instead of failing, if the port of `samsa.http.address` is in
@@ -78,7 +81,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   return assembly
 }
 
-/** Returns a function that schedules a callback on the timer wheel, and drops it if the node has stopped. */
+/** Returns a function that runs a callback after a delay. It does nothing once the node has stopped. */
 function createScheduler(
   wheel: Wheel,
   clock: Clock,

@@ -25,7 +25,10 @@ export type AddPartitionsServices = Pick<NodeServices, 'metadata' | 'transaction
 /** Returns the error code for one partition of a transaction. */
 export type PartitionErrors = (topic: string, partition: number) => number
 
-/** Handles a broker's AddPartitionsToTxn request (v4 and later), which adds or verifies for several producers. */
+/**
+ * Handles an AddPartitionsToTxn request from a broker (v4 and later). It adds or verifies the partitions of several
+ * transactions.
+ */
 export function addPartitionsForBroker(
   { transactions }: AddPartitionsToTxnRequest,
   services: AddPartitionsServices,

@@ -16,7 +16,6 @@ const found = ({ errorCode, timestamp, offset }: ListedOffset): unknown[] => [
   offset,
 ]
 
-/** Produces four batches, with timestamps 2, 4, 6 and 8. */
 async function fill(client: TestClient): Promise<void> {
   for (const timestamp of [2, 4, 6, 8]) {
     await produceAll(client, [['t', 0, batch([`at ${timestamp}`], { timestamp })]])

@@ -49,7 +49,7 @@ class Node implements AsyncDisposable {
     this.#other = new TestClient(this.#admin.services, brokerHandlers)
   }
 
-  /** Creates a topic with one partition for each broker in `leaders`. */
+  /** Creates a topic with one partition on each of the given brokers. */
   create(name: string, leaders: readonly number[] = [1], more: object = {}): PendingResponse {
     const assignments = leaders.map((id, partitionIndex) => ({
       partitionIndex,

@@ -23,7 +23,10 @@ const json = list(
   }),
 )
 
-/** Group states without members. Brokers before Kafka 2.6 report no state. */
+/**
+ * The states in which a group has no members. The empty string is for brokers before Kafka 2.6, which report no
+ * state.
+ */
 const withoutMembers: readonly string[] = ['Empty', 'Dead', '']
 
 type Deleted = (typeof json)['example'][number]

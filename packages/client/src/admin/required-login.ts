@@ -36,7 +36,7 @@ export async function requiredMechanisms(cluster: Cluster): Promise<readonly str
     )
     return errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM ? mechanisms : []
   } catch (error) {
-    // Ignore any other failure of this probe: later requests will either report the problem or succeed on retry.
+    // The check for required SASL mechanisms is best effort. If the problem persists, a later request reports it.
     if (error instanceof ClientError) return []
     throw error
   } finally {

@@ -87,7 +87,6 @@ export class ClientConnection {
   readonly #unwritten: Set<OneWay>
   readonly #ranges: Map<number, readonly [min: number, max: number]>
   #features: FinalizedFeatures
-  /** Requests held back during authentication; undefined at other times. */
   #held: Held[] | undefined
   /** When to re-authenticate, on the monotonic clock; Infinity if the session does not expire. */
   #renewAtMs: number

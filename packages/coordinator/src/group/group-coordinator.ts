@@ -53,9 +53,8 @@ export interface GroupCoordinator extends MetadataPublisher {
 
   joinGroup(request: JoinGroupRequest, client: GroupClient): Admission<JoinGroupResponse>
   syncGroup(request: SyncGroupRequest): Admission<SyncGroupResponse>
-  /** Returns the heartbeat's error code immediately. */
   heartbeat(request: HeartbeatRequest): number
-  /** `members` must list the leaving members, even for old versions that carry a single member id in the request. */
+  /** Handles LeaveGroup. For old request versions, the caller must copy the single member ID into the member list. */
   leaveGroup(request: LeaveGroupRequest): Admission<LeaveGroupResponse>
 
   /** Returns why this cluster does not serve the consumer protocol (KIP-848), or undefined if it does. */
@@ -77,9 +76,9 @@ export interface GroupCoordinator extends MetadataPublisher {
    */
   commitOffsets(request: OffsetCommitRequest, client: GroupClient): Admission<OffsetCommitResponse>
   /**
-   * Writes offsets as part of a transaction; the request's topics must exist. `verify` returns NONE once the given
-   * partition of `__consumer_offsets` is known to be in the transaction. The write follows in the same call stack,
-   * so no marker can come in between.
+   * Commits offsets as part of a transaction; the request's topics must exist. The callback must return NONE once
+   * it has verified that the group's `__consumer_offsets` partition is in the transaction. The offsets are written
+   * synchronously after that, so no transaction marker can come in between.
    */
   commitTransactionalOffsets(
     request: TxnOffsetCommitRequest,
@@ -113,9 +112,12 @@ export interface GroupCoordinator extends MetadataPublisher {
   deleteGroups(groupIds: readonly string[]): Admission<readonly DeleteGroupsResponseResult[]>
 }
 
-/** Counts of the groups that this node coordinates, excluding partitions that are still loading. */
+/**
+ * Counts of the groups that this node coordinates. Groups in `__consumer_offsets` partitions that are still loading
+ * are left out.
+ */
 export interface GroupCounts {
-  /** Number of classic groups. Apache Kafka's metric also leaves out the other types. */
+  /** Number of classic groups only, as in the corresponding Apache Kafka metric. */
   readonly groups: number
   readonly byState: Readonly<Record<GroupState, number>>
   readonly consumerByState: Readonly<Record<ConsumerGroupState, number>>

@@ -33,7 +33,7 @@ export function chainCompletion<From, To>(
   return chained
 }
 
-/** Wraps the response to a request that holds back the connection's next request until that response is ready. */
+/** Wraps a pending response so that the connection does not process its next request until this response is ready. */
 export function respondInOrder<Response>(result: MaybeCompletion<Response>): Admission<Response> {
   if (!(result instanceof Completion)) return { effect: undefined, response: result }
   const effect = new Completion<void>()
@@ -70,7 +70,7 @@ export function allCompletions<Value>(
   return all
 }
 
-/** Transforms a request's eventual response, without changing when the request takes effect. */
+/** Applies a function to a request's pending response. The moment at which the request takes effect is unchanged. */
 export function mapAdmission<From, To>(
   admission: Admission<From>,
   change: (value: From) => To,
@@ -78,7 +78,7 @@ export function mapAdmission<From, To>(
   return { ...admission, response: mapCompletion(admission.response, change) }
 }
 
-/** Combines the results of several writes into one, which takes effect once all of the writes have. */
+/** Combines several coordinator writes into one result, which completes once all of them have taken effect. */
 export function allAdmissions<Value>(written: readonly Admission<Value>[]): Admission<Value[]> {
   const effects = written.flatMap(({ effect }) => effect ?? [])
   const effect = mapCompletion(allCompletions<void>(effects), () => undefined)

@@ -83,7 +83,7 @@ export class Shard<State extends ShardState> {
   #phase: 'loading' | 'starting' | 'active' | 'closed'
   /** The coordinator partition's log end offset, based on the records loaded and appended so far. */
   #writtenEpoch: number
-  /** The log end offset when loading finished. */
+  /** The coordinator partition's log end offset at the moment it finished loading. */
   #loadedEpoch: number
   #isCommitting: boolean
   /** True while the coordinator partition is waiting for its log to report that the high watermark has advanced. */
@@ -166,8 +166,8 @@ export class Shard<State extends ShardState> {
   }
 
   /**
-   * Prepares to replay records from the log up to the given offset. They count as committed once the high watermark
-   * reaches that offset.
+   * Called during loading, before the log's records up to the given offset are replayed. They count as committed
+   * once the high watermark reaches that offset.
    */
   beginLoaded(nextOffset: Offset): void {
     assert(
@@ -215,8 +215,8 @@ export class Shard<State extends ShardState> {
   }
 
   /**
-   * Runs a write operation now. The client's request takes effect and gets its response once the records that it
-   * depends on are committed.
+   * Runs a coordinator operation that may write records. The client gets its response once the records that the
+   * operation depends on are committed.
    */
   write<Response>(operation: WriteOperation<State, Response>): Admission<Response> {
     const { errorCode } = this

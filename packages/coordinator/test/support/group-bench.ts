@@ -119,7 +119,7 @@ export const topicIdOf = (seed: number): Uuid =>
     ),
   )
 
-/** Each partition leader in a test generates IDs from its own range of this size. */
+/** How many IDs a test reserves for each successive coordinator, so that no two coordinators generate the same ID. */
 const IDS_EACH = 1_000_000
 
 /** Lets a test inspect a response that may still be pending. */

@@ -2,9 +2,9 @@
 export interface CheckConfig {
   /** Whether batches read from a file are CRC-checked before they are returned. */
   readonly isOnRead: boolean
-  /** Time between background checks of a closed segment; −1 disables them. */
+  /** Interval between background corruption checks of a closed segment; −1 disables them. */
   readonly intervalMs: number
-  /** Node-wide limit on the bytes that background checks read per second. */
+  /** Node-wide limit on the bytes that background corruption checks read per second. */
   readonly bytesPerSecondMax: number
 }
 

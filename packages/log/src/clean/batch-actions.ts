@@ -24,7 +24,7 @@ export const batchAction = {
   isOrphanMarker: 16,
   /** Flag for a batch whose delete horizon has passed, so that the cleaner drops its tombstones. */
   isExpired: 32,
-  /** Flag for a batch whose delete horizon does not count, and is set again if the batch needs one. */
+  /** Flag for a batch whose delete horizon is discarded. The cleaner sets a new horizon if the batch needs one. */
   resetHorizon: 64,
 } as const
 
@@ -100,9 +100,10 @@ function decideBatch(batch: BatchView, rules: BatchRetentionRules): number {
 }
 
 /**
- * A delete horizon in the dirty range was usually set by the leader that this replica copied the batch from. This
- * replica still has the records that the tombstone or marker applies to. If both were removed at once, a consumer or
- * follower that had just read the records would never see the deletion.
+ * Decides whether a batch's delete horizon has expired. A horizon in the uncompacted part of the log is reset
+ * instead: it was usually copied from the leader, and this replica still has the records that the tombstone or
+ * marker applies to. If it removed both at once, a consumer or follower that had just read those records would
+ * never see the deletion.
  */
 function decideHorizon(batch: BatchView, { firstDirtyOffset, nowMs }: BatchRetentionRules): number {
   const { deleteHorizonMs } = batch

@@ -57,7 +57,8 @@ export function* segmentParts(
   for (let position = 0; position < sizeBytes;) {
     const fault = walk.checkBatchAt(position)
     const end = fault === undefined ? position + walk.batch.sizeBytes : walk.endOfFault(position)
-    // Point the batch view back at this position, because searching for the end of the corrupt range moved it.
+    // Read the batch at this position again, because the search for the end of the corrupt range reused the same
+    // batch object.
     if (fault !== undefined) walk.checkBatchAt(position)
     yield { batch: walk.batch, position, end, fault }
     if (fault === undefined) walk.nextOffset = walk.batch.nextOffset
@@ -127,8 +128,8 @@ class SegmentWalk {
       const at = this.#window.load(next, RECORD_BATCH_OVERHEAD)
       if (at < 0) break
       if (this.#window.bytes[at + MAGIC_OFFSET] !== MAGIC_V2) continue
-      // Check the offsets before the CRC: they rule out almost all garbage without reading a batch of arbitrary
-      // size.
+      // Check the candidate batch's offsets before its CRC. That rules out almost all garbage without reading the
+      // whole batch, which may be huge.
       if (this.#checkHeaderAt(next) !== undefined || !this.#hasOffsets()) continue
       if (this.checkBatchAt(next) === undefined) return next
     }

@@ -34,7 +34,8 @@ export class OpenDirectory implements LogDirectory {
     lock: DirectoryLock | undefined,
   ) {
     this.state = new DirectoryState(path, meta.directoryId)
-    // After a crash, the directory entries of recently created partitions may not be durable yet.
+    // After an unclean shutdown, mark the log directory as needing a sync: recently created partition directories
+    // may not be durable yet.
     this.state.isDirty = cleanShutdown === null
     this.absolutePath = absolutePath
     this.meta = meta
@@ -94,8 +95,8 @@ export async function openOrMarkOffline(
 }
 
 /**
- * Creates the offline state for a known log directory that is now empty because its disk is unmounted or lost. Logs
- * nothing.
+ * Represents a known log directory as offline when it is found empty because its disk is unmounted or lost. Writes
+ * no log message.
  */
 export function createMissingDirectory(
   environment: LogEnvironment,

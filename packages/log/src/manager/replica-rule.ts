@@ -10,7 +10,7 @@ type Candidate = Pick<
 
 /** What the disks and the metadata contain for one partition that is assigned to this broker. */
 export interface ReplicaFacts<Log> {
-  /** Directories with the partition's name and topic ID. */
+  /** The partition's directories on disk that have the right topic ID. */
   readonly logs: readonly Log[]
   /** The partition's logs that an administrator copied into a log directory while the broker was stopped. */
   readonly imported: readonly Log[]

@@ -51,8 +51,8 @@ export class ReplicaMove implements Pausable {
   #hasBegun: boolean
   #isCancelled: boolean
   /**
-   * Whether the move has checked that compaction of the source log has not made the partial copy obsolete. Copying
-   * continues only after that check. See `#followCleaning`.
+   * False until the move between log directories has stopped compaction of the source log and checked that the
+   * partial copy is still usable. Copying waits for that.
    */
   #matchesCleaning: boolean
   #hasRequestedAssignment: boolean
@@ -121,8 +121,8 @@ export class ReplicaMove implements Pausable {
   }
 
   /**
-   * Stops compaction of the source log for the rest of the move. If the log was compacted since copying began, it
-   * may lack tombstones for values that are already copied, so copying starts over.
+   * Stops compaction of a log that is moving to another log directory. If it was compacted since copying began,
+   * copying starts over, because tombstones for values that were already copied may be gone.
    */
   async #followCleaning(): Promise<void> {
     const [log, copy] = [this.log, this.copy]
@@ -145,8 +145,8 @@ export class ReplicaMove implements Pausable {
       return false
     }
     await this.#copier.followStart()
-    // Flush the future log now, so that little is left to sync while appends are paused. Sync its directory too,
-    // because the start offset of an empty log is recorded only in its file names.
+    // Flush the future log now, so that little is left to sync during the switch to it, when appends are paused.
+    // Sync its directory too, because an empty log's start offset is recorded only in its file names.
     this.copy.core.isDirectoryDirty = true
     await this.copy.flush('flush')
     if (this.isStopped) return false
@@ -167,7 +167,7 @@ export class ReplicaMove implements Pausable {
     return true
   }
 
-  /** Sleeps in short steps, so that `stop` takes effect quickly. */
+  /** Sleeps in short steps, so that cancelling the partition's move takes effect quickly. */
   async pause(ms: number): Promise<void> {
     const { clock, wheel } = this.#environment
     const endMs = clock.monotonicMs() + ms

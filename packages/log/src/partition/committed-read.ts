@@ -7,9 +7,9 @@ import type { LogCore } from './log-core.ts'
 import { failedRead } from './log-read.ts'
 
 /**
- * Wraps a read callback to add the aborted transactions that a read_committed consumer must skip. They must match
- * the records read, so if the log was truncated or segments were deleted since the read started, no records are
- * returned and the reader retries.
+ * Wraps a read callback to add the aborted transactions that a read_committed consumer must skip. If the log was
+ * truncated or lost segments during the read, that list may not match the records. The read then returns nothing,
+ * and the reader retries.
  */
 export function withAbortedTransactions(
   core: LogCore,

@@ -34,8 +34,9 @@ export async function syncEntries(environment: LogEnvironment, entries: EntryFil
 }
 
 /**
- * Waits for an fsync, and runs the callback if it fails. Callers clear their dirty flags before a sync, so that
- * concurrent changes set them again. The callback restores those flags, so that the sync is retried.
+ * Waits for an fsync, and runs the callback if it fails. Callers mark a file as clean before syncing it, so that a
+ * concurrent write marks it dirty again. On failure, the callback restores the dirty mark so that the sync is
+ * retried.
  */
 export async function undoOnFailure(sync: Promise<void>, undo: () => void): Promise<void> {
   try {

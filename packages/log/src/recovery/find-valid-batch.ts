@@ -3,7 +3,7 @@ import type { LogEnvironment } from '../environment.ts'
 import type { Job } from '../job/job-runner.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** Bytes searched before yielding to other work. */
+/** The search for a valid batch yields to other work after this many bytes. */
 const STEP_BYTES = 262_144
 
 /** The smallest unit that a disk writes atomically. */
@@ -15,7 +15,7 @@ const LOST_BYTES_MIN = 16
 /** The invalid batch at which the scan of a segment stopped. */
 export interface BadBatch {
   readonly position: number
-  /** The base offset that the batch should have had. */
+  /** The offset at which a valid batch would have started here. */
   readonly nextOffset: number
 }
 

@@ -4,8 +4,9 @@ import { HeaderCursor } from './header-cursor.ts'
 import type { Segment } from './segment.ts'
 
 /**
- * Returns a cursor at the index entry at or below `offset`, or at the segment's start if that entry is wrong. The
- * index must be loaded and the files open. The cursor reads one index interval at a time. Throws `DiskError`.
+ * Returns a batch cursor at the nearest offset index entry at or below the given offset. If that entry is corrupt,
+ * the cursor is at the segment's start. It reads one index interval at a time. The index must be loaded and the
+ * files open. Throws `DiskError`.
  */
 export function cursorAt(
   environment: LogEnvironment,

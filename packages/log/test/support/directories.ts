@@ -23,7 +23,7 @@ export const config: LogConfig = {
 type ManagerOptions = Partial<Parameters<typeof openLogManager>[0]>
 
 interface Metadata extends Partial<AssignedPartition> {
-  /** If false, `t-0` is not assigned to this broker. */
+  /** If false, the test partition `t-0` is not assigned to this broker. */
   readonly isAssigned?: boolean
   readonly knowsDirectories?: boolean
   readonly missing?: readonly Uuid[]

@@ -94,7 +94,7 @@ export class TransactionModel {
     }
   }
 
-  /** Checks the last stable offset at every intermediate high watermark. */
+  /** Advances the high watermark batch by batch, and checks the last stable offset at each step. */
   async #advance(share: number): Promise<void> {
     const naive = await NaiveTransactions.of(this.#log)
     const ends = naive.batches.map(({ nextOffset }) => nextOffset)

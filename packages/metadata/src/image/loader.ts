@@ -17,14 +17,17 @@ import { MetadataReplay, type MetadataStep } from './replay.ts'
 const SLICE_RECORDS_MAX = 1000
 const SLICE_MS_MAX = 5
 /**
- * Metadata replay yields to the event loop, at the end of a batch, once this many records are unpublished. This
- * limits the size of a metadata delta, which publishers must process in a single turn.
+ * Once this many replayed records are waiting, the metadata image is published at the end of the batch and replay
+ * yields to the event loop. This keeps each update small, because subscribers must process it in a single turn.
  */
 const DELTA_RECORDS = 500
 /** Metadata replay checks its time budget once per this many records. */
 const CLOCK_EVERY_RECORDS = 128
 
-/** A queued item: a batch, a snapshot that replaces all state, or a leader change. */
+/**
+ * An item in the metadata loader's queue: a record batch, a snapshot that replaces all state, or a KRaft leader
+ * change.
+ */
 type Work =
   | { readonly kind: 'batch'; readonly batch: CommittedBatch }
   | {
@@ -54,10 +57,7 @@ export interface LoaderOptions {
    * permanently.
    */
   onFailure(error: Error): void
-  /**
-   * Receives each replayed metadata record and loaded snapshot before the metadata publishers see the resulting
-   * image.
-   */
+  /** Sees each replayed metadata record and loaded snapshot, before the resulting metadata image is published. */
   readonly observer?: {
     replay(record: MetadataRecord): void
     loadSnapshot(image: MetadataImage): void
@@ -65,9 +65,9 @@ export interface LoaderOptions {
 }
 
 /**
- * Replays the committed metadata log in time slices. At a batch boundary it builds the next metadata image and
- * notifies the publishers in subscription order. The first slice runs synchronously, so a small change is in the
- * image when `handleCommit` returns.
+ * Replays the committed metadata log in short time slices. At a batch boundary it builds the next metadata image
+ * and notifies subscribers in the order in which they subscribed. The first slice runs synchronously, so a small
+ * commit is applied before the call that delivers it returns.
  */
 export class MetadataLoader implements RaftListener, MetadataReader {
   readonly interner: ListInterner
@@ -76,7 +76,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
   readonly #publishers: MetadataPublisher[]
   #image: MetadataImage
   #queue: Work[]
-  /** Append timestamps of the last fully replayed batch and of the last batch in the image. */
+  /** Append timestamps of two batches: the last one fully replayed, and the last one included in the metadata image. */
   #replayedTimestampMs: number
   #imageTimestampMs: number
   /**
@@ -135,7 +135,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     this.#controller = controller
   }
 
-  /** Resolves when all queued work is replayed. Rejects if replay fails. */
+  /** Resolves when all queued metadata batches and snapshots have been replayed. Rejects if replay fails. */
   async whenIdle(): Promise<void> {
     if (this.#queue.length > 0 && this.#failure === undefined) {
       await new Promise<void>((resolve) => {
@@ -161,7 +161,10 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     })
   }
 
-  /** Queues a leader change. The controller is notified once all earlier records are in the image. */
+  /**
+   * Queues a KRaft leader change. This node's controller is notified once all earlier records are in the metadata
+   * image.
+   */
   handleLeaderChange(leader: LeaderAndEpoch): void {
     this.#queue.push({ kind: 'leader', leader })
     if (!this.#isScheduled) this.#drain()

@@ -37,10 +37,7 @@ import {
   topic,
 } from './records.ts'
 
-/**
- * Random numbers from which a property test derives one metadata record, depending on the records generated before
- * it.
- */
+/** The random input from which a property test builds one metadata record. */
 export interface Command {
   readonly kind: number
   readonly a: number
@@ -228,7 +225,7 @@ const makers: readonly (readonly [share: number, make: Make])[] = [
   [7, other],
 ]
 
-/** Converts commands to records, each of which is valid after the earlier ones. */
+/** Turns a property test's random inputs into a valid sequence of metadata records. */
 export function recordsOf(steps: readonly Command[]): MetadataRecord[] {
   const history = new History()
   const records: MetadataRecord[] = []

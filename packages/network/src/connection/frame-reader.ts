@@ -57,7 +57,7 @@ export class FrameReader {
     return this.#lease !== undefined && this.#filledBytes === this.#sizeBytes
   }
 
-  /** True between a frame's first and last byte, while the frame timeout applies. */
+  /** Whether a request frame has been partly received. The timeout for receiving a frame runs only during that time. */
   get hasPartialFrame(): boolean {
     return this.#prefixBytes > 0 && !this.isComplete
   }

@@ -26,7 +26,10 @@ export interface SaslListener {
   offers(): ReadonlyMap<string, SaslOffer>
   /** Largest SASL message accepted before a client has authenticated (`sasl.server.max.receive.size`). */
   readonly frameBytesMax: number
-  /** Separate memory for frames before the first login, so that unauthenticated clients cannot starve others. */
+  /**
+   * A separate memory budget for requests from clients that have not authenticated yet, so that they cannot starve
+   * the others.
+   */
   readonly memory: FrameMemory
   /** Delay before a connection that failed to authenticate is closed (`connection.failed.authentication.delay.ms`). */
   readonly failureDelayMs: number

@@ -100,8 +100,8 @@ export function rolesOf({ namespace, watch = [namespace] }: InstallSettings): De
     namespaced,
     global,
     lease,
-    // Uses Strimzi's role name, because the operator must also be able to bind it when it runs with Strimzi's
-    // roles.
+    // The init container's role has the same name as in Strimzi, so that the operator can also bind it when running
+    // under Strimzi's RBAC roles.
     role(clusterRoleKind, { name: INIT_ROLE }, rules(['get'], [kubeNodeKind])),
     bind(global, undefined),
     bind(lease, namespace),

@@ -23,8 +23,8 @@ interface Allocations {
 const NAMED_SERVICES_MAX = 10
 
 /**
- * Resolves the addresses of each listener, by name. Fails with a message if Kubernetes has not allocated all of
- * them yet.
+ * Returns each listener's addresses, keyed by listener name. Fails with a message if Kubernetes has not allocated
+ * all of them yet.
  */
 export function addressesOf(
   plan: ClusterPlan,
@@ -41,8 +41,8 @@ export function addressesOf(
 }
 
 /**
- * Resolves listener addresses like `addressesOf`, but uses a `<description>` placeholder for each address or port
- * that Kubernetes has not allocated yet.
+ * Returns each listener's addresses, with a `<description>` placeholder for each address or port that Kubernetes
+ * has not allocated yet.
  */
 export function addressesSoFar(
   plan: ClusterPlan,

@@ -15,7 +15,7 @@ export interface RememberedPool {
 }
 
 export interface Remembered {
-  /** The existing pools, by name. */
+  /** The cluster's existing node pools, by name. */
   readonly pools: ReadonlyMap<string, RememberedPool>
   /** The pod names of the controllers. */
   readonly voters: ReadonlySet<string>
@@ -28,7 +28,7 @@ export interface ClaimRecord extends Omit<RememberedPool, 'podFields'> {
   readonly voters: readonly string[]
 }
 
-/** Returns the existing pools, by name. */
+/** Returns the cluster's existing node pools, by name. */
 export function rememberedPools(
   cluster: string,
   podSets: readonly StrimziPodSet[],
@@ -56,9 +56,9 @@ export function rememberedPools(
 }
 
 /**
- * Returns the pod names of the KRaft controllers; empty for a new cluster. Each StrimziPodSet lists all of the
- * cluster's controllers in an annotation, because the other StrimziPodSets may not exist yet. If a pod's own
- * StrimziPodSet exists, its spec decides instead of those annotations.
+ * Returns the pod names of the KRaft controllers; empty for a new cluster. A pod's role is read from its own
+ * StrimziPodSet. If that does not exist yet, it is read from an annotation on the other StrimziPodSets, which lists
+ * all controllers.
  */
 export function rememberedVoters(
   podSets: readonly StrimziPodSet[],

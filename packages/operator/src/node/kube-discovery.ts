@@ -18,7 +18,10 @@ export class Discovery {
     return this.#found.get(resourceName(kind)) ?? this.discover(kind)
   }
 
-  /** Queries the server, bypassing the cache. Rejects with status 404 if it serves none of the kind's versions. */
+  /**
+   * Asks the Kubernetes API server which version of a kind it serves, bypassing the cache. Rejects with status 404
+   * if there is none that the operator knows.
+   */
   discover(kind: Kind): Promise<string> {
     const found = this.#findServedVersion(kind)
     this.#found.set(resourceName(kind), found)

@@ -30,7 +30,7 @@ export class LeaderElection {
   #holder: string | undefined
   #attempt: Promise<void>
   #startedAttempts = 0
-  /** The sequence number of the latest attempt to acquire or renew the Lease that found out who holds it. */
+  /** Attempts to acquire or renew the Lease are numbered. This is the latest one that learned who holds the Lease. */
   #latestResolvedAttempt = 0
   #retry: Timer | undefined
   #deadline: Timer | undefined

@@ -12,19 +12,19 @@ export interface WorkQueueOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** Maximum number of keys processed concurrently. */
+  /** Maximum number of resources reconciled concurrently. */
   readonly concurrency: number
-  /** Runs one reconciliation. If it rejects, the error is logged and the key is retried with backoff. */
+  /** Reconciles one resource. If this rejects, the error is logged and the resource is retried with backoff. */
   readonly reconcile: (key: string) => Promise<PassResult>
 }
 
 /**
- * A work queue keyed by resource. A key is never processed concurrently. If it is added while being processed,
- * however often, it is processed once more.
+ * A queue of resources to reconcile. A resource is never reconciled twice at the same time. If it is added during
+ * its reconciliation, however often, it is reconciled once more.
  */
 export class WorkQueue {
   readonly #options: WorkQueueOptions
-  /** Queued keys, in arrival order. */
+  /** Keys of the resources waiting to be reconciled, in arrival order. */
   readonly #waiting = new Set<string>()
   readonly #running = new Map<string, Promise<void>>()
   readonly #timers = new Map<string, Timer>()
@@ -56,8 +56,8 @@ export class WorkQueue {
       if (this.#running.size >= this.#options.concurrency) return
       if (this.#running.has(key)) continue
       this.#waiting.delete(key)
-      // Start in a microtask, so that watch events that arrive together, which usually have the same key, cause
-      // only one reconciliation.
+      // Start the reconciliation in a microtask, so that several watch events that arrive together for one resource
+      // trigger it only once.
       this.#running.set(
         key,
         Promise.resolve(key).then((it) => this.#run(it)),

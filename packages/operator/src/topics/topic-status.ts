@@ -12,7 +12,10 @@ export interface TopicResult {
   /** The topic's ID, if the topic is known to exist. */
   readonly topicId?: string
   readonly problems: readonly TopicProblem[]
-  /** True if reconciling the topic again may help. If no problems are listed, the outcome is not known yet. */
+  /**
+   * True if reconciling the topic again may help. It can be true without any listed problem, when the outcome is
+   * not known yet.
+   */
   readonly shouldRetry: boolean
 }
 
@@ -21,8 +24,8 @@ function unready(reason: string, message: string): Condition {
 }
 
 /**
- * Builds the status of a KafkaTopic that does not control its topic. Only a paused one keeps `status.topicName`,
- * which reserves the topic for it.
+ * Builds the status of a KafkaTopic resource that does not manage its Kafka topic. Only a paused resource keeps
+ * `status.topicName`, so that no other resource can claim that topic.
  */
 export function bystanderStatus({ topic, resource, role }: TopicClaim): TopicStatus | undefined {
   const observedGeneration = resource.metadata.generation

@@ -13,7 +13,7 @@ import type { UserOperatorSettings } from '../runtime/settings-users.ts'
 import { KafkaUsers, type UserAdmin } from './kafka-users.ts'
 import { reconcileUsers, removable, type UserWork } from './reconcile-users.ts'
 
-/** A special queue key that triggers a search for Kafka users without a KafkaUser. */
+/** A special work queue entry. It triggers a search for users that exist in Kafka but have no KafkaUser resource. */
 const SWEEP = ''
 
 /**
@@ -87,8 +87,8 @@ export function startUserOperator(
 }
 
 /**
- * Reconciles a batch and returns the names that failed. Each name counts as one reconciliation with the duration of
- * the batch.
+ * Reconciles several KafkaUsers together and returns the names of those that failed. In the metrics, each user
+ * counts as one reconciliation that lasted as long as the whole batch.
  */
 async function measuredBatch(work: UserWork, names: readonly string[]): Promise<string[]> {
   const batch = reconcileUsers(work, names)

@@ -40,7 +40,10 @@ export function kafkaOf(spec: KafkaOverrides = {}, metadata: Partial<ObjectMeta>
   }
 }
 
-/** Builds a pool, by default of three combined nodes with one persistent volume each. */
+/**
+ * Builds a KafkaNodePool. By default it has three combined broker and controller nodes with one persistent volume
+ * each.
+ */
 export function poolOf(
   name: string,
   spec: Partial<NodePoolSpec> = {},
@@ -59,7 +62,7 @@ export function poolOf(
   }
 }
 
-/** Plans a cluster, by default a new `kafkaOf()` with `poolOf('mixed')`. */
+/** Builds the operator's plan for a test cluster, by default a new one with a single node pool. */
 export function planOf(input: Partial<ClusterInput> = {}): ClusterPlan {
   return planCluster({
     kafka: kafkaOf(),

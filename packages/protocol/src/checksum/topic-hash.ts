@@ -1,6 +1,6 @@
 import { xxh3 } from './xxh3.ts'
 
-/** The topic metadata that goes into a topic hash. */
+/** The inputs of a topic's metadata hash (KIP-1101). */
 export interface HashedTopic {
   readonly name: string
   /** Topic id, 16 bytes. */

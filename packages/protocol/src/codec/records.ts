@@ -9,7 +9,7 @@ export interface Records {
   readonly pieces: readonly Uint8Array[]
   /** Total size of the record data, in memory and in a file. */
   readonly sizeBytes: number
-  /** A file range to send after the in-memory buffers. Never set by decoding. */
+  /** A file range that is sent after the in-memory buffers. Decoded messages never have one. */
   readonly span?: FileSpan | undefined
 }
 

@@ -10,7 +10,7 @@ export class ByteReader {
   end: number
   readonly source: ChunkSource | undefined
 
-  /** Reads decompressed chunks from the given source or, if there is none, a range of a byte array. */
+  /** The reader's input is the given source of decompressed chunks or, without one, a range of a byte array. */
   constructor(source: ChunkSource | undefined, bytes: Uint8Array = NO_BYTES, at = 0, end = 0) {
     this.source = source
     this.chunk = bytes

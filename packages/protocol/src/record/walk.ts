@@ -11,11 +11,11 @@ import {
   RECORD_OVERHEAD_V0,
 } from './layout.ts'
 
-/** Result of `batchSizeAt`: the batch is incomplete. */
+/** Returned instead of a batch size when the batch is incomplete. */
 export const PARTIAL_BATCH = -1
-/** Result of `batchSizeAt`: the length is smaller than any format allows. */
+/** Returned instead of a batch size when the length field is too small for any message format. */
 export const BAD_BATCH_LENGTH = -2
-/** Result of `batchSizeAt`: the magic is unknown. */
+/** Returned instead of a batch size when the magic byte is unknown. */
 export const BAD_BATCH_MAGIC = -3
 
 /**

@@ -1,4 +1,7 @@
-/** Test vector files and kinds that this package does not implement. Any other unknown file or kind fails the test. */
+/**
+ * The test vectors that are skipped because this package does not implement them. Any other unrecognized vector
+ * fails the test.
+ */
 export const notBuilt: {
   readonly files: readonly string[]
   readonly primitives: readonly string[]

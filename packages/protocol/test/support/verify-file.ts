@@ -56,8 +56,8 @@ function rpcCheck(key: number, name: string, side: 'request' | 'response'): Line
 }
 
 /**
- * Verifies the test vectors in `primitives.json`. In the result, a section that is a list counts as one vector per
- * entry, and any other section as one.
+ * Verifies the test vectors in `primitives.json`. For the reported totals, each list entry counts as one vector,
+ * and so does each section that is not a list.
  */
 function verifyPrimitives(outcome: Outcome, path: string, text: string): void {
   for (const [kind, content] of Object.entries(parseVector(text))) {

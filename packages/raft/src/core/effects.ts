@@ -16,9 +16,9 @@ export interface Election {
 }
 
 /**
- * An action that the Raft core asks the surrounding I/O code to perform. Actions run in order, even those from
- * different events. Those marked with * change the log, and run one at a time: the core waits for the `settled`
- * event before it requests the next.
+ * An action that the Raft state machine asks the I/O code to perform. Actions run in the order in which they were
+ * requested. Those marked with * change the log, and the state machine requests the next of these only after the
+ * previous one has finished (the `settled` event).
  */
 export type RaftEffect =
   /** Writes the election state. All later Raft actions wait until it is synced to disk. */
@@ -83,7 +83,7 @@ export type RaftEffect =
       readonly bytes: Uint8Array
       readonly isLast: boolean
     }
-  /** Removes the marker file that says the log started empty and has not caught up. */
+  /** Records that this replica, which started with an empty metadata log, has caught up: removes the marker file. */
   | { readonly kind: 'caughtUp' }
   /** Reports that all records below `highWatermark` are committed. The high watermark never decreases. */
   | { readonly kind: 'commit'; readonly highWatermark: Offset }

@@ -53,7 +53,7 @@ export function isAtLeast(one: OffsetAndEpoch, other: OffsetAndEpoch): boolean {
   return one.epoch > other.epoch || (one.epoch === other.epoch && one.offset >= other.offset)
 }
 
-/** Returns the log's largest epoch ≤ `epoch` and its end offset. */
+/** Finds the log's latest leader epoch that is not after the given one, and returns it with its end offset. */
 export function endOfEpoch(log: LogView, epoch: LeaderEpoch): OffsetAndEpoch {
   const { epochs, endOffset, oldestSnapshot } = log
   const next = epochs.findIndex((entry) => entry.epoch > epoch)
@@ -82,7 +82,8 @@ export function positionOf(log: LogView, from: OffsetAndEpoch): FetchPositionRes
   const { oldestSnapshot, newestSnapshot, startOffset } = log
   if (newestSnapshot !== null && oldestSnapshot !== null) {
     const isBefore = from.offset < startOffset || from.epoch < oldestSnapshot.epoch
-    // Send a follower with an empty log to the snapshot too, because that is faster than replaying the whole log.
+    // A follower with an empty log also gets the snapshot, because loading it is faster than replaying the whole
+    // log.
     if (from.offset === 0 || isBefore) {
       return { kind: 'snapshot', id: newestSnapshot }
     }
@@ -103,7 +104,10 @@ export function truncationOffset(log: LogView, end: OffsetAndEpoch): Offset {
   return offset(Math.min(shared, log.endOffset))
 }
 
-/** Advances the log start and the start of its first epoch. An epoch that has no records yet is kept. */
+/**
+ * Advances the metadata log's start offset and drops the leader epochs before it. An epoch without records yet is
+ * kept.
+ */
 export function trimmedLog(
   log: LogView,
   { newestSnapshot, oldestSnapshot, startOffset }: LogBeginning,

@@ -146,8 +146,8 @@ export function toLeader(context: StepContext): void {
 }
 
 /**
- * Returns the voter set that a new leader must append, because the log does not have it yet or lists other
- * endpoints for this replica. Otherwise returns null.
+ * Returns the voter set that this new KRaft leader must append to the log, or null. That is needed if the log has
+ * no voter set yet, or has outdated endpoints for this leader.
  */
 function votersToWrite(context: StepContext) {
   const { config } = context

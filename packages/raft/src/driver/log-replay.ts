@@ -6,7 +6,7 @@ import type { CommittedBatch } from '../raft-client.ts'
 import { batchSteps } from '../record/batch-codec.ts'
 import { inTurns, type Steps, nextTurn } from '../steps.ts'
 
-/** Bytes read and decoded at a time: about 1,000 records, or 2 ms. */
+/** Bytes of the metadata log that are read and decoded at a time: about 1,000 records, or 2 ms of work. */
 const SLICE_BYTES = 65_536
 
 /**
@@ -97,8 +97,8 @@ function* batchesOf(
 }
 
 /**
- * Drops a batch's records below the given offset. Replay starts at the end of a snapshot, which may be in the
- * middle of a batch.
+ * Drops a batch's records below the given offset. This is needed because replay starts where a snapshot ends, which
+ * may be in the middle of a batch.
  */
 function from(start: Offset, batch: CommittedBatch): CommittedBatch {
   const skipped = start - batch.baseOffset

@@ -14,13 +14,16 @@ export interface FetchedAppend {
 }
 
 /**
- * A replica's operations on `__cluster_metadata-0`, and the Raft core's view of it. Changes must not overlap. Each
- * is synced to disk when it resolves.
+ * This replica's copy of the metadata log, `__cluster_metadata-0`. Callers must make one change at a time. A change
+ * is synced to disk before its promise resolves.
  */
 export class MetadataLog {
   readonly log: PartitionLog
   readonly #tools: BatchTools
-  /** The first offset with a known epoch. An older segment may still exist but is treated as deleted. */
+  /**
+   * The metadata log's first offset with a known leader epoch. Segments before it may still exist but are treated
+   * as deleted.
+   */
   readonly #knownFrom: number
   #epochs: readonly EpochStart[]
   /** Snapshot ids in offset order. */
@@ -66,8 +69,8 @@ export class MetadataLog {
   }
 
   /**
-   * Replaces the list of known snapshots, and drops the epochs before the log start. A known snapshot that is newer
-   * than all those in the given list is kept, because it was fetched from the leader after that list was read.
+   * Replaces the list of metadata snapshots, and forgets the leader epochs before the log start. Snapshots newer
+   * than the whole given list are kept: they were fetched from the leader after the list was made.
    */
   setSnapshots(snapshots: readonly SnapshotId[]): void {
     const newest = snapshots.at(-1)?.offset ?? 0

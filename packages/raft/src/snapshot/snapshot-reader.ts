@@ -11,7 +11,10 @@ import type { SnapshotId } from './snapshot-id.ts'
 
 /** Bytes per read, unless a batch is larger. */
 const SLICE_BYTES = 262_144
-/** A larger batch length indicates corruption. Apache Kafka's snapshot batches have 8 MiB. */
+/**
+ * A snapshot batch that claims to be larger than this is treated as corrupt. Apache Kafka writes batches of up to 8
+ * MiB.
+ */
 const BATCH_BYTES_MAX = 536_870_912
 
 export interface SnapshotSource {
@@ -105,7 +108,7 @@ export class SnapshotReader {
   }
 }
 
-/** Splits a file into slices that each start at a batch boundary. */
+/** Plans the reads of a snapshot file, so that each read starts at a batch boundary. */
 class Slices {
   /** File position of the next read. */
   position: number
@@ -125,7 +128,7 @@ class Slices {
     return this.#sizeBytes - this.position
   }
 
-  /** Returns the buffer for the next slice; undefined at the end of the file. */
+  /** Returns the buffer for the next read from the snapshot file; undefined at the end of the file. */
   room(): Uint8Array | undefined {
     const sizeBytes = Math.min(this.#wantedBytes, this.restBytes)
     if (sizeBytes === 0) return undefined

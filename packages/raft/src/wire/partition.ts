@@ -3,7 +3,7 @@ import { CLUSTER_METADATA, ErrorCode, type UnknownTaggedField } from '@samsa/pro
 import type { ReplicaKey } from '../core/index.ts'
 import type { WireContext } from './wire-api.ts'
 
-/** The topic structure of most quorum requests and responses. */
+/** A topic entry as it appears in most KRaft requests and responses. */
 export interface Topic<Partition> {
   topicName: string
   partitions: Partition[]
@@ -54,7 +54,7 @@ export function isOfCluster(requested: string | null, { clusterId }: WireContext
   return requested === null || requested === clusterId
 }
 
-/** Returns the request's intended recipient; null if it names none. */
+/** Returns the ID and directory ID of the voter that a request is addressed to; null if it names none. */
 export function voterKeyOf(id: number, directoryId: Uuid): ReplicaKey | null {
   return id < 0 ? null : keyOf(id, directoryId)
 }

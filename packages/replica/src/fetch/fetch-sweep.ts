@@ -9,10 +9,7 @@ import { type FetchParams, hasUnsentHighWatermark, examinePartition } from './ex
 /** Maximum partitions that a fetch checks per event loop turn. */
 const TURN_PARTITIONS_MAX = 1024
 
-/**
- * The options for a log read, reused for one read at a time. The log keeps a reference to them until the read is
- * done.
- */
+/** One options object that a fetch reuses for all its log reads. It must not change while a read is in flight. */
 class SweepRead implements ReadOptions {
   maxBytes = 0
   upTo: Offset = offset(0)
@@ -22,9 +19,9 @@ class SweepRead implements ReadOptions {
 }
 
 /**
- * One pass over a fetch's partitions, which checks and reads each in order while the response has room. The first
- * partition with data returns at least one batch (KIP-74). Synchronous reads cost no promise or callback
- * allocation. The pass is suspended for an asynchronous read and at the end of an event loop turn.
+ * Checks and reads the partitions of one Fetch request in order, while the response has room. The first partition
+ * with data returns at least one batch (KIP-74). Synchronous reads allocate no promise or callback. The work pauses
+ * for an asynchronous read, and may span several event loop turns.
  */
 export class FetchSweep {
   /**
@@ -32,7 +29,7 @@ export class FetchSweep {
    * as exactly that limit.
    */
   countedBytes: number
-  /** Number of partitions rejected before their logs were consulted. */
+  /** Number of the fetch's partitions that got an error before their logs were read. */
   erroneousCount: number
   /**
    * Whether the Fetch response must be sent without waiting for more data. That is the case for a log error, a
@@ -40,7 +37,10 @@ export class FetchSweep {
    * throttle has just allowed.
    */
   mustRespond: boolean
-  /** Time until a throttled partition may send again; Infinity if none was throttled. */
+  /**
+   * Time until the replication throttle allows a partition to be read again; Infinity if no partition was
+   * throttled.
+   */
   throttleDelayMs: number
   readonly #clock: Clock
   readonly #throttle: LeaderThrottle
@@ -52,7 +52,7 @@ export class FetchSweep {
   #partitions: FetchPartition[]
   #params: FetchParams | undefined
   #at: number
-  /** Index of the first partition that is left for the next event loop turn. */
+  /** Index of the partition at which the fetch pauses until the next event loop turn. */
   #turnEnd: number
   #isBetweenTurns: boolean
   #bytesLeft: number
@@ -90,16 +90,17 @@ export class FetchSweep {
   }
 
   /**
-   * Whether a new scan of a fetch's partitions can start. Even after the previous scan was stopped, this is false
-   * while that scan still waits for a read or for the next event loop turn.
+   * Whether a new scan of the fetch's partitions can start. A stopped scan blocks this until its pending read or
+   * scheduled callback has finished.
    */
   get isIdle(): boolean {
     return !this.#isRunning && !this.#isReadInFlight && !this.#isBetweenTurns
   }
 
   /**
-   * Starts checking and reading a fetch's partitions, including any added meanwhile. The completion callback runs
-   * synchronously unless a read is asynchronous or the work spans several event loop turns.
+   * Starts checking and reading a fetch's partitions, including any that are added to the array later. The
+   * completion callback runs synchronously unless a read is asynchronous or the work spans several event loop
+   * turns.
    */
   start(partitions: FetchPartition[], params: FetchParams, bytesMax: number): void {
     assert(
@@ -137,7 +138,8 @@ export class FetchSweep {
       const hasData = examinePartition(partition, params) && !this.#isHeldByThrottle(partition)
       if (hasData && this.#mayReadFrom(partition) && !this.#read(partition)) return
       this.#note(partition)
-      // As in Apache Kafka, a negative response size limit fails only the first partition that has data.
+      // Reset a negative response size limit, so that it fails only the first partition with data, as in Apache
+      // Kafka.
       if (this.#bytesLeft < 0) this.#bytesLeft = 0
     }
     this.#isRunning = false
@@ -177,8 +179,8 @@ export class FetchSweep {
   }
 
   /**
-   * Charges a read to the replication throttle. Returns false if the batch is larger than the throttle allows now,
-   * in which case the batch is sent once enough quota has accumulated.
+   * Charges a read to the replication throttle. Returns false if the batch exceeds the available quota; it is then
+   * sent once enough quota has accumulated.
    */
   #takeGrant(sizeBytes: number): boolean {
     const throttle = this.#throttle

@@ -8,7 +8,10 @@ import {
 } from '@samsa/protocol'
 import type { CompressionSetting, TopicConfig } from '@samsa/config'
 
-/** First Produce version that may carry zstd (KIP-110). The append rules differ by version in nothing else. */
+/**
+ * First Produce version that may carry zstd (KIP-110). This is the only batch validation rule that depends on the
+ * version.
+ */
 export const ZSTD_PRODUCE_VERSION = 7
 
 /** Derives the validation rules for client batches from a topic's config. */

@@ -10,14 +10,17 @@ export interface OpeningPartition {
 
 /** Waits until some partitions have finished opening, successfully or not, or until a deadline. */
 export class OpeningWaiter {
-  /** Settles synchronously once the logs of all awaited partitions have finished opening, or at the deadline. */
+  /**
+   * Completes once all the awaited partition logs have finished opening, or at the deadline. Its callbacks run
+   * synchronously.
+   */
   readonly completion: Completion<void>
   readonly #opening: Set<OpeningPartition>
   readonly #timer: Timer
 
   /**
-   * Starts waiting for `partitions`, a non-empty list of partitions whose logs are still being opened. `deadlineMs`
-   * is monotonic time.
+   * Starts waiting for the given partitions' logs to open. The list must not be empty. The deadline is in monotonic
+   * time.
    */
   constructor(partitions: readonly OpeningPartition[], wheel: Wheel, deadlineMs: number) {
     this.completion = new Completion()

@@ -51,9 +51,9 @@ const READ_BYTES = 262_144
 const EXPIRY_CHECK_MS = 60_000
 
 /**
- * Keeps copies of truncated records that may have been acknowledged: one file per truncation, in the log directory
- * next to the partition directory. Deleting a file clears its entry in `samsa status`. At the size limit, older
- * files are kept and the new one gets as many of its first batches as fit.
+ * Saves a copy of truncated records that may have been acknowledged. Each truncation gets one file next to the
+ * partition directory, and `samsa status` lists it until the file is deleted. When the total size limit is reached,
+ * older files are kept and the new copy is cut short.
  */
 export class TruncatedRecords {
   readonly #options: TruncatedRecordsOptions
@@ -61,7 +61,10 @@ export class TruncatedRecords {
   #files: Map<string, KeptFile>
   /** Truncations whose removed records could not be saved to a file. They are reported until the broker stops. */
   readonly #withoutFile: Map<string, KeptTruncation>
-  /** Runs one file operation at a time, so that concurrent copies cannot exceed the total size limit. */
+  /**
+   * Runs file operations one at a time. Otherwise, saving two truncations at once could exceed the total size
+   * limit.
+   */
   readonly #work: SerialExecutor
   #timer: Timer | undefined
   #isClosed: boolean
@@ -75,7 +78,7 @@ export class TruncatedRecords {
     this.#isClosed = false
   }
 
-  /** Number of files of saved truncated records, as of the last scan of the log directories. */
+  /** Number of files that hold copies of truncated records, as of the last scan of the log directories. */
   get count(): number {
     return this.#files.size
   }

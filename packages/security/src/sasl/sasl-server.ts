@@ -15,7 +15,10 @@ export type SaslStep =
 
 /** The server side of one SASL exchange. */
 export interface SaslServer {
-  /** The mechanism's own error text, if it has one. Sent to the client for every kind of failure. */
+  /**
+   * The SASL mechanism's own error message, if it has one. The client gets it for every failed login, whatever the
+   * cause.
+   */
   readonly failureText?: string
   /**
    * Returns why the login failed if the server's last SASL challenge was an error. Some clients ignore such a

@@ -343,7 +343,10 @@ export class SimDisk implements Disk {
     return descriptor
   }
 
-  /** Returns the lowest free descriptor, as POSIX does, so that a use after close hits another file. */
+  /**
+   * Returns the lowest free file descriptor, as POSIX does. Code that uses a closed descriptor then hits another
+   * file, as it would on a real system.
+   */
   #freeNumber(): FileDescriptor {
     while (this.#descriptors.has(this.#lowestFree)) this.#lowestFree++
     return this.#lowestFree

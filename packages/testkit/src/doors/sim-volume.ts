@@ -203,7 +203,7 @@ export class SimVolume {
     if (!file.isLinked && file.openCount === 0) this.#usedBytes -= file.sizeBytes
   }
 
-  /** Releases the dead process's descriptors and locks, and frees unlinked files. */
+  /** Cleans up after a simulated process dies: releases its file descriptors and locks, and frees unlinked files. */
   onProcessDied(): void {
     this.locks.clear()
     const files = this.#linkedFiles()

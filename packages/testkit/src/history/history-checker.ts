@@ -52,8 +52,8 @@ export class HistoryChecker {
   readonly #offsets: Map<string, GroupOffset>
   readonly #transactions: Map<string, TransactionHistory>
   /**
-   * For each group generation, the member that owns each partition, and the index of that assignment in the history
-   * of client operations.
+   * Which group member owns each partition in each generation, and where that assignment appears in the recorded
+   * history.
    */
   readonly #owners: Map<string, { readonly client: string; readonly at: number }>
   readonly #figures: HistoryFigures

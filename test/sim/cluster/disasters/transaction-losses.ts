@@ -25,8 +25,8 @@ export class TransactionLosses {
   }
 
   /**
-   * Returns a batch that was once on two brokers and no longer is, or undefined. Call only while the cluster is
-   * healthy.
+   * Returns a batch that used to be on at least two brokers but is now on fewer, or undefined. Call only while the
+   * cluster is healthy.
    */
   findLost(): string | undefined {
     const [lost] = this.#replicated.difference(this.#findReplicated())

@@ -12,10 +12,7 @@ import {
 
 /** The output topic. Consumers copy each record of the input topic to the partition with the same number here. */
 export const OUTPUT = 'copies'
-/**
- * The separator in a copied record's value. The copy's unique name comes before it, and the original value after
- * it.
- */
+/** In the output topic, a record's value is a unique name, this separator, and the input record's value. */
 export const COPY_OF = '<'
 const PAUSE_MS_MAX = 700
 const POLL_MS = 500
@@ -66,7 +63,8 @@ export function writerWorkload(run: TransactionRun, transactionalId: string): Cl
       await withSession(incarnation, run, { transactionalId }, async (session) => {
         while (!incarnation.isOver) {
           await writeTransaction(incarnation, run, session)
-          // Without a pause, the next transaction begins while the markers of this one are being written.
+          // Sometimes skip the pause, so that the next transaction begins while the previous one's markers are
+          // still being written.
           if (random.chance(0.7)) await incarnation.sleep(random.integer(PAUSE_MS_MAX))
         }
       })
@@ -105,7 +103,7 @@ export function copierWorkload(
   groups: GroupRun,
   transactionalId: string,
 ): ClientWorkload {
-  // A transaction must be able to outlast a rebalance.
+  // The transaction timeout is several rebalance timeouts long, so that a transaction can outlast a rebalance.
   const settings = { transactionalId, timeoutMsMax: 4 * REBALANCE_MS }
   const options = { groupId: GROUP, isolationLevel: 'read_committed' } as const
   return async (incarnation) => {
@@ -141,8 +139,9 @@ async function copy(
   const member = consumer.groupMetadata()
   const metadata = signatureOf(member)
   const byPartition = [...Map.groupBy(records, ({ partition }) => partition).values()]
-  // Occasionally stalls beyond the rebalance timeout, so that another group member takes over the partitions. This
-  // can happen before the transaction's offsets are sent, or while they are uncommitted.
+  // In this test, a group member occasionally stalls beyond the rebalance timeout, so that another member takes
+  // over its partitions. It stalls either before adding its offsets to the transaction, or before committing the
+  // transaction.
   const mayStall = async (): Promise<void> => {
     if (!random.chance(0.04)) return
     run.countEvent(workloadEvents.stalledMember)

@@ -9,7 +9,10 @@ function gauge(
   return { name: `kafka_server_raftmetrics_${name}`, type: 'gauge', help, read }
 }
 
-/** Raft network traffic is not counted yet. These metrics are 0 for a single voter and absent otherwise. */
+/**
+ * Samsa does not count Raft network traffic yet. These counters are therefore exposed only with a single voter,
+ * where they are 0.
+ */
 function singleVoterCounter(name: string, help: string): MetricFamily<NodeMetadata> {
   return {
     name: `kafka_server_raftchannelmetrics_${name}_total`,

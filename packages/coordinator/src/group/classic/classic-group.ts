@@ -23,8 +23,8 @@ export class ClassicGroup {
   stateTimestampMs: number
   generation: number
   /**
-   * The generation that was stored when a consumer group was downgraded to this classic group, to force a rejoin after
-   * a failover. The next rebalance skips it. 0 if there is none.
+   * Downgrading a consumer group to a classic group stores this generation, so that the members must rejoin after a
+   * coordinator failover. The next rebalance skips this number. 0 if there is none.
    */
   skippedGeneration: number
   /** The group's protocol type; null until the first member joins. */
@@ -44,11 +44,11 @@ export class ClassicGroup {
   /** True until the group's first record is committed. Until then, other clients cannot see the group. */
   isBeingCreated: boolean
   /**
-   * The join phase ended while the group's first record was uncommitted. The generation starts once that record
-   * commits.
+   * True if the join phase ended before the record that creates the group was committed. The generation starts once
+   * that record commits.
    */
   isJoinDue: boolean
-  /** A member joined during the initial rebalance delay, so the delay may be extended. */
+  /** True if a member joined during the initial rebalance delay, in which case the delay may be extended. */
   hasNewMember: boolean
   /** Topics subscribed to by the members of this generation; null if the subscriptions are unknown. */
   topics: ReadonlySet<string> | null
@@ -94,7 +94,7 @@ export class ClassicGroup {
     return group
   }
 
-  /** Builds the group's stored form with the given assignments. */
+  /** Builds the group's metadata as it is stored in `__consumer_offsets`, with the given member assignments. */
   toStored(assignmentOf: (member: Member) => Uint8Array): StoredGroup {
     return {
       type: 'classic',

@@ -28,7 +28,10 @@ function timerKey(timer: MemberTimer, groupId: string, memberId: string): string
   return `${timer} ${groupId.length} ${groupId}${memberId}`
 }
 
-/** Finds the member that sent a request. A static member is found by its instance id, and must not be replaced. */
+/**
+ * Finds the member that sent a request. A static member is looked up by its instance ID, and is rejected if a newer
+ * member has taken over that ID.
+ */
 export function findMember(
   group: ConsumerGroup,
   memberId: string,
@@ -67,8 +70,8 @@ export function downgrade(draft: GroupDraft): ClassicGroup | undefined {
   const { shard, groupId } = draft
   const classic = downgradeIfAllClassic(draft)
   if (classic === undefined) return undefined
-  // If the downgrade is rolled back, restart the members' timers, because heartbeats went to the classic group in the
-  // meantime.
+  // If the downgrade to a classic group is rolled back, restart the members' timers. Their heartbeats in the
+  // meantime reset only the classic group's timers.
   draft.onRolledBack.push(() => {
     for (const member of shard.consumerGroup(groupId)?.members.values() ?? []) {
       if (classic.members.has(member.id)) resetTimers(shard, groupId, member)
@@ -77,7 +80,10 @@ export function downgrade(draft: GroupDraft): ClassicGroup | undefined {
   return classic
 }
 
-/** Restarts a member's session timeout, and cancels timers that are left from before its group changed its type. */
+/**
+ * Restarts a member's session timeout, and cancels its timers from before the group was converted between classic
+ * and consumer.
+ */
 export function resetTimers(shard: GroupShard, groupId: string, member: ConsumerMember): void {
   stopTimers(shard, groupId, member.id)
   startTimer(shard, groupId, member, 'session')
@@ -115,7 +121,7 @@ export function startTimer(
   const { id, current } = member
   const { epoch } = current
   const expire = (): void => expireMember(shard, groupId, { id, epoch, timer }, retry)
-  // Retry a failed removal only if the timer has not been restarted, which would mean that the member is back.
+  // If removing a timed-out member fails, retry, unless its timer has been restarted because the member is back.
   const retry = (): void => {
     if (!timers.has(key)) timers.set(key, RETRY_MS, expire)
   }
@@ -145,8 +151,8 @@ function expireMember(
   retry: () => void,
 ): void {
   const remove = (draft: GroupDraft): void => {
-    // Check the timeout again after a rollback, even if the member is not removed now: the change that made the timeout
-    // obsolete may itself be rolled back.
+    // If pending group changes are rolled back, check this timeout again, even if it looks obsolete now. The
+    // rollback may undo the change that made it obsolete.
     draft.onRolledBack.push(retry)
     const member = shard.consumerGroup(groupId)?.members.get(timeout.id)
     if (member === undefined || !isOverdue(member, timeout)) return

@@ -54,12 +54,12 @@ export class OpenTransactions {
     return this.#producers.groupIds()
   }
 
-  /** Iterates over the partitions for which a group has pending offsets, once each. */
+  /** Iterates over the distinct partitions for which a group has offsets in open transactions. */
   entries(groupId: string): Iterable<{ readonly topic: string; readonly partition: number }> {
     return this.#producers.entries(groupId, LATEST)
   }
 
-  /** Iterates over a group's pending offsets for one topic. A partition has one for each transaction. */
+  /** Iterates over a group's offsets for one topic in open transactions. A partition appears once per transaction. */
   *entriesOfTopic(groupId: string, topic: string): Iterable<OffsetEntry> {
     for (const { partition, stored: producers } of this.#producers.entriesOfTopic(groupId, topic)) {
       for (const producerId of producers) {

@@ -26,8 +26,8 @@ interface GroupBound {
   readonly min: string | null
   readonly max: string
   /**
-   * If true, the limits are checked only when the group overrides the config, because the broker's own value can
-   * change dynamically.
+   * If true, the limits apply only to a value that is set on the group. The default inherited from the broker is
+   * not checked, because it can change dynamically.
    */
   readonly isOptional: boolean
 }

@@ -40,7 +40,10 @@ export interface DescribedNode {
 export interface DescribeContext extends DescribedNode {
   readonly layers: ConfigLayers
   readonly request: DescribeConfigsRequest
-  /** Cached result per resource type, for resources that have no overrides and no key filter. */
+  /**
+   * DescribeConfigs entries, cached by resource type. Used for resources without config overrides when all keys are
+   * requested.
+   */
   readonly shared: Map<number, ConfigEntries>
   bytesLeft: number
 }

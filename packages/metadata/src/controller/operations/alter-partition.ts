@@ -60,8 +60,8 @@ interface RequestedChange {
 }
 
 /**
- * Processes the rest of an AlterPartition request. `results` holds the responses for the partitions that earlier
- * event loop turns processed.
+ * Processes the rest of an AlterPartition request, given the results for the partitions done in earlier event loop
+ * turns.
  */
 function alterRemaining(
   request: AlterPartitionRequest,

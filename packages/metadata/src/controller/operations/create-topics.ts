@@ -46,7 +46,7 @@ export interface CreateTopicsInput {
 
 type Topic = CreateTopicsRequestTopic
 
-/** The records and the response entry for one requested topic. */
+/** The metadata records that create one topic, and its entry in the CreateTopics response. */
 interface NewTopic {
   readonly records: readonly MetadataRecord[]
   readonly result: CreateTopicsResponseTopic

@@ -94,8 +94,8 @@ interface ReportedReplica extends RecoveryReplica {
 }
 
 /**
- * Returns each replica with its reported log. A report counts only while its broker is active, and only in the
- * leader epoch in which it was sent.
+ * Returns each replica with the log state that its broker reported. A report counts only while that broker is
+ * active, and only in the leader epoch in which it was sent.
  */
 export function reportedReplicas(
   { cluster }: MetadataImage,
@@ -111,16 +111,16 @@ export function reportedReplicas(
     return {
       id,
       log: log?.leaderEpoch === partition.leaderEpoch ? log : undefined,
-      // A replica can lead only if its broker also reported a readable log. The metadata alone cannot reveal a
-      // failed disk if the replica's directory is not recorded.
+      // Require that the replica's broker has not reported its log as unreadable. The metadata shows a failed disk
+      // only if it records which log directory holds the replica.
       canLead: rules.isAcceptableLeader(id) && log?.logEndOffset !== NO_OFFSET,
     }
   })
 }
 
 /**
- * Whether an ISR or ELR member can already lead. This happens while the operation that unfences its broker has not
- * reached this partition yet.
+ * Whether an ISR or ELR member could be elected without unclean recovery. This can be true briefly after its broker
+ * is unfenced, until the controller updates this partition.
  */
 function hasCleanLeader(rules: PartitionChange): boolean {
   const { isr, eligibleLeaderReplicas } = rules.partition
@@ -136,8 +136,8 @@ function recover(
 ): Omit<RecoveryOutcome, 'name'> {
   const firstReportMs = Math.min(...replicas.map(({ log }) => log?.sinceMs ?? monotonicMs))
   const waitedMs = monotonicMs - firstReportMs
-  // Exclude replicas that a reassignment is adding from the replication factor. It caps the minimum ISR, and writes
-  // from before the reassignment needed only the lower number of acknowledgements.
+  // Compute the replication factor without the replicas that a reassignment is adding. The replication factor caps
+  // the minimum ISR, and writes from before the reassignment were acknowledged under the lower cap.
   const originalCount = partition.replicas.length - partition.addingReplicas.length
   const isOverdue = waitedMs >= timeoutMs
   const plan = planRecovery({
@@ -152,8 +152,8 @@ function recover(
 }
 
 /**
- * If a reassignment adds a single replica, that replica has never been in the ISR, because joining it would have
- * completed the reassignment.
+ * Whether this is the only replica that a reassignment is adding. It has then never been in the ISR, because
+ * joining the ISR would have completed the reassignment.
  */
 function isNeverInSync({ addingReplicas, removingReplicas }: PartitionImage, id: NodeId): boolean {
   return addingReplicas.length === 1 && addingReplicas[0] === id && removingReplicas.length <= 1

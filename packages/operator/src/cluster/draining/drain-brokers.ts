@@ -4,8 +4,8 @@ import { type DrainContext, MOVING, REFUSED, reportProgress } from './draining.t
 import { nextReassignments } from './next-reassignments.ts'
 
 /**
- * Starts the next reassignments off the brokers that are being removed. Nothing is cordoned or reassigned unless
- * every partition has a target broker.
+ * Starts the next reassignments that move replicas off the brokers being removed. No broker is cordoned and nothing
+ * is reassigned unless every partition has a broker to move to.
  */
 export async function drainBrokers(
   { admin, record, findings, running }: DrainContext,

@@ -11,9 +11,9 @@ import type { ClusterPass } from '../cluster-pass.ts'
 import { isAnnotated, observedNodesOf } from './roll-nodes.ts'
 
 /**
- * Returns the IDs of the brokers that will discard their lost log directories at their next start. The user
- * consents with a pod annotation, and the consent ends once the new pod is ready, so that a later loss is never
- * discarded by accident. Ephemeral storage is lost with every pod and needs no annotation.
+ * Returns the IDs of the brokers that may give up their lost log directories at their next start. The user allows
+ * this with a pod annotation. The permission ends once the new pod is ready, so that it cannot apply to a later
+ * loss. Brokers with ephemeral storage need no annotation, because they lose it with every pod.
  */
 export function brokersDiscardingLostVolumes(
   { inventory, kafka }: ClusterPass,

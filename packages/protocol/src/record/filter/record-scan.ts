@@ -14,7 +14,7 @@ const RECORD_BYTES_MIN = 7
 
 /** Positions and fields of a batch's records, as parallel arrays. Reused across batches. */
 export class RecordScan {
-  /** Number of records; after `dropUnretained`, the number of retained ones. */
+  /** Number of records in the arrays. It shrinks when the records that compaction discards are removed. */
   count: number
   /** Whether any record that compaction retains has a null value. Set by `dropUnretained`. */
   hasTombstones: boolean
@@ -61,7 +61,7 @@ export class RecordScan {
     this.isRetained = new Uint8Array(size)
   }
 
-  /** Removes the entries of records that compaction does not retain. */
+  /** Removes from these arrays the records that compaction discards. */
   dropUnretained(): void {
     const { count, positions, timestampDeltas, isRetained } = this
     let kept = 0

@@ -34,7 +34,7 @@ interface Frozen {
   readonly waiting: (() => void)[]
 }
 
-/** Replicas with in-memory logs and a lossy network, in virtual time, driven by one seed. */
+/** A simulated Raft quorum with in-memory logs, a lossy network and virtual time. One seed determines the whole run. */
 export class MemoryQuorum implements World {
   readonly replicas: readonly MemoryReplica[]
   readonly prefixes: Prefixes
@@ -155,7 +155,7 @@ export class MemoryQuorum implements World {
     )
   }
 
-  /** Sends a request from outside the quorum. The callback may never be called. */
+  /** Sends a simulated replica a request from a client that is not a quorum member. The response may never arrive. */
   ask(
     replica: MemoryReplica,
     request: RaftRequest,

@@ -21,8 +21,8 @@ export function survive(seed: number, onTrace?: MemoryQuorum['onTrace']): Memory
   const isJoining = kraftVersion === 1 && random.chance(0.5)
   for (const replica of quorum.replicas) replica.config = { ...replica.config, isJoining }
   const drawn = ratesOf(random)
-  // In this simulation, a run with static voters injects either disk losses or an upgrade to `kraft.version` 1,
-  // never both, because the upgrade would record the lost disks as voters.
+  // In this simulation, a run that starts with static voters either loses disks or upgrades to `kraft.version` 1.
+  // It never does both, because the upgrade could record the directory ID of a lost disk in the voter set.
   const isStatic = kraftVersion === 0 && random.chance(0.5)
   const rates = isStatic
     ? { ...drawn, changeVoters: 0 }

@@ -55,7 +55,10 @@ export function roundTripRequest(
   return wire.readRequest(wire.api.request.decode(reader, version), wireContext)
 }
 
-/** A placeholder request for decoding responses. Only a FetchSnapshot response needs its request to be decoded. */
+/**
+ * A placeholder for decoding a response, which takes the request as an argument. It is a FetchSnapshot request,
+ * because only that API's decoder uses it.
+ */
 export const anyRequest: RaftRequest = {
   api: 'FetchSnapshot',
   epoch: leaderEpoch(7),

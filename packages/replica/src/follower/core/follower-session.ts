@@ -27,9 +27,8 @@ export interface SessionMember {
   readonly topicId: Uuid
   readonly index: number
   /**
-   * An opaque object that is replaced whenever the follower did not apply a Fetch response for this partition. When
-   * it changes, the partition is removed from the fetch session and added again, because the leader would not
-   * otherwise resend the same information.
+   * A token that the follower replaces when it discards a Fetch response for this partition. A new token removes
+   * the partition from the fetch session and adds it again, which makes the leader resend its response.
    */
   readonly resendToken: object
   /** The position to fetch from; undefined while the partition should not be fetched. */
@@ -47,8 +46,8 @@ export interface SessionRequest {
 export interface SessionStep<Member> {
   readonly request: SessionRequest
   /**
-   * Partitions to add to the fetch session in the next request, because the current request removes them or has no
-   * room for them.
+   * Partitions that join the fetch session in the next request. The current request either has no room for them or
+   * must first remove them from the session.
    */
   readonly postponed: readonly Member[]
 }
@@ -160,7 +159,7 @@ export class FollowerSession<Member extends SessionMember> {
     if (problem !== '') {
       this.restart()
       if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#id = 0
-      // A leader that throttles sends an empty response (KIP-219).
+      // An empty response is not an error if the leader is throttling this follower (KIP-219).
       return isNew && responses.length === 0 && throttleTimeMs > 0 ? '' : problem
     }
     this.#id = sessionId

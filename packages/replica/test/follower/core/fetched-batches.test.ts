@@ -58,8 +58,8 @@ test('an empty log restarts for a batch that overlaps its start, but a non-empty
 
 test('a batch too far ahead for a segment is rejected unless the log can restart at it', () => {
   const far = batchAt(3e9)
-  // The follower accepts the first fetched batch. It leaves the second for the next fetch, because its offset is too
-  // far beyond the log end.
+  // The second fetched batch starts too far beyond the log end, so the follower accepts only the first and fetches
+  // the second again.
   expect(check(batchAt(10), far)).toMatchObject({ fault: '', bytes: { length: far.length } })
   expect(check(far).fault).toMatch(/offset 3000000000 is too far beyond the log end offset 10 /)
   const found = checkFetched(far, new ModelLog(), EPOCH, tools.checksum)

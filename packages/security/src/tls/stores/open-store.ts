@@ -27,7 +27,7 @@ export interface TlsSources {
 
 type StoreKind = 'keystore' | 'truststore'
 
-/** The properties for inline PEM: certificates first, then the key. */
+/** The config keys that hold PEM text directly, with the certificates before the private key. */
 const inlineKeys = {
   keystore: ['ssl.keystore.certificate.chain', 'ssl.keystore.key'],
   truststore: ['ssl.truststore.certificates'],

@@ -1,7 +1,10 @@
 import { defineRecord } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Has no effect. The controller writes it periodically so that the metadata log advances while idle (KIP-835). */
+/**
+ * A metadata record without any effect. The controller writes it periodically so that the metadata log advances
+ * while idle (KIP-835).
+ */
 export const noOpRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'NoOpRecord',

@@ -1,7 +1,7 @@
 import { defineRecord, string, uuid } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Creates a topic. Its PartitionRecords follow. */
+/** The metadata record that creates a topic. The topic's PartitionRecords follow it. */
 export const topicRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'TopicRecord',
