@@ -6,7 +6,7 @@ import type { OperationsContext } from './operations-context.ts'
 
 /** Time for followers to create their logs and for JIT compilation to finish. */
 const SETTLE_MS = 10_000
-/** The target for idle CPU use applies up to this number of partitions per node. */
+/** The benchmark's goal for idle CPU use applies to nodes with up to this many partitions. */
 const GOAL_PARTITIONS = 1000
 
 /**

@@ -41,7 +41,7 @@ export interface ShapeResult extends StallReport {
   readonly latencyP50Ms: number
   readonly latencyP99Ms: number
   readonly serverResidentMegabytes: number | null
-  /** Scheduler times of the broker's main thread during the measurement. */
+  /** How long the broker's main thread ran, and how long it waited for a CPU core, during the measurement. */
   readonly loopTime: LoopTime | null
 }
 
@@ -138,7 +138,7 @@ async function runConsume(
   )
 }
 
-/** Fills the topic with exactly `rounds` requests, each with one batch per partition. */
+/** Fills the topic by sending the given number of Produce requests, each with one batch per partition. */
 async function fill(
   options: SaturateOptions,
   topic: string,

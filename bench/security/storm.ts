@@ -19,7 +19,10 @@ const REQUESTS_PER_SECOND = 500
 const HANDSHAKE_MS_MAX = 5000
 const RESPONSES_MS_MAX = 120_000
 
-/** Measures a normal client's latency before and during a TLS handshake storm. Resolves with the table's caption. */
+/**
+ * Measures a normal client's latency before and during a TLS handshake storm. Resolves with a caption for the
+ * results table.
+ */
 export async function compareStorm(
   plan: SecurityBenchPlan,
   figures: Measurements,
@@ -51,8 +54,8 @@ async function measureSide(
   }
   if (warmSeconds > 0) {
     progress(`${side.name}: warming up with a light storm`)
-    // Warm up at a low rate, so that the JIT compilers get CPU time and no backlog carries over into the quiet
-    // phase.
+    // Warm up at a low handshake rate, so that the JIT compilers get CPU time and no backlog is left for the
+    // baseline measurement.
     await underStorm(side, {
       ...order,
       perSecond: perSecond / 10,
@@ -108,8 +111,8 @@ function underStorm(
 }
 
 /**
- * Connects a well-behaved producer and passes the callback a function that makes it send. Measures the round trip
- * of every request, including late responses.
+ * Connects a well-behaved producer and measures the round trip of every request, including late responses. The
+ * callback gets a function that produces for a given number of seconds.
  */
 async function roundTrips<Result>(
   side: SecuredBroker,

@@ -29,13 +29,13 @@ interface RoundTrip {
   readonly dumps: readonly Dump[]
   readonly after: ReportedState
   /**
-   * The results of producing once Apache Kafka runs on the data directory again, first as the user created on
-   * Apache Kafka, then as the user created on Samsa.
+   * The results of producing after the switch back to Apache Kafka. The first is for the user created on Apache
+   * Kafka, and the second for the user created on Samsa.
    */
   readonly produceResults: readonly ProduceResults[]
 }
 
-/** Security settings for both servers. */
+/** Security settings for both Samsa and Apache Kafka. */
 const securityProperties: readonly string[] = [
   'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:SASL_PLAINTEXT',
   'sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512',

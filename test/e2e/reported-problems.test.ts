@@ -179,8 +179,8 @@ test('a JoinGroup v0 member uses its session timeout as the rebalance timeout', 
     'the first member sees the rebalance',
     async () => (await beat()) === rebalance || undefined,
   )
-  // JoinGroup v0 has no rebalance timeout. If the coordinator used −1 for it, the rebalance would time out at once,
-  // and these heartbeats would get UNKNOWN_MEMBER_ID.
+  // JoinGroup v0 has no rebalance timeout field. If the coordinator used the default of −1, the rebalance would
+  // time out at once and the heartbeats below would get UNKNOWN_MEMBER_ID.
   for (let beats = 0; beats < 20; beats++) expect(await beat()).toBe(rebalance)
   const again = await join(0, { groupId, memberId })
   expect([again.errorCode, again.generationId]).toEqual([0, (await second).generationId])
@@ -223,8 +223,8 @@ test('a group too large for the offsets topic gets an error, and no member is le
       })
     }),
   )
-  // Members already waiting for their assignment get the same error as the group leader. Later ones get
-  // REBALANCE_IN_PROGRESS.
+  // Members that are already waiting in SyncGroup get the same error as the group leader. Members whose SyncGroup
+  // arrives later get REBALANCE_IN_PROGRESS.
   const others = outcomes.filter((outcome) => outcome !== 'REBALANCE_IN_PROGRESS')
   expect(new Set(others)).toEqual(new Set(['UNKNOWN_SERVER_ERROR']))
   await samsa.outcome('DeleteGroups', 2, { groupsNames: [groupId] })

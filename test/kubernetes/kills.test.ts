@@ -1,6 +1,6 @@
 /**
- * One operator and its cluster. The operator runs in this process, against a real API server with simulated nodes
- * and a simulated Kafka.
+ * Tests an operator that is killed before each of its API calls. It runs in this process, against a real Kubernetes
+ * API server with simulated nodes and a simulated Kafka.
  */
 import { createMetrics, silentLogger } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'

@@ -2,7 +2,7 @@ import type { Mutant } from './mutant.ts'
 
 const controller = 'packages/metadata/src/controller'
 
-/** Bugs in leader elections and in ISR and ELR changes. */
+/** Deliberate bugs in leader elections and in ISR and ELR changes, which the tests must catch. */
 export const controllerMutants: readonly Mutant[] = [
   {
     name: 'new-leader-in-the-same-epoch',

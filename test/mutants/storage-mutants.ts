@@ -2,7 +2,7 @@ import type { Mutant } from './mutant.ts'
 
 const log = 'packages/log/src'
 
-/** Typical storage engine bugs. */
+/** Deliberate storage engine bugs, which the tests must catch. */
 export const storageMutants: readonly Mutant[] = [
   {
     name: 'look-up-off-by-one',
@@ -29,7 +29,8 @@ export const storageMutants: readonly Mutant[] = [
     file: `${log}/recovery/recover-segment.ts`,
     find: "if (!batch.isValid(this.#environment.checksum)) return 'the CRC is wrong'",
     replace: '',
-    // Reads verify the CRC too, so the randomized suites never see the corrupt batch that recovery has kept.
+    // The randomized tests miss this bug: reads verify the CRC too, so a corrupt batch that recovery keeps is never
+    // returned.
     likeliestSuite: 'log recovery tests',
   },
   {

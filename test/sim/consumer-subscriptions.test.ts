@@ -26,7 +26,7 @@ async function write(
   await producer.close()
 }
 
-/** Polls until a poll returns nothing for five seconds. */
+/** Polls the consumer until it gets no records for five seconds, and returns the values. */
 async function drain(consumer: Consumer): Promise<readonly string[]> {
   const values = (await consumer.poll(5000)).map(textOf)
   return values.length === 0 ? [] : [...values, ...(await drain(consumer))]

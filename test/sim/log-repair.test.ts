@@ -45,8 +45,8 @@ function batchesWith(value: string): Buffer[] {
 }
 
 /**
- * Batches for the local replica and for the replica that it copies from. They differ, as they do when one replica
- * has compacted more than the other.
+ * Test batches for the local replica and for the replica from which it is repaired. Their contents differ, as when
+ * one replica has been compacted more than the other.
  */
 const [own, others] = [batchesWith('own'), batchesWith('other')]
 const copy: ReplicaBatchSource = (from) => Promise.resolve(others[from]!)
@@ -136,8 +136,8 @@ test.for([
     const host = simulation.host('node')
     const log = await damagedLog(simulation, host)
     let isFirst = true
-    // In this test, the repair of a corrupt log copies the value at offset 0 from the partition leader. The leader
-    // then compacts that value away, and later its tombstone at offset 1.
+    // The test repairs a corrupt log slowly. After the record at offset 0 is copied from the partition leader, the
+    // leader may compact away both that record and its tombstone at offset 1.
     const slowCopy: ReplicaBatchSource = async (from) => {
       if (from === 1 && isFirst) {
         isFirst = false

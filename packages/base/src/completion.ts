@@ -59,8 +59,8 @@ export class Completion<Value> {
   }
 
   /**
-   * Returns a completion for the result of `change(value)`, rejected if `change` throws. A completion allows only
-   * one listener, and this call registers it.
+   * Returns a completion for the callback's result, rejected if the callback throws. This call takes the only
+   * listener slot of the original completion.
    */
   map<Changed>(change: (value: Value) => Changed): Completion<Changed> {
     const changed = new Completion<Changed>()
@@ -78,8 +78,8 @@ export class Completion<Value> {
   }
 
   /**
-   * Converts the completion to a promise, for callers off the hot path. A completion allows only one listener, and
-   * this call registers it.
+   * Converts the completion to a promise, for callers off the hot path. This call takes the completion's only
+   * listener slot.
    */
   toPromise(): Promise<Value> {
     return new Promise((resolve, reject) => this.whenSettled(resolve, reject))

@@ -6,7 +6,7 @@
 export interface Lease {
   readonly bytes: Uint8Array
   retain(): void
-  /** Removes one owner. Throws `AssertionError` if the lease has no owner left. */
+  /** Releases one reference to the memory. Throws `AssertionError` if none is left. */
   release(): void
 }
 

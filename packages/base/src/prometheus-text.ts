@@ -11,8 +11,8 @@ export function labelText(names: readonly string[], values: readonly string[]): 
 }
 
 /**
- * Also escapes control characters, which Prometheus allows, because clients choose group IDs and people read
- * /metrics in a terminal.
+ * Escapes a Prometheus label value. Control characters are legal but are escaped too, because a client could put
+ * them in a group ID and people read /metrics in a terminal.
  */
 function escapeLabel(raw: string): string {
   const value = escapeControls(raw)

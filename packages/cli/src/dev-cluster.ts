@@ -117,8 +117,8 @@ export class DevCluster implements RunningService {
 }
 
 /**
- * Formats new log directories with the cluster ID of the existing ones. Creates no directory if a node's port is in
- * use.
+ * Formats the nodes' new log directories, reusing the cluster ID of any existing ones. Creates no directory if a
+ * node's port is in use.
  */
 async function formatAll(
   configs: readonly StaticConfig[],

@@ -8,7 +8,7 @@ ignoreStraySignals()
 restoreWorkingDirectory()
 // The exit code if the process ends before the command has finished.
 process.exitCode = ExitCode.failed
-// The bundle is a CommonJS script, so top-level await is not available.
+// This file is bundled as CommonJS, so top-level await is not available.
 void runCommand(process.argv.slice(2), processTerminal()).then((exitCode) => {
   process.exitCode = exitCode
 })

@@ -13,7 +13,7 @@ import { splitLine } from '../src/completion/complete.ts'
 const program = fileURLToPath(new URL('../bin/samsa.mjs', import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), 'samsa-completion-'))
 
-/** Puts `samsa` on the PATH and creates files to complete. */
+/** Puts `samsa` on the PATH and creates files for testing shell completion. */
 beforeAll(() => {
   const command = join(folder, 'samsa')
   writeFileSync(command, `#!/bin/sh\nexec '${process.execPath}' '${program}' "$@"\n`)

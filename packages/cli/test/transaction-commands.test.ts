@@ -1,4 +1,4 @@
-/** The transaction commands, run in this process against one node. */
+/** Tests the CLI's transaction commands, run in this process against one node. */
 import { ClientConnection, Producer } from '@samsa/client'
 import {
   buildBatch,

@@ -87,7 +87,6 @@ interface Pending {
  */
 class Model {
   records: TextRecord[] = []
-  /** End offsets of the written batches. */
   batchEnds: number[] = []
   committedCount = 0
   pending: Pending[] = []
@@ -161,7 +160,7 @@ function apply(records: readonly TextRecord[]): Record<string, string> {
   return state
 }
 
-/** Increments each key's value, which checks that every write sees the latest state. */
+/** Builds records that increment each key's value. The values are correct only if every write sees the latest state. */
 function increments(state: TextState, keys: readonly number[]): TextRecord[] {
   const values = new Map<string, number>()
   return keys.map((each) => {
@@ -173,8 +172,8 @@ function increments(state: TextState, keys: readonly number[]): TextRecord[] {
 }
 
 /**
- * Builds a write operation that also adds its records to the given array. The reference model treats a transaction
- * marker as a record.
+ * Builds a coordinator write operation for the test. It also adds its records to the given array, counting a
+ * transaction marker as a record.
  */
 function operationOf(
   given: Operation,
@@ -249,14 +248,13 @@ class World {
     const batch = this.#log.batches.at(-1)!
     const transaction = this.#log.transactions.at(-1)
     const { writtenCount, records } = this.#model
-    // A transaction marker's batch has no records, but the test's reference model stores one placeholder record for
-    // it.
+    // The test's reference model stores one placeholder record for a transaction marker, whose batch is empty.
     this.#model.written(transaction?.end === undefined ? batch : [records[writtenCount]!])
   }
 
   /**
-   * Simulates the end of partition leadership and closes the coordinator partition. If the log reports an error,
-   * only operations that are waiting for a commit get that error.
+   * Simulates the end of partition leadership and closes the coordinator partition. With `'lost'`, operations that
+   * are waiting for a commit fail first, with a storage error.
    */
   #end(kind: 'lost' | 'closed'): void {
     const model = this.#model
@@ -278,7 +276,7 @@ class World {
     for (const { answer } of pending)
       same([answer.value, answer.hasTakenEffect], [undefined, false])
     same(state.latest(), apply(records))
-    // The committed state may include part of a non-atomic operation, because its batches commit one at a time.
+    // The committed state may include only part of a non-atomic write, because its batches commit one at a time.
     same(state.committed(), apply(records.slice(0, committedCount)))
   }
 }

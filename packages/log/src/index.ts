@@ -84,6 +84,6 @@ export {
   readMetaProperties,
   writeMetaProperties,
 } from './meta/meta-properties.ts'
-// Exported here as well as from the `inspect` module, because that module loads every protocol schema and a
-// starting broker does not need them.
+// The `inspect` module exports this too, but it loads every protocol schema. A starting broker avoids that cost by
+// importing from here.
 export { partitionsIn } from './inspect/partitions-in.ts'

@@ -31,7 +31,10 @@ const leader = {
 const topic = (name: string): MetadataRecord =>
   metadataRecord(topicRecordSchema, topicRecord({ name }))
 
-/** A fake leader that responds with the callback's result, or not at all if that is undefined. */
+/**
+ * A fake KRaft leader that responds with the callback's result. It does not respond if the callback returns
+ * undefined.
+ */
 function leading(
   clock: Clock,
   respond: (request: RaftRequest) => RaftResponse | undefined,
@@ -84,7 +87,7 @@ test('if a snapshot replaces the log during delivery, listeners continue from th
   await using workshop = new Workshop()
   const before = await workshop.lead()
   const { epoch: own } = before.raft.leaderAndEpoch()
-  // Write far more records than the listeners receive in one event loop turn.
+  // Write far more records than a Raft listener receives in one event loop turn.
   for (let index = 0; index < 100; index++) {
     before.raft.append(
       own,
@@ -109,8 +112,8 @@ test('if a snapshot replaces the log during delivery, listeners continue from th
     return fetches === 2 ? { ...fetched, highWatermark: offset(-1), snapshot: id } : undefined
   })
   const staticVoters = [1, 2, 3].map((voter) => staticVoter(nodeId(voter)))
-  // Listeners get one read of the log per event loop turn, so the snapshot arrives long before they have the whole
-  // log.
+  // Raft listeners get only one chunk of the log per event loop turn. With slow turns, the snapshot arrives long
+  // before they have the whole log.
   const turns = new SlowTurns(workshop.doors.clock)
   const options = { staticVoters, transport, clock: turns.clock }
   const started = await workshop.load(workshop.doors.disk, options)
@@ -125,7 +128,7 @@ test('if a snapshot replaces the log during delivery, listeners continue from th
   await vi.waitFor(expectNotified, { timeout: 60_000, interval: 20 })
   expect(started.failures).toEqual([])
   expect(started.listener.snapshots[0]!.records).toEqual([topic('kept')])
-  // Make sure that the listener had received some but not all records when the snapshot arrived.
+  // Check that the Raft listener had received some but not all log records when the snapshot arrived.
   expect(started.listener.records.length).toBeGreaterThan(0)
   expect(started.listener.records.length).toBeLessThan(10_000)
 })
@@ -190,7 +193,10 @@ const threeVoters = [1, 2, 3].map((id) => ({
   endpoints: [{ name: 'CONTROLLER', host: `n${id}`, port: 9093 }],
 }))
 
-/** Makes the other voters report empty logs, so that a replica whose own log started empty may vote. */
+/**
+ * Makes the other KRaft voters report empty logs. Until they do, a replica that started with an empty log does not
+ * vote.
+ */
 function reportEmptyLogs(raft: RaftNode): void {
   for (const { id } of threeVoters) {
     if (id === SELF) continue

@@ -17,7 +17,7 @@ class Follower {
     logEndOffset: 20,
     truncateTo: (at: number) => Promise.resolve(void (this.log.logEndOffset = at)),
   }
-  /** For test assertions: the log end offset each time truncated records were saved to a file. */
+  /** The log end offset at each call that saves records to a file before they are truncated. */
   readonly copies: number[] = []
   readonly truncator = new Truncator({
     logger: { log: (level: string) => void this.levels.push(level) } as unknown as Logger,

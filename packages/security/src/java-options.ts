@@ -14,7 +14,7 @@ const OPTION_VARIABLES = [
 ] as const
 
 export interface JavaProperty {
-  /** The environment variable that sets the property. */
+  /** The environment variable that sets this Java system property. */
   readonly variable: string
   readonly value: string
 }

@@ -1,7 +1,7 @@
 import { describe, HistoryChecker, type HistoryReport } from '@samsa/testkit/history'
 import { mergeHistories } from '../../history/history-files.ts'
 
-/** Checks the history files together, as `pnpm check:history` does, and prints the findings. */
+/** Checks the clients' recorded operations for consistency, as `pnpm check:history` does, and prints the findings. */
 export async function checkHistories(
   histories: readonly string[],
   print: (line: string) => void,

@@ -10,7 +10,7 @@ import { limitOf } from './stream-shape.ts'
 export interface CompactedLog {
   /** Number of records that were written and have since been removed by compaction. */
   readonly compactedRecords: number
-  /** Number of keys that are gone entirely, including their tombstone. */
+  /** Number of keys for which compaction has removed every record, including the tombstone. */
   readonly forgottenKeys: number
 }
 

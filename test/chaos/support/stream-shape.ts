@@ -1,6 +1,6 @@
 import type { TopicName } from '../../support/plain-client.ts'
 
-/** A topic under load: its producer settings and topic configs. */
+/** The producer settings and topic configs for one topic in a load test. */
 export interface TopicPlan {
   readonly name: string
   readonly acks: 1 | -1

@@ -23,8 +23,8 @@ interface ScenarioContext {
   readonly apache: number
   readonly samsa: number
   /**
-   * Checks that the consumer that stays in its group throughout the migration reads and commits this value next, and
-   * that its member epoch has not changed.
+   * Checks the consumer that stays in its group throughout the migration: it must read and commit the given value
+   * next, and keep its member epoch.
    */
   readonly expectMemberToRead: (value: string) => Promise<string>
 }

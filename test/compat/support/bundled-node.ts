@@ -5,13 +5,19 @@ import { programs } from '../../support/samsa-server.ts'
 
 let refreshed: Promise<unknown> | undefined
 
-/** Rebuilds the bundle if it is stale, so that nodes starting together do not all try to. */
+/**
+ * Rebuilds Samsa's JavaScript bundle if it is stale. Doing so up front keeps nodes that start together from each
+ * rebuilding it.
+ */
 export async function refreshBundle(): Promise<void> {
   refreshed ??= promisify(execFile)(process.execPath, [programs.bundle, '--version'])
   await refreshed
 }
 
-/** Starts a broker from the bundle, which is much faster than from the sources. These tests start dozens of nodes. */
+/**
+ * Starts a broker from the JavaScript bundle. That is much faster than starting from the sources, and these tests
+ * start dozens of nodes.
+ */
 export async function startBundled(options: BrokerProcessOptions = {}): Promise<BrokerProcess> {
   await refreshBundle()
   return BrokerProcess.start({ ...options, program: 'bundle' })

@@ -16,7 +16,7 @@ import { codecs } from './test-client.ts'
 import { alterResources } from './resource-configs.ts'
 
 export const GROUP = 'readers'
-/** The number of records in topic `orders`. Group `readers` has read all of them, and nothing from topic `trimmed`. */
+/** The number of records that the test writes to the topic `orders`. The group `readers` consumes all of them. */
 export const ORDERS = 60
 export const CODEC_RECORDS = 40
 export const TRIMMED_RECORDS = 30
@@ -146,7 +146,7 @@ async function commitOrders(bootstrap: string): Promise<void> {
   await consumer.disconnect()
 }
 
-/** Writes one partition for each codec. */
+/** Writes records with each compression codec, one partition per codec. */
 async function writeCodecs(client: PlainClient, topic: TopicName): Promise<readonly string[]> {
   const lines: string[] = []
   for (const [partition, codec] of codecs.entries()) {

@@ -1,6 +1,7 @@
 /**
- * A command and a substring of its expected output. A trailing `as NAME` logs in with SCRAM; otherwise the super
- * user runs it. `HMAC` and the login `token` refer to the most recently created token.
+ * A Kafka tool command and a substring of its expected output. A command that ends in `as NAME` logs in as that
+ * SCRAM user; others run as the super user. The placeholder `HMAC` and the user name `token` refer to the newest
+ * delegation token.
  */
 export type SecurityStep = readonly [command: string, prints: string]
 

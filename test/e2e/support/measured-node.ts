@@ -96,7 +96,10 @@ export class MeasuredNode {
     await exited
   }
 
-  /** Returns the median of several counts of the node's timers, because a running task can change a count by one. */
+  /**
+   * Counts the node's pending timers several times and returns the median, because a periodic task has no timer
+   * while it runs.
+   */
   async #usualTimers(): Promise<number> {
     const counts: number[] = []
     while (counts.length < TIMER_SAMPLES) {
@@ -107,9 +110,9 @@ export class MeasuredNode {
   }
 
   /**
-   * A periodic task has no timer while it runs. A baseline taken at that moment would be one timer short, and the
-   * task's next timer would look like a leak. So if the node has fewer timers than at the previous baseline, this
-   * waits a while for the count to recover.
+   * Returns the node's timer count for use as a baseline in leak checks. A periodic task has no timer while it
+   * runs, so the count can be one too low, and that task's next timer would then look like a leak. If the count is
+   * below the previous baseline, this waits briefly for it to recover.
    */
   async #idleTimers(counted: number): Promise<number> {
     const previous = this.#baseline?.timers ?? 0

@@ -5,10 +5,10 @@ import { DisasterWorld } from './disasters/disaster-world.ts'
 import { surviveDisasters } from './disasters/survive-disasters.ts'
 import { survive, createClusterWorld } from './survive.ts'
 
-/** The result of one seed, as a worker process sends it to the parent. */
+/** The result of one simulation run, as a worker process sends it to the parent. */
 export interface SeedResult {
   readonly seed: number
-  /** The failure message; undefined if the seed passed. */
+  /** The failure message; undefined if the simulation run passed. */
   readonly failure: string | undefined
   readonly simulatedMs: number
   /**
@@ -60,8 +60,8 @@ export function replayCommand(order: SeedRequest): string {
 }
 
 /**
- * Node.js options for the workers: each run allocates a short-lived simulation, and thousands of handled errors
- * whose stack traces are not needed.
+ * Node.js options for the worker processes. A simulation run creates many short-lived objects, and thousands of
+ * handled errors that need no stack trace.
  */
 const execArgv: readonly string[] = ['--max-semi-space-size=64', '--stack-trace-limit=0']
 

@@ -34,14 +34,14 @@ import { VOTERS_MIN } from './voters.ts'
 const FAULTS_MS = 30_000
 const MOVING_FAULTS_MS = 24_000
 /**
- * The longest pause between a producer's writes in simulations with reassignments. Records dominate the run time,
- * so these busier simulations produce fewer.
+ * The longest pause between a producer's writes in simulations with reassignments. These simulations are slower, so
+ * they save time by producing fewer records.
  */
 const SPARSE_PAUSE_MS_MAX = 900
 const START_MS_MAX = 60_000
 const PROGRESS_MS_MAX = 60_000
 const RUN_MS_MAX = 1_800_000
-/** Maximum number of anomalies of each kind to print. */
+/** Maximum number of consistency violations of each kind to print. */
 const SHOWN_MAX = 2
 
 /** Slow disks, so that many events happen while a disk operation is in flight. */
@@ -85,7 +85,7 @@ export function createClusterWorld(
   })
 }
 
-/** Runs one cluster through faults and recovery. Throws on any violation. */
+/** Runs a simulated cluster through faults and recovery. Throws if a guarantee is violated. */
 export async function survive(world: ClusterWorld): Promise<HistoryReport> {
   let stuck: Error | undefined
   const run = world.hasTransactions ? runTransactions : runCluster
@@ -94,7 +94,8 @@ export async function survive(world: ClusterWorld): Promise<HistoryReport> {
   } catch (error) {
     stuck = error as Error
   }
-  // Check the history even if the run got stuck: an earlier wrong response may be the cause.
+  // Check the recorded client operations even if the simulation got stuck, because an earlier wrong response may be
+  // the cause.
   const report = checkHistory(world.history, world.hasTransactions ? transactionRules : {})
   const anomalies = describe(report, (place) => world.history[place], SHOWN_MAX)
   if (stuck === undefined && anomalies.length === 0) {

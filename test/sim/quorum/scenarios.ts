@@ -21,7 +21,7 @@ type WorldOptions = Omit<QuorumWorldOptions, 'seed' | 'settings'>
 export interface Scenario {
   readonly name: string
   readonly options: (seed: number) => WorldOptions
-  /** Schedules the events. Called once all nodes are started; the events run alongside the random faults. */
+  /** Schedules the scenario's events, once all nodes have started. They run alongside the random faults. */
   readonly play: (world: QuorumWorld) => void
   /** False for scenarios that must run without random faults. */
   readonly hasSwarm?: boolean
@@ -48,7 +48,8 @@ export const scenarios: readonly Scenario[] = [
   {
     name: 'leader-frozen',
     options: three,
-    // Freeze for 1 to 60 seconds, log-uniformly, so that some leaders resume long after they were replaced.
+    // Freeze the KRaft leader for 1 to 60 seconds (log-uniform), so that it sometimes resumes long after it was
+    // replaced.
     play: (world) =>
       toLeaders(world, 7000, ({ host }) => host.freeze(1000 * 60 ** world.random.fraction())),
   },
@@ -139,8 +140,8 @@ export const scenarios: readonly Scenario[] = [
       world.after(9000, () => {
         const node = world.random.pick(world.nodes)
         if (node.host.state !== 'running') return
-        // A voter that has never caught up cannot vote yet, so replacing another voter's disk would cost the KRaft
-        // quorum its majority. See "New disks" in docs/internals/quorum.md.
+        // Do not replace this voter's disk while another voter has never caught up. Neither of them could vote, so
+        // the KRaft quorum would lose its majority. See "New disks" in docs/internals/quorum.md.
         const hasNeverCaughtUp = ({ host }: typeof node): boolean =>
           host.volume.filePaths().some((path) => path.endsWith('/new-log'))
         if (world.nodes.some((other) => other !== node && hasNeverCaughtUp(other))) return

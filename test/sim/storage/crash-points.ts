@@ -18,7 +18,7 @@ export interface CrashScript {
   run(driver: LogDriver): Promise<void>
 }
 
-/** `process` is a SIGKILL; the other kinds are power losses. */
+/** The kind of simulated crash: `process` is a SIGKILL, and the others are power losses. */
 export type CrashKind = 'process' | CrashMode
 export const crashKinds: readonly CrashKind[] = ['process', ...crashModes]
 
@@ -44,8 +44,8 @@ export interface Recording {
 }
 
 /**
- * Runs a crash test script once without crashing. Before each disk operation, records the disk contents and which
- * data must survive a crash. Rejects if data is lost even without a crash.
+ * Runs a crash test's operations once, without crashing. Before each disk operation, records the disk contents and
+ * the data that would have to survive a crash there. Rejects if data is lost even without a crash.
  */
 export async function record(script: CrashScript, seed: number): Promise<Recording> {
   const simulation = new Simulation({ seed })
@@ -60,7 +60,8 @@ export async function record(script: CrashScript, seed: number): Promise<Recordi
     try {
       return driver.guarantees()
     } catch (error) {
-      // Throwing from the disk watcher would look like a disk failure to the node, so rethrow later.
+      // Save the error and rethrow it later. This code runs inside a simulated disk operation, so the node would
+      // take an exception for a disk failure.
       broken.push(error)
       return []
     }

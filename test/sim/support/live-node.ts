@@ -108,7 +108,7 @@ export class LiveNode {
     return producer.produce(11, name, 0, 0)
   }
 
-  /** Returns the last batch as it is stored. */
+  /** Fetches the topic's last record batch, as the broker stored it. */
   async lastBatch(topic: TopicName): Promise<BatchView> {
     const end = await this.logEnd(topic)
     const { records } = await this.#client.fetch(topic, 0, end - 1)

@@ -48,7 +48,7 @@ const MIB = 1_048_576
  * compressed MiB is repeated, because compressing it all would take longer than the broker needs to reject it.
  */
 export function zeroes(mib: number): Buffer {
-  // The last zero byte is the record's header count.
+  // Leave the last of the zero bytes out of the value: it serves as the record's header count.
   const valueBytes = mib * MIB - 1
   const value = Buffer.concat([0, 0, 0, -1, valueBytes].map(varint))
   const head = Buffer.concat([varint(value.length + valueBytes + 1), value])

@@ -51,7 +51,7 @@ export class RawConsumer {
     })
   }
 
-  /** Builds this member's usual request for an API. `change` overrides top-level fields. */
+  /** Builds a typical request from this group member for an API. The last argument overrides top-level fields. */
   request(api: string, version: number, change: JsonObject = {}): JsonObject {
     const { groupId, memberId, instanceId, epoch } = this
     const identity = { groupId, memberId, instanceId, groupInstanceId: instanceId }
@@ -94,7 +94,8 @@ export class RawConsumer {
 
   /** Joins with JoinGroup and SyncGroup. As the leader of a classic group, it assigns itself these partitions. */
   async joinClassic(partitions: readonly number[] = [0]): Promise<this> {
-    // Before v4, the first JoinGroup succeeds without a member ID. Only v5 and later have an instance ID.
+    // Use JoinGroup v3, where the first join needs no member ID. A static member needs v5 or later for its instance
+    // ID.
     const version = this.instanceId === null ? 3 : 9
     const joined = await this.send('JoinGroup', version, { memberId: '' })
     this.memberId = joined['memberId'] as string

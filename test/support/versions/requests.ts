@@ -16,10 +16,7 @@ export interface Names {
   readonly long?: bigint
 }
 
-/**
- * Request field values to use instead of the defaults, with which a request would time out immediately or get no
- * response.
- */
+/** Overrides for request fields whose defaults would make a request time out immediately or get no response. */
 const settings: Readonly<Record<string, Json>> = { timeoutMs: 10_000, acks: 1 }
 
 /** Builds a request with default values, except for `timeoutMs` and `acks` if the version has them. */
@@ -49,7 +46,7 @@ function filled(fields: Fields, version: number, names: Names): JsonObject {
   return json
 }
 
-/** Returns the value to fill into a field, or undefined to keep its default. */
+/** Returns the test value for a request field, or undefined to keep the field's default. */
 function valueOf({ type, ...field }: Field, version: number, names: Names): Json | undefined {
   if (type.kind === 'structs') return [filled(type.shape.fields, version, names)]
   if (type.kind === 'struct') return undefined

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 
 export const repository: string = fileURLToPath(new URL('../../..', import.meta.url))
 
-/** The files that the tools need from the real workspace to run in another tree. */
+/** The repository files that the lint and test tools need in order to run in a temporary directory. */
 const tooling = [
   '.gitignore',
   'vitest.config.ts',
@@ -22,7 +22,7 @@ const tooling = [
   'scripts/docs',
 ]
 
-/** File contents by path relative to the root. */
+/** The contents of test files, by relative path. */
 export type Files = Readonly<Record<string, string>>
 
 export interface Planted {

@@ -20,7 +20,7 @@ export const GROUP_BYTES_MAX = 262_144
 /** Maximum number of tasks in one message to a worker. */
 export const GROUP_TASKS_MAX = 32
 
-/** Jobs sent in one message, and the shared memory that holds their input bytes. */
+/** Jobs sent to a worker thread in one message, and the shared memory that holds their input bytes. */
 interface Group {
   readonly jobs: readonly ComputeJob[]
   readonly slab: SharedArrayBuffer | undefined
@@ -34,11 +34,11 @@ export interface ComputeThreadHost {
 
 /** The state of a worker thread when it exited. */
 export interface ComputeThreadExit {
-  /** The error that ended the thread, if known. */
+  /** The error that ended the worker thread, if known. */
   readonly failure: Error | undefined
   /** True if the worker thread exited before starting any task. */
   readonly failedToStart: boolean
-  /** The job that the thread started last and did not reply to, which is presumed to have killed it. */
+  /** The job that the worker thread was running when it exited. It is presumed to have caused the exit. */
   readonly running: ComputeJob | undefined
   /**
    * Jobs that the worker thread received but did not answer. The job that was running when it exited is not

@@ -58,7 +58,7 @@ export class OpenFiles {
     this.#roots = new Set()
   }
 
-  /** Treats all files opened under `path` from now on as one directory when limiting concurrent fsyncs. */
+  /** Registers a root directory. Files opened anywhere under it from now on share one limit on concurrent fsyncs. */
   addRoot(path: string): void {
     this.#roots.add(withSlash(path))
   }
@@ -118,8 +118,8 @@ export class OpenFiles {
     }
     open.onIdle = undefined
     if (open.holdCount === 0) return this.#close(open, close)
-    // Ignore an error from the deferred close: no caller is left to report it to, and the remaining users only read
-    // the file.
+    // The file is closed once its last reader releases it. Ignore an error then, because no caller is left to
+    // report it to.
     open.onUnheld = () => void this.#close(open, close).catch(() => {})
   }
 

@@ -22,8 +22,8 @@ export function remoteController({
 }
 
 /**
- * Whether forwarding a request to the active controller has timed out. If that controller is on another node, this
- * is the only way for the request to reach the broker's own handler.
+ * Whether the request that a broker is handling must have timed out while being forwarded. That is so whenever the
+ * active controller is on another node, because a broker always tries forwarding first.
  */
 export function hasForwardingTimedOut(services: SharedServices): boolean {
   return remoteController(services) !== undefined

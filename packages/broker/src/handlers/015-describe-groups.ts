@@ -13,9 +13,9 @@ import type { NodeContext, NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 
 /**
- * DescribeGroups, v0-6. Describes committed groups with their current members. An unknown group has state "Dead"
- * and, from v6, GROUP_ID_NOT_FOUND (KIP-1043). To bound the response size, a repeated group id gets
- * INVALID_REQUEST.
+ * DescribeGroups, v0-6. Describes the groups whose creation has been committed, with their current members. An
+ * unknown group has state "Dead" and, from v6, GROUP_ID_NOT_FOUND (KIP-1043). To bound the response size, a
+ * repeated group ID gets INVALID_REQUEST.
  */
 export const describeGroupsHandler: NodeHandler<DescribeGroupsRequest, DescribeGroupsResponse> = {
   api: describeGroupsApi,

@@ -23,10 +23,11 @@ const VOLUME_VERSION = 4
 const UNKNOWN_LAG = -1
 
 /**
- * DescribeLogDirs, v1-5. Lists the log directories and the size of each partition's log, from memory. A replica
- * that is being moved between directories appears twice, once as a future replica with its lag. v4 adds the
- * volume's size and free space, v5 whether the directory is cordoned (KIP-1066). An offline directory has
- * KAFKA_STORAGE_ERROR. For `samsa status` it also lists the truncations that may have removed acknowledged records.
+ * DescribeLogDirs, v1-5. Lists the log directories and each partition's log size, which is known from memory. A
+ * replica that is being moved between directories appears twice, once as a future replica with its lag. An offline
+ * directory has KAFKA_STORAGE_ERROR. v4 adds the volume's size and free space, and v5 adds whether the directory is
+ * cordoned (KIP-1066). For `samsa status`, the response also lists log truncations that may have removed
+ * acknowledged records.
  */
 export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, DescribeLogDirsResponse> =
   {

@@ -38,7 +38,10 @@ export interface MetricsSection {
   render(scrape: Scrape): Generator<string>
 }
 
-/** A chunk of this size takes about 0.1 ms to render. The event loop runs other work between chunks. */
+/**
+ * Size of one chunk of metrics text, which takes about 0.1 ms to render. The event loop runs other work between
+ * chunks.
+ */
 const CHUNK_CHARACTERS = 32_768
 /** While collecting the objects to report metrics for, such as partitions, yield to the event loop after this many. */
 const CHUNK_ROWS = 500

@@ -17,8 +17,8 @@ export function cordonedDirectories(
 }
 
 /**
- * Applies `cordoned.log.dirs` to this node's own directory placement, now and on every change. Calls `onChange`
- * after a change, so that a heartbeat can report it to the controller.
+ * Keeps new partitions out of the directories in `cordoned.log.dirs`, following changes to that config. Runs the
+ * callback after each change, so that a heartbeat can report it to the controller.
  */
 export function followCordoned(config: NodeConfig, logs: LogManager, onChange: () => void): void {
   const apply = (): void =>

@@ -110,9 +110,9 @@ export class LayeredNodeConfig implements NodeConfig, MetadataPublisher {
   /**
    * Updates the topics' config overrides, and returns the topics whose change callbacks must run.
    *
-   * Callbacks do not run for deleted topics, so that their logs keep the old settings, such as
-   * `file.delete.delay.ms`, until they are removed. A new topic with the same name needs no callback, because it
-   * has not read its config yet.
+   * Deleted topics are left out, so that their logs keep settings such as `file.delete.delay.ms` until they are
+   * removed. A topic that was recreated under the same name is left out too, because nothing has read its config
+   * yet.
    */
   #replaceOverrides({ configs, topics }: MetadataDelta, image: MetadataImage): Iterable<string> {
     const deleted = topics.deleted.map(({ name }) => name)

@@ -20,8 +20,8 @@ export function sendInEnvelope(
   config: Pick<NodeConfig, 'number'>,
 ): Completion<Uint8Array | undefined> {
   const requestPrincipal = principalBytes(principal)
-  // Do not send an oversized Envelope: on every retry the controller would close the connection that all clients
-  // share.
+  // Do not send an oversized Envelope. On every retry, the controller would close the connection, which carries all
+  // clients' forwarded requests.
   const sizeBytes = frame.length + requestPrincipal.length + ENVELOPE_BYTES
   if (sizeBytes > config.number('socket.request.max.bytes')) {
     return Completion.of<Uint8Array | undefined>(undefined)

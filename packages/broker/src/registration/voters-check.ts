@@ -18,9 +18,9 @@ export interface VotersCheckOptions {
 }
 
 /**
- * Warns if `controller.quorum.voters` contradicts the controllers' registrations for ten seconds. Nodes do not
- * exchange this setting, so they cannot compare it directly. If it lists a port other than the one that a
- * controller has registered, either two nodes have different lists or two processes share a node ID.
+ * Warns if `controller.quorum.voters` has disagreed with the controllers' registered ports for ten seconds. That
+ * means that two nodes have different voter lists, or that two processes share a node ID. Nodes do not exchange the
+ * setting, so they cannot compare it directly.
  */
 export class VotersCheck implements MetadataPublisher {
   readonly name = 'voters check'

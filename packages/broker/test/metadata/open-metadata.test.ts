@@ -241,7 +241,7 @@ test('a disk failure fails the node: no response is sent and no more writes are 
 describe('feature levels', () => {
   const higher = new Map([['share.version', 1]])
 
-  /** Prepares a directory whose log has a feature level that this release does not support. */
+  /** Writes a metadata log with a feature level that this release does not support. */
   async function withHigherLevel(fixture: MetadataFixture): Promise<void> {
     await fixture.format()
     const opened = await fixture.start()

@@ -167,7 +167,10 @@ describe('describing quotas', () => {
   const [EXACT, DEFAULT, SPECIFIED] = [0, 1, 2]
   const clientQuotas = new Map(levels.map((record) => [String(record.value), record]))
 
-  /** Returns the precedence ranks of the quota entities that a filter matches, or the filter's error message. */
+  /**
+   * Runs a DescribeClientQuotas filter. Returns the matching entities' positions in Kafka's quota precedence order,
+   * or the error message.
+   */
   function found(strict: boolean, ...parts: [type: string, matchType: number, match?: string][]) {
     const components = parts.map(([entityType, matchType, match]) => ({
       entityType,

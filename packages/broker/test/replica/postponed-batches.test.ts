@@ -5,7 +5,7 @@ import { fetch, produceAll, type ProducePart, put, seen } from './support/reques
 import { TestNode } from './support/test-node.ts'
 
 const TOPICS = 'abcdefgh'.split('')
-/** Builds a large batch. Validating eight of them takes far longer than one event loop turn allows. */
+/** Builds a batch so large that validating eight of them exceeds the time budget of one event loop turn. */
 const largeBatch = (text: string): Uint8Array => batch([text, 'x'.repeat(500_000)])
 
 async function start(): Promise<TestNode> {

@@ -204,7 +204,7 @@ async function consume(
   terminal: Terminal,
   stop: StopSignal,
 ): Promise<void> {
-  // Loaded lazily, so that `--help` and usage errors stay fast.
+  // Import these modules lazily, so that `--help` and usage errors stay fast.
   const [{ Admin, Consumer }, { buildClientOptions }, { loadReaderCheck }] = await Promise.all([
     import('@samsa/client'),
     import('../connect.ts'),
@@ -284,8 +284,8 @@ function joinGroup(
 }
 
 /**
- * Treats all partitions as having a leader. Used when the command waits for new records, because it can then wait
- * for leaders too.
+ * Treats all partitions as having a leader. A consume command that waits for new records can also wait for a leader
+ * to be elected.
  */
 function assumeAllLed(partitions: readonly TopicPartition[]): LedPartitions {
   return { led: partitions, leaderless: [] }

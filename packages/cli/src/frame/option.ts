@@ -9,13 +9,13 @@ export type BrokerNames = 'topic' | 'group' | 'transaction'
 export interface OptionSpec {
   /** The option's description in `--help`. The default and the valid values are appended automatically. */
   readonly about: string
-  /** The one-letter alias. */
+  /** The option's one-letter alias. */
   readonly short?: string
   /** The placeholder for the value in help, such as `FILE`. */
   readonly value?: string
   /** The default value, as a user would type it. */
   readonly fallback?: string
-  /** A description of the default for help, if the default is not a literal value. */
+  /** Text that describes the option's default in `--help`, if the default is not a literal value. */
   readonly without?: string
   /** Environment variables to use if the option is not given. The first one that is set wins. */
   readonly environment?: readonly string[]
@@ -27,7 +27,7 @@ export interface OptionSpec {
   readonly elsewhere?: readonly string[]
 }
 
-/** An option's declaration together with its parser. */
+/** A command-line option's declaration and parser. */
 export interface Option<Value> extends OptionSpec {
   readonly kind: 'flag' | 'one' | 'many'
   /** The valid values, if they are a fixed list. */

@@ -29,7 +29,8 @@ export class PatternSubscription {
   load(): Promise<readonly string[] | undefined> {
     this.#loading ??= withRetries('Metadata for all topics', this.#cluster.settings, async () => {
       await this.#cluster.refresh()
-      // Refresh again if the first call joined a request that was already in flight and did not ask for all topics.
+      // The first refresh may have shared an in-flight Metadata request that did not ask for all topics. If so,
+      // refresh again.
       if (this.#topics === undefined) await this.#cluster.refresh()
       return this.#topics
     }).finally(() => (this.#loading = undefined))

@@ -25,7 +25,7 @@ export function translatePattern(pattern: RegExp): string {
     )
   }
   if (pattern.flags.includes('v')) reject('the v flag')
-  // When RE2 ignores case, some non-ASCII letters match ASCII ones, so non-ASCII patterns are rejected.
+  // Reject non-ASCII patterns: in case-insensitive mode, RE2 matches some non-ASCII letters with ASCII ones.
   if (/[^ -~]/.test(pattern.source)) reject('a character outside printable ASCII')
   const source = pattern.source.replace(TOKEN, (token) => translateToken(token) ?? reject(token))
   return `${pattern.ignoreCase ? '(?i)' : ''}${pattern.sticky ? '' : '.*'}(?:${source}).*`

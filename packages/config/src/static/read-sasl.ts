@@ -28,7 +28,10 @@ function hasSasl({ securityProtocols }: StaticConfig, listenerName: string): boo
   return securityProtocols.get(listenerName)?.startsWith('SASL_') === true
 }
 
-/** The SASL listeners that the node connects to, each with the key that selects its mechanism. */
+/**
+ * Returns the SASL listeners that this node connects to as a client, each with the config key that sets its SASL
+ * mechanism.
+ */
 function dialled(config: StaticConfig): [listenerName: string, key: string][] {
   const all: [string, string][] = [
     [config.controllerListenerNames[0] ?? '', 'sasl.mechanism.controller.protocol'],

@@ -3,7 +3,10 @@ import type { GroupCounts } from './group-coordinator.ts'
 import { LATEST } from './offsets/offset-store.ts'
 import type { GroupShard } from './shard/group-shard.ts'
 
-/** Counts groups by state. A classic group that has no in-memory instance counts as Empty. */
+/**
+ * Counts groups by state. A classic group that exists only as stored records, with no live membership state, counts
+ * as Empty.
+ */
 export function countGroups(shards: readonly GroupShard[]): Omit<GroupCounts, 'rebalances'> {
   const byState: Record<GroupState, number> = {
     Empty: 0,

@@ -33,8 +33,8 @@ export interface TransactionMarker extends ProducerIdAndEpoch {
 /** Writes transaction markers through the partition leaders. */
 export interface MarkerWriter {
   /**
-   * Retries until the marker is committed in every partition that still exists, then calls `onWritten`, never
-   * synchronously. Returns a function that stops the retries.
+   * Writes the transaction marker, retrying until it is committed in every partition that still exists. Then runs
+   * the callback, never synchronously. Returns a function that stops the retries.
    */
   write(marker: TransactionMarker, onWritten: () => void): () => void
 }
@@ -57,8 +57,9 @@ export interface TransactionShardOptions {
 /** Backoff before continuing to complete a transaction after a write to `__transaction_state` has failed. */
 const RETRY_MS = 100
 /**
- * How long after the end of a transaction the producer's next request waits for the markers. Later requests get
- * CONCURRENT_TRANSACTIONS at once, so that a stuck transaction does not delay others in the same request.
+ * How long after a transaction ends the producer's next request may wait for the markers to be written. After that,
+ * requests get CONCURRENT_TRANSACTIONS at once, so that a stuck transaction does not delay others in the same
+ * request.
  */
 const WAIT_MS_MAX = 200
 /** Maximum number of transactional ids that are checked for expiry in one event loop turn. */
@@ -73,10 +74,10 @@ interface Ending {
 }
 
 /**
- * The transactional ids of one `__transaction_state` partition.
+ * The transaction coordinator's state for one `__transaction_state` partition.
  *
- * Durable state, changed only by `replay`: `transactions`. In-memory state: the markers being written, the requests
- * that wait for them, and the ids that may have an open transaction.
+ * Only the `transactions` map is durable, and only replaying records changes it. The rest is in memory: the markers
+ * being written, the requests that wait for them, and the transactional IDs that may have an open transaction.
  */
 export class TransactionShard implements ShardState {
   readonly transactions: TimelineMap<string, Transaction>
@@ -87,17 +88,20 @@ export class TransactionShard implements ShardState {
   readonly #context: ShardContext<TransactionShard>
   readonly #options: TransactionShardOptions
   /**
-   * The transactional ids that may have an open transaction, in the latest or the committed state. Ids that no longer
-   * do are removed lazily.
+   * The transactional IDs that may have an open transaction, in either the latest or the committed state. IDs whose
+   * transaction has ended are removed lazily.
    */
   readonly #open: Set<string>
-  /** The ids whose latest record is `Ongoing` and precedes a corrupt batch, which may have held their outcome. */
+  /**
+   * The transactional IDs whose latest readable record is `Ongoing` and is followed by a corrupt batch. That batch
+   * may have held their commit or abort decision.
+   */
   readonly #inDoubt: Set<string>
   readonly #endings: Map<Transaction, Ending>
   readonly #waiting: Map<string, Completion<void>[]>
   /**
-   * The record that this coordinator wrote last, and the transaction state that it encodes. When the record is applied,
-   * this state is used instead of decoding it, because it has fields that the record cannot store.
+   * The last record that this coordinator wrote, and the transaction state that it encodes. Applying the record
+   * reuses this state instead of decoding it, because the state has fields that the record cannot store.
    */
   #written: { readonly record: CoordinatorRecord; readonly transaction: Transaction } | undefined
 
@@ -133,7 +137,10 @@ export class TransactionShard implements ShardState {
     }
   }
 
-  /** A transaction whose PrepareCommit was skipped would time out and be aborted, though partly committed. */
+  /**
+   * Returns an error if a corrupt batch may have held a transaction's PrepareCommit record. Such a transaction
+   * would time out and be aborted, although some partitions may have committed it.
+   */
   checkLoaded(): Error | undefined {
     const [id] = this.#inDoubt
     if (id === undefined) return undefined
@@ -157,7 +164,7 @@ export class TransactionShard implements ShardState {
     this.#scheduleExpiry()
   }
 
-  /** Topic changes need no action here: the marker writer skips deleted partitions. */
+  /** Metadata changes need no action, because deleted partitions are skipped when transaction markers are written. */
   onMetadata(): void {}
 
   onClosed(): void {
@@ -173,13 +180,17 @@ export class TransactionShard implements ShardState {
     for (const id of this.#open) {
       const latest = this.transactions.get(id)
       if (latest !== undefined && !isIdle(latest)) open.push([id, latest])
-      // Stop tracking an idle id only once its state is committed: a rollback could reopen its transaction.
+      // Stop tracking a transactional ID only once the end of its transaction is committed, because a rollback
+      // could reopen the transaction.
       else if (latest === this.transactions.getAt(id, committedEpoch)) this.#open.delete(id)
     }
     return open
   }
 
-  /** Stores a transactional id's next state. If that decides an outcome, the markers follow once it is committed. */
+  /**
+   * Stores a transactional ID's next state. For PrepareCommit and PrepareAbort, the markers are written once that
+   * state is committed.
+   */
   store<Response>(id: string, next: Transaction, response: Response): WriteResult<Response> {
     const { featureLevel, writer } = this.#options
     const record = transactionRecord(id, next, featureLevel(), writer)
@@ -192,8 +203,9 @@ export class TransactionShard implements ShardState {
   }
 
   /**
-   * Waits briefly for a prepared transaction to complete, which spares the producer a retry backoff after every commit.
-   * Returns undefined without waiting if the transaction's markers are already overdue.
+   * Lets a producer's request wait briefly for its prepared transaction to complete. Otherwise the producer would
+   * have to back off and retry after every commit. Returns undefined if the time limit for that wait has already
+   * passed.
    */
   whenCompleted(id: string, nowMs: number): Completion<void> | undefined {
     const leftMs = (this.transactions.get(id)?.updatedMs ?? 0) + WAIT_MS_MAX - nowMs
@@ -217,8 +229,8 @@ export class TransactionShard implements ShardState {
   }
 
   /**
-   * Markers must wait for the commit of the decision: otherwise the next coordinator might not have the decision,
-   * and abort a transaction that some partitions have committed.
+   * Writes the transaction markers only once the commit or abort decision is committed. Otherwise the next
+   * coordinator might lack the decision, and abort a transaction that some partitions have committed.
    */
   #endOnceCommitted(
     id: string,
@@ -249,7 +261,8 @@ export class TransactionShard implements ShardState {
       if (current !== undefined && isPrepared(current)) {
         return { ...nothing, ...this.#endOnceCommitted(id, current) }
       }
-      // The transaction looks complete, but that record may be uncommitted. Try again if it is rolled back.
+      // The record that completed the transaction may not be committed yet. If it is rolled back, complete the
+      // transaction again.
       return { ...nothing, onFailed: () => this.#resumeLater(id) }
     })
   }
@@ -286,8 +299,9 @@ export class TransactionShard implements ShardState {
       onDecided: () => this.#wake(id),
       onCommitted: () => this.#endings.delete(prepared),
       onFailed: (errorCode) => {
-        // After a timeout, the record that completes the transaction is still in the log. After a rollback, remember
-        // that the markers are written, so that the retry does not send them again.
+        // If the write timed out, the record that completes the transaction is still in the log, so forget the
+        // markers. If it was rolled back, remember that they are written, so that the retry does not send them
+        // again.
         if (errorCode === ErrorCode.REQUEST_TIMED_OUT) this.#endings.delete(prepared)
         this.#resumeLater(id)
       },

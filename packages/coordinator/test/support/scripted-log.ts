@@ -28,12 +28,11 @@ export const textOf = ({ key, value }: CoordinatorRecord): TextRecord => ({
 /** A fake log for a coordinator partition, whose appends and commits are controlled by the test. */
 export class ScriptedLog implements ShardLog {
   batchBytesMax: number
-  /** The appended batches, in order. A marker has no records. */
+  /** The appended batches, in order. A transaction marker appears as an empty batch. */
   readonly batches: (readonly TextRecord[])[] = []
   readonly transactions: (BatchTransaction | undefined)[] = []
   /** If true, appends to this fake log complete immediately instead of waiting for the test. */
   isImmediate = false
-  /** The log end offset. */
   endOffset = 0
   readonly #watermark = new Watermark()
   #built: readonly TextRecord[] = []
@@ -87,7 +86,10 @@ export class ScriptedLog implements ShardLog {
     this.#watermark.add(waiter)
   }
 
-  /** Writes and commits the append in flight, as with one replica, or rejects it if `errorCode` is not 0. */
+  /**
+   * Writes and commits the pending append at once, as with replication factor 1. A non-zero error code rejects it
+   * instead.
+   */
   end(errorCode: number): void {
     if (errorCode === 0) this.#watermark.moveTo(this.endOffset + this.#offsetsInFlight())
     this.write(errorCode)
@@ -105,7 +107,7 @@ export class ScriptedLog implements ShardLog {
     append.completion.resolve({ errorCode, lastOffset: offset(this.endOffset - 1) })
   }
 
-  /** Replicates the log up to `endOffset`. */
+  /** Simulates replication by advancing the high watermark to the given offset. */
   commit(endOffset: number = this.endOffset): void {
     this.#watermark.moveTo(endOffset)
   }

@@ -56,7 +56,7 @@ class TailCollector {
     this.#pieceEnd = 0
   }
 
-  /** Adds cached batches to the read's result. Returns false once the result is complete. */
+  /** Adds cached batches to the result of a log read. Returns false once no more should be added. */
   add(chunk: TailChunk): boolean {
     const { maxBytes, upTo, minOneBatch } = this.#options
     const left = maxBytes - this.sizeBytes

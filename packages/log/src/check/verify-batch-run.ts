@@ -5,10 +5,11 @@ import type { BatchRun } from '../partition/batch-run.ts'
 import type { Segment } from '../segment/segment.ts'
 
 /**
- * Verifies the CRCs of the batches that a read is about to return, and cuts the result off before the first corrupt
- * one. Skips data that was written or checked since the segment was opened. Batches that were read but precede the
- * result are verified too, because a corrupt header may be why they were left out. The buffer must start with a
- * batch, at the given file position.
+ * Verifies the CRCs of the batches that a log read is about to return, and cuts the result off before the first
+ * corrupt one. Skips data that was written or checked since the segment was opened.
+ *
+ * The buffer must start with a batch, at the given file position. Batches in it that precede the result are
+ * verified too, because a corrupt header may have made the read skip them.
  */
 export function verifyBatchRun(
   { checks, checksum, metrics }: LogEnvironment,

@@ -38,7 +38,7 @@ export interface CollectKeysResult {
 
 export interface FilterInput extends BatchesInput {
   /**
-   * Buffer for the batches that the cleaner keeps. It is separate from the input buffer because the task may be
+   * Output buffer for the batches that the log cleaner keeps. The input is not overwritten, because the task may be
    * retried.
    */
   readonly output: SharedArrayBuffer

@@ -17,8 +17,8 @@ export class OffsetMapBuffers {
   }
 
   /**
-   * Returns a zeroed offset map buffer of at least `bytes`. It is valid until the next call with the same cleaner
-   * number.
+   * Returns a zeroed buffer of at least the given size for a log cleaner's offset map. It is valid until the same
+   * cleaner asks for another.
    */
   async take(cleaner: number, bytes: number): Promise<SharedArrayBuffer> {
     const last = this.#memories.get(cleaner)

@@ -6,11 +6,11 @@ import type { Clock } from '@samsa/base'
  */
 export type Job<Result> = Generator<void, Result, void>
 
-/** Maximum time spent on jobs per event loop turn. */
+/** Maximum time spent on background jobs per event loop turn. */
 const TURN_MS_MAX = 2
 /**
- * Maximum job steps per event loop turn. This applies when the clock does not advance while code runs, as in
- * simulation.
+ * Maximum steps of background jobs per event loop turn. The time limit is not enough in simulation, where the clock
+ * does not advance while code runs.
  */
 const TURN_STEPS_MAX = 64
 

@@ -5,7 +5,7 @@ import type { OpenDirectory } from './open-directory.ts'
 /** Spreads new partitions over the log directories. */
 export class LogDirectoryChooser {
   readonly #directories: readonly OpenDirectory[]
-  /** The log directory chosen for each partition that is being created and is not yet among the logs. */
+  /** The log directory chosen for each partition whose log is still being created. */
   readonly #pending: OpenDirectory[]
   /** Paths of cordoned log directories, which get no new partitions while others are available. */
   cordoned: ReadonlySet<string>

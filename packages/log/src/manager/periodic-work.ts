@@ -6,7 +6,6 @@ import { LogOfflineError } from '../errors.ts'
 export class PeriodicWork {
   readonly #environment: LogEnvironment
   #timers: Timer[]
-  /** Tasks that are currently running. */
   readonly #working: Set<Promise<void>>
   isStopped: boolean
 
@@ -67,7 +66,7 @@ export class PeriodicWork {
     this.#timers = []
   }
 
-  /** Resolves once the running tasks have ended. */
+  /** Resolves once the periodic tasks that are running have ended. */
   async idle(): Promise<void> {
     await Promise.all(this.#working)
   }

@@ -38,7 +38,7 @@ export interface AppendBounds {
   readonly groupPiecesMax: number
 }
 
-/** An index entry to add once the planned appends are written. */
+/** A segment index entry to add once the pending appends are written. */
 export interface PlannedIndexEntry {
   readonly lastOffset: Offset
   readonly position: number
@@ -51,12 +51,12 @@ export interface PlannedIndexEntry {
  * write has completed.
  */
 export interface AppendPlan {
-  /** Number of queued appends that this write completes; 0 only if the log must roll first. */
+  /** Number of queued appends that this disk write covers. It is 0 only if a new segment must be rolled first. */
   readonly takenCount: number
   /** Whether the log must roll before the first append fits. */
   readonly rollsFirst: boolean
   /**
-   * One outcome per append in this write, in order. Those of accepted appends are valid only once the write has
+   * The outcome of each append in this disk write, in order. A successful outcome holds only once the write has
    * completed.
    */
   readonly outcomes: readonly AppendOutcome[]

@@ -55,7 +55,7 @@ interface Releasable {
   release(): void
 }
 
-/** The batches that a read found. */
+/** The record batches that a log read found. */
 export interface ReadSpan {
   readonly pieces: readonly Uint8Array[]
   readonly span?: FileSpan

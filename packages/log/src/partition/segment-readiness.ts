@@ -135,7 +135,7 @@ function hasNewerTail(environment: LogEnvironment, segment: Segment, config: Log
   return false
 }
 
-/** Opens the files that `OffsetIndex.lookup` and a log read need. Rejects with `DiskError`. */
+/** Opens the segment's log file and offset index for reading. Rejects with `DiskError`. */
 export async function makeReadable(
   environment: LogEnvironment,
   segment: Segment,
@@ -149,7 +149,10 @@ export async function makeReadable(
   })
 }
 
-/** Like `makeReadable`, but also opens the time index, which few reads need. Rejects with `DiskError`. */
+/**
+ * Opens the segment's log file and offset index, and also its time index, which few reads need. Rejects with
+ * `DiskError`.
+ */
 export async function makeSearchable(
   environment: LogEnvironment,
   segment: Segment,

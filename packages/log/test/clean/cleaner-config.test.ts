@@ -23,7 +23,7 @@ class WatchedCompute implements Compute {
     return this.#below.shouldOffload()
   }
 
-  /** Holds back all compute tasks until the returned function is called. */
+  /** Blocks the log cleaner's tasks until the returned function is called. */
   hold(): () => void {
     const { promise, resolve } = Promise.withResolvers<void>()
     this.#gate = promise
@@ -76,8 +76,8 @@ test.for([true, false])('log.cleaner.enable=%s', async (isEnabled) => {
   await using fixture = await formatted()
   const { manager, compute } = await watched(fixture, { isEnabled, backoffMs: 1 })
   await dirty(manager, 50)
-  // The test cannot wait for something not to happen, so with the cleaner disabled it lets 200 backoff periods pass
-  // before checking that nothing ran.
+  // With the log cleaner disabled there is no event to wait for, so let 200 backoff periods pass before checking
+  // that it never ran.
   for (let turn = 0; !isEnabled && turn < 200; turn += 1) {
     await new Promise<void>((resolve) => fixture.clock.setTimer(1, resolve))
   }

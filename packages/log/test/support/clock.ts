@@ -24,7 +24,7 @@ export class SettableClock implements Clock {
     this.#wallMs = wallMs
   }
 
-  /** Advances monotonic time without affecting timers. */
+  /** Advances this test clock's monotonic time without affecting its timers. */
   skip(ms: number): void {
     this.#skippedMs += ms
   }

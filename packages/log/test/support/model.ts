@@ -84,7 +84,6 @@ interface ModelBatch {
   readonly baseSequence: number
 }
 
-/** Log operations that the test provides to `LogModel`. */
 export interface ModelHost {
   reopen(log: OwnedPartitionLog, isClean: boolean): Promise<OwnedPartitionLog>
   retain(log: PartitionLog, bytes: number): Promise<void>
@@ -263,8 +262,8 @@ export class LogModel {
   async #latest(): Promise<void> {
     const found = await this.log.maxTimestampOffset()
     const times = this.#batches.flatMap((batch) => batch.timestamps)
-    // Allow a later timestamp than the model has, because the log may still hold records below the log start
-    // offset.
+    // The real log may report a later max timestamp than the test's model, because it can still hold records below
+    // the log start offset.
     same('none is later', Math.max(-1, ...times) <= (found?.timestamp ?? -1), true)
   }
 
@@ -296,8 +295,8 @@ export class LogModel {
     this.#endOffset = batch.baseOffset
     const last = this.#lastSequenced()
     if (last !== undefined) this.#nextSequence = last.baseSequence + last.timestamps.length
-    // The log may still have the producer's state after all its batches are gone, so take the sequence number from
-    // the log.
+    // The test's model has no batches left from this producer, but the real log may still have its state. So take
+    // the next sequence number from the log.
     else this.#nextSequence = (this.log.activeProducers()[0]?.lastSequence ?? -1) + 1
   }
 

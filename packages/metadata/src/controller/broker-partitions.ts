@@ -11,7 +11,7 @@ import { partitionRules } from './partition-rules.ts'
 import { TURN_PARTITIONS_MAX } from './parts.ts'
 import { isActive } from './placement/new-partition.ts'
 
-/** A broker state change that partitions must react to. Fields that do not apply are undefined. */
+/** A broker state change that affects partition leaders and ISRs. Fields that do not apply are undefined. */
 export interface LeaderEvent {
   /** The broker to remove from every ISR and from all of its partition leaderships. */
   readonly leaving?: NodeId
@@ -83,8 +83,7 @@ export function updatePartitionsThenWrite<Response>(
 
 /**
  * Writes a broker's state change, then updates the affected partitions over several event loop turns. The callback
- * gets the current metadata image in each turn. In the first turn, that image does not include the state change
- * yet.
+ * gets the current metadata image in each turn; the first image does not include the state change yet.
  */
 export function writeThenUpdatePartitions(
   name: string,

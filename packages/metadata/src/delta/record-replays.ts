@@ -41,7 +41,7 @@ import type { ConfigsDeltaBuilder } from './configs-delta-builder.ts'
 import type { MapDeltaBuilder } from './map-delta-builder.ts'
 import type { TopicsDeltaBuilder } from './topics-delta-builder.ts'
 
-/** The parts of the next metadata image that records can change. */
+/** Collects the changes that metadata records make to each part of the metadata image. */
 export interface DeltaBuilder {
   readonly topics: TopicsDeltaBuilder
   readonly cluster: ClusterDeltaBuilder

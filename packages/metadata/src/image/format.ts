@@ -68,12 +68,15 @@ export interface FormatOptions {
   readonly metadataDirectory: string
   /** True if `metadata.log.dir` is set explicitly. */
   readonly isMetadataChosen?: boolean
-  /** True if the config suggests that other voters exist, from which a lost metadata log can be fetched again. */
+  /**
+   * True if the config suggests that there are other KRaft voters, so that this node could fetch a lost metadata
+   * log from them.
+   */
   readonly hasOtherVoters?: boolean
   readonly clusterId: string
   readonly nodeId: NodeId
   readonly metadataVersion: number
-  /** Levels of the other features. Omitted features are at level 0. */
+  /** Levels of the features other than `metadata.version`. Omitted features are at level 0. */
   readonly features: ReadonlyMap<string, number>
   /** SCRAM users that exist from the cluster's first start, typically for its own nodes. */
   readonly scramUsers?: readonly ScramUser[] | undefined
@@ -97,8 +100,8 @@ export interface FormatResult {
   readonly formatted: readonly string[]
   readonly alreadyFormatted: readonly string[]
   /**
-   * Directories that were skipped because they are unreadable, or were formatted at the last run and are now empty
-   * (as with an unmounted disk). The node can run without them for a while.
+   * Log directories that were skipped: they are unreadable, or they were formatted before and are now empty, as
+   * with an unmounted disk. The node can run without them for a while.
    */
   readonly away?: readonly string[]
 }
@@ -117,8 +120,8 @@ export async function formatDirectories(options: FormatOptions): Promise<FormatR
   checkOptions(options)
   const { disk, metadataDirectory, isMetadataChosen: isChosen = false, tools } = options
   const { givenUp = [] } = options
-  // If this node is being formatted as the only voter, it would start an empty cluster instead of fetching a lost
-  // metadata log from other voters. So treat it as having no other voters.
+  // A node that is being formatted as the only voter would start an empty cluster rather than fetch a lost metadata
+  // log. So ignore any other voters in its config.
   const staysAlone =
     options.initialVoters?.length === 1 &&
     (await inspectLogDirectory(disk, metadataDirectory)).meta === null
@@ -271,7 +274,7 @@ async function writeFirstSnapshot(
 async function makeDirectory(disk: Disk, path: string): Promise<void> {
   const status = await disk.status(path)
   if (status?.isDirectory === true) return
-  // `absolutePath` uses `/` as the separator, even on Windows.
+  // Convert a Windows path with `absolutePath`, whose result always uses `/` as the separator.
   const parent = dirname(path.includes('\\') ? disk.absolutePath(path) : path)
   await makeDirectory(disk, parent)
   await disk.makeDirectory(path)

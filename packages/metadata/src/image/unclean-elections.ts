@@ -14,8 +14,8 @@ export const RECOVERING = 1
 
 /**
  * Tracks the partitions that may have had an unclean leader election since this node was last in their ISR. The
- * metadata image does not show this, because a leader reports within moments that it has recovered. This class
- * therefore watches the records, including those replayed after a restart.
+ * metadata image shows such an election only for moments, until the new leader reports that it has recovered. So
+ * this class watches the individual metadata records, including those replayed after a restart.
  */
 export class UncleanElections {
   readonly #nodeId: NodeId
@@ -41,8 +41,8 @@ export class UncleanElections {
   }
 
   /**
-   * A snapshot does not show past leader elections, so a replica outside the ISR and ELR may have missed an unclean
-   * one.
+   * A metadata snapshot does not show past leader elections. So assume an unclean one for each partition where this
+   * node is in neither the ISR nor the ELR.
    */
   loadSnapshot({ topics }: MetadataImage): void {
     this.#byTopic.clear()

@@ -92,7 +92,7 @@ test('no-op records are written only while the log is idle', async () => {
   expect(noOps()).toBe(0)
   await scene.pass(1)
   expect(noOps()).toBe(1)
-  // The interval until the next no-op record starts only once the previous one is committed.
+  // The idle interval restarts only once the previous no-op record is committed.
   await scene.pass(500)
   await scene.pass(500)
   expect(noOps()).toBe(3)

@@ -43,7 +43,7 @@ class Replayed {
   readonly replay: MetadataReplay = new MetadataReplay(emptyImage, new ListInterner())
   #next = 0
 
-  /** Replays the records and returns the image's topic names after each step. */
+  /** Replays the records and returns the topic names in each resulting metadata image. */
   take(...records: MetadataRecord[]): string[][] {
     for (const record of records) {
       this.replay.record(record, this.#next, 1)

@@ -31,7 +31,7 @@ export interface ConnectionHost {
   readonly authenticatorOf?:
     | ((connection: Connection, host: ConnectionHost) => Authenticator)
     | undefined
-  /** The ordering rule for an API's requests; undefined if this listener does not serve the API. */
+  /** Returns how an API's requests are ordered on a connection; undefined if this listener does not serve the API. */
   orderRule(apiKey: number): OrderRule | undefined
   /**
    * Takes ownership of a request frame, decodes it and passes it to its handler. The response goes into `slot`, the
@@ -42,8 +42,8 @@ export interface ConnectionHost {
 }
 
 /**
- * A read of this size suggests that more data is waiting. It is about one TLS record; plaintext reads can reach 64
- * KiB.
+ * A socket read of at least this size suggests that more data is waiting. This is about one TLS record; plaintext
+ * reads can reach 64 KiB.
  */
 const FULL_READ_BYTES = 16_000
 /** Maximum bytes of a large request to read in one event loop turn. Reading this much takes about 0.05 ms. */
@@ -95,10 +95,7 @@ export class Connection implements ConnectionInfo, TurnJob {
   #holdsCount: number
   #awaitsHangUp: boolean
   #isThrottled: boolean
-  /**
-   * Whether this connection has a pending request or unread data that is waiting for other connections to be
-   * served.
-   */
+  /** Whether this connection has work to do but is letting other connections be served first. */
   #awaitsTurn: boolean
   #isPaused: boolean
   /**
@@ -113,8 +110,9 @@ export class Connection implements ConnectionInfo, TurnJob {
   #lastActiveMs: number
   #partialSinceMs: number
   readonly #closeCallbacks: Set<() => void>
-  // Not assigned in the constructor: V8 would allocate the function in the old generation, where it keeps a closed
-  // connection alive until the next major garbage collection and makes every minor one slow.
+  // This function is a field initializer on purpose. If the constructor assigned it, V8 would allocate it in the
+  // old generation. It would then keep a closed connection alive until the next major garbage collection, and slow
+  // down every minor one.
   readonly #flushSoon = (): void => {
     this.#flush()
     this.#pump()
@@ -183,7 +181,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     return this.#arrivedMs
   }
 
-  /** Whether the request that is starting now had to wait in a queue after it arrived. */
+  /** Whether the request that is being started had to wait after it arrived. */
   get wasHeld(): boolean {
     return this.#wasHeld
   }
@@ -449,8 +447,8 @@ export class Connection implements ConnectionInfo, TurnJob {
   }
 
   /**
-   * Starts processing a request frame, or keeps it for later if it must wait. `isTurn` means that the connection has
-   * already waited for other connections, so the request need not yield to them again.
+   * Starts processing a request frame, or keeps it for later if it must wait. If `isTurn` is true, other
+   * connections have just been served, so the request need not wait for them again.
    */
   #offer(frame: Lease, isTurn: boolean): void {
     const bytes = frame.bytes
@@ -505,7 +503,7 @@ export class Connection implements ConnectionInfo, TurnJob {
       this.#isPaused = true
       this.#socket.pause()
     }
-    // The connection stopped only for lack of request memory, so resume when some is released.
+    // Reading stopped only because the memory for requests ran out, so resume when some is released.
     if (this.#stash.length > 0 && this.#mayRead()) {
       this.#reader.memory.whenAvailable(this.#reader.sizeBytes, () => this.#pump())
     }

@@ -3,8 +3,8 @@ import type { AnyApi } from '@samsa/protocol'
 import { ErrorCounts } from './error-counts.ts'
 
 /**
- * The ways a request can wait: in the request queue, for replicas, group members or records (remote), for earlier
- * responses, or for a quota. Most requests do not wait, and zero waits are not recorded.
+ * The phases in which a request can wait. `remote` is the wait for replicas, group members or new records, and
+ * `responseQueue` is the wait for earlier responses. Waits of zero, the usual case, are not recorded.
  */
 export type RequestWait = 'remote' | 'requestQueue' | 'responseQueue' | 'throttle'
 

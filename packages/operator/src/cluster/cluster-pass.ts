@@ -43,7 +43,7 @@ export interface PassOptions {
   /** The operator's version, for the status. */
   readonly version: string
   readonly connect: ConnectAdmin<ClusterAdmin>
-  /** Checks whether the node with this probe address reports that it is recovering its logs. */
+  /** Asks the node at this health probe address whether it is recovering its logs. */
   readonly isRecovering: (address: Address) => Promise<boolean>
 }
 
@@ -69,11 +69,11 @@ export interface CheckSchedule {
 }
 
 export interface Plans {
-  /** The cluster plan that this reconciliation applies, without the changes that are postponed as unsafe. */
+  /** The desired cluster state that this reconciliation applies. Changes that are not safe yet are left out. */
   readonly plan: ClusterPlan
   /**
-   * The desired cluster as the resources specify it. The applied plan matches it once replicas have been reassigned
-   * and KRaft voters changed.
+   * The cluster as its resources specify it. The operator reaches this state only after any partition reassignments
+   * and KRaft voter changes have finished.
    */
   readonly wanted: ClusterPlan
   /** Brokers that were removed from the spec, but are kept because they still host replicas. */
@@ -97,8 +97,8 @@ export interface PassFindings {
   /** The cluster's current `metadata.version`. */
   metadataVersion?: string
   /**
-   * True if work remains that no watch event will trigger, so the cluster must be reconciled again even if it is
-   * ready.
+   * True if the operator must retry or recheck something that no Kubernetes watch event will signal. The cluster is
+   * then reconciled again even if it is ready.
    */
   isHeldBack?: boolean
   /**
@@ -123,8 +123,11 @@ export function createStepRunner({
 
 /** What a reconciliation is waiting for when it ends before the cluster is ready. */
 export interface PassWait {
-  /** The message of the status condition. */
+  /** The message for the condition in the `Kafka` resource's status. */
   readonly message: string
-  /** True if no watch event will signal the end of this wait, so the cluster is reconciled again after `POLL_MS`. */
+  /**
+   * True if no Kubernetes watch event will signal the end of the wait. The operator then polls, reconciling the
+   * cluster again after `POLL_MS`.
+   */
   readonly isPolled?: boolean
 }

@@ -75,8 +75,8 @@ function isUnbound(
 }
 
 /**
- * Whether a pod is ready and matches its StrimziPodSet. A node moves its metadata log at startup, which may be long
- * after the set changed.
+ * Whether a pod is ready and runs the definition in its StrimziPodSet. A node moves its metadata log to another
+ * volume only at startup, so a changed StrimziPodSet alone does not prove that the log has moved.
  */
 function isSettled({ inventory }: ClusterPass, name: string): boolean {
   const sets = inventory.observed(podSetKind)

@@ -2,7 +2,7 @@
 import type { Fields } from '../kube/objects.ts'
 import type { ClusterPlan } from './plan.ts'
 
-/** A field that is set in a resource: its value, its parent and the cluster's plan. */
+/** A field that is set in a Strimzi resource, with its parent object and the operator's plan for the cluster. */
 export interface GivenField {
   readonly value: unknown
   /** The object or list that contains the field. */
@@ -20,7 +20,7 @@ export interface FieldSupport {
   readonly why?: string
   readonly fields?: FieldSupportMap
   readonly items?: FieldSupport
-  /** Returns a different support level for this field if its value or its sibling fields require one. */
+  /** Overrides how this field is supported, depending on its value or its sibling fields. */
   readonly instead?: (given: GivenField) => FieldSupport | undefined
 }
 

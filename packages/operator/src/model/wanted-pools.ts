@@ -9,8 +9,8 @@ export type WantedPool = Omit<PoolPlan, 'nodeIds'>
 const REPLICAS_DEFAULT = 3
 
 /**
- * Returns the declared node pools. If a `Kafka` that predates node pools has no controllers, adds an implicit pool.
- * The caller passes the names of the pools that already have a StrimziPodSet.
+ * Returns the cluster's node pools. For an older `Kafka` resource that has no controller pool, one is generated
+ * from its spec. The caller passes the names of the pools that already have a StrimziPodSet.
  */
 export function wantedPools(
   { kafka, pools }: ClusterInput,
@@ -52,8 +52,8 @@ function givenPool(resource: KafkaNodePool): WantedPool {
 }
 
 /**
- * Whether the `Kafka`'s annotations indicate that the user will supply a controller KafkaNodePool, in which case
- * the operator generates none.
+ * Whether the `Kafka` resource's annotations indicate that the user will supply a controller KafkaNodePool. If so,
+ * the operator does not generate one.
  */
 function awaitsPools({ metadata, spec }: Kafka, given: readonly WantedPool[]): boolean {
   const isEnabled = (name: string): boolean => metadata.annotations?.[name] === 'enabled'

@@ -47,7 +47,10 @@ function rackOf({ metadata: { labels = {}, name } }: KubeNode, key: string): str
   )
 }
 
-/** Builds one address file per preferred address type. IPv6 addresses get brackets, because a port is appended. */
+/**
+ * Builds one file per Kubernetes Node address type, with the address to use if that type is preferred. IPv6
+ * addresses get brackets, because a port is appended.
+ */
 function addressFilesOf(machine: KubeNode): Record<string, string> {
   const entries = [undefined, ...nodeAddressTypes].map((preferred): [string, string] => {
     const host = kubeNodeAddress(machine, preferred)

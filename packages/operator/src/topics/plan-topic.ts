@@ -39,7 +39,7 @@ function alterableEntries({ spec }: KafkaTopic, alterable: AlterableConfigs): [s
   return Object.entries(spec?.config ?? {}).filter(([key]) => isAlterable(alterable, key))
 }
 
-/** Returns a problem that prevents applying any part of the KafkaTopic's spec. */
+/** Checks a KafkaTopic's spec for an error that blocks all of its changes, such as a renamed topic. */
 export function specProblem(
   resource: KafkaTopic,
   alterable: AlterableConfigs,

@@ -18,8 +18,8 @@ interface Field {
 }
 
 /**
- * Recursively lists the fields that are in the CRD schema or in the table of supported fields, as deep as the table
- * goes.
+ * Lists the resource fields that are in the CRD schema or in the operator's table of supported fields. Nested
+ * fields are listed only where that table has them.
  */
 function fieldsOf(field: Field): Field[] {
   const { path, schema, support } = field
@@ -176,8 +176,8 @@ function hasEffect(field: Field): boolean {
   const given = path.reduce((tree, step) => (tree as Record<string, unknown>)?.[step], specs)
   const made = new Set<string | undefined>([undefined])
   const samples = SAMPLES[path.at(-1)!] ?? samplesOf(schema!)
-  // The test checks that setting a field renders different objects than omitting it. Omitting a list item would
-  // leave a hole, so use a placeholder item as the baseline.
+  // Choose the baseline that the sample values are compared with. It is normally the omitted field, but a list item
+  // gets a placeholder, because omitting it would leave a hole.
   const first = given ?? (path.at(-1) === 0 ? { name: 'other' } : undefined)
   return [first, ...samples].some(
     (value) => made.add(madeOf(withValue(specs, path, value))).size > 2,

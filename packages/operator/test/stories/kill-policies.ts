@@ -16,10 +16,10 @@ export type KillPolicy = (call: Call) => boolean
 export const neverDies: KillPolicy = () => false
 
 /**
- * Creates a test policy that kills the operator once before each API call, and lets the retry through. A write that
- * is repeated later triggers another kill. A repeated read does so only in the mode `'after each write'`, and only
- * if there was a write in between. The mode `'once'` skips those kills, because they leave the same state as the
- * last write did.
+ * Creates a test policy that kills the operator once before each API call and lets the retry through.
+ *
+ * Repeating a write later causes another kill. In the mode `'after each write'`, so does repeating a read after a
+ * write. The mode `'once'` skips these extra kills before reads, because reads change nothing.
  */
 export function diesBeforeEveryCall(reads: 'once' | 'after each write'): KillPolicy {
   const writesDue = new Set<string>()

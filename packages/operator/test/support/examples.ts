@@ -10,7 +10,7 @@ import { kafkaKind } from '../../src/resources/kinds.ts'
 export interface Example {
   /** The example's path, such as `1.2.0/kafka/kafka-jbod.yaml`. */
   readonly name: string
-  /** The example's objects, limited to the kinds that Samsa supports. */
+  /** The Kubernetes objects in the example manifest, limited to the kinds that Samsa supports. */
   readonly objects: readonly KubeObject[]
 }
 

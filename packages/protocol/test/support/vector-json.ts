@@ -21,7 +21,7 @@ export function hexOf(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('hex')
 }
 
-/** JSON text with exact integers, for failure messages. */
+/** Formats a value as JSON for test failure messages, keeping bigints exact. */
 export function textOf(value: unknown): string {
   return JSON.stringify(value, (_name, part: unknown) =>
     typeof part === 'bigint' ? `${part}n` : part,

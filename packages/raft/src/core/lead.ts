@@ -94,7 +94,7 @@ function respondToFetch(context: StepContext, { from, request }: ParkedFetch): v
   context.emit({ kind: 'replyRecords', to: from, response, from: start, upTo, bytesMax })
 }
 
-/** Responds to parked fetches that have new data since this step began, or have timed out. */
+/** Responds to waiting Fetch requests that have timed out, or for which the current Raft event produced new data. */
 export function wakeFetches(context: StepContext, role: Leader): void {
   if (role.parked.length === 0) return
   const { before, nowMs, state } = context
@@ -125,7 +125,8 @@ export function onFetchSnapshot(
     bytes: new Uint8Array(0),
   }
   if (error !== 'NONE') return context.reply(from, response)
-  // A snapshot request counts as contact, so that a long download does not cause a fetch timeout.
+  // Count a FetchSnapshot request as a fetch by this voter, so that a long snapshot download does not cause a fetch
+  // timeout.
   const role = context.state.role as Leader
   const voters = role.voters.map((voter) =>
     isReplica(voter.key, replica) ? { ...voter, fetchedMs: context.nowMs } : voter,

@@ -60,9 +60,9 @@ export class EffectRunner {
   #isPersisting: boolean
   /** Settles when the latest write of `quorum-state` finishes. */
   #persisted: Promise<void>
-  /** Settles when the `new-log` marker file has been removed. */
+  /** Settles once the `new-log` file, which marks a metadata log that has never caught up, has been removed. */
   #unmarked: Promise<void>
-  /** A promise chain that runs log changes one at a time. A leader's own appends do not go through it. */
+  /** A promise chain that runs changes to the metadata log one at a time. The KRaft leader's own appends bypass it. */
   #change: Promise<void>
   #queue: QuorumAppendQueue | undefined
   #nextOffset: Offset
@@ -86,7 +86,10 @@ export class EffectRunner {
     this.#isOver = false
   }
 
-  /** True once the first batch of this leader's epoch is queued, after which others may be appended. */
+  /**
+   * True once this KRaft leader has queued the first batch of its epoch. Other batches may be appended only after
+   * that.
+   */
   get isLeading(): boolean {
     return this.#queue !== undefined
   }
@@ -217,7 +220,8 @@ export class EffectRunner {
       clock,
       log: log.log,
       epoch,
-      // With a single voter, no follower is waiting, so batches need not be written before the previous sync ends.
+      // A single voter has no followers waiting for new batches, so it can delay each write until the previous
+      // fsync ends.
       lingerMs: voterIds.length > 1 ? appendLingerMs : Infinity,
       onWritten: (batches) => {
         // Do not cache batches that finish writing after this leader began to step down, because they may be
@@ -336,15 +340,15 @@ export class EffectRunner {
   #changeLeader({ epoch, leaderId }: EffectOf<'leaderChange'>): void {
     const { feed, state } = this.#options
     const { role } = state()
-    // A new leader's listeners are notified only after all records of earlier epochs, so that the controller starts
-    // from complete state.
+    // On a new KRaft leader, announce the leadership to the Raft listeners only after they have all records of
+    // earlier epochs. The controller then starts with complete metadata.
     const after = role.name === 'leader' ? role.epochStartOffset + 1 : -1
     feed.changeLeader({ leaderId, epoch }, offset(after))
   }
 
   /**
-   * Removes the `new-log` marker file in the background. If the file stays, the node only votes more cautiously
-   * after a restart.
+   * Removes the `new-log` file, which marks a metadata log that has never caught up. This runs in the background:
+   * if the file stays, the node only votes more cautiously after a restart.
    */
   #unmarkNew(): void {
     const { disk, log, logger } = this.#options
@@ -362,7 +366,10 @@ export class EffectRunner {
     })
   }
 
-  /** Stops the node, persisting the data loss marker first so that a restart finds it. */
+  /**
+   * Stops the node after it has detected data loss. A marker file is written first, so that the loss is still known
+   * after a restart.
+   */
   #stopOnDataLoss(why: string): void {
     const { disk, log, onFailed } = this.#options
     this.stop()

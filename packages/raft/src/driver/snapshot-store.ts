@@ -134,8 +134,8 @@ export class SnapshotStore {
   }
 
   /**
-   * Deletes partial snapshot files. One that is newer than all complete snapshots is kept, because it may be a
-   * download in progress.
+   * Deletes partial snapshot files, except those newer than every complete snapshot, which may still be
+   * downloading.
    */
   async #removeLeftovers(): Promise<void> {
     const { disk, log } = this.#options

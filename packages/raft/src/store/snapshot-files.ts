@@ -50,8 +50,8 @@ export async function readSnapshotFile(
 }
 
 /**
- * Writes and syncs a snapshot, named after its id by default. Until it is complete, the file has the suffix `.part`
- * and readers ignore it.
+ * Writes and syncs a snapshot file. Until it is complete, the file has the suffix `.part` and readers ignore it.
+ * The default file name is derived from the snapshot ID.
  */
 export function writeSnapshot(
   disk: Disk,

@@ -38,7 +38,10 @@ export class FetchResponseBuilder {
     this.#reads = undefined
   }
 
-  /** Adds a partition to the response and takes ownership of its read. */
+  /**
+   * Adds a partition to the Fetch response. The response becomes responsible for releasing the buffers that hold
+   * its records.
+   */
   add(partition: FetchPartition): void {
     this.#append(partition, this.#partitionOf(partition))
     const { read } = partition

@@ -11,9 +11,9 @@ export class SessionTopic extends Map<number, FetchPartition> {
   }
 
   /**
-   * Adds the fetch session's requests to the topic's fetch request counter. Each request counts once per partition,
-   * even though it skips unchanged partitions. The counter is therefore updated lazily: before the number of
-   * partitions changes, and when metrics are read.
+   * Brings the topic's fetch request metric up to date. Each request in a fetch session counts once for every
+   * partition, but unchanged partitions are not visited. So the requests are added in bulk: before the session's
+   * partition count changes, and when metrics are read.
    */
   countUpTo(polls: number): void {
     const count = (polls - this.#countedPolls) * this.size

@@ -15,7 +15,7 @@ export interface FollowedPartition {
   followed(highWatermark: Offset, logStartOffset: Offset): void
 }
 
-/** Replicates partitions from their leaders. */
+/** Fetches records from partition leaders for this node's follower replicas. */
 export interface Followers {
   /** Makes the partition follow `leader` in its current leader epoch, replacing any previous leader. */
   follow(partition: FollowedPartition, leader: NodeId): void
@@ -25,8 +25,8 @@ export interface Followers {
    */
   unfollow(partition: FollowedPartition, done: () => void): void
   /**
-   * Called when the partition's log start offset has advanced. The leader must learn this, so that it does not
-   * redirect consumers here for deleted records.
+   * Reports that the follower's log start offset has advanced. The partition leader needs it to avoid redirecting
+   * consumers to this replica for deleted records.
    */
   noteLogStart(partition: FollowedPartition): void
 }

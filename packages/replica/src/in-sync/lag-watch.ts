@@ -54,8 +54,8 @@ export class LagWatch {
   }
 
   /**
-   * Checks for lagging followers. Even if the timer fired late, their latest fetches have been processed by now,
-   * because the timing wheel lets pending I/O run first.
+   * Checks for lagging followers. Timers let pending I/O run first, so the followers' latest fetches have been
+   * processed even if this check is late.
    */
   #check(): void {
     const { clock, lagMsMax } = this.#options

@@ -77,13 +77,13 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
    */
   appendedBytes: number
   /**
-   * A unique number for the last Produce request that included this partition, used to detect a partition that is
-   * listed twice.
+   * A unique number that identifies the last Produce request for this partition. It detects a request that lists
+   * the partition twice.
    */
   produceTicket: number
   /**
-   * A unique number for the last Fetch request that included this partition, used to detect a partition that is
-   * listed twice. The next field is the partition's index in that request.
+   * A unique number that identifies the last Fetch request for this partition. It detects a request that lists the
+   * partition twice. The next field is the partition's index in that request.
    */
   fetchTicket: number
   fetchIndex: number
@@ -194,7 +194,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#log?.appendQueueBytes === 0 && this.#hold.isFree
   }
 
-  /** The partition's log. Throws unless the log is open, which it always is if `errorCode` is NONE. */
+  /**
+   * The partition's log. Throws if the log is not open. It is always open while the partition's `errorCode` is
+   * NONE.
+   */
   get log(): PartitionLog {
     // Throw directly instead of using `assert`, which would build the message on every call.
     if (this.#log === undefined) {
@@ -204,8 +207,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   /**
-   * Holds transactional writes until their coordinator has verified them. Created on first use, because most partitions
-   * never get one.
+   * The queue in which transactional writes wait for the transaction coordinator to verify them. Created on first
+   * use, because most partitions get no such writes.
    */
   get transactions(): TransactionGate {
     return (this.#transactions ??= new TransactionGate(this))
@@ -260,7 +263,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#changed(false)
   }
 
-  /** For a stopped replica, resolves once nothing writes to its log any more. */
+  /** Resolves once nothing writes to this stopped replica's log any more. */
   whenLeft(): Promise<void> {
     return this.#hold.whenFree()
   }
@@ -338,8 +341,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   /**
-   * Records that a caught-up follower kept fetching until the given time. This is needed because a fetch session
-   * does not record each fetch of an unchanged partition.
+   * Records that a follower stayed caught up until the given time. Fetch sessions skip unchanged partitions, so
+   * such a follower's fetches are not recorded one by one.
    */
   noteCaughtUp(id: NodeId, untilMs: number): void {
     this.#replicas.noteCaughtUp(id, untilMs)
@@ -354,8 +357,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   /**
-   * Recomputes the high and low watermarks. Call it when a follower may have stopped holding them back, because
-   * broker registrations have changed or time has passed.
+   * Recomputes the high and low watermarks. Call it when broker registrations have changed or time has passed,
+   * because a follower that was holding them back may no longer count.
    */
   recheck(): void {
     if (this.#advanceHighWatermark()) this.#wakeAll()
@@ -398,7 +401,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#appends.submit(slot)
   }
 
-  /** Passes waiting appends on to the log, after one of them has finished validation or been rejected. */
+  /** Passes waiting appends on to the log. Called when one of them has been validated or rejected. */
   onSlotReady(): void {
     this.#appends.drain()
     this.#noteRoom()
@@ -429,10 +432,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     for (const room of waiting) room.resolve()
   }
 
-  /**
-   * Updates the traffic counters and backpressure after an append of `bytes` has left the log's queue, whether or
-   * not it was written.
-   */
+  /** Updates the traffic counters and backpressure once an append has been written or rejected. */
   noteAppended(
     { baseOffset, errorCode, isDuplicate, lastOffset }: AppendOutcome,
     bytes: number,
@@ -518,8 +518,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     )
     this.#replicas.begin(leading, log.logEndOffset)
     this.#assignEpoch(log)
-    // Cap the high watermark at the log end offset. This replica received it as a follower, and its log may have
-    // been truncated since.
+    // Cap the high watermark at the log end offset. The value dates from when this replica was a follower, and the
+    // log may have been truncated since.
     if (this.highWatermark > log.logEndOffset) this.#moveHighWatermark(log, log.logEndOffset)
   }
 
@@ -541,7 +541,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#log === undefined || this.#isOffline || this.isStopped ? undefined : leader
   }
 
-  /** Starts fetching from the partition's leader, once the appends that this node accepted as leader are written. */
+  /**
+   * Starts fetching from the partition leader. If this node was the previous leader, its queued appends are written
+   * first.
+   */
   #followLeader(isNewEpoch: boolean): void {
     const leader = this.#leaderToFollow()
     if (leader === undefined) return

@@ -29,12 +29,13 @@ export interface TransactionVerifier {
   ): void
 }
 
-/** A batch or an offset commit that belongs to a transaction. */
+/** A record batch or an offset commit that belongs to a transaction. */
 export interface TransactionalWrite extends VerifiedTransaction {
   /** Whether the producer's request version allows TRANSACTION_ABORTABLE. Otherwise it gets INVALID_TXN_STATE. */
   readonly knowsAbortable: boolean
   /**
-   * Receives the verification's result. With NONE, the callback must queue the write for appending before it returns.
+   * Receives the result of verifying the transaction. On success, the callback must queue the write for appending
+   * before it returns.
    */
   onVerified(errorCode: number): void
 }
@@ -68,7 +69,8 @@ interface ProducerQueue {
 }
 
 /**
- * Maximum number of producers new to this log for which the lowest sequence seen is remembered. The oldest is evicted.
+ * For each producer that is new to the log, the lowest sequence number seen is remembered. Beyond this many
+ * producers, the oldest is forgotten.
  */
 const NEW_PRODUCERS_MAX = 1000
 
@@ -111,8 +113,8 @@ export class TransactionGate {
   }
 
   /**
-   * Verifies a write even if its transaction is open in the log. The group coordinator needs this, because a marker
-   * that ends the transaction may still be waiting in its own queue.
+   * Verifies a write with the transaction coordinator even if its transaction is open in the log. The group
+   * coordinator needs this: it may have queued a marker that ends the transaction but has not reached the log yet.
    */
   verify(write: TransactionalWrite, verifier: TransactionVerifier): void {
     const waiting = this.#queues.get(write.producerId)
@@ -123,8 +125,8 @@ export class TransactionGate {
   }
 
   /**
-   * Returns the highest base sequence with which a batch may be its producer's first in the log. Without this limit,
-   * a batch could overtake an earlier one that failed verification and is about to be retried.
+   * For a producer that is new to the log, returns the highest base sequence that its first batch may have. Without
+   * this limit, a batch could overtake an earlier one that failed verification and is about to be retried.
    */
   limitFirstSequence(transaction: VerifiedTransaction, baseSequence: number): number {
     const { producerId, producerEpoch } = transaction
@@ -161,7 +163,7 @@ export class TransactionGate {
     else this.#queuedMarkers.set(producerId, count)
   }
 
-  /** Fails the waiting writes of the transaction that the marker ends. */
+  /** Fails the writes that are still waiting for verification when a marker ends their transaction. */
   rejectEndedWrites(marker: GateMarker): void {
     const queue = this.#queues.get(marker.producerId)
     if (queue === undefined) return
@@ -169,9 +171,9 @@ export class TransactionGate {
     if (verification !== undefined && mayEnd(marker, verification.transaction)) {
       verification.isOutdated = true
     }
-    // Markers from before Kafka 4.2 carry no transaction version, so one with the same producer epoch as a write may
-    // belong to the previous transaction. A `transaction.version` 2 write is therefore verified again instead of
-    // failed.
+    // Markers written before Kafka 4.2 carry no transaction version. Such a marker may belong to the previous
+    // transaction even if it has a waiting write's producer epoch. So with `transaction.version` 2, only a higher
+    // epoch fails the write; otherwise the write is verified again.
     const isEnded = (write: TransactionalWrite): boolean =>
       write.addsPartition ? marker.producerEpoch > write.producerEpoch : mayEnd(marker, write)
     const ended = queue.writes.filter(isEnded)
@@ -183,8 +185,8 @@ export class TransactionGate {
   }
 
   /**
-   * Completes the writes at the front of a producer's queue that need no verification, and asks the transaction
-   * coordinator about the next one.
+   * Processes a producer's waiting writes in order. Those that need no verification complete at once. The first
+   * that needs it is sent to the transaction coordinator for verification.
    */
   #advance(producerId: number, queue: ProducerQueue): void {
     const partition = this.#partition
@@ -209,17 +211,21 @@ export class TransactionGate {
     this.#queues.delete(producerId)
   }
 
-  /** Writes are completed one at a time, because a callback can synchronously bring another write or a marker. */
+  /**
+   * Applies a verification's result to the waiting writes. They are dequeued one at a time, because a write's
+   * callback can synchronously add another write or a transaction marker.
+   */
   #onResult(queue: ProducerQueue, verification: Verification, result: number): void {
     const { transaction, earlyWrites, leaderEpoch } = verification
-    // Reject the writes if the leader epoch has changed: a transaction marker may have been replicated here unnoticed.
+    // Reject the waiting writes if the leader epoch changed during verification. As a follower, this replica may
+    // have fetched a marker that ended their transaction.
     const hasLedSince = this.#partition.leaderEpoch === leaderEpoch
     const errorCode = hasLedSince ? result : ErrorCode.NOT_LEADER_OR_FOLLOWER
     const isFinal = errorCode !== ErrorCode.NONE && !isCoordinatorUnavailable(errorCode)
     for (let write = queue.writes[0]; write !== undefined; write = queue.writes[0]) {
       if (verification.isOutdated || !isSameTransaction(write, transaction)) break
-      // Verify a later write again instead of failing it: its producer may have added the partition to the transaction
-      // after the coordinator responded.
+      // Do not fail a write that arrived after the verification request was sent. Its producer may have added the
+      // partition to the transaction since then, so verify it again.
       if (isFinal && !earlyWrites.has(write)) break
       queue.writes.shift()
       const isTooNew = errorCode === ErrorCode.TRANSACTION_ABORTABLE && !write.knowsAbortable
@@ -230,7 +236,10 @@ export class TransactionGate {
   }
 }
 
-/** Whether a verification failed for a reason that says nothing about the transaction. */
+/**
+ * Whether an error means that the transaction coordinator was unavailable, rather than that it rejected the
+ * transaction.
+ */
 export function isCoordinatorUnavailable(errorCode: number): boolean {
   return (
     errorCode === ErrorCode.NETWORK_EXCEPTION ||

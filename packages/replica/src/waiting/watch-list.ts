@@ -17,8 +17,8 @@ export abstract class Watcher {
   }
 
   /**
-   * Called while the watched partition is changing. The change is not complete yet, so implementations must only
-   * note it and act later.
+   * Called in the middle of a change to the watched partition. Its state is not consistent yet, so an
+   * implementation must defer its work.
    */
   abstract onChange(): void
 

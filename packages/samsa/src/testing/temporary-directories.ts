@@ -41,7 +41,7 @@ export class TemporaryDirectories {
     this.#directories.add(path)
   }
 
-  /** Unregisters a directory that has been deleted. */
+  /** Cancels the deletion on exit for a directory that is already gone. */
   delete(path: string): void {
     this.#directories.delete(path)
     if (this.#directories.size === 0) realProcess.off('exit', this.#removeAll)
@@ -71,8 +71,8 @@ async function sweepOrphans(below: string): Promise<void> {
 
 async function removeIfUnused(path: string): Promise<void> {
   if (Date.now() - (await stat(path)).mtimeMs < AGE_MS_MIN) return
-  // The directory's creator may look dead only because it runs in another container. In that case it still holds
-  // the directory's lock, so this call throws and nothing is deleted.
+  // The process that created the directory may only appear dead, because it runs in another container. It then
+  // still holds the directory's lock, so locking throws and nothing is deleted.
   const lock = await new NodeDisk().lockDirectory(path)
   await lock.release()
   await rm(path, { recursive: true, force: true })

@@ -31,7 +31,7 @@ export class FrozenClock implements Clock {
     return this.#waiting.length
   }
 
-  /** Runs the callbacks that are queued now, but not those that they queue. */
+  /** Runs the queued callbacks. Any that they queue wait for the next call. */
   turn(): void {
     const waiting = this.#waiting
     this.#waiting = []

@@ -243,7 +243,7 @@ export class Pipe {
     if (this.#queue.length > 0 || this.#isFinWanted) this.schedulePump()
   }
 
-  /** Starts retransmitting every second of virtual time, and fails the connection after the retransmit timeout. */
+  /** Starts retransmitting once per simulated second. The connection fails if the retransmit timeout passes. */
   #stall(): void {
     this.#stallsSinceUs = Math.min(this.#stallsSinceUs, this.#simulation.nowUs)
     if (this.#isRetryScheduled) return

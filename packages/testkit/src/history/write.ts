@@ -14,8 +14,8 @@ export class Write {
   /** The offset at which the record was acknowledged; −1 if unknown. */
   offset: number
   /**
-   * Indexes, in the history of client operations, of the record's send, its outcome and its first read; −1 for
-   * none.
+   * The positions in the test's operation history at which the record was sent, got its result, and was first read;
+   * −1 if that did not happen.
    */
   sentAt: number
   settledAt: number

@@ -27,10 +27,10 @@ import {
 } from './steps.ts'
 
 interface AnomalyCase {
-  /** The anomalies that the consistency checker must report for this test case. It must report no others. */
+  /** The consistency violations that the checker must report for this test case. It must report no others. */
   readonly name: AnomalyName | readonly AnomalyName[]
   readonly history: readonly Operation[]
-  /** Indexes of the client operations that prove the first anomaly. */
+  /** Positions in the test history of the client operations that prove the first consistency violation. */
   readonly proof: readonly number[]
   readonly rules?: HistoryRules
 }

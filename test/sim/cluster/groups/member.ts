@@ -34,7 +34,7 @@ export interface GroupRun {
   protocol: GroupProtocol
   /** Set when the faults have ended. Members then stay in their groups and keep their subscriptions. */
   isSettling: boolean
-  /** The names of the clients that are static members. */
+  /** The names of the simulated clients that use static group membership. */
   readonly staticMembers: ReadonlySet<string>
   /** Each simulated client's most recent group member, by client name. */
   readonly members: Map<string, GroupMember>

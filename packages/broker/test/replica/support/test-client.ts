@@ -16,7 +16,6 @@ import type { ControllerServices, NodeServices } from '../../../src/handlers/ser
 import { FakeSocket } from '@samsa/testkit/by-hand'
 import { memoryOf } from '@samsa/network/test-support'
 
-/** The services of both broker and controller listeners. */
 export type AnyServices = ControllerServices & NodeServices
 
 interface Waiting {
@@ -139,7 +138,7 @@ export class TestClient implements Disposable {
     this.socket.receiveClose()
   }
 
-  /** Bytes of this client's request frames that the node still holds. */
+  /** Memory that the node under test still uses for this client's requests, in bytes. */
   get heldBytes(): number {
     return this.memory.usedBytes
   }

@@ -10,7 +10,10 @@ import { groupMetadataHash, topicHash } from '@samsa/protocol'
 import type { Assignor } from './assignors/assignor.ts'
 import { findAssignors } from './assignors/assignors.ts'
 
-/** The broker configs that a group can override. The group config's name is `consumer.` plus the name used here. */
+/**
+ * The broker configs that a consumer group can override. Each key below, prefixed with `consumer.`, is the name of
+ * the group config.
+ */
 const brokerKeys = {
   'assignment.interval.ms': {
     key: 'group.consumer.assignment.interval.ms',
@@ -88,7 +91,10 @@ export class ConsumerEnvironment {
     return policy === direction || policy === 'bidirectional'
   }
 
-  /** Returns the group's own config, within the broker's current bounds, or else the broker's default. */
+  /**
+   * Returns a group setting: the group's override, clamped to the broker's current minimum and maximum, or else the
+   * broker's default.
+   */
   setting(groupId: string, name: GroupSetting): number {
     const config = this.#config
     const own = this.image.configs.of(resourceType.group, groupId).get(`consumer.${name}`)

@@ -67,7 +67,7 @@ export function forgetTopic(
   const partitions = new Set<number>()
   for (const offsets of [shard.offsets, shard.transactions]) {
     for (const { partition, stored } of offsets.entriesOfTopic(groupId, topic.name)) {
-      // Keep an offset that was committed for a recreated topic with the same name.
+      // Keep an offset that belongs to a newer topic with the deleted topic's name.
       if (!isOtherTopic(stored)) partitions.add(partition)
     }
   }

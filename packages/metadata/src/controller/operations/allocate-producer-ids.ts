@@ -14,7 +14,7 @@ export interface ProducerIdsBlock {
   readonly size: number
 }
 
-/** Kafka's PRODUCER_ID_BLOCK_SIZE. */
+/** Number of producer IDs that a broker is allocated at a time, as in Apache Kafka. */
 const BLOCK_SIZE = 1000
 
 export const noProducerIds = (errorCode: number): ProducerIdsBlock => ({

@@ -37,7 +37,7 @@ export interface PeriodicTasksOptions {
 interface PeriodicTask {
   readonly operation: ControllerOperation<void>
   readonly everyMs: number
-  /** Delay before the first run; 0 runs the task immediately. */
+  /** Delay before the periodic task's first run; 0 runs it immediately. */
   readonly firstMs: number
   /** Called when the task's timer fires. Returns how much longer to wait; the task runs if that is zero or less. */
   leftMs(): number

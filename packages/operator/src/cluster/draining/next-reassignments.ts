@@ -33,7 +33,7 @@ export type NextReassignments =
       readonly moves: readonly PartitionAssignment[]
       /** The number of partitions still on the removed brokers, including those being reassigned. */
       readonly left: number
-      /** The name of one partition on the removed brokers that has no leader, if any. */
+      /** The name of a leaderless partition on the brokers that are being removed, if there is one. */
       readonly offline: string | undefined
     }
   | { readonly kind: 'refuse' | 'wait'; readonly message: string }

@@ -50,8 +50,8 @@ export function observedNodesOf(inventory: Inventory, sets: readonly StrimziPodS
 }
 
 /**
- * Returns each Kafka node's rolling restart state, sorted by node ID. It never reports log recovery, which can be
- * detected only by querying the node.
+ * Returns each Kafka node's state for a rolling restart, sorted by node ID. Log recovery is not detected here,
+ * because that requires querying the node.
  */
 export function rollNodesOf({ listed, pods, claims }: RollObjects): RollNode[] {
   const byName = (all: readonly Pod[]) => new Map(all.map((pod) => [pod.metadata.name, pod]))
@@ -122,8 +122,8 @@ function reasonsOf(
 }
 
 /**
- * Whether a PVC needs a pod restart to finish resizing. The condition can outlast the restart, so compare
- * timestamps.
+ * Whether a PVC needs a pod restart to finish resizing. Its FileSystemResizePending condition can remain after the
+ * restart, so it counts only if it is newer than the pod.
  */
 function awaitsRestart({ status }: PersistentVolumeClaim, { metadata }: Pod): boolean {
   const pending = status?.conditions?.find(({ type }) => type === 'FileSystemResizePending')

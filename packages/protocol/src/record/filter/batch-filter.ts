@@ -106,8 +106,8 @@ export class BatchFilter {
   }
 
   /**
-   * Finds the position of every record in the batch without decoding it. Returns false if the records must be
-   * decoded one by one instead.
+   * Finds the position of every record in the batch without decoding the records. Returns false if this fast path
+   * cannot be used.
    */
   #scanAll(batch: BatchView, payload: Uint8Array): boolean {
     const { isCompressed, recordsCount, baseOffset } = batch
@@ -153,7 +153,7 @@ export class BatchFilter {
     return 0
   }
 
-  /** Fixes up the header of a compacted batch, which until now is a copy of the original batch's header. */
+  /** Updates the header of a compacted batch. It starts out as a copy of the original batch's header. */
   #finish(
     batch: BatchView,
     start: number,

@@ -57,7 +57,10 @@ function exactLimit(ms: number): bigint {
   return ms < Number.MAX_SAFE_INTEGER ? BigInt(ms) : LARGEST_INT64
 }
 
-/** Checks each record's key and timestamp, exactly over the whole int64 range. Overflow wraps as in Java. */
+/**
+ * Checks each record's key and timestamp. Timestamps use exact int64 arithmetic, which wraps on overflow as in
+ * Java.
+ */
 export class PerRecordValidator {
   readonly #rules: AppendRules
   readonly #base: bigint

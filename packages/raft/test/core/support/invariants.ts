@@ -19,7 +19,10 @@ interface LostDisk {
   readonly log: MemoryLog
 }
 
-/** Returns the epoch in a replica's outgoing message, or 0 if there is none. That epoch must already be persisted. */
+/**
+ * Returns the epoch in a replica's outgoing Raft message, or 0 if there is none. A replica must persist an epoch
+ * before sending it.
+ */
 function epochSent(effect: RaftEffect): number {
   if (effect.kind === 'send' && 'epoch' in effect.request) return effect.request.epoch
   if (!('response' in effect) || !('epoch' in effect.response)) return 0
@@ -62,7 +65,8 @@ function checkElectionStart(replica: MemoryReplica, before: RaftState, event: Ra
   const { role } = before
   if (role.name !== 'follower' || !role.hasFetchedFromLeader) return
   if (!['prospective', 'candidate', 'leader'].includes(state.role.name)) return
-  // Allow a replica whose log started empty to request pre-votes, because it does so only to report its log end.
+  // A replica that started with an empty log may still request pre-votes: it uses them only to report its log end
+  // offset.
   if (state.newLog !== null && state.role.name === 'prospective') return
   if (event.kind === 'failed' || role.fetchDeadlineMs <= world.nowMs(replica)) return
   if (event.kind === 'request' && event.request.api === 'EndQuorumEpoch') return
@@ -74,12 +78,12 @@ export class Invariants {
   readonly #replicas: readonly MemoryReplica[]
   readonly #leaders: Map<number, string>
   /**
-   * Every log entry that any replica has ever reported as committed, by offset. For each entry, `#prefixes` has a
-   * number that identifies the log up to that entry.
+   * Every log entry that any replica has ever reported as committed, by offset. `#prefixes` holds a fingerprint of
+   * the log up to each entry.
    */
   readonly #committed: Entry[]
   readonly #prefixes: number[]
-  /** The epoch in which each entry was first reported as committed. */
+  /** The epoch in which each log entry was first reported as committed. */
   readonly #committedIn: number[]
   #voters: VoterSet
   readonly #epochs: Map<MemoryReplica, number>
@@ -133,7 +137,10 @@ export class Invariants {
     }
   }
 
-  /** Checks a replica's action just before it runs. Any state that the action depends on must already be persisted. */
+  /**
+   * Checks a Raft replica's action, such as sending a message, just before it runs. The state that the action
+   * depends on must already be persisted.
+   */
   onEffect(replica: MemoryReplica, effect: RaftEffect): void {
     if (effect.kind === 'fail') throw new Error(`${replica.name} fails: ${effect.reason}`)
     if (effect.kind === 'lead') {
@@ -190,8 +197,8 @@ export class Invariants {
       throw new Error(`${other} and ${replica.name} both lead in epoch ${epoch}`)
     }
     this.#leaders.set(epoch, replica.name)
-    // A leader must have every record committed in earlier epochs. Records from later epochs are exempt, because
-    // other leaders may have committed them while this one's process was stalled.
+    // A KRaft leader must have every record committed in earlier epochs. It may lack later ones, which newer
+    // leaders may have committed while its process was stalled.
     const later = this.#committedIn.findIndex((its) => its >= epoch)
     const end = later < 0 ? this.committedEnd : later
     if (replica.log.end < end) {
@@ -280,7 +287,7 @@ export class Invariants {
    */
   #checkCaughtUp(name: string, role: RaftRole, voter: ReplicaKey): void {
     const its = this.#replicas.find(({ config }) => isMeant(voter, config.self))
-    // No replica matches the new voter if its disk was replaced after the AddRaftVoter request.
+    // The new voter may match no replica, if its disk was replaced after the AddRaftVoter request.
     if (its === undefined || role.name !== 'leader' || its.log.end >= role.epochStartOffset) return
     throw new Error(`${name} adds n${voter.id}, which has never caught up`)
   }

@@ -14,8 +14,8 @@ interface Command {
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven']
 
 /**
- * Parses a scenario's first command, such as `three voters and one observer`. The suffix `by the log` selects a
- * dynamic quorum. The voters' logs count as intact, unless the command says `new voters`.
+ * Parses a Raft scenario's first command, such as `three voters and one observer`. Adding `by the log` selects a
+ * dynamic quorum. With `new voters`, the voters start as if they had never caught up with a leader.
  */
 export function begin(text: string): StoryWorld | undefined {
   const found = /^(\w+)( new)? voters?( by the log)?(?: and (\w+) observers?)?$/.exec(text)
@@ -157,8 +157,8 @@ export const commands: readonly Command[] = [
   },
 
   {
-    // A scenario command that makes the named replica the leader. The other followers' fetch timeouts expire too,
-    // but they do not become candidates.
+    // This scenario command makes the named replica the KRaft leader. The other followers' fetch timeouts expire
+    // too, but they do not become candidates.
     pattern: /^(n\d) is elected(, and cut off at once)?$/,
     run: (world, name, cut) => {
       const replica = world.named(name!)
