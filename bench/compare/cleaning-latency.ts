@@ -27,7 +27,7 @@ const KEYS = 500_000
 const VALUE_BYTES = 100
 const RATIO = 'min.cleanable.dirty.ratio'
 
-/** Results of one round on one broker. */
+/** Results of one benchmark round on one broker. */
 interface Round {
   readonly quiet: readonly Arrival[]
   readonly cleaning: readonly Arrival[]
@@ -136,7 +136,7 @@ async function withSides<Result>(
 function readAhead(cleaningIterator: AsyncIterator<Cleaning, never>): () => Promise<Cleaning> {
   const read = (): Promise<Cleaning> => {
     const next = cleaningIterator.next().then(({ value }) => value)
-    // Avoid an unhandled rejection when the broker exits. A caller that awaits `next` still gets the error.
+    // Avoid an unhandled rejection when the broker exits. A caller that awaits this promise still gets the error.
     next.catch(() => undefined)
     return next
   }

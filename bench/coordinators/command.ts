@@ -24,8 +24,8 @@ Measures the transaction and group coordinators of a three-node Apache Kafka clu
 const WIDE_PARTITIONS = 1000
 
 /**
- * Broker configs that restore Apache Kafka's defaults, which both brokers change in their development setups. The
- * exception is the initial rebalance delay, which is off.
+ * Restores Apache Kafka's default broker configs, which the development setups of both Samsa and Kafka override.
+ * Only the initial rebalance delay stays off.
  */
 const SETTINGS = [
   'group.initial.rebalance.delay.ms=0',

@@ -7,7 +7,7 @@ import {
   type NativeCrc32c,
 } from '@samsa/protocol'
 
-/** Resolves dependencies as @samsa/protocol itself would. */
+/** A `require` that finds the dependencies of @samsa/protocol. */
 const load = createRequire(import.meta.resolve('@samsa/protocol'))
 
 export function nativeCrc32c(): NativeCrc32c {

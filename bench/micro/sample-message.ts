@@ -10,7 +10,10 @@ import type {
 
 export const SAMPLE_UUID = 'BIT8IaktQLymf1wE4Mp8dw'
 
-/** Array lengths by nesting depth: a few topics with several partitions each. */
+/**
+ * Array lengths in a sample message, from the outermost array inward: five topics, eight partitions each, and so
+ * on.
+ */
 const ELEMENTS: readonly number[] = [5, 8, 2, 1]
 
 /**

@@ -10,7 +10,7 @@ import { produceFrame, ProduceLoad } from '../saturate/produce-load.ts'
 import { SHAPES } from '../saturate/shapes.ts'
 import { LoadStats } from '../saturate/load-stats.ts'
 
-/** The broker that partitions are reassigned from. */
+/** The broker that the benchmark moves partitions away from. */
 export const SOURCE_ID = 3
 const SHAPE = SHAPES.find(({ name }) => name === 'produce 1KiB p12')!
 const IN_FLIGHT = 4

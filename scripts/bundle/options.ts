@@ -10,14 +10,15 @@ const banner = `'use strict';const bundleUrl = require('node:url').pathToFileURL
 export const scriptOptions: BuildOptions = {
   bundle: true,
   platform: 'node',
-  // V8's code cache includes lazily compiled functions for a CommonJS script, but not for an ES module.
+  // Use CommonJS, because V8's code cache includes lazily compiled functions for a CommonJS script but not for an
+  // ES module.
   format: 'cjs',
   outExtension: { '.js': '.cjs' },
   define: { 'import.meta.url': 'bundleUrl' },
   supported: { 'dynamic-import': false },
   legalComments: 'none',
-  // Without comments the bundle is pure ASCII, which V8 stores in one byte per character instead of two. The line
-  // limit keeps source lines short enough to print with an error.
+  // Strip comments, so that the bundle is pure ASCII and V8 stores one byte per character instead of two. Limit the
+  // line length, because Node prints the source line with an uncaught error.
   minifyWhitespace: true,
   lineLimit: 120,
   banner: { js: banner },

@@ -72,14 +72,14 @@ export function defaultOf({ field, struct }: FieldModel): string {
   return scalar === 'int64Wide' ? `${value}n` : String(value)
 }
 
-/** Name of a structure's shared frozen default instance. */
+/** Returns the name of the generated constant that holds a structure's default value. */
 export function defaultConstant(struct: StructModel): string {
   return `default${struct.typeName}`
 }
 
 /**
- * Generates an expression that is true when a field differs from its default. `of` names the object that has the
- * field.
+ * Generates an expression that is true when a message field differs from its default. The second argument is the
+ * code for the object that has the field.
  */
 export function isSetExpression(model: FieldModel, of: string): string {
   const { field, struct, name } = model
@@ -100,8 +100,8 @@ export function initName(typeName: string): string {
 }
 
 /**
- * Whether the type is the request or response header. A header's codec is named like `requestHeader`, so its
- * factory needs the prefix `new`.
+ * Whether the type is the request or response header. Their generated factory functions get the prefix `new`,
+ * because their codecs already use the plain name (`requestHeader`).
  */
 export function isHeader(typeName: string): boolean {
   return typeName === 'RequestHeader' || typeName === 'ResponseHeader'

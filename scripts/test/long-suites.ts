@@ -6,7 +6,7 @@ export type Requirement = () => string | undefined
 /** A suite that is too slow for `pnpm test`, or needs more than Node. */
 export interface LongSuite {
   readonly name: string
-  /** A script of the root package.json, then its arguments. */
+  /** The name of a script in the root package.json, followed by its arguments. */
   readonly script: readonly [string, ...string[]]
   readonly requires?: readonly Requirement[]
   /**

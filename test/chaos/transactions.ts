@@ -60,8 +60,8 @@ class Campaign {
   readonly #positions = indexes.map(() => 0)
   readonly #counts = { commits: 0, aborts: 0, failures: 0 }
   /**
-   * Copying pauses once this many records are copied. The test raises the limit in steps, so that the broker kills are
-   * spread over the whole run however fast the machine is.
+   * The test pauses its transactional copy between topics after this many records. It raises the limit in steps, so
+   * that the broker kills are spread over the whole copy on a machine of any speed.
    */
   #copiedMax = 0
 
@@ -130,7 +130,10 @@ class Campaign {
     this.#copiedMax = Infinity
   }
 
-  /** Polls often, because a kill must come while transactions are running. */
+  /**
+   * Waits until this many records are copied. Polls often, so that the next broker kill comes while transactions
+   * are still running.
+   */
   async #whenCopied(records: number): Promise<void> {
     const deadlineMs = performance.now() + WAIT_MS_MAX
     while (this.#copied < records) {
@@ -207,7 +210,8 @@ class Campaign {
   }
 
   /**
-   * Resumes reading at the group's committed offset, so that a wrong offset shows up as missing or duplicate output.
+   * Rewinds the consumer to the group's committed offset. If that offset is wrong, the test then sees missing or
+   * duplicate output records.
    */
   async #rewind(consumer: Consumer, input: TopicPartition): Promise<void> {
     await consumer.assign([input])

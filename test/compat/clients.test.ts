@@ -115,7 +115,7 @@ async function expectRecords(
   for (const { key, value, header } of consumed) {
     const index = Number(key.slice(1))
     expect(value).toBe(valueOf(index))
-    // kcat gives all records of one invocation the header of the first record.
+    // When kcat produces several records in one run, all of them get the first record's header, so accept that too.
     expect([headerOf(index), headerOf(index - (index % RECORDS))]).toContain(header)
   }
 }
@@ -226,7 +226,8 @@ describe.concurrent.each(named)('%s', (_name, testClient) => {
 })
 
 /**
- * Returns a group's type. For a consumer group, the protocol or regular expression of each member follows, sorted.
+ * Returns a group's type. For a KIP-848 group, also lists each member's subscribed regular expression or else its
+ * protocol, sorted.
  */
 async function describeGroup(group: string): Promise<string> {
   const broker = new TargetBroker(addressOf(cluster.bootstrap))
@@ -286,7 +287,7 @@ describe.concurrent('with the consumer protocol', () => {
       }).producer()
       await producer.connect()
       let sent = 0
-      // Every check sends a record, so that records flow throughout each rebalance.
+      // Send a record each time the condition is polled, so that records flow throughout each rebalance.
       const flowUntil = (condition: string, holds: () => Promise<boolean> | boolean) =>
         eventually(condition, async () => {
           await producer.send({ topic, messages: messagesOf(sent++, 1) })
@@ -363,7 +364,10 @@ const fencingErrors: Readonly<Record<string, string>> = {
   java: 'ProducerFencedException',
   'franz-go': 'PRODUCER_FENCED',
 }
-/** The clients that change their protocol at `transaction.version` 2 (KIP-890). */
+/**
+ * The clients that use KIP-890 at `transaction.version` 2, so that each of their transactions bumps the producer
+ * epoch.
+ */
 const bumpingClients: readonly string[] = ['java', 'franz-go']
 
 /** The clients that send their member epoch in TxnOffsetCommit. @platformatic/kafka sends 0 instead. */
@@ -400,7 +404,8 @@ describe.for([
         expect(values).toEqual(['a', 'b', 'aborted', 'fenced', 'c'])
         expect(offset).toBe(1n)
         expect(await describeGroup(topic)).toMatch(new RegExp(`^${protocol}`))
-        // Fencing takes two epochs. With KIP-890, every transaction takes one more.
+        // Fencing in this test uses two producer epochs. The epoch is higher only with KIP-890, where every
+        // transaction bumps it.
         expect(producerEpoch > 2).toBe(!isLowered && bumpingClients.includes(name))
       })
     },
@@ -463,8 +468,8 @@ describe('on a node with TLS, SASL and ACLs', () => {
     test('fails with its authentication error if the password is wrong', ({ skip }) => {
       const { bootstrap, access } = node.connectionFor('SCRAM')
       const work = async (): Promise<void> => {
-        // Test the wrong password by creating a topic, because some producers retry forever. kcat produces instead,
-        // because `kcat -L` always waits for its full timeout.
+        // Test the wrong password by creating a topic, because some producers retry forever. With kcat, produce a
+        // record instead, because its metadata command (`kcat -L`) always waits for its full timeout.
         const command =
           name === 'kcat'
             ? testClient.produceCommand(bootstrap, GRANTED.SCRAM, 'none', 0, 1)

@@ -10,7 +10,7 @@ import { startBundled } from './support/bundled-node.ts'
 const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'requires Apache Kafka data samples: SAMSA_PEERS_KIT is not set'
 
-/** After the last expected record, this many fetches must return nothing more. */
+/** After the last expected record, the test requires this many empty fetches. */
 const EMPTY_FETCHES = 6
 
 /** Expands a list of offset ranges: `0-2,6` becomes 0, 1, 2, 6. */
@@ -84,7 +84,8 @@ const overrides = [
   'group.initial.rebalance.delay.ms=0',
   // Disable retention, because the records in the data directories recorded from Apache Kafka are old.
   'log.retention.ms=-1',
-  // The recorded data has an open transaction that is long past its timeout. Keep the coordinator from aborting it.
+  // The sample data from Apache Kafka has an open transaction that is long past its timeout. Keep the coordinator
+  // from aborting it.
   'transaction.abort.timed.out.transaction.cleanup.interval.ms=100000000',
 ]
 

@@ -1,6 +1,6 @@
 /**
- * Runs Strimzi's example on real nodes, with the operator in its pod. Each test creates the prerequisites that do
- * not exist yet.
+ * Tests Strimzi's example cluster on Kubernetes with real Samsa brokers and the operator running in a pod. Each
+ * test creates any missing prerequisites.
  */
 import { join } from 'node:path'
 import { Admin, valueOf } from '@samsa/client'
@@ -122,7 +122,7 @@ const securedExample = once(async () => {
 async function underLoad(act: (topic: string) => Promise<unknown>): Promise<object> {
   await securedExample()
   const topic = `${USER}-load-${++loads}`
-  // Use only the first three brokers, even if there are more.
+  // Place the test topic's replicas only on brokers 0 to 2, even if there are more brokers.
   const assignment = Array.from({ length: PARTITIONS }, (_, at) =>
     [at, at + 1, at + 2].map((id) => id % 3),
   )

@@ -220,8 +220,8 @@ if (chosen.length < new Set(wanted).size) {
   )
   process.exit(2)
 }
-// Check first that every mutation applies. Otherwise a suite would fail on the missing text and seem to catch the
-// mutant.
+// Check first that every bug can be injected. If the code to replace were missing, the test suite would fail for
+// that reason and seem to have caught the bug.
 for (const mutant of chosen) applyMutant(mutant)
 
 /**
@@ -230,7 +230,10 @@ for (const mutant of chosen) applyMutant(mutant)
  */
 const baselineResults = new Map<string, Promise<string | undefined>>()
 
-/** Whether a test suite passes without an injected bug. If `failure` names a seed, only that seed is run. */
+/**
+ * Whether a test suite also passes without the injected bug. If its failure message names a seed, only that seed is
+ * rerun.
+ */
 async function passesWithoutMutant({ name, args }: Suite, failure: string): Promise<boolean> {
   const seed = /^seed (\d+)/.exec(failure)?.[1]
   const suite = {

@@ -309,7 +309,8 @@ test(
   inCluster(async (world) => {
     await world.start('c1', VOTER)
     await world.start('b4', VOTER)
-    // The response repeats the topic name, and each invalid UTF-8 byte of the name becomes three bytes there.
+    // The response echoes the topic name, and each invalid UTF-8 byte grows to three bytes. This name then exceeds
+    // the protocol's string limit.
     const name = 'x'.repeat(20_000)
     const encode: typeof createTopicsApi.request.encode = (writer, request, version) => {
       const valid = new Writer()

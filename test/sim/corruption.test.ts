@@ -9,7 +9,7 @@ beforeAll(keepGuardsInstalled)
 /** Number of corruption cases in this test. `pnpm sweep:corruption` runs thousands. */
 const CASES = 1000
 const SLOWEST_MS = 5000
-/** Test timeout with room for a busy machine. The test normally takes a few seconds. */
+/** Generous, to allow for a busy machine. The test normally takes a few seconds. */
 const TIMEOUT_MS = 120_000
 
 test(

@@ -16,7 +16,8 @@ test(
   inCluster(async (cluster) => {
     const quorum = 'controller.quorum.bootstrap.servers=c1:9093,c2:9093,c3:9093'
     await expect(cluster.start('c2', quorum)).rejects.toThrow('--initial-controllers')
-    // The node is now formatted, so it starts even with the bootstrap servers that were rejected above.
+    // The node's storage is now formatted, so it starts even with the `controller.quorum.bootstrap.servers` value
+    // that failed earlier in this test.
     await (await cluster.start('c2', 'controller.quorum.bootstrap.servers=c2:9093')).stop()
     await cluster.start('c2', quorum)
   }),

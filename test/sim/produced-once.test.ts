@@ -37,7 +37,7 @@ function setErrorCode(response: unknown, errorCode: number): void {
   }
 }
 
-/** The result of `send` for each record, by number; undefined if the send failed. */
+/** The result of each `send` call, in sending order; undefined for a failed send. */
 type SendResults = readonly (RecordPosition | undefined)[]
 
 /**
@@ -56,7 +56,8 @@ async function sendThroughFaults(world: ClientWorld, seed: number): Promise<Send
       setErrorCode(response, AFTER_WRITING[random.integer(AFTER_WRITING.length)]!)
     },
   })
-  // Depending on the seed, the delivery timeout expires between two attempts or during one.
+  // Vary the request timeout by seed, so that the producer's delivery timeout expires either between send attempts
+  // or during one.
   const requestMsMax = seed % 2 === 0 ? 300 : 2000
   // Most seeds put one record in each batch, because such batches are the easiest to confuse with each other.
   const batchBytesMax = seed % 3 === 0 ? 300 : 110

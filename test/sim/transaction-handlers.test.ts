@@ -15,7 +15,7 @@ const OK = ['NONE']
 interface World {
   readonly clock: Clock
   readonly connection: ClientConnection
-  /** Returns the values of the unlabeled metrics with these name endings. */
+  /** Returns the values of the metrics that have no labels and whose names end with these suffixes. */
   readonly metrics: (...suffixes: string[]) => Promise<number[]>
   /** Creates a transactional producer and sends its InitProducerId. */
   readonly producer: (transactionalId: string, timeoutMs?: number) => Promise<WireProducer>
@@ -60,7 +60,7 @@ function onNode(body: (world: World) => Promise<void>, ...more: string[]): () =>
     )
 }
 
-/** Returns the last stable offset and the high watermark of a partition of x. */
+/** Returns the last stable offset and the high watermark of a partition of the test topic `x`. */
 async function ends(connection: ClientConnection, partitionIndex: number): Promise<number[]> {
   const partitions = [protocol.listOffsetsRequestTopicPartition({ partitionIndex, timestamp: -1n })]
   const topics = [protocol.listOffsetsRequestTopic({ name: 'x', partitions })]
@@ -148,7 +148,7 @@ test(
     expect(await current.end(5, false)).toBe('NONE')
     await current.untilState('CompleteAbort')
     expect([await stableOffset(connection), await ends(connection, 0)]).toEqual([2, [6, 6]])
-    // An abort without any write must not fence its own producer (KAFKA-18464).
+    // Aborting an empty transaction must not fence the producer (KAFKA-18464).
     expect(await current.end(5, false)).toBe('NONE')
     expect(await current.produce(12, 'x', 0, 0)).toBe('NONE')
   }),

@@ -23,7 +23,7 @@ process.stdout.write(JSON.stringify([greeting, ...process.argv.slice(2)]))
 
 interface Start {
   readonly output: unknown
-  /** Whether this start rebuilt the bundle. */
+  /** Whether starting the CLI rebuilt its bundle. */
   readonly isBundled: boolean
 }
 
@@ -45,7 +45,7 @@ function bundledMs(): number | undefined {
   return statSync(path('packages/cli/dist/samsa.cjs'), { throwIfNoEntry: false })?.ctimeMs
 }
 
-/** Sets a file's mtime to a second after the bundle's, which is beyond the file system's timestamp granularity. */
+/** Makes a file one second newer than the bundle, which is enough even for coarse file system timestamps. */
 function touch(name: string): void {
   const later = new Date(statSync(path('packages/cli/dist/samsa.cjs')).mtimeMs + 1000)
   utimesSync(path(name), later, later)

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { plant, repository } from './support/planted-tree.ts'
 
-/** Runs the real `pnpm test:full` script in a temporary tree whose package.json has only `scripts`. */
+/** Runs the `pnpm test:full` script in a temporary project whose package.json defines only the given scripts. */
 function runFull(scripts: Readonly<Record<string, string>>, ...args: readonly string[]) {
   const { root, remove } = plant({ 'package.json': JSON.stringify({ type: 'module', scripts }) })
   try {

@@ -33,7 +33,6 @@ export interface NodeConfig {
    */
   onChange(keys: readonly string[], listener: () => void): () => void
 
-  /** The static configuration. */
   readonly startup: StaticConfig
   /** The effective configs of each topic. */
   readonly topics: TopicConfigs

@@ -15,8 +15,8 @@ type Step =
   | { readonly kind: 'fault'; readonly errorCode: number }
   | { readonly kind: 'hold' | 'release' | 'lag' | 'catchUp' | 'crash' }
   /**
-   * A test step that fails the coordinator over. The new partition leader has only this many of the uncommitted
-   * batches.
+   * A test step that moves the coordinator to a new partition leader. The number says how many uncommitted batches
+   * survive.
    */
   | { readonly kind: 'failOver'; readonly uncommitted: number }
 
@@ -106,7 +106,10 @@ class World {
     }
   }
 
-  /** Restarts the test's group coordinator on the given partition. An injected append error stays in effect. */
+  /**
+   * Restarts the test's group coordinator on the log partition that the callback returns. An injected append error
+   * stays in effect.
+   */
   async #begin(next: () => MemoryPartition): Promise<void> {
     const { bench } = this
     for (const each of this.clients) each.disconnect()

@@ -178,7 +178,7 @@ test('a segment in an old message format is rejected, not truncated', async () =
 })
 
 describe('damaged files of a cleanly closed log', () => {
-  /** Writes 30 batches, closes the log and returns the segments' base offsets. */
+  /** Writes 30 batches to a test log, closes it and returns the segments' base offsets. */
   async function closedLog(fixture: LogFixture) {
     fixture.clock.setWallMs(NOW)
     const log = await fixture.open()

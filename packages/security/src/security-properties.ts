@@ -1,8 +1,8 @@
 /** Kafka's `ssl.*` and `sasl.*` properties for a client or for one listener. */
 export interface SecurityProperties {
-  /** Returns the value of a key given without a listener prefix; undefined if it is not set. */
+  /** Returns a property's value, or undefined if it is not set. Pass the key without a listener prefix. */
   get(key: string): string | undefined
-  /** Returns the key as the user wrote it or should write it, for error messages. */
+  /** Returns a config key with the prefix that the user wrote or should write, for error messages. */
   nameOf(key: string): string
 }
 

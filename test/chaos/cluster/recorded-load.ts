@@ -15,7 +15,10 @@ export interface LoadOptions {
   readonly partitions: number
 }
 
-/** An idempotent kafkajs producer with acks=all. Its history is checked against a final read of the topic. */
+/**
+ * An idempotent kafkajs producer with acks=all that records its sends and their results. The test checks them
+ * against a final read of the topic.
+ */
 export class RecordedLoad {
   readonly kafka: Kafka
   readonly #options: LoadOptions
@@ -61,8 +64,8 @@ export class RecordedLoad {
   }
 
   /**
-   * Checks the histories; call after `stop`. Resolves with the checker's summary line, or rejects with its full
-   * output if there is an anomaly.
+   * Checks the clients' recorded operations for anomalies; call after `stop`. Resolves with a summary line, or
+   * rejects with the full report if there is an anomaly.
    */
   async verify(): Promise<string> {
     await readToEnd(this.kafka, this.recorder('reader'), this.#options.topic)

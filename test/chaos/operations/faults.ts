@@ -14,7 +14,7 @@ export interface FaultContext {
   readonly waitForDuration: () => Promise<void>
 }
 
-/** Injects a fault into a node. Resolves when the fault has ended, with an optional note for the table. */
+/** Injects a fault into a node. Resolves when the fault has ended, with an optional note for the test's report. */
 type Fault = (context: FaultContext) => Promise<string | undefined>
 
 /** Kills the node, runs the callback while it is down, and restarts it. */
@@ -89,7 +89,7 @@ export const faults: Readonly<Record<string, Fault>> = {
     await waitForDuration()
     freeSpace()
     if (!hasMetadata) return 'partition data disk'
-    // The node may be about to exit because of the full metadata disk. Restart it if it does.
+    // The full metadata disk may still make the node exit, so have the test restart it if it does.
     node.onFailure = () => node.start()
     if (node.isRunning) return 'metadata disk'
     node.start()

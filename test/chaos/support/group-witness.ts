@@ -109,7 +109,10 @@ export class GroupWitness {
     }
   }
 
-  /** Throws unless the generation, member, assignment and committed offset match what was acknowledged. */
+  /**
+   * Throws unless the consumer group's generation, member, assignment and committed offset match what the
+   * coordinator acknowledged earlier.
+   */
   async check(client: PlainClient): Promise<void> {
     const group = await eventually(`${this.#group} is loaded`, async () => {
       const { groups } = await client.send(
@@ -147,7 +150,10 @@ export class GroupWitness {
     }
   }
 
-  /** Checks the group's committed offset. The last commit may have been stored even though no response arrived. */
+  /**
+   * Checks the group's committed offset. If the last OffsetCommit got no response, it may or may not have taken
+   * effect.
+   */
   async #checkCommitted(client: PlainClient): Promise<void> {
     const { name, topicId } = this.#topic
     const version = client.connection.versionOf(offsetFetchApi)

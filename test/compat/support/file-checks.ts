@@ -2,7 +2,7 @@ import { dump, filesIn, type Dump } from './dump-log.ts'
 import { expectSame, written, type ToolCheckContext, type ToolCheck } from './tool-check.ts'
 import { recordsInBatches } from './tool-reports.ts'
 
-/** Dumps the matching files. Throws if the tool reports a problem or skips a file. */
+/** Runs kafka-dump-log on the matching files. Throws if it reports a problem or skips a file. */
 async function dumpValid(
   context: ToolCheckContext,
   partitions: RegExp,

@@ -16,11 +16,10 @@ interface Group {
 }
 
 /**
- * The state of a recorded Apache Kafka cluster, as Apache Kafka's clients reported it, in the format of
- * `ClusterView`.
+ * What Apache Kafka's own clients reported about the cluster that the sample data directories came from, in the
+ * format of `ClusterView`.
  */
 export interface RecordedSample {
-  /** The name and ID of each topic, with its configs. */
   readonly topics: readonly (readonly [topic: string, configs: readonly string[]])[]
   readonly partitions: readonly string[]
   readonly voters: readonly string[]

@@ -10,7 +10,7 @@ const run = promisify(execFile)
 
 /** A build of Samsa at an earlier commit of this repository. */
 export interface EarlierRelease {
-  /** Path of the release's launcher. */
+  /** Path of the script that starts this release. */
   readonly path: string
   readonly servesClusters: boolean
 }

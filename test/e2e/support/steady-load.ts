@@ -35,7 +35,10 @@ export class SteadyLoad {
     })
   }
 
-  /** Resolves once six more records are acknowledged and the consumer has read them and all earlier ones. */
+  /**
+   * Waits until the test's producer gets six more acknowledgments and its consumer has read every record
+   * acknowledged up to then.
+   */
   async progress(): Promise<void> {
     const count = this.acknowledged.length + 6
     await eventually(`${count} records are acknowledged and read`, () => {

@@ -43,7 +43,7 @@ export class ClusterView {
     this.#active = undefined
   }
 
-  /** Number of distinct partition and leader epoch pairs seen so far. */
+  /** Number of distinct (partition, leader epoch) pairs that the nodes have reported so far. */
   get leaderships(): number {
     return this.#leaders.size
   }

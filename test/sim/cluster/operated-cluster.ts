@@ -5,8 +5,8 @@ import type { OperatedNode } from './operated-node.ts'
 
 const POLL_MS = 100
 /**
- * Timeout for forwarded requests. If a broker's connection to the controller goes silent, the broker forwards
- * nothing until that connection times out.
+ * How long the test waits for a request that a broker forwards to the controller. It is long because a broker whose
+ * controller connection goes silent forwards nothing until that connection times out.
  */
 const FORWARDED_MS_MAX = 90_000
 
@@ -30,7 +30,7 @@ export abstract class OperatedCluster<Node extends OperatedNode = OperatedNode> 
     this.seen = new Map()
   }
 
-  /** Ends the run with an error. */
+  /** Fails the test run with this error. */
   abstract fail(error: Error): void
 
   /** Writes a line to the run's debugging trace. */

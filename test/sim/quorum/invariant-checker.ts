@@ -10,13 +10,13 @@ export class InvariantChecker {
   readonly #coverage: EventCoverage
   readonly #seen: Map<QuorumNode, RaftState>
   /**
-   * The leader of each epoch, identified by node and directory ID: the same node with a new disk does not remember
-   * the epoch.
+   * The KRaft leader of each epoch. It is identified by node ID and directory ID, because a node that got a new
+   * disk counts as a different replica.
    */
   readonly #leaders: Map<number, string>
   /** The highest high watermark that any leader has reported. */
   #highWatermark: number
-  /** Called with every new state of every replica, for tracing a seed. */
+  /** Called whenever a Raft replica's state changes, to write the simulation's debugging trace. */
   onState: ((node: QuorumNode, state: RaftState) => void) | undefined
 
   constructor(nodes: readonly QuorumNode[], history: CommittedHistory, coverage: EventCoverage) {
@@ -29,7 +29,7 @@ export class InvariantChecker {
     this.onState = undefined
   }
 
-  /** Forgets the node's last state when it restarts, because in-memory state does not survive. */
+  /** Forgets a node's last observed Raft state when the node restarts, because that state was only in memory. */
   restarted(node: QuorumNode): void {
     this.#seen.delete(node)
   }

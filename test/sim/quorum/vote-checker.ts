@@ -3,7 +3,10 @@ import type { RaftRequest, ReplicaKey, VoteRequest } from '@samsa/raft/core'
 
 const nameOf = ({ directoryId, id }: ReplicaKey): string => `n${id} (${directoryId})`
 
-/** Returns the sender of a request and the epoch that it claims; undefined if the request has no directory ID. */
+/**
+ * Returns the replica that sent a Vote, Fetch or FetchSnapshot request, and the epoch in that request. Other
+ * requests have no directory ID to identify the sender, so they return undefined.
+ */
 function senderOf(request: RaftRequest): readonly [who: ReplicaKey, epoch: number] | undefined {
   if (request.api === 'Vote') return [request.candidate, request.epoch]
   if (request.api === 'Fetch' || request.api === 'FetchSnapshot') {
@@ -25,7 +28,7 @@ export class VoteChecker {
     this.#epochs = new Map()
   }
 
-  /** Wraps a replica's service to observe its requests and responses. */
+  /** Wraps a Raft replica's request handler, so that the test can observe its requests and responses. */
   observe(replica: ReplicaKey, raft: RaftService): RaftService {
     return {
       handle: (request, respond) => {

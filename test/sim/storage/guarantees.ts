@@ -15,7 +15,7 @@ export interface WrittenBatch {
 export interface TopicGuarantees {
   readonly name: string
   readonly topicId: Uuid
-  /** How many topics have had this name. It increases when the topic is recreated. */
+  /** Distinguishes a recreated topic from earlier ones with the same name. */
   readonly generation: number
   /** Every batch passed to the log, including those truncated since. */
   readonly attempted: readonly WrittenBatch[]
@@ -25,12 +25,15 @@ export interface TopicGuarantees {
   readonly durableEnd: number
   /** Target offset of a truncation in progress. */
   readonly truncatingTo: number
-  /** Offset up to which a record deletion was acknowledged. */
+  /** The offset below which records are deleted, according to the last acknowledged deletion. */
   readonly deletedTo: number
-  /** The highest log start offset so far. */
+  /** The highest log start offset that the test has seen. */
   readonly startMax: number
   readonly highWatermark: number
-  /** The current leader epoch. An epoch has only one leader, so batches after a truncation get the next epoch. */
+  /**
+   * The current leader epoch. The test increments it at each truncation, because in Kafka only a new leader can
+   * write different batches at the same offsets.
+   */
   readonly leaderEpoch: number
   /** True while the topic is being deleted or its directory renamed as a stray, so it may be missing after a crash. */
   readonly isBeingRemoved: boolean

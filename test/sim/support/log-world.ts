@@ -40,7 +40,10 @@ const config = {
   fileDeleteDelayMs: 50,
 }
 
-/** The log operations that a test can request by name, each with the value of the random draw that would select it. */
+/**
+ * The simulation picks each log operation with a random number. This gives the number for each operation that a
+ * test can request by name.
+ */
 const steps = { flush: 0, checkpoint: 1, roll: 2, truncate: 5, move: 7, append: 14 } as const
 type Step = keyof typeof steps
 const STEPS = 15
@@ -97,7 +100,7 @@ export class LogWorld {
     this.isFinished = false
   }
 
-  /** Formats the log directories. Call before any crash. */
+  /** Formats the log directories. The test must call this before it injects any crash. */
   async prepare(): Promise<void> {
     const { disk } = this.host.doors
     for (const [index, directory] of this.#directories.entries()) {
@@ -379,7 +382,10 @@ export class LogWorld {
     }
   }
 
-  /** Checks an offset gap. The log may start inside a batch; any other gap must end at the start of a segment. */
+  /**
+   * Checks that a gap between batch offsets ends at the start of a segment. The first batch may begin before the
+   * log start offset.
+   */
   async #checkHole(log: PartitionLog, from: number, to: number): Promise<void> {
     if (to === from || (to < from && from === log.logStartOffset)) return
     const names = await this.host.doors.disk.list(log.path)

@@ -56,7 +56,7 @@ export class DocumentReader {
     this.#printed = ''
   }
 
-  /** Writes a config file from the docs page under the given name, with its listener ports replaced by 0. */
+  /** Saves an example config from a docs page as a file, with its listener ports replaced by 0. */
   save(name: string, { text }: Fence): void {
     writeFileSync(join(this.folder, name), text.replaceAll(/(\/\/[^:\s]*):\d+/g, '$1:0'))
   }

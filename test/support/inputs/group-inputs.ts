@@ -210,7 +210,7 @@ const members: readonly Input[] = [
   },
 ]
 
-/** Commits offset 1 for partition 0 of the default test topic. */
+/** Sends an OffsetCommit request, by default with offset 1 for partition 0 of the test topic. */
 async function commit(
   to: TargetBroker,
   request: JsonObject,

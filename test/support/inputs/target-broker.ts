@@ -33,7 +33,7 @@ export class TargetBroker {
   readonly address: Address
   readonly #controllerAddress: Address
   readonly #targets: Map<string, Promise<Target>>
-  /** Maps each name to the topic that `topic()` most recently created with that name. */
+  /** The latest test topic created under each name. */
   readonly #topics: Map<string, Target>
 
   constructor(address: Address, controllerAddress: Address = address) {
@@ -43,7 +43,10 @@ export class TargetBroker {
     this.#topics = new Map()
   }
 
-  /** Address of the listener that serves the API. Prefers the broker listener if the controller serves it too. */
+  /**
+   * Returns the address to send this API's requests to: the broker listener if it serves the API, otherwise the
+   * controller listener.
+   */
   addressFor(api: string): Address {
     return apiOf(api).listeners.includes('broker') ? this.address : this.#controllerAddress
   }
@@ -72,8 +75,8 @@ export class TargetBroker {
   }
 
   /**
-   * Returns a topic with these configs, creating it if necessary. Pass a different label to get a separate topic
-   * with the same configs.
+   * Returns a test topic with these configs, creating it if necessary. Calls share the topic unless their second
+   * argument differs.
    */
   target(configs: Readonly<Record<string, string>> = {}, use: string = ''): Promise<Target> {
     const key = JSON.stringify([configs, use])

@@ -33,7 +33,7 @@ const operationsOf: Readonly<Record<ResourceType, readonly Operation[]>> = {
 }
 
 /**
- * The users that the authorization tests send each request as. Each user name lists the user's ACLs, separated by
+ * The authorization tests send every request as each of these users. A user's name lists its ACLs, separated by
  * `-`.
  */
 export const users: readonly string[] = [

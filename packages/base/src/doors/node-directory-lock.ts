@@ -63,8 +63,8 @@ function holdFile(Database: typeof DatabaseSync, lockPath: string): DatabaseSync
     const code = (error as { errcode?: number }).errcode
     if (code === SQLITE_BUSY) throw lockedError(lockPath)
     if (code !== SQLITE_NOTADB) throw diskError(error as Error, 'lock', lockPath)
-    // The lock file is not empty, so no process holds the lock, because a lock holder always keeps the file empty.
-    // Truncate it and retry.
+    // The lock file has content. A process that holds the lock always keeps the file empty, so the lock is free:
+    // truncate the file and retry.
     fs.truncateSync(lockPath, 0)
     return holdFile(Database, lockPath)
   }

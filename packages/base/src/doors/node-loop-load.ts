@@ -4,8 +4,8 @@ const WINDOW_MS = 100
 /** The event loop counts as busy above this utilization. */
 const BUSY_SHARE = 0.9
 /**
- * A busy event loop counts as free again below this utilization. Without this hysteresis, offloaded work would come
- * straight back.
+ * A busy event loop counts as free again below this utilization. It is well below the busy threshold, so that
+ * moving work to worker threads does not immediately make the loop look free.
  */
 const FREE_SHARE = 0.6
 

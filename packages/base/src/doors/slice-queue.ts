@@ -14,8 +14,8 @@ export class SliceQueue {
   readonly #pieces: Uint8Array[]
 
   /**
-   * `scratch` is the buffer in which small writes are joined. Its size is also the maximum size of one TLS write.
-   * Several queues may share it.
+   * Takes the buffer in which small writes are joined, which several queues may share. Its size is also the maximum
+   * size of one TLS write.
    */
   constructor(scratch: Uint8Array) {
     this.#scratch = scratch
@@ -31,8 +31,8 @@ export class SliceQueue {
   }
 
   /**
-   * Takes the next slice, which is valid until the next `take` on any queue that shares the scratch buffer. The
-   * queue must not be empty.
+   * Removes and returns the next bytes to write. They are valid until the next `take` on any queue that shares this
+   * queue's buffer. The queue must not be empty.
    */
   take(): Uint8Array {
     const scratch = this.#scratch

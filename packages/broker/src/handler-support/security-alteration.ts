@@ -7,9 +7,9 @@ const TLS_KEY = /^(listener\.name\.[^.]+\.)?ssl\./
 const SASL_KEY = /(^|\.)sasl\./
 
 /**
- * If a request alters this node's TLS or SASL settings, returns a function that validates them; otherwise
- * undefined. The function loads the files that the settings refer to, and returns the request's resources with an
- * error set if the node cannot use the settings.
+ * Returns a validator if a config request changes this node's TLS or SASL settings; otherwise undefined. The
+ * validator loads the files that the settings name. It returns the request's resources, and marks this broker's as
+ * failed if the settings are unusable.
  */
 export function securityValidation(
   { certificates, config: { startup }, metadata, nodeId, sasl }: SharedServices,

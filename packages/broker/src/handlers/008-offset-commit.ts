@@ -39,7 +39,7 @@ export const offsetCommitHandler: NodeHandler<OffsetCommitRequest, OffsetCommitR
 }
 
 interface ScreenedTopics {
-  /** Valid topics, with both name and id filled in. */
+  /** The topics that passed validation, each with both its name and its ID. */
   readonly topics: OffsetCommitRequestTopic[]
   readonly rejected: OffsetCommitResponseTopic[]
 }

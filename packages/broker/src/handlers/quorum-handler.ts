@@ -7,8 +7,8 @@ import { CLUSTER } from '../security/authorizer.ts'
 import type { ControllerServices } from './services.ts'
 
 /**
- * The services that the Raft API handlers need. The list is short so that a replica of the metadata log can serve
- * requests without the rest of a node.
+ * The services that the Raft API handlers need. They are kept few, so that a metadata log replica can serve
+ * requests without a full node around it.
  */
 export type QuorumServices = Pick<
   ControllerServices,
@@ -24,7 +24,7 @@ export type QuorumServices = Pick<
 
 export interface QuorumRules {
   readonly versions: readonly [min: number, max: number]
-  /** The ACL operation that the client needs on the cluster. */
+  /** The operation on the cluster resource that the client must be authorized for. */
   readonly operation: AclOperation
   readonly isOneAtATime?: boolean
 }

@@ -19,7 +19,10 @@ export interface RunningNode {
    * releases locks. Resolves when everything is released. Repeated calls return the same promise.
    */
   stop(): Promise<void>
-  /** Releases everything immediately, like a crash: no flush and no clean shutdown marker. For recovery tests. */
+  /**
+   * Stops the node as if it had crashed: nothing is flushed and no clean shutdown marker is written. For recovery
+   * tests.
+   */
   abandon(): Promise<void>
   /** Resolves with the error when the node fails. The caller must still call `stop`. */
   readonly failed: Promise<Error>

@@ -172,10 +172,7 @@ const migration = 'packages/coordinator/test/group-migration.test.ts'
 const consumerHandlers = 'packages/broker/test/handlers/consumer-groups.test.ts'
 const made = 'packages/broker/test/handlers/metadata.test.ts'
 
-/**
- * The static configs that this file does not test because they do not set a limit. Each maps to the test file that
- * covers it.
- */
+/** Static configs that are not limits, and so are tested elsewhere. Maps each config to its test file. */
 const seenElsewhere: Readonly<Record<string, string>> = {
   'add.partitions.to.txn.retry.backoff.max.ms': verifier,
   'add.partitions.to.txn.retry.backoff.ms': verifier,

@@ -9,13 +9,13 @@ import type { TestClient } from './support/test-client.ts'
 import { TestNode } from './support/test-node.ts'
 
 const PLENTY_MS = 60_000
-/** A record size that is too large to be read synchronously. */
+/** A record size in bytes above the test's limit for synchronous log reads. */
 const LARGE = 400_000
 const readNowBytesMax = 10_000
 /** Disables sending records straight from the log file, so that a fetch must wait until they are read into memory. */
 const spanBytesMin = Number.POSITIVE_INFINITY
 
-/** A disk whose reads complete when the test releases them. */
+/** Wraps a disk so that its reads stay pending until the test lets them complete. */
 class HeldReads {
   readonly held: (() => void)[] = []
   isHolding = true

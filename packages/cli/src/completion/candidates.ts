@@ -72,7 +72,7 @@ interface OptionAtCursor {
   readonly prefix: string
 }
 
-/** Finds the option whose value is at the cursor. */
+/** Finds the command-line option whose value is being typed at the cursor, for shell completion. */
 function findOptionAtCursor(
   options: OptionMap,
   before: readonly string[],

@@ -92,8 +92,8 @@ export class Reassigner {
 
   async #reassign(moves: readonly SizedReassignment[]): Promise<void> {
     const { admin, failures } = this.#options
-    // Forbid replication factor changes. The plan may be based on stale metadata, in which a finished reassignment
-    // still lists its old and new replicas together.
+    // Forbid replication factor changes. Stale metadata can list a reassigned partition's old and new replicas
+    // together, and a reassignment planned from it would have too many replicas.
     const options = { allowsReplicationFactorChange: false }
     const outcomes = await admin.alterPartitionReassignments(moves, options)
     const begun = moves.filter((move, index) => {

@@ -31,7 +31,7 @@ export class StopSignal {
     })
   }
 
-  /** Ends the command's current wait (`StopSignal.race`) early, without asking the command to stop. */
+  /** Wakes the CLI command if it is waiting in `StopSignal.race`, without asking it to stop. */
   endWait(): void {
     this.#endWait?.()
   }

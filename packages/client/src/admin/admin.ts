@@ -131,8 +131,8 @@ export class Admin {
   }
 
   /**
-   * For a client without SASL credentials: the mechanisms that the listener requires; empty if it needs no
-   * authentication.
+   * Returns the SASL mechanisms that the broker's listener accepts, or none if it needs no authentication. Use it
+   * on a client without SASL credentials.
    */
   requiredMechanisms(): Promise<readonly string[]> {
     return requiredMechanisms(this.#cluster)

@@ -141,10 +141,7 @@ export class ConsumerMembership {
       : { generationId: this.#epoch, memberId: this.#memberId, groupInstanceId }
   }
 
-  /**
-   * The member's latest assignment, as a new object after each change; undefined while the consumer is not in the
-   * group.
-   */
+  /** The member's latest assignment; undefined while it is not in the group. Each change creates a new object. */
   get target(): PartitionsById | undefined {
     return this.#target
   }
@@ -180,8 +177,8 @@ export class ConsumerMembership {
   }
 
   /**
-   * Records that the consumer has given up every partition outside this assignment, so that other members can take
-   * them.
+   * Records that the consumer has given up every partition outside this assignment. The next heartbeat reports
+   * that, so that other members can take those partitions.
    */
   acknowledge(target: PartitionsById): void {
     if (target !== this.#target || contains(target, this.#owned)) return
@@ -191,8 +188,8 @@ export class ConsumerMembership {
   }
 
   /**
-   * Checks whether the member has a newer epoch than the one that the coordinator rejected. If it has none yet,
-   * this first sends a heartbeat and waits for the response.
+   * After the coordinator has rejected a member epoch, resolves with whether the member has a newer one. If it has
+   * none yet, first sends a heartbeat and waits for the response.
    */
   async refreshEpoch(rejectedEpoch: number): Promise<boolean> {
     if (this.#state === 'member' && this.#epoch === rejectedEpoch) {
@@ -369,9 +366,9 @@ export class ConsumerMembership {
   }
 
   /**
-   * Leaves the group after UNRELEASED_INSTANCE_ID, and resolves with whether that freed the instance ID. Apache
-   * Kafka returns this error even to the ID's own holder if it repeats its join, for example after a lost response.
-   * Only the holder's leave request succeeds.
+   * After UNRELEASED_INSTANCE_ID, tries to free the static instance ID by leaving the group, and resolves with
+   * whether that worked. Apache Kafka returns this error even to the member that holds the ID if it repeats its
+   * join, for example after a lost response. The leave request succeeds only for that member.
    */
   async #releaseInstanceId(error: unknown): Promise<boolean> {
     return errorCodeOf(error) === ErrorCode.UNRELEASED_INSTANCE_ID && this.#sendLeave()

@@ -40,7 +40,7 @@ export class Sender {
   #isWoken: boolean
   #isWakeDue: boolean
   #isAborted: boolean
-  /** Fires at the earliest delivery deadline. */
+  /** Timer that fires when the producer's next batch reaches its delivery timeout. */
   #expiry: Timer | undefined
 
   constructor(
@@ -168,7 +168,8 @@ export class Sender {
   ): void {
     const nodeId = this.#cluster.metadata.leaderOf(queue.topic, queue.partition)
     if (nodeId < 0) {
-      // The partition has no leader, but wait for the responses to its in-flight batches before counting a failure.
+      // The partition has no leader. Count that as a failed attempt only once its in-flight batches have their
+      // responses.
       if (queue.inFlightCount > 0) return
       const errorCode = this.#cluster.metadata.errorOf(queue.topic)
       queue.lastError = errorFromCode(queue.name, errorCode || ErrorCode.LEADER_NOT_AVAILABLE)
@@ -182,7 +183,10 @@ export class Sender {
     else queues.push(queue)
   }
 
-  /** Fills requests from the queues in rotation. A request can hold only one batch per partition. */
+  /**
+   * Sends Produce requests to one broker, taking batches from its partitions in turn. A request can hold only one
+   * batch per partition.
+   */
   #sendTo(leaderId: number, queues: readonly PartitionQueue[], nowMs: number): void {
     const identity = this.#currentIdentity
     const { inFlightMax, requestBytesMax } = this.#settings
@@ -198,7 +202,8 @@ export class Sender {
         queue.take(batch, identity, leaderId)
         sendings.push({ queue, batch, leaderId })
         bytes += batch.bytes.length
-        // Move the queue to the end, so that a few busy partitions cannot take all of the broker's requests.
+        // Move this partition to the back of the sending order, so that a few busy partitions cannot fill every
+        // request to the broker.
         this.#active.delete(queue)
         this.#active.add(queue)
       }
@@ -219,7 +224,8 @@ export class Sender {
   async #request(nodeId: number, sendings: readonly InFlightBatch[]): Promise<void> {
     const { acks } = this.#settings
     const { requestMsMax } = this.#cluster.settings
-    // From v12 on, Produce adds the partition to the transaction, which only transaction.version 2 allows.
+    // Produce v12 implicitly adds the partition to the transaction. That needs `transaction.version` 2, so
+    // otherwise use v11.
     const versionMax = this.#transactions?.session?.isV2 === false ? 11 : 12
     let isSent = false
     try {
@@ -262,8 +268,8 @@ export class Sender {
     if (!queue.isOldest(batch)) return this.#defer(sending, errorCode)
     if (errorCode === ErrorCode.NONE) return this.#succeed(sending, baseOffset)
     if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && queue.followsGap(batch)) {
-      // An earlier batch left a gap in the sequence numbers, so the leader cannot have appended any attempt of this
-      // batch.
+      // An earlier batch left a gap in the sequence numbers, so the partition leader must have rejected every
+      // attempt to send this batch.
       batch.isUncertain = false
     }
     const error = errorFromCode(`Produce to ${queue.name}`, errorCode)
@@ -287,7 +293,7 @@ export class Sender {
     }
   }
 
-  /** Handles the response for a batch whose predecessor must be resent first. */
+  /** Handles the Produce response for a batch when an earlier batch of the same partition must be resent first. */
   #defer({ queue, batch }: InFlightBatch, errorCode: number): void {
     const outcome = classifyProduceError(errorCode, batch)
     const isAppended = outcome === 'delivered'

@@ -23,7 +23,7 @@ export interface ReportedValue {
 export interface ConfigReport {
   /** Warnings about known keys whose values are accepted but may not do what was intended. */
   readonly valueWarnings: readonly ConfigWarning[]
-  /** The configured known keys and the defaults of all other used keys, sorted by name. */
+  /** The value of every known key that is set, plus the default of every other key that Samsa uses. Sorted by name. */
   readonly values: readonly ReportedValue[]
   /** Errors that prevent the node from starting. */
   readonly errors: readonly ConfigError[]
@@ -44,7 +44,7 @@ export function reportConfig(sources: ConfigSources): ConfigReport {
     // Skip a `broker.id` that is only a copy of `node.id`.
     const isStandIn = key === 'broker.id' && given.get('node.id') === given.get(key)
     if (unknown.has(key) || isStandIn) continue
-    // A config provider's parameters may contain its credentials.
+    // Also hide a config provider's parameters, which may contain credentials.
     const isSecret = findBrokerKey(key)?.type === 'password' || key.includes('.param.')
     reported.push({ key, value: isSecret ? null : value, source, isSecret })
   }

@@ -8,7 +8,7 @@ import type { BatchPart } from './batch-parts.ts'
 export interface BatchLog {
   /** Largest batch that the log accepts (`max.message.bytes`). */
   readonly batchBytesMax: number
-  /** Builds one batch from the records, or the transaction's end marker. */
+  /** Builds a batch that holds either the records or a transaction's commit or abort marker. */
   buildBatch(
     records: readonly CoordinatorRecord[],
     nowMs: number,
@@ -30,7 +30,10 @@ export interface BatchListener {
   onUnexpectedOffset(): void
 }
 
-/** Records that are applied in memory and waiting to be appended, with the log end offset after them. */
+/**
+ * Coordinator records that are already applied in memory but not yet appended to the log, and the log end offset
+ * that will follow them.
+ */
 interface QueuedPart extends BatchPart {
   readonly epoch: number
 }
@@ -65,10 +68,7 @@ export class BatchWriter {
     this.#isFlushing = false
   }
 
-  /**
-   * Queues records that fit in one batch. The caller passes the log end offset that they will produce if no earlier
-   * batch is rejected.
-   */
+  /** Queues records that fit in one batch. The second argument is the expected log end offset after these records. */
   add({ records, bytesMax, transaction }: BatchPart, epoch: number): void {
     this.#queued.push({ records, bytesMax, transaction, epoch })
   }

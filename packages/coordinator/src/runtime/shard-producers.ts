@@ -9,9 +9,9 @@ interface UnwrittenProducer extends ProducerEpochs {
 }
 
 /**
- * The producer state that a coordinator's log will have once its queued batches are written. Transactional batches
- * and markers are checked against it before they are applied in memory. If the log rejected them instead, every
- * operation queued after them would be rolled back, so a fenced producer could disturb other clients.
+ * Predicts the producer state of a coordinator's log once its queued batches are written. The coordinator checks
+ * transactional batches and markers against it to reject them early. A later rejection by the log would roll back
+ * every operation queued behind them, so one fenced producer could disturb other clients.
  */
 export class ShardProducers {
   readonly #log: Pick<PartitionLog, 'activeProducer'>
@@ -45,7 +45,10 @@ export class ShardProducers {
     })
   }
 
-  /** Forgets the batches up to this log end offset, because the log's own state now includes them. */
+  /**
+   * Stops tracking the batches that have been written, up to this log end offset. The log's own producer state now
+   * includes them.
+   */
   written(logEndOffset: number): void {
     if (this.#unwritten.size === 0) return
     for (const [producerId, { endOffset }] of this.#unwritten) {

@@ -1,11 +1,8 @@
 import type { TailBlock } from './tail-block.ts'
 
-/** Adjacent batches in the tail cache share one list entry up to this size, which keeps the list short. */
+/** A partition's index of its cached batches merges adjacent batches into one entry up to this size, to stay short. */
 const CHUNK_BYTES_MAX = 32_768
-/**
- * Entries that point to recycled cache memory are removed from a partition's tail cache list in bulk, once there
- * are this many.
- */
+/** A partition's index of its cached batches is pruned once this many entries point to evicted data. */
 const STALE_CHUNKS_MAX = 64
 
 /** Consecutive whole batches of one partition, stored in one tail cache block. */
@@ -24,9 +21,7 @@ export interface TailChunk {
  */
 export class TailChunks {
   #chunks: TailChunk[]
-  /**
-   * Index of the partition's first entry that is still in the tail cache. The memory of earlier ones has been reused.
-   */
+  /** Index of the first chunk of batches that is still cached. The memory of earlier chunks has been reused. */
   #first: number
 
   constructor() {
@@ -90,8 +85,8 @@ export class TailChunks {
   }
 
   /**
-   * Returns the cached chunk of batches at `index`, or undefined past the last chunk. The index must not be lower
-   * than one returned by `indexOf`.
+   * Returns the cached chunk of batches at this index, or undefined past the last chunk. Start from an index that
+   * `indexOf` returned, because earlier chunks may have been evicted.
    */
   at(index: number): TailChunk | undefined {
     return this.#chunks[index]

@@ -20,7 +20,7 @@ export interface OffsetCheckpointEntry {
  */
 const CHECKPOINT_BYTES_MAX = 33_554_432
 
-/** Offsets by `topic-partition`. */
+/** Offsets keyed by partition name, such as `orders-0`. */
 export type OffsetsByPartition = ReadonlyMap<string, Offset>
 
 export function formatOffsetCheckpoint(entries: Iterable<OffsetCheckpointEntry>): Uint8Array {

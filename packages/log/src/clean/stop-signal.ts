@@ -26,7 +26,7 @@ export class CleanerStopSignal {
     this.#wake?.()
   }
 
-  /** Throws `CleaningStopped` if `stop` has been called. */
+  /** Throws `CleaningStopped` if the log cleaner has been asked to stop. */
   check(): void {
     if (this.#isStopped)
       throw new CleaningStopped('cleaning was aborted for another operation on the log')

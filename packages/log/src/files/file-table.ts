@@ -11,7 +11,7 @@ export class LogFile {
   /** The file descriptor, or `CLOSED` if the file must be opened first. */
   descriptor: FileDescriptor
   lastUse: number
-  /** Number of operations that pin the file open, because they need it together with other files. */
+  /** Number of running operations that need this file to stay open. It is not closed to make room until this is 0. */
   pinCount: number
   opening: Promise<FileDescriptor> | undefined
   /** Set while the file is being renamed. Resolves once the file's path has been updated, even if the rename failed. */
@@ -28,8 +28,8 @@ export class LogFile {
 }
 
 /**
- * Upper limit on how many of the latest file accesses protect their files from being closed to make room. The
- * protection lets a caller open several files in sequence and still have all of them open at the end.
+ * Maximum number of recently used files that are protected from being closed to make room for others. This lets a
+ * caller open several files in sequence and still have all of them open at the end.
  */
 const RECENT_USES_MAX = 256
 /**

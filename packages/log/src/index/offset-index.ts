@@ -84,8 +84,8 @@ export class OffsetIndex {
   }
 
   /**
-   * Sanity-checks the last entries against the size of the log. An index that was preallocated but never written
-   * (all zeros), or that points beyond its log, must not be used.
+   * Sanity-checks the offset index's last entries against the size of the segment file. An index that was
+   * preallocated but never written (all zeros), or that points past the end of that file, must not be used.
    */
   isPlausible(logSizeBytes: number): boolean {
     const { count } = this.entries

@@ -49,9 +49,9 @@ export function checkpointedEnd(checkpoints: DirectoryCheckpoints, name: string)
 }
 
 /**
- * Returns the offset from which a log can have no compaction gaps, or undefined if it has no checkpointed recovery
- * point. This relies on Samsa compacting only below the checkpointed recovery point, so the result is not valid for a
- * directory that Apache Kafka was using when it crashed.
+ * Returns the offset from which a log is known to be uncompacted, so that it has no offset gaps; undefined if the
+ * log has no checkpointed recovery point. Samsa compacts only below that recovery point. Apache Kafka does not
+ * guarantee this, so the result is not valid for a directory left by a Kafka crash.
  */
 export function contiguousFrom(
   { firstDirtyOffsets, recoveryPoints }: DirectoryCheckpoints,

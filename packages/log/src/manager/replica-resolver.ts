@@ -115,8 +115,8 @@ export class ReplicaResolver {
   ): Promise<Log | undefined> {
     const name = nameOf(wanted)
     const foundId = this.#withheld.get(name)?.assigned.topicId ?? ZERO_UUID
-    // Rename the existing directories to strays if, since startup, the topic was recreated or the replica was
-    // reassigned away and back.
+    // The partition's directories on disk are obsolete if, since startup, the topic was recreated or the replica
+    // was moved away and back. Rename them to `-stray`.
     if (isNew || (foundId !== ZERO_UUID && foundId !== wanted.topicId)) {
       for (const log of this.release(name)) await this.#setAside(log)
     }
@@ -134,7 +134,7 @@ export class ReplicaResolver {
     return this.#options.logs.get(wanted.topic, wanted.partition)
   }
 
-  /** Stops tracking an offline replica and returns the logs that were found for it. */
+  /** Stops tracking an offline replica and returns its on-disk logs. */
   release(name: string): readonly Log[] {
     const partitionDirectories = this.#withheld.get(name)?.partitionDirectories ?? []
     this.#withheld.delete(name)
@@ -165,10 +165,7 @@ export class ReplicaResolver {
     }
   }
 
-  /**
-   * Whether a replica is offline for an unexpected reason. The only expected reason is that the log directory
-   * assigned to it may be unavailable.
-   */
+  /** Whether a replica is offline for any reason other than its assigned log directory being unavailable. */
   #isUnexpected({ directoryId }: AssignedPartition, decision: Offline): boolean {
     if (decision.outcome !== 'away') return true
     return this.#directories().online.includes(directoryId)
@@ -177,8 +174,8 @@ export class ReplicaResolver {
   #directories(assigned?: AssignedPartition): ReplicaFacts<Log>['directories'] {
     const { directories } = this.#options
     const assignments = this.#assignments
-    // Log directories that were removed from `log.dirs` matter only for partitions that were already assigned at
-    // startup. A partition assigned later cannot have been in one.
+    // A log directory that was removed from `log.dirs` can only hold partitions that were already assigned to this
+    // broker at startup. Ignore it for partitions assigned later.
     const isOld = assigned && assignments?.byName(assigned.topic, assigned.partition) !== undefined
     return {
       online: directories.filter(({ isOffline }) => !isOffline).map(({ state }) => state.id),
@@ -225,8 +222,8 @@ export class ReplicaResolver {
   }
 
   /**
-   * Makes a future log the partition's current log. Returns false if something else has the partition's directory
-   * name.
+   * Makes a future log the partition's current log. Returns false if the partition's directory name is already
+   * taken.
    */
   async #promote(future: Log): Promise<boolean> {
     const { environment, partitionDirectories } = this.#options

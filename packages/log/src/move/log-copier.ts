@@ -73,8 +73,8 @@ export class LogCopier {
   }
 
   /**
-   * Whether the next batches can be copied to the future log without an index lookup. The final copy step must
-   * avoid lookups, because it holds the lock on the source log that a lookup would wait for.
+   * Whether the next batches can be copied to the future log without an offset index lookup. A lookup waits for the
+   * source log's lock, so it would deadlock the last step of the copy, which holds that lock.
    */
   get canStepWithoutLookup(): boolean {
     const { core, logEndOffset } = this.#source
@@ -95,8 +95,8 @@ export class LogCopier {
   /** Truncates the future log to match the source log, or restarts it at the source's log start offset. */
   async #align(): Promise<void> {
     const [source, copy] = [this.#source, this.#copy]
-    // If a compacted log was truncated during its move to another directory, restart the copy. The truncation may have
-    // been meant to remove values whose tombstones are gone, and the copy would still contain them.
+    // If a compacted log was truncated while being copied to another directory, restart the copy. Otherwise the
+    // copy could keep deleted values whose tombstones compaction has already removed.
     const mayBeStale = source.config.isCompacted && this.#truncations >= 0
     this.#truncations = source.core.truncations
     if (copy.sizeBytes === 0 && copy.logEndOffset === source.logStartOffset) return

@@ -59,8 +59,8 @@ class AppendPlanner implements AppendPlan {
   #entryLastOffset: Offset
   #entryMaxTimestamp: number
   /**
-   * The pending state change of the most recently looked-up producer, cached for its next batch. It may not be part
-   * of the planned write yet.
+   * Caches the state update for the last producer that was looked up, because the next batch is likely from the
+   * same producer. The update may not have been added to the write plan yet.
    */
   #latestUpdate: ProducerUpdate | undefined
 
@@ -91,7 +91,10 @@ class AppendPlanner implements AppendPlan {
     this.#latestUpdate = undefined
   }
 
-  /** Adds an append to the planned write. Returns false if it does not fit. */
+  /**
+   * Adds an append to the group of appends that will be written to the log together. Returns false if that group is
+   * full.
+   */
   add(entry: AppendEntry): boolean {
     const { bounds, logStartOffset } = this.#state
     const sizeBytes = entry.bytes.length
@@ -119,8 +122,8 @@ class AppendPlanner implements AppendPlan {
   }
 
   /**
-   * Checks one append. Returns its outcome if it will not be written (it is rejected or a duplicate), else
-   * undefined. Also records its last offset and max timestamp.
+   * Checks one append, and remembers its last offset and max timestamp. Returns its result if it is rejected or a
+   * duplicate, or undefined if it must be written.
    */
   #examine(entry: AppendEntry): AppendOutcome | undefined {
     const { bounds, logStartOffset } = this.#state

@@ -2,7 +2,7 @@ import { NO_OFFSET, type Offset, type ProducerId } from '@samsa/base'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import type { ProducerEntry } from './producer-entry.ts'
 
-/** The start or the end of a producer's transaction, caused by a batch. */
+/** Describes how a batch starts or ends a producer's transaction. */
 export interface TransactionStep {
   readonly producerId: ProducerId
   /** First offset of the transaction. */

@@ -78,7 +78,10 @@ export class SegmentList {
     return removed
   }
 
-  /** Replaces `count` segments, starting at `index`, with `segments`. Both must start at the same offset. */
+  /**
+   * Replaces `count` segments, starting at `index`. The first new segment must have the same base offset as the
+   * first replaced one.
+   */
   replace(index: number, count: number, segments: readonly Segment[]): void {
     assert(
       this.#segments[index]?.baseOffset === segments[0]!.baseOffset,

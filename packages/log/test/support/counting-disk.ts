@@ -9,7 +9,7 @@ import type {
   TransferDone,
 } from '@samsa/base'
 
-/** Read counters for the files that have one suffix. */
+/** Number of reads, and bytes read, for all files with the same extension. */
 export interface ReadCount {
   reads: number
   bytes: number

@@ -13,13 +13,13 @@ export type { MetadataRecord } from '@samsa/raft'
 interface DecisionBase {
   readonly records: readonly MetadataRecord[]
   /**
-   * Defaults to true: all records commit together. If false, they may span batches, and a crash may persist only
-   * the first ones.
+   * Whether the operation's records must commit together; defaults to true. If false, they may span batches, and a
+   * crash may persist only the first ones.
    */
   readonly isAtomic?: boolean
   /**
-   * If set, `kraft.version` is upgraded to 1 before the records are written, with this node as a voter at these
-   * endpoints.
+   * If set, the controller upgrades `kraft.version` to 1 before it writes the operation's records, and lists itself
+   * as a voter with these endpoints.
    */
   readonly finalizedVoter?: readonly VoterEndpoint[] | undefined
   /** Set if the operation counts as a heartbeat from a broker, which renews that broker's session. */

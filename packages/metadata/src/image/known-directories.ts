@@ -8,8 +8,8 @@ const KNOWN_DIRECTORIES_BYTES_MAX = 1_048_576
 const METADATA_KEY = 'metadata.log.dir'
 
 /**
- * The paths of a node's log directories at its last run. The cluster metadata has only their ids. The paths let
- * messages name a missing directory, and locate the metadata log after a config change.
+ * The paths that a node's log directories had when it last ran; the cluster metadata stores only their IDs. The
+ * paths are used to name a missing directory in error messages, and to find the metadata log after a config change.
  */
 export interface KnownDirectories {
   /**

@@ -39,7 +39,10 @@ export class MetadataReplay {
   #offset: Offset
   #leaderEpoch: LeaderEpoch
   #isInTransaction: boolean
-  /** Images and deltas that were built in the middle of a batch, because a metadata transaction began there. */
+  /**
+   * Metadata images, with their deltas, that were built just before a metadata transaction began and have not been
+   * returned yet.
+   */
   #earlierSteps: MetadataStep[]
 
   /**
@@ -106,8 +109,8 @@ export class MetadataReplay {
   }
 
   /**
-   * Replaces all state with the snapshot's, yielding every `SNAPSHOT_SLICE_RECORDS` records. The returned step has
-   * the delta from the previous image. No other method may be called until it finishes.
+   * Loads a metadata snapshot in place of the current state, yielding periodically. Returns the new image and its
+   * delta from the previous one. No other method may be called until it finishes.
    */
   *snapshot(snapshot: SnapshotStream): Generator<void, MetadataStep, void> {
     const before = this.#image

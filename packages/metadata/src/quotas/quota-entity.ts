@@ -14,7 +14,7 @@ export function entityNameOf(entity: QuotaEntity, type: string): string | null |
   return entity.find(({ entityType }) => entityType === type)?.entityName
 }
 
-/** A key for the entity that is independent of the order of its parts. */
+/** Returns a map key for a quota entity, the same whichever order its user and client ID are in. */
 export const entityKey = (entity: QuotaEntity): string => quotaKey({ entity, key: '' })
 
 const QUOTED_CHARACTERS_MAX = 1000

@@ -8,7 +8,7 @@ import { ControllerBench, plainRules } from '../support/controller-bench.ts'
 
 const BROKERS = 3
 
-/** A minimal model of topics: name and partition count. */
+/** A minimal model of the controller's topics, for the test to compare with: only names and partition counts. */
 class Model {
   readonly topics: Map<string, number> = new Map()
 
@@ -49,14 +49,14 @@ const command = fc.record({
 type Command = typeof command extends fc.Arbitrary<infer It> ? It : never
 
 /**
- * Runs a command against both the real controller and the reference model, and returns the error codes of each by
+ * Runs a command against both the real controller and the test's model, and returns each one's error codes by
  * topic.
  */
 function step(bench: ControllerBench, model: Model, given: Command) {
   const { kind, partitions, replicas, validateOnly } = given
   const expected = new Map<string, number>()
   if (kind === 'create') {
-    // All topics of a request are validated against the state before the request.
+    // Check every topic in the request before creating any, as the controller does.
     for (const name of given.names) expected.set(name, model.create(name, partitions, replicas))
     if (!validateOnly) {
       for (const [name, code] of expected) {

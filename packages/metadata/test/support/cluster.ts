@@ -18,7 +18,7 @@ import { ListInterner } from '../../src/image/interner.ts'
 import type { MetadataPublisher } from '../../src/image/metadata-reader.ts'
 import { MetadataReplay } from '../../src/image/replay.ts'
 
-/** In-memory metadata that replays records and notifies its publishers. */
+/** In-memory cluster metadata for tests. It replays metadata records and notifies subscribers of the changes. */
 export class Cluster {
   readonly #replay = new MetadataReplay(emptyImage, new ListInterner())
   readonly #publishers: MetadataPublisher[] = []
@@ -32,7 +32,7 @@ export class Cluster {
     this.#publishers.push(publisher)
   }
 
-  /** Commits the metadata records together, and notifies the publishers. */
+  /** Applies the metadata records together, and notifies the subscribers. */
   commit(records: readonly MetadataRecord[]): void {
     for (const record of records) this.#replay.record(record, this.#offset++, 1)
     for (const { delta, image } of this.#replay.steps()) {

@@ -67,7 +67,7 @@ interface NewTopic {
   readonly name: string
   readonly partitions?: number
   readonly replicas?: number
-  /** Replicas by partition number. */
+  /** The broker IDs of the replicas, keyed by partition number. */
   readonly assignment?: Readonly<Record<string, number[]>>
   readonly configs?: Readonly<Record<string, string | null>>
 }
@@ -162,7 +162,10 @@ const operations: Readonly<Record<string, (fields: Fields) => ControllerOperatio
       respond: (responses) =>
         responses.map(({ errorCode, errorMessage }) => [errorCode, errorMessage]),
     }),
-  /** Partitions are keyed by topic id. An ISR entry may be a pair of broker id and broker epoch. */
+  /**
+   * In this test command, partitions are keyed by topic ID, and an ISR entry may be a pair of broker ID and broker
+   * epoch.
+   */
   alterPartition: ({ id, epoch, topics }) =>
     alterPartition(
       alterPartitionRequest({
@@ -322,7 +325,7 @@ function runCommand(bench: ControllerBench, line: string): string[] {
   return [...records, ...(answer === undefined ? [] : [`< ${JSON.stringify(shown(answer))}`])]
 }
 
-/** Runs a transcript's commands and returns the regenerated text. */
+/** Runs the controller commands in a test transcript and returns the transcript with their new results. */
 export function runTranscript(text: string): string {
   const bench = new ControllerBench()
   const lines: string[] = []
@@ -334,7 +337,10 @@ export function runTranscript(text: string): string {
   return lines.join('\n')
 }
 
-/** Returns a transcript's recorded and regenerated text, which are equal if behavior is unchanged. */
+/**
+ * Replays a transcript file of controller commands and their results. Returns the recorded text and the new text,
+ * which are equal if behavior is unchanged.
+ */
 export function transcript(name: string): { readonly recorded: string; readonly run: string } {
   const path = fileURLToPath(new URL(`../transcripts/${name}.txt`, import.meta.url))
   const recorded = readFileSync(path, 'utf8')

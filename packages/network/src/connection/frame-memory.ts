@@ -5,8 +5,8 @@ export interface FrameMemory {
   /** Allocates the start of a frame of `sizeBytes`, at most 1 MiB. Returns undefined if no memory is available. */
   first(sizeBytes: number): Lease | undefined
   /**
-   * Grows the buffer of a partly received request once it is full. The buffer must come from `first`. Returns false
-   * if no memory is available.
+   * Grows the buffer of a partly received request once it is full. The buffer must have been allocated by this
+   * object. Returns false if no memory is available.
    */
   grow(lease: Lease, sizeBytes: number): boolean
   /** Calls back when memory for a frame of `sizeBytes` may be available again. */
@@ -76,7 +76,7 @@ export class BudgetedFrameMemory implements FrameMemory {
     }
     lane.usedBytes += addedBytes
     if (lease.capacityBytes < wantedBytes) {
-      // Allocating a large frame's full size now costs no physical memory yet, because the OS allocates pages only
+      // Allocate a large frame's full size at once. This wastes no physical memory, because the OS backs pages only
       // when they are written.
       const bufferBytes = sizeBytes >= WHOLE_BYTES_MIN ? sizeBytes : wantedBytes
       lease.moveTo(this.#pool.lease(bufferBytes))
@@ -94,7 +94,8 @@ export class BudgetedFrameMemory implements FrameMemory {
   }
 
   #lease(lane: Lane, sizeBytes: number): Lease | undefined {
-    // Always allow one frame, or a frame larger than the memory budget would wait forever.
+    // Allow a frame whenever no memory is in use. Otherwise a frame larger than the memory budget would wait
+    // forever.
     if (lane.usedBytes > 0 && lane.usedBytes + sizeBytes > lane.bytesMax) return undefined
     lane.usedBytes += sizeBytes
     return new BudgetedLease(this.#pool.lease(sizeBytes), lane)

@@ -9,7 +9,7 @@ export interface ResponseSlot {
   state: 'waiting' | 'ready' | 'silent' | 'dropped'
   pieces: readonly Piece[]
   sizeBytes: number
-  /** Monotonic time until which this response waited for earlier ones; −1 if it did not wait. */
+  /** When the earlier responses stopped holding this one back, on the monotonic clock; −1 if they never did. */
   sentFromMs: number
   /** Callback that runs once the response has been sent or discarded. */
   onDone: (() => void) | undefined

@@ -45,7 +45,10 @@ export class InnerRequests<Services> {
     this.#versionsOf = (apiKey) => table.get(apiKey)?.versions
   }
 
-  /** Runs a request in its newest version. Resolves with undefined if the API is not served or gives no response. */
+  /**
+   * Handles a request locally, at the highest supported API version. Resolves with undefined if the API is not
+   * served or gives no response.
+   */
   send<Request, Response>(
     api: Api<Request, Response>,
     request: Request,
@@ -133,8 +136,8 @@ const toCompletion = <Value>(value: Value | Completion<Value>): Completion<Value
   value instanceof Completion ? value : Completion.of(value)
 
 /**
- * The error code with which a standby controller rejects a request of this API. A response with this code makes the
- * Envelope itself fail with NOT_CONTROLLER, because only then do Apache Kafka's brokers switch controllers.
+ * The error code that a standby controller returns for this API. If a forwarded request gets this code, its
+ * Envelope must fail with NOT_CONTROLLER, because only that makes an Apache Kafka broker try another controller.
  */
 function standbyErrorOf(apiKey: number): number {
   return apiKey === describeQuorumApi.key

@@ -33,11 +33,11 @@ interface Session {
   readonly endsAtMs: number
 }
 
-/** One SASL message from the client that is being evaluated. */
+/** A client's SASL message that is being checked. */
 interface Round {
   readonly exchange: Exchange
   readonly slot: ResponseSlot
-  /** The request header; undefined for a bare token. */
+  /** The request header; undefined after SaslHandshake v0, where SASL tokens are sent without one. */
   readonly header: LoginRequestHeader | undefined
 }
 
@@ -78,7 +78,7 @@ class SaslAuthenticator implements Authenticator {
   #exchange: Exchange | undefined
   #knowsVersions: boolean
   #hasFailed: boolean
-  /** Monotonic times of the last re-authentication's start and of the last frame received. */
+  /** When the last re-authentication began and when the last frame arrived, on the monotonic clock. */
   #renewedMs: number
   #takenMs: number
   /** Timer for the login timeout, or for the delay after a failed login. */
@@ -172,8 +172,8 @@ class SaslAuthenticator implements Authenticator {
     if (this.#session === undefined) return this.#send(slot, reply(ErrorCode.NONE))
     this.#renewedMs = this.#takenMs
     this.#connection.limitFrames(this.#listener.frameBytesMax)
-    // Start the login timeout only once this response is sent, because it can wait minutes behind a JoinGroup
-    // response.
+    // Start the re-authentication timeout only once the SaslHandshake response is sent, because that response can
+    // be queued for minutes behind a JoinGroup response.
     this.#send(slot, reply(ErrorCode.NONE), () => {
       if (this.#exchange === exchange && !this.#hasFailed) this.#setDeadline()
     })

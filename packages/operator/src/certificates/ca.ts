@@ -20,8 +20,8 @@ export interface ClusterCa {
   /** Certificates of the CA's earlier keys that are still trusted. */
   readonly retired: readonly X509Certificate[]
   /**
-   * The old CA certificates that the user-provided Secret still contains. They stay trusted even when the nodes no
-   * longer need them.
+   * Old CA certificates that are still in the user-provided CA Secret. They stay trusted even when no Kafka node
+   * needs them any more.
    */
   readonly listed: readonly X509Certificate[]
   readonly keyGeneration: number

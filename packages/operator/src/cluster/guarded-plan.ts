@@ -52,8 +52,8 @@ export async function buildGuardedPlan(pass: ClusterPass): Promise<Plans> {
 }
 
 /**
- * Finds the brokers and volumes that must be kept because they hold replicas. Returns an empty object if there are
- * none.
+ * Finds the brokers and volumes that the operator must not remove because they hold replicas. Returns an empty
+ * object if there are none.
  */
 async function replicaHoldOf(
   pass: ClusterPass,
@@ -67,8 +67,8 @@ async function replicaHoldOf(
   const occupiedStorage = new Map<string, string>()
   for (const pool of wanted.pools) {
     const before = remembered.get(pool.name)
-    // Also check the brokers whose removal is postponed because they host replicas: they too would be restarted
-    // with the pool's new volumes.
+    // Also check brokers that were scaled down but are kept because they still host replicas. They too would be
+    // restarted with the node pool's new volumes.
     const keptIds = new Set([...pool.nodeIds, ...occupiedBrokers])
     const obstacle = await volumeObstacleOf(pass, pool, before, keptIds, queryCluster)
     if (obstacle !== undefined) occupiedStorage.set(pool.name, obstacle)
@@ -105,8 +105,8 @@ async function occupancyOf(
 }
 
 /**
- * Queries the cluster with the operator certificate stored by the previous reconciliation, because the new one
- * cannot be issued until the cluster has been planned.
+ * Returns a function that queries the Kafka cluster with the operator's certificate from the previous
+ * reconciliation. This reconciliation issues its certificate only after planning, which needs these queries.
  */
 function createQueryWithStoredCertificate(pass: ClusterPass, plan: ClusterPlan): QueryCluster {
   const file = (secret: string, name: string): string | undefined =>

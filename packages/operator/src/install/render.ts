@@ -30,7 +30,7 @@ export interface Rendering {
   readonly errors: string[]
 }
 
-/** Kinds of Strimzi's API group that the operator does not run. */
+/** Strimzi resource kinds that this operator does not support. */
 const OTHER_KINDS: readonly string[] =
   'KafkaBridge KafkaConnect KafkaConnector KafkaMirrorMaker KafkaMirrorMaker2 KafkaRebalance'.split(
     ' ',
@@ -40,7 +40,10 @@ interface Resource {
   /** The resource's location and name for messages, such as `kafka.yaml:1: Kafka my-cluster`. */
   readonly title: string
   readonly kind: string
-  /** `namespace/name` of the resource's `Kafka`: itself, or the one in its cluster label. */
+  /**
+   * `namespace/name` of the `Kafka` resource that this resource belongs to, according to its cluster label. A
+   * `Kafka` belongs to itself.
+   */
   readonly cluster: string
   /** The validated Kubernetes object; undefined if the manifest is invalid. */
   readonly object: KubeObject | undefined
@@ -103,8 +106,8 @@ function reserveNames(
 }
 
 /**
- * Explains why no operator would reconcile a KafkaTopic or KafkaUser. If the files contain no Kafka, it is assumed
- * to be defined elsewhere.
+ * Returns a warning if no operator would reconcile a KafkaTopic or KafkaUser. If the manifests contain no `Kafka`
+ * resource, the cluster is assumed to be defined elsewhere.
  */
 function entityWarningOf(
   { kind, object }: Resource,
@@ -171,7 +174,10 @@ function resourcesOf(sources: readonly Source[], namespace: string, into: Render
   return [...resources.values()]
 }
 
-/** Returns an error for a kind that is not in `definitions`; undefined if it may be valid for the API server. */
+/**
+ * Returns an error if a manifest seems meant for Strimzi but its kind is unknown. Other Kubernetes kinds are not
+ * checked.
+ */
 function kindErrorOf(
   { apiVersion, kind }: KubeObject,
   definitions: readonly CrdDefinition[],

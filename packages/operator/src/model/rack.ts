@@ -33,7 +33,7 @@ export function checkRack({ rack }: KafkaClusterSpec): void {
   )
 }
 
-/** Returns the Kubernetes Node label whose value is the rack. */
+/** Returns the key of the Kubernetes Node label that gives a broker its rack. */
 export function topologyKeyOf({ rack }: KafkaClusterSpec): string | undefined {
   return rack?.type === 'environment-variable' ? undefined : rack?.topologyKey
 }

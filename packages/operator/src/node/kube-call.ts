@@ -3,7 +3,7 @@ import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import { rootOf } from './kube-discovery.ts'
 import type { KubeRequest } from './kube-transport.ts'
 
-/** An API request for a kind whose API version has not been resolved yet. */
+/** A Kubernetes API request, before the API version for its resource kind has been discovered. */
 export interface KubeCall {
   readonly method: KubeRequest['method']
   readonly kind: Kind

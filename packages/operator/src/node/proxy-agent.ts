@@ -10,7 +10,10 @@ import { messageOf } from '../runtime/message-of.ts'
 
 /** Request options for `ProxyAgent`. */
 export interface TunnelOptions {
-  /** Aborts the handshake with the proxy. Node does not pass a request's own signal to its agent. */
+  /**
+   * Aborts the handshake with the proxy. A separate option is needed because Node.js does not pass a request's
+   * `signal` to its HTTP agent.
+   */
   readonly tunnelSignal?: AbortSignal
 }
 

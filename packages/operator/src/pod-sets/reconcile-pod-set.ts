@@ -51,7 +51,7 @@ export async function reconcilePodSet(
   return {}
 }
 
-/** Creates, deletes or adopts one pod. Returns the pod if it is listed in the set and not being deleted. */
+/** Creates, deletes or adopts one pod. Returns the pod if the StrimziPodSet lists it and it is not being deleted. */
 async function reconcilePod(
   api: KubeApi,
   set: StrimziPodSet,

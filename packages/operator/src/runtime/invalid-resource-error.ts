@@ -7,7 +7,7 @@ import { BrokerError } from '@samsa/base'
 export class InvalidResourceError extends BrokerError {
   override readonly name = 'InvalidResourceError'
   readonly code = 'OPERATOR_RESOURCE_REFUSED'
-  /** The condition reason. Uses Strimzi's reason if there is one. */
+  /** The `reason` for the resource's status condition. It matches Strimzi's where Strimzi has the same error. */
   readonly reason: string
 
   constructor(message: string, reason = 'InvalidResourceException') {

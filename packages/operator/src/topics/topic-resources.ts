@@ -82,8 +82,8 @@ export class TopicResources {
   remove(name: string): void {
     const previous = this.#byName.get(name)
     this.#byName.delete(name)
-    // If the removed KafkaTopic was already marked for deletion, its topic has been dealt with and needs no further
-    // reconciliation.
+    // If the removed KafkaTopic was already marked for deletion, the operator has processed that deletion, so the
+    // Kafka topic needs no further reconciliation.
     if (previous !== undefined) this.#unlink(previous, !isDeleted(previous))
   }
 

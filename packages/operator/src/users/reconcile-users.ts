@@ -27,8 +27,9 @@ const NO_AUTHORIZER =
   'spec.authorization has ACLs, but the cluster has no authorizer to enforce them. Set spec.kafka.authorization.type: simple in the Kafka, or remove the ACLs. A standalone User Operator also needs STRIMZI_ACLS_ADMIN_API_SUPPORTED=true.'
 
 /**
- * Reconciles a batch of user names, with or without a KafkaUser, and returns the first error for each that failed.
- * Secrets are written before Kafka is changed, so that a credential's password is always stored.
+ * Reconciles several Kafka users by name, including those whose KafkaUser is gone. Returns the first error for each
+ * user that failed. Secrets are written before Kafka is changed, so that Kafka never has a credential whose
+ * password is not stored.
  */
 export async function reconcileUsers(
   work: UserWork,
@@ -58,8 +59,8 @@ export async function reconcileUsers(
   await forEachUser(async (user, name) => {
     if (isPaused(user)) return
     const access = accessOf(user)
-    // Record the desired ACLs and quotas first, so that permissions are revoked even if the Secret cannot be
-    // written.
+    // Note the desired ACLs and quotas before writing the Secret, so that revoked permissions are removed even if
+    // that write fails.
     wanted.set(name, access)
     const secret = await reconcileSecret({ context, settings, ca }, user)
     if (secret !== undefined) secrets.set(name, secret.metadata.name)
@@ -109,7 +110,10 @@ export function removable(
   return names.filter((name) => live.byName.has(name) && !isIgnored(name))
 }
 
-/** Confirms with the API server that the KafkaUsers are gone, because removing a user locks out its applications. */
+/**
+ * Returns the user names whose KafkaUser the Kubernetes API server confirms is gone. This double check is needed
+ * because removing a user from Kafka locks out its applications.
+ */
 async function confirmedGone(
   { context, settings: { namespace, labels } }: UserWork,
   names: readonly string[],

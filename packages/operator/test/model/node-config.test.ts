@@ -10,7 +10,10 @@ import type { Kafka, KafkaClusterSpec } from '../../src/resources/kafka.ts'
 import type { KafkaNodePool } from '../../src/resources/node-pool.ts'
 import { factsOf, kafkaOf, planOf, poolOf } from '../support/resources.ts'
 
-/** Loads each node's config. Each mounted file is simulated as containing its own path. */
+/**
+ * Parses the config that the operator generates for each node. In this test, reading a mounted file returns the
+ * file's path.
+ */
 function configsOf(plan: ClusterPlan): StaticConfig[] {
   return nodeConfigMapsOf(plan, factsOf(plan)).map(({ data }) => {
     const secrets = { environment: {}, readFile: (path: string) => new TextEncoder().encode(path) }

@@ -5,8 +5,8 @@ import { applyChanged } from '../../src/runtime/apply-changed.ts'
 import { MemoryApi } from '../support/index.ts'
 
 /**
- * Whether applying an object causes an API write. The arguments are the spec that the object was created with, its
- * live spec, and its desired spec.
+ * Whether the operator writes to the Kubernetes API when it applies an object, given the object's original, live
+ * and desired specs.
  */
 async function isWritten(before: object, live: object, wanted: object): Promise<boolean> {
   const api = new MemoryApi(new ManualClock())

@@ -20,11 +20,12 @@ interface Change {
 }
 
 /**
- * An in-memory API server with resource versions, watches, generations, the status subresource, finalizers, owner
- * references, and single-manager apply with atomic lists. It has no schemas or defaults.
+ * An in-memory Kubernetes API server for tests. It supports resource versions, watches, generations, the status
+ * subresource, finalizers and owner references. Server-side apply has one field manager and replaces lists whole.
+ * It has no schemas or defaults.
  */
 export class MemoryApi implements KubeApi {
-  /** One entry per request that changed something, such as `apply Service kafka/name`. */
+  /** One entry per Kubernetes API request that changed an object, such as `apply Service kafka/name`. */
   readonly writes: string[] = []
   readonly #clock: Clock
   readonly #stored = new Map<string, Stored>()
@@ -204,8 +205,8 @@ function merged(target: unknown, patch: unknown): unknown {
 }
 
 /**
- * Removes the fields that the previous server-side apply set and the current one omits. Returns a copy of the live
- * object.
+ * Returns a copy of the stored object without the fields that the previous server-side apply set and the current
+ * one omits.
  */
 function without(live: Fields, before: unknown, now: unknown): Fields {
   if (!isFields(before)) return live

@@ -14,8 +14,8 @@ export const STRING_BYTES_MAX = 32_767
 const ELEMENTS_FREE = 8_192
 const ELEMENTS_MAX = 1_000_000
 /**
- * The decoder's limit on elements (structures, byte arrays and tagged fields) grows by one for each this many bytes
- * of the message. That is the size of the smallest real element: an ID plus an error code.
+ * The decoder allows one more element (structure, byte array or tagged field) for every this many bytes in a
+ * message. The smallest real element, an ID plus an error code, has this size.
  */
 const ELEMENT_BYTES_MIN = 6
 
@@ -45,7 +45,7 @@ export interface ReaderOptions {
    * based on the message size.
    */
   readonly elementsMax?: number
-  /** How to handle an int64 outside ±(2^53−1); default `refused`. */
+  /** How to decode an int64 outside ±(2^53−1). By default the reader throws. */
   readonly largeNumbers?: LargeNumbers
 }
 
@@ -270,7 +270,10 @@ export class Reader {
     return recordsOf(this.#bytes.subarray(at, at + length))
   }
 
-  /** Reads the length of an array whose elements take at least `bytesMin` bytes each. */
+  /**
+   * Reads an array's length, and checks that the remaining bytes can hold that many elements of the given minimum
+   * size.
+   */
   array(bytesMin: number): number {
     return this.#count(this.#present(this.int32(), 'array'), bytesMin)
   }
@@ -299,8 +302,8 @@ export class Reader {
   }
 
   /**
-   * Counts an array of numbers toward the limit on decoded elements per message. Two numbers count as one element,
-   * because they take less memory than one structure and more bytes on the wire.
+   * Counts an array of numbers toward the limit on decoded elements per message. A number counts as half an
+   * element, because it takes much less memory than a decoded structure.
    */
   numbers(count: number): void {
     this.structs(count >>> 1)
@@ -408,8 +411,7 @@ export class Reader {
 
   #int64Beyond(high: number, low: number): number {
     const value = (BigInt(high) << 32n) | BigInt(low)
-    // When the reader is set to keep large int64 values exact, it returns a bigint although the field is typed as
-    // number.
+    // In `exact` mode, return the bigint itself, even though the declared type is number.
     if (this.#largeNumbers === 'exact') return value as unknown as number
     if (this.#largeNumbers === 'nearest') {
       return high < 0 ? Number.MIN_SAFE_INTEGER : Number.MAX_SAFE_INTEGER

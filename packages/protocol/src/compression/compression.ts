@@ -36,7 +36,7 @@ export interface Compression {
   ): Uint8Array
   /** Streaming version of `decompress`; the caller closes the source. Not available for codec none. */
   open(codec: number, bytes: Uint8Array, outputBytesMax: number, rules?: DecodingRules): ChunkSource
-  /** Reports which implementations are in use, for the startup log line. */
+  /** Reports which compression implementations are in use, for the startup log line. */
   describe(): CompressionDescription
 }
 

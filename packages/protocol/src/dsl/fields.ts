@@ -5,9 +5,9 @@ import type { Field, FieldDefault, Fields, FieldType, ScalarType, Shape } from '
 export interface FieldOptions {
   /** Description of the field in a sentence or two; becomes the comment in the generated code. */
   readonly about: string
-  /** First version that has the field; default 0. */
+  /** First message version that has this field. Defaults to 0. */
   readonly since?: number
-  /** Last version that has the field; default unbounded. */
+  /** Last message version that has this field. By default there is no limit. */
   readonly until?: number
   /** Versions in which the field may be null, such as '3+'. */
   readonly nullable?: string
@@ -18,7 +18,6 @@ export interface FieldOptions {
   readonly default?: FieldDefault
 }
 
-/** `FieldOptions` for arrays and structures. */
 export interface StructOptions extends FieldOptions {
   /** The generated type name for one element. Defaults to the singular of the field name. */
   readonly item?: string
@@ -68,7 +67,7 @@ export const records = (options: FieldOptions): Field => scalar('records', optio
 export const string = (options: StringOptions): Field => scalar('string', options)
 export const bytes = (options: BytesOptions): Field => scalar('bytes', options)
 
-/** An array of scalars. */
+/** Declares a message field that is an array of scalars. */
 export const array = (element: ScalarType, options: FieldOptions): Field =>
   field({ kind: 'scalars', scalar: element }, options)
 
@@ -83,10 +82,8 @@ function shapeOf(of: Fields | Shape): Shape {
   return isShape(of) ? of : { kind: 'shape', name: null, fields: of }
 }
 
-/** A single nested structure. */
 export const struct = (options: StructOptions, of: Fields | Shape): Field =>
   field({ kind: 'struct', shape: shapeOf(of), item: options.item ?? null }, options)
 
-/** An array of structures. */
 export const structs = (options: StructOptions, of: Fields | Shape): Field =>
   field({ kind: 'structs', shape: shapeOf(of), item: options.item ?? null }, options)

@@ -27,7 +27,6 @@ import { patchCrc, patchOffsets } from './patch.ts'
 import { RecordWriter } from './record-writer.ts'
 import type { RecordHeader } from './record-cursor.ts'
 
-/** A record to be written. */
 export interface NewRecord {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null

@@ -76,7 +76,7 @@ export function readPacked(bytes: Uint8Array, at: number): number {
     : readLongerPacked(bytes, at, (first & 0x7f) | ((second & 0x7f) << 7))
 }
 
-/** A separate function, so that the common cases in `readPacked` are small enough to be inlined. */
+/** Reads a varint of 3 or more bytes. It is kept out of `readPacked` so that V8 can inline that function. */
 function readLongerPacked(bytes: Uint8Array, at: number, low: number): number {
   const third = bytes[at + 2]!
   if (third < 0x80) return ((low | (third << 14)) << 3) | 3

@@ -1,4 +1,4 @@
-/** One corruption that the test applies to a byte array. Its position and value are taken modulo their valid ranges. */
+/** One corruption that the test applies to a byte array. An out-of-range position or value wraps around. */
 export interface Mutation {
   readonly kind: 'set' | 'flip' | 'cut' | 'drop' | 'insert' | 'repeat' | 'count'
   readonly at: number

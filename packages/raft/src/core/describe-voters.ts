@@ -72,9 +72,9 @@ function keepDescription(context: StepContext, voter: Voter): void {
 }
 
 /**
- * Returns the static voters in the form needed to upgrade to `kraft.version` 1. Returns undefined if a voter has
- * not reported its directory ID and endpoints or does not support version 1, if this replica is not the leader, or
- * if the upgrade is already done.
+ * Returns the voter set to write when a static quorum upgrades to `kraft.version` 1. Returns undefined unless this
+ * replica is the KRaft leader, the upgrade is still needed, and every voter has reported its directory ID, its
+ * endpoints and support for version 1.
  */
 export function finalizableVoters(config: RaftConfig, state: RaftState): VoterSet | undefined {
   const { role } = state
@@ -113,8 +113,8 @@ export function describeSelf(context: StepContext, role: Follower): boolean {
   const request = descriptionDue(context)
   if (request !== undefined) {
     const peer = leaderPeer(context)
-    // Only one request to the leader may be in flight, and a fetch almost always is. In that case the voter update
-    // is sent after the fetch response arrives.
+    // Only one request to the KRaft leader may be in flight, and usually a fetch is. If so, this request is sent
+    // after the fetch response arrives.
     if (peer === undefined || !trySend(context, peer, request)) return false
   }
   const updateDeadlineMs = nowMs + PERIOD_FETCH_TIMEOUTS * config.fetchTimeoutMs
@@ -142,8 +142,8 @@ function descriptionDue(context: StepContext) {
     return { api: 'UpdateRaftVoter', epoch, voter: self, endpoints, ...range } as const
   }
   if (!config.isJoining || kraftVersion === 0) return undefined
-  // The voter set has this node with an old directory id. That entry must be removed before the new directory can
-  // join.
+  // The voter set lists this node with an old directory ID. Remove that entry first, so that the node can rejoin
+  // with its new directory ID.
   if (known !== undefined) return { api: 'RemoveRaftVoter', voter: known } as const
   const params = { timeoutMs: requestTimeoutMs, ackWhenCommitted: false }
   return { api: 'AddRaftVoter', voter: self, endpoints, ...params } as const

@@ -25,7 +25,10 @@ export function isFree(link: PeerLink, nowMs: number): boolean {
   return link.requestId === 0 && link.retryMs <= nowMs
 }
 
-/** Returns the per-replica state that tracks an outbound request; undefined if the request was abandoned. */
+/**
+ * Finds the request and backoff state for the replica that a request was sent to; undefined if the request was
+ * abandoned.
+ */
 export function linkOf(context: StepContext, requestId: OutboundId): PeerLink | undefined {
   return context.state.links.find((link) => link.requestId === requestId)
 }
@@ -63,8 +66,8 @@ export function backOff(context: StepContext, peerId: NodeId, waitMsMin = 0): vo
 
 /**
  * Abandons the requests in flight when this replica changes its Raft role, because their responses no longer
- * matter. Also clears the retry backoff for the new leader, which may have started when that node rejected a vote
- * request.
+ * matter. Also clears any retry backoff for the new KRaft leader, such as one left by a rejected vote request, so
+ * that fetching can start at once.
  */
 export function abandonRequests(
   links: readonly PeerLink[],

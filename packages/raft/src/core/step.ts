@@ -152,8 +152,8 @@ function onFailed(context: StepContext, to: OutboundId, failure: SendFailure): v
   const isLeaderGone = role.name === 'follower' && failure === 'refused' && link.peerId === leaderId
   if (!isLeaderGone) return
   if (context.isElectable && !isLogBusy && !isStopping) return toProspective(context)
-  // The leader is down, but this replica cannot start an election now. Expire its fetch timeout, so that it
-  // searches for a new leader if it is an observer, and grants pre-votes if it is a voter.
+  // The KRaft leader is down, but this replica cannot start an election now. Expire the fetch timeout, so that an
+  // observer searches for a new leader and a voter grants pre-votes.
   context.update({
     role: { ...role, fetchDeadlineMs: Math.min(role.fetchDeadlineMs, context.nowMs) },
   })
@@ -186,10 +186,11 @@ type EventOf<Kind extends RaftEvent['kind']> = Extract<RaftEvent, { readonly kin
 function onWritten(context: StepContext, { endOffset, voters }: EventOf<'written'>): void {
   const { log, role, voters: history } = context.state
   const last = voters.at(-1)
-  // Voters records take effect once they are in the log, even if this replica no longer leads.
+  // A change to the voter set takes effect once it is in the log, even if this replica is no longer the KRaft
+  // leader.
   if (last !== undefined) context.update({ voters: withChanges(history, voters) })
-  // If this replica is no longer the leader, do not update its log end offset yet. That happens when its step-down
-  // completes.
+  // If this replica has stopped being the KRaft leader, its log end offset is updated later, when it finishes
+  // stepping down.
   if (role.name !== 'leader') return
   context.update({ log: { ...log, endOffset } })
   if (last === undefined) return
@@ -223,8 +224,8 @@ function onSettled(context: StepContext, event: EventOf<'settled'>): void {
   })
   if (event.voters.length > 0) onVotersFetched(context)
   if (!isRejected) return
-  // The fetched data was invalid, and the next response may be just as large and unusable. Use the maximum backoff
-  // explicitly, because receiving a response has reset the failure count.
+  // The fetched data was invalid, and fetching it again may only waste bandwidth. Force the maximum backoff: the
+  // usual backoff would be minimal, because every response resets the failure count.
   backOff(context, leaderId, RETRY_BACKOFF_MS_MAX)
   const { role } = context.state
   // Discard the progress of any snapshot download.

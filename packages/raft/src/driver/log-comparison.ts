@@ -69,7 +69,10 @@ export class LogComparison {
     })
   }
 
-  /** Fetches the leader's copy of a batch and compares the two. Skipped if the leader has already deleted the batch. */
+  /**
+   * Compares a local batch with the KRaft leader's copy, which it fetches. Skipped if the leader has already
+   * deleted the batch.
+   */
   #compare(
     to: Peer,
     request: FetchRequest,

@@ -5,7 +5,7 @@ import { isOfNewerRelease } from '../errors.ts'
 import { decodeBatch } from '../record/batch-codec.ts'
 import { votersChangesIn } from '../record/voters-record.ts'
 
-/** The fetched batches that validly continue the log. */
+/** The fetched batches that are valid and can be appended to the metadata log. */
 export interface FetchedBatches {
   /** Whole batches with valid checksums, in order. Empty if the first batch is invalid. */
   readonly bytes: Uint8Array

@@ -16,8 +16,8 @@ const FEATURES_VERSION = 4
 const KRAFT_VERSION = 'kraft.version'
 
 /**
- * The client side of ApiVersions. There is no server side here, because the node's ordinary request handler
- * responds to it.
+ * Encodes the ApiVersions requests that the Raft layer sends. Incoming ones go to the node's ordinary request
+ * handler instead.
  */
 export const apiVersionsWire: OutboundApi<
   core.ApiVersionsRequest,

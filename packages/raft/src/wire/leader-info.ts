@@ -22,8 +22,8 @@ interface LeaderMessage {
 }
 
 /**
- * Builds the common response fields with no epoch or KRaft leader. The error is `errorCode`, or
- * UNKNOWN_SERVER_ERROR for a malformed response whose code is NONE.
+ * Builds the fields of a failed Raft response that names no epoch or leader. An error code of NONE means that the
+ * response was malformed, and becomes UNKNOWN_SERVER_ERROR.
  */
 export function emptyLeaderInfo(errorCode: number): LeaderInfo {
   const error = errorCode === ErrorCode.NONE ? 'UNKNOWN_SERVER_ERROR' : raftErrorOf(errorCode)

@@ -21,9 +21,9 @@ const RETRY_MS = 300_000
 const FETCH_BYTES_MAX = 1_048_576
 
 /**
- * Repairs follower logs that have a corrupt batch from their leaders, one at a time, while replication continues.
- * It fetches as a consumer, on its own connection, because a follower fetch of old offsets would make the leader
- * think that the later records are missing here.
+ * Repairs corrupt batches in follower logs by fetching them again from the partition leader, one log at a time,
+ * while replication continues. It fetches as a consumer, on its own connection: a follower fetch of old offsets
+ * would make the leader think that this replica lacks the later records.
  */
 export class LogRepairer {
   readonly #options: LeaderConnectionOptions
@@ -39,7 +39,7 @@ export class LogRepairer {
     | { readonly replication: PartitionFetcher; readonly leaderConnection: LeaderConnection }
     | undefined
 
-  /** The callback returns the active partition fetchers. Their logs are the ones scanned for corrupt batches. */
+  /** The last argument returns the active partition fetchers, whose logs are scanned for corrupt batches. */
   constructor(
     options: LeaderConnectionOptions,
     checksum: Checksum,

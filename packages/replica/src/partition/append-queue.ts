@@ -3,10 +3,7 @@ export interface AppendSlot {
   /** False while the append's batch is still being validated. */
   readonly isReady: boolean
   readonly bytes: Uint8Array
-  /**
-   * Passes the append's bytes to the log, or completes it with an error. Called when it reaches the front of the
-   * queue.
-   */
+  /** Called when this append reaches the front of the queue. Passes its bytes to the log, or fails the append. */
   enter(): void
 }
 
@@ -29,7 +26,7 @@ export class AppendQueue {
     this.#waitingBytes = 0
   }
 
-  /** Total size of the appends in this queue, which have not been passed to the log yet. */
+  /** Total size of the appends that are waiting to be passed to the log. */
   get waitingBytes(): number {
     return this.#waitingBytes
   }

@@ -16,7 +16,10 @@ export const LATEST_TIERED = -5
 /** ListOffsets timestamp for the earliest offset that is not yet uploaded to tiered storage (KIP-1023). */
 export const EARLIEST_PENDING_UPLOAD = -6
 
-/** First ListOffsets version that supports the special timestamps −1, −2, …. Lower values are invalid. */
+/**
+ * For each special timestamp (−1, −2, … −6), the first ListOffsets version that supports it. Timestamps below −6
+ * are invalid.
+ */
 const FIRST_VERSIONS: readonly number[] = [1, 1, 7, 8, 9, 11]
 
 export function isSupportedTimestamp(timestamp: bigint, version: number): boolean {

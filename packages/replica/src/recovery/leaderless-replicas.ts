@@ -23,7 +23,7 @@ export interface LeaderlessReplicasOptions {
   isReplaced(directoryId: Uuid): boolean
   /** The replicas that the log manager left offline at startup. */
   readonly withheld: Iterable<WithheldReplica>
-  /** Notifies the broker that there are more leaderless replicas to report than its last heartbeat contained. */
+  /** Called when there are leaderless replicas that the broker's last heartbeat did not report to the controller. */
   onChange(): void
 }
 
@@ -61,7 +61,10 @@ export class LeaderlessReplicas implements MetadataPublisher {
   readonly name = 'leaderless replicas'
   readonly #options: LeaderlessReplicasOptions
   readonly #leaderless: Map<LocalPartition, PartitionImage>
-  /** Leaderless partitions whose local replica still needs an early broker heartbeat to report it to the controller. */
+  /**
+   * Leaderless replicas that the controller has not heard about yet. The broker sends an early heartbeat to report
+   * them.
+   */
   readonly #unannounced: Set<LocalPartition>
   /** Replicas whose only data on disk is in `-stray` or `-future` directories, keyed by topic ID and partition. */
   readonly #withOnlyLeftovers: ReadonlySet<string>

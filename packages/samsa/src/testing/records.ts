@@ -73,7 +73,10 @@ function waitForMarkers({ admin }: InternalClient, clock: Clock, timeoutMs: numb
   )
 }
 
-/** Lists the partitions to read. With `count`, first waits for the topic, which the test's client may still create. */
+/**
+ * Lists the partitions to read. If a record count is expected, first waits for the topic to exist, because the
+ * test's client may not have created it yet.
+ */
 async function partitionsOf(
   { admin }: InternalClient,
   clock: Clock,

@@ -1,6 +1,6 @@
 /**
- * Runs a wait that should time out, and repeats it if it timed out before the node's first response. On a busy
- * machine that can happen with any short timeout, and the error then does not describe the node's state.
+ * Runs an operation that the test expects to time out. Repeats it if it timed out before the node responded at all,
+ * as can happen on a busy machine, because that error says nothing about the node's state.
  */
 export async function repeatUntilAnswered<Value>(wait: () => Promise<Value>): Promise<Value> {
   for (;;) {

@@ -29,7 +29,7 @@ export class SimSocket implements Socket, PipeEnd {
   readonly remote: Address
   isConnected: boolean
   isDestroyed: boolean
-  /** The two directions of the connection, which the network sets once both sockets exist. */
+  /** The connection's two one-way pipes. The simulated network sets them once both sockets exist. */
   outbound: Pipe | undefined
   inbound: Pipe | undefined
   readonly #scratch: Uint8Array
@@ -195,7 +195,7 @@ export class SimSocket implements Socket, PipeEnd {
     })
   }
 
-  /** Delivers as many received segments as fit in the read buffer in one `onData` call. */
+  /** Passes as much received data as fits in the read buffer to a single `onData` call. */
   #deliver(): void {
     let count = 0
     for (

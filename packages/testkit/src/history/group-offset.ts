@@ -3,7 +3,7 @@ import type { Findings } from './findings.ts'
 /** An offset commit that was sent and may be the group's current offset. */
 interface Commit {
   readonly offset: number
-  /** The client that sent the offset commit or, if it is part of a transaction, the transaction's name. */
+  /** The name of the client that committed the offset. For a transactional commit, the name of the transaction. */
   readonly client: string
   readonly sentAt: number
   /**
@@ -12,8 +12,8 @@ interface Commit {
    */
   doneAt: number
   /**
-   * Position in the client history from which this offset commit is known to be overwritten by a later commit; -1
-   * until then.
+   * Index in the history of client operations after which this offset commit is certainly overwritten by a later
+   * one; −1 if it may still be current.
    */
   replacedAt: number
 }
@@ -29,8 +29,8 @@ interface SuspectFetch {
 }
 
 /**
- * The most offset commits that the consistency checker retains. Beyond that, it stops tracking pending offset
- * fetches.
+ * The most offset commits that the consistency checker retains for pending offset fetches. Beyond that, it leaves
+ * those fetches unchecked.
  */
 const HELD_MAX = 1000
 
@@ -46,8 +46,8 @@ export class GroupOffset {
   /** For each client with a pending offset fetch, the index of that request in the history of client operations. */
   readonly #pendingFetches: Map<string, number>
   /**
-   * Offsets that were sent in transactions, and may never be committed. Each maps to the index of the client
-   * operation that last sent it.
+   * Offsets sent in TxnOffsetCommit whose transactions may never commit. Each maps to its latest request's index in
+   * the history of client operations.
    */
   readonly #uncommitted: Map<number, number>
   #suspect: SuspectFetch | undefined
@@ -113,8 +113,8 @@ export class GroupOffset {
     )
     const [fitting, rival] = current.filter((commit) => commit.offset === offset)
     if (fitting !== undefined) {
-      // If an earlier offset fetch missed the commit that this one returns, the commit was not lost: report the
-      // earlier fetch as stale instead.
+      // An earlier offset fetch may have missed the commit that this fetch returns. Then report that earlier fetch
+      // as stale, instead of reporting the commit as lost.
       this.#decide(fitting === this.#suspect?.after ? 'stale-commit' : 'lost-commit')
       return rival === undefined ? fitting.client : undefined
     }

@@ -10,7 +10,7 @@ export function send(value: string, client = 'producer', acks: -1 | 0 | 1 = -1):
   return { kind: 'send', client, ...place, value, acks, isIdempotent: acks === -1 }
 }
 
-/** A send by a non-idempotent producer, which may write a record twice. */
+/** Builds a test history entry for a send by a non-idempotent producer, which may write its record twice. */
 export function sendPlainly(value: string, client = 'producer'): Operation {
   return { kind: 'send', client, ...place, value, acks: -1 }
 }

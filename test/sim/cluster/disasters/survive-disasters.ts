@@ -37,7 +37,10 @@ export const expectedEvents: readonly string[] = [
   COPIED_AGAIN,
 ]
 
-/** Simulates one seed's outages under load, then checks the results. Throws on the first violation. */
+/**
+ * Runs one simulation of outages under client load, then checks the results. Throws on the first violated
+ * guarantee.
+ */
 export async function surviveDisasters(world: DisasterWorld): Promise<void> {
   const tools = simulatedTools()
   const watch = new ElectionWatch(world, tools)
@@ -94,8 +97,8 @@ async function runRounds(
 }
 
 /**
- * Runs the final transaction checks. If the simulated disaster destroyed data, they only require that new
- * transactions work. Otherwise all transactional guarantees must have held.
+ * Runs the simulation's final transaction checks. If the injected failure destroyed data, checks only that new
+ * transactions work. Otherwise checks all transactional guarantees.
  */
 async function finishTransactions(
   world: DisasterWorld,

@@ -185,9 +185,9 @@ export class TransactionLoad {
   }
 
   /**
-   * Checks that transactions commit again, that none stays open and that the groups converge, then stops the
-   * clients. Call this after all faults have ended. If the cluster has lost data, this aborts hanging transactions
-   * and skips the check of `__consumer_offsets`.
+   * Checks that transactions commit again, that none stays open and that the consumer groups become stable, then
+   * stops the clients. Call this after all faults have ended. If the cluster has lost data, this aborts hanging
+   * transactions and skips the check of `__consumer_offsets`.
    */
   async finish(hasLostData = false): Promise<void> {
     const world = this.#world
@@ -219,7 +219,10 @@ export class TransactionLoad {
     if (!hasLostData) await this.#groups.checkLog()
   }
 
-  /** Throws unless each output partition has one copy of each record of its input partition, in order. */
+  /**
+   * Throws unless each partition of the output topic has every record of the matching input partition exactly once,
+   * in order.
+   */
   checkCopies(): void {
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const [input, output] = [this.#input, this.#output].map((records) =>
@@ -239,8 +242,8 @@ export class TransactionLoad {
     world.countEvent(loadEvents[`level${level}`])
     const update = (isDowngrade: boolean): Promise<void> =>
       world.admin.updateFeatures([{ name: TRANSACTION_VERSION, level, isDowngrade }])
-    // Try an upgrade first and then a downgrade. The current feature level is unknown if an earlier update timed
-    // out.
+    // Try the feature update as an upgrade and, if that is rejected, as a downgrade. The direction is unknown if an
+    // earlier update timed out.
     await update(false).catch((error: unknown) => {
       if ((error as ClientError).errorCode !== ErrorCode.INVALID_UPDATE_VERSION) throw error
       return update(true)
@@ -248,8 +251,8 @@ export class TransactionLoad {
   }
 
   /**
-   * Writes producers with almost the maximum epoch to `__transaction_state`, so that their epochs overflow during
-   * the run.
+   * Presets producer epochs close to the maximum in `__transaction_state`, so that they overflow during the
+   * simulation.
    */
   async #presetEpochs(): Promise<void> {
     const { operator } = this.#world
@@ -304,7 +307,7 @@ export class TransactionLoad {
     )
   }
 
-  /** Does what `samsa transaction find-hanging` and `samsa transaction abort` do. */
+  /** Finds hanging transactions and aborts them, as an administrator would. */
   async #abortHanging(): Promise<void> {
     const world = this.#world
     const options = { transactionMsMax: TIMEOUT_MS_MAX }

@@ -16,7 +16,7 @@ import { type MetadataRecord, readCommitted } from '@samsa/raft'
 export interface EarlySources {
   readonly doors: Pick<Doors, 'clock' | 'disk'>
   readonly tools: BatchTools
-  /** The metadata known to be committed. */
+  /** The cluster metadata that this node knows to be committed. */
   readonly image: MetadataImage
   readonly log: PartitionLog
   /** The directory that holds `bootstrap.checkpoint`. */

@@ -5,7 +5,7 @@ import type { SecurityProperties } from '@samsa/security'
 export interface TlsUse {
   readonly listenerName: string
   readonly isServed: boolean
-  /** Whether this node connects to this listener on other nodes. */
+  /** Whether this node makes outgoing connections to other nodes' listeners of this name. */
   readonly isDialled: boolean
   readonly isInterBroker: boolean
   readonly hasSasl: boolean

@@ -16,7 +16,7 @@ export interface BatchOptions extends BatchFields {
   readonly key?: string | null
 }
 
-/** Builds a producer batch with these values. */
+/** Builds a producer batch with one record per value. */
 export function batch(values: readonly string[], options: BatchOptions = {}): Uint8Array {
   const { timestamp = 1_750_000_000_000, key = 'k', ...fields } = options
   return buildBatch(

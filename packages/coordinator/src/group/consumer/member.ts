@@ -15,7 +15,7 @@ export const LEAVE_EPOCH = -1
 /** The member epoch of a static member that has left and keeps its partitions until its session ends. */
 export const STATIC_LEAVE_EPOCH = -2
 
-/** What a member has reported about itself. */
+/** The details that a consumer group member has sent to the coordinator. */
 export interface MemberMetadata {
   /** Set for a static member (KIP-345). */
   readonly instanceId: string | null
@@ -29,7 +29,7 @@ export interface MemberMetadata {
   readonly rebalanceTimeoutMs: number
   /** The server-side assignor that the member prefers. */
   readonly assignor: string | null
-  /** Set if the member uses the classic protocol, while its group migrates. */
+  /** Set if this member still uses the classic protocol in a KIP-848 consumer group. */
   readonly classic: ClassicMetadata | null
 }
 
@@ -42,7 +42,7 @@ export interface ClassicMetadata {
 /** The reconciliation states of a member, in the order of their stored codes. */
 export const memberStates = ['Stable', 'UnrevokedPartitions', 'UnreleasedPartitions'] as const
 
-/** How far a member has come on its way to its target assignment. */
+/** A consumer group member's current assignment, as it moves toward its target assignment. */
 export interface CurrentAssignment {
   readonly epoch: number
   /** The member's previous epoch, which is still accepted in case it missed the response with its new epoch. */
@@ -117,7 +117,7 @@ export function isSameMetadata(one: MemberMetadata, other: MemberMetadata): bool
   )
 }
 
-/** A member's partitions, with or without the epoch in which it got each. */
+/** A group member's partitions, optionally with the member epoch in which each was assigned. */
 export type Partitions = Assignment | EpochAssignment
 
 export function* partitionsOf(partitions: Partitions): Iterable<[topicId: Uuid, index: number]> {
@@ -149,7 +149,7 @@ export function withEpoch(partitions: Partitions, epoch: number): EpochAssignmen
   return result
 }
 
-/** The wire form of an assignment. */
+/** One topic's assigned partitions, as encoded in messages. */
 export interface TopicPartitions {
   readonly topicId: Uuid
   readonly partitions: readonly number[]

@@ -15,8 +15,8 @@ export interface OffsetEntry<Value = StoredOffset> {
 export const LATEST: number = Infinity
 
 /**
- * Committed offsets by group, topic and partition. The store is versioned: reads that take an `epoch` accept either
- * the committed version or `LATEST`.
+ * Consumer offsets by group, topic and partition. A read can see either the state that is committed to the log, or
+ * the latest state (`LATEST`).
  */
 export class OffsetStore<Value extends object = StoredOffset> {
   readonly #registry: SnapshotRegistry
@@ -27,7 +27,7 @@ export class OffsetStore<Value extends object = StoredOffset> {
     this.#groups = new TimelineMap(registry)
   }
 
-  /** Number of stored offsets, including those whose records are not replicated yet. */
+  /** Number of stored consumer offsets, including commits that are not replicated yet. */
   get size(): number {
     let count = 0
     for (const topics of this.#groups.values()) {
@@ -85,7 +85,7 @@ export class OffsetStore<Value extends object = StoredOffset> {
     }
   }
 
-  /** Whether the group's offsets have changed since the given version of the coordinator's state. */
+  /** Whether the group's offsets differ from those in an earlier snapshot of the coordinator's state. */
   hasChangedSince(groupId: string, epoch: number): boolean {
     const differ = (one: number, other: number): boolean =>
       [...this.entries(groupId, one)].some(

@@ -18,9 +18,9 @@ export interface NamedResourceKind {
   /** Kafka's name for the resource type in error messages. */
   readonly noun: string
   readonly keys: ReadonlyMap<string, TopicKey>
-  /** The config source reported for the resource's own overrides. */
+  /** The source that DescribeConfigs reports for a value that is set on the resource itself. */
   readonly source: number
-  /** Returns a config's other values (its synonyms), highest priority first. */
+  /** Returns the lower-priority values (synonyms) that a config falls back to, highest priority first. */
   others(layers: ConfigLayers, key: TopicKey): readonly SetValue[]
 }
 

@@ -127,8 +127,8 @@ function cancelReassignment(
       'require an unclean leader election.'
     return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
   }
-  // Leave the ISR empty, so that unclean recovery elects the remaining replica with the most complete log instead
-  // of simply the first one.
+  // Leave the ISR empty, so that the unclean election compares the remaining replicas' logs and picks the most
+  // complete one, not simply the first.
   const comparesLogs = target.isUnclean && rules.usesUncleanRecovery && target.replicas.length > 1
   const targetIsr = comparesLogs ? [] : target.isr
   return success(partitionChange({ ...rules, targetIsr, targetAssignment: target }))

@@ -22,7 +22,7 @@ export interface CreatePartitionsInput {
   /** Validate the request without creating partitions. */
   readonly validateOnly: boolean
   readonly quota?: MutationQuota | undefined
-  /** Results for topics that were rejected before reaching the controller. They come first in the response. */
+  /** Error results for the topics that the request handler has already rejected. They come first in the response. */
   readonly rejected: readonly CreatePartitionsResponseResult[]
 }
 

@@ -7,8 +7,8 @@ const KEY = 'cordoned.log.dirs'
 export const WHOLE_BROKER = '*'
 
 /**
- * Cordons log directories on running brokers, so that they get no new partitions. Below `metadata.version` 4.3 the
- * broker rejects this; partitions created there are then moved off like the others.
+ * Cordons log directories on running brokers, so that they get no new partitions. Brokers reject this below
+ * `metadata.version` 4.3; the operator then has to move the new partitions away too.
  */
 export async function setCordons(
   admin: ClusterAdmin,
@@ -30,8 +30,8 @@ export async function liftCordons(
   ids: readonly number[],
 ): Promise<void> {
   for (const id of ids) {
-    // Remove `cordoned.log.dirs` without checking first: the broker may not have seen a value that was set a moment
-    // ago.
+    // Always remove `cordoned.log.dirs`. Reading it first would be unreliable, because the broker may not have seen
+    // a value that was set a moment ago.
     const outcome = (await admin.alterConfigs([{ ...brokerOf(id), remove: [KEY] }]))[0]!
     if (!outcome.ok && (await cordonOf(admin, id)) !== undefined) throw outcome.failure
   }

@@ -53,8 +53,8 @@ export async function warnOfDeletedClaims(pass: ClusterPass): Promise<void> {
 }
 
 /**
- * Whether a pod is running on its volumes. A pod created after its PVC was deleted cannot start and has no data to
- * lose.
+ * Whether a pod is running and not being deleted. This excludes a pod created after its PVC was deleted, which
+ * cannot start and has no data to lose.
  */
 function isUsingVolumes({ metadata, status }: Pod): boolean {
   const isLeaving =

@@ -17,7 +17,7 @@ export interface Entry {
   readonly kraftVersion?: number
 }
 
-/** A snapshot of all entries below `id.offset`. */
+/** A snapshot of the in-memory test log, with all entries below the snapshot's offset. */
 export interface MemorySnapshot {
   readonly id: OffsetAndEpoch
   readonly entries: readonly Entry[]
@@ -28,7 +28,7 @@ export class MemoryLog {
   readonly #prefixes: Prefixes
   /** All entries below the log end, including those covered by a snapshot. */
   readonly #entries: Entry[]
-  /** For each entry, a number that identifies the log's content up to and including that entry. */
+  /** For each offset, a fingerprint of the log's entries up to and including that offset. */
   readonly #numbers: number[]
   readonly #epochs: EpochStart[]
   /** The offsets of the log entries that change the voter set. */
@@ -36,7 +36,7 @@ export class MemoryLog {
   #flushedEnd: number
   #snapshots: readonly OffsetAndEpoch[]
   #start: number
-  /** Epochs that have started but have no records yet. */
+  /** Leader epochs that have started but have no records yet. */
   #begun: readonly EpochStart[]
 
   constructor(prefixes: Prefixes) {
@@ -63,13 +63,13 @@ export class MemoryLog {
     return this.#flushedEnd
   }
 
-  /** The voter set of the last voters record. */
+  /** The voter set in this log's latest VotersRecord. */
   get voters(): VoterSet | undefined {
     return this.#entries[this.#voters.at(-1) ?? -1]?.voters
   }
 
   /**
-   * Returns a number that identifies the log's content below the given offset. Identical prefixes get the same
+   * Returns a fingerprint of the log's entries below the given offset. Logs with the same entries get the same
    * number.
    */
   prefix(end: number): number {

@@ -30,7 +30,7 @@ const int32 = fc.integer({ min: -1, max: 0x7fffffff })
 const int64 = fc.maxSafeInteger().map((value) => Math.max(value, -1))
 const epoch = int32.map(leaderEpoch)
 const id = fc.integer({ min: 0, max: 0x7fffffff }).map(nodeId)
-/** Generates the maximum response size for a request. It stays within the size that the leader would cap it to. */
+/** Generates a request's max-bytes field, small enough that the KRaft leader would not cap it. */
 const bytesMax = fc.integer({ min: 0, max: 1_048_576 })
 
 const key: fc.Arbitrary<ReplicaKey> = fc.record({ id, directoryId })

@@ -2,13 +2,10 @@ import { BrokerError, type LeaderEpoch, NO_OFFSET, type Offset } from '@samsa/ba
 import { type BatchView, BatchWalker, type Checksum, ensureValid, MAGIC_V2 } from '@samsa/protocol'
 import type { FollowerLog } from './truncation.ts'
 
-/**
- * The most offsets that a log segment can span, counted from its base offset. A new segment's base offset is the
- * log end offset.
- */
+/** The most offsets that a log segment can span, counted from its base offset. */
 const SEGMENT_OFFSETS_MAX = 0x7fffffff
 
-/** The batches from a leader's response that continue the follower's log. */
+/** The batches in a Fetch response that the follower can append to its log. */
 export interface FetchedBatches {
   /** The usable part of the fetched bytes: whole batches, in order, each with a valid checksum. */
   readonly bytes: Uint8Array

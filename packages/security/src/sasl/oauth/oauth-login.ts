@@ -13,7 +13,8 @@ export function oauthLogin(config: MechanismConfig, environment: SaslEnvironment
     .map(([name, value]) => `${name}=${value}`)
   const firstMessage = async (): Promise<Uint8Array> => {
     const token = await nextToken()
-    // Check the format, so that the content of a mistakenly configured file is not sent to the broker.
+    // Check that the token looks like a JWT. If the wrong token file was configured, its content must not be sent
+    // to the broker.
     if (!/^[\w-]+\.[\w-]+\.[\w-]*$/.test(token))
       throw new SaslLoginError('the OAuth token is not a JWT')
     return Buffer.from(['n,,', `auth=Bearer ${token}`, ...extensions, SEPARATOR].join(SEPARATOR))

@@ -31,7 +31,7 @@ export function readJks(bytes: Buffer, password: string | undefined): Store {
   const trusted: X509Certificate[] = []
   for (let entries = int(); entries > 0; entries--) {
     const kind = int()
-    // Skip the alias and creation time.
+    // Skip the keystore entry's alias and creation time.
     skipText()
     take(8)
     if (kind === TRUSTED_ENTRY) trusted.push(certificate())

@@ -7,7 +7,7 @@ import type { StoryWorld } from './story-world.ts'
  * resulting states. All other lines are written by hand.
  */
 
-/** Runs a scripted Raft scenario and returns its regenerated transcript. */
+/** Runs the commands in a Raft test script and returns the script with each command's output below it. */
 export function runStory(text: string): string {
   let world: StoryWorld | undefined
   const lines: string[] = []
