@@ -27,8 +27,9 @@ export interface LeaderLoadResult {
 }
 
 /**
- * Replays Produce requests with acks=all to every leader of an empty topic. Each request has one full batch per
- * partition of that leader. Rejects if a request fails or the logs do not contain exactly the acknowledged records.
+ * Benchmarks an empty topic by repeatedly sending acks=all Produce requests to its partition leaders. Each request
+ * has one full batch for each partition that the broker leads. Rejects if a request fails or the logs do not
+ * contain exactly the acknowledged records.
  */
 export async function loadLeaders(
   topic: KnownTopic,

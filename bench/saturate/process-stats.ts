@@ -31,7 +31,10 @@ export function ownCpuSeconds(): number {
   return (user + system) / 1e6
 }
 
-/** Scheduler times of a process's main thread. The thread slept for the rest of `wallMs`. */
+/**
+ * How long a process's main thread ran and how long it waited for a core. It slept for the rest of the elapsed
+ * time.
+ */
 export interface LoopTime {
   readonly wallMs: number
   readonly runningMs: number

@@ -35,7 +35,7 @@ export async function threads(args: readonly string[]): Promise<void> {
   if (values.help) return void process.stdout.write(`${USAGE}\n`)
   const figures = new Measurements()
   const add: Add = (figure, value) => figures.add('Samsa', figure, value)
-  // An unmeasured first start builds the bundle if necessary and fills the code cache.
+  // Start once without measuring, to build the bundle if necessary and fill V8's code cache.
   await withDevProcess(3, () => delay(IDLE_MS))
   for (let round = 0; round < Number(values.rounds); round++) {
     await withDevProcess(3, async ({ pid, startupMs }) => {

@@ -8,7 +8,7 @@ import { camelCase } from './names.ts'
 import { errorResponseFunction } from './error-response.ts'
 import { isHeader, scalarOf } from './types.ts'
 
-/** Names that generated code may import, by module below `src`. */
+/** The types and values that generated code may import from each module. Module paths are relative to `src`. */
 const importable: readonly (readonly [module: string, types: string[], values: string[]])[] = [
   ['@samsa/base', ['Uuid'], ['ZERO_UUID']],
   ['api.ts', ['Api', 'MessageCodec', 'RecordSchema'], []],
@@ -30,7 +30,10 @@ const importable: readonly (readonly [module: string, types: string[], values: s
   ['codec/writer.ts', ['Writer'], []],
 ]
 
-/** Generates the imports that `code` needs; `root` is the relative path from its file to `src`. */
+/**
+ * Generates the import statements for a generated file, given its code and the relative path from the file to
+ * `src`.
+ */
 function importsOf(code: string, root: string): string {
   const used = (name: string): boolean => new RegExp(`\\b${name}\\b`).test(code)
   let imports = ''
@@ -86,7 +89,7 @@ export function storedFile({ type, message }: StoredSchema): string {
   return importsOf(code, '../../../') + code
 }
 
-/** Generates the file for both headers, whose codecs are named `requestHeader` and `responseHeader`. */
+/** Generates the file with the codecs for the request header and the response header. */
 export function headersFile(headers: readonly MessageSchema[]): string {
   const code = headers
     .map((header) => {

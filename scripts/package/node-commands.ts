@@ -1,10 +1,13 @@
 import type { Metafile, Plugin } from 'esbuild'
 
 const commandTables = ['packages/cli/src/command-tree.ts', 'packages/cli/src/operator-processes.ts']
-/** Sources that client-only commands never import. Any command that starts a node or reads its files imports `log`. */
+/**
+ * Source directories that client-only CLI commands never import. Any command that starts a node or reads its files
+ * imports the `log` package.
+ */
 const nonClientSources = /^packages\/(log|operator)\/src\//
 
-/** Returns the files of the commands that need more than a client, based on their transitive imports. */
+/** Returns the source files of the CLI commands that import broker or operator code, directly or indirectly. */
 export function findNodeCommands({ inputs }: Metafile): ReadonlySet<string> {
   const reaches = (from: string): boolean => {
     const seen = new Set([from])
@@ -20,8 +23,8 @@ export function findNodeCommands({ inputs }: Metafile): ReadonlySet<string> {
 }
 
 /**
- * An esbuild plugin that replaces each of `commands` with a stub. The stub runs the full `program` with the same
- * arguments, and its own import never resolves.
+ * An esbuild plugin that replaces the modules of the given CLI commands with stubs. A stub runs the full program
+ * with the same arguments, and importing the stub never resolves.
  */
 export function delegateCommandsPlugin(commands: ReadonlySet<string>, program: string): Plugin {
   const namespace = 'whole program'

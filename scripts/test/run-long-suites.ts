@@ -35,8 +35,8 @@ export function reasonToSkip({ requires = [] }: LongSuite): string | undefined {
 }
 
 /**
- * Runs the suites with real processes one at a time, and beside them the simulated ones at low priority. Suites that
- * measure latency run last, alone. Returns the results in the order of `suites`.
+ * Runs the long test suites. Those that start real processes run one at a time, while the simulated ones run
+ * alongside at low priority. Suites that measure latency run last, alone. Returns the results in input order.
  */
 export async function runLongSuites(
   suites: readonly LongSuite[],

@@ -10,8 +10,8 @@ import { LoadCampaign, type WindowFigures } from './load/load-campaign.ts'
 
 const ROUNDS = 5
 /**
- * On a shared machine the p99 of one window varies several-fold even without load. A case that misses a limit is
- * therefore measured for this many times the rounds, and is evaluated on all of them, the first ones included.
+ * If a test case misses a limit, it is measured for this many times as many rounds in total, and evaluated on all
+ * of them. On a shared machine, the p99 latency of a single measurement varies several-fold even without load.
  */
 const ROUNDS_FACTOR_ON_MISS = 4
 const WINDOW_SECONDS = 2

@@ -35,7 +35,7 @@ const JVM_SIGTERM_EXIT_CODE = 143
  */
 interface RoundTrip {
   readonly testData: DirectoryData
-  /** Path of the original directory, which only Samsa has written. */
+  /** Path of the data directory that Samsa wrote, before Apache Kafka ran on a copy of it. */
   readonly written: string
   readonly samsa: DirectoryView
   readonly samsaExit: number | null
@@ -309,7 +309,10 @@ async function killWhileWriting(broker: BrokerProcess, topic: string): Promise<n
   return acknowledged
 }
 
-/** A `samsa dev` directory records the voter's address as localhost:9093, where nothing listens in this test. */
+/**
+ * A directory written by `samsa dev` stores the voter's address as localhost:9093. It must work even though nothing
+ * listens there in this test.
+ */
 test(
   'a samsa dev directory, killed during writes, can be moved to Apache Kafka and back',
   { timeout: MINUTES_5_MS },

@@ -13,11 +13,17 @@ const kit = process.env['SAMSA_PEERS_KIT']
 const source = fileURLToPath(new URL('judges/WordCount.java', import.meta.url))
 
 const WORDS = Array.from({ length: 20 }, (_, index) => `word${index}`)
-/** The input stays this many lines ahead of the committed output, so that a kill interrupts a transaction. */
+/**
+ * The test writes this many input lines more than the Kafka Streams application has committed, so that killing the
+ * application interrupts a transaction.
+ */
 const LINES_AHEAD = 200
 const WAIT_MS_MAX = 120_000
 
-/** Feeds and runs `WordCount.java`, and checks that each word's committed counts are 1, 2, 3, … */
+/**
+ * Runs the Kafka Streams application `WordCount.java`, writes its input, and checks that each word's committed
+ * counts are 1, 2, 3, …
+ */
 class WordCount implements AsyncDisposable {
   readonly #cluster: ClusterProcesses
   readonly #producer: Producer
@@ -45,7 +51,8 @@ class WordCount implements AsyncDisposable {
     if (this.#child === undefined) await this.#consumer.assignTopics(['counts'])
     else await endProcess(this.#child, 'SIGKILL')
     const { options } = await ServerClasses.of(kit!)
-    // RocksDB unpacks its library into the temporary directory, and a killed JVM leaves it there.
+    // Give the JVM a temporary directory that the test removes, because a killed JVM leaves RocksDB's unpacked
+    // library there.
     const jvm = [...options, '-Xmx256m', `-Djava.io.tmpdir=${folder}`]
     const argv = ['java', ...jvm, source, bootstrap, join(folder, 'streams')]
     this.#child = spawn(join(kit!, 'kafka'), argv, { stdio: ['pipe', 'ignore', 'pipe'] })

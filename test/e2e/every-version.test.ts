@@ -67,7 +67,8 @@ describe('a truncated request closes the connection in every version', () => {
 })
 
 describe('extreme int64 values get a response in every int64 field', () => {
-  // Skip ACL requests: they have no int64 fields, and their default enum values close the connection.
+  // Skip ACL requests: they have no int64 fields, and the broker closes the connection if their enum fields have
+  // the default values.
   const apis = served.filter(([name]) => !name.endsWith('Acls'))
   test.for(apis)('%s', async ([name, { versions }]) => {
     const outcomes: string[] = []

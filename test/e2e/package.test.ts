@@ -93,7 +93,8 @@ test('import and require return the same API, and the program exits once the nod
 })
 
 test.each(['22.14.0', '23.3.0'])('Node %s is rejected with a clear error', async (version) => {
-  // Simulates an old Node.js version: the check reads only `process.versions`.
+  // Simulates an old Node.js version by replacing `process.versions`, which is all that Samsa's version check
+  // reads.
   const old = `Object.defineProperty(process, 'versions', { value: { node: '${version}' } })`
   const program = `${old}
     for (const entry of ['samsa', 'samsa/testing'])

@@ -1,4 +1,7 @@
-/** Applies third-party manifests to a real API server with simulated nodes. The operator runs in this process. */
+/**
+ * Tests third-party example manifests against a real Kubernetes API server with simulated Kubernetes nodes. The
+ * operator runs in this process.
+ */
 import { createMetrics, silentLogger } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { manifestsText } from '@samsa/operator/install'

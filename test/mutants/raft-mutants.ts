@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.ts'
 const core = 'packages/raft/src/core'
 const driver = 'packages/raft/src/driver'
 
-/** Typical Raft bugs: first those in the driver (I/O), then those in the core state machine. */
+/** Typical Raft bugs for mutation testing: first those in the driver (I/O), then those in the core state machine. */
 export const raftMutants: readonly Mutant[] = [
   {
     name: 'nothing-waits-for-the-quorum-state',

@@ -88,7 +88,8 @@ test.each(['', '{', '[]', 'null', '{"pid":"1"}', 'x'.repeat(10_000)])(
 
 test("locking a directory that a JVM has locked fails with the JVM's pid", async ({ skip }) => {
   skip(!hasPython, 'python3, which locks as a JVM does, is not here')
-  // Java's FileChannel lock is a POSIX lock on the whole file, the same as `lockf`.
+  // The script imitates a JVM with `lockf`, because Java's FileChannel lock is the same POSIX lock on the whole
+  // file.
   const script =
     'import fcntl, sys, time; f = open(sys.argv[1], "w"); fcntl.lockf(f, fcntl.LOCK_EX); ' +
     'print("locked", flush=True); time.sleep(600)'

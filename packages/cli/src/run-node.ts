@@ -16,7 +16,7 @@ export interface RunNodeOptions {
   readonly portOption?: number
   /** If the port of `samsa.http.address` is in use, log a warning and run without HTTP. */
   readonly mayLackHttp?: boolean
-  /** Raise the feature levels of a directory from an older release. */
+  /** Whether to upgrade the feature levels if the data directory was written by an older release. */
   readonly raisesLevels?: boolean
   /** Extra setup to run before the node counts as ready. */
   readonly prepare?: (node: RunningNode) => Promise<void> | undefined
@@ -26,7 +26,7 @@ export interface RunNodeOptions {
   readonly onStopped?: () => void
 }
 
-/** Runs one node in this thread with `runUntilStopped`. */
+/** Runs one node in this thread until it is stopped. */
 export function runNode(options: RunNodeOptions): Promise<number> {
   const {
     config,

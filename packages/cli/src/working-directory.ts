@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 
-/** The workspace scripts to which users pass their own arguments. */
+/** The package.json scripts that take command-line arguments from the user. */
 const scripts: readonly string[] = ['start', 'samsa']
 
 /**

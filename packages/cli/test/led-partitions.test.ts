@@ -13,7 +13,7 @@ afterEach(() => {
 const partitions = [0, 1, 2].map((partition) => ({ topic: 't', partition }))
 
 /**
- * Finds a topic's readable and leaderless partitions. The arguments are the leader IDs in the first and the second
+ * Returns a test topic's readable and leaderless partitions, given their leader IDs in the first and in the second
  * metadata response.
  */
 async function readOf(now: readonly number[], later: readonly number[]) {

@@ -54,8 +54,8 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
       const expected = expectedRecords(node, name)
       if (expected === undefined || isDamaged(node, name)) continue
       const seen = await visibleRecords(logOf(manager, name))
-      // If Apache Kafka was killed during the recording, its log has more records than were listed as expected, so
-      // compare only the listed ones.
+      // If Apache Kafka was killed while writing this test data, its log has extra records after the expected ones,
+      // so compare only the expected ones.
       const shown = node.isKilled ? seen.slice(0, expected.length) : seen
       expect([name, shown]).toEqual([name, expected])
       compared += 1
@@ -90,8 +90,8 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
       const log = logOf(manager, name)
       const seen = await readCommitted(log, log.logStartOffset, log.logEndOffset)
       const offsets = offsetsIn(ranges)
-      // If Apache Kafka was killed during the recording, its log has more records than were listed as expected, so
-      // compare only the listed ones.
+      // If Apache Kafka was killed while writing this test data, its log has extra records after the expected ones,
+      // so compare only the expected ones.
       const shown = node.isKilled ? seen.slice(0, offsets.length) : seen
       expect([name, shown]).toEqual([name, offsets])
       const { end, last_stable: stable } = expected[name]!

@@ -9,7 +9,7 @@ import { TOPIC_ID, tools } from './support/log-fixture.ts'
 
 const DIRECTORY = '/data'
 const STEPS = 40
-/** Number of random test runs. Each has one crash, and another during or after the restart. */
+/** Number of random test runs. Each simulates one crash, and a second crash during or after the restart. */
 const SEEDS = 60
 
 const config = { ...defaultLogConfig, segmentBytes: 700, indexIntervalBytes: 200 }

@@ -84,8 +84,8 @@ export const leaderlessLogsTag: SamsaTag<readonly LeaderlessLog[]> = samsaListTa
 )
 
 /**
- * Tagged field in each directory of a DescribeLogDirs response that lists truncations that may have removed
- * acknowledged records.
+ * Tagged field in each directory entry of a DescribeLogDirs response. It lists the log truncations that may have
+ * removed acknowledged records.
  */
 export const truncationsTag: SamsaTag<readonly KeptTruncation[]> = samsaListTag<KeptTruncation>(
   TRUNCATION_BYTES_MIN,

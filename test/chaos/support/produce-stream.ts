@@ -11,8 +11,8 @@ import type { StreamShape } from './stream-shape.ts'
 
 const BATCH_RECORDS = 250
 /**
- * Maximum batches in flight: the number of requests a broker reads ahead on one connection or, for an idempotent
- * producer, the number of batches it can deduplicate.
+ * Maximum number of batches in flight, equal to the number of requests that a broker reads ahead on one connection.
+ * An idempotent producer has a lower limit: the number of batches that the broker can deduplicate.
  */
 const IN_FLIGHT_MAX = 8
 const IN_FLIGHT_IDEMPOTENT_MAX = 5

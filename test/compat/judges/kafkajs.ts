@@ -92,7 +92,7 @@ if (command === 'transact') {
     sessionTimeout: 10_000,
     heartbeatInterval: 500,
     rebalanceTimeout: 10_000,
-    // kafkajs leaves a group only after its last fetch returns, by default after 5 s.
+    // Keep fetches short, because kafkajs leaves a group only after its last fetch returns, by default after 5 s.
     maxWaitTimeInMs: 300,
   })
   consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {

@@ -33,8 +33,8 @@ export const roll: Scenario = (cluster, step) =>
   })
 
 /**
- * Picks the next node to switch: controllers before brokers, and the active controller first, because it has the
- * most state to hand over.
+ * Picks the next node to switch between Apache Kafka and Samsa: controllers before brokers, and the active
+ * controller first, because it has the most state to hand over.
  */
 async function nextNode(
   cluster: MixedCluster,

@@ -10,7 +10,7 @@ const finalized = (feature: string, level: string): OperationStep =>
 
 /**
  * Upgrades metadata.version one level at a time, and tries a dry-run downgrade after each upgrade. From level 15
- * on, the controllers must register first.
+ * on, upgrades require that the controllers have registered.
  */
 function upgradeStepwise(from: number, to: number): readonly OperationStep[] {
   return Array.from({ length: to - from }, (_, at) => from + at + 1).flatMap((level) => {

@@ -9,7 +9,6 @@ import type { ToolShell } from './tool-shell.ts'
 export interface ClusterView {
   /** The output of `kafka-topics --describe` once all replicas are in sync: IDs, configs and replicas. */
   readonly topics: readonly string[]
-  /** The dynamic broker configs. */
   readonly configs: readonly string[]
   /** The node ID and directory ID of each KRaft voter. */
   readonly voters: readonly string[]
@@ -53,7 +52,7 @@ export async function viewCluster(
     return {
       topics: (await run('kafka-topics', '--describe')).map(comparable).toSorted(),
       configs: await run('kafka-configs', ...'--describe --entity-type brokers'.split(' ')),
-      // Sort the voters, because kafka-metadata-quorum prints the KRaft leader first.
+      // Sort the voters, because kafka-metadata-quorum prints the KRaft leader first, so the order varies.
       voters: voters.toSorted(),
       records: await recordsOf(admin, bootstrap),
       offsets: Object.fromEntries(offsets) as ClusterView['offsets'],

@@ -101,8 +101,8 @@ export class SamsaReplica {
         isJoining,
         electionTimeoutMs: 1000,
         electionBackoffMsMax: 1000,
-        // Keep the fetch timeout short, because the replica waits three times as long before it asks to become a
-        // voter.
+        // Keep the fetch timeout short, because a joining replica waits for three fetch timeouts before it asks to
+        // become a voter.
         fetchTimeoutMs: 1000,
         requestTimeoutMs,
         retryBackoffMs: 20,

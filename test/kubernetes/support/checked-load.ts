@@ -15,7 +15,7 @@ export interface LoadReport extends HistoryReport {
   readonly longestWaitMs: number
 }
 
-/** Keeps a topic busy with an idempotent producer and a consumer group member, and records their history. */
+/** Keeps a topic busy with an idempotent producer and a consumer group member, and records what they write and read. */
 export class CheckedLoad {
   readonly #topic: string
   readonly #partitions: number
@@ -49,7 +49,10 @@ export class CheckedLoad {
     await this.#await('more records are read', () => this.#reads >= wanted)
   }
 
-  /** Stops producing, reads the remaining records and checks the history. */
+  /**
+   * Stops producing, reads the remaining records, and checks that what was read is consistent with what was
+   * written.
+   */
   async finish(): Promise<LoadReport> {
     this.#produces = false
     try {
@@ -64,7 +67,10 @@ export class CheckedLoad {
     return { ...report, errors: this.#errors, longestWaitMs: this.#longestWaitMs }
   }
 
-  /** Waits until the condition holds or a client gets an error. The error then appears in the load's report. */
+  /**
+   * Waits until the condition holds or the producer or consumer gets an error. Such an error appears in the final
+   * report.
+   */
   async #await(what: string, holds: () => boolean): Promise<void> {
     await eventually(what, () => holds() || this.#errors.length > 0 || undefined, WAIT_MS_MAX)
   }

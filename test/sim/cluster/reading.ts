@@ -49,8 +49,8 @@ export const groupMemberWorkload: ClientWorkload = async (incarnation) => {
     const sentAtMs = incarnation.nowMs()
     await consumer.commit(offsets)
     if (incarnation.nowMs() - sentAtMs >= RETRY_MS_MIN) {
-      // A commit that took this long may have been retried. Record the first attempt separately, because it may
-      // still arrive after later commits.
+      // A slow offset commit may have been retried. Add its first attempt to the test history separately, because
+      // that attempt may still reach the coordinator after later commits.
       const lost = { client: `${client}/given-up`, group: GROUP }
       for (const at of offsets) record({ kind: 'commit', ...lost, ...at })
     }
@@ -84,7 +84,8 @@ export const groupMemberWorkload: ClientWorkload = async (incarnation) => {
 }
 
 async function fromTheStart(incarnation: ClientIncarnation): Promise<Consumer> {
-  // No record is ever deleted, so OFFSET_OUT_OF_RANGE is a bug and must not be hidden by an offset reset.
+  // This simulation never deletes records, so OFFSET_OUT_OF_RANGE is a bug and must not be hidden by an offset
+  // reset.
   const settings = { offsetReset: 'none', operationMsMax: 120_000 } as const
   const consumer = new Consumer({ ...incarnation.options, ...settings })
   const partitions = await consumer.partitionsOf(TOPIC)

@@ -106,8 +106,7 @@ export class QuorumNode {
 
   /**
    * Whether the node has flushed all records before the given end offset, and the last of them has the given epoch.
-   * If so, its log matches the other nodes' logs up to there. Records that it flushed to a since replaced disk also
-   * count.
+   * If so, its log matches the other nodes' logs up to there. Records count even if their disk was replaced later.
    */
   hasFlushed(end: number, epoch: number | undefined): boolean {
     const { log } = this
@@ -125,7 +124,7 @@ export class QuorumNode {
     return this.isRunning && this.raft!.state.role.name === 'leader'
   }
 
-  /** Whether this simulated node's leader-change callback has been called for the current KRaft leader and epoch. */
+  /** Whether this simulated node has been notified of the current KRaft leader and epoch. */
   get hasNotifiedLeader(): boolean {
     const known = this.raft?.leaderAndEpoch()
     return this.#leader?.leaderId === known?.leaderId && this.#leader?.epoch === known?.epoch
@@ -295,7 +294,10 @@ export class QuorumNode {
     })
   }
 
-  /** Checks the voters in a snapshot, because a replica may start from it long after the earlier log was deleted. */
+  /**
+   * Checks the voter set stored in a snapshot. A replica may start from that snapshot long after the log before it
+   * was deleted.
+   */
   async #checkSnapshot(id: SnapshotStream['id']): Promise<void> {
     const { disk } = this.host.doors
     // The snapshot may already have been deleted in favor of a newer one.

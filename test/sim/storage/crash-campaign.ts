@@ -13,7 +13,6 @@ export interface CampaignOptions {
 
 export interface CrashFailure {
   readonly what: string
-  /** The command that reproduces the failure. */
   readonly command: string
 }
 
@@ -33,12 +32,15 @@ export interface ScriptReport {
   readonly failures: readonly CrashFailure[]
 }
 
-/** Stop crash-testing a script after this many failures. If every crash fails, more of them add no information. */
+/**
+ * Stop simulating crashes in a test scenario after this many failures. If recovery fails after every crash, further
+ * failures add no information.
+ */
 const FAILURES_MAX = 3
 
 /**
- * Runs a scripted sequence of log operations, simulates a crash before its disk operations, one crash at a time,
- * and checks the recovery from each.
+ * Runs a scripted sequence of log operations many times. Each run simulates a crash before a different disk
+ * operation and checks the recovery.
  */
 export async function crashEverywhere(
   script: CrashScript,

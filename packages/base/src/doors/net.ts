@@ -91,8 +91,8 @@ export interface HandshakeHandlers {
    */
   onHello(): void
   /**
-   * The handshake succeeded, and the socket must be started immediately. `certificate` is the verified client
-   * certificate in DER.
+   * Called when the TLS handshake has succeeded. The callback must start the socket immediately. It also receives
+   * the verified client certificate in DER.
    */
   onSecured(socket: Socket, certificate: Uint8Array | undefined): void
   /** Called when the TLS handshake has failed. The connection is already closed. */

@@ -225,7 +225,7 @@ export class NodeSocket implements Socket {
     for (const { sizeBytes, done } of early) this.#finish(sizeBytes, done, this.#closedError())
     this.#report()
     this.#handlers?.onClose(this.#failure)
-    // Node's socket survives minor garbage collections, and so does everything that it still refers to.
+    // Drop these references, because Node's socket survives minor garbage collections and would keep them alive.
     this.#handlers = undefined
     this.#failure = null
     if (this.#handle !== undefined) forgetOwner(this.#handle)

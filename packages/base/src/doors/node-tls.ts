@@ -17,7 +17,10 @@ import type { TlsSettings } from './tls.ts'
 
 /** Maximum plaintext size of a TLS record. */
 const RECORD_BYTES = 16_384
-/** Size of one write: it is encrypted in about 0.1 ms and is still in the CPU cache when the kernel copies it. */
+/**
+ * Size of one TLS write. This much is encrypted in about 0.1 ms and is still in the CPU cache when the kernel
+ * copies it.
+ */
 const SLICE_BYTES = 262_144
 
 /** TLS using Node's OpenSSL. Creating an instance loads `node:tls`. */
@@ -39,7 +42,7 @@ export class NodeTls implements TlsServing {
   connect(to: Address, settings: TlsSettings, lookUp: HostResolver, holdsProcess: boolean): Socket {
     let socket: TLSSocket
     try {
-      // Server name indication is for names only (RFC 6066, section 3).
+      // TLS server name indication (SNI) allows host names only, not IP addresses (RFC 6066, section 3).
       const name = net.isIP(to.host) === 0 && { servername: to.host.replace(/\.$/, '') }
       socket = this.#client(settings, { ...connectOptions(to, lookUp), ...name })
     } catch (error) {

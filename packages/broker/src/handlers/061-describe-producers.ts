@@ -69,7 +69,10 @@ function checkTopic(name: string, context: NodeContext): ApiError | null {
   return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message }
 }
 
-/** The log stores timestamps as doubles, which round the largest int64 up to 2^63. */
+/**
+ * Converts a timestamp to int64. The log stores timestamps as doubles, which round the largest int64 up to 2^63, so
+ * the result is capped.
+ */
 function int64Of(timestamp: number): bigint {
   return timestamp < 2 ** 63 ? BigInt(timestamp) : 2n ** 63n - 1n
 }

@@ -8,7 +8,6 @@ import {
 } from './http-message.ts'
 import { mayBeRequest, parseRequestHead } from './request-head.ts'
 
-/** Size and time limits for one HTTP connection. */
 export interface HttpLimits {
   /** Limit on the request line and headers together. */
   readonly headBytesMax: number
@@ -153,7 +152,10 @@ export class HttpConnection {
     })
   }
 
-  /** Renders the next chunk only after the previous one is written and the event loop has run other work. */
+  /**
+   * Sends the response body chunk by chunk. Each chunk is rendered only after the previous one is written and the
+   * event loop has run other work.
+   */
   #sendPieces(pieces: Iterator<string>, options: ResponseOptions): void {
     if (this.#state !== 'responding') return
     let next: IteratorResult<string, unknown>

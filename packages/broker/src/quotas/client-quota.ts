@@ -102,6 +102,9 @@ export class ClientQuota {
   }
 }
 
-/** Prefixes a name with its length, because names can contain any separator. */
+/**
+ * Encodes a user name or client ID as part of a map key. It is prefixed with its length, because a name can contain
+ * any separator.
+ */
 const keyPart = (name: string | undefined): string =>
   name === undefined ? '-' : `${name.length}:${name}`

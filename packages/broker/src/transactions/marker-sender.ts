@@ -24,8 +24,8 @@ const RETRY_MS_MAX = 500
 const WARN_AFTER_MS = 30_000
 const OVERDUE_MESSAGE = 'cannot write a transaction marker yet; retrying'
 /**
- * The warning for transaction markers that are rejected for a stale coordinator epoch. A restart helps because that
- * epoch is the leader epoch of a `__transaction_state` partition, which every leader change raises.
+ * The warning for transaction markers that are rejected for a stale coordinator epoch. It advises a restart,
+ * because the resulting leader change in `__transaction_state` raises the coordinator epoch.
  */
 const FENCED_MESSAGE =
   `${OVERDUE_MESSAGE}. The partition has seen a higher coordinator epoch. If cluster metadata was restored from a ` +
@@ -121,7 +121,10 @@ export class MarkerSender implements MarkerWriter, MetadataPublisher {
     for (const pending of this.#pending) if (pending.timer !== undefined) this.#retry(pending)
   }
 
-  /** Close the transaction coordinator before calling this, because that cancels the markers that are still pending. */
+  /**
+   * Close the transaction coordinator first, because closing it cancels the transaction markers that are still
+   * pending.
+   */
   close(): void {
     this.#channel.close()
   }
@@ -133,7 +136,7 @@ export class MarkerSender implements MarkerWriter, MetadataPublisher {
       ({ topic, partition }) => topics.byName(topic)?.partitions[partition]?.leader,
     )
     for (const [leader, led] of byLeader) {
-      // A deleted partition needs no marker.
+      // A deleted partition needs no transaction marker.
       if (leader === undefined) pending.partitionsLeft -= led.length
       else if (leader >= 0) this.#channel.send(leader as NodeId, { pending, partitions: led })
       else for (const each of led) this.#retryLater(pending, each, ErrorCode.LEADER_NOT_AVAILABLE)

@@ -32,7 +32,7 @@ async function start(options: TestNodeOptions = {}) {
     producer,
     verifier: node.verifier,
     partition: node.partition('t'),
-    /** Returns the batch's offset, or the name of its error. */
+    /** Produces a transactional batch. Returns its base offset, or the name of the error. */
     send: async (version: number, epoch: number, sequence: number, id = 5, client = producer) => {
       const parts = [['t', 0, transactional(id, epoch, sequence)]] as const
       const [result] = await produceAll(client, parts, { version, transactionalId: 'a' })

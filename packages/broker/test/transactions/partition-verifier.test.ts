@@ -53,7 +53,8 @@ function start(
     },
   }
   const config = new LayeredNodeConfig(startupWith(properties), silentLogger)
-  // These partial objects are enough, because a request to the local coordinator needs no connection.
+  // The test can pass incomplete options, because a request to a coordinator on the same broker needs no
+  // connection.
   const options = { nodeId: nodeId(1), clock, logger: silentLogger, image, ...remote }
   const services = { config, wheel: new Wheel(clock), metadata: { image }, transactions }
   const verifier = new PartitionVerifier(

@@ -103,7 +103,7 @@ Without a terminal it changes nothing unless --execute is given. Offsets are cla
           : await planResets(admin, group, options.topic, to, failures)
       const moves = await plan(admin, group, resets, failures)
       await show(terminal, options.output, json, moves, formatResets)
-      // Reset nothing if planning failed for any partition.
+      // Reset no offsets if the new offset could not be determined for some partition.
       failures.throwAny()
       const isConfirmed = options.execute || options.yes
       if (moves.length === 0) {
@@ -180,8 +180,8 @@ function formatResets(moves: readonly PlannedReset[]): string {
 }
 
 /**
- * Decides whether to apply the offset reset, asking the user if necessary. A script must confirm explicitly,
- * because Kafka's tool changes nothing without `--execute` and scripts rely on that.
+ * Decides whether to apply the offset reset, asking the user if necessary. Without a terminal, the reset needs a
+ * confirmation flag: Kafka's tool changes nothing without `--execute`, and scripts rely on that.
  */
 async function shouldApply(
   terminal: Terminal,

@@ -84,7 +84,7 @@ export function processTerminal(): Terminal {
   }
 }
 
-/** Whether the reader closed the pipe or socket after reading enough, which is not an error. */
+/** Whether a write error means that the reader closed the pipe or socket, as `head` does. That is not a failure. */
 function isReaderGone({ code }: NodeJS.ErrnoException): boolean {
   return code === 'EPIPE' || code === 'ECONNRESET' || code === 'EOF'
 }

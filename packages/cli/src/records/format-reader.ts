@@ -137,7 +137,7 @@ export class FormatReader implements RecordReader {
   }
 
   *#expect(text: Uint8Array): Generator<void, void> {
-    // The last line of a file often has no terminator.
+    // Accept a missing delimiter at the end of the input, because the last line of a file often has none.
     if (this.#isEnd && this.#input.length === 0) return
     const found = yield* this.#take(text.length)
     if (Buffer.compare(found, text) !== 0) {

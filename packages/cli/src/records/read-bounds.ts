@@ -10,7 +10,7 @@ export interface ReadBounds {
   readonly endsAtEnd: boolean
 }
 
-/** Seeks the partitions, which must be assigned, to the start position. */
+/** Seeks the consumer to the position at which reading starts. The partitions must already be assigned to it. */
 export async function seekTo(
   consumer: Consumer,
   partitions: readonly TopicPartition[],
@@ -36,8 +36,8 @@ export class EndOffsets {
   readonly #bounds: ReadBounds
   readonly #offsets: Map<string, number>
   /**
-   * The earliest time at which the offsets to stop at can be looked up. If reading stops at a future timestamp,
-   * they are unknown until then.
+   * The earliest time at which the offsets where reading stops can be looked up. If `--until` is a future time,
+   * those offsets are unknown until then.
    */
   readonly #knownAtMs: number | bigint
 
@@ -79,8 +79,8 @@ export class EndOffsets {
   }
 
   /**
-   * Whether every partition has been read up to the offset at which reading should stop. Always false if the
-   * command reads indefinitely. That includes having no partitions yet, because the group may assign some later.
+   * Whether every partition has been read up to the offset at which reading should stop. If the command reads
+   * indefinitely, this is false even with no partitions, because the group may assign some later.
    */
   areReached(partitions: readonly TopicPartition[]): boolean {
     const { until, endsAtEnd } = this.#bounds

@@ -13,7 +13,7 @@ import { findCandidates } from '../../src/completion/candidates.ts'
 import { type CommandResult, run } from './run.ts'
 import { shapeFaults } from './shape-faults.ts'
 
-/** A node in this process, and ways to run commands against it. */
+/** A test node in this process, with helpers that run CLI commands against it. */
 export interface CommandNode {
   /** A temporary directory, with the node's log directory in `data`. */
   readonly folder: string
@@ -22,7 +22,7 @@ export interface CommandNode {
   readonly samsa: (line: string, replies?: readonly string[]) => Promise<CommandResult>
   /** Runs a command with `-o json`, and checks its exit code, and its output against the documented shape. */
   readonly json: (line: string, exitCode?: number) => Promise<unknown>
-  /** Asserts the names that complete a command line. */
+  /** Asserts that shell completion offers exactly these names for the command line. */
   readonly expectCompletions: (line: string, names: readonly string[]) => Promise<void>
   readonly stop: () => Promise<void>
 }
@@ -46,14 +46,15 @@ export async function startCommandNode(overrides: readonly string[]): Promise<Co
     json: async (line, exitCode = 0) => {
       const { code, stdout, stderr } = await samsa(`${line} -o json`)
       expect(code, stderr).toBe(exitCode)
-      // Only a failure or an empty list comes with a message.
+      // A command may write to stderr only if it fails or its result is an empty list.
       if (exitCode === 0 && stdout.trim() !== '[]') expect(stderr).toBe('')
       const { json: shape } = await findCommand(line.split(' '))!.entry.load()
       const value: unknown = JSON.parse(stdout)
       expect(shapeFaults(shape!, value)).toEqual([])
       return value
     },
-    // Completion offers nothing if the node takes more than a moment to respond, as it may on a busy machine.
+    // Retry, because shell completion offers nothing if the node is slow to respond, as it may be on a busy
+    // machine.
     expectCompletions: (line, names) =>
       expect
         .poll(() => findCandidates(line.split(' '), environment))

@@ -226,7 +226,7 @@ export class Membership {
     const { sessionTimeoutMs, rebalanceTimeoutMs, groupInstanceId } = this.#settings
     const connection = await this.#link.connection('group')
     this.#ensureCurrent(call)
-    // A pending JoinGroup keeps the session alive, so no heartbeats are needed.
+    // Stop sending heartbeats, because a pending JoinGroup keeps the session alive.
     this.#stop()
     const request = joinGroupRequest({
       groupId: this.#groupId,

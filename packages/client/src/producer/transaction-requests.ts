@@ -26,8 +26,8 @@ import type { ProducerIdentity } from './producer-batch.ts'
 export interface TransactionSession {
   readonly identity: ProducerIdentity
   /**
-   * Whether the protocol is that of transaction.version 2 (KIP-890): brokers add partitions to the transaction, and
-   * EndTxn bumps the epoch. Brokers recognize the protocol by the request version.
+   * Whether the transaction uses the protocol of transaction.version 2 (KIP-890), in which brokers add partitions
+   * to the transaction and EndTxn bumps the epoch. Brokers recognize this protocol by the request version.
    */
   readonly isV2: boolean
 }
@@ -64,8 +64,8 @@ export class TransactionRequests {
   }
 
   /**
-   * Refreshes the cluster's feature levels in the background once they exceed the maximum metadata age. Brokers do
-   * not announce a change, and a connection can last for months.
+   * Refreshes the cached feature levels in the background once they are older than the client's maximum metadata
+   * age. Brokers do not announce a level change, and a connection can last for months.
    */
   refreshFeatures(): void {
     const { clock, metadataMsMax } = this.#cluster.settings
@@ -119,7 +119,8 @@ export class TransactionRequests {
       let skippedCode: number = ErrorCode.NONE
       for (const { name, resultsByPartition } of response.resultsByTopicV3AndBelow) {
         for (const { partitionIndex, partitionErrorCode: errorCode } of resultsByPartition) {
-          // OPERATION_NOT_ATTEMPTED means that another partition has the error that explains the failure.
+          // OPERATION_NOT_ATTEMPTED means that another partition in the request failed. Report that partition's
+          // error instead.
           if (errorCode === ErrorCode.OPERATION_NOT_ATTEMPTED) skippedCode = errorCode
           else ensureNoError(`${what}, partition ${partitionName(name, partitionIndex)}`, errorCode)
         }

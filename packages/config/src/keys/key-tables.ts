@@ -17,7 +17,7 @@ export const topicKeys: ReadonlyMap<string, TopicKey> = byName(
   parseTopicRows(topicKeyRows, topicAbout),
 )
 
-/** Builds the descriptions of broker keys that are defaults of topic configs. */
+/** Builds the help text for broker configs that supply the default of a topic config. */
 function fallbackAbout(): Record<string, string> {
   const about: Record<string, string> = {}
   for (const key of topicKeys.values()) {

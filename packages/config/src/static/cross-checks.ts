@@ -8,7 +8,7 @@ import type { ConfigWarning } from './static-config.ts'
 
 type Parsed = ReadonlyMap<string, ConfigValue>
 
-/** A constraint between keys, or a limit that the key table cannot express. */
+/** A constraint between config keys, or a limit that a key's definition cannot express. */
 interface Rule {
   readonly key: string
   readonly holds: (number: (name: string) => number) => boolean
@@ -134,7 +134,10 @@ export function crossCheck(parsed: Parsed): ConfigError[] {
   ]
 }
 
-/** Warns if the transaction log has one replica, the container image's default, while the offsets topic has more. */
+/**
+ * Warns if `__transaction_state` is configured with one replica while `__consumer_offsets` has more. One replica is
+ * the container image's default.
+ */
 export function transactionLogWarnings(
   parsed: Parsed,
   given: ReadonlyMap<string, GivenValue>,

@@ -224,7 +224,10 @@ export class GroupRouter implements RunningGroupCoordinator {
     return errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : errorCode
   }
 
-  /** A Heartbeat response only asks the member to rejoin or not, so it does not wait for a commit. */
+  /**
+   * Responds to a classic Heartbeat without waiting for a log write to commit, because the response only says
+   * whether the member must rejoin.
+   */
   #heartbeatAsClassic(request: HeartbeatRequest): number {
     let errorCode: number = ErrorCode.NOT_COORDINATOR
     this.#write<unknown>(request.groupId, {
@@ -468,7 +471,10 @@ function toTransactionalCommitError(errorCode: number): number {
     : toCoordinatorError(errorCode)
 }
 
-/** A transaction coordinator expects the errors of a partition leader, not those of a group coordinator. */
+/**
+ * Converts an error from writing a transaction marker. The transaction coordinator expects a partition leader's
+ * error codes, not a group coordinator's.
+ */
 function toMarkerError(errorCode: number): number {
   switch (toCoordinatorError(errorCode)) {
     case ErrorCode.COORDINATOR_LOAD_IN_PROGRESS:
@@ -481,8 +487,8 @@ function toMarkerError(errorCode: number): number {
 }
 
 /**
- * Consumers before 3.9 treat COORDINATOR_NOT_AVAILABLE in an OffsetFetch response as fatal, so write errors map to
- * NOT_COORDINATOR instead.
+ * Converts an error for an OffsetFetch response. Consumers before 3.9 treat COORDINATOR_NOT_AVAILABLE there as
+ * fatal, so a failed write to the offsets topic is reported as NOT_COORDINATOR instead.
  */
 function toOffsetFetchError(errorCode: number): number {
   const groupIdError = toCoordinatorError(errorCode)

@@ -29,7 +29,7 @@ export interface CoordinatorRuntimeOptions<State extends ShardState> {
   readonly factory: ShardFactory<State>
 }
 
-/** The completed loads of a coordinator's partitions since the node started. */
+/** How many coordinator partitions have been loaded since the node started, and how long the loads took. */
 export interface LoadTimes {
   count: number
   totalMs: number
@@ -227,8 +227,8 @@ export class CoordinatorRuntime<State extends ShardState> {
       retryMs,
     })
     shard.close()
-    // Retry, because no other node can serve these groups while this one leads the partition, and a shortage of
-    // file descriptors or memory is usually temporary.
+    // Retry loading the coordinator partition. No other node can serve its groups while this node leads it, and a
+    // shortage of file descriptors or memory is usually temporary.
     entry.retry = wheel.schedule(clock.monotonicMs() + retryMs, () =>
       this.#load(log, Math.min(2 * retryMs, RETRY_MS_MAX)),
     )

@@ -55,7 +55,10 @@ export class NewestRecordFilter implements RecordSelector {
   readonly #map: OffsetMap
   readonly #latestOffset: number
 
-  /** Takes the cleaner's offset map and the last offset that it covers. All later records are kept. */
+  /**
+   * Takes the cleaner's offset map and the last offset that the map covers. Records after that offset are always
+   * kept.
+   */
   constructor(map: OffsetMap, latestOffset: number) {
     this.retention = 'keep the newest'
     this.dropsTombstones = false

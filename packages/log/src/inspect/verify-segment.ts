@@ -17,11 +17,13 @@ export interface SegmentRules {
   readonly checks: readonly BatchCheck[]
   /** The fix to suggest to the user if a batch is unreadable. */
   readonly remedy: Remedy
-  /** Whether the node shut down uncleanly. A torn tail is then expected, and the next start fixes it. */
+  /**
+   * Whether the node shut down uncleanly. A partly written batch at the end of the log is then expected, and the
+   * next start removes it.
+   */
   readonly mayBeTorn: boolean
 }
 
-/** Summary of a verified segment. */
 export interface VerifiedSegment {
   readonly batches: number
   readonly sizeBytes: number

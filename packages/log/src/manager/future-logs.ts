@@ -78,7 +78,7 @@ export class FutureLogs {
   }
 
   /**
-   * Creates an empty future log for the partition in another log directory. Rejects like
+   * Creates an empty future log for the partition in another log directory. Rejects with the same errors as
    * `PartitionDirectories.withFreeName`.
    */
   async open(log: Log, directory: DirectoryState): Promise<Log> {
@@ -103,8 +103,8 @@ export class FutureLogs {
   }
 
   /**
-   * Requests that the controller assign the replica to the future log's directory. Returns true once it has
-   * (KIP-858).
+   * Asks the controller to assign the replica to its future log's directory (KIP-858). Returns true once the
+   * assignment has been made.
    */
   isAssigned(log: Log, copy: Log): boolean {
     const sources = this.#sources()

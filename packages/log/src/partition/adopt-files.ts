@@ -9,9 +9,9 @@ export function relocate(core: LogCore, path: string): void {
 }
 
 /**
- * Switches a log to the files of its completed copy, which has the same batches at different file positions.
+ * Switches a log to the files of its completed future log, which has the same batches at different file positions.
  * Offsets, epochs and producer state are unchanged. Returns the old segments, which readers may still be using. The
- * caller must block appends and other exclusive work on the log, and the copy must be idle.
+ * caller must block appends and other exclusive work on the log, and the future log must be idle.
  */
 export function adoptFiles(core: LogCore, copy: LogCore): readonly Segment[] {
   core.forgetPositions()

@@ -108,7 +108,10 @@ export class Flusher {
     for (const segment of dirty) await syncLogFile(environment, segment.log, syncClass)
   }
 
-  /** Syncs the transaction index before the other indexes, because its file may be new. */
+  /**
+   * Syncs a segment's transaction index, ahead of its other indexes. The file may be new, so this also marks the
+   * directory as needing a sync.
+   */
   async #syncTransactions({ transactionIndex: { entries } }: Segment): Promise<void> {
     if (!entries.hasPending && !entries.needsSync) return
     this.#core.isDirectoryDirty = true

@@ -29,8 +29,8 @@ export async function replaceSegments(
   await syncNames()
   for (const segment of cleaned.slice(1))
     await changeSuffix(core, segment, CLEANED_SUFFIX, SWAP_SUFFIX)
-  // Renaming the first segment commits the swap, because recovery drops every `.swap` segment after a `.cleaned`
-  // one.
+  // Renaming the first segment to `.swap` commits the replacement. Until then, recovery discards the other `.swap`
+  // segments, because they follow a `.cleaned` one.
   if (cleaned.length > 1) await syncNames()
   await changeSuffix(core, cleaned[0]!, CLEANED_SUFFIX, SWAP_SUFFIX)
   await syncNames()
@@ -56,7 +56,7 @@ export async function replaceSegments(
   }
 }
 
-/** Drops the pending producer snapshots of removed segments. A snapshot belongs to a segment's base offset. */
+/** Drops the producer snapshots that are not yet written and were taken at the base offset of a removed segment. */
 function forgetSnapshots(core: LogCore, gone: readonly Segment[]): void {
   const offsets = gone.map((segment) => segment.baseOffset)
   core.pendingSnapshots = core.pendingSnapshots.filter(({ at }) => !offsets.includes(at))

@@ -32,7 +32,8 @@ export async function replayProducers(
   const first = Math.max(0, segments.floorIndex(state.endOffset))
   for (const segment of segments.all.slice(first)) {
     if (segment.baseOffset >= upTo || state.endOffset >= upTo) break
-    // Pin the file, because the replay takes many event loop turns in which it could be evicted.
+    // Keep the segment file open, because the replay takes many event loop turns in which the file cache could
+    // close it.
     await environment.files.pin([segment.log], async () => {
       await makeReadable(environment, segment, config)
       const { position } = cursorAt(

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@samsa/protocol'
 import type { ApiError } from './api-error.ts'
 
-/** The client's `controller_mutation_rate` (KIP-599). A request that only validates is charged too. */
+/** The client's `controller_mutation_rate` quota (KIP-599). Validate-only requests count against it too. */
 export interface MutationQuota {
   /**
    * Counts one topic's partitions against the controller mutation quota. Returns false if the quota is exceeded and

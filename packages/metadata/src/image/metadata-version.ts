@@ -39,14 +39,14 @@ export const hasCordonedDirectories = (level: number): boolean => level >= CORDO
 export const bumpsLeaderEpochOnIsrShrink = (level: number): boolean =>
   level < NO_EPOCH_BUMP_ON_ISR_SHRINK
 
-/** Returns the RegisterBrokerRecord version to write at this level. */
+/** Returns the RegisterBrokerRecord version to write at the given `metadata.version` level. */
 export function registerBrokerRecordVersion(level: number): number {
   if (level >= CORDONED_DIRECTORIES) return 4
   if (level >= DIRECTORY_ASSIGNMENT) return 3
   return level >= INTER_BROKER_MIGRATION ? 2 : 1
 }
 
-/** Returns the PartitionRecord and PartitionChangeRecord version to write at this level. */
+/** Returns the PartitionRecord and PartitionChangeRecord version to write at the given `metadata.version` level. */
 export function partitionRecordVersion(level: number): number {
   if (level >= ELIGIBLE_LEADER_REPLICAS) return 2
   return level >= DIRECTORY_ASSIGNMENT ? 1 : 0

@@ -7,7 +7,6 @@ import { type KnownDirectories, readKnownDirectories } from './known-directories
 export const METADATA_LOG_DIRECTORY = '__cluster_metadata-0'
 const SEGMENT_FILE = /^\d{20}\.log$/
 
-/** The result of inspecting a log directory. */
 export interface StorageInfo {
   readonly path: string
   readonly exists: boolean
@@ -19,7 +18,7 @@ export interface StorageInfo {
    */
   readonly metadataLog: MetadataLogInfo | undefined
   readonly known: KnownDirectories | undefined
-  /** The I/O error that prevented further inspection. */
+  /** The I/O error that stopped the inspection of this log directory. */
   readonly failure: DiskError | undefined
 }
 

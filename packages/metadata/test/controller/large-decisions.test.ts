@@ -41,7 +41,7 @@ const creation: readonly MetadataRecord[] = [
   ...Array.from({ length: 20 }, (_, number) => partition(id, number)),
 ]
 
-/** Builds a test operation that writes the given records and responds with 0. */
+/** Builds a controller operation for tests that writes the given metadata records and responds with 0. */
 function creating(records: readonly MetadataRecord[] = creation): ControllerOperation<number> {
   return { name: 'create', decide: () => ({ records, response: 0 }) }
 }

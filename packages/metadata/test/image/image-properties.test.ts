@@ -17,7 +17,7 @@ interface Step {
   readonly delta: MetadataDelta
 }
 
-/** Replays the records in chunks, cycling through the given sizes. */
+/** Replays metadata records in chunks, cycling through the given chunk sizes. */
 function replayed(records: readonly MetadataRecord[], sizes: readonly number[]): Step[] {
   const replay = new MetadataReplay(emptyImage, new ListInterner())
   const steps: Step[] = []

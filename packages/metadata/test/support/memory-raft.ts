@@ -111,7 +111,7 @@ export class MemoryRaft implements RaftClient {
     return lastOffset
   }
 
-  /** Commits everything appended, a batch at a time. */
+  /** Commits all appended batches, one at a time. */
   commit(): void {
     while (this.#committedCount < this.batches.length) {
       const batch = this.batches[this.#committedCount]!

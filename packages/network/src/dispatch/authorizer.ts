@@ -16,8 +16,8 @@ export interface AuthorizedRequest {
 }
 
 /**
- * Which results of an authorization check go to the audit log. Denials are not logged for a check that only filters
- * a response, or if another permission would also allow the request.
+ * Which results of an authorization check go to the audit log. A denial is not logged if the check only filters a
+ * response, or if another permission could still allow the request.
  */
 export type Audited = 'always' | 'ifAllowed' | 'never'
 

@@ -32,7 +32,8 @@ const DAY_OF_WEEK = 5
  */
 export function isInWindow(windows: readonly string[] | undefined, nowMs: number): boolean {
   if (windows === undefined || windows.length === 0) return true
-  // Parse every window, so that an invalid one is reported at any time of day.
+  // Parse every maintenance window, even after one has matched, so that an invalid one is reported at any time of
+  // day.
   const results = windows.map((window) => {
     const parts = window.trim().toUpperCase().split(/\s+/)
     const terms = parts.map((part, index) =>
@@ -49,7 +50,7 @@ export function isInWindow(windows: readonly string[] | undefined, nowMs: number
   return results.includes(true)
 }
 
-/** Splits a time into its cron field values, in the order of `fields`. */
+/** Splits a time into its cron field values: second, minute, hour, day of month, month, day of week and year. */
 function valuesAt(wallMs: number): number[] {
   const [year, month, day, hour, minute, second] = isoTime(wallMs).split(/\D/).map(Number)
   // 1 January 1970 was a Thursday, which is day 5 of the week in Quartz.

@@ -8,7 +8,10 @@ import { describePodProblem } from './pod-problem.ts'
 
 const SHOWN_PROBLEMS_MAX = 5
 
-/** Waits for the node pods. Returns undefined once every pod in the StrimziPodSets is ready and up to date. */
+/**
+ * Returns why the Kafka pods are not ready yet; undefined once every pod in the StrimziPodSets is ready and up to
+ * date.
+ */
 export function awaitNodes(
   sets: readonly StrimziPodSet[],
   pods: readonly Pod[],
@@ -29,7 +32,10 @@ export function awaitNodes(
   return problems.length === 0 ? undefined : waitOf([...errors, ...problems])
 }
 
-/** Waits for the Entity Operator. Returns undefined once all pods of its Deployment are up to date and ready. */
+/**
+ * Returns why the Entity Operator is not ready yet; undefined once all pods of its Deployment are up to date and
+ * ready.
+ */
 export function awaitEntityOperator(
   cluster: string,
   deployment: Deployment | undefined,

@@ -64,7 +64,7 @@ export async function reconcileCluster(
     return await report(pass, wait)
   } catch (error) {
     const condition = failureCondition(findings.step, error)
-    // A conflict with a concurrent write is harmless: the next reconciliation retries.
+    // Do not report a write conflict in the `Kafka` status: it is harmless, and the next reconciliation retries.
     const isRace = hasStatus(error, httpStatus.conflict)
     // If writing the status fails too, throw the original error.
     if (!isRace) await Promise.allSettled([reportKafka(start, condition)])

@@ -5,7 +5,7 @@ import type { InstallSettings } from './install-settings.ts'
 import { operatorDeploymentOf } from './operator-deployment.ts'
 import { rolesOf } from './roles.ts'
 
-/** Builds all objects of the installation, in the order in which they are applied. */
+/** Builds all Kubernetes objects that install the operator, in the order in which they are applied. */
 export function installationOf(settings: InstallSettings): DesiredObject[] {
   const definitions = unpackDefinitions().map((definition) => ({
     kind: definitionKind,
@@ -14,7 +14,7 @@ export function installationOf(settings: InstallSettings): DesiredObject[] {
   return [...definitions, ...operatorObjectsOf(settings)]
 }
 
-/** Builds the objects of the installation other than the CRDs. */
+/** Builds the Kubernetes objects that install the operator, other than the CRDs. */
 export function operatorObjectsOf(settings: InstallSettings): DesiredObject[] {
   // The Namespace gets no Samsa labels, because it may already exist and contain other workloads.
   const namespace = { ...typeOf(namespaceKind), metadata: { name: settings.namespace } }

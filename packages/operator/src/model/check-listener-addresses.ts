@@ -22,8 +22,8 @@ function warnOfUnknownBrokers({ nodes }: ClusterPlan, listener: KafkaListener, w
   const brokerIds = nodes.filter(({ isBroker }) => isBroker).map(({ id }) => id)
   const configured = (listener.configuration?.brokers ?? []).map(({ broker }) => broker)
   const unknown = configured.filter((id) => !brokerIds.includes(id))
-  // Listener configs often have entries for future brokers. Warn only if an existing broker also has no entry,
-  // which suggests wrong IDs.
+  // A listener's per-broker configuration often has entries for brokers that do not exist yet. Warn only if an
+  // existing broker also lacks an entry, which suggests wrong IDs.
   const missing = brokerIds.filter((id) => !configured.includes(id))
   if (unknown.length === 0 || missing.length === 0) return
   warn({

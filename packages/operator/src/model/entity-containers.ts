@@ -20,7 +20,6 @@ import {
 } from './names.ts'
 import type { ClusterPlan } from './plan.ts'
 
-/** Either the Topic Operator or the User Operator. */
 export interface Entity {
   readonly is: 'topic' | 'user'
   readonly spec: EntityContainerSpec

@@ -12,7 +12,7 @@ const BROKER_PREFIXES: readonly string[] =
 
 /**
  * Returns the keys that are applied as cluster-wide dynamic configs. Config providers and their placeholders are
- * excluded, because they work only in the file.
+ * excluded, because they work only in a node's config file.
  */
 export function liveConfigOf(spec: KafkaClusterSpec): ReadonlyMap<string, string> {
   const isLive = ([key, value]: readonly [string, string]): boolean =>

@@ -37,8 +37,8 @@ export function planPools(
 const byName = (one: WantedPool, other: WantedPool): number => (one.name < other.name ? -1 : 1)
 
 /**
- * Takes the node IDs from a pool's status, skipping any already taken: the status may have been copied from another
- * pool's manifest.
+ * Claims the node IDs listed in a KafkaNodePool's status. Skips IDs that another pool has claimed, because the
+ * status may have been copied from that pool's manifest.
  */
 function takeIdsOfStatus({ resource }: WantedPool, taken: Set<number>): number[] {
   const ids = (resource?.status?.nodeIds ?? []).filter((id) => !taken.has(id))

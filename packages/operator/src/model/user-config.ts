@@ -65,7 +65,10 @@ function isForbidden(key: string): boolean {
   )
 }
 
-/** Returns the user's allowed config keys, sorted, with their values as strings. */
+/**
+ * Returns the entries of `spec.kafka.config` that are neither forbidden nor unused, sorted by key, with their
+ * values as strings.
+ */
 export function userConfigOf({ config = {} }: KafkaClusterSpec): ReadonlyMap<string, string> {
   const keys = Object.keys(config).filter((key) => !isForbidden(key) && !isUnused(key))
   return new Map(keys.sort().map((key) => [key, textOf(key, config[key])]))

@@ -12,11 +12,11 @@ export interface BatchQueueOptions {
   /** Maximum number of batches processed concurrently. */
   readonly concurrency: number
   readonly batchKeysMax: number
-  /** How long a batch that is not full waits for more queued keys while another batch is being reconciled. */
+  /** While a batch is being processed, how long the next one waits for more keys if it is not full. */
   readonly lingerMs: number
   /**
-   * Processes a batch and returns the keys to retry with backoff. If it rejects, the error is logged and all keys
-   * are retried.
+   * Processes a batch of queued keys and returns those to retry with backoff. If it rejects, the error is logged
+   * and the whole batch is retried.
    */
   readonly reconcile: (keys: readonly string[]) => Promise<Iterable<string>>
 }
@@ -49,7 +49,8 @@ export class BatchQueue {
     this.#waiting.add(key)
     if (this.#isStartScheduled) return
     this.#isStartScheduled = true
-    // Start at the end of the event loop turn, so that other keys added in this turn join the same batch.
+    // Start processing at the end of the event loop turn, so that other keys queued in this turn join the same
+    // batch.
     this.#options.clock.endOfTurn(() => {
       this.#isStartScheduled = false
       this.#startWaiting()

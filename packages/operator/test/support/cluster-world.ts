@@ -66,7 +66,7 @@ export class ClusterWorld {
     throw new Error(`the cluster never became idle: ${this.api.writes.slice(-5).join(', ')}`)
   }
 
-  /** Advances the clock, then runs until idle. */
+  /** Advances the clock, then runs the operator and the simulated kubelet until they make no more changes. */
   async pass(ms: number): Promise<void> {
     await this.clock.advance(ms)
     await this.settle()

@@ -23,7 +23,6 @@ export const RECORDS_OFFSET = 61
 
 /** Size of the base offset and batch length fields, which `batchLength` excludes. */
 export const LOG_OVERHEAD = 12
-/** Size of a batch header. */
 export const RECORD_BATCH_OVERHEAD = 61
 /** Number of bytes needed to read a batch's size and magic. */
 export const HEADER_SIZE_UP_TO_MAGIC = 17

@@ -1,7 +1,6 @@
 import { defineMessage, int16, int32, string } from '../dsl/index.ts'
 import type { MessageSchema } from '../dsl/index.ts'
 
-/** The header of every request. */
 export const requestHeader: MessageSchema = defineMessage({
   name: 'RequestHeader',
   versions: '1-2',
@@ -18,7 +17,6 @@ export const requestHeader: MessageSchema = defineMessage({
   },
 })
 
-/** The header of every response. */
 export const responseHeader: MessageSchema = defineMessage({
   name: 'ResponseHeader',
   versions: '0-1',

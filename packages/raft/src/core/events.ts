@@ -24,9 +24,8 @@ export type RaftEvent =
   | { readonly kind: 'response'; readonly to: OutboundId; readonly response: RaftResponse }
   | { readonly kind: 'failed'; readonly to: OutboundId; readonly failure: SendFailure }
   /**
-   * Reports that the records that this replica appended as leader can now be read from its log, up to the given
-   * offset. If the replica has since stepped down, this event arrives before the event that reports the step-down
-   * as complete.
+   * Reports that records appended by this replica as KRaft leader are now readable in its log, up to the given
+   * offset. If the replica is stepping down, this event arrives before the step-down completes.
    */
   | {
       readonly kind: 'written'

@@ -24,7 +24,7 @@ export function leaderPeer({ config, state }: StepContext): Peer | undefined {
   return leaderAddressOf(config, state)
 }
 
-/** Returns the leader's address; undefined while the leader or its address is unknown. */
+/** Returns the KRaft leader's address; undefined while the leader or its address is unknown. */
 export function leaderAddressOf(
   config: RaftConfig,
   { leaderEndpoints, leaderId, voters }: Pick<RaftState, 'leaderEndpoints' | 'leaderId' | 'voters'>,
@@ -36,8 +36,8 @@ export function leaderAddressOf(
 }
 
 /**
- * Returns the peers that may know the leader, starting at a random one: bootstrap servers, voters and the last
- * leader. The last leader may be neither of the others if this replica's voter set is outdated.
+ * Returns the peers that may know the KRaft leader, starting at a random one: the bootstrap servers, the voters and
+ * the last known leader. That leader is added separately, because this replica's voter set may be outdated.
  */
 export function knownPeers(context: StepContext): readonly Peer[] {
   const { bootstrap, endpoints } = context.config

@@ -8,7 +8,6 @@ export interface VoterEndpoint {
   readonly port: number
 }
 
-/** A voting member of the KRaft quorum. */
 export interface Voter extends ReplicaKey {
   readonly endpoints: readonly VoterEndpoint[]
   /** The `kraft.version` range that the voter supports. */

@@ -12,8 +12,8 @@ import { RaftVotersError } from '../errors.ts'
  * could ever be elected.
  */
 export function checkOnlyVote({ log, newLog, voters: history }: RaftState, self: ReplicaKey): void {
-  // A replica that is catching up on a replacement disk is exempt from this only-voter check. Its partial log may
-  // end at a point where the only voter was this node with its old directory ID.
+  // Skip this check while the replica is catching up on a replacement disk. Its partial log may end at a point in
+  // history where the quorum's only voter was this node with its old directory ID.
   if (newLog !== null && !isEmptyLog(log)) return
   const { voters } = latestVoters(history)
   const [voter] = voters

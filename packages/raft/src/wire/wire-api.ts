@@ -5,11 +5,14 @@ import type { Peer, RaftRequest, RaftResponse } from '../core/index.ts'
 export interface WireContext {
   readonly clusterId: string
   /**
-   * The listener whose endpoints are sent to other replicas, and under whose name received endpoints are stored.
-   * Responses carry only a host and port.
+   * The name of the listener whose endpoints are sent to other Raft replicas. Endpoints in responses have only a
+   * host and port, so they are stored under this name too.
    */
   readonly listenerName: string
-  /** This replica's address as the requester sees it. Sent if it is the leader and has no endpoint for the listener. */
+  /**
+   * This replica's address as the requester sees it. Used as the leader's address in responses if this replica is
+   * the KRaft leader and has no endpoint for the request's listener.
+   */
   readonly self?: Peer
 }
 
@@ -19,7 +22,7 @@ export interface OutboundApi<Request extends RaftRequest, Response extends RaftR
   /** Returns the oldest API version that can express the whole request. */
   versionMin(request: Request): number
   writeRequest(request: Request, context: WireContext, version: number): In
-  /** A malformed response is decoded as UNKNOWN_SERVER_ERROR with epoch −1, which the core ignores. */
+  /** A malformed response is decoded as UNKNOWN_SERVER_ERROR with epoch −1, which the Raft state machine ignores. */
   readResponse(message: Out, context: WireContext, request: Request): Response
 }
 
@@ -34,7 +37,7 @@ export interface WireApi<
   writeResponse(response: Response, context: WireContext, version: number): Out
 }
 
-/** A decoded request, or the error response for a request that is for another cluster or another log. */
+/** A decoded Raft request, or an error response if the request is for another cluster or another log. */
 export type DecodedRequest<Request, Out> =
   | { readonly request: Request; readonly errorResponse?: never }
   | { readonly errorResponse: Out; readonly request?: never }

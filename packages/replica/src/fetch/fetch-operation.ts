@@ -34,7 +34,7 @@ export interface FetchEnvironment {
     usesTopicIds: boolean,
     partitions: readonly FetchPartition[],
   ): FetchSession | undefined
-  /** Reports that the connection of the session's latest request has closed. */
+  /** Reports that the connection that sent a fetch session's latest request has closed. */
   leave(session: FetchSession): void
 }
 
@@ -124,8 +124,8 @@ export class FetchOperation implements SessionPoll {
   }
 
   /**
-   * Starts a fetch. The `partitions` array is retained, and partitions added to it while the fetch is parked become
-   * part of the fetch.
+   * Starts a fetch. It keeps the given array of partitions, so any that are added to the array while the fetch
+   * waits for data become part of the fetch.
    */
   begin(
     request: FetchRequest,
@@ -361,7 +361,7 @@ export class FetchOperation implements SessionPoll {
     return session
   }
 
-  /** Stops watching the partitions of a sessionless fetch, which are not used again. */
+  /** Stops watching a sessionless fetch's partitions for changes, because no later request reuses them. */
   #leavePartitions(): void {
     if (this.#session !== undefined) return
     for (const partition of this.#partitions) partition.unwatch()
@@ -387,8 +387,8 @@ export class FetchOperation implements SessionPoll {
   }
 
   /**
-   * Removes and returns the completion through which a parked fetch's response is delivered, if any, and decrements
-   * the count of waiting fetches.
+   * Detaches and returns the pending result of a waiting fetch, if there is one, and decrements the count of
+   * waiting fetches.
    */
   #takeCompletion(): Completion<FetchResponse> | undefined {
     const completion = this.#completion
@@ -398,7 +398,10 @@ export class FetchOperation implements SessionPoll {
     return completion
   }
 
-  /** Listens for the connection to close. A session registers once per connection, not once per request. */
+  /**
+   * Listens for the client's connection to close. A fetch session adds this listener once per connection, not once
+   * per request.
+   */
   #watch(peer: Peer): void {
     if (this.#peer === peer) return
     this.close()
@@ -415,7 +418,10 @@ function countFetches(partitions: readonly FetchPartition[]): void {
   }
 }
 
-/** In-sync replicas are never throttled, but their bytes count against the rate that the others share. */
+/**
+ * Charges the bytes read for in-sync replicas to the replication throttle. These replicas are never delayed, but
+ * they use up quota that the lagging replicas share.
+ */
 function countUnthrottled(partitions: readonly FetchPartition[], throttle: LeaderThrottle): void {
   for (const { isThrottled, read, replica } of partitions) {
     if (read !== undefined && !isThrottled && countsTowardThrottle(replica!, throttle))

@@ -14,9 +14,9 @@ export function canServeFetch(replica: LocalPartition, acceptsFollower: boolean)
 }
 
 /**
- * Selects the follower from which a consumer in `rack` should read offset `at` (KIP-392). It must be in that rack,
- * in the ISR, and known to have the offset; the most caught-up one wins. Returns −1 if there is none, or if the
- * leader is in that rack.
+ * Selects the follower from which a consumer should read the given offset (KIP-392). The follower must be in the
+ * consumer's rack, in the ISR, and known to have the offset; the most caught-up one wins. Returns −1 if there is
+ * none, or if the leader is in that rack.
  */
 export function selectReadReplica(
   role: Leading,

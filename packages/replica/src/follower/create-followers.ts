@@ -45,7 +45,7 @@ export interface FollowersOptions extends Pick<
   isInSync(partition: FollowedPartition): boolean
 }
 
-/** The node's follower replication (`Followers`), plus its metrics and lifecycle methods. */
+/** Replicates the partitions that this node follows. Adds metrics and shutdown to the `Followers` interface. */
 export interface RunningFollowers extends Followers {
   /** Returns how many committed records of the leader the partition lacks, or −1 if unknown. */
   lag(partition: FollowedPartition): number
@@ -54,8 +54,8 @@ export interface RunningFollowers extends Followers {
   /** Bytes fetched and appended since the node started. */
   readonly bytesIn: number
   /**
-   * Stops all replication. Call it before the timer wheel is closed. `unfollow` still reports when in-flight work
-   * on a log has ended.
+   * Stops all replication. Call it before the timer wheel is closed. Calls to `unfollow` still complete afterwards,
+   * once in-flight work on the partition's log has ended.
    */
   close(): void
 }
@@ -76,7 +76,7 @@ class NodeFollowers implements RunningFollowers {
   readonly #fetching: FetcherOptions
   readonly #tools: PartitionFetcherTools
   readonly #entries: Map<FollowedPartition, FollowerEntry>
-  /** Fetchers by leader, then by a number derived from the partition name. */
+  /** Replica fetchers, keyed by the leader's node ID and then by a fetcher number derived from the partition name. */
   readonly #fetchers: Map<NodeId, Map<number, ReplicaFetcher>>
   readonly #repairer: LogRepairer
   readonly #unsubscribe: () => void
@@ -186,7 +186,10 @@ class NodeFollowers implements RunningFollowers {
     return entry
   }
 
-  /** Replaces the partition's current fetcher. The new one starts once the old one has released the log. */
+  /**
+   * Starts a new fetcher for the partition, replacing any current one. It begins to fetch once the old fetcher has
+   * stopped using the log.
+   */
   #begin(entry: FollowerEntry, partition: FollowedPartition, leader: NodeId): void {
     const replication = new PartitionFetcher(partition, leader, entry, this.#tools)
     entry.replication?.end()

@@ -39,8 +39,8 @@ export class ThrottledPartitions {
   readonly #held: Set<PartitionFetcher>
   readonly #admitted: Set<PartitionFetcher>
   /**
-   * Partitions whose latest throttled fetch returned records. They wait until the throttled rate has covered those
-   * bytes, even if they have caught up since.
+   * Partitions whose latest throttled fetch returned records. Their next fetch waits until those bytes have been
+   * paid for with throttle quota, even if the partitions have caught up since.
    */
   readonly #owing: Set<PartitionFetcher>
   #reservedBytes: number
@@ -142,8 +142,8 @@ export class ThrottledPartitions {
   }
 
   /**
-   * Resumes fetching the partitions that the replication throttle held back but no longer applies to. The check
-   * runs only periodically, because there may be thousands of partitions.
+   * Resumes fetching waiting partitions that are no longer subject to the replication throttle. The check runs only
+   * periodically, because there may be thousands of partitions.
    */
   #review(): void {
     const { clock, throttle } = this.#options

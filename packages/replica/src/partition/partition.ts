@@ -25,11 +25,11 @@ export interface Partition {
     transactionVersion?: number,
   ): Completion<InternalAppend>
   /**
-   * Notifies `waiter` once, possibly synchronously, when the high watermark reaches its offset or can no longer do
-   * so under this leader.
+   * Notifies the waiter once, possibly synchronously: when the high watermark reaches the waiter's offset, or when
+   * that can no longer happen under this leader.
    */
   whenCommitted(waiter: CommitWaiter): void
-  /** Removes a waiter that has timed out. */
+  /** Cancels a wait started with `whenCommitted` that has timed out. */
   forgetCommit(waiter: CommitWaiter): void
 }
 

@@ -16,11 +16,11 @@ import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ClientAppends } from './client-appends.ts'
 import { type BatchWork, takesSteps } from './postponed-batches.ts'
 
-/** Callbacks from one partition's append to its Produce request. */
+/** Callbacks through which the append to each partition reports its progress to the Produce request. */
 export interface ProduceParts {
   /** Whether acks=all, so that the response waits for the commit. */
   readonly awaitsCommit: boolean
-  /** Reports that a partition's append was written or rejected, so it has no further effect on the log. */
+  /** Reports that a partition's batch was written or rejected, so that it can no longer change the log. */
   partAppended(): void
   /**
    * Reports that a partition's batch is appended but not yet committed. `partCommitted()` is called once it is
@@ -65,8 +65,8 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
   }
 
   /**
-   * Starts the append, which may complete synchronously. A postponed append only reserves its place in the
-   * partition's append order, and is validated in a later event loop turn.
+   * Starts the append, which may complete synchronously. If the caller postpones it, the batch only reserves its
+   * place in the partition's append order now, and is validated in a later event loop turn.
    */
   begin(appends: ClientAppends, apiVersion: number, nowMs: number, isPostponed: boolean): void {
     const { partition } = this
@@ -95,7 +95,7 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     partition.submit(this)
   }
 
-  /** Fails a transactional batch instead of `begin`, because its transaction could not be verified. */
+  /** Fails a transactional batch without appending it, because its transaction could not be verified. */
   rejectUnverified(errorCode: number, message: string | null): void {
     this.response.errorMessage = message
     this.#fail(errorCode)
@@ -194,8 +194,8 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
       this.awaitedOffset = (lastOffset + 1) as Offset
       this.#parts.partWaits(this)
     } else if (partition.isUnderMinInSync) {
-      // acks=all fails below min ISR even if the batch is already committed. Only a duplicate of an earlier append can
-      // be committed in that state.
+      // With acks=all and fewer than min.insync.replicas in sync, the request fails even if the batch is already
+      // committed. That can only happen if the batch is a duplicate of an earlier append.
       this.response.errorCode = ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
     }
   }
@@ -240,7 +240,7 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
   }
 }
 
-/** Errors that Apache Kafka returns without a log start offset. */
+/** Whether Apache Kafka returns this Produce error without a log start offset. */
 function hasNoLogStart(errorCode: number): boolean {
   return (
     errorCode === ErrorCode.CORRUPT_MESSAGE ||

@@ -7,8 +7,8 @@ import type { Clock } from '@samsa/base'
 export const RECHECK_MS_MAX = 100
 
 /**
- * The replication throttle lets one transfer have as many bytes as the throttled rate allows in this time, plus any
- * quota saved up earlier.
+ * Determines the size of one throttled transfer: the throttled rate times this duration, plus any quota saved up
+ * earlier.
  */
 const GRANT_MS = 50
 /**
@@ -21,8 +21,8 @@ const GRACE_MS = 20
 /** After this long without any caller, the replication throttle resets and drops its saved credit. */
 const IDLE_MS = 1000
 /**
- * In-sync replicas are never delayed, so their traffic can put the replication throttle into debt. The debt is
- * capped at the bytes that the throttled rate allows in this time, which is about Apache Kafka's quota window.
+ * Limits the replication throttle's debt to the throttled rate times this duration, which is about Apache Kafka's
+ * quota window. Debt arises because in-sync replicas use quota but are never delayed.
  */
 const COUNTED_MS_MAX = 10_000
 
@@ -47,9 +47,9 @@ export class ReplicationThrottle<Taker> {
    */
   #hasBegun: boolean
   /**
-   * Size of the latest batch that was larger than the throttle allows at once. After receiving such a batch, a
-   * follower that is itself throttled stops fetching for as long as the batch takes at the throttled rate. The
-   * leader's throttle must not treat that pause as idleness, and instead saves the unused quota for the next batch.
+   * Size of the latest batch that was larger than the throttle allows at once. A throttled follower that receives
+   * such a batch pauses until its own quota has covered the batch. The leader's throttle keeps saving quota during
+   * that pause, instead of resetting as if it were idle.
    */
   #batchBytes: number
 
@@ -94,8 +94,8 @@ export class ReplicationThrottle<Taker> {
     const lackingMs = (this.#neededBytes() - this.#balanceBytes) / this.#bytesPerMs
     if (lackingMs <= (next === taker ? 0 : -GRACE_MS)) return 0
     if (!this.#queue.has(taker)) this.#queue.set(taker, 0)
-    // Even if quota is available, make the caller retry soon: it may be next in the throttle's queue, and quota is
-    // reserved for it only briefly.
+    // A caller that must wait although quota is available retries soon. It may be next in the throttle's queue, and
+    // the throttle reserves quota for the first caller only briefly.
     const waitMs = lackingMs > 0 ? lackingMs : GRACE_MS / 4
     return Math.min(Math.ceil(waitMs), RECHECK_MS_MAX)
   }
@@ -140,8 +140,8 @@ export class ReplicationThrottle<Taker> {
   }
 
   /**
-   * Removes the first caller in the throttle's queue if another is being served, because the first did not return in
-   * time.
+   * Removes the first caller from the throttle's queue if a different caller is being served. That happens only if
+   * the first caller did not come back for its quota in time.
    */
   #dropLate(taker: Taker): void {
     const [next = taker] = this.#queue.keys()

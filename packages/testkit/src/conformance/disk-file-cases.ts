@@ -4,7 +4,6 @@ import { expect } from 'vitest'
 import type { DoorCase } from './conformance.ts'
 import { readAt, syncFile, textOf, writeAt, writeOnce, writeText } from './disk-calls.ts'
 
-/** Conformance tests for operations on open files. */
 export const diskFileCases: readonly DoorCase[] = [
   {
     promise: 'pieces are written consecutively at their position and can be read back',

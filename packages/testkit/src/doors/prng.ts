@@ -71,7 +71,7 @@ export class Prng {
     return bytes
   }
 
-  /** Creates an independent stream that depends only on `seed` and `name`. */
+  /** Creates an independent random number stream that depends only on the given seed and name. */
   static of(seed: number, name: string): Prng {
     let hash = mix32(seed >>> 0)
     for (let index = 0; index < name.length; index++) {

@@ -13,7 +13,7 @@ export interface SimulationOptions {
   /** 32-bit seed that determines every random decision of the simulation. */
   readonly seed: number
   readonly settings?: Partial<SimulationSettings>
-  /** Keeps every entry of the trace, not only its hash. */
+  /** Whether to keep the simulation's full event trace. Otherwise only its hash is kept. */
   readonly keepsTrace?: boolean
 }
 
@@ -192,7 +192,7 @@ export class Simulation implements SimWorld {
     let events = 0
     let reason = 'idle' as RunEnd['reason']
     const turn = (): boolean => {
-      // Check here whether the previous simulation event failed, because its microtasks have only now finished.
+      // Check only now whether the previous simulation event failed, because its microtasks had to finish first.
       if (this.#failure !== undefined) return false
       if (this.#holds(limits.until)) reason = 'until'
       else if (events === eventsMax) reason = 'events'

@@ -12,7 +12,7 @@ interface Span {
   /** The first offset in the range; −1 until the first record is read. */
   from: number
   to: number
-  /** Index of the client operation with which the consumer began reading this offset range. */
+  /** Index, in the test's history of client operations, at which the consumer began reading this offset range. */
   readonly at: number
 }
 
@@ -27,8 +27,8 @@ interface Reader {
 }
 
 /**
- * When a consumer skips offsets, the consistency checker verifies that no other consumer read a record there. It
- * does so for at most this many offsets.
+ * When a consumer skips a range of offsets, the consistency checker verifies that no other consumer read a record
+ * there. This is the maximum number of offsets checked per range.
  */
 const GAP_OFFSETS_MAX = 10_000
 
@@ -105,20 +105,23 @@ export class PartitionHistory {
     this.#end = { offset, from: reader?.span.from ?? -1, at }
   }
 
-  /** Index of the client operation with which a consumer reached the log end. */
+  /** Index, in the test's history of client operations, at which a consumer reached the log end. */
   get endedAt(): number | undefined {
     return this.#end?.at
   }
 
   /**
-   * Returns the index of the client operation that saw the partition's log end at or before this offset; undefined
-   * if there is none.
+   * If a consumer saw the log end at or before the given offset, returns the index of that observation in the
+   * history of client operations.
    */
   endBefore(offset: number): number | undefined {
     return this.#end !== undefined && offset >= this.#end.offset ? this.#end.at : undefined
   }
 
-  /** Index of the client operation with which a consumer finished reading the partition from offset 0 to its end. */
+  /**
+   * Index, in the test's history of client operations, at which a consumer finished reading the partition from
+   * offset 0 to its end.
+   */
   get readThroughAt(): number | undefined {
     return this.#end?.from === 0 ? this.#end.at : undefined
   }

@@ -119,14 +119,15 @@ class Committer {
   #subscribe(): void {
     const { consumer } = this.#member
     const { random } = this.#incarnation
-    // As in Apache Kafka, a classic group does not rebalance when a static member restarts with more topics.
+    // A static member of a classic group keeps one subscription in this simulation. As in Apache Kafka, the group
+    // would not rebalance if the member restarted with more topics.
     const choices = this.#member.isStaticClassic ? subscriptions.slice(0, 1) : subscriptions
     this.#member.subscribe(random.pick(choices), {
       onAssigned: (partitions) => consumer.pause(partitions),
       onLost: (partitions) => this.#commitLater(partitions),
       onRevoked: async (partitions) => {
-        // Sometimes delay giving up the partitions. The member keeps sending heartbeats, so the coordinator must
-        // wait for it until the rebalance timeout.
+        // In this simulation, a member sometimes delays giving up its revoked partitions. It keeps sending
+        // heartbeats, so the coordinator must wait for it until the rebalance timeout.
         if (!this.#run.isSettling && random.chance(0.2))
           await this.#incarnation.sleep(random.integer(1.5 * REBALANCE_MS))
         await this.#commit(partitions)
@@ -198,8 +199,8 @@ class Committer {
     for (const response of await this.#sendEverywhere(consumerGroupHeartbeatApi, request)) {
       if (response?.errorCode === ErrorCode.FENCED_MEMBER_EPOCH)
         this.#run.countEvent(committerEvents.fenced)
-      // Count only responses with a newer member epoch. To a former coordinator, the outdated epoch may still be
-      // current.
+      // Report an accepted outdated heartbeat only if the response has a newer member epoch. A former coordinator
+      // may rightly accept it, because it does not know the newer epoch.
       if (response?.errorCode === ErrorCode.NONE && response.memberEpoch > memberEpoch)
         this.#ledger.unfenced.push(`${memberId} with epoch ${memberEpoch}`)
     }

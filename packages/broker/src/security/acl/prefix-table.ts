@@ -1,20 +1,21 @@
 /**
- * Maps any name to the merged values of all its prefixes. The names with a given prefix form a range in string
- * order, and these ranges nest, so one binary search suffices at any nesting depth.
+ * A lookup table from name prefixes to values. Looking up a name returns the merged values of all prefixes that
+ * match it. Each prefix covers a contiguous range of the sorted names, so one binary search suffices however many
+ * prefixes match.
  */
 export class PrefixTable<Given, Merged> {
   /**
-   * The table divides all resource names into ranges that have the same matching prefixes. This array holds the
-   * first name of each range, sorted. The next one holds each range's value at the same index.
+   * The table divides all resource names into sorted ranges, within which the same prefixes match. This array holds
+   * the first name of each range, and the next array holds each range's value.
    */
   readonly #starts: string[]
   readonly #values: (Merged | undefined)[]
   /**
-   * A cache that speeds up ACL prefix lookups (`getThrough`). Each key is a smaller prefix table, whose prefixes are
-   * all in this one. Its value lists the positions in this table at which the smaller table's name ranges start.
+   * A cache for ACL prefix lookups that go through this table on behalf of a smaller one (`getThrough`). For each
+   * smaller table, it holds the index in this table at which each of the smaller table's name ranges starts.
    */
   readonly #positions: WeakMap<object, readonly number[]> = new WeakMap()
-  /** The resource name from the most recent search and the index of its range, cached for the next lookup. */
+  /** The most recently looked-up resource name and its position in the table, cached for the next lookup. */
   #name = ''
   #position = 0
 
@@ -43,8 +44,8 @@ export class PrefixTable<Given, Merged> {
   }
 
   /**
-   * Looks up a resource name, using a larger table that has all of this table's prefixes for the string search.
-   * Several tables can then share one string search, and each adds only a much cheaper numeric search.
+   * Looks up a resource name by way of a larger table that contains all of this table's prefixes. Several tables
+   * can then share one string search in the larger table, and each adds only a much cheaper numeric search.
    */
   getThrough(whole: PrefixTable<Given, unknown>, name: string): Merged | undefined {
     let positions = whole.#positions.get(this)
@@ -90,7 +91,7 @@ const CODE_UNIT_MAX = 0xffff
 function firstAfter(prefix: string): string | undefined {
   for (let at = prefix.length - 1; at >= 0; at--) {
     const unit = prefix.charCodeAt(at)
-    // `join` gives a flat string, which V8 compares faster than one made with `+`.
+    // Use `join` instead of `+`, because V8 then stores the string in one piece and compares it faster.
     if (unit < CODE_UNIT_MAX) return [prefix.slice(0, at), String.fromCharCode(unit + 1)].join('')
   }
   return undefined

@@ -14,7 +14,7 @@ export class HeldVerifier implements TransactionVerifier {
     this.held.push({ transaction, onResult })
   }
 
-  /** Responds to the oldest request. */
+  /** Responds to the oldest pending transaction verification request. */
   respond(errorCode: number): void {
     const oldest = this.held.shift()
     if (oldest === undefined) throw new Error('no verification is pending')

@@ -100,8 +100,8 @@ export function onStoreCompleted(
 }
 
 /**
- * Continues after a new group's first record has committed. If the join phase ended in the meantime, starts the
- * generation now.
+ * Continues once the record that creates a new group is committed. If the rebalance's join phase ended in the
+ * meantime, starts the group's next generation now.
  */
 function onCreated(group: ClassicGroup, step: GroupStep): void {
   const isDue = group.isJoinDue

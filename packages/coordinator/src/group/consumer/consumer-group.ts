@@ -30,7 +30,7 @@ export interface GroupEpochs {
 /** The topics that a regular expression matched. */
 export interface ResolvedRegex {
   readonly topics: readonly string[]
-  /** Offset of the metadata image against whose topics the regular expression was matched. */
+  /** The metadata log offset at which the regular expression was matched against the topic names. */
   readonly metadataOffset: number
   readonly resolvedMs: number
 }

@@ -125,7 +125,10 @@ export class ConsumerRecords {
     return types.map((type) => this.#record(type, { memberId }, null))
   }
 
-  /** Deletes the group with its members. The group epoch's tombstone must be last, because it ends the group. */
+  /**
+   * Returns the tombstones that delete the group and its members. The group epoch's tombstone must be last, because
+   * replaying it removes the group.
+   */
   groupTombstones(group: ConsumerGroup): CoordinatorRecord[] {
     return [
       ...group.members.keys().flatMap((memberId) => this.memberTombstones(memberId)),
@@ -143,7 +146,7 @@ export class ConsumerRecords {
   ): CoordinatorRecord {
     const writer = this.#writer
     const key = { groupId: this.#groupId, ...fields } as GroupCoordinatorKeyMessages[Type]
-    // A failed encode may have left a partial record in the shared writer.
+    // Reset the shared writer, because an earlier failure may have left a partial record in it.
     writer.reset()
     return {
       key: groupRecords.encodeKey(type, key, writer),
@@ -216,8 +219,8 @@ function decodeMetadata(value: ConsumerGroupMemberMetadataValue): MemberMetadata
     regex: value.subscribedTopicRegex ?? '',
     rebalanceTimeoutMs,
     assignor: value.serverAssignor,
-    // A member without classic protocols is not a classic member: that is how a record without the tagged field
-    // decodes.
+    // A record without the tagged field for classic members decodes with an empty protocol list, so an empty list
+    // means that the member is not classic.
     classic:
       classic === null || classic.supportedProtocols.length === 0
         ? null

@@ -11,8 +11,8 @@ export interface TimerListener {
 interface Session {
   deadlineMs: number
   /**
-   * The time for which the session timer is set. It may be earlier than the session's deadline, because heartbeats
-   * extend only the deadline.
+   * When the member's session timer fires. This may be before the session expires, because a heartbeat extends the
+   * session without resetting the timer.
    */
   timerMs: number
   timer: Timer

@@ -20,7 +20,6 @@ export interface DescribeOptions {
   readonly includeDocumentation: boolean
 }
 
-/** One config to include in a DescribeConfigs response. */
 export interface DescribedConfig {
   readonly name: string
   /** The config's definition; undefined for an unknown config, whose value is then treated as sensitive. */

@@ -83,8 +83,8 @@ export function brokerHeartbeat(
 }
 
 /**
- * Makes an operation that spans several event loop turns renew the broker's session in each turn, as long as the
- * broker epoch is unchanged.
+ * Wraps a controller operation that spans several event loop turns, so that each turn renews the broker's session.
+ * Renewal stops if the broker epoch changes.
  */
 function withHeartbeat<Response>(
   heartbeat: BrokerHeartbeatInfo,
@@ -111,7 +111,7 @@ const enter: Readonly<Record<NextState, (brokerId: NodeId) => ControllerOperatio
   unfenced: unfenceBroker,
 }
 
-/** A broker's epoch is the offset of its registration record. */
+/** Whether the broker has applied its own registration record, whose offset is the broker's epoch. */
 function isCaughtUp(
   { epoch }: BrokerRegistrationImage,
   { currentMetadataOffset }: BrokerHeartbeatRequest,

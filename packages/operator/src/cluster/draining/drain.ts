@@ -1,6 +1,6 @@
 /**
- * Moves replicas off brokers and volumes that are being removed. `guarded-plan.ts` keeps them in the cluster until
- * they are empty.
+ * Moves replicas off brokers and volumes that are being removed. `guarded-plan.ts` keeps those brokers and volumes
+ * in the cluster until they are empty.
  */
 import type { ClusterPlan } from '../../model/plan.ts'
 import { logDirectoriesOf } from '../../model/volumes.ts'
@@ -80,7 +80,7 @@ export async function drain(
 
 /**
  * Finds nodes that are losing the broker role but have received new replicas. Returns none if the cluster is
- * unreachable, since no ready node is restarted then.
+ * unreachable, which is safe because the operator then restarts no ready node.
  */
 async function refilledOf(
   retiring: readonly BrokerPod[],

@@ -73,8 +73,8 @@ export function partitionObstacle(node: RollNode, health: ClusterHealth): string
 }
 
 /**
- * Returns why a pod's volumes must not be deleted if they may hold the most complete log of a leaderless partition.
- * Such a partition's ISR may be empty, so this can be true of any replica.
+ * Returns a reason not to delete a pod's volumes if they may hold the most complete log of a leaderless partition.
+ * Any replica may hold that log, because the partition's ISR may be empty.
  */
 function candidateObstacle(
   { id }: RollNode,
@@ -95,8 +95,8 @@ function candidateObstacle(
 }
 
 /**
- * Blocks the restart while one of the broker's partitions is about to get a leader. The controller waits for all
- * replicas before that election, so a restart would keep the partition offline.
+ * Blocks a broker's restart while one of its partitions is about to get a leader. The controller holds that
+ * election only when all replicas are online, so a restart would keep the partition offline.
  */
 export function electionObstacle(
   { id }: RollNode,

@@ -9,7 +9,7 @@ import { reencodeUtf8LikeJava } from './java-text.ts'
 import { rejected, type RejectedBatch, UNKNOWN_SERVER_ERROR } from './outcome.ts'
 import type { AppendRules } from './rules.ts'
 
-/** The batch, rebuilt because the topic uses a different codec. */
+/** A produced batch that was rebuilt because the topic uses a different compression codec. */
 export interface RebuiltRecords {
   readonly kind: 'rebuilt'
   readonly bytes: Uint8Array

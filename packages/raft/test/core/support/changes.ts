@@ -1,7 +1,10 @@
 import { latestVoters, type RaftState, type RaftRole } from '../../../src/core/index.ts'
 import { nameOf, namesOf, textOfVoters } from './notation.ts'
 
-/** Describes, for a test transcript, the changes to a replica's state that are not evident from its actions. */
+/**
+ * Describes the changes to a Raft replica's state for a test transcript. Changes that are evident from the
+ * replica's actions are left out.
+ */
 export function changesOf(before: RaftState, after: RaftState): readonly string[] {
   const voters = textOfVoters(latestVoters(after.voters).voters)
   const isOther = textOfVoters(latestVoters(before.voters).voters) !== voters
@@ -21,7 +24,8 @@ function detailsOf(role: RaftRole): readonly string[] {
     case 'prospective':
     case 'candidate': {
       const ids = (those: readonly number[]): string => those.map((id) => `n${id}`).join(' ')
-      // There may be no votes at all, because a replica whose log started empty does not vote for itself yet.
+      // A candidate may have no votes at all, because a replica that started with an empty log does not vote for
+      // itself yet.
       if (role.granted.length + role.rejected.length === 0) return []
       const refused = role.rejected.length === 0 ? '' : `, no from ${ids(role.rejected)}`
       return [`has yes from ${ids(role.granted)}${refused}`]

@@ -1,6 +1,6 @@
 /**
- * Numbers log prefixes, so that logs can be compared without reading them. Two logs have the same number at an
- * offset exactly if they are identical up to it.
+ * Assigns a number to each distinct log prefix, so that logs can be compared without reading them. Two logs have
+ * the same number at an offset exactly if they are identical up to that offset.
  */
 export class Prefixes {
   readonly #numbers: Map<string, number>

@@ -45,7 +45,10 @@ function fetch(follower: ModelLog, leader: ModelLog): boolean {
   return true
 }
 
-/** Returns the offset up to which the logs agree on the records both still have; 0 if they share none. */
+/**
+ * Compares the records that both logs still have, and returns the offset up to which they agree; 0 if they have
+ * none in common.
+ */
 function sharedEnd(one: ModelLog, other: ModelLog): number {
   const texts = new Set(other.texts)
   const mine = one.texts.filter((text) => offsetOf(text) >= other.logStartOffset)

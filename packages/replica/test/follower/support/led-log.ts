@@ -9,7 +9,7 @@ import {
   recordsOf,
 } from '@samsa/protocol'
 
-/** A partition on its leader, which serves follower fetches by Apache Kafka's rules. */
+/** A test model of a partition leader, which serves follower fetches by Apache Kafka's rules. */
 export interface LedLog {
   readonly log: PartitionLog
   readonly leaderEpoch: LeaderEpoch

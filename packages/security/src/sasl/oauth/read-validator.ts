@@ -65,7 +65,8 @@ function signedTokens(config: MechanismConfig): CreateValidator {
   )
   return (environment, logger) => {
     const { clock, signal } = environment
-    // Warn, because some OAuth providers sign the tokens of all their tenants with the same keys.
+    // Warn if no issuer is configured, because some OAuth providers sign the tokens of all their tenants with the
+    // same keys.
     if (rules.issuer === undefined) {
       const key = properties.nameOf(ISSUER_KEY)
       logger.log(
