@@ -4,7 +4,7 @@ import { produceDuring } from './steady-producer.ts'
 import type { OperationsContext } from './operations-context.ts'
 
 const PARTITIONS = 100
-/** Fraction of the data size that is reassigned first as a warm-up. */
+/** Size of the warm-up reassignment, as a fraction of the measured one's data size. */
 const WARM_UP_SHARE = 0.1
 
 /** Measures an unthrottled reassignment of all partitions off one broker while a producer writes to them. */

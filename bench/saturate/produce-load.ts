@@ -30,8 +30,8 @@ export function produceFrame(
 }
 
 /**
- * One connection that keeps `inFlight` copies of a Produce request in flight until `stop`. Every response is
- * decoded, and an error code for any partition fails the load.
+ * A load generator that keeps a fixed number of identical Produce requests in flight on one connection until it is
+ * stopped. It fails if any partition in a response has an error.
  */
 export class ProduceLoad {
   /** Number of successful responses, including the warm-up. */

@@ -27,7 +27,10 @@ function initialValue(model: FieldModel): string {
   return `${value} === undefined ? ${fallback} : ${value}`
 }
 
-/** Structures that need a shared default instance, as the value of an absent field or for comparison. */
+/**
+ * Returns the nested structures for which a shared default instance is generated. It serves as the value of an
+ * absent field and in comparisons.
+ */
 export function structsWithDefault(model: MessageModel): ReadonlySet<StructModel> {
   const held = new Set<StructModel>()
   for (const { fields } of model.structs) {

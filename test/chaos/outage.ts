@@ -46,8 +46,8 @@ class Campaign {
   readonly #random: Prng
   readonly #admin: Admin
   /**
-   * The node whose disk is wiped or rolled back in the next round. The `snapshot` directory holds a copy of its
-   * disk from the last outage.
+   * The node whose disk is wiped or rolled back in the next round. A rollback uses the copy of its disk that was
+   * taken during the last outage.
    */
   #victim: number | undefined
 

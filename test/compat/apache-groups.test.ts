@@ -17,7 +17,10 @@ import { addressOf, BothBrokers, type BrokerEndpoints } from './support/both-bro
 import { formatWithApache } from './support/format-with-apache.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-/** The range assignor's result depends only on the member IDs, so that both brokers assign alike. */
+/**
+ * Use the range assignor, whose result depends only on the member IDs, so that Samsa and Apache Kafka compute the
+ * same assignment.
+ */
 const range = { serverAssignor: 'range' }
 
 beforeEach(({ skip }) => {
@@ -57,7 +60,7 @@ const kinds = {
     await settle(first, second)
     return [first, second]
   },
-  // The first member has yet to revoke a partition.
+  // A group in the middle of a rebalance: its first member has yet to revoke a partition.
   reconciling: async (first) => {
     await (await first.heartbeat(range)).send('OffsetCommit', 9)
     const second = await first.other('second').heartbeat(range)
@@ -78,7 +81,8 @@ const kinds = {
     await first.send('OffsetCommit', 9)
     return [first]
   },
-  // The static classic member keeps both partitions, because it has not rejoined since the upgrade.
+  // A group with one member of each protocol. The classic member keeps both partitions, because it has not rejoined
+  // since the group was converted to the consumer protocol.
   mixed: async (first) => {
     const classic = await first.other('', 'a').joinClassic([0, 1])
     await classic.send('OffsetCommit', 8)
@@ -222,7 +226,8 @@ function sorted(json: Json): Json {
 }
 
 /**
- * Checks that a group's members can continue after another broker has taken over the data, and then changes the group.
+ * Checks that a group's members keep working after another broker has started on the same data directory, and then
+ * modifies the group.
  */
 async function continueGroup(group: WrittenGroup): Promise<void> {
   const { kind, admin, members } = group

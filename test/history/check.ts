@@ -36,8 +36,8 @@ async function check(): Promise<HistoryReport> {
 }
 
 /**
- * Reads the history a second time to collect the operations that prove the anomalies, because a history may not fit
- * in memory.
+ * Rereads the history files to collect the operations that prove the anomalies. The first read does not keep them,
+ * because a history may not fit in memory.
  */
 async function readEvidence(report: HistoryReport): Promise<ReadonlyMap<number, Operation>> {
   const positions = anomalyIndexes(report)

@@ -5,7 +5,10 @@ const replica = 'packages/replica/src'
 const brokerPart = 'packages/broker/src/node/broker-part.ts'
 const logEnd = 'packages/protocol/src/replica-log-end.ts'
 
-/** Bugs in unclean recovery, in how brokers detect lost records, and in how followers catch up afterwards. */
+/**
+ * Deliberate bugs for mutation testing: in unclean recovery, in how brokers detect lost records, and in how
+ * followers catch up afterwards.
+ */
 export const recoveryMutants: readonly Mutant[] = [
   {
     name: 'recovery-elects-the-shortest-log',

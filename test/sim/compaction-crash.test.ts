@@ -13,8 +13,8 @@ const STRIDE = 3
 const modes = ['process', ...crashModes] as const
 
 /**
- * Runs the test's log operations up to a simulation event, crashes and verifies. Then crashes again and verifies
- * once more.
+ * Runs the test's log operations until the given simulation event, simulates a crash and verifies the log. Then
+ * repeats the crash and the verification.
  */
 async function crashAt(seed: number, event: number, mode: (typeof modes)[number]): Promise<void> {
   const world = new CompactionWorld(seed, STEPS)

@@ -19,10 +19,10 @@ export type RequestOutcome<Response> = Response | typeof NO_RESPONSE | typeof CL
  */
 export interface Admission<Response> {
   /**
-   * Settles once the request has taken effect or failed; undefined if it has taken effect already. Taking effect
-   * means that an append is written, or that the records of a state change and all records it depends on are
-   * committed. A parked Fetch has taken effect. A parked JoinGroup has once its own record is committed, which may
-   * be long before its response.
+   * Settles once the request has taken effect or failed; undefined if it has taken effect already. An append takes
+   * effect when it is written. A state change takes effect when its records and all records it depends on are
+   * committed. A Fetch that waits for data has already taken effect. A JoinGroup takes effect when its record is
+   * committed, possibly long before its response.
    */
   readonly effect: Completion<void> | undefined
   readonly response: Response | Completion<Response>
@@ -34,8 +34,8 @@ export interface Admission<Response> {
 }
 
 /**
- * Wraps the response to a request that does not block the connection's next request, because it only waits (like a
- * parked Fetch) or changes nothing. The response may still be pending.
+ * Wraps a response, which may still be pending, so that the connection's next request can start at once. For
+ * requests that only wait (such as a Fetch without data) or change nothing.
  */
 export function respondWith<Response>(
   response: Response | Completion<Response>,

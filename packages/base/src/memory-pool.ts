@@ -126,8 +126,8 @@ class Pool implements PooledMemory {
 class PooledLease implements Lease {
   readonly bytes: Uint8Array
   /**
-   * Where the leased memory comes from: a large block, a slot in a slab (a block shared by small leases), or
-   * neither.
+   * The leased memory is either a large block of its own or a slot in a slab (a block shared by small leases). Both
+   * are undefined if it is not pooled.
    */
   readonly block: Uint8Array | undefined
   readonly slab: Slab | undefined

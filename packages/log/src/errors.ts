@@ -159,7 +159,7 @@ export class PartitionDirectoryMissingError extends LogWithheldError {
   override readonly name = 'PartitionDirectoryMissingError'
   readonly code = 'LOG_FOLDER_MISSING'
 
-  /** Creates the error for a partition that has only stray or future directories. `paths` lists them. */
+  /** Creates the error for a partition of which only `-stray` or `-future` directories remain, at the given paths. */
   static leftover(partition: string, paths: readonly string[]): PartitionDirectoryMissingError {
     return new PartitionDirectoryMissingError(
       `${partition} is offline: its directory is missing, but there are records of it in ` +
@@ -239,7 +239,10 @@ export class LogPathOccupiedError extends LogPostponedError {
   readonly code = 'LOG_PLACE_TAKEN'
   readonly path: string
 
-  /** Takes the occupied path and, if the conflict is with a name that differs only in letter case, that name. */
+  /**
+   * `path` is the occupied path. `twin` is set if the conflict is with an existing name that differs only in letter
+   * case.
+   */
   constructor(path: string, twin?: string) {
     super(
       twin === undefined

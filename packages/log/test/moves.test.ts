@@ -301,8 +301,8 @@ test('a copy appends nothing after a batch that it rejected', async () => {
   for (const each of [log, copy]) (each as Log).setConfig(large)
   await copier.step()
   await append(copy, batchOf())
-  // Append two batches so large that each is copied separately. The first overlaps the end of the future log, which
-  // rejects it.
+  // Append two batches, each too large to be copied together with the other. The future log rejects the first,
+  // because it already has that batch's first offset.
   for (const count of [2, 1]) await append(log, batchOf({ count, valueBytes: 40_000 }))
   await expect(copier.step()).rejects.toThrow('writing to the future log failed')
   expect(copy.logEndOffset).toBe(1)

@@ -26,7 +26,8 @@ function join(kafka: TestKafka, clientId: string): Consumer {
   return consumer
 }
 
-// With Apache Kafka's intervals, a member would learn of a rebalance after 5 s, which exceeds the default timeout.
+// With Apache Kafka's default intervals, a member would learn of a rebalance only after 5 s, which exceeds the
+// default timeout of `startKafka`.
 test('consumer protocol groups have short heartbeat and assignment intervals', async () => {
   await using kafka = await startKafka({ storage: 'memory', timeoutMs: WAIT_MS_MAX })
   const admin = new Admin(clientOptions(kafka, 'admin'))

@@ -21,7 +21,7 @@ function hashBelow(number: number, salt: number, below: number): number {
   return ((hash ^ (hash >>> 16)) >>> 0) % below
 }
 
-/** Returns the key of a record in a compacted topic. */
+/** Returns the key for the test record with this number, in a compacted topic. */
 export function keyOf(number: number): number {
   return hashBelow(number, 1, COLD_EVERY) === 0
     ? HOT_KEYS + hashBelow(number, 2, COLD_KEYS)
@@ -50,8 +50,8 @@ export function keyedRecord(stream: number, number: number, timestamp: number): 
 }
 
 /**
- * Returns the record number stored in the cursor's first record. Throws on a record from another producer or a gap
- * in the numbers.
+ * Returns the test's sequence number stored in the cursor's first record. Throws if any record is from another
+ * producer or the numbers have a gap.
  */
 export function firstPlainNumber(cursor: RecordCursor, stream: number): number {
   let first = -1

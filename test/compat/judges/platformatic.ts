@@ -48,11 +48,12 @@ async function transact(): Promise<void> {
       serializers: stringSerializers,
       idempotent: true,
       transactionalId: topic,
-      // The default of 0 claims an earlier session, and any broker fences that claim once the ID is in use.
+      // This client defaults to producer ID 0, which asks to resume an earlier session. Any broker fences that
+      // request once the transactional ID is in use.
       producerId: -1n,
       producerEpoch: -1,
       ...retrying,
-      // This is also the transaction timeout, by default 5 s.
+      // This client also uses this value as its transaction timeout. The default is only 5 s.
       timeout: 60_000,
     })
   const [first, second] = [connect(), connect()]
@@ -86,8 +87,8 @@ async function transact(): Promise<void> {
   await (await begin(first, 'a')).commit()
   await (await begin(first, 'b', await read())).commit()
   await (await begin(first, 'aborted', await read())).abort()
-  // This client keeps only one aborted transaction per producer from each Fetch response, and delivers the records of
-  // the others, from any broker. So let it read past the first abort marker before the second is written.
+  // Work around a client bug that also occurs with Apache Kafka: it filters out only one aborted transaction per
+  // producer in each Fetch response. Let it read past the first abort marker before the second is written.
   while (stream.offsetsToFetch.get(`${topic}:0`)! <= FIRST_ABORT_MARKER_OFFSET)
     await once(stream, 'fetch')
   const fenced = await begin(first, 'fenced')
@@ -149,12 +150,13 @@ if (command === 'transact') {
     await stream.close()
     await consumer.close(true)
   })
-  // After a rebalance this client rewinds to the committed offsets, even in partitions that it keeps. Records that
-  // it had fetched by then arrive twice, from any broker.
+  // Skip duplicates. After a rebalance this client rewinds to the committed offsets, even in partitions that it
+  // keeps, so it delivers already fetched records twice. This also happens with Apache Kafka.
   const nextOffsets = new Map<string, bigint>()
   for await (const message of stream) {
     const { partition, offset, key, value, headers } = message
-    // The client also delivers what a pending Fetch returns for a partition that has been revoked meanwhile.
+    // Skip records of revoked partitions. This client still delivers them if their Fetch was in flight during the
+    // revocation.
     const owned = consumer.assignments?.find((assigned) => assigned.topic === message.topic)
     if (owned?.partitions.includes(partition) !== true) continue
     const name = `${message.topic}-${partition}`

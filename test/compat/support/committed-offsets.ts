@@ -16,7 +16,10 @@ function partitionOf(name: string): TopicPartition {
   return { topic: name.slice(0, dash), partition: Number(name.slice(dash + 1)) }
 }
 
-/** Returns the offsets that Samsa's read_committed consumer delivers up to the last stable offsets. */
+/**
+ * Reads partitions up to their last stable offsets with Samsa's read_committed consumer. Returns the offsets of the
+ * delivered records.
+ */
 export async function committedOffsets(
   bootstrap: string,
   lastStableOffset: (partition: string) => number,

@@ -7,7 +7,7 @@ export interface LogView {
   readonly logStartOffset: number
   readonly highWatermark: number
   readonly lastStableOffset: number
-  /** Hash of all bytes from the first batch to the high watermark. */
+  /** Hash of the partition's batches up to the high watermark. */
   readonly sha256: string
 }
 

@@ -34,11 +34,11 @@ export interface SamsaRun {
   /** The partition logs before Samsa wrote to them. */
   readonly first: Logs
   readonly offsets: LinesByKey
-  /** The partition logs after Samsa's last write. */
+  /** The partition logs after Samsa's last write to them. */
   readonly last: Logs
-  /** The SCRAM user, with its token, quota and ACLs, that the test created on Samsa. */
+  /** The SCRAM user that the test created on Samsa, with the user's delegation token, quota and ACLs. */
   readonly tenant: Tenant
-  /** The security state that Apache Kafka's tools list after Samsa restarts. */
+  /** The output of Apache Kafka's tools when they list the security state after Samsa restarts. */
   readonly security: LinesByKey
   readonly produceResults: readonly ProduceResults[]
 }
@@ -68,7 +68,8 @@ const overrides: readonly string[] = [
   'metadata.log.max.record.bytes.between.snapshots=2000',
   'metadata.max.retention.bytes=1',
   'internal.metadata.log.segment.bytes=4000',
-  // Each append rolls a segment, and older segments are compacted or deleted immediately.
+  // With these settings, each append rolls a segment, and older segments are compacted or deleted almost
+  // immediately.
   'log.roll.ms=1',
   'log.cleaner.min.cleanable.ratio=0.01',
   'log.cleaner.backoff.ms=100',

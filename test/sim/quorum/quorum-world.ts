@@ -129,8 +129,8 @@ export class QuorumWorld {
       return this.simulation.fail(new Error(`${node.name}: ${error.message}`, { cause: error }))
     }
     this.coverage.countEvent('a disk error stops a node')
-    // Restart the node with a power loss, because only that reveals the loss of data that a failed sync did not
-    // persist.
+    // Restart the node with a simulated power loss. Data that a failed sync did not persist would otherwise stay
+    // readable, hiding the loss.
     this.after(0, () => this.restartNow(node, 'dropUnsynced', 2000))
   }
 
@@ -143,7 +143,7 @@ export class QuorumWorld {
     this.duringBurst(() => this.restartNow(node, mode, downMs))
   }
 
-  /** Kills the node now and restarts it after `downMs`. Call only between two of the node's events. */
+  /** Kills the node now and restarts it after `downMs`. Must not be called while the node's own code is running. */
   restartNow(node: QuorumNode, mode: KillMode, downMs: number): void {
     if (node.host.state !== 'running') return
     node.host.kill(mode)
@@ -178,7 +178,10 @@ export class QuorumWorld {
     node.wipe(directoryOf(node.id, diskNumber))
   }
 
-  /** Kills the node and restarts it on another port. The other nodes' configs have that port from their next start. */
+  /**
+   * Kills the node and restarts it on another port. The other nodes get the new port in their configs when they
+   * next start.
+   */
   changeAddress(node: QuorumNode): void {
     this.kill(node, 'process')
     node.port += 1

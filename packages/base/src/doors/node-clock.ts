@@ -54,7 +54,6 @@ function onTimeout(timer: NodeTimer): void {
 export class NodeClock implements Clock {
   readonly #holdsProcess: boolean
 
-  /** `holdsProcess` determines whether pending timers keep the process alive. */
   constructor({ holdsProcess = true }: { readonly holdsProcess?: boolean } = {}) {
     this.#holdsProcess = holdsProcess
   }
@@ -77,9 +76,8 @@ export class NodeClock implements Clock {
   }
 
   /**
-   * Uses two nested immediates, because one is not always enough. The event loop runs timers, then polls sockets,
-   * then runs immediates, so an immediate set from a socket's data handler follows only the rest of the current
-   * poll.
+   * Runs the callback after the event loop has polled all sockets. That takes two nested `setImmediate` calls: a
+   * single one, set from a socket's data handler, would wait only for the rest of the current poll phase.
    */
   afterIo(callback: () => void): void {
     setImmediate(() => setImmediate(callback))

@@ -27,14 +27,14 @@ export class NodeStallMonitor {
   }
 
   /**
-   * Returns the totals since the monitor was created. The histogram is never reset, because that would lose the
-   * next sample.
+   * Returns the stall count and the longest stall since the monitor was created. Node's delay histogram is never
+   * reset, because it drops the first sample after a reset.
    */
   read(): Stalls {
     const { count, max } = this.#delays
     if (count === 0) return { stallCount: 0, longestMs: 0 }
-    // Node's histogram of event loop delays can be queried only by rank. To count new stalls, step down from the
-    // longest delay not yet counted until one is below the stall threshold.
+    // Node's histogram of event loop delays can be queried only by percentile. So count new stalls one at a time,
+    // from the longest uncounted delay down to the stall threshold.
     while (this.#stallCount < count && this.#delayNs(count - this.#stallCount) > this.#limitNs) {
       this.#stallCount++
     }

@@ -133,7 +133,10 @@ function hidesPartitions(topicErrorCode: number): boolean {
   )
 }
 
-/** The error for a topic with no replica on this broker; NONE if each partition needs its own error. */
+/**
+ * Returns the Produce error code for a topic that has no replica on this broker; NONE if the error must be
+ * determined per partition.
+ */
 function checkUnhostedTopic(
   context: NodeContext,
   { name, topicId }: ProduceRequestTopic,

@@ -58,8 +58,8 @@ export class Exemptions {
 
   covers(context: AuthorizingContext, request: unknown): boolean {
     const { apiKey, connection } = context
-    // Exempt a connection's first ApiVersions request. Other nodes send one too, and they may share a principal
-    // with throttled clients.
+    // Exempt a connection's first ApiVersions request from quotas. Other nodes start their connections with one
+    // too, and must not be delayed if they share a principal with throttled clients.
     if (apiKey === apiVersionsApi.key && !this.#greeted.has(connection)) {
       this.#greeted.add(connection)
       return true

@@ -126,8 +126,8 @@ export class PartitionVerifier implements TransactionVerifier, MetadataPublisher
   }
 
   #onResponse(items: readonly TransactionItem[], response?: AddPartitionsToTxnResponse): void {
-    // Stop further partitions from being added to these entries. Building the request normally does that, but none is
-    // built if the connection fails.
+    // Mark these transactions as sent, so that no more partitions are added to them. Building the request normally
+    // does that, but no request is built if the connection fails.
     for (const item of items) this.#seal(item)
     const results = new Map<string, number>()
     for (const { transactionalId, topicResults } of response?.resultsByTransaction ?? []) {

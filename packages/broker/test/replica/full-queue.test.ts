@@ -11,8 +11,8 @@ const VERSION = 12
 const QUEUE_BYTES_MAX = 100_000
 const RECORD_BYTES = 30_000
 /**
- * Number of produce requests that the test expects to be accepted before the connection is paused. The first batch
- * stays in the partition's append queue until it is written, so the fourth batch exceeds the queue's limit.
+ * Number of Produce requests that the test expects the broker to accept before it stops reading the connection. The
+ * fourth batch exceeds the append queue's size limit, because the first stays queued until it is written.
  */
 const ADMITTED = 4
 

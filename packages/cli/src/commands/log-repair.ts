@@ -75,8 +75,8 @@ start the node, which then replicates the partition from the leader.`,
 })
 
 /**
- * Verifies the partitions' logs and repairs them if the user has confirmed. The result lists every repairable
- * partition in `damaged`.
+ * Verifies the partitions' logs, and repairs them if the user has confirmed the repair. The result's `damaged`
+ * field lists the repairable partitions.
  */
 async function repair(
   doors: NodeDoors,

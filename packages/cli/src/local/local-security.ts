@@ -15,13 +15,13 @@ const HOSTS = ['localhost', '127.0.0.1', '::1']
 export interface LocalSecurityOptions {
   readonly tls: boolean | 'mutual'
   /**
-   * The SASL mechanism to put in the generated client settings. The listener itself offers PLAIN and both SCRAM
-   * mechanisms. SASL is always enabled if a user has no client certificate.
+   * Enables SASL, and may name the mechanism for the generated client settings. The listener always offers PLAIN
+   * and both SCRAM mechanisms. SASL is also enabled whenever a user has no client certificate.
    */
   readonly sasl: boolean | PasswordMechanism
   /** Passwords by user name; a missing password is generated. If the map is empty, the only user is `admin`. */
   readonly users: ReadonlyMap<string, string | undefined>
-  /** Turns the authorizer on, with the first user as super user. */
+  /** Enables the authorizer, with the first user as super user. */
   readonly acls: boolean
   readonly caIdentity: TlsIdentity
   readonly validity: Validity

@@ -22,8 +22,8 @@ export type FormatPart =
   | { readonly kind: 'literal'; readonly bytes: Uint8Array }
   | { readonly kind: 'field'; readonly field: FormatField; readonly encoding: FieldEncoding }
   /**
-   * A part of a format string that is repeated for each record header. Its key and value tokens refer to the
-   * header.
+   * The part of an output format string that is printed once per record header. In it, the key and value
+   * placeholders mean the header's key and value.
    */
   | { readonly kind: 'eachHeader'; readonly parts: readonly FormatPart[] }
 
@@ -51,7 +51,7 @@ const encodings: Readonly<Partial<Record<FormatField, readonly FieldEncoding[]>>
   timestamp: ['iso'],
 }
 
-/** Help text for `-f`. */
+/** Help text for the `-f` output format option. */
 export const TOKENS: string =
   '%t topic, %p partition, %o offset, %T timestamp in ms, %k key, %s or %v value, %h headers as n=v,n=v, ' +
   '%K key length, %S value length, %H number of headers, %R value length as 4 big-endian bytes, %% a ' +

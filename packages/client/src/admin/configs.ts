@@ -47,7 +47,7 @@ export type ConfigSource = (typeof sources)[number]
 
 export interface ConfigEntry {
   readonly name: string
-  /** Null for secrets and for keys without a value. */
+  /** The config's value; null if it is sensitive or unset. */
   readonly value: string | null
   readonly source: ConfigSource
   readonly isReadOnly: boolean

@@ -15,7 +15,7 @@ export function allOf<Value>(outcomes: Outcomes<Value>): ReadonlyMap<string, Val
   return new Map([...outcomes].map(([name, outcome]) => [name, valueOf(outcome)]))
 }
 
-/** Returns the value of a per-item result, or throws its failure. */
+/** Returns the value of an admin request's result for one item (such as a topic), or throws that item's error. */
 export function valueOf<Value>(outcome: Outcome<Value>): Value {
   if (outcome.ok) return outcome.value
   throw outcome.failure

@@ -15,7 +15,7 @@ import { firstToSucceed } from './first-to-succeed.ts'
 import { clusterSettings, type ClusterOptions, type ClusterSettings } from './options.ts'
 import { isRetriable, errorFromCode, retryWaitMs, withRetries } from './retry.ts'
 
-/** If a broker has not responded after this long, the next one is tried in parallel. */
+/** If a broker has not responded after this long, the client tries the next broker in parallel. */
 const NEXT_BROKER_AFTER_MS = 1000
 
 /** A client's view of a cluster: its metadata and the connections to its brokers. */
@@ -196,7 +196,10 @@ export class Cluster {
     this.metadata.apply({ ...response, topics })
   }
 
-  /** Caches only the tracked topics. A response for all topics omits a deleted topic instead of reporting an error. */
+  /**
+   * Applies a Metadata response for all topics, caching only those that the client uses. Such a response omits
+   * deleted topics, so missing ones are recorded as unknown.
+   */
   #applyAllTopics(response: MetadataResponse): void {
     const byName = new Map(response.topics.map((topic) => [topic.name, topic]))
     const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION

@@ -49,7 +49,7 @@ const transitions: Readonly<Record<TransactionState, Transitions>> = {
   fatal: {},
 }
 
-/** The state after an event; undefined if the event does not apply in this state. */
+/** Returns the transaction state that follows an event; undefined if the event does not apply in the current state. */
 export function nextTransactionState(
   state: TransactionState,
   event: TransactionEvent,

@@ -7,7 +7,10 @@ function readRow(row: string): [name: string, meaning: string] {
   return [row.slice(0, bar), row.slice(bar + 3)]
 }
 
-/** Descriptions of unused keys. Broker defaults of topic configs reuse the topic config's description. */
+/**
+ * Descriptions of the config keys that Samsa ignores, and of the broker keys that set a topic config's default. The
+ * latter reuse the topic config's description.
+ */
 const meanings: ReadonlyMap<string, string> = new Map([
   ...[...topicKeys.values()].flatMap(({ name, about, fallbacks }) =>
     fallbacks.map((fallback): [string, string] => [

@@ -23,7 +23,10 @@ export class KeyedTimers {
     this.#start('schedule', key, delayMs, callback)
   }
 
-  /** Like `set`, for a timer that detects a silent client. It is extended after an event loop stall. */
+  /**
+   * Starts a timer that detects a silent client, such as a session timeout. Unlike other timers, it is extended by
+   * the length of an event loop stall.
+   */
   setLiveness(key: string, delayMs: number, callback: () => void): void {
     this.#start('scheduleLiveness', key, delayMs, callback)
   }

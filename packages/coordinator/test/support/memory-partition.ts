@@ -21,8 +21,8 @@ interface Held {
 }
 
 /**
- * An in-memory partition. Reads complete on the next event loop turn, and appends immediately unless held. Writes
- * commit at once, as with one replica, unless followers lag.
+ * An in-memory partition for tests. Reads complete on the next event loop turn. Appends complete and commit
+ * immediately, unless the test delays them or simulates lagging followers.
  */
 export class MemoryPartition implements CoordinatorLog {
   readonly topic = '__consumer_offsets'
@@ -147,7 +147,7 @@ export class MemoryPartition implements CoordinatorLog {
     if (last !== undefined) this.#watermark.moveTo(last.nextOffset)
   }
 
-  /** Completes the held appends, with the injected error code if there is one. */
+  /** Completes the appends that the test has delayed, failing them if an error code was injected. */
   release(): void {
     const held = this.#held
     this.#held = []

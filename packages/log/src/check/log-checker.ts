@@ -8,7 +8,7 @@ import { checkSegment } from './segment-check.ts'
 
 /** Interval between scans for segments that are due for a background CRC check. */
 const PAUSE_MS = 600_000
-/** Yield to the event loop after this many logs. */
+/** The scan for segments to check yields to the event loop after this many partition logs. */
 const LOGS_PER_TURN = 64
 
 /**

@@ -50,7 +50,7 @@ export class LogCleaner {
     if (this.#config().isEnabled) this.#backOff()
   }
 
-  /** Ends the cleaner's backoff early. */
+  /** Wakes the log cleaner before its backoff has ended. */
   wake(): void {
     if (this.#timer !== undefined) this.#startChoosing()
   }

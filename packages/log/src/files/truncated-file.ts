@@ -10,7 +10,10 @@ export interface TruncatedFileName {
   readonly timeMs: number
 }
 
-/** Maximum length of the topic name, leaving room for the offsets and timestamp within the 255-byte file name limit. */
+/**
+ * Maximum length of the topic name within a `.truncated` file's name. It leaves room for the offsets and timestamp
+ * within the 255-byte limit.
+ */
 const TOPIC_LENGTH_MAX = 180
 
 export function truncatedFileName(name: TruncatedFileName): string {

@@ -1,6 +1,6 @@
 import type { Clock } from '@samsa/base'
 
-/** A throttled caller rechecks this often, because the rate may have changed. */
+/** Maximum throttling pause before the rate limit is read again, because the limit may have changed. */
 const PAUSE_MS_MAX = 100
 /** Minimum throttling pause. A shorter one is skipped and added to a later pause. */
 const PAUSE_MS_MIN = 1
@@ -30,7 +30,10 @@ export class ByteThrottle {
     this.#settledMs = clock.monotonicMs()
   }
 
-  /** Accounts for `bytes`, and resolves when the rate allows more I/O or the work is stopped. */
+  /**
+   * Counts the given bytes against the rate limit. Resolves when the limit allows more I/O, or when the background
+   * task is stopped.
+   */
   async spend(bytes: number, work: Pausable): Promise<void> {
     this.#settle()
     this.#owedBytes += bytes

@@ -44,8 +44,8 @@ export interface LoadedPartition {
   readonly log: Log
   readonly isFuture: boolean
   /**
-   * Whether an administrator copied the partition into this log directory. That is assumed if the broker has never
-   * had the partition under this `directory.id`.
+   * Whether an administrator copied the partition into this log directory. This is assumed if the broker has no
+   * record of ever storing the partition there.
    */
   readonly isImported: boolean
   /**
@@ -62,7 +62,7 @@ export interface LoadedDirectory {
   /** Names of the partition directories that were not loaded because they belong to another topic or broker. */
   readonly unassigned: readonly string[]
   readonly strays: readonly Stray[]
-  /** Paths of `-delete` directories. */
+  /** Paths of the partition directories with the `-delete` suffix, which are waiting to be removed. */
   readonly pendingDeletion: readonly string[]
 }
 
@@ -101,8 +101,8 @@ async function loadDirectory(
   const found = await findPartitionDirectories(environment, directory, names, needsTopicIds)
   const toLoad = found.filter((it) => assignments === undefined || isAssigned(it, assignments))
   progress.addFound(toLoad.length)
-  // Detect that `meta.properties` was rewritten with a new directory ID. A broker always registers its metadata log
-  // directory, so the cluster would otherwise know that directory's ID.
+  // A broker always registers the ID of its metadata log directory. If the cluster metadata does not know that ID,
+  // `meta.properties` was rewritten with a new one.
   const hasNewId =
     directory === target.metadataDirectory && assignments?.knows(directory.state.id) === false
   const wasRunning = names.includes(RUNNING_FILE)
@@ -130,8 +130,8 @@ async function loadDirectory(
     log.core.firstDirtyOffset = checkpoints.firstDirtyOffsets.get(name) ?? NO_OFFSET
     log.core.loadedHighWatermark = checkpoints.highWatermarks.get(name) ?? NO_OFFSET
     log.core.checkpointedEndMax = checkpointedEnd(checkpoints, name)
-    // The log has records but no checkpoint entry. Since the clean shutdown, either the checkpoint file was deleted
-    // or replaced, or the partition was added.
+    // The log has records but no checkpoint entry, so do not trust the clean shutdown marker. The checkpoint file
+    // was deleted or replaced, or the partition was added, after the shutdown.
     if (!wasHere && log.logEndOffset > 0) directory.distrustCleanShutdown()
     const isListed = wasHere || checkpoints.highWatermarks.has(name)
     const hasUncheckedGaps =
@@ -145,8 +145,8 @@ async function loadDirectory(
     progress.addLoaded()
   })
   if (wasRunning && partitions.some(({ hasUncheckedGaps }) => hasUncheckedGaps)) {
-    // Remove the log directory's in-use marker file. With it, recovery after another crash would mistake these
-    // logs' compaction gaps for lost data. `finishLoading` recreates it once the logs are flushed.
+    // Remove the marker file that shows that the log directory is in use. If it stayed, recovery after another
+    // crash would mistake offset gaps from compaction for lost data. It is recreated once the logs are flushed.
     await unlinkIfThere(environment.disk, `${directory.path}/${RUNNING_FILE}`)
   }
   directory.isFullyLoaded = true
@@ -168,9 +168,9 @@ async function loadDirectory(
 }
 
 /**
- * Creates the marker file that shows that the log directory is in use. After a crash, the marker lets recovery
- * treat any offset gap above a checkpointed recovery point as lost data. Logs that may have gaps from compaction
- * there are therefore flushed first.
+ * Creates the marker file that shows that the log directory is in use. If recovery finds the marker after a crash,
+ * it treats offset gaps above a log's recovery point as lost data. Logs that may have compaction gaps above their
+ * recovery point are therefore flushed first.
  */
 export async function finishLoading(
   { disk }: LogEnvironment,
@@ -186,7 +186,7 @@ export async function finishLoading(
     if (unchecked.length > 0) await checkpoints.writeCheckpoints(state)
     await markRunning(disk, state.path)
   } catch (error) {
-    // A full disk must not prevent startup.
+    // Ignore a full disk here, because it must not prevent startup.
     if (!(error instanceof LogPostponedError)) throw error
   }
 }

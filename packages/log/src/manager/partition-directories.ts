@@ -169,7 +169,10 @@ export class PartitionDirectories {
     logger.log('warn', 'renamed a stray partition directory; its data is kept', { path: from, to })
   }
 
-  /** Renames a future log to its partition's name. Rejects like `withFreeName`, or with `DiskError`. */
+  /**
+   * Renames a future log's directory to the partition's normal directory name. Rejects like `withFreeName`, or with
+   * `DiskError`.
+   */
   promote(copy: Log): Promise<void> {
     const { disk } = this.#environment
     const { directory, path } = copy.core.identity

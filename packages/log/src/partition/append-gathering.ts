@@ -1,9 +1,9 @@
 import { type Clock, type TurnJob, TurnQueue } from '@samsa/base'
 
 /**
- * Batches the writes of all partitions until the end of the event loop turn, when every request received so far has
- * been processed. Once so much is pending that larger writes gain nothing, they are written before more sockets are
- * read, so that clients get responses while the remaining requests are processed (docs/adr/0006-appends-gather.md).
+ * Delays the log writes of all partitions until the end of the event loop turn, so that appends from all received
+ * requests are written together. If the pending bytes reach a size limit, they are written before more sockets are
+ * read. Clients then get responses while the remaining requests are processed (docs/adr/0006-appends-gather.md).
  */
 export class AppendGathering {
   readonly #turns: TurnQueue
@@ -16,14 +16,14 @@ export class AppendGathering {
     this.#bytes = 0
   }
 
-  /** Runs `job` once, when the appends collected in this event loop turn are due to be written. */
+  /** Schedules `job` to run once, when the appends buffered during this event loop turn are written to disk. */
   add(job: TurnJob): void {
     this.#turns.add(job)
   }
 
   /**
-   * Counts the bytes of a buffered append, and starts the pending writes early once the total reaches the size
-   * limit. The total carries over between event loop turns.
+   * Adds a buffered append's size to a running total. Once the total reaches the size limit, it is reset and the
+   * pending writes start early. The end of an event loop turn does not reset it.
    */
   count(bytes: number): void {
     this.#bytes += bytes

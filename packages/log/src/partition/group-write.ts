@@ -25,8 +25,8 @@ export class GroupWrite {
   }
 
   /**
-   * Starts writing the planned appends. The active segment's log file must be open. The completion callback may be
-   * called before this returns.
+   * Starts writing a group of appends to the active segment, whose log file must be open. The completion callback
+   * may be called before this returns.
    */
   start(plan: AppendPlan): void {
     const { environment, segment } = this.#core

@@ -97,8 +97,8 @@ async function swapIn(
 ): Promise<void> {
   const swaps = names.filter((name) => isOwn(name, SWAP_SUFFIX))
   const logs = swaps.filter((name) => name.endsWith(LOG_SUFFIX + SWAP_SUFFIX))
-  // Treat each `.swap` segment as a separate offset range, because a segment between two of them may have been
-  // renamed to its final name before the crash.
+  // Compute each `.swap` segment's offset range separately. One range spanning them all could cover, and delete, a
+  // compacted segment that got its final name before the crash.
   const ranges: { readonly from: number; readonly to: number }[] = []
   for (const name of logs) {
     const from = baseOffsetOf(name, SWAP_SUFFIX)

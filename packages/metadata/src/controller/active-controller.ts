@@ -46,21 +46,15 @@ export interface ActiveControllerOptions {
   readonly interner: ListInterner
   readonly electionConfigs: ElectionConfigs
   /**
-   * Rules for fencing brokers whose heartbeats time out; absent if no broker sends heartbeats. The node must call
-   * `resign` when it stops: a failed log reports no leader change, so the session checks would keep running.
+   * Settings for fencing brokers whose heartbeats time out. If they are set, the node must call `resign` when it
+   * stops. Otherwise the session checks could keep running, because a failed metadata log reports no leader change.
    */
   readonly sessionExpiry?: SessionExpiryRules
   /** Detects dead brokers before their sessions time out. Shared with the heartbeat handler. */
   readonly failureDetector?: BrokerFailureDetector
-  /**
-   * Settings for the controller's periodic tasks, which stop when it resigns. Absent if no other node follows this
-   * controller.
-   */
+  /** Settings for the controller's periodic tasks, which stop when it resigns. If absent, no periodic tasks run. */
   readonly periodicTasks?: PeriodicTaskRules
-  /**
-   * Settings for electing a leader by comparing replicas' logs (unclean recovery). Absent if no broker reports its
-   * logs.
-   */
+  /** Settings for electing a partition leader by comparing replicas' logs (unclean recovery). */
   readonly recovery?: RecoveryRules
   /** Returns the records that a new active controller writes first. See `activationRecords`. */
   activation(image: MetadataImage, isInTransaction: boolean): readonly MetadataRecord[]
@@ -117,8 +111,8 @@ export class ActiveController implements Controller, LoadedController {
     image: MetadataImage,
     isInTransaction: boolean,
   ): void {
-    // Resign even if this node also leads the new epoch, because the controller's uncommitted records may have been
-    // lost.
+    // Deactivate the controller even if this node also leads the new KRaft epoch, because its uncommitted records
+    // may have been lost.
     this.resign()
     if (leaderId === this.#options.raft.nodeId) this.lead(image, epoch, isInTransaction)
   }
@@ -174,7 +168,7 @@ export class ActiveController implements Controller, LoadedController {
     try {
       if (decision.records.length > 0) lastOffset = this.#write(log, decision)
     } catch (error) {
-      // The Raft client can lose leadership before the metadata loader delivers the leader change.
+      // This node may have lost the KRaft leadership without the controller having been notified yet.
       if (error instanceof RaftNotLeaderError)
         return respondWith(errorResponse(ErrorCode.NOT_CONTROLLER))
       if (error instanceof RaftBatchTooLargeError)
@@ -183,14 +177,14 @@ export class ActiveController implements Controller, LoadedController {
     }
     this.#recordHeartbeat(decision, lastOffset)
     if (decision.rest !== undefined) return this.#submitLater(decision.rest, errorResponse)
-    // The response waits until the uncommitted state that the operation read is committed, including records that
-    // it wrote in earlier event loop turns.
+    // Delay the response until all records that this controller has written so far are committed. The operation may
+    // have read them, or written them in earlier event loop turns.
     const awaited = this.#uncommittedOffset
     if (awaited === undefined) return respondWith(decision.response)
     return this.#respondAfterCommit(awaited, decision.response, errorResponse)
   }
 
-  /** Called when the node publishes a metadata image. Completes the operations up to the image's offset. */
+  /** Completes the controller operations whose records are contained in a newly published metadata image. */
   published(image: MetadataImage): void {
     const { failureDetector, raft } = this.#options
     // Only voters need to track brokers, because only a voter can become the active controller.

@@ -47,8 +47,8 @@ export async function rejectOwnerlessData(path: string, tools: OwnerlessDataTool
 }
 
 /**
- * Reconstructs the lines of `meta.properties` from the other directories, the last run and the voter set. Returns
- * undefined if the node id is unknown.
+ * Reconstructs the lines of a lost `meta.properties` from the node's other directories, the directory IDs recorded
+ * at its last run, and the KRaft voter set. Returns undefined if the node ID is unknown.
  */
 async function reconstructMetaProperties(
   path: string,
@@ -61,8 +61,9 @@ async function reconstructMetaProperties(
   const last = [...survey.lastPaths].find(([, at]) => at === disk.absolutePath(path))?.[0]
   const nodeId = sibling?.nodeId ?? voter?.voterId
   if (nodeId === undefined) return undefined
-  // Suggest the log directory's old ID if it is known. With a new ID, the node would not serve the directory's
-  // partitions, unless this is the metadata log directory or the user declares the old ID lost.
+  // Suggest the log directory's old ID if it is known. With a new ID, the node would refuse to serve the
+  // directory's partitions until the user declares the old ID lost. The metadata log directory is exempt from that
+  // check.
   const id = [voter?.voterDirectoryId, last].find(isFree) ?? newDirectoryId(random)
   const cluster = sibling === undefined ? UNKNOWN_CLUSTER : `cluster.id=${sibling?.clusterId}`
   return ['version=1', cluster, `node.id=${nodeId}`, `directory.id=${id}`]
@@ -80,7 +81,7 @@ async function loneVoterIn(disk: Disk, path: string, tools: BatchTools) {
     const voters = snapshot?.voters?.voters ?? []
     return voters.length === 1 ? voters[0] : undefined
   } catch {
-    // The voter is needed only for a hint in an error message, so ignore an unreadable snapshot.
+    // Ignore an unreadable snapshot, because the voter that it names is needed only for a hint in an error message.
     return undefined
   }
 }

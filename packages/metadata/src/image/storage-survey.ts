@@ -26,7 +26,7 @@ export interface StorageSurvey {
 
 /**
  * Inspects a node's configured directories before anything is written or renamed. Rejects with `MetadataPlaceError`
- * if the config would orphan data. May also reject with `MetaPropertiesError` or `DiskError`.
+ * if the config would leave existing data unused. May also reject with `MetaPropertiesError` or `DiskError`.
  */
 export async function surveyStorage(
   disk: Disk,

@@ -47,7 +47,7 @@ test('a request that would change more than 10,000 ACLs, or match too many, chan
   expect(bench.image.acls.size).toBe(0)
   bench.run(creating(10_000))
   expect(bench.run(deleting(11)).filterResults[0]!.errorMessage).toMatch(/too many broad filters/)
-  // Only one of these ACLs does not exist yet, so the request stays within the limit of 10,000 changes.
+  // All but one of the 10,001 ACLs already exist, so the request stays within the limit of 10,000 changes.
   bench.run(creating(10_001))
   expect(bench.run(deleting(1)).filterResults).toMatchObject([
     {

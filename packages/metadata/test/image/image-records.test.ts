@@ -19,7 +19,7 @@ function imageOf(records: readonly MetadataRecord[]): MetadataImage {
   return replay.image
 }
 
-/** Round-trips the records through their encoding. */
+/** Encodes the records and decodes them again. */
 function written(records: Iterable<MetadataRecord>): MetadataRecord[] {
   const writer = new Writer()
   return [...records].map(({ type, version, message }) =>

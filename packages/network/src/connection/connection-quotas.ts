@@ -8,8 +8,8 @@ interface ListenerCount {
 }
 
 /**
- * Records a new connection and returns 0 or, if its address is over quota, the delay in milliseconds before it is
- * closed.
+ * Counts a new connection against its IP address's rate quota. Returns 0 if it is allowed, otherwise the
+ * milliseconds to wait before closing it.
  */
 type AdmitAddress = (address: string, nowMs: number) => number
 
@@ -74,7 +74,7 @@ export class ConnectionQuotas {
     return listenerName === this.#interBrokerListenerName && this.#listeners.size > 1
   }
 
-  /** Records a new connection and returns how long the rate limits delay it. */
+  /** Counts a new connection against the connection rate limits, and returns the resulting delay. */
   delayMs(listenerName: string, nowMs: number): number {
     const { rate } = this.#listener(listenerName)
     rate.record(1, nowMs)

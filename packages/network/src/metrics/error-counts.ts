@@ -2,8 +2,8 @@ import type { FetchResponse, ProduceResponse } from '@samsa/protocol'
 import { errorPathRows } from './error-places.table.ts'
 
 /**
- * The lowest error code, UNKNOWN_SERVER_ERROR. The counted codes all come from this node, so they need no range
- * check.
+ * The lowest error code, UNKNOWN_SERVER_ERROR. Codes are counted without a range check, because this node produces
+ * them all.
  */
 const LOWEST_CODE = -1
 const CODES_MAX = 160

@@ -11,8 +11,8 @@ interface Sample {
 }
 
 /**
- * A rate per second, measured as Kafka measures quotas: over the last few samples, and over a period no shorter
- * than the whole window minus one sample. Quota left unused in idle seconds can therefore be spent in a burst.
+ * Measures a rate per second as Kafka's quotas do: over a sliding window of samples. The total is divided by at
+ * least the window length minus one sample, so quota left unused in idle seconds can be spent in a burst.
  */
 export class SampledRate {
   readonly #window: RateWindow
@@ -47,7 +47,10 @@ export class SampledRate {
     return (this.sum(nowMs) * 1000) / this.#measuredMs(nowMs)
   }
 
-  /** The amount that can still be recorded now; negative if the rate exceeds `perSecondMax`. */
+  /**
+   * Returns how much more (such as bytes) can be recorded now without exceeding the rate limit; negative if the
+   * limit is already exceeded.
+   */
   room(perSecondMax: number, nowMs: number): number {
     return (perSecondMax * this.#measuredMs(nowMs)) / 1000 - this.sum(nowMs)
   }

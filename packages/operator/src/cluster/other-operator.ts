@@ -35,8 +35,8 @@ interface Variable {
 }
 
 /**
- * Detects that another operator manages or created the cluster. That operator's pods are found only in the watched
- * namespaces, but the objects that it created are found wherever it runs.
+ * Detects whether another operator manages or created the cluster. A running operator is found only if its pod is
+ * in a watched namespace, but any operator can be detected by the objects that it created.
  */
 export async function findOperatorConflict(
   api: KubeApi,
@@ -73,8 +73,8 @@ export async function findOperatorConflict(
 }
 
 /**
- * Lists the pods of other operators. A failure in another namespace must not block this cluster, because deleting a
- * namespace also revokes the operator's permissions in it.
+ * Lists the pods of other operators. Being denied access to another namespace must not block this cluster's
+ * reconciliation, because that happens whenever a watched namespace is deleted.
  */
 async function listOperatorPods(
   api: KubeApi,
@@ -89,8 +89,8 @@ async function listOperatorPods(
     const isElsewhere = namespace !== undefined && namespace !== metadata.namespace
     if (!(error instanceof KubeError) || !isElsewhere) throw error
     const isGone = error.status === httpStatus.forbidden || error.status === httpStatus.notFound
-    // If listing a namespace failed with a transient error, a conflicting operator may be running there undetected.
-    // Fail the reconciliation, unless this operator already manages the cluster.
+    // A transient error could hide a conflicting operator in that namespace. So fail the reconciliation, unless
+    // this operator already manages the cluster.
     if (isGone || isRunByUs) return []
     throw error
   }
@@ -118,8 +118,8 @@ export async function reportOperatorConflict(
 }
 
 /**
- * Whether an operator pod is a Samsa operator. Also compares the image, because Samsa's image in Strimzi's
- * Deployment has none of Samsa's labels.
+ * Whether an operator pod runs Samsa's operator. The image is compared too, because Samsa's labels are missing if a
+ * user has put Samsa's image into Strimzi's Deployment.
  */
 function isOurs({ metadata, spec }: Pod, { identity, settings }: PassOptions): boolean {
   return metadata.name === identity || spec.containers.some(({ image }) => image === settings.image)

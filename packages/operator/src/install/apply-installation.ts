@@ -32,8 +32,8 @@ export async function applyInstallation(
   const definitions = unpackDefinitions()
   for (const definition of definitions) {
     const live = await liveDefinition(doors.api, definitionNameOf(definition.kind))
-    // Keep each CRD's existing storage version, so that the previous CRDs can be restored. That becomes impossible
-    // once objects are stored in a version that they lack.
+    // Keep each CRD's existing storage version, so that the CRDs can be rolled back. The previous CRDs could not be
+    // restored if objects were stored in a version that they do not define.
     const stored = live?.spec.versions.find(
       ({ name, storage }) => storage && definition.versions.includes(name),
     )

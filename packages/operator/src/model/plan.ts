@@ -20,16 +20,19 @@ export interface ClusterInput {
   readonly podSets: readonly StrimziPodSet[]
   /** The pool state stored in annotations on the cluster's PVCs, used for pools whose StrimziPodSet was deleted. */
   readonly records?: readonly ClaimRecord[]
-  /** Brokers that must be kept regardless of their pool's spec, because they host partitions. */
+  /** Brokers that must not be removed even if their node pool no longer includes them, because they host partitions. */
   readonly occupiedBrokers: ReadonlySet<number>
   /**
-   * A sentence that explains why the cluster could not be queried, if it is unknown whether the brokers being
-   * removed host partitions.
+   * Set if the operator could not find out whether the brokers being removed host partitions. A sentence that
+   * explains why.
    */
   readonly occupancyDoubt?: string | undefined
-  /** Pools that must keep their current volumes, by name, with the reason. */
+  /** Node pools that must keep their current volumes, as a map from pool name to the reason. */
   readonly occupiedStorage?: ReadonlyMap<string, string>
-  /** Controllers that must be kept regardless of their pool's spec, because they may still be voters. */
+  /**
+   * Controller nodes that must not be removed even if their node pool no longer includes them, because they may
+   * still be KRaft voters.
+   */
   readonly heldVoters?: ReadonlySet<number>
   /** True if the KRaft quorum is or may be static, in which case no controller may be added. */
   readonly isQuorumFixed?: boolean
@@ -47,7 +50,7 @@ export interface ClusterPlan {
   readonly nodes: readonly NodePlan[]
   /** Current brokers that are to be removed or to lose the broker role. */
   readonly leavingBrokers: readonly number[]
-  /** The listeners of supported types. The others are reported in `warnings`. */
+  /** The cluster's listeners. Those of unsupported types are omitted and reported in `warnings`. */
   readonly listeners: readonly KafkaListener[]
   /** The target `metadata.version`, such as `4.3-IV0`. */
   readonly metadataVersion: string

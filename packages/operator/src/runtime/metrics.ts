@@ -1,6 +1,9 @@
 import type { OperatorContext } from './context.ts'
 
-/** Counts and times a reconciliation, using Strimzi's metric names. A rejection counts as a failure. */
+/**
+ * Counts and times a reconciliation, using Strimzi's metric names. A reconciliation that throws counts as a
+ * failure.
+ */
 export async function measured<Result>(
   { clock, metrics }: OperatorContext,
   kind: string,

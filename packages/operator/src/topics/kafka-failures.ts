@@ -20,8 +20,8 @@ export function isKafkaError(error: ClientError, errorName: string): boolean {
 }
 
 /**
- * Converts a failed request into the topic's result. Permanent errors are retried only after a change or at the
- * next resync.
+ * Converts a failed Kafka request into a `KafkaTopic`'s reconciliation result. Permanent errors are retried only
+ * after a change or at the next periodic reconciliation.
  */
 export function resultOfError(error: ClientError): TopicResult {
   const failed = (message: string, shouldRetry: boolean): TopicResult => ({

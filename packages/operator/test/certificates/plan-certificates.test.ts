@@ -44,7 +44,7 @@ function ensureMutualTrust(
   }
 }
 
-/** Two simulated nodes that restart one at a time when their annotations are outdated. */
+/** A simulated two-node cluster. Its nodes restart one at a time when their certificate annotations are outdated. */
 class Cluster {
   readonly clock = new FrozenClock()
   readonly context = memoryContext(this.clock)

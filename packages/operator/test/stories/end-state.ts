@@ -77,7 +77,8 @@ export function stableNameOf({ metadata }: Pod): string {
 function essenceOf(object: KubeObject): KubeObject {
   const { apiVersion, kind, metadata } = object
   if (kind === podKind.name) {
-    // Compare the revision annotation instead of the spec, to which Kubernetes adds defaults.
+    // Omit the pod's spec, because Kubernetes adds defaults to it. The revision annotation, a digest of the pod's
+    // definition, is compared instead.
     const { labels, annotations } = metadata
     return {
       apiVersion,

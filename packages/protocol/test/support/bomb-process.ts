@@ -39,7 +39,7 @@ function peakBytes(): number {
   return Number(kib) * 1024
 }
 
-/** Builds a one-record batch whose compressed payload is the decompression bomb. */
+/** Builds a one-record batch with the given compressed payload. */
 function batchOf(codec: number, payload: Uint8Array, tools: BatchTools): Uint8Array {
   const builder = new BatchBuilder(tools)
   builder.append({ key: null, value: null, timestamp: 0 })

@@ -1,8 +1,8 @@
 import type { Records } from '../../src/index.ts'
 
 /**
- * Describes the first difference between two messages as a path with both values; null if they are equal. Bytes are
- * compared by content, and records by their concatenated pieces.
+ * Returns the field path and both values of the first difference between two messages; null if they are equal. Byte
+ * arrays and record sets are compared by content.
  */
 export function difference(one: unknown, other: unknown, path: string = ''): string | null {
   if (one instanceof Uint8Array && other instanceof Uint8Array) {

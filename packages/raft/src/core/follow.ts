@@ -46,8 +46,8 @@ export function fetchFrom(context: StepContext, peer: Peer): boolean {
 }
 
 /**
- * Handles a fetch response. A replica that responds without an error is the epoch's leader, whichever address
- * reached it.
+ * Applies a fetch response to this replica. A response without an error proves that the responder is the epoch's
+ * KRaft leader, even if it was reached at an unexpected address.
  */
 export function onFetchResponse(
   context: StepContext,
@@ -146,7 +146,10 @@ function isBefore(end: OffsetAndEpoch, snapshot: OffsetAndEpoch | null): boolean
   return snapshot !== null && !isAtLeast(end, snapshot)
 }
 
-/** Stops this replica instead of following the leader, because it may hold the last copy of committed records. */
+/**
+ * Stops this replica instead of following a leader that has lost committed records, because this replica may hold
+ * their last copy.
+ */
 function failOnDataLoss(context: StepContext, why: string): void {
   const committed = `everything below offset ${context.state.highWatermark} is committed`
   const reason = `${why}, but ${committed}: a majority of the voters has lost committed records`
@@ -161,8 +164,8 @@ function beginSnapshot(context: StepContext, id: OffsetAndEpoch): void {
   const { highWatermark, leaderId, log, role } = context.state
   if (role.name !== 'follower') return
   if (id.offset <= log.endOffset && isAtLeast(endOf(log), id)) {
-    // If this log ends exactly at the leader's log start but in a different epoch, an Apache Kafka leader sends a
-    // snapshot id instead of a diverging epoch. Treat it as a request to truncate.
+    // An Apache Kafka leader sends a snapshot ID instead of a diverging epoch in one case: this log ends exactly at
+    // the leader's log start, but in a different epoch. Truncate instead of fetching the snapshot.
     if (id.offset === log.endOffset && id.epoch !== lastEpochOf(log)) return truncate(context, id)
     // Loading this snapshot would move the log backward. Retry later, when the leader may respond differently.
     return backOff(context, leaderId)

@@ -81,8 +81,8 @@ function canElectSelf(context: StepContext): boolean {
 }
 
 /**
- * A voter whose log started empty requests pre-votes immediately, because other such voters cannot vote until they
- * know its log end.
+ * Whether this voter must request pre-votes immediately, because its log started empty. The requests report its log
+ * end, which other voters with empty logs need before they can vote.
  */
 function mustReportLogEnd({ newLog }: RaftState): boolean {
   return newLog !== null && newLog.furthest === null
@@ -150,8 +150,8 @@ function checkQuorumDeadlineMs(config: RaftConfig, { voters }: RaftState, role: 
 /** Returns the time of the next deadline; infinite if there is none. */
 export function nextDeadlineMs(config: RaftConfig, state: RaftState, nowMs: number): number {
   let nextMs = Infinity
-  // Ignore deadlines that have already passed, which need no timer. Their actions are waiting for a response, a
-  // retry backoff or a log write, and run when that finishes.
+  // Deadlines that have already passed need no timer. The overdue action is blocked by a pending response, retry
+  // backoff or log write, and runs when that finishes.
   const due = (ms: number): void => {
     if (ms > nowMs && ms < nextMs) nextMs = ms
   }

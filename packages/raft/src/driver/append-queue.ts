@@ -13,9 +13,12 @@ export interface QuorumAppendQueueOptions {
   readonly clock: Clock
   readonly log: PartitionLog
   readonly epoch: LeaderEpoch
-  /** Milliseconds that a batch waits for the sync of earlier batches before it is written anyway. */
+  /** How long a batch waits for earlier batches to be synced before it is written anyway. */
   readonly lingerMs: number
-  /** Called when batches are readable. Followers may sync them before this node does. */
+  /**
+   * Called when batches are written and readable, but not yet synced. Followers may sync them before this node
+   * does.
+   */
   readonly onWritten: (batches: readonly CommittedBatch[]) => void
   /** Called with an offset when all records below it are synced to disk. */
   readonly onFlushed: (end: Offset) => void
@@ -104,7 +107,10 @@ export class QuorumAppendQueue {
     }
   }
 
-  /** A failed append fails the whole queue, because later batches have fixed offsets that depend on it. */
+  /**
+   * A failed append fails all queued batches too, because their offsets are already assigned and assume that it
+   * succeeded.
+   */
   #isWritten({ errorCode }: AppendOutcome): boolean {
     if (errorCode === 0) return true
     this.#fail(

@@ -84,13 +84,16 @@ export interface RaftNodeOptions {
   readonly log: PartitionLog
   /** The voters to use until the log defines them: `controller.quorum.voters`, or this node alone. */
   readonly staticVoters: VoterSet
-  /** Ids of this node's log directories. A single voter's metadata log may have been moved here from one of them. */
+  /**
+   * IDs of this node's log directories. Used to recognize that a single voter's metadata log was moved from one of
+   * them.
+   */
   readonly formerDirectories?: ReadonlySet<Uuid>
   /** How long the leader's next write waits for earlier batches to be synced (`controller.quorum.append.linger.ms`). */
   readonly appendLingerMs: number
   readonly retention: SnapshotRetention
   readonly transport: RaftTransport
-  /** Called once when the log can no longer be written or a listener threw. */
+  /** Called once if the metadata log can no longer be written or a Raft listener throws. */
   onFailure(error: Error): void
 }
 
@@ -121,7 +124,7 @@ export class RaftNode implements RaftClient, RaftService {
   #hasMoved: boolean
   #isStarted: boolean
   #isOver: boolean
-  /** Resolves once the listeners have been notified of a leader. */
+  /** Resolves once the Raft listeners have been notified of a leader. */
   readonly #led: PromiseWithResolvers<void>
   /** Resolves once this replica has caught up with the high watermark. */
   readonly #caughtUp: PromiseWithResolvers<void>
@@ -169,9 +172,9 @@ export class RaftNode implements RaftClient, RaftService {
   }
 
   /**
-   * True if the metadata log was moved here from another log directory of this node, which changes this voter's
-   * directory ID. Apache Kafka treats such a log as written by two different quorums until a snapshot covers the
-   * record of that change.
+   * True if the metadata log was moved from another log directory of this node, which changes this voter's
+   * directory ID. A snapshot must then be written. Without one, Apache Kafka would think that two different quorums
+   * wrote the log.
    */
   get hasMoved(): boolean {
     return this.#hasMoved
@@ -203,8 +206,9 @@ export class RaftNode implements RaftClient, RaftService {
   }
 
   /**
-   * The voters whose log ends this node needs before it can vote, because its own log started empty. The quorum may
-   * have no leader until they start. Empty once the node may vote, or while it follows a leader.
+   * The voters that must report their log end offsets before this node may vote, because its own log started empty.
+   * The quorum may have no leader until they are running. Empty once the node may vote, or while it follows a
+   * leader.
    */
   get awaitedVoters(): readonly NodeId[] {
     return awaitedVoters(this.#config, this.state)
@@ -251,7 +255,7 @@ export class RaftNode implements RaftClient, RaftService {
   }
 
   /**
-   * Loads the log and delivers the records known to be committed to the listeners. Rejects with
+   * Loads the metadata log and passes the records known to be committed to the Raft listeners. Rejects with
    * `RaftDataLostError`, `RaftFileFormatError`, `MetadataBatchError` or `DiskError`.
    */
   async load(): Promise<void> {
@@ -282,8 +286,8 @@ export class RaftNode implements RaftClient, RaftService {
     // A node that has lost its metadata log cannot assume that it is the only voter. The snapshot written by
     // formatting shows only the initial voters, and others may have been added since.
     const isLone = config.hasLostLog !== true && isKnownOnlyVoter(history, config.self, isMarked)
-    // The only voter of a quorum has no leader to catch up with, so it needs no marker file saying that its log is
-    // still catching up.
+    // An empty metadata log normally gets a marker file until it has caught up with the KRaft leader. The only
+    // voter of a quorum needs none, because it has no leader to catch up with.
     const isFirst = !isMarked && !isLone && isEmptyLog(this.#log.view)
     if (isFirst) await markNew(disk, log.path)
     const election = await readQuorumState(disk, log.path)
@@ -308,7 +312,10 @@ export class RaftNode implements RaftClient, RaftService {
     await this.#feed.whenIdle()
   }
 
-  /** Joins the quorum. Resolves once the listeners know a leader, and rejects if the node fails. */
+  /**
+   * Joins the KRaft quorum. Resolves once the Raft listeners have been notified of a leader. Rejects if the node
+   * fails.
+   */
   start(): Promise<void> {
     assert(
       this.#runner !== undefined && !this.#isStarted,
@@ -316,15 +323,16 @@ export class RaftNode implements RaftClient, RaftService {
     )
     this.#isStarted = true
     const leader = this.leaderAndEpoch()
-    // Announce the leader restored from `quorum-state`, because the core emits no leader change for it.
+    // Notify the Raft listeners of the leader restored from the `quorum-state` file, because the Raft state machine
+    // emits no leader change for it.
     if (leader.leaderId !== NO_NODE_ID) this.#feed.changeLeader(leader, offset(-1))
     this.#handle({ kind: 'tick' })
     return this.#led.promise
   }
 
   /**
-   * Resolves once the listeners have everything that was committed when this replica first found a leader. Rejects
-   * if the node fails.
+   * Resolves once the Raft listeners have received all records that were committed when this replica first found a
+   * leader. Rejects if the node fails.
    */
   async whenCaughtUp(): Promise<void> {
     await this.#caughtUp.promise

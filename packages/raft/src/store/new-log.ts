@@ -10,8 +10,8 @@ const CONTENT = Buffer.from(
 )
 
 /**
- * Whether an earlier run of the node left the `new-log` marker file, so the log has not caught up yet. Rejects with
- * `DiskError`.
+ * Whether the `new-log` marker file exists, which means that the metadata log started empty and has not caught up
+ * with a KRaft leader yet. Rejects with `DiskError`.
  */
 export async function isMarkedNew(disk: Disk, directory: string): Promise<boolean> {
   return (await disk.status(`${directory}/${NEW_LOG_FILE}`)) !== undefined

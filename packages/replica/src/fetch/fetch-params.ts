@@ -44,7 +44,7 @@ export class RequestFetchParams implements FetchParams {
   readonly acceptsFollower: boolean
   readonly sendsHighWatermarkEagerly: boolean
   isFirstAttempt: boolean
-  /** The consumer's rack if it may be redirected to another replica; otherwise ''. */
+  /** The consumer's rack; '' if the consumer cannot be redirected to another replica. */
   readonly #rack: string
   readonly #requester: Requester
   #topic: string | undefined

@@ -12,11 +12,14 @@ const PAUSE_MS_MIN = 1000
  * session, which must list every partition again.
  */
 const PAUSE_MS_PER_MEMBER = 1
-/** A Fetch request is not aborted as overdue until at least this long after its max wait time has passed. */
+/**
+ * Minimum time that a follower waits for a Fetch response beyond the request's max wait time, before it aborts the
+ * request.
+ */
 const DELAY_MS_MIN = 1000
 /**
- * A Fetch response's delay is how long after the max wait time it arrives. A request is aborted once its delay
- * reaches this multiple of the previous response's delay.
+ * A follower aborts a Fetch request whose response is this many times as late as the previous response was.
+ * Lateness is measured from the end of the request's max wait time.
  */
 const DELAY_FACTOR = 4
 
@@ -86,8 +89,8 @@ export class FetchWatchdog {
   }
 
   /**
-   * Schedules an abort of the in-flight fetch, because it does not include a partition that was just added to the
-   * fetcher. The argument is the fetcher's number of partitions.
+   * Schedules an abort of the follower's in-flight fetch, which lacks a newly added partition. `count` is the
+   * number of partitions that the fetcher now has.
    */
   onPartitionAdded(count: number): void {
     if (this.#abort === undefined || this.#newPartitionTimer !== undefined || this.#isResponseDue)

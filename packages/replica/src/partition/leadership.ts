@@ -3,7 +3,7 @@ import type { HostedTopic } from './hosted-topic.ts'
 import type { LocalPartition } from './local-partition.ts'
 import type { LeadershipListener } from './replica-manager.ts'
 
-/** Notifies listeners of which partitions of a topic this node leads. */
+/** Notifies subscribers when this node gains or loses the leadership of a topic's partitions. */
 export class Leadership {
   readonly #listeners: Map<string, Set<LeadershipListener>>
 
@@ -12,8 +12,8 @@ export class Leadership {
   }
 
   /**
-   * Notifies the listener of the topic's partitions that this node already leads, and then of every leadership
-   * change.
+   * Subscribes to a topic's leadership changes. The listener is first called for each partition that this node
+   * already leads.
    */
   subscribe(
     topic: string,

@@ -7,7 +7,10 @@ import type { Clock } from '@samsa/base'
  */
 const FIRST_TURN_BYTES_MAX = 1_048_576
 const TURN_BYTES_MAX = 262_144
-/** Fixed cost of validating a batch, expressed as an equivalent number of bytes. */
+/**
+ * The fixed overhead of validating a batch, counted as this many extra bytes against the validation budget of an
+ * event loop turn.
+ */
 const BATCH_BYTES = 8_192
 
 /** The validation of one batch, split into steps of at most 256 KiB. */

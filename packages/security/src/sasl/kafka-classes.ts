@@ -14,7 +14,7 @@ export const loginModules: Readonly<Record<MechanismName, string>> = {
   OAUTHBEARER: `${PACKAGE}oauthbearer.OAuthBearerLoginModule`,
 }
 
-/** Supported class names by config key, relative to `PACKAGE`. */
+/** The supported Java class names by config key, without their common package prefix. */
 const classes: Readonly<Record<string, readonly string[]>> = {
   'sasl.server.callback.handler.class': [
     'plain.internals.PlainServerCallbackHandler',

@@ -160,8 +160,8 @@ export class TopicHistory {
     if (write.readPartition === index && write.readOffset === offset) return
     const what = `${partition.name}: ${textAt(offset, write)}`
     if (readAt >= 0) {
-      // A non-idempotent producer may write a record twice, so the record that was read may be a duplicate, with
-      // the acknowledged copy still unread.
+      // A non-idempotent producer may write a record twice. A copy at an unexpected offset is therefore no anomaly
+      // if the acknowledged offset has not been read.
       const isMissed = offset >= 0 ? write.isIdempotent || there !== undefined : false
       const isElsewhere = index !== write.readPartition
       if (!isMissed && !isElsewhere) return
@@ -198,8 +198,8 @@ export class TopicHistory {
   }
 
   /**
-   * Finds the read in which a consumer missed an acknowledged record. Returns its index in the history of client
-   * operations.
+   * Returns the position, in the history of client operations, of the read that should have returned an
+   * acknowledged record but did not.
    */
   #missedAt(
     partition: PartitionHistory,

@@ -66,15 +66,18 @@ export class DiskTamperer {
   }
 
   /**
-   * Forgets the earlier disk changes. Call when the cluster is healthy again, and so all voters have the full
-   * metadata log.
+   * Clears the record of which disks the simulation has changed. Call it when the cluster is healthy again, since
+   * all voters then have the full metadata log.
    */
   onClusterHealthy(): void {
     this.#voterWithLoss = undefined
     this.#world.withChangedDisks.clear()
   }
 
-  /** Performs a random one of `diskActions`, or nothing if the chosen action is not possible. */
+  /**
+   * Makes a random change to a stopped node's disks, such as restoring a backup. Does nothing if the chosen change
+   * is not possible.
+   */
   async change(node: ClusterNode): Promise<void> {
     const { random } = this.#world
     const isMoving = node.files.filePaths().some((path) => path.includes('-future/'))

@@ -53,8 +53,9 @@ export function groupProperties(seed: number): readonly string[] {
 }
 
 /**
- * The consumer group workload of a simulation. Runs a group whose members only commit offsets, and chooses the
- * group protocol both for it and for the group that copies records in transactions. Checks both groups at the end.
+ * The consumer group workload of a simulation. There are two groups: one only commits offsets, and the other copies
+ * records in transactions. This class runs the first, chooses the group protocol for both, and checks both at the
+ * end.
  */
 export class GroupLoad {
   readonly run: GroupRun
@@ -110,8 +111,8 @@ export class GroupLoad {
   }
 
   /**
-   * Stops the members' random misbehavior, and creates a topic for pattern subscribers. Call this after all faults
-   * have ended.
+   * Stops the group members' random misbehavior, and creates a new topic for the members that subscribe by pattern.
+   * Call this after all faults have ended.
    */
   async settle(): Promise<void> {
     this.run.isSettling = true
@@ -119,7 +120,8 @@ export class GroupLoad {
     try {
       await this.#world.admin.createTopic({ ...topic, replicationFactor: this.#replicationFactor })
     } catch (error) {
-      // The client retries after a timeout, and its first attempt may have created the topic.
+      // Ignore TOPIC_ALREADY_EXISTS: the client retries after a timeout, and its first attempt may have created the
+      // topic.
       if ((error as ClientError).errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) throw error
     }
   }

@@ -27,8 +27,8 @@ import { ClientRights } from './client-rights.ts'
 type Rule = Acl | 'super user' | 'no ACL on the resource' | 'no matching ACL' | 'ACLs not loaded'
 
 /**
- * The resource name that Apache Kafka checks first when asked whether any resource of a type is allowed. That check
- * makes `allow.everyone.if.no.acl.found` apply.
+ * To check access to any resource of a type, Apache Kafka first checks a resource with this dummy name. Samsa does
+ * the same, so that `allow.everyone.if.no.acl.found` applies.
  */
 const PROBE_NAME = 'hardcode'
 

@@ -1,6 +1,6 @@
 /**
- * A naive model of Fetch, which reads every partition in every poll, in list order. The real sessions must return
- * the same results despite their optimizations.
+ * A naive reference model of Fetch, which reads every partition in list order on every request. The broker's
+ * optimized fetch sessions must return the same results.
  */
 
 interface NaiveBatch {

@@ -25,7 +25,7 @@ export function describeConsumerGroupError(
   return consumerGroupDescribeResponseGroup({ groupId, errorCode, errorMessage })
 }
 
-/** Describes a consumer group as of the coordinator partition's committed version. */
+/** Describes a consumer group, using only the coordinator's committed state. */
 export function describeConsumerGroup(
   shard: GroupShard,
   groupId: string,

@@ -10,16 +10,19 @@ import { draftWrite, type GroupDraft } from './group-draft.ts'
  * succession causes only one.
  */
 const REFRESH_MS_MIN = 1000
-/** Matching yields to the event loop after this many topics or this much time. */
+/**
+ * Matching regular expressions against topic names yields to the event loop after this many topics or this much
+ * time.
+ */
 const TURN_MATCHES_MAX = 500
 const TURN_MS_MAX = 1
 
 type Resolved = ReadonlyMap<string, ResolvedRegex>
 
 /**
- * Matches the group's regular expressions against the cluster's topics, if an expression is new or its result may be
- * outdated. In a small cluster the result is stored by the current write, otherwise by a later one. Only topics that
- * the calling member may describe match.
+ * Matches the group's regular expressions against the cluster's topics, if an expression is new or its result may
+ * be outdated. With few topics, the result is added to the current coordinator write; otherwise it is written
+ * later. Topics that the calling member is not authorized to describe are excluded.
  */
 export function refreshRegexes(draft: GroupDraft, mayDescribe: (topic: string) => boolean): void {
   const { shard, group, groupId, nowMs } = draft
@@ -88,8 +91,8 @@ function store(draft: GroupDraft, resolved: Resolved): void {
 }
 
 /**
- * Stores the topics that regular expressions matched, in a write of its own. If that fails, the next heartbeat matches
- * them again.
+ * Stores the topics that a group's regular expressions matched, in a separate coordinator write. If the write
+ * fails, the group's next heartbeat repeats the matching.
  */
 function storeLater(shard: GroupShard, groupId: string, resolved: Resolved): void {
   const build = (draft: GroupDraft): void => {

@@ -26,7 +26,7 @@ export interface LiveGroupsOptions {
   readonly rebalances: RebalanceCounts
   /** Runs a group state change, triggered by a timer or a completed write, as a coordinator write operation. */
   submit(name: string, decide: () => WriteResult<void>): void
-  /** Returns the committed group; undefined if the group has an uncommitted record. */
+  /** Returns a group's committed state; undefined if the group has a newer record that is not committed yet. */
   settled(groupId: string): StoredGroup | undefined
 }
 
@@ -125,7 +125,10 @@ export class LiveGroups {
     for (const live of [...this.#groups.values()]) this.#unload(live, ErrorCode.NOT_COORDINATOR)
   }
 
-  /** Unloads a group whose type has changed. Members with a parked request rejoin. */
+  /**
+   * Unloads a classic group that was converted to another group type. Members with a waiting request get
+   * REBALANCE_IN_PROGRESS and rejoin.
+   */
   dissolve(groupId: string): void {
     const live = this.#groups.get(groupId)
     if (live !== undefined) this.#unload(live, ErrorCode.REBALANCE_IN_PROGRESS)
@@ -202,10 +205,7 @@ export class LiveGroups {
     }
   }
 
-  /**
-   * Drops a group's in-memory state once the group is dead, or once it has no members both in memory and in its
-   * committed group record.
-   */
+  /** Drops a group's in-memory state if the group is dead, or if it is empty and that empty state is committed. */
   #forgetIfIdle(live: LiveGroup): void {
     const { group } = live
     const { groupId } = group

@@ -11,7 +11,6 @@ export const alterOperation: {
   readonly subtract: 3
 } = { set: 0, delete: 1, append: 2, subtract: 3 }
 
-/** A change to one config. */
 export interface ConfigChange {
   readonly name: string
   /** An `alterOperation` code. Other values are rejected. */

@@ -20,7 +20,10 @@ import {
 } from '../registration-parts.ts'
 import { type BrokerRegistration, registerBroker } from './register-broker.ts'
 
-/** A live broker sends its first heartbeat to a new controller within Kafka's heartbeat interval of 2 s. */
+/**
+ * How long the controller waits for a live broker's first heartbeat: slightly longer than Kafka's heartbeat
+ * interval of 2 s.
+ */
 const FIRST_HEARTBEAT_MS_MAX = 2500
 
 export interface BrokerRegistrationInput {
@@ -112,9 +115,9 @@ function isAlive(
   // A broker reads its previous epoch from the clean shutdown marker, which is the last thing that a stopping
   // broker writes. If that epoch matches the registration, the earlier process has therefore exited.
   if (previousBrokerEpoch === before.epoch) return false
-  // After a power outage, a broker restarts while its old session is still open. Matching directory IDs show that
-  // it is the same broker, unless the directories were copied from a broker that is still running. Such a broker
-  // would soon send a heartbeat, so wait only for one heartbeat instead of the whole session timeout.
+  // After a power outage, a broker restarts while its old session is still open. Matching directory IDs suggest
+  // such a restart, but the directories could also be copies from a running broker. A running broker would soon
+  // send a heartbeat, so wait only that long instead of the whole session timeout.
   const isSuccessor = logDirs.some((id) => before.directories.includes(id))
   return (
     session.hasHeartbeat ||
@@ -123,7 +126,10 @@ function isAlive(
   )
 }
 
-/** Validates the broker's directory ids. They are not stored until `metadata.version` supports directory assignment. */
+/**
+ * Validates the log directory IDs in a broker's registration. They are ignored if `metadata.version` does not
+ * support directory assignment.
+ */
 function validateDirectories(
   { brokerId, directories }: BrokerRegistration,
   { cluster, features }: MetadataImage,

@@ -134,8 +134,8 @@ class Elections {
 }
 
 /**
- * Chooses the leader in a manual unclean election: the replica with the most complete log. This does not wait for
- * brokers to report their logs, so if none has, it takes the first replica that can lead.
+ * Chooses the partition leader in a manual unclean election: the replica with the most complete log. If no broker
+ * has reported its log end yet, it does not wait, and takes the first replica that can lead.
  */
 function uncleanCandidate(replicas: readonly RecoveryReplica[]): NodeId | undefined {
   const candidates = replicas.filter(({ canLead }) => canLead)

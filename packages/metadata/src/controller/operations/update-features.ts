@@ -168,8 +168,8 @@ function recordsOf({ feature, level, upgradeType }: Update): MetadataRecord[] {
     const record = featureLevelRecord({ name: feature, featureLevel: level })
     return [metadataRecord(featureLevelRecordSchema, record)]
   }
-  // `kraft.version` is stored in Raft control records, not in a feature record. An upgrade writes a no-op record
-  // after those control records, so that the response waits until they are committed.
+  // `kraft.version` is stored in Raft control records, not in a feature record. An upgrade appends a no-op record
+  // after them, so that waiting for the no-op to commit also waits for the control records.
   return upgradeType === UPGRADE ? [metadataRecord(noOpRecordSchema, noOpRecord())] : []
 }
 

@@ -14,8 +14,9 @@ const RECONNECT_MS_MAX = 100
 /** Interval between probes of a missing broker, until it reconnects or is fenced. */
 const DIAL_AGAIN_MS = 500
 /**
- * After a controller failover, a live broker needs time to contact the new active controller. If it refuses a
- * probe, the controller therefore waits this many times the probe's duration and then probes it again.
+ * After a controller failover, a live broker needs time to contact the new active controller. So one refused
+ * connection probe does not prove that it is dead. The controller waits this many times the probe's duration, and
+ * probes again.
  */
 const FAILOVER_GRACE_DIALS = 3
 /** Backoff for probing a broker that has never been reached. A broker may register before it listens. */
@@ -204,8 +205,8 @@ export class BrokerFailureDetector {
     const sinceMs = clock.monotonicMs()
     const results = await this.#dialAddresses(broker)
     const isForgotten = this.#registered.get(broker.brokerId) !== broker
-    // Discard the probe results if the broker was removed or a newer probe was scheduled, because they may date
-    // from before the broker disconnected.
+    // Discard the results of the connection probes if the broker was unregistered or a newer probe was scheduled
+    // meanwhile, because they may be outdated.
     if (isForgotten || broker.timer !== undefined || broker.dials !== dials) return
     if (this.#isAbsent(broker)) {
       if (!isProvenDead(broker.wasReached, results)) return this.#dialIn(broker, DIAL_AGAIN_MS)
@@ -229,14 +230,11 @@ class RegisteredBroker implements BrokerIncarnation {
   readonly brokerEpoch: number
   addresses: readonly Address[]
   isFenced: boolean
-  /**
-   * True just after this controller became active, when a live broker may need longer to contact it than one probe
-   * takes.
-   */
+  /** True just after a controller failover, when the broker may be alive but not yet connected to this controller. */
   mayBeReconnecting: boolean
   /** The addresses that have accepted a connection, as `host:port`. */
   readonly reached: Set<string>
-  /** Number of probe retries so far for a broker that has never been reached. */
+  /** How many times the controller has retried connecting to a broker that it has never reached. */
   tries: number
   dials: number
   timer: Timer | undefined

@@ -13,7 +13,7 @@ export interface Rates {
   readonly freeze: number
   readonly heal: number
   readonly isolate: number
-  /** Isolates a leader whose first record is not replicated yet. */
+  /** How often the test isolates a new leader before its first record is replicated. */
   readonly isolateNewLeader: number
   readonly kill: number
   readonly powerCut: number
@@ -22,7 +22,10 @@ export interface Rates {
   readonly wipe: number
 }
 
-/** Draws the rates for one seed. Some runs lose many messages, some crash often, and some do neither. */
+/**
+ * Picks random fault and operation rates for one simulation run. Some runs lose many messages, some crash often,
+ * and some do neither.
+ */
 export function ratesOf(random: Prng): Rates {
   const rate = (max: number): number => (random.chance(0.4) ? 0 : random.fraction() * max)
   return {
@@ -88,7 +91,7 @@ export class Faults {
     if (happens(rates.append)) this.#leader?.append(`value ${this.#values++}`)
   }
 
-  /** Ends all faults. */
+  /** Ends all injected faults. */
   heal(): void {
     const quorum = this.#quorum
     this.#isOver = true
@@ -133,22 +136,22 @@ export class Faults {
           .flatMap(({ voters }) => (voters ? [voters] : [])),
       ),
     ]
-    // Wipe no disk while a voter is still catching up after a wipe or its first start, because that voter needs all
-    // the others.
+    // Wipe no disk while a voter is still catching up after a wipe or its first start, because that voter depends
+    // on all other voters to recover.
     const isNeeded = (one: MemoryReplica): boolean =>
       one.isForgetful && sets.some((set) => hasVote(set, one.config.self))
     if (replicas.some(isNeeded)) return
     const isDynamic = replica.formatted.kraftVersion > 0 || replica.formatted === unvoiced
-    // After an upgrade to `kraft.version` 1, the voters in the log may differ from the static voters that a
-    // replacement disk is formatted with.
+    // A replacement disk is formatted with the static voters. Check whether the log still has those voters, since
+    // they can change after an upgrade to `kraft.version` 1.
     const areStatic = sets.every((set) => set === replica.formatted.voters)
     // Before wiping this replica's disk, check that a majority would survive even if the replica were a voter. It
     // may be about to become one, and the other voters would then wait for its lost disk.
     const own = { ...self, endpoints: [], kraftVersionMin: 0, kraftVersionMax: 1 }
     const isLasting = (set: VoterSet): boolean =>
       isMajorityLeft(quorum, isDynamic && !hasVote(set, own) ? [...set, own] : set, replica)
-    // Skip a disk wipe that the quorum could not recover from. Static voters know each other's addresses, so a
-    // wiped one can recover if at least one other voter exists.
+    // Skip a disk wipe that the quorum could not recover from. With static voters, a wiped voter can recover as
+    // long as there is another voter, because it knows the other's address.
     if (areStatic ? replica.formatted.voters.length === 1 : !sets.every(isLasting)) return
     if (replica.isRunning) quorum.stop(replica, 0)
     invariants.onWipe(replica)
@@ -183,7 +186,7 @@ export class Faults {
         'a voter change is rejected while another is in progress',
         response.error === 'REQUEST_TIMED_OUT',
       )
-    // Sometimes restart the leader or wipe its disk while the voter change may be only partly replicated.
+    // Sometimes restart the KRaft leader or wipe its disk, in the middle of replicating the voter set change.
     const lose = random.pick([
       () => undefined,
       () => undefined,

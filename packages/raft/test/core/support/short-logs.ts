@@ -27,8 +27,8 @@ const place = (records: Epochs, end: number): OffsetAndEpoch => ({
 })
 
 /**
- * Enumerates the states that a log with these records can be in: with zero, one or two snapshots of committed
- * records, and starting at offset 0 or at the older snapshot. Optionally, the log ends with an epoch that has no
+ * Enumerates the possible states of a Raft log with the given records. It has up to two snapshots of committed
+ * records, and starts either at offset 0 or at the older snapshot. Optionally, it ends with an epoch that has no
  * records.
  */
 export function viewsOf(records: Epochs, committedEnd: number, begun = 0): readonly LogView[] {

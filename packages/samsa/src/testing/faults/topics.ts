@@ -3,8 +3,8 @@ import { ZERO_UUID } from '@samsa/base'
 type Struct = Readonly<Record<string, unknown>>
 
 /**
- * Finds the topic names in a request. Newer versions use topic IDs, which are resolved from observed Metadata
- * responses.
+ * Finds the topic names in a request. Topic IDs in newer request versions are mapped to names with the Metadata
+ * responses seen so far.
  */
 export class TopicNames {
   readonly #byId: Map<string, string>

@@ -2,7 +2,10 @@ import { failure, type Result, success } from '@samsa/base'
 import type { SaslIdentity } from '../sasl-server.ts'
 import { type JsonObject, timeClaim } from './jwt.ts'
 
-/** The token's identity, or the reason for rejecting it, which is only logged. */
+/**
+ * The identity in a valid OAuth token, or the reason for rejecting the token. The reason is logged but not sent to
+ * the client.
+ */
 export type OAuthTokenResult = Result<SaslIdentity, string>
 
 export interface ClaimRules {

@@ -1,7 +1,7 @@
 import { defineRecord, int32, int64Wide, string, uuid } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** A committed offset. */
+/** A consumer group's committed offset for one partition. */
 export const offsetCommitValue: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'OffsetCommitValue',
