@@ -24,7 +24,7 @@ type Outcome = 'completed' | 'closed' | 'abandoned'
 /** Results of a TLS handshake storm. Each attempted connection is counted under exactly one outcome. */
 export interface StormResult extends Readonly<Record<Outcome, number>> {
   readonly offered: number
-  /** The longest delay of a connection attempt relative to its schedule. */
+  /** The most that any connection attempt started later than scheduled. */
   readonly lateMs: number
   readonly cores: number
 }

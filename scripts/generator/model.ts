@@ -1,11 +1,11 @@
 import type { Field, MessageSchema, Shape, VersionRange } from '@samsa/protocol/schema'
 import { pascalCase, singular } from './names.ts'
 
-/** A structure of a message, with the name of its generated type. */
+/** A struct in a Kafka message, with the name of its generated TypeScript type. */
 export interface StructModel {
   readonly typeName: string
   readonly fields: readonly FieldModel[]
-  /** Versions of the message in which the structure can occur. */
+  /** The message versions in which this struct can occur. */
   readonly versions: VersionRange
   /** First version with compact types and tagged fields; infinite if no version is flexible. */
   readonly flexibleSince: number
@@ -14,11 +14,11 @@ export interface StructModel {
 export interface FieldModel {
   readonly name: string
   readonly field: Field
-  /** The structure of the field or of its elements; null for scalars. */
+  /** The struct type of the field or, for an array, of its elements; null for scalars. */
   readonly struct: StructModel | null
 }
 
-/** The structures of a message, children before parents; the message itself is last. */
+/** A Kafka message and its structs. Nested structs come before their parents, so the message's own struct is last. */
 export interface MessageModel {
   readonly schema: MessageSchema
   readonly root: StructModel
@@ -31,7 +31,10 @@ interface Build {
   readonly shared: Map<Shape, StructModel>
 }
 
-/** Names and orders the structures of one message. Throws when two would have the same name. */
+/**
+ * Builds the code generator's model of a Kafka message, with its nested structs named and ordered. Throws if two
+ * structs would have the same name.
+ */
 export function modelOf(schema: MessageSchema): MessageModel {
   const build: Build = { schema, structs: [], shared: new Map() }
   const root = structOf(build, schema.name, schema.fields, schema.versions)

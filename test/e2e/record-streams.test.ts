@@ -123,7 +123,8 @@ test('a producer that loses its broker reports its retries, then the records tha
   expect(command.stderr).toMatch(
     /line 3 and 1 more (were not|may have been) written: Produce to gone-0: timed out after 4000 ms.*\nsamsa produce: 2 records were written, 2 (were not|may have been)\.\n/,
   )
-  // This consumer has a stop condition, so it times out instead of waiting forever for the broker.
+  // This consumer was started with a limit on what to read, so it times out instead of waiting forever for the
+  // broker.
   if (reader.child.exitCode === null) await reader.ended()
   expect(reader.child.exitCode).toBe(1)
   expect(reader.stderr).toMatch(new RegExp(`^samsa consume: timed out: .*:${port}`, 'm'))

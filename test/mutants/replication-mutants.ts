@@ -4,7 +4,10 @@ const replica = 'packages/replica/src'
 const coordinator = 'packages/coordinator/src'
 const role = `${replica}/partition/role`
 
-/** Typical replication bugs in the leader, the follower and the group coordinator. */
+/**
+ * Typical replication bugs, which mutation testing injects into the partition leader, the follower and the group
+ * coordinator.
+ */
 export const replicationMutants: readonly Mutant[] = [
   {
     name: 'high-watermark-is-the-leaders-end',

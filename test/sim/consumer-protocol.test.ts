@@ -40,7 +40,7 @@ function withTopic(body: (world: ClientWorld) => Promise<void>): () => Promise<v
     )
 }
 
-/** Writes one record to each partition of `work`, and returns the values. */
+/** Writes one record to each partition of the test topic, and returns the values. */
 async function write(options: ProducerOptions, prefix: string): Promise<string[]> {
   const records = [0, 1, 2, 3].map((partition) => {
     return { topic: 'work', partition, value: `${prefix}${partition}` }

@@ -7,7 +7,10 @@ import { DATA, simulatedTools } from './support/simulated-node.ts'
 
 const tools = simulatedTools()
 const FEATURES = ['group.version', 'transaction.version']
-/** The feature levels of a directory that was formatted by an older release, which lacked these features. */
+/**
+ * The feature levels that an older release would have formatted a log directory with: all 0, because it lacked
+ * these features.
+ */
 const OLDER = new Map(FEATURES.map((name) => [name, 0]))
 const NOTICE =
   'run "samsa cluster upgrade --feature group.version=1 --feature transaction.version=2"'

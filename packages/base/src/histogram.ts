@@ -8,8 +8,8 @@ const MANTISSA_BITS = 4
 const EXPONENT_MIN = -10
 const EXPONENT_MAX = 44
 /**
- * The top bits of the smallest value that has its own histogram bucket, as a double. Subtracting this from a
- * value's top bits gives its bucket index.
+ * The exponent and leading mantissa bits of the histogram's lower limit, as a double. A value's bucket index is its
+ * own leading bits minus this constant.
  */
 const FIRST_KEY = (1023 + EXPONENT_MIN) << MANTISSA_BITS
 const BUCKETS = (EXPONENT_MAX - EXPONENT_MIN) << MANTISSA_BITS

@@ -3,8 +3,8 @@ import { assert } from './errors.ts'
 const SLAB_BYTES = 1024 * 1024
 
 /**
- * Allocates uninitialized memory as a plain `Uint8Array`. Callers rely on `slice` copying leased bytes, and
- * `Buffer.slice` would return a view.
+ * Allocates uninitialized memory as a plain `Uint8Array`, not a `Buffer`. Callers expect `slice` to copy, and
+ * `Buffer.slice` returns a view.
  */
 export function rawBytes(sizeBytes: number): Uint8Array {
   return new Uint8Array(Buffer.allocUnsafeSlow(sizeBytes).buffer)
@@ -49,12 +49,12 @@ export class Slab {
 }
 
 /**
- * All slabs of one slot size. An empty slab is freed only if another slab has room, so memory shrinks with use but
- * a slab is not repeatedly allocated and freed.
+ * Manages all memory slabs that have the same slot size. An empty slab is freed only if another has free slots,
+ * which avoids repeatedly allocating and freeing one.
  */
 export class SlabClass {
   readonly #slotBytes: number
-  /** Slabs with at least one free slot. Allocation uses the last one. */
+  /** Memory slabs with at least one free slot. New allocations come from the last one. */
   readonly #withRoom: Slab[]
   #slabCount: number
 
@@ -68,7 +68,7 @@ export class SlabClass {
     return this.#slabCount * SLAB_BYTES
   }
 
-  /** Returns a slab with a free slot, which the caller must take immediately. */
+  /** Returns a memory slab with a free slot. The caller must allocate that slot immediately. */
   withRoom(): Slab {
     let slab = this.#withRoom.at(-1)
     if (slab === undefined) {

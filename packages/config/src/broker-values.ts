@@ -24,8 +24,7 @@ export class BrokerValues {
   replace(layers: ConfigLayers, changed: ReadonlySet<string>): void {
     this.#layers = layers
     for (const name of this.#read.keys()) {
-      // Drop the cached value of a listener-prefixed key also if the unprefixed key changed, because it inherits from
-      // that.
+      // A listener-prefixed key inherits from the unprefixed key, so drop its cached value if either has changed.
       const base = listenerBaseName(name) ?? name
       if (changed.has(name) || changed.has(base)) this.#read.delete(name)
     }

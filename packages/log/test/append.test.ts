@@ -12,7 +12,7 @@ const LOG = '00000000000000000000.log'
 /** Makes all writes asynchronous, so that appends queue up and are written together. */
 const pooled = { limits: { writeNowBytesMax: 0 } }
 
-/** Appends without waiting in between, and resolves with the outcomes in completion order. */
+/** Appends all batches without waiting in between, and resolves with the outcomes in completion order. */
 function appendAll(log: PartitionLog, batches: readonly Uint8Array[]): Promise<AppendOutcome[]> {
   const outcomes: AppendOutcome[] = []
   return new Promise((resolve) => {

@@ -114,7 +114,7 @@ test.each<[what: string, file: string, position: number, lost: number]>([
   const marker = `${fixture.directory}/.kafka_cleanshutdown`
   writeFileSync(marker, '')
   await repairPartition(fixture.dependencies, fixture.directory, 't-0')
-  // The repair must remove the clean shutdown marker if it dropped any records.
+  // If repairing the partition dropped any records, it must also have removed the clean shutdown marker.
   expect(existsSync(marker)).toBe(lost === 0)
   expect(await verify(fixture)).toEqual([])
   const after = await batchesOf(fixture)

@@ -42,7 +42,7 @@ export function leadingOf(
   return beginLeaderEpoch(roleOf(image, SELF, unassigned) as Leading, offset(start), 0)
 }
 
-/** Returns the same leader role with one follower's progress replaced. */
+/** Returns a copy of a partition leader's state, with one follower's replication progress replaced. */
 export function knowing(role: Leading, id: number, known: Partial<FollowerProgress>): Leading {
   const followers = role.followers.map((follower) =>
     follower.id === id ? { ...initialProgress(follower.id), brokerEpoch: 1, ...known } : follower,

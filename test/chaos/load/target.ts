@@ -2,7 +2,7 @@ import type { TopicName } from '../../support/plain-client.ts'
 
 export const SHARED_PARTITIONS = 100
 
-/** The broker and topics that the misbehaving clients use. */
+/** The broker and topics that the chaos tests' misbehaving clients use. */
 export interface LoadTarget {
   readonly host: string
   readonly port: number

@@ -18,7 +18,10 @@ export interface WatchedDirectory {
   readonly isCompacted: boolean
 }
 
-/** Each retention pass syncs the directories it deletes from, which takes a while on a slow disk. */
+/**
+ * Timeout for awaiting a segment roll, compaction or deletion. It is long because retention syncs every directory
+ * that it deletes from, which can be slow.
+ */
 const STEP_MS_MAX = 60_000
 const DIGITS = 20
 

@@ -12,7 +12,7 @@ export interface BrokerEndpoints {
   readonly bootstrap: string
   /** Address of the controller listener. */
   readonly controller: string
-  /** The directory with the tools' input files, shared by both brokers. */
+  /** The directory with the input files for Apache Kafka's tools. Both brokers use the same one. */
   readonly directory: string
 }
 
@@ -49,7 +49,7 @@ export class BothBrokers {
     this.#tools = tools
   }
 
-  /** Starts both nodes. Each override is a `key=value` config for both. */
+  /** Starts an Apache Kafka node and a Samsa node, both with the given `key=value` config overrides. */
   static async start(kit: string, overrides: readonly string[] = []): Promise<BothBrokers> {
     const directory = await mkdtemp(join(tmpdir(), 'samsa-both-'))
     const ports = await freePortPair()

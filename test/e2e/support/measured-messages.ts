@@ -3,7 +3,7 @@ export interface ResourceUsage {
   /** Heap and external memory, excluding the free blocks that the memory pool keeps for reuse. */
   readonly heapBytes: number
   readonly residentBytes: number
-  /** Bytes of frames not yet released to the node's memory pool. */
+  /** Bytes of network buffers not yet returned to the node's memory pool. */
   readonly leasedBytes: number
   readonly sockets: number
   readonly timers: number

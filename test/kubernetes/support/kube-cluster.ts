@@ -10,8 +10,8 @@ import { openVolumes, renewLeases } from './upkeep.ts'
 
 const kit = process.env['SAMSA_KUBE_KIT']
 /**
- * The directory of an existing Kubernetes cluster to reuse. Only tests on real Kubernetes nodes use it, because the
- * others delete the CRDs, and with them all Kafka clusters.
+ * The directory of an existing Kubernetes cluster to reuse. Tests with simulated Kubernetes nodes never reuse it:
+ * they delete the CRDs, which would delete all its Kafka clusters.
  */
 const runningDirectory = process.env['SAMSA_KUBE_DIR']
 const givenImage = process.env['SAMSA_KUBE_IMAGE']
@@ -29,7 +29,7 @@ export interface ClusterNeeds {
   readonly count?: number
 }
 
-/** A Kubernetes cluster as the SAMSA_KUBE_KIT script describes it in JSON. */
+/** The JSON description of a test Kubernetes cluster, as printed by the script in SAMSA_KUBE_KIT. */
 interface Report {
   readonly dir: string
   readonly kubeconfig: string
@@ -95,7 +95,7 @@ export class KubeCluster {
       if (nodes === 'real') await kube('load', directory, image)
       return new KubeCluster({ ...report, dir: directory })
     } catch (error) {
-      // Keep the original error: stopping a cluster that never started may fail too.
+      // Ignore a failure to stop the cluster, so that it does not hide the startup error.
       await end(directory).catch(() => {})
       throw error
     }

@@ -7,12 +7,15 @@ interface VotersFrom {
   readonly text: string
 }
 
-/** The committed records, as first delivered to any replica. All other replicas must receive the same. */
+/**
+ * The committed metadata records, as the first simulated replica to receive them saw them. All other replicas must
+ * receive the same records.
+ */
 export class CommittedHistory {
   readonly #batches: Map<number, string>
   /** For each offset, the contents of the test's state machine after all earlier records were applied. */
   readonly #states: Map<number, string>
-  /** The records that leaders have appended, by the epoch and offset that they returned. */
+  /** The records that KRaft leaders have appended, keyed by the epoch and offset that each append returned. */
   readonly #promised: Map<string, string>
   readonly #voters: VotersFrom[]
   #end: number

@@ -160,8 +160,8 @@ export function loseFollower(world: QuorumWorld): void {
 }
 
 /**
- * Wipes the disks of static voters one at a time, each once all voters have caught up and flushed everything
- * committed. The other voters still identify them by node ID.
+ * Wipes the static voters' disks one at a time. Before each wipe, waits until all voters have flushed every
+ * committed record. A wiped voter keeps its node ID, so the others still accept it.
  */
 export function replaceDisks(world: QuorumWorld): void {
   const { firstVoters, history, random } = world

@@ -105,8 +105,8 @@ const textOf = ({ volume }: SimHost, path: string): string =>
   Buffer.from(volume.bytesOf(path) ?? []).toString()
 
 /**
- * Builds cluster metadata that includes every topic on the disk. A topic that should have been deleted is then
- * loaded too, so the test can detect it.
+ * Builds partition assignments for every topic found on the disk. That way, a topic that should have been deleted
+ * is loaded too, and the test can detect it.
  */
 function placesOn(host: SimHost, assigned: Readonly<Record<string, Uuid>>): PartitionAssignments {
   const placed = new Map<string, AssignedPartition>()

@@ -30,12 +30,12 @@ const CODEC = 0x07
 const LOG_APPEND_TIME = 0x08
 const HOUR_MS = 3_600_000
 
-/** Produces a record, and observes the error code. */
+/** Creates a probe that produces a record and returns the error code. */
 function writes(write: Write = {}): ConfigEffect['observe'] {
   return (node, topic) => node.produce(topic, write)
 }
 
-/** Produces a batch, and observes the bits of its stored attributes that `mask` selects. */
+/** Creates a probe that produces a batch and returns the given bits of the stored batch's attributes. */
 function attribute(mask: number): ConfigEffect['observe'] {
   return async (node, topic) => {
     await node.produce(topic)
@@ -55,8 +55,8 @@ async function storedBytes(node: LiveNode, topic: TopicName): Promise<number> {
 const otherBytes: ConfigEffect['shows'] = [expect.any(Number), expect.any(Number)]
 
 /**
- * Observes whether the log rolls a new segment when the given value is produced four times, with an optional pause
- * after each.
+ * Creates a probe that produces a value four times, with an optional pause after each, and returns whether a new
+ * segment was rolled.
  */
 function rolls(value: Uint8Array, pauseMs: number = 0): ConfigEffect['observe'] {
   return async (node, topic) => {
@@ -70,8 +70,8 @@ function rolls(value: Uint8Array, pauseMs: number = 0): ConfigEffect['observe'] 
 }
 
 /**
- * Observes whether a few writes roll a segment that was created after the config change. An older segment would not
- * show it, because its index size was fixed at creation.
+ * Rolls a new segment, then returns whether a few more writes roll another. The new segment is needed because a
+ * segment's index size is fixed at creation, so an older one ignores the config change.
  */
 const rollsAgain: ConfigEffect['observe'] = async (node, topic) => {
   await node.sleep(2000)
@@ -79,7 +79,7 @@ const rollsAgain: ConfigEffect['observe'] = async (node, topic) => {
   return rolls(Buffer.from('a'))(node, topic)
 }
 
-/** Observes whether any of three new segments is rolled before it is a minute old. */
+/** Returns whether any of three new segments is rolled before it is a minute old. */
 const rollsEarly: ConfigEffect['observe'] = async (node, topic) => {
   let isEarly = false
   for (let round = 0; round < 3; round++) {
@@ -98,7 +98,7 @@ const rollsEarly: ConfigEffect['observe'] = async (node, topic) => {
 /** Topic configs that give each batch its own segment. */
 const tiny = { 'internal.segment.bytes': '100' }
 
-/** Observes whether retention deletes old segments. */
+/** Returns whether retention deletes the topic's old segments. */
 async function deletesOldSegments(node: LiveNode, topic: TopicName): Promise<boolean> {
   const start = await node.logStart(topic)
   for (let write = 0; write < 3; write++) await node.produce(topic)
@@ -106,14 +106,14 @@ async function deletesOldSegments(node: LiveNode, topic: TopicName): Promise<boo
   return (await node.logStart(topic)) > start
 }
 
-/** Observes whether a write is still unsynced a second later. */
+/** Returns whether a produced record is still not synced to disk a second later. */
 async function isUnsynced(node: LiveNode, topic: TopicName): Promise<boolean> {
   await node.produce(topic)
   await node.sleep(1000)
   return node.isUnsynced(topic)
 }
 
-/** Observes whether deleted files still exist five seconds later. */
+/** Deletes a topic's records, and returns whether the `.deleted` segment files still exist five seconds later. */
 async function keepsDeleted(node: LiveNode, topic: TopicName): Promise<boolean> {
   const earlier = node.files(topic, '.deleted')
   for (let write = 0; write < 3; write++) await node.produce(topic)
@@ -126,7 +126,7 @@ async function keepsDeleted(node: LiveNode, topic: TopicName): Promise<boolean> 
 const compacted = { ...tiny, 'cleanup.policy': 'compact' }
 const key = Buffer.from('key')
 
-/** Observes whether older values of a key are compacted away within a few seconds. */
+/** Returns whether older values of a key are compacted away within a few seconds. */
 async function cleans(node: LiveNode, topic: TopicName): Promise<boolean> {
   for (let write = 0; write < 4; write++) await node.produce(topic, { key })
   await node.sleep(4000)
@@ -135,7 +135,7 @@ async function cleans(node: LiveNode, topic: TopicName): Promise<boolean> {
   return (await node.keys(topic)).length <= 2
 }
 
-/** Observes whether a tombstone is still readable after further compaction passes. */
+/** Returns whether a tombstone is still readable after several more compactions. */
 async function keepsTombstones(node: LiveNode, topic: TopicName): Promise<boolean> {
   const gone = `gone ${await node.logEnd(topic)}`
   await node.produce(topic, { key: Buffer.from(gone), value: null })
@@ -143,7 +143,10 @@ async function keepsTombstones(node: LiveNode, topic: TopicName): Promise<boolea
   return (await node.keys(topic)).includes(gone)
 }
 
-/** Observes the error code for a producer that returns after five seconds with a gap in its sequence. */
+/**
+ * Produces a batch, waits five seconds, and produces another with a sequence gap. Returns the second one's error
+ * code.
+ */
 async function resumesWithSequenceGap(node: LiveNode, topic: TopicName): Promise<number> {
   const producerId = 1000 + (await node.logEnd(topic))
   const fields = { producerId, producerEpoch: 0 }
@@ -163,15 +166,15 @@ async function indexBytesAfter(node: LiveNode, topic: TopicName): Promise<number
 }
 
 /**
- * Observes whether new batches get offset index entries. It first writes enough to close the active segment, which
- * may predate the config change.
+ * Returns whether new batches get offset index entries. First fills the active segment, because it may still use
+ * the topic's previous config.
  */
 async function isIndexed(node: LiveNode, topic: TopicName): Promise<boolean> {
   const before = await indexBytesAfter(node, topic)
   return (await indexBytesAfter(node, topic)) > before
 }
 
-/** Observes whether a new segment's file is larger than the batch in it. */
+/** Returns whether a new segment's file is larger than the batch in it. */
 async function hasSpareRoom(node: LiveNode, topic: TopicName): Promise<boolean> {
   for (let write = 0; write < 2; write++) await node.produce(topic)
   const last = node.files(topic, '.log').at(-1)!
@@ -415,7 +418,7 @@ const elections = 'packages/metadata/test/controller/elections.test.ts'
 const consumerGroups = 'packages/broker/test/handlers/consumer-groups.test.ts'
 const followers = 'packages/replica/test/follower/followers.test.ts'
 
-/** Dynamic configs that need more than one node and a client to observe, and the test file that covers each. */
+/** Dynamic configs that cannot be tested with just one node and a client, and the test file that covers each. */
 export const testedElsewhere: Readonly<Record<string, string>> = {
   // The test for `config.providers` checks that setting it dynamically has no effect.
   'config.providers': 'packages/config/test/secrets.test.ts',

@@ -21,7 +21,7 @@ const idOf = (name: string): number => Number(name[1])
 
 /** A cluster with a dynamic quorum (KIP-853). Requests go through broker `b8` unless another host is given. */
 export class VotingCluster extends RoleCluster {
-  /** Starts `c1` to `c3` as the initial voters, then these brokers. */
+  /** Starts controllers `c1` to `c3` as the initial voters, then the given brokers. */
   async bootstrap(...brokers: readonly string[]): Promise<void> {
     const voters = CONTROLLERS.map((host) => ({
       id: nodeId(idOf(host)),

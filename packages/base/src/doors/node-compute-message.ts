@@ -56,9 +56,9 @@ export function slabBytesOf(input: unknown): number {
 }
 
 /**
- * Returns a worker task's input with its byte arrays copied into shared memory, starting at the given position.
- * `postMessage` does not copy shared memory, so the bytes are copied only once, and without the rest of their
- * underlying buffer.
+ * Copies the byte arrays of a worker task's input into shared memory at the given position, and returns an input
+ * that refers to the copies. `postMessage` would clone each array's whole underlying buffer, but it does not clone
+ * shared memory.
  */
 export function intoSlab(input: unknown, slab: SharedArrayBuffer, at: number): unknown {
   let end = at

@@ -12,8 +12,8 @@ const RETRY_PAUSE_MS_MAX = 50
 const IN_USE_CODES: readonly string[] = ['EACCES', 'EBUSY', 'EPERM']
 
 /**
- * An open file, as identified by the descriptor that `open` returned. That descriptor stays the same when the file
- * is reopened, although the operating system's descriptor changes.
+ * An open file. Callers keep using the descriptor that `open` returned, even after a rename has reopened the file
+ * with a different operating system descriptor.
  */
 interface Handle {
   /** The file's current path; undefined once it has been unlinked. */
@@ -101,8 +101,7 @@ export class WindowsFileSystem implements FileSystem {
   }
 
   unlink(path: string, done: ErrorCallback): void {
-    // Clear the path of the file's open handles before unlinking, so that a concurrent rename does not try to
-    // reopen the file.
+    // Mark the file's open handles as unlinked first, so that a concurrent rename does not try to reopen the file.
     const handles = this.#handlesWhere((at) => at === path)
     for (const handle of handles) handle.path = undefined
     fs.unlink(path, (error) => {
@@ -132,8 +131,8 @@ export class WindowsFileSystem implements FileSystem {
   }
 
   /**
-   * Removes the target of a rename if it is open. The target first gets a temporary name, because some file systems
-   * keep the name of an unlinked file until it is closed.
+   * Before a rename, removes the destination file if it is open. It is first moved to a temporary name, because
+   * some file systems keep the name of an unlinked file until it is closed.
    */
   #unlinkOpenTarget(from: string, to: string): void {
     const handles = this.#handlesWhere((path) => path === to)

@@ -39,8 +39,8 @@ export const addPartitionsToTxnHandler: NodeHandler<
         const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
         return respondWith(addPartitionsToTxnResponse({ errorCode }))
       }
-      // AddPartitionsToTxn requests from a broker are independent, so the connection's next request need not wait for
-      // this response.
+      // AddPartitionsToTxn requests from a broker do not depend on each other, so the connection's next request
+      // need not wait for this response.
       return respondWith(addPartitionsForBroker(request, context.services))
     }
     const knowsProducerFenced = context.version >= PRODUCER_FENCED_SINCE

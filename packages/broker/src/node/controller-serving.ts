@@ -20,8 +20,8 @@ export class ControllerServing implements LocalController {
   readonly #self: InnerConnection
 
   /**
-   * Creates the components that serve the controller APIs. The second argument delegates to this node's replica
-   * manager once the broker role has started.
+   * Creates the components that serve the controller APIs. The second argument is a proxy for this node's replica
+   * manager, which exists only once the broker has started.
    */
   constructor(parts: NodeParts, replicas: Pick<ReplicaManager, 'whenOpened'>) {
     const { config, intercept, metadata, quotas, requests } = parts

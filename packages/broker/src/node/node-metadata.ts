@@ -87,8 +87,8 @@ export class NodeMetadata {
   }
 
   /**
-   * Rejects everything that is waiting on the metadata log through `orFailed`. Those operations may depend on other
-   * nodes, so they could otherwise wait forever.
+   * Rejects all operations that are waiting on the metadata log. They may depend on other nodes, so they could
+   * otherwise wait forever.
    */
   abortWaits(reason: Error): void {
     this.#failure.abort(reason)

@@ -41,7 +41,7 @@ const metadataVersion = (min: number, max: number) =>
     maxSupportedVersion: max,
   })
 
-/** The registration request of broker 7. */
+/** Builds a BrokerRegistration request for broker 7. */
 function registration(fields: Partial<BrokerRegistrationRequest> = {}): BrokerRegistrationRequest {
   return brokerRegistrationRequest({
     brokerId: 7,

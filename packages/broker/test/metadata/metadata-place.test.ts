@@ -58,9 +58,8 @@ function lay(
 }
 
 /**
- * Runs the checks that a starting node makes on the named log directories, and resolves with the directories that
- * are unavailable or ignored. The second argument names the metadata log directory, which defaults to the first in
- * the list.
+ * Runs a node's startup checks on the given log directories, and resolves with those that are unavailable or
+ * ignored. The metadata log directory is the second argument, or by default the first log directory.
  */
 async function survey(
   names: readonly string[],

@@ -16,7 +16,7 @@ interface Led extends AsyncDisposable {
   readonly three: TestFollower
 }
 
-/** A topic `t` with two records, led by node 1, with replicas on 1, 2 and 3. */
+/** Starts node 1 as the leader of topic `t`, which has two records and replicas on nodes 1, 2 and 3. */
 async function led(plan: TopicPlan = {}): Promise<Led> {
   const controller = new FakeController()
   const node = await TestNode.start({ controller })
@@ -201,7 +201,8 @@ test('a metadata update resolves a proposal with an unknown outcome, and a late 
   controller.respond({ errorCode: 95 })
   await three.read('t', 2)
   await turn()
-  // The ISR change may have been committed, so no other is proposed until the metadata shows the result.
+  // The ISR change may have been committed, so the partition leader proposes no further change until the metadata
+  // shows the result.
   expect(controller.wanted).toEqual([])
   node.alterTopic('t', () => ({ isr: [nodeId(1), nodeId(2)] }))
   await three.read('t', 2)

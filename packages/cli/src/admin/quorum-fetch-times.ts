@@ -18,8 +18,9 @@ export function findReplicaFetchedSince(
   now: QuorumDescription,
   replicaId: number,
 ): QuorumReplica | undefined {
-  // If the KRaft leader has changed, any fetch time is recent enough: the new leader only knows of fetches made
-  // after the first DescribeQuorum response. Its clock is not comparable with the old leader's anyway.
+  // If the KRaft leader changed between the two DescribeQuorum responses, accept any fetch time, because every
+  // fetch that the new leader knows of came after the first response. The two leaders' clocks are not comparable
+  // anyway.
   const sinceMs = before.leaderEpoch === now.leaderEpoch ? leaderTimeMs(before) : 0
   return [...now.voters, ...now.observers].find(
     (it) => it.replicaId === replicaId && it.lastFetchTimestamp > sinceMs,

@@ -15,7 +15,7 @@ export function parseTimeMs(text: string): number | bigint | undefined {
   if (match === null) return undefined
   const [, day = '', time = '00:00', zone = 'Z'] = match
   const midnightMs = Date.parse(`${day}T00:00Z`)
-  // `Date.parse` would roll a day that the month does not have over into the next month.
+  // Reject a date such as 30 February, which `Date.parse` would turn into a day in March.
   if (Number.isNaN(midnightMs) || !new Date(midnightMs).toISOString().startsWith(day))
     return undefined
   const parsed = Date.parse(`${day}T${time.replace(',', '.')}${zone.toUpperCase()}`)

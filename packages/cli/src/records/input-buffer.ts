@@ -30,7 +30,8 @@ export class InputBuffer {
       throw recordTooLargeError()
     }
     if (this.#end + chunk.length > this.#bytes.length) {
-      // Allocate new memory instead of compacting, because earlier views still point into the old buffer.
+      // Allocate a new buffer instead of moving bytes within the old one, because callers may still hold views of
+      // it.
       const needed = Math.max(FIRST_BYTES, 2 * (this.length + chunk.length))
       const grown = Buffer.allocUnsafeSlow(needed)
       grown.set(this.#bytes.subarray(this.#start, this.#end))

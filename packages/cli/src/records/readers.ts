@@ -10,7 +10,7 @@ export type CommonFields = Omit<ProducerRecord, 'value'>
 
 /** Parses records from a stream of chunks. */
 export interface RecordReader {
-  /** A label for the record with this 1-based number in error messages, such as `line 3`. */
+  /** Returns how error messages refer to the record with this 1-based number, such as `line 3`. */
   nameOf(number: number): string
   /**
    * Appends the records that end in this input chunk to the given array. Throws `RecordInputError` at the first

@@ -11,7 +11,7 @@ export class PartitionState implements TopicPartition {
   /** Leader epoch of the record before the consumer's position; -1 while unknown. */
   positionEpoch: number
   /**
-   * The lowest leader epoch that the consumer may fetch from, until its first successful response. A partition
+   * Until its first successful fetch, the consumer fetches only from a partition leader with at least this epoch. A
    * leader with an older epoch has been replaced and may lack the consumer's offset.
    */
   leaderEpochMin: number
@@ -26,7 +26,7 @@ export class PartitionState implements TopicPartition {
    * clock.
    */
   readReplicaUntilMs: number
-  /** Counts seeks and pauses. Data fetched before the latest one is discarded. */
+  /** Incremented on every seek and pause, so that data fetched before then can be recognized and discarded. */
   seeks: number
   isAssigned: boolean
   isPaused: boolean
@@ -81,7 +81,10 @@ export class PartitionState implements TopicPartition {
     this.#begin(-1, at)
   }
 
-  /** Discards the prefetched records, which would otherwise fill the buffer and block the other partitions. */
+  /**
+   * Pauses the partition and discards its prefetched records. They would otherwise fill the consumer's buffer and
+   * block the other partitions.
+   */
   pause(): void {
     this.isPaused = true
     if (this.fetchOffset < 0) return

@@ -21,7 +21,7 @@ export interface ProducerIdentity {
 export class ProducerBatch {
   readonly bytes: Uint8Array
   readonly recordsCount: number
-  /** The pending result of the batch's records. */
+  /** The delivery result that the senders of this batch's records wait for. */
   readonly delivery: Delivery
   /** If this batch was split from a larger one, the index of its first record in that batch; otherwise 0. */
   readonly firstIndex: number

@@ -82,8 +82,8 @@ function defaultOf(text: string): string | null {
 interface Row {
   readonly key: ConfigKey
   /**
-   * The sixth column of the config table row: the update mode for a broker key; for other keys, the broker keys
-   * that provide the default.
+   * The row's sixth column. For a broker config it is the update mode; for other configs it lists the broker
+   * configs that supply the default.
    */
   readonly last: string
 }

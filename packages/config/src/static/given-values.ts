@@ -20,8 +20,8 @@ export interface ConfigSources {
    */
   readonly secrets?: SecretSources | undefined
   /**
-   * Skips the SASL checks, because the JAAS file is often passed only to the start command, not to the format
-   * command.
+   * If true, the SASL settings are not checked. Used when formatting storage, because users often pass the JAAS
+   * file only to the start command.
    */
   readonly isForStorage?: boolean | undefined
 }
@@ -54,9 +54,8 @@ const namesIn = (listeners: string): readonly string[] =>
   listeners.split(',').map((listener) => listener.split('://')[0]!.trim().toUpperCase())
 
 /**
- * Ignores `advertised.listeners` from the properties file if an override of `listeners` uses different listener
- * names. This is needed because Samsa's container image, unlike Apache Kafka's, sets it in a default properties
- * file.
+ * Ignores the properties file's `advertised.listeners` if `listeners` is overridden with different listener names.
+ * Unlike Apache Kafka's container image, Samsa's has a default properties file that sets `advertised.listeners`.
  */
 function dropStaleAdvertised(values: Map<string, GivenValue>): void {
   const [listeners, advertised] = [values.get('listeners'), values.get('advertised.listeners')]

@@ -14,7 +14,7 @@ interface Overridden {
   config: TopicConfig | null
 }
 
-/** Broker keys that affect topic configs. */
+/** Names of the broker configs that affect topic configs. */
 const inheritedKeys: ReadonlySet<string> = new Set([
   ...[...topicKeys.values()].flatMap(({ fallbacks }) => fallbacks.map(({ name }) => name)),
   'producer.id.expiration.ms',
@@ -63,7 +63,7 @@ export class LayeredTopicConfigs implements TopicConfigs {
     return true
   }
 
-  /** Replaces a topic's overrides. Returns false if it had none and still has none. */
+  /** Replaces a topic's config overrides. Returns false if it had none and still has none. */
   replaceOverrides(topic: string, overrides: ReadonlyMap<string, string>): boolean {
     if (overrides.size === 0) return this.#overridden.delete(topic)
     this.#overridden.set(topic, { overrides, config: null })

@@ -32,12 +32,15 @@ export interface TransactionEnd {
   readonly transactionVersion?: number
 }
 
-/** The result of a write operation. Durable state changes only when its records are replayed. */
+/**
+ * The records and response of a coordinator write operation. The coordinator's durable state changes only when
+ * these records are applied.
+ */
 export interface WriteResult<Response> {
   readonly records: readonly CoordinatorRecord[]
   /**
-   * The response. A plain value is sent once this operation's records and all earlier ones are committed. A
-   * `Completion` is a delayed response that the operation completes itself.
+   * The response to the client. A plain value is sent once this operation's records and all earlier ones are
+   * committed. If it is a `Completion`, the operation itself decides when to respond.
    */
   readonly response: Response | Completion<Response>
   /**
@@ -57,7 +60,7 @@ export interface WriteResult<Response> {
    * too large to write.
    */
   onDecided?(): void
-  /** Runs when the records are committed. */
+  /** Called when the operation's records are committed. */
   onCommitted?(): void
   /**
    * Called with an error code if the write failed and was rolled back, or timed out. After REQUEST_TIMED_OUT
@@ -85,9 +88,12 @@ export interface ShardState {
    * only during the call. Throws only if the record cannot be decoded; unknown record types are skipped.
    */
   replay(record: CoordinatorRecord, position: CoordinatorRecordPosition): void
-  /** Applies a transaction marker, which commits or discards the transaction's records. The rules of `replay` apply. */
+  /**
+   * Applies a transaction marker, which commits or discards the transaction's records. Called both at run time and
+   * while loading.
+   */
   replayMarker(producerId: number, isCommitted: boolean): void
-  /** Called while loading, in place of `replay`, for a corrupt batch that was skipped. */
+  /** Called when a corrupt batch is skipped while the coordinator partition is loading. */
   onSkipped?(): void
   /** Called once the whole log is replayed. Returns an error if the state is unsafe to use, which fails the load. */
   checkLoaded?(): Error | undefined

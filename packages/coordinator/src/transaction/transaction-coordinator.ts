@@ -144,7 +144,7 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     this.#runtime.onResigned(partition)
   }
 
-  /** Resigns every partition. Pending and later requests get NOT_COORDINATOR. */
+  /** Stops coordinating all `__transaction_state` partitions. Pending and later requests get NOT_COORDINATOR. */
   close(): void {
     this.#isClosed = true
     this.#runtime.close()
@@ -231,7 +231,10 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     }).response
   }
 
-  /** Lists the committed state of all partitions. Returns COORDINATOR_LOAD_IN_PROGRESS while that is incomplete. */
+  /**
+   * Lists the transactions of all `__transaction_state` partitions that this broker leads, using only committed
+   * state. Returns COORDINATOR_LOAD_IN_PROGRESS until those partitions are fully loaded.
+   */
   list(request: ListTransactionsRequest): ListTransactionsResponse {
     const shards = this.#runtime.activeShards()
     if (this.#isClosed) {
@@ -279,7 +282,8 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     const { clock, logger } = this.#options
     const { producerId, startMs, timeoutMs } = ongoing
     if (timeoutMs === NO_TIMEOUT_MS || startMs + timeoutMs >= clock.wallMs()) return
-    // If the abort fails or the transaction changes meanwhile, the next periodic timeout check handles it.
+    // If this abort fails, or the transaction changes before it runs, the next periodic timeout check looks at the
+    // transaction again.
     const abort: Transition = (current, context) =>
       current === ongoing
         ? fenceProducer(current, resultOf(ErrorCode.NONE), context)
@@ -293,8 +297,8 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
   }
 
   /**
-   * Runs a state change of a transactional id. If the change needs a new producer id, or must wait for the previous
-   * transaction to complete, it is run again afterwards.
+   * Runs a state change of a transactional ID. If the change first needs a new producer ID or the completion of the
+   * previous transaction, it is retried once that is available.
    */
   #run(
     name: string,

@@ -43,7 +43,7 @@ export abstract class ModelConsumer {
   topics: readonly string[]
   protected readonly bench: GroupBench
   protected readonly instance: string | undefined
-  /** Handles the response to the request in flight. Does nothing until it has arrived. */
+  /** The callback for the request in flight. It processes the response, or does nothing if none has arrived yet. */
   #receive: (() => void) | undefined
   /**
    * The time at which this simulated consumer stops reading, because its session may have expired. It must stop by

@@ -5,14 +5,14 @@ import type { Log } from '../partition/log.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { CheckInput, CheckOutput } from './check-task.ts'
 
-/** Bytes per read, unless a single batch is larger. */
+/** How many bytes of a segment are read at a time. A larger batch is read whole. */
 const CHUNK_BYTES = 262_144
 
 type CheckTask = ComputeTask<CheckInput, CheckOutput>
 
 /**
- * Verifies the CRCs of a closed segment in throttled chunks and reports corrupt batches to the log. Ranges found
- * valid can afterwards be sent without being read first. Rejects with `DiskError` or `ComputeError`.
+ * Verifies the CRCs of a closed segment in throttled chunks and reports corrupt batches to the log. Verified ranges
+ * can later be sent to clients without being read and checked again. Rejects with `DiskError` or `ComputeError`.
  */
 export async function checkSegment(
   log: Log,

@@ -18,18 +18,18 @@ import { OffsetMap } from './offset-map.ts'
 import { type Chunk, type ChunkBuffers, chunkBuffers, SegmentChunks } from './segment-chunks.ts'
 import { CleaningStopped, type CleanerStopSignal } from './stop-signal.ts'
 
-/** The resources that a cleaning uses and the offset range to clean. */
+/** The resources and the offset range for one compaction of a log. */
 export interface CleaningOptions {
   readonly compute: Compute
   readonly tasks: CleanerTasks
   readonly throttle: ByteThrottle
   readonly signal: CleanerStopSignal
-  /** Memory of an empty offset map whose base offset is `firstDirtyOffset`. */
+  /** Shared memory with an empty key-to-offset map, which stores offsets relative to the first dirty offset. */
   readonly map: SharedArrayBuffer
-  /** Bytes per read. A cleaning holds three read buffers and two write buffers of this size. */
+  /** Bytes per read. A running compaction holds three read buffers and two write buffers of this size. */
   readonly chunkBytes: number
   readonly firstDirtyOffset: Offset
-  /** Base offset of the first segment that is not cleaned. */
+  /** Where compaction stops: the base offset of the first segment that is left untouched. */
   readonly endOffset: Offset
 }
 
@@ -48,7 +48,7 @@ export class LogCleaning {
   readonly #environment: LogEnvironment
   readonly #options: CleaningOptions
   readonly #buffers: ChunkBuffers
-  /** The cleaner's two output buffers: one is written to disk while a cleaner task fills the other. */
+  /** The log cleaner's two output buffers: one is written to disk while the other is being filled. */
   readonly #outputs: [SharedArrayBuffer, SharedArrayBuffer]
   readonly #nowMs: number
 
@@ -90,7 +90,7 @@ export class LogCleaning {
     return cleanedTo
   }
 
-  /** Builds the offset map and returns the last offset that it covers. */
+  /** Builds the log cleaner's map from each key to its latest offset. Returns the last offset that the map covers. */
   async #collectKeys(): Promise<Offset> {
     const { firstDirtyOffset, endOffset } = this.#options
     const segments = this.#core.segments.all
@@ -106,12 +106,15 @@ export class LogCleaning {
       const latestOffset = await this.#collectFrom(segment, transactions)
       if (latestOffset !== undefined) return latestOffset
     }
-    // All keys fit, so the offset map covers the whole dirty range, even if compaction already removed its last
-    // batches.
+    // All keys fit, so report the end of the dirty range as covered, even if an earlier compaction removed the
+    // batches there.
     return offset(endOffset - 1)
   }
 
-  /** Adds a segment's keys to the offset map. Returns undefined if all of them fit, else the last offset that did. */
+  /**
+   * Adds a segment's keys to the log cleaner's offset map. If the map fills up, returns the last offset that fit;
+   * otherwise undefined.
+   */
   async #collectFrom(
     segment: Segment,
     transactions: CleanedTransactions,
@@ -134,7 +137,10 @@ export class LogCleaning {
     return isDone ? undefined : offset(latestOffset)
   }
 
-  /** Runs a cleaner task on each chunk of a segment. Returns false if the output handler stopped before the end. */
+  /**
+   * Runs one compaction pass over the chunks of a segment. Returns false if the pass stopped before the segment's
+   * end.
+   */
   async #processChunks<Output>(
     segment: Segment,
     position: number,
@@ -237,8 +243,8 @@ export class LogCleaning {
     await this.#processChunks(segment, 0, {
       prepare: (chunk) => {
         this.stats.bytesRead += chunk.bytes.length
-        // Send the batches to the cleaner task even if all of them are to be dropped. That decision may rest on a
-        // corrupt header, and the task would detect the corruption.
+        // Process the chunk even if its batch headers say that every batch can be dropped. A header may be corrupt,
+        // and only processing the batches detects that.
         decideBatches(chunk, rules)
         const input = { map, ...batchesIn(chunk), latestOffset, deleteHorizonMs }
         return () => compute.run(tasks.filterBatches, { ...input, output: this.#nextOutput() })
@@ -254,8 +260,8 @@ export class LogCleaning {
   }
 
   /**
-   * Returns the output buffer for the next cleaner task, alternating between two buffers. Reuse is safe because
-   * each buffer is written to disk completely before the write of the other starts.
+   * Returns the output buffer for the next chunk that is compacted, alternating between two buffers. Reuse is safe
+   * because each buffer is written to disk completely before the write of the other starts.
    */
   #nextOutput(): SharedArrayBuffer {
     const [next, last] = this.#outputs
@@ -275,8 +281,8 @@ export class LogCleaning {
 /** The steps that a cleaner pass runs for each chunk of a segment. */
 interface PassSteps<Output> {
   /**
-   * Prepares a chunk of a segment while the cleaner task for the previous chunk is still running. Returns a
-   * function that starts this chunk's task.
+   * Prepares a chunk of a segment while the previous chunk is still being processed. Returns a function that starts
+   * processing this chunk.
    */
   prepare(chunk: Chunk): () => Promise<Output>
   /**

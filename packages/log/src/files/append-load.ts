@@ -10,9 +10,9 @@ const HEAVY_BYTES_MIN = 16_000_000
 const HEAVY_FOR_MS = 10_000
 
 /**
- * Detects append rates that keep the disk constantly busy. Any write may block then, so writes must not run on the
- * event loop. Consecutive writes to the same partition are not counted: sending each batch of a single busy
- * partition through the thread pool would cut its throughput by a quarter.
+ * Detects append rates that keep the disk constantly busy. Any write may block then, so writes must go to the
+ * thread pool instead of running on the event loop. Consecutive writes to the same partition do not count toward
+ * the rate, because the thread pool would cut the throughput of a single busy partition by a quarter.
  */
 export class AppendLoad {
   readonly #clock: Clock

@@ -13,7 +13,10 @@ export interface WriteBackSegment {
  * gain.
  */
 const STEP_BYTES = 4_194_304
-/** Maximum concurrent write-backs. Each one occupies a thread of the disk's thread pool. */
+/**
+ * Maximum number of concurrent requests to the kernel to write back dirty pages. Each one occupies a disk I/O
+ * thread.
+ */
 const IN_FLIGHT_MAX = 2
 
 /**

@@ -7,7 +7,10 @@ export interface DumpItem {
   readonly fields: Readonly<Record<string, Json>>
 }
 
-/** Yields a file's contents in order, then returns what is wrong with the file, or an empty string if it is valid. */
+/**
+ * A generator that yields the items of a dumped file in order. Its return value describes what is wrong with the
+ * file; '' if it is valid.
+ */
 export type Dump = Generator<DumpItem, string, void>
 
 export function entry(fields: DumpItem['fields']): DumpItem {

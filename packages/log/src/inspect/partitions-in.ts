@@ -13,7 +13,7 @@ export interface FoundPartitions {
   readonly directory: string
   /** Names of the partition directories. */
   readonly names: readonly string[]
-  /** Whether `names` lists every partition in the log directory. */
+  /** True if the path was a whole log directory, false if it was one partition's directory. */
   readonly isAll: boolean
 }
 

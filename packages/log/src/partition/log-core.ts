@@ -48,7 +48,7 @@ export interface LoadedLog {
   readonly recoveryPoint: Offset
 }
 
-/** A producer snapshot that was taken at a roll and that no flush has written yet. */
+/** A producer snapshot that was taken when a segment rolled, and is kept in memory until the next flush. */
 export interface PendingSnapshot {
   readonly at: Offset
   readonly bytes: Uint8Array
@@ -79,7 +79,10 @@ export class LogCore implements AppendState {
   truncatingTo: number
   /** Everything below this offset is compacted; −1 if the log was never compacted. The log's owner checkpoints it. */
   firstDirtyOffset: Offset
-  /** End offset of the last cleaning, even if it skipped a damaged segment; initially −1. Not persisted. */
+  /**
+   * The offset at which the last compaction ended, even if it skipped a damaged segment; initially −1. Not
+   * persisted.
+   */
   cleanedAroundTo: Offset
   /** Total size of all segments. */
   sizeBytes: number
@@ -93,11 +96,14 @@ export class LogCore implements AppendState {
   lastFlushMs: number
   isClosed: boolean
   /**
-   * Verifies a segment's time index, once other exclusive work on the log has finished. `Log` provides this
-   * callback.
+   * Verifies a segment's time index, after waiting for operations such as a roll or truncation to finish. Set by
+   * the `Log` class.
    */
   verifier: (segment: Segment) => Promise<void>
-  /** Rebuilds a segment's indexes from its log file, after waiting for other work on the log. Set by `Log`. */
+  /**
+   * Rebuilds a segment's indexes from its log file, after waiting for operations such as a roll or truncation to
+   * finish. Set by the `Log` class.
+   */
   rebuilder: (segment: Segment) => Promise<void>
   /**
    * Counter that is incremented whenever the log is truncated. A reader that sees it change knows that its data may
@@ -171,8 +177,8 @@ export class LogCore implements AppendState {
   }
 
   /**
-   * Caps an offset that is about to be checkpointed at the log end offset, and tracks the highest offset
-   * checkpointed so far.
+   * Returns the offset to write to a checkpoint file: the given one, capped at the log end offset. Also tracks the
+   * highest offset checkpointed so far.
    */
   checkpointed(wanted: Offset): Offset {
     const at = offset(Math.min(wanted, this.logEndOffset, this.truncatingTo))
@@ -180,7 +186,7 @@ export class LogCore implements AppendState {
     return at
   }
 
-  /** Clears the cached batch positions, because positions or offsets are about to change. */
+  /** Clears the cached file positions of batches. Called before a change to the log that invalidates them. */
   forgetPositions(): void {
     this.truncations += 1
     this.cleanedAroundTo = NO_OFFSET

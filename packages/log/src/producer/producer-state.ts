@@ -79,7 +79,7 @@ export class ProducerState {
 
   /**
    * Resets the producer state to that of an empty log with the given start offset. Transactions that ended below
-   * `endOffset` are kept, because loading a producer snapshot would not restore them.
+   * the given end offset are kept, because a producer snapshot would not restore them.
    */
   reset(startOffset: Offset, endOffset: Offset = offset(0)): void {
     this.producers.clear()

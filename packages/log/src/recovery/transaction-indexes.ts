@@ -8,8 +8,8 @@ import type { Segment } from '../segment/segment.ts'
 import { replayProducers } from './replay-producers.ts'
 
 /**
- * Handles the transaction indexes found at startup. Those of recovered segments are rebuilt during recovery. The
- * others are loaded, or rebuilt from the log if they are invalid.
+ * Loads the transaction indexes found at startup. An index is rebuilt from the log instead if it is invalid or its
+ * segment needs recovery.
  */
 export class TransactionIndexes {
   readonly #environment: LogEnvironment
@@ -29,10 +29,7 @@ export class TransactionIndexes {
     this.#found.add(segment)
   }
 
-  /**
-   * Empties the transaction index of a segment that is about to be recovered. Rejects with `DiskError`, like the
-   * other methods.
-   */
+  /** Empties the transaction index of a segment that is about to be recovered. Rejects with `DiskError`. */
   async clear(segment: Segment): Promise<void> {
     const { entries } = segment.transactionIndex
     if (this.#found.delete(segment)) await entries.reset()

@@ -95,8 +95,8 @@ export class LogFixture implements AsyncDisposable {
   }
 
   /**
-   * Resolves at the end of the event loop turn, when the appends queued during it are being written or, if written
-   * synchronously, are done.
+   * Resolves at the end of the current event loop turn. By then, the writes of the appends queued in this turn have
+   * started, and synchronous ones have finished.
    */
   turnEnd(): Promise<void> {
     return new Promise((resolve) => this.clock.endOfTurn(resolve))

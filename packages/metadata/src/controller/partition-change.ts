@@ -21,7 +21,7 @@ import {
 } from './partition-election.ts'
 import { assignmentOf, maybeCompleteReassignment, type ReplicaAssignment } from './reassignment.ts'
 
-/** The target state of a partition and the rules for reaching it. */
+/** A requested change to a partition, with the settings that the controller needs to compute the result. */
 export interface PartitionChange extends ElectionContext {
   readonly topicId: Uuid
   readonly partitionId: number
@@ -30,13 +30,13 @@ export interface PartitionChange extends ElectionContext {
   /** `min.insync.replicas` of the topic. */
   readonly minInsyncReplicas: number
   readonly targetIsr: readonly NodeId[]
-  /** The leader recovery state that the leader reports. Unchanged by default. */
+  /** The recovery state that the partition leader has reported (KIP-704). If absent, it is unchanged. */
   readonly targetLeaderRecoveryState?: number
-  /** Set to start or cancel a reassignment. By default the replicas are unchanged. */
+  /** The new replica assignment when a reassignment is started or canceled. If absent, the replicas are unchanged. */
   readonly targetAssignment?: ReplicaAssignment
   /**
-   * The replicas' new log directories, if they have changed or become known. The partition state in this object
-   * already includes them.
+   * The replicas' new log directories, if they have changed or become known. The `partition` field already includes
+   * them.
    */
   readonly targetDirectories?: readonly Uuid[]
   /** A replica that may have lost unsynced records and must leave the ELR; undefined if there is none. */

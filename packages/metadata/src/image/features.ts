@@ -34,8 +34,8 @@ export const supportedFeatures: readonly FeatureRange[] = [
 ].toSorted((one, other) => (one.name < other.name ? -1 : 1))
 
 /**
- * Pseudo-feature that marks a node as supporting unclean recovery. It is never finalized and not listed in
- * ApiVersions. Apache Kafka accepts and stores unknown features in a registration.
+ * A pseudo-feature that a node lists in its registration to show that it supports unclean recovery. It is never
+ * finalized or listed in ApiVersions. An Apache Kafka controller accepts it, like any unknown feature.
  */
 export const UNCLEAN_RECOVERY = 'samsa.unclean.recovery'
 
@@ -56,8 +56,9 @@ export const knownFeatures: readonly string[] = [
 ]
 
 /**
- * Checks that this release supports every finalized feature level. Throws `MetadataVersionError` for
- * `metadata.version`. Throws `FeatureLevelError` for the features that can be lowered, unless unsupported levels are tolerated.
+ * Checks that this release supports every finalized feature level. Throws `MetadataVersionError` for an unsupported
+ * `metadata.version`. Throws `FeatureLevelError` for an unsupported level of an optional feature, unless the caller
+ * tolerates that.
  */
 export function checkFeatures(features: FeaturesImage, tolerates: boolean): void {
   const level = features.levels.get(METADATA_VERSION)

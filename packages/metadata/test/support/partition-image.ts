@@ -3,7 +3,7 @@ import type { PartitionImage } from '../../src/image/image.ts'
 
 const NODE_ID = nodeId(1)
 
-/** A partition that broker 1 leads. */
+/** Builds the metadata of a partition that broker 1 leads. */
 export function partitionImage(isr: readonly number[] = [NODE_ID]): PartitionImage {
   return {
     replicas: isr.map(nodeId),

@@ -34,7 +34,7 @@ export class ChunkBuffers {
 export interface PieceSenderHost {
   /** Reports that record data could not be read from its file, so the partly sent response cannot be completed. */
   onSpanLost(reason: string): void
-  /** Schedules `job` to continue sending after other connections have been served. */
+  /** Schedules the sender to continue after other connections have been served. */
   yieldTurn(job: TurnJob): void
 }
 
@@ -113,8 +113,8 @@ export class PieceSender implements TurnJob {
   }
 
   /**
-   * Collects the response pieces that are in memory, up to the next piece that is a range of a file. Then sends
-   * that range with sendfile, or reads it.
+   * Continues sending the response: collects its in-memory buffers up to the next file range, then sends that range
+   * with sendfile or reads it into memory.
    */
   #next(): void {
     while (this.#index < this.#pieces.length) {
@@ -124,8 +124,8 @@ export class PieceSender implements TurnJob {
         this.#index++
         continue
       }
-      // Response bytes in memory that precede a range of a file are written together with the first chunk read from
-      // that range. If sendfile is in use, they are written on their own.
+      // If in-memory bytes precede a file range, send them in one write with the range's first chunk. With
+      // sendfile, they need a write of their own.
       if (this.#group.length > 0) {
         if (this.#usesSendFile) return this.#write()
         return this.#readChunk(piece)

@@ -168,7 +168,8 @@ export class Dispatcher<Services extends DispatcherServices> {
     const forwarded = this.#forwarder?.forward(active.frameBytes, connection)
     if (forwarded === undefined) return false
     active.releaseFrame()
-    // The connection's next request waits for the forwarded request, as it would for a local one.
+    // The connection's next request must wait until the forwarded request has taken effect, as it would for a
+    // locally handled one.
     active.effectBegins()
     active.respondLater()
     forwarded.whenSettled(

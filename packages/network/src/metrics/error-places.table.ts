@@ -1,6 +1,7 @@
 /**
- * The locations of error codes in each API's response. Row format: API | paths. A path leads to an object with an
- * `errorCode`, `.` is the response itself, and `@` limits it to some versions.
+ * Where the error codes are in each API's response. Each row has an API name, `|`, and the field paths of the
+ * objects that have an `errorCode`. The path `.` is the response itself, and an `@` suffix limits a path to some
+ * versions.
  */
 export const errorPathRows: string = `
 Produce | responses.partitionResponses

@@ -112,7 +112,7 @@ async function reconcile(
       reconcileCluster(context, options, cluster, kafka, schedule),
     )
   } catch (error) {
-    // The status already reports the invalid resource, and an immediate retry would not help.
+    // If the `Kafka` resource is invalid, its status already says so, and an immediate retry would not help.
     if (!(error instanceof InvalidResourceError)) throw error
     return { againMs: Math.min(options.resyncMs, RECHECK_MS) }
   }

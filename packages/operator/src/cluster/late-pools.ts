@@ -5,9 +5,9 @@ import type { ClusterPass, PassWait } from './cluster-pass.ts'
 import { listPools } from './observe.ts'
 
 /**
- * Rereads the KafkaNodePools of a new cluster after the slow key generation, and waits if they changed. The first
- * reconciliation can start while a manifest is still being applied, and the first StrimziPodSet permanently sets
- * the initial KRaft voters.
+ * Before a new cluster's first StrimziPodSet is created, rereads its KafkaNodePools and waits if they have changed.
+ * That StrimziPodSet permanently sets the initial KRaft voters, and the user's manifest may have been only partly
+ * applied when the reconciliation started.
  */
 export async function awaitLatePools(
   { context, inventory, pools }: ClusterPass,

@@ -8,8 +8,8 @@ import { awaitAll } from './await-all.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 /**
- * Stores a backup of the pool's state in an annotation on each PVC, and removes it from unused PVCs. Runs after the
- * StrimziPodSets are applied, so that only nodes that may have run are recorded.
+ * Backs up each node pool's state in an annotation on its PVCs, and removes that annotation from unused PVCs. Runs
+ * after the StrimziPodSets are applied, so that the backup lists only nodes that may have run.
  */
 export async function recordClaims(
   { context, inventory }: ClusterPass,

@@ -5,8 +5,8 @@ import { userConfigOf } from './user-config.ts'
 import { dataVolumesOf, isPersistent, keepsMetadata } from './volumes.ts'
 
 /**
- * Validates the planned KRaft controllers. If the quorum is marked as fixed, the set of controllers must not change
- * yet.
+ * Validates the planned KRaft controllers. While the quorum is or may be static, the set of controllers must not
+ * change.
  */
 export function checkQuorum(
   { nodes }: ClusterPlan,
@@ -27,8 +27,8 @@ export function checkQuorum(
 }
 
 /**
- * Rejects adding or removing controllers in a static KRaft quorum. Controllers on ephemeral storage stay static,
- * because a dynamic voter that loses its disk needs a majority to rejoin.
+ * Rejects adding or removing controllers if the KRaft quorum is or may be static. A quorum on ephemeral storage
+ * always stays static, because a dynamic voter that loses its disk needs a majority to rejoin.
  */
 function checkChange(
   controllers: readonly NodePlan[],
@@ -65,8 +65,8 @@ const WARNED_IF_UNSET = [
 ] as const
 
 /**
- * Validates replication settings against the broker count. A setting may exceed that count if more nodes are
- * waiting to be added.
+ * Checks that settings such as replication factors do not exceed the broker count, unless more nodes are about to
+ * be added.
  */
 export function checkReplication(
   { nodes, spec }: ClusterPlan,

@@ -130,7 +130,10 @@ const supportedListener = section({
   }),
 })
 
-/** Do not check the fields of a listener whose type is unsupported. It already gets a warning as a whole. */
+/**
+ * Do not check the fields of a listener whose type is unsupported, because there is already a warning about the
+ * whole listener.
+ */
 const listener = unless(({ value, plan }) => {
   const isSupported = plan.listeners.some(({ name }) => name === (value as { name: string }).name)
   return isSupported ? undefined : honoured
@@ -203,8 +206,8 @@ const poolTemplates: FieldSupportMap = {
 }
 
 /**
- * Marks a field of the `Kafka` that predates node pools. It has an effect only if the operator generates the
- * implicit pool `kafka`; otherwise it causes a warning.
+ * Marks a field of the `Kafka` resource that node pools have superseded. The field applies only if the operator
+ * generates a default pool named `kafka`; otherwise setting it causes a warning.
  */
 function withoutPools(support: FieldSupport): FieldSupport {
   return unless(({ plan }) => {
@@ -286,7 +289,7 @@ const ca = section(
     certificateExpirationPolicy`),
 )
 
-/** The support table entries for the fields of `Kafka.spec`. */
+/** Whether the operator honors, ignores or rejects each field of `Kafka.spec`. */
 export const kafkaFieldSupport: FieldSupport = section({
   kafka,
   entityOperator,
@@ -302,7 +305,7 @@ export const kafkaFieldSupport: FieldSupport = section({
   jmxTrans: noJmx,
 })
 
-/** The support table entries for the fields of `KafkaNodePool.spec`. */
+/** Whether the operator honors, ignores or rejects each field of `KafkaNodePool.spec`. */
 export const nodePoolFieldSupport: FieldSupport = section({
   ...all('replicas roles resources'),
   storage,

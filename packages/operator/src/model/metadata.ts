@@ -55,7 +55,7 @@ export function labelValue(text: string): string {
   return text.slice(0, LABEL_LENGTH_MAX).replace(/[-._]+$/, '')
 }
 
-/** Like `metadataOf`, and also adds the pool's labels. */
+/** Builds the metadata of a Kubernetes object that belongs to a node pool, including the pool's labels. */
 export function poolMetadataOf(
   cluster: Cluster,
   pool: PoolPlan,

@@ -22,7 +22,7 @@ import { planOf } from '../support/resources.ts'
 
 const reference = process.env['SAMSA_REFERENCE']
 const settings = defaultModelSettings('samsa:test')
-/** Maximum total length of a cluster's warnings. */
+/** Maximum total length of the warnings that the operator may report for one example cluster. */
 const WARNINGS_LENGTH_MAX = 1200
 
 function outcomeOf(manifest: Kafka, { name, objects }: Example): string {

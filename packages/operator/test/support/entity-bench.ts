@@ -8,7 +8,10 @@ import type { MemoryApi } from './memory-api.ts'
 
 export const RESYNC_MS = 120_000
 
-/** Intercepts each call of the operator, and may perform it, fail it, or return its own result. */
+/**
+ * A test hook that intercepts each of the operator's calls. It may perform the call, fail it, or return its own
+ * result.
+ */
 export type Interception = (method: string, call: () => Promise<unknown>) => Promise<unknown>
 
 /** Runs a Topic or User Operator against a real Kafka and an in-memory API server, with a manual clock. */

@@ -57,7 +57,7 @@ export class UuidCache {
   readonly #texts: string[] = new Array<string>(CACHE_SLOTS).fill(ZERO_UUID)
   readonly #bytes: DataView = new DataView(new ArrayBuffer(CACHE_SLOTS * 16))
 
-  /** Like `writeUuid`, but cached. */
+  /** Writes a UUID string as 16 bytes, and caches the conversion. */
   write(view: DataView, at: number, text: string): void {
     const slot = ((text.charCodeAt(0) << 3) ^ text.charCodeAt(1)) & (CACHE_SLOTS - 1)
     const from = slot * 16

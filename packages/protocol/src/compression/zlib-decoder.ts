@@ -15,9 +15,9 @@ import {
 import { CHUNK_BYTES } from './source.ts'
 
 /**
- * Decoder for one raw deflate stream or zstd frame whose input is fully in memory. `next` puts the next output into
- * `chunk[0, length)`. It returns false once the stream has ended, at `inputPosition`, or the input is exhausted,
- * and throws zlib's error on corrupt data.
+ * Decoder for one raw deflate stream or zstd frame whose input is fully in memory. Each `next()` call puts more
+ * output into `chunk[0, length)`. It returns false at the end of the stream or of the input, and throws zlib's
+ * error on corrupt data.
  */
 export interface ZlibDecoder {
   chunk: Uint8Array
@@ -25,8 +25,8 @@ export interface ZlibDecoder {
   /** After the compressed stream has ended, the position of the first unconsumed input byte. */
   inputPosition: number
   /**
-   * Set by the caller when a zstd frame has ended cleanly. The context then decodes the next frame without a reset,
-   * which would reallocate it.
+   * Set by the caller when a zstd frame has ended cleanly. The native zstd context then decodes the next frame
+   * without a reset, which would reallocate its memory.
    */
   isBetweenFrames: boolean
   /** Starts a new stream, from which the caller will read at most about `outputBytesMax` bytes. */

@@ -1,11 +1,14 @@
 import type { ByteReader } from './byte-reader.ts'
 
 /**
- * How Apache Kafka would read the records, which determines the errors it detects:
- * - `plain`: uncompressed, read directly from the buffer.
- * - `whole`: compressed and to be recompressed; each record's declared length is read first.
- * - `skipping`: compressed and kept; keys, values and headers are skipped, and the declared record length is not
- *   checked.
+ * How Apache Kafka would read the records, which determines the errors it detects.
+ *
+ * `plain`: the records are uncompressed and read directly from the buffer.
+ *
+ * `whole`: they are compressed and will be recompressed, so each is read in full, using its declared length.
+ *
+ * `skipping`: they are compressed and will be stored as they are, so keys, values and headers are skipped, and the
+ * declared length is not checked.
  */
 export type WalkMode = 'plain' | 'whole' | 'skipping'
 
@@ -29,8 +32,8 @@ export class ExactWalker {
   readonly #reader: ByteReader
   readonly #mode: WalkMode
   /**
-   * Bytes left in the current record, according to its declared length. In `skipping` mode, reading past that
-   * length is not an error.
+   * Bytes left in the current record, according to its declared length. When keys, values and headers are only
+   * skipped, reading past that length is not an error.
    */
   #bodyLeft: number
 

@@ -31,7 +31,7 @@ describe('a record of the metadata log', () => {
   test('is read back with its type and version', () => {
     const record = decodeMetadataRecord(bytes)
     expect(record).toEqual({ type: 2, version: 0, message: topic })
-    // Checking `type` must narrow the TypeScript type of `message`.
+    // Also a compile-time check: comparing the record's type must narrow the TypeScript type of its message.
     expect(record.type === MetadataRecordType.TopicRecord && record.message.name).toBe('orders')
   })
 

@@ -24,7 +24,7 @@ const written: readonly NewRecord[] = [
   { key: Uint8Array.of(3), value: Uint8Array.of(3), timestamp: 3000, offsetDelta: 2 },
 ]
 
-/** Compacts a batch with `resetsDeleteHorizon`, retaining the records at the given indexes. */
+/** Compacts a batch and resets its delete horizon, retaining the records at the given indexes. */
 function compact(bytes: Uint8Array, kept: readonly number[], isObsoleteMarker = false): Uint8Array {
   const output = new ByteSink()
   const retention = {
@@ -40,7 +40,8 @@ function compact(bytes: Uint8Array, kept: readonly number[], isObsoleteMarker = 
   return output.take()
 }
 
-// A very distant delete horizon makes the timestamp deltas too long for the fast path.
+// A very distant delete horizon makes the records' timestamp deltas so large that the optimized record parser
+// cannot read them.
 describe.each([
   { path: 'fast', oldHorizonMs: 5000 },
   { path: 'slow', oldHorizonMs: Number.MAX_SAFE_INTEGER },

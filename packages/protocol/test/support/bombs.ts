@@ -69,7 +69,10 @@ function zstdFrames(frames: number, mibEach: number, head: string): Buffer {
   return Buffer.concat([first, ...repeated(zstdFrame(mibEach, head), frames)])
 }
 
-/** Builds an lz4 decompression bomb. Blocks are 4 MiB by default; the first one holds the start of the record. */
+/**
+ * Builds an lz4 decompression bomb, with 4 MiB blocks by default. The first block holds the start of a Kafka
+ * record.
+ */
 function lz4Frame(mib: number, flags: number, blockBytes: number = 4 * MIB): Buffer {
   // Each lz4 block has one literal, a long match that repeats it, and the five literals with which a block must
   // end.

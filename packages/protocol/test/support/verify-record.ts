@@ -13,14 +13,14 @@ interface Framing {
   decode(bytes: Uint8Array): object
 }
 
-/** Verifies the test vector lines for one stored record type. */
+/** Checks the codec of one stored record type against its test vectors. */
 export interface RecordVerifier {
   verify(line: JsonObject): string | null
 }
 
 /**
- * Returns the test vector verifier for a stored record type, or null if that component (such as the group
- * coordinator) has no such type.
+ * Returns the checker for the test vectors of one stored record type. Returns null if the given component, such as
+ * the group coordinator, has no such type.
  */
 export function recordVerifier(origin: string, name: string): RecordVerifier | null {
   const stored = storedSchemas.find(
@@ -70,8 +70,8 @@ function verifyFramed(
   try {
     return difference(withoutCrc(framing.decode(bytesOfHex(framed))), withoutCrc(message))
   } catch (error) {
-    // The production decoder rejects huge int64 values, which no real record contains. Tolerate that rejection
-    // here, because the encoder has already been checked against the same bytes.
+    // The production decoder rejects huge int64 values, which no real record contains. The test accepts that
+    // rejection, because it has already verified the encoder with the same test vector.
     const isBeyond =
       error instanceof protocol.DecodeError && error.code === 'PROTOCOL_NUMBER_TOO_LARGE'
     if (isBeyond && holdsBigint(json)) return null

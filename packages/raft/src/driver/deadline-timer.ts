@@ -6,7 +6,6 @@ const STALL_MS_MIN = 250
 /** While a deadline is set, the timer fires at least this often to detect process stalls. */
 const STALL_CHECK_MS = 500
 
-/** The Raft events that the passage of time causes. */
 type TimeEvent = Extract<RaftEvent, { readonly kind: 'stalled' | 'tick' }>
 
 /**
@@ -41,8 +40,8 @@ export class DeadlineTimer {
   }
 
   /**
-   * Returns how long the process was stalled, judging by how overdue this timer is, or 0. Callers need this because
-   * other events may run before the timer fires after a stall.
+   * Returns how long the process was stalled, judging by how overdue this timer is; 0 if it was not. After a stall,
+   * other events may run before the timer fires, so their handlers must check for the stall themselves.
    */
   stallMs(nowMs: number): number {
     const lateMs = nowMs - this.#firesMs

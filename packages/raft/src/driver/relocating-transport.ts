@@ -47,8 +47,8 @@ export class RelocatingTransport implements RaftTransport {
     transport.send(target, request, (outcome) => {
       if (isWrongAddress(outcome)) {
         if (this.#relocations.get(to.id) === known) this.#relocations.delete(to.id)
-        // Search for a moved voter only during elections. Once there is a KRaft leader, voters find it and report
-        // their addresses.
+        // Search for a voter's new address only during elections. Once there is a KRaft leader, the voters report
+        // their addresses to it.
         if (request.api === 'Vote') this.#search(to, target, request)
       }
       done(outcome)

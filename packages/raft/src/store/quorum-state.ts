@@ -93,7 +93,7 @@ export function parseStoredVoters(text: string, path: string): readonly NodeId[]
   return (parsed(text, path).currentVoters ?? []).map(({ voterId }) => nodeId(voterId))
 }
 
-/** Returns the static voters with which the replica in this directory last ran. */
+/** Reads the IDs of the static voters from the directory's `quorum-state` file; empty if there is no such file. */
 export async function readStoredVoters(disk: Disk, directory: string): Promise<readonly NodeId[]> {
   const path = `${directory}/${QUORUM_STATE_FILE}`
   const text = await readTextFile(disk, path, QUORUM_STATE_BYTES_MAX)

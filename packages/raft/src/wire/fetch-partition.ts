@@ -72,7 +72,10 @@ interface TopicById<Partition> {
   readonly partitions: readonly Partition[]
 }
 
-/** Returns the metadata log's partition entry, matched by topic id; undefined unless it is the message's only entry. */
+/**
+ * Returns the entry for the metadata log's partition, matched by topic ID. Returns undefined if the message has any
+ * other partition entry.
+ */
 export function partitionById<Partition>(
   topics: readonly TopicById<Partition>[],
   indexOf: (partition: Partition) => number,

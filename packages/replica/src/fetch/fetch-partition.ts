@@ -7,7 +7,7 @@ import { canServeFetch } from './read-replica.ts'
 import { CONSUMER, readsToEnd } from './replica-id.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 
-/** The session or sessionless fetch that a `FetchPartition` belongs to. */
+/** The fetch session or sessionless Fetch request that a fetched partition belongs to. */
 export interface FetchOwner {
   /**
    * Called while one of the fetch's partitions is changing. The change is not complete yet, so the fetch must only
@@ -17,13 +17,13 @@ export interface FetchOwner {
 }
 
 /**
- * One partition of a fetch. In a session it persists between requests, and holds what the client requested, what it
- * was last sent, and whether anything may have changed since (`isDirty`). An unchanged partition watches its
- * replica, so a request needs to check only the partitions that changed.
+ * One partition of a Fetch request. In a fetch session it persists between requests, and remembers what the client
+ * requested and was last sent. The local replica notifies it of changes, so that a request needs to check only the
+ * partitions that changed.
  */
 export class FetchPartition extends Watcher {
   owner: FetchOwner
-  /** Topic name; '' until the topic ID is resolved. It then stays, even if the topic is deleted. */
+  /** The topic name; '' until it has been looked up by topic ID. The name is kept even if the topic is then deleted. */
   topic: string
   /** The topic ID; the zero UUID if the client identified the topic by name. */
   readonly topicId: Uuid
@@ -37,7 +37,7 @@ export class FetchPartition extends Watcher {
   lastFetchedEpoch: number
   /** Log start offset of the fetching follower; −1 for a consumer. */
   replicaLogStart: Offset
-  /** Replica ID of the request that last checked this partition; negative for a consumer. */
+  /** Replica ID from the latest Fetch request that examined this partition; negative for a consumer. */
   replicaId: number
   acceptsFollower: boolean
 
@@ -49,13 +49,16 @@ export class FetchPartition extends Watcher {
   isDirty: boolean
   isForgotten: boolean
 
-  /** The error code found when a fetch last checked this partition. That check also sets the fields below. */
+  /**
+   * The error code for this partition's Fetch response. It and the fields below are recomputed each time a fetch
+   * examines the partition.
+   */
   errorCode: number
   /** Whether the partition was rejected before its log was consulted, because it is unknown or not authorized. */
   isErroneous: boolean
   /**
-   * Whether the current Fetch request has yet to find this partition's log. Once the log is found, the partition no
-   * longer counts as unknown or unauthorized in that request.
+   * True until the current Fetch request has found this partition's log. After that, the request no longer rejects
+   * the partition as unknown or unauthorized.
    */
   isUnresolved: boolean
   divergingEpoch: EpochEndOffset | undefined
@@ -76,8 +79,8 @@ export class FetchPartition extends Watcher {
   availableBytes: number
   appendedBytesThen: number
   /**
-   * Whether the partition may have had more records than `availableBytes` counted at the fetch's last check. That
-   * is the case if the log extended beyond the offset that the client could read, or if this broker was a follower.
+   * Whether the log may have had records that the client could not read yet when this partition was last checked.
+   * True if the log extended beyond the readable offset, or if this broker was a follower.
    */
   hadMore: boolean
 
@@ -134,7 +137,7 @@ export class FetchPartition extends Watcher {
     this.owner.onPartitionChange(this)
   }
 
-  /** Clears the error code and offsets from the previous check of this partition. */
+  /** Clears the error code and offsets that were last computed for this partition's Fetch response. */
   resetResults(replicaId: number, acceptsFollower: boolean): void {
     this.replicaId = replicaId
     this.acceptsFollower = acceptsFollower
@@ -177,15 +180,15 @@ export class FetchPartition extends Watcher {
   }
 
   /**
-   * Returns how many bytes the fetch could read below offset `upTo`, without reading the log; −1 if that cannot be
-   * determined.
+   * Returns how many bytes the fetch could read below the given offset; −1 if that cannot be determined without
+   * reading the log.
    */
   bytesNow(replica: LocalPartition, upTo: Offset): number {
     if (upTo <= this.fetchOffset || this.isThrottled) return 0
     let bytes = this.availableBytes
     if (upTo !== this.upTo) {
-      // If the whole log was readable at the last check and still is, the newly readable bytes are just those appended
-      // since. Otherwise the log must be read to find out.
+      // If the client could read up to the log end at the last check and still can, just add the bytes appended
+      // since. Otherwise only reading the log can tell how many bytes are available.
       if (this.hadMore || !replica.isLeader || upTo < replica.log.logEndOffset) return -1
       bytes += replica.appendedBytes - this.appendedBytesThen
     }
@@ -205,9 +208,9 @@ export class FetchPartition extends Watcher {
   }
 
   /**
-   * If the client has not been sent a high watermark yet, treats the current one as sent. A new high watermark ends
-   * a follower's wait, so without this a follower that has no fetch session would never wait. The response still
-   * includes the partition, to report its log start offset.
+   * If the client has not been sent a high watermark yet, treats the current one as sent. A follower's fetch
+   * returns at once when it has an unsent high watermark, so otherwise a sessionless fetch would never long-poll.
+   * The response still includes the partition, to report its log start offset.
    */
   assumeHighWatermarkSent(highWatermark: Offset): void {
     if (this.sentHighWatermark === NO_OFFSET) this.sentHighWatermark = highWatermark
@@ -245,8 +248,8 @@ export class FetchPartition extends Watcher {
   }
 
   /**
-   * Marks the partition as unchanged and watches its replica for changes. Only bytes appended from now on count as
-   * available.
+   * Marks this fetched partition as having nothing new to send, and subscribes to changes of the local replica.
+   * Only bytes appended from now on count as available.
    */
   markClean(replica: LocalPartition): void {
     this.isDirty = false
@@ -257,16 +260,16 @@ export class FetchPartition extends Watcher {
   }
 
   /**
-   * Records that a follower was still caught up at its latest Fetch request (`polledMs`), because this partition
-   * had not changed until then.
+   * Records that the follower was still caught up at the given time of its latest Fetch request, because this
+   * partition had not changed until then.
    */
   endCleanPeriod(polledMs: number): void {
     if (this.replicaId >= 0) this.replica?.noteCaughtUp(this.replicaId as NodeId, polledMs)
   }
 
   /**
-   * Remembers the total number of bytes appended to the partition so far, so that a parked fetch can later work out
-   * how many are new.
+   * Remembers the total number of bytes appended to the partition so far, so that a waiting fetch can later work
+   * out how many are new.
    */
   recordBaseline(replica: LocalPartition, upTo: Offset): void {
     this.upTo = upTo

@@ -32,8 +32,8 @@ const RETRY_SLACK_MS = 10
 const TURN_BYTES_MAX = 1_048_576
 const PARTITION_COST_BYTES = 2048
 /**
- * Maximum wait time of a Fetch request while another partition's log is being truncated, so that this partition can
- * be fetched again soon.
+ * Maximum wait time of a Fetch request while some partition's log is being truncated. It is short so that the
+ * truncated partition can soon be included in the next request.
  */
 const TRUNCATION_WAIT_MS = 25
 
@@ -64,7 +64,7 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
   #isRunning: boolean
   #isClosed: boolean
 
-  /** The fetcher stops when it has no partitions left and calls `onEmpty`. No partitions may be added after that. */
+  /** When the fetcher has no partitions left, it stops and calls `onEmpty`. No partitions may be added after that. */
   constructor(leader: NodeId, options: FetcherOptions, onEmpty: () => void) {
     this.#options = options
     this.#leaderConnection = new LeaderConnection(leader, options)
@@ -248,8 +248,8 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
   }
 
   /**
-   * Applies a response and resolves once all its records are written. A large response is processed over several
-   * event loop turns.
+   * Applies a Fetch response and resolves once all its records are written. A large response is processed over
+   * several event loop turns.
    */
   async #take({ responses }: FetchResponse, connection: ClientConnection): Promise<void> {
     const { clock } = this.#options

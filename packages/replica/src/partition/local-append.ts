@@ -9,7 +9,7 @@ import type { TopicTraffic } from './topic-traffic.ts'
 
 /** The partition that receives a coordinator's append. */
 export interface LocalAppendTarget {
-  /** The error code for appends; NONE while this node leads the partition. */
+  /** The error code with which appends are rejected; NONE while this node leads the partition. */
   readonly errorCode: number
   readonly leaderEpoch: LeaderEpoch
   readonly isUnderMinInSync: boolean

@@ -30,7 +30,10 @@ export interface ReplicaManager {
   topicId(topic: string): Uuid | undefined
   partitions(): Iterable<Partition>
 
-  /** Returns a topic of which this node hosts at least one partition, open or not. */
+  /**
+   * Looks up a topic by name; undefined unless this node hosts one of its partitions. The partition's log need not
+   * be open yet.
+   */
   topic(name: string): HostedTopic | undefined
   topicById(topicId: Uuid): HostedTopic | undefined
   /**

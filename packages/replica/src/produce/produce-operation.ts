@@ -39,8 +39,8 @@ export class ProduceOperation implements ProduceParts {
   readonly #firstTurn: FirstTurn
   #appendsPending: number
   /**
-   * One completion for each partition append queue that this request filled. The connection is not read until all
-   * of those queues have room again.
+   * One `Completion` for each partition whose append queue this request filled up. Reading from the connection
+   * pauses until all of those queues have room again.
    */
   #rooms: Completion<void>[] | undefined
   /** Appends that are written and waiting for the high watermark. */
@@ -95,8 +95,8 @@ export class ProduceOperation implements ProduceParts {
   }
 
   /**
-   * Starts a transactional append once its transaction is verified. A separate method, so that non-transactional
-   * requests do not pay for allocating its closure.
+   * Starts a transactional append once its transaction is verified. This is a separate method so that
+   * non-transactional requests do not allocate its closure.
    */
   #beginOnceVerified(
     part: PartitionProduce,
@@ -107,8 +107,8 @@ export class ProduceOperation implements ProduceParts {
   }
 
   /**
-   * Returns the Produce request's response, which may still be pending, and what the connection must wait for
-   * before it reads more requests. Call it once, after the last `append()`.
+   * Call this once, after the last `append()`. Returns the Produce response, which may still be pending, and the
+   * conditions for the connection to continue with its next request.
    */
   admission(): Admission<RequestOutcome<ProduceResponse>> {
     const readAfter = this.#rooms
@@ -123,8 +123,8 @@ export class ProduceOperation implements ProduceParts {
     this.#appendsPending--
     if (this.#appendsPending > 0 || this.#pendingResponse === undefined) return
     this.#startTimer()
-    // Complete the response before reporting the appends as written, because that report may immediately start the
-    // connection's next request.
+    // Complete the response first. Signaling that the appends are written may immediately start the connection's
+    // next request.
     this.#settle()
     this.#effect?.resolve()
   }

@@ -86,8 +86,8 @@ export class MemoryStorage implements NodeStorage {
 const KEPT_BYTES_MAX = 64 * 1024 * 1024
 
 /**
- * A directory that exists only while the node runs, so that stopping the node leaves nothing behind. While it is
- * stopped, its files are kept in memory for a restart.
+ * A temporary log directory that exists only while the node runs, so that nothing is left on disk. While the node
+ * is stopped, the files are kept in memory for a restart.
  */
 export class TemporaryStorage implements NodeStorage {
   readonly #temporaryDirectories: TemporaryDirectories

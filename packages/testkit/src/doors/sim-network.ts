@@ -34,7 +34,7 @@ export class SimNetwork implements Wire {
   readonly #cuts: SimCuts
   /** Names of the hosts that refuse new connections. */
   readonly #refusing: Set<string>
-  /** Extra latency by host name. */
+  /** Extra latency in microseconds, keyed by host name. */
   readonly #delaysUs: Map<string, number>
   #nextPort: number
 

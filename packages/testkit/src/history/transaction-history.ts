@@ -8,9 +8,8 @@ interface SentOffset {
 }
 
 /**
- * Checks that one transaction is atomic, as seen by its producer and the consumers. Even if the producer never
- * learned the outcome, one visible record or offset proves that it committed, so all the others must be visible
- * too.
+ * Checks that one transaction is atomic, as seen by its producer and the consumers. If any of its records or
+ * offsets is visible, all must be, even if the producer never learned the outcome.
  */
 export class TransactionHistory {
   readonly #name: string
@@ -18,8 +17,8 @@ export class TransactionHistory {
   readonly #offsets: SentOffset[] = []
   #outcome: 'unknown' | 'committed' | 'aborted' = 'unknown'
   /**
-   * The indexes of three client operations: the transaction's commit request, its outcome, and the first read of
-   * one of its records or offsets. −1 if there is none.
+   * Positions in the history of client operations; −1 if there is none. The three fields locate the transaction's
+   * commit request, its outcome, and the first read of one of its records or offsets.
    */
   #requestedAt = -1
   #endedAt = -1
@@ -88,8 +87,8 @@ export class TransactionHistory {
   }
 
   /**
-   * Marks the transaction's offsets as committed, the first time that a client operation proves that it has
-   * committed.
+   * Marks the transaction's consumer offsets as committed. Takes effect only for the first client operation that
+   * proves that the transaction committed.
    */
   #commitOffsets(at: number): void {
     if (this.#outcome !== 'unknown' || this.#effectAt >= 0) return

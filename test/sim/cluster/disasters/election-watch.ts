@@ -31,9 +31,9 @@ export interface DirectoryState {
 export interface BrokerState {
   readonly startedMs: number
   /**
-   * Whether the broker still knows which log directories it had. False if its remaining disk was replaced or
-   * restored from a backup. It may then mistake a log directory that was removed from `log.dirs` for a replaced
-   * one.
+   * Whether the broker still knows which log directories it had; false if its remaining disk was replaced or
+   * restored from a backup. Without that knowledge, it may mistake a directory removed from `log.dirs` for a
+   * replaced disk.
    */
   readonly remembersDirectories: boolean
   readonly directories: readonly DirectoryState[]
@@ -108,8 +108,8 @@ export class ElectionWatch {
           ({ topics }) => topics.byId(partition.topicId)!.partitions[partition.partition]!,
         )
         const { atMs, elections } = observation!
-        // Ignore brokers whose current process had not registered yet. A broker epoch is the offset of the
-        // registration record, which gives the time of registration.
+        // Ignore brokers that had not registered since their latest start. A broker epoch is the offset of the
+        // broker's registration record, so that record's write time is the registration time.
         const registered = [...(elections.get(partition) ?? [])].filter(
           ([id, { startedMs }]) =>
             startedMs <= writtenMs[image.cluster.brokers.get(nodeId(id))!.epoch]!,

@@ -106,8 +106,8 @@ export class GroupLog {
   #replayClassicGroup({ generation, members }: GroupCoordinatorValueMessages[2]): void {
     const isDowngrade = this.#generation === undefined && members.length > 0
     if (isDowngrade) this.#countEvent(logEvents.downgraded)
-    // When a group is downgraded to the classic protocol, the stored generation may be one ahead of the members',
-    // so that they rejoin after a coordinator failover. Their commits with the previous generation are valid.
+    // When a group is downgraded to the classic protocol, the coordinator may store the members' generation plus
+    // one, to make them rejoin after a failover. Commits with the previous generation are therefore valid.
     this.#commitGenerationMin = isDowngrade ? generation - 1 : generation
     this.#generation = generation
     this.#owners.clear()

@@ -8,8 +8,8 @@ import { staticStoreFallbacks, tlsPropertiesOf, type TlsUse } from './tls-uses.t
 
 const DAY_MS = 86_400_000
 /**
- * How long before a certificate expires a warning is logged. For a short-lived certificate, the warning comes
- * later, when only the fraction of its lifetime given below is left.
+ * A warning is logged when a certificate will expire within this time. For a short-lived certificate, the threshold
+ * is a fraction of its lifetime instead (the next constant).
  */
 const NEAR_MS = 14 * DAY_MS
 const NEAR_SHARE = 0.1

@@ -27,7 +27,7 @@ export interface AdminNodeOptions {
   readonly authorizer?: Authorizer
   /** The listener's handlers. Defaults to the broker handlers. */
   readonly handlers?: readonly AnyHandler<AnyServices>[]
-  /** A test node that provides the partitions and the clock. If absent, the admin node has no partition logs. */
+  /** A test node whose partitions and clock this node uses. If absent, this node has no partition logs. */
   readonly data?: TestNode
 }
 
@@ -46,7 +46,7 @@ export class AdminNode implements Disposable {
     const config = new LayeredNodeConfig(startupWith(options.properties), silentLogger)
     this.bench.loader.subscribe(config)
     const { data } = options
-    // Do not share the test controller's clock, because it would also run this node's pending timers.
+    // Do not share the test controller's clock: advancing it would also fire this node's timers.
     const clock = data?.clock ?? new FrozenClock()
     if (data !== undefined) this.bench.loader.subscribe(data.replicas)
     const self = new InnerConnection('CONTROLLER', THIS_NODE)

@@ -73,7 +73,7 @@ export async function produceAll(
   return response.responses.flatMap(({ partitionResponses }) => partitionResponses)
 }
 
-/** Appends values to partition 0 of a topic, and expects it to work. */
+/** Produces values to partition 0 of a topic, and throws if that fails. */
 export async function put(client: TestClient, topic: string, ...texts: string[]): Promise<void> {
   const [partition] = await produceAll(client, [[topic, 0, batch(texts)]])
   if (partition?.errorCode !== 0) throw new Error(`Produce gave error ${partition?.errorCode}`)

@@ -9,8 +9,8 @@ import { replaceStaticMember } from './static-member.ts'
 import { validateMember } from './validate-member.ts'
 
 /**
- * Session timeout of a new member while its JoinGroup is parked. The member cannot send heartbeats yet and may have
- * died.
+ * Session timeout of a new member while it waits for its JoinGroup response. It cannot send heartbeats yet, so this
+ * timeout removes it if it has died.
  */
 export const NEW_MEMBER_SESSION_MS = 300_000
 
@@ -26,7 +26,7 @@ export function joinGroup(group: ClassicGroup, command: JoinCommand, step: Group
   else joinWithId(group, command, step)
 }
 
-/** Checks `group.max.size`. Existing members do not count as additions. */
+/** Whether the member can join without exceeding `group.max.size`. A member that rejoins is not counted twice. */
 function hasRoom(group: ClassicGroup, memberId: string, step: GroupStep): boolean {
   const { groupSizeMax } = step.settings
   switch (group.state) {

@@ -18,7 +18,10 @@ export function validateMember(
   return group.members.has(memberId) ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID
 }
 
-/** Like `validateMember`, but also returns ILLEGAL_GENERATION if the generation is not the group's current one. */
+/**
+ * Checks that the member belongs to the group, and returns ILLEGAL_GENERATION if its generation is not the current
+ * one.
+ */
 export function validateGeneration(
   group: ClassicGroup,
   memberId: string,

@@ -26,7 +26,7 @@ export function validateConsumerCommit(group: ConsumerGroup, commit: ConsumerCom
   const { memberId, memberEpoch, version } = commit
   const isTransactional = version === 'transactional'
   if (memberEpoch < 0 && group.members.size === 0) return ErrorCode.NONE
-  // Producers from before KIP-447 do not identify the consumer.
+  // Producers from before KIP-447 send no consumer member ID or epoch with their offset commits.
   const isAnonymous = memberEpoch === -1 && memberId === '' && commit.groupInstanceId === null
   if (isTransactional && isAnonymous) return ErrorCode.NONE
   const member = group.members.get(memberId)
@@ -47,7 +47,10 @@ export function validateConsumerCommit(group: ConsumerGroup, commit: ConsumerCom
   return isTransactional ? ErrorCode.ILLEGAL_GENERATION : staleEpochError(member)
 }
 
-/** Checks the sender of an OffsetFetch. Administrators and older clients do not identify themselves. */
+/**
+ * Validates the member ID and epoch of an OffsetFetch request. Admin clients and older consumers send neither, and
+ * are accepted.
+ */
 export function validateConsumerFetch(
   group: ConsumerGroup,
   memberId: string | null,

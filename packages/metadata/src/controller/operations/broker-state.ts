@@ -72,8 +72,9 @@ export function unfenceBroker(brokerId: NodeId): ControllerOperation<void> {
       const broker = image.cluster.brokers.get(brokerId)
       assert(broker !== undefined, `broker ${brokerId} must be registered before it is unfenced`)
       if (!broker.isFenced) return nothing
-      // The broker counts as unfenced in the first event loop turn, before its record is applied. Later turns rely
-      // on the metadata image alone, because the broker may have been fenced again.
+      // In the operation's first event loop turn the unfencing record is not applied yet, so treat the broker as
+      // unfenced explicitly. Later turns rely on the metadata image alone, because the broker may have been fenced
+      // again.
       const eventIn = (latest: MetadataImage): PartitionsEvent => ({
         event: latest === image ? { joining: brokerId } : {},
         concerns: isLeaderless,

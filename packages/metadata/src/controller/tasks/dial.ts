@@ -5,7 +5,7 @@ export type DialResult = 'reached' | 'refused' | 'unknown'
 
 export type Dial = (address: Address) => Promise<DialResult>
 
-/** A connection attempt that takes longer than this is inconclusive. */
+/** If a connection attempt takes longer than this, it is unknown whether the broker is running. */
 const CONNECT_TIMEOUT_MS = 1000
 
 /** Creates a probe that opens a connection and closes it immediately. */

@@ -7,7 +7,10 @@ export const COPIES_MAX = 10
 
 export interface NextCopies {
   readonly copies: readonly (TopicPartition & { readonly path: string })[]
-  /** The number of replicas still in the removed directories, including those being copied. */
+  /**
+   * The number of replicas still in the log directories that are being removed, including replicas that are being
+   * copied out.
+   */
   readonly left: number
   /** The name of a partition that does not fit in any remaining log directory. */
   readonly unplaceable: string | undefined

@@ -32,8 +32,8 @@ export async function restartPod(
     note,
   })
   if (reason === 'DeletePodAndPvc') {
-    // Delete the PVCs before the pod, because the annotation that requests this disappears with the pod. Kubernetes
-    // keeps the PVCs until the pod is gone, and starts no new pod on them.
+    // Delete the PVCs first, because the annotation that requests their deletion is on the pod and disappears with
+    // it. Kubernetes keeps the PVCs until the pod is gone, and starts no new pod on them.
     for (const claim of claimsOfPod(pod, pass.inventory.observed(claimKind))) {
       await api.delete(claimKind, claim.metadata)
     }

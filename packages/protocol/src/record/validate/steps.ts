@@ -14,8 +14,9 @@ const STEP_BYTES = 262_144
 const STEP_RECORDS = 4_096
 
 /**
- * A stand-in checksum that lets a large batch's CRC be computed in small steps. Header validation runs twice: the first
- * run only notes whether it needs the CRC, and the second gets the computed value.
+ * A stand-in for the CRC function, so that a large batch's CRC can be computed separately in small steps. The batch
+ * header is validated twice: the first time only to learn whether the CRC is needed, the second time with the
+ * computed CRC.
  */
 class SummedChecksum implements Checksum {
   isWanted = false
@@ -29,8 +30,8 @@ class SummedChecksum implements Checksum {
 }
 
 /**
- * Validates a batch header like `checkHeader`, but yields between pieces of the CRC computation. Other code may use
- * the given `BatchView` in between.
+ * Validates a batch header, yielding between steps of the CRC computation. While it is suspended, other code may
+ * reuse the given `BatchView`.
  */
 export function* checkHeaderInSteps(
   bytes: Uint8Array,

@@ -15,8 +15,8 @@ export class HostileMessages {
   readonly #random: Prng
 
   /**
-   * Returns the recipient's offset and epoch. Generated messages use values near them, which the recipient is more
-   * likely to accept.
+   * Returns the offset and epoch of the Raft replica under test. Generated messages use values near them, so that
+   * the replica is more likely to accept them.
    */
   readonly #listener: () => OffsetAndEpoch
 

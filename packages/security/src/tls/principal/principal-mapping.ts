@@ -65,9 +65,8 @@ function compile(pattern: string, replacement: string, letterCase: string | unde
   const template = translateReplacement(replacement, source)
   return (subject) => {
     if (!whole.test(subject)) return undefined
-    // Like Kafka, search the certificate subject again to apply the replacement, instead of reusing the match
-    // against the whole subject. The two methods give different user names for unanchored patterns, which would
-    // affect ACLs.
+    // Like Kafka, apply the replacement with a second, unanchored search of the certificate subject. Reusing the
+    // whole-subject match could give a different user name, and so different ACLs.
     const name = subject.replace(anywhere, template)
     if (letterCase === 'L') return name.toLowerCase()
     return letterCase === 'U' ? name.toUpperCase() : name

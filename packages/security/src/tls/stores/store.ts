@@ -10,7 +10,7 @@ export interface Store {
 export interface KeyEntry {
   /** Decrypts the key. Returns undefined if the password is wrong. */
   unlock(password: string): KeyObject | undefined
-  /** Certificates that include this private key's chain, in any order. */
+  /** The certificates of this private key's chain, in any order, possibly along with unrelated ones. */
   readonly certificates: readonly X509Certificate[]
   /** Whether the certificate list also includes those of other private keys in the keystore. */
   readonly sharesCertificates: boolean
