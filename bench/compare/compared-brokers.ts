@@ -133,8 +133,8 @@ function stallsTextOf(json: string): string {
 }
 
 /**
- * Starts Apache Kafka. `more` holds additional arguments for the `server start` command of the SAMSA_PEERS_KIT
- * script.
+ * Starts Apache Kafka through the launcher script in `SAMSA_PEERS_KIT`. The last argument is appended to the
+ * script's `server start` command.
  */
 export async function startApache(
   kit: string,

@@ -14,8 +14,8 @@ function timeRuns(run: () => unknown, times: number): number {
 }
 
 /**
- * Returns the nanoseconds per call of each subject. Samples are interleaved and the minimum counts, so that other
- * processes and garbage collection do not penalize just one subject.
+ * Returns the nanoseconds per call of each benchmarked function. The functions are timed in turns and each one's
+ * fastest sample counts, so that other processes and garbage collection do not penalize just one of them.
  */
 export function measureNanoseconds(subjects: readonly Subject[]): readonly number[] {
   const timed = subjects.map(({ run }) => ({ run, times: 1, best: Number.POSITIVE_INFINITY }))

@@ -27,7 +27,10 @@ export function errorResponseFunction(
   return `(errorCode${cases.length > 1 ? ', version' : ''}) => ${code}`
 }
 
-/** Returns null if the structure has no error code field in this version. */
+/**
+ * Generates the code that builds a structure with its error code set. Returns null if the structure has no error
+ * code field in this version.
+ */
 function errorResponseIn({ typeName, fields }: StructModel, version: number): string | null {
   const present = fields.filter(({ field }) => includesVersion(field.versions, version))
   const own = present.find(({ name, struct }) => struct === null && ERROR.test(name))

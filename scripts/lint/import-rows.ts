@@ -81,7 +81,8 @@ export const importRows: readonly ImportRow[] = [
 
   { files: /^packages\/client\/src\//, may: only('base protocol security') },
 
-  // The broker's layers, from the bottom up. `replica` and `coordinator` must not import each other.
+  // The next rules list the broker's packages from the lowest layer up. The `replica` and `coordinator` packages
+  // must not import each other.
   { files: /^packages\/config\/src\//, may: only('base security'), mayTypes: only('log raft') },
   { files: /^packages\/network\/src\//, may: only('base protocol'), mayTypes: only('security') },
   { files: /^packages\/metadata\/src\//, may: only('base protocol security log raft config') },
@@ -128,7 +129,7 @@ export const importRows: readonly ImportRow[] = [
   },
   { files: /^packages\/console\/src\//, may: only('base client') },
 
-  // The prepare script runs before the workspace is installed, so it cannot import workspace packages.
+  // The npm `prepare` script runs before the workspace is installed, so it cannot import workspace packages.
   { files: /^packages\/samsa\/bin\/prepare-package\.mjs$/, may: /^(node:.+|esbuild)$/ },
   { files: /^packages\/[^/]+\/bin\//, may: /^node:/ },
   {

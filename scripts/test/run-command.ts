@@ -44,7 +44,7 @@ function lowerPriority(pid: number): void {
     // lowering only the process's priority is not enough.
     writeFileSync(`/proc/${pid}/autogroup`, String(low))
   } catch {
-    // The autogroup file exists only on Linux.
+    // Ignore the error: `/proc/<pid>/autogroup` exists only on Linux.
   }
 }
 

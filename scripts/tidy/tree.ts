@@ -22,10 +22,7 @@ export interface TidyProblem {
   readonly message: string
 }
 
-/**
- * One check of `pnpm tidy`. It depends only on the repository's files, although it may import one of them to read a
- * table.
- */
+/** One check that `pnpm tidy` runs. Its result depends only on the repository's files, which it may read or import. */
 export interface TidyRule {
   readonly name: string
   check(tree: Tree): readonly TidyProblem[] | Promise<readonly TidyProblem[]>

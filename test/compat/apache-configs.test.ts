@@ -10,8 +10,8 @@ interface ConfigStep extends ToolStep {
   /** Selects the lines to compare. Default: all lines. */
   readonly only?: RegExp
   /**
-   * Whether to leave out of the comparison the configs that either broker was started with, such as directories,
-   * ports and sizes.
+   * Whether the comparison ignores static configs that either broker was started with, such as directories, ports
+   * and sizes.
    */
   readonly withoutStatic?: true
 }
@@ -110,7 +110,8 @@ describe('Apache Kafka’s config tools print the same for Samsa as for Apache K
 
   beforeAll(async () => {
     if (kit === undefined) return
-    // A single Samsa node has shorter intervals than Apache Kafka's defaults, so set the same on both brokers.
+    // On a single node, Samsa's consumer group intervals default to less than Apache Kafka's, so set them
+    // explicitly on both brokers.
     both = await BothBrokers.start(kit, [
       'group.consumer.heartbeat.interval.ms=6000',
       'group.consumer.assignment.interval.ms=500',

@@ -73,7 +73,7 @@ async function readAll(topic: string, partitions: number, count: number) {
     Array.from({ length: partitions }, (_, partition) => ({ topic, partition })),
   )
   const records = await take(consumer, count)
-  // Any extra records would arrive immediately, so a short poll finds them.
+  // Poll briefly once more, so that the test sees any unexpected extra records.
   records.push(...(await consumer.poll(100)))
   await consumer.close()
   return records

@@ -337,7 +337,7 @@ test('a thousand topics are created within 20 s, then compared and deleted, in b
   expect([await names(), bench.all(), bench.requests.length]).toEqual([[], [], 40])
 })
 
-/** Runs a scenario that kills the Topic Operator before or after its call number `killAt` and starts a new operator. */
+/** Runs a scenario that kills and restarts the Topic Operator just before or after its nth admin call. */
 async function runWithKill(killAt: number, when: 'before' | 'after') {
   let calls = 0
   let killed: Promise<void> | undefined

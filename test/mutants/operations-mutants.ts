@@ -5,13 +5,13 @@ const replica = 'packages/replica/src'
 const log = 'packages/log/src'
 const changeVoters = 'packages/raft/src/core/change-voters.ts'
 
-/**
- * The test suite for injected bugs that only violate a replication throttle, without losing data or blocking
- * progress.
- */
+/** Name of the test suite that detects injected bugs whose only effect is to violate a replication throttle. */
 export const RATES_SUITE = 'throttle rates'
 
-/** Bugs in reassignments, moves between log directories, throttles and voter changes. */
+/**
+ * Bugs that mutation testing injects into reassignments, moves between log directories, throttles and voter
+ * changes.
+ */
 export const operationsMutants: readonly Mutant[] = [
   {
     name: 'reassignment-completes-before-the-copy',

@@ -153,7 +153,7 @@ test('reconnects to a broker that is down back off to at most one per second', a
     const dialled = net.connects.length
     const sending = producer.send({ topic: TOPIC, value: 'b' }).catch(() => {})
     await consumer.poll(60_000)
-    // The limit on connection attempts is for four connections: the producer and the consumer each have one for
+    // The limit allows 75 attempts for each of four connections: the producer and the consumer each have one for
     // metadata and one for data.
     expect(net.connects.length - dialled).toBeLessThan(4 * 75)
     producer.abort()

@@ -2,8 +2,8 @@ import { Consumer, Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { inClientWorld, textOf } from './support/client-world.ts'
 
-// The consumer waits because a leader with an older epoch may have been replaced, and may lack the committed offset
-// (KIP-320).
+// The consumer waits because a partition leader with an older epoch may already have been replaced, and its log may
+// not reach the committed offset (KIP-320).
 test('a consumer waits a limited time for the leader epoch of its committed offset', async () => {
   await inClientWorld(1, async (world) => {
     const partition = { topic: 'work', partition: 0 }

@@ -49,7 +49,10 @@ async function foldersOf(disk: Disk, topic: string): Promise<number> {
   return (await disk.list(DATA)).filter((name) => name.startsWith(`${topic}-`)).length
 }
 
-/** Returns how many directories of a deleted topic remain at each of these times after the deletion. */
+/**
+ * Creates and deletes a topic, and counts its remaining partition directories at each of the given times after the
+ * deletion.
+ */
 async function leftAfter(
   timesMs: readonly number[],
   configs: Readonly<Record<string, string>>,

@@ -47,8 +47,8 @@ import { simulatedConfig, simulatedTools, startSimulatedNode } from './support/s
 
 const { NONE, THROTTLING_QUOTA_EXCEEDED } = ErrorCode
 /**
- * The quota in bytes per second. It is high enough for many batches per quota window, because with Kafka's quota
- * formula a consumer falls short by about one batch per window.
+ * The quota in bytes per second. Kafka's quota formula leaves a consumer about one batch short per quota window, so
+ * the test uses a rate that allows many batches per window.
  */
 const BYTE_RATE = 50_000
 const RECORD_BYTES = 10_000
@@ -170,8 +170,8 @@ test('a throttled connection outlives the idle timeout, and resumes when its quo
     await admin.alterClientQuotas([{ entity: ANY_USER, remove: ['producer_byte_rate'] }])
     await sleep(clock, 100)
     expect(await admin.endOffset(partition)).toBe(3)
-    // The batch, with its headers, uses 101 seconds of quota. The burst allowance covers 10, so the throttle time
-    // is 91 seconds.
+    // At the quota's byte rate, the batch and its headers take 101 seconds. A burst of 10 seconds is allowed, so
+    // the throttle time is 91 seconds.
     expect((await responses).map((it) => Math.round(it.throttleTimeMs / 1000))).toEqual([91, 0, 0])
   }, 'connections.max.idle.ms=10000'))
 
@@ -360,8 +360,8 @@ async function mutateUnderQuota(simulation: Simulation, admin: Admin, host: stri
   expect((await sendAs('a', createPartitionsApi, 3, growth)).results).toMatchObject(rejected)
   expect((await sendAs('a', deleteTopicsApi, 5, deletion)).responses).toMatchObject(rejected)
 
-  // A request in an older version is not rejected when the client is over its quota: it succeeds, and the client's
-  // next request is delayed.
+  // DeleteTopics before v5 succeeds even if the client is over its quota. The client's next request is delayed
+  // instead.
   const old = await connect(simulation, host, 'a')
   const fromMs = clock.monotonicMs()
   const [permissive] = await Promise.all([

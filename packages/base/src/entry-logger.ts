@@ -1,7 +1,6 @@
 import { isAtLeast } from './log-level.ts'
 import type { LogFields, Logger, LogLevel } from './logger.ts'
 
-/** A log line as structured data. */
 export interface LogEntry {
   readonly level: LogLevel
   readonly message: string

@@ -1,7 +1,7 @@
 /** Runs `callback` once after `delayMs`. Injected because the memory pool has no clock. */
 export type ScheduleAfter = (delayMs: number, callback: () => void) => void
 
-/** Unused memory blocks of one size, and their lowest count since the last periodic cleanup. */
+/** The cached memory blocks of one size, and the fewest there have been since the last periodic cleanup. */
 interface Idle {
   readonly blocks: Uint8Array[]
   fewest: number
@@ -68,8 +68,8 @@ export class BlockCache {
   #freeIdleBlocks(): void {
     this.#isSweepScheduled = false
     for (const [sizeBytes, idle] of this.#idle) {
-      // Blocks are reused last in, first out. If the list never had fewer than n blocks since the last cleanup, its
-      // first n blocks were unused and can be freed.
+      // Free the blocks that stayed unused since the last cleanup. The list is a stack, so if it always held at
+      // least n blocks, the bottom n were never used.
       idle.blocks.splice(0, idle.fewest)
       this.#bytes -= idle.fewest * sizeBytes
       idle.fewest = idle.blocks.length

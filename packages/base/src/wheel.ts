@@ -3,8 +3,8 @@ import { assert } from './errors.ts'
 import { WheelSlots, type WheelTimer } from './wheel-slots.ts'
 
 /**
- * Time budget for running callbacks before yielding to I/O. Writing the responses that they produce takes about
- * twice as long again.
+ * How long timeout callbacks may run before the timing wheel yields to I/O. Sending the responses that they produce
+ * takes about twice that time in addition.
  */
 const EXPIRY_MS_MAX = 0.1
 /** A wake-up that is late by at least this much counts as an event loop stall. */
@@ -32,8 +32,8 @@ export class Wheel {
   #timer: Timer | undefined
   #wakeAtMs: number
   /**
-   * The deadline that the timing wheel is next due to wake up for. It can be earlier than the scheduled wake-up, if
-   * it had already passed when the timer was set.
+   * The deadline for which the timing wheel's timer is set. If that deadline had already passed, it is earlier than
+   * the timer's wake-up time.
    */
   #wakeForMs: number
   #stallMs: number
@@ -58,7 +58,6 @@ export class Wheel {
     return this.#slots.count
   }
 
-  /** Whether the timing wheel is closed and accepts no more timeouts. */
   get isClosed(): boolean {
     return this.#isClosed
   }

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { newDirectorySyncs, newFileSyncs, SyncScheduler } from '../src/disk-parts.ts'
 import { type DiskDone, DiskError } from '../src/index.ts'
 
-/** Creates a scheduler whose syncs complete when the test calls `finish`. */
+/** Creates an fsync scheduler. Each fsync completes only when the test calls `finish`. */
 function scene(names: readonly string[]): {
   readonly running: { readonly name: string; readonly done: DiskDone }[]
   readonly sync: (name: string, syncClass: 'quorum' | 'flush', done?: DiskDone) => void

@@ -15,7 +15,10 @@ function modifiedMs(path) {
   return statSync(path, { throwIfNoEntry: false })?.mtimeMs
 }
 
-/** Whether the bundle exists and none of its source files has changed or been deleted since. Takes 2 ms. */
+/**
+ * Whether the CLI's JavaScript bundle exists, and no source file has changed or been deleted since it was built.
+ * Takes 2 ms.
+ */
 function isFresh() {
   const bundledMs = modifiedMs(bundle)
   if (bundledMs === undefined) return false
@@ -29,7 +32,10 @@ function rebuildBundle() {
   if (status !== 0) process.exit(1)
 }
 
-/** Run the bundle rather than the TypeScript sources: it starts in a third of the time and uses half the memory. */
+/**
+ * Run the JavaScript bundle rather than the TypeScript sources: it starts in a third of the time and uses half the
+ * memory.
+ */
 prepare()
 if (!isFresh()) rebuildBundle()
 runBundle(bundle, [cacheDirectory])

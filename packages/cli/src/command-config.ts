@@ -20,8 +20,8 @@ export interface CommandConfig {
 
 const CLIENT_ID_BYTES_MAX = 32_767
 /**
- * Matches the client property names that Samsa uses. Config provider placeholders are resolved only in these
- * properties, because others may name providers that only the user's application has.
+ * Matches the names of the client properties that the CLI uses. Config provider placeholders are resolved only in
+ * these. Other properties may name providers that exist only in the user's application.
  */
 const USED_KEY = /^(ssl\.|sasl\.|security\.protocol$|bootstrap\.servers$|client\.id$)/
 

@@ -96,7 +96,8 @@ export async function connect(
 function isHangUp(error: unknown): boolean {
   if (!(error instanceof BrokerError)) return false
   if (error.cause instanceof BrokerError) return isHangUp(error.cause)
-  // A Java broker sends a TLS alert before closing, and the client reads the alert's header as a response size.
+  // A Java broker's TLS listener answers plaintext with a TLS alert and closes. The client misreads the alert's
+  // header as a response size.
   const [, sizeBytes] = /a response of (\d+) bytes/.exec(error.message) ?? []
   if (Number(sizeBytes) >>> 16 === TLS_ALERT) return true
   return error.code === 'CLIENT_DISCONNECTED' || error.code === 'NET_RESET'

@@ -139,7 +139,10 @@ class History {
     this.#fetches = this.#fetches.filter(({ call }) => call.value === undefined)
   }
 
-  /** Lets followers catch up fully. Returns the number of requests that are still waiting. */
+  /**
+   * Ends the test run by letting followers catch up. Returns the number of offset commits and fetches that still
+   * have no response.
+   */
   end(): number {
     const { partition } = this.#bench
     partition.isHolding = false

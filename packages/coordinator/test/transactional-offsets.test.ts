@@ -16,7 +16,7 @@ import { Call, GroupBench, topicIdOf } from './support/group-bench.ts'
 
 const PENDING = 'UNSTABLE_OFFSET_COMMIT'
 
-/** Commits an offset of t-0 for group g, by default as producer 5 with epoch 0. */
+/** Sends a transactional offset commit for group `g` and partition `t-0`, by default as producer 5 with epoch 0. */
 function commit(
   { coordinator }: GroupBench,
   offset: number,

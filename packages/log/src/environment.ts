@@ -68,7 +68,10 @@ export interface LogEnvironment {
 /** Size of the buffer for reading batch headers. It covers one `index.interval.bytes` at the default setting. */
 const HEADER_SCRATCH_BYTES = 65_536
 
-/** Maximum concurrent segment opens. With more, they would evict each other's files before those are read. */
+/**
+ * Maximum number of segments being opened at once. More would evict each other's files from the open file cache
+ * before they are read.
+ */
 const OPENINGS_MAX = 64
 
 /**

@@ -32,7 +32,7 @@ export interface AppendEntry {
   readonly leaderEpoch: LeaderEpoch
   /**
    * Whole v2 batches. The log overwrites their base offset and leader epoch in place, so no other code may change
-   * or reuse the bytes until the append's callback runs. The caller still owns their memory lease.
+   * or reuse the bytes until the append's callback runs. The caller remains responsible for releasing the memory.
    */
   readonly bytes: Uint8Array
   /**
@@ -108,9 +108,8 @@ export interface LogRead {
 
 export type ReadDone = (read: LogRead) => void
 
-/** The result of a timestamp lookup. */
 export interface TimestampOffset {
-  /** The exact timestamp. It is a bigint above 2^53, which occurs if producers use nanoseconds. */
+  /** The exact timestamp. Values above 2^53, such as nanosecond timestamps, are bigints. */
   readonly timestamp: number | bigint
   readonly offset: Offset
   /** Leader epoch in which the offset was written; −1 if unknown. */
@@ -309,9 +308,9 @@ export interface LogPlacement {
   /** Whether the partition has replicas on other brokers. */
   readonly isReplicated?: boolean
   /**
-   * Whether other brokers have all of the replica's records. If so, the replica is recreated empty after its log
-   * directory was replaced. It is not recreated while a configured log directory is offline, because that directory
-   * may be back at the next start.
+   * Whether other brokers have all of this replica's records, so that it may be recreated empty after its log
+   * directory was replaced. Even then, it is not recreated while a configured log directory is offline, because
+   * that directory may be back at the next start.
    */
   readonly isHeldElsewhere?: boolean
   /** The `directory.id` that the metadata assigns the replica to. */
@@ -342,13 +341,13 @@ export interface PartitionAssignments {
    */
   knows(directoryId: Uuid): boolean
   /**
-   * Log directories with assigned partitions that are neither present nor declared lost, with their last known
-   * paths.
+   * The last known paths of log directories that have assigned partitions, but that are missing and that no
+   * administrator has declared lost.
    */
   readonly missing: ReadonlyMap<Uuid, string>
   /**
-   * Log directories of the broker's last registration that are neither present nor declared lost, with their last
-   * known paths.
+   * The last known paths of log directories that the broker last registered, but that are now missing and that no
+   * administrator has declared lost.
    */
   readonly dropped: ReadonlyMap<Uuid, string>
 }
@@ -386,9 +385,9 @@ export interface LogSources {
   /** The high watermark for `replication-offset-checkpoint`; undefined if it is not known. */
   highWatermark(log: PartitionLog): Offset | undefined
   /**
-   * Called once a future log has caught up, to request that the controller assign the replica to its directory
-   * (KIP-858). It is polled until it returns true for a committed assignment; only then are the directories
-   * swapped.
+   * Asks the controller to assign a replica to the directory of its future log, which has caught up (KIP-858).
+   * Called repeatedly until it returns true, meaning that the assignment is committed. Only then does the future
+   * log replace the current one.
    */
   assignMove?(log: PartitionLog, directoryId: Uuid): boolean
   /**
@@ -420,10 +419,10 @@ export interface LogManager {
   /** Opens `__cluster_metadata-0` in `metadataDirectory`. It is not included in `all()`. */
   openMetadataLog(config: LogConfig): Promise<PartitionLog>
   /**
-   * Loads the partitions on disk, all log directories concurrently, recovering logs as needed and resuming
-   * interrupted moves. With `assignments`, only partitions in the metadata are loaded; the others are renamed to
-   * `…-stray` and kept. `decideReplica` chooses among several directories of a partition. Rejects with
-   * `LogDirectoriesLostError` or `LogOldFormatError`.
+   * Loads the partitions of all log directories concurrently, recovering logs as needed and resuming interrupted
+   * moves. If assignments are given, unassigned partitions are renamed to `…-stray` instead of being loaded. For a
+   * partition with several directories, see `decideReplica`. Rejects with `LogDirectoriesLostError` or
+   * `LogOldFormatError`.
    */
   load(configOf: (topic: string) => LogConfig, assignments?: PartitionAssignments): Promise<void>
   /**
@@ -459,8 +458,8 @@ export interface LogManager {
   /** Renames the partition directory to `…-delete` immediately, and removes it after `file.delete.delay.ms`. */
   delete(topic: string, partition: number): Promise<void>
   /**
-   * Renames a partition that the metadata does not assign to this broker to `…-stray`, and logs that. The directory
-   * is kept until an operator removes it, because the metadata may be wrong.
+   * Renames the directory of a partition that is not assigned to this broker to `…-stray`, and logs the rename. The
+   * directory is kept until an administrator removes it, because the metadata may be wrong.
    */
   moveStrayAside(topic: string, partition: number): Promise<void>
   updateConfig(topic: string, config: LogConfig): void
@@ -479,6 +478,6 @@ export interface LogManager {
    * writes the clean shutdown marker of each fully loaded, online directory. Finally releases the locks.
    */
   close(): Promise<void>
-  /** Releases file descriptors and locks without writing a marker, as a crash would. */
+  /** Releases file descriptors and locks without writing the clean shutdown marker, as a crash would. */
   abandon(): Promise<void>
 }

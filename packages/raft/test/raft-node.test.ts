@@ -391,7 +391,8 @@ test('a directory whose only voter has another directory id is reported and not 
   await writeSnapshot(workshop.doors.disk, workshop.logDirectory, snapshot, tools, 8)
   const foreign = await workshop.load()
   expect(() => expectOnly(foreign)).toThrow(RaftVotersError)
-  // A replica on a new disk that has started fetching may still receive newer voter sets, so it is not rejected.
+  // Once a replica on a new disk has started fetching, the mismatch is not an error, because it may still receive a
+  // newer voter set.
   const { state } = foreign.raft
   const fetching = { ...state, log: { ...state.log, endOffset: offset(3) } }
   expect(() =>

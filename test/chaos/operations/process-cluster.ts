@@ -15,7 +15,10 @@ import { addressOf, MACHINES, NodeProcess } from './node-process.ts'
 
 const cli = fileURLToPath(new URL('../../../packages/cli/', import.meta.url))
 
-/** Copies the bundle, because nodes restart many times and the sources may change during the run. */
+/**
+ * Copies the built `samsa` program into the test's directory, so that restarted nodes run the same code even if the
+ * sources change during the run.
+ */
 function copyProgram(directory: string): string {
   execFileSync(process.execPath, [programs.bundle, '--version'], { stdio: 'ignore' })
   const filter = (path: string): boolean => !path.endsWith('.map')
@@ -33,7 +36,10 @@ function createClientContext(
   return { random: Prng.of(seed, name), bootstrap, nowMs: () => performance.now(), record }
 }
 
-/** Node processes, their clients, and a directory with the logs and history of both. */
+/**
+ * A chaos test's cluster: node processes, their clients, and a directory for their logs and the recorded client
+ * operations.
+ */
 export class ProcessCluster extends OperatedCluster<NodeProcess> {
   readonly directory: string
   readonly nodes: readonly NodeProcess[]
@@ -95,7 +101,7 @@ export class ProcessCluster extends OperatedCluster<NodeProcess> {
     await Promise.all(this.nodes.map((node) => node.retire()))
   }
 
-  /** Deletes the run's directory, or keeps all of it if `keepsEvidence` is set. */
+  /** Stops the nodes and deletes the test run's directory, unless it is to be kept for debugging. */
   async dispose(keepsEvidence: boolean): Promise<void> {
     await this.halt()
     for (const { files } of this.nodes) {

@@ -11,7 +11,7 @@ import {
 import { firstPlainNumber, keyedRecord, plainRecord } from './record-content.ts'
 import { isCompacted, type StreamShape } from './stream-shape.ts'
 
-/** The identity of an idempotent producer. Record numbers serve as its sequence numbers. */
+/** The identity of an idempotent test producer. It uses its records' running numbers as sequence numbers. */
 export interface ProducerIdentity {
   readonly producerId: number
   readonly producerEpoch: number
@@ -30,7 +30,7 @@ export interface StoredBatch extends NumberedBatch {
 
 const tools = { checksum: createChecksum(), compression: createCompression() }
 
-/** Builds a batch in which each record contains the producer's stream ID and its own record number. */
+/** Builds a batch whose records each contain an identifier for the test producer and a running number. */
 export function numberedBatch(
   shape: StreamShape,
   { firstNumber, count, timestamp }: NumberedBatch,

@@ -57,7 +57,7 @@ const setup: readonly OperationStep[] = [
     'kafka-topics BOOT --create --topic __consumer_offsets --replica-assignment 3:1:2,1:2:3',
   ),
   inSync,
-  // These steps test `cordoned.log.dirs`. They also cordon broker 4's second log directory, so that its new
+  // Besides testing `cordoned.log.dirs`, these steps cordon broker 4's second log directory, so that its new
   // replicas always go to the first.
   fails(broker(4, '--alter --add-config cordoned.log.dirs=FOLDER/elsewhere')),
   succeeds(broker(4, `--alter --add-config cordoned.log.dirs=${SECOND}`)),
@@ -137,8 +137,8 @@ const directories: readonly OperationStep[] = [
   succeeds(withPlan('cancel', 'disk')),
   prints(`${DIRECTORIES} --broker-list 4`, /^(?![^]*"isFuture":true)/),
   succeeds(withPlan('execute', 'disk', `--replica-alter-log-dirs-throttle ${FAST}`)),
-  // Retry, because kafka-reassign-partitions reports the move as cancelled while Apache Kafka swaps in the future
-  // replica.
+  // Retry the verification: while Apache Kafka swaps in the future replica, kafka-reassign-partitions wrongly
+  // reports the move as cancelled.
   prints(withPlan('verify', 'disk'), /completed successfully/),
   prints(broker(4, '--describe'), UNTHROTTLED),
   succeeds(`${DIRECTORIES} --broker-list 4`),

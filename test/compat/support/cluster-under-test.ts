@@ -7,9 +7,9 @@ const SAFE_DOWNGRADE = 2
 /** The broker that the third-party clients run against: Samsa, or the one at `SAMSA_COMPAT_BOOTSTRAP`. */
 export interface ClusterUnderTest {
   readonly bootstrap: string
-  /** Restarts the broker. Returns false, and does nothing, for an external broker. */
+  /** Restarts the broker. Returns false, and does nothing, if the tests did not start that broker. */
   restart(): Promise<boolean>
-  /** Lowers a feature to level 0. Returns false, and does nothing, for an external broker. */
+  /** Lowers a feature to level 0. Returns false, and does nothing, if the tests did not start the broker. */
   disableFeature(feature: string): Promise<boolean>
   dispose(): Promise<void>
 }

@@ -37,7 +37,7 @@ const feature = (name: string, minSupportedVersion: number, maxSupportedVersion:
   brokerRegistrationRequestFeature({ name, minSupportedVersion, maxSupportedVersion })
 
 /**
- * The supported features that the test's broker registrations list: all those that Apache Kafka finalizes by
+ * The features that the test's fake broker claims to support. They cover all that Apache Kafka finalizes by
  * default.
  */
 const features = [
@@ -72,7 +72,10 @@ class FakeBroker {
     return this.#epochs.at(-1) ?? -1
   }
 
-  /** Registers the broker. Returns the error code, and the position of its broker epoch among those assigned so far. */
+  /**
+   * Registers the fake broker. Returns the error code and, in place of the broker epoch, its index among the epochs
+   * received so far.
+   */
   async register(
     fields: Partial<BrokerRegistrationRequest> = {},
     version: number = 4,
@@ -208,14 +211,17 @@ const producerIds: Probe = async (client) => {
       ...fields,
     })
     const response = await client.connection.send(allocateProducerIdsApi, 0, request)
-    // The first producer ID of the allocated block differs between clusters.
+    // Producer ID blocks start at different multiples of 1000 in each cluster, so compare only the remainder.
     responses.push({ ...response, producerIdStart: response.producerIdStart % 1000 })
   }
   await broker.unregister()
   return responses
 }
 
-/** Registers controller 1, which already exists, because a new controller could not be unregistered afterwards. */
+/**
+ * Uses the ID of the existing controller, 1. Registering a new ID would permanently add a controller to the
+ * cluster.
+ */
 const controllers: Probe = async ({ connection }) => {
   const request = controllerRegistrationRequest({
     controllerId: 1,

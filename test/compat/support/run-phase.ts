@@ -83,8 +83,8 @@ async function waitUntilSettled(
 }
 
 /**
- * Whether one node's metadata shows exactly the running brokers, all in sync. Optionally also requires preferred
- * leaders, and requests a preferred leader election if one is needed.
+ * Whether the node's metadata lists exactly the running brokers, with all their replicas in sync. Optionally also
+ * checks that preferred replicas lead, and requests an election if they do not.
  */
 async function isSettled(
   client: PlainClient,

@@ -42,7 +42,8 @@ function appending(settings: (access: TlsAccess) => readonly string[]): TestClie
 }
 
 /**
- * Defines a third-party test client that runs as a separate program, with the subcommands that all such programs share.
+ * Describes how to run a test program built on a third-party Kafka client. All such programs accept the same
+ * subcommands.
  */
 function defineTestClient(
   name: string,
@@ -107,7 +108,7 @@ const kafkaPython = defineTestClient(
   ['none', 'gzip'],
 )
 
-/** The command-line arguments that run the Java test client. `buildJava` fills them in. */
+/** The command-line arguments that run the Java test client. They are set when it is compiled. */
 const javaArgs: string[] = []
 
 /** Compiles Judge.java. Returns undefined on success, or else the reason it cannot run. */
@@ -158,7 +159,10 @@ export async function closeTestClients(): Promise<void> {
 }
 
 const kcatMissing = once(() => whyUnavailable('kcat', 'kcat', '-V'))
-/** Extra environment variables for running kcat with SCRAM. `kcatScramMissing` fills them in. */
+/**
+ * Extra environment variables that kcat needs for SCRAM. They are set when the tests check whether kcat supports
+ * it.
+ */
 const kcatScramEnvironment: Record<string, string> = {}
 
 async function kcatHasScram(): Promise<boolean> {
@@ -168,8 +172,8 @@ async function kcatHasScram(): Promise<boolean> {
 }
 
 /**
- * Kafka 4 rejects the SCRAM exchange of librdkafka before 2.6.1, so an older kcat is run with confluent-kafka's
- * librdkafka.
+ * Kafka 4 rejects SCRAM logins from librdkafka before 2.6.1. If kcat has such a version, use the librdkafka from
+ * Python's confluent-kafka instead.
  */
 const kcatScramMissing = once(async () => {
   if (await kcatHasScram()) return undefined

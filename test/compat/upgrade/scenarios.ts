@@ -22,7 +22,7 @@ const newCluster = (): readonly string[] => [
   `--cluster-id=${randomBytes(16).toString('base64url')}`,
 ]
 
-/** Upgrades a single node of the earlier release, grows it into a three-node cluster, and restarts each node. */
+/** Upgrades a single node from an earlier Samsa release, grows it into a three-node cluster, and restarts each node. */
 export const upgradeAndGrow: UpgradeScenario = async (nodes, earlier, print) => {
   const { admin } = nodes
   const { host, port } = nodes.controllerOf(1)
@@ -80,7 +80,10 @@ export const rollingUpgrade: UpgradeScenario = async (nodes, earlier, print) => 
 
 type Step = (what: string, work: () => Promise<void>) => Promise<void>
 
-/** Runs the steps with a producer and a consumer group, and waits for producer progress before and after each step. */
+/**
+ * Runs upgrade steps while a producer and a consumer group are active. Before and after each step, waits for the
+ * producer to make progress.
+ */
 async function underLoad(
   nodes: MixedReleases,
   replicationFactor: number,

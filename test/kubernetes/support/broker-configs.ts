@@ -6,8 +6,8 @@ import type { Pod, Stage } from '@samsa/operator/test-support'
 const PLAIN_PORT = 9092
 
 /**
- * Reads a config from each broker over the `plain` listener. This process can route to pods but cannot resolve
- * their names.
+ * Reads a config from each broker over the `plain` listener. Connects by pod IP address, because the test process
+ * cannot resolve pod names.
  */
 export const readBrokerConfigs: Stage['valuesOf'] = async (brokers, key) => {
   const doors = createNodeDoors()

@@ -32,8 +32,8 @@ async function restart(world: ClusterWorld, node: ClusterNode): Promise<void> {
 
 const BROKEN_LINK = 'loses its link to another node'
 /**
- * The name of the failing-disk fault. It is injected only if partitions have other replicas, because data that a
- * failed fsync did not write is lost at the next power loss.
+ * The name of the simulated failing-disk fault. It is injected only if partitions have other replicas, because a
+ * power loss after a failed fsync loses this node's copy of the data.
  */
 const BAD_DISK = 'has a failing disk'
 const NEW_DISK = 'gets a new disk'
@@ -188,7 +188,10 @@ export async function injectFaultsOneByOne(world: ClusterWorld, forMs: number): 
   }
 }
 
-/** Injects faults during reassignments and voter changes. Faults target nodes by role, and some nodes are replaced. */
+/**
+ * Injects faults during reassignments and voter changes. Each fault picks its target by the node's current role,
+ * and some faults replace the node.
+ */
 export async function injectFaultsByRole(
   world: ClusterWorld,
   operations: ClusterOperations<ClusterNode>,

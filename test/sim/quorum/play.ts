@@ -7,7 +7,7 @@ import { injectRandomFaults } from './swarm.ts'
 
 const APPEND_EVERY_MS = 300
 
-/** Slow disks, so that many events happen while a disk operation is in flight. */
+/** Simulation settings for slow disks, so that many events happen while a disk operation is in flight. */
 const slowDisks: Partial<SimulationSettings> = {
   diskReadUs: { low: 500, high: 20_000 },
   diskWriteUs: { low: 100, high: 20_000 },

@@ -45,7 +45,7 @@ const snapshotHeader: readonly Field[] = [
   ['producers', 4],
 ]
 
-/** Returns the file's type, regardless of its segment, partition or topic. */
+/** Returns the file's type: the extension of a segment file, or the name of any other file. */
 export function kindOf(path: string): string {
   const name = path.slice(path.lastIndexOf('/') + 1)
   return name.replace(/^\d{20}\./, '.')
@@ -96,7 +96,10 @@ function logRegions(bytes: Uint8Array): Region[] {
   return regions
 }
 
-/** Splits one of Kafka's text files into regions: a version, an optional count, and entries. */
+/**
+ * Splits a Kafka text file, such as a checkpoint, into byte ranges: the version, an optional count, and the
+ * entries.
+ */
 function lines(bytes: Uint8Array): Region[] {
   const regions: Region[] = []
   const text = Buffer.from(bytes).toString('latin1')

@@ -60,7 +60,7 @@ export class CompactionWorld {
   readonly #steps: number
   readonly #written: Map<number, Written>
   readonly #sequences: number[]
-  /** Records below this offset were flushed and must survive. */
+  /** Records below this offset were flushed and must survive a crash. */
   #durableEnd: number
   /** Number of completed compaction passes. */
   cleanings: number
@@ -79,7 +79,7 @@ export class CompactionWorld {
     this.isFinished = false
   }
 
-  /** Formats the log directory. Call before any crash. */
+  /** Formats the log directory. Call it before simulating any crash. */
   async prepare(): Promise<void> {
     const directoryId = uuid('7WJ-YhEzT66Lqf3izY_5PQ')
     const meta = { clusterId: CLUSTER_ID, nodeId: 1, directoryId }
@@ -171,8 +171,8 @@ export class CompactionWorld {
   }
 
   /**
-   * Checks that each key has its latest durable record or a newer one, and that each producer's state matches its
-   * last batch. Records that did not have to survive the crash may be missing.
+   * Checks the recovered log: each key has its latest flushed record or a newer one, and each producer's state
+   * matches its last batch. Unflushed records may be missing.
    */
   async #check(log: PartitionLog): Promise<void> {
     const end = log.logEndOffset
@@ -197,7 +197,7 @@ export class CompactionWorld {
     }
     if (known.length !== found.sequences.size)
       throw this.#violation('a producer is missing from the producer state')
-    // Stop expecting records that the power loss dropped or that a newer record has superseded.
+    // Stop expecting unflushed records that are gone, either lost in the crash or compacted away.
     for (const at of this.#written.keys()) {
       if (at >= this.#durableEnd && !found.offsets.has(at)) this.#written.delete(at)
     }

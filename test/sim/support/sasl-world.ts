@@ -58,7 +58,7 @@ export class SaslWorld {
     return { ...this.client.doors, bootstrap, clientId: 'test', security: { login } }
   }
 
-  /** Opens a connection. Without `login`, only ApiVersions has been sent on it. */
+  /** Opens a connection, and authenticates if a SASL login is given. Otherwise it sends only ApiVersions. */
   connect(login?: SaslLogin, port = 9094): Promise<ClientConnection> {
     const limits = { requestMsMax: 120_000, responseBytesMax: 1_000_000 }
     return ClientConnection.open({ host: 'node', port }, { ...this.options(login), ...limits })

@@ -35,7 +35,7 @@ const registration = (name: string, sent: string, expected: string, fields: Json
   send: (to) => register(to, fields),
 })
 
-/** Invalid requests from a broker to the controller. */
+/** Test cases with invalid requests from a broker to the controller. */
 export const lifecycleInputs: readonly Input[] = [
   registration(
     'BrokerRegistration rejects a broker of another cluster',

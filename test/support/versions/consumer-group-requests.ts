@@ -87,9 +87,8 @@ const statesByApi: Readonly<Record<string, readonly State[]>> = {
 const keepsMembers = /Describe|^List|OffsetCommit|OffsetFetch/
 
 /**
- * For each consumer group state that the API is tested in, yields a function that builds a member's request. Yields
- * nothing if the API does not concern groups. The last argument is a prefix for the group IDs. All members are removed
- * from the groups at the end.
+ * Yields a request builder for each consumer group state in which the API is tested, and nothing for APIs unrelated
+ * to groups. The last argument is a prefix for the group IDs. Removes all members from the groups at the end.
  */
 export async function* consumerGroupRequests(
   peer: TargetBroker,

@@ -45,8 +45,8 @@ export class NodeTlsSocket implements Socket {
   #isPaused: boolean
   #isEnding: boolean
   /**
-   * Whether a call to `onEnd` or `onClose` is pending. It is made after the data received while the socket was
-   * paused has been delivered.
+   * Whether an `onEnd` or `onClose` call is being postponed until the data that arrived during a pause has been
+   * delivered.
    */
   #isEndDue: boolean
   #isCloseDue: boolean

@@ -101,7 +101,8 @@ function startDeletion(
   const partition = findLeaderOrError(context.services.replicas, topic, index, NO_EPOCH)
   const isHere = typeof partition !== 'number'
   response.errorCode = isHere ? validateOffset(partition, offset) : partition
-  // Error precedence: unknown partition, then internal topic, then not leader.
+  // UNKNOWN_TOPIC_OR_PARTITION takes precedence over the error for an internal topic, which takes precedence over
+  // NOT_LEADER_OR_FOLLOWER.
   const isUnknown = response.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   if (isInternalTopic(topic) && !isUnknown) response.errorCode = ErrorCode.INVALID_TOPIC_EXCEPTION
   if (!isHere || response.errorCode !== ErrorCode.NONE) return undefined

@@ -44,7 +44,7 @@ export interface BrokerServingOptions {
   readonly reports: DirectoryReports
   readonly recovery: ReplicaRecovery
   readonly brokerEpoch: () => number
-  /** Channel to the controller for client requests. */
+  /** The channel on which client requests are forwarded to the controller. */
   readonly toController: LeaderChannel
   /** Separate channel for AlterPartition, so that ISR changes and client requests do not block each other. */
   readonly partitionsToController: LeaderChannel

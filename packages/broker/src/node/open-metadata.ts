@@ -61,8 +61,8 @@ export interface OpenMetadataOptions {
   readonly staticVoters: readonly QuorumVoter[]
   readonly transport: RaftTransport
   /**
-   * IDs of all of this node's log directories. All are needed because an administrator may have moved the metadata
-   * log from one to another.
+   * IDs of all of this node's log directories, because an administrator may have moved the metadata log from any of
+   * them to another.
    */
   readonly nodeDirectories?: ReadonlySet<Uuid>
   /** `controller.quorum.append.linger.ms`: how long the KRaft leader batches records before writing them. */
@@ -175,8 +175,8 @@ function checkVotersKept(options: OpenMetadataOptions, stored: readonly NodeId[]
 }
 
 /**
- * Returns the voters of a static quorum. If `controller.quorum.voters` is removed from a controller that was the
- * only voter, that controller remains the only voter.
+ * Returns the voters of a static quorum. A controller that was the only voter remains so, even if
+ * `controller.quorum.voters` is no longer set.
  */
 function staticVotersOf(options: OpenMetadataOptions, stored: readonly NodeId[]): readonly Voter[] {
   const { endpoints, listenerName: name, self } = options.quorum
@@ -220,7 +220,10 @@ function staticVoter(id: NodeId, endpoints: Voter['endpoints']): Voter {
   }
 }
 
-/** Checks that the node's feature levels are supported, and returns the bootstrap records for an empty log. */
+/**
+ * Checks that the cluster's feature levels are supported. Returns the bootstrap metadata records if no metadata has
+ * been loaded yet.
+ */
 async function checkedBootstrap(
   options: OpenMetadataOptions,
   image: MetadataImage,
@@ -232,8 +235,9 @@ async function checkedBootstrap(
     checkFeatures(isLoaded ? image.features : featuresOf(records), toleratesFeatures)
   } catch (error) {
     if (!(error instanceof FeatureLevelError)) throw error
-    // A feature level is unsupported, but later records in the metadata log may have lowered it, so check the
-    // levels at the end of the log. In a multi-node cluster, at most a snapshot has been loaded so far.
+    // The metadata loaded so far has an unsupported feature level. A later record may have lowered that level, so
+    // check again at the end of the metadata log. (A node in a multi-node cluster has loaded at most a snapshot at
+    // this point.)
     const latest = await levelsAtLogEnd(image, log, doors.clock, tools)
     if (latest.metadataVersion === 0) throw error
     checkFeatures(latest, toleratesFeatures)

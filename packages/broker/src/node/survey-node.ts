@@ -13,11 +13,11 @@ import {
 export interface NodeSurvey {
   /** The cluster id stored in the log directories. */
   readonly clusterId: string
-  /** Log directories that are temporarily unavailable: path to `directory.id`. */
+  /** The `directory.id` of each temporarily unavailable log directory, by path. */
   readonly missingPaths: ReadonlyMap<string, Uuid>
   /** The path of each log directory when the node last ran, by `directory.id`. */
   readonly lastPaths: ReadonlyMap<Uuid, string>
-  /** Ids of all log directories that are present, or were when the node last ran. */
+  /** IDs of the log directories that are present now or were present when the node last ran. */
   readonly ids: ReadonlySet<Uuid>
   /** Whether the node has run before but its metadata log is now missing or empty. */
   readonly hasLostMetadata: boolean
@@ -31,8 +31,8 @@ export interface SurveyTools {
 }
 
 /**
- * Inspects the log directories before any is opened. Rejects like `surveyStorage`, and with `OwnerlessDataError` or
- * `LogDirectoryUnformattedError`.
+ * Inspects the node's log directories at startup, before any is opened. Rejects with `OwnerlessDataError`,
+ * `LogDirectoryUnformattedError` or any error from `surveyStorage`.
  */
 export async function surveyNode(
   { disk, logger, random, tools }: SurveyTools,

@@ -6,8 +6,8 @@ interface Waiting {
 }
 
 /**
- * Lets callers wait until the metadata image satisfies a condition. Subscribe this object to the metadata last, so
- * that other subscribers have applied a change before a caller resumes.
+ * Lets callers wait until the metadata image satisfies a condition. Register it as the last metadata subscriber, so
+ * that the others have applied a change before a caller resumes.
  */
 export class ImageConditions implements MetadataPublisher {
   readonly name = 'conditions'

@@ -47,7 +47,7 @@ interface Destination<Item> {
   queued: Item[]
   inFlight: number
   connection: ClientConnection | undefined
-  /** Monotonic time since which requests to this broker have been failing; Infinity once that has been logged. */
+  /** Monotonic time at which requests to this broker started to fail; Infinity once the failure has been logged. */
   failingSinceMs: number | undefined
 }
 
@@ -123,8 +123,8 @@ export class BrokerChannel<Item, Request, Response> {
   }
 
   /**
-   * Handles an item that is addressed to this broker itself. Such items are not batched, because that would save
-   * nothing and make each wait for the slowest.
+   * Processes a queued item, such as a transaction marker, whose destination is this broker. Local items are not
+   * batched, because each would only have to wait for the slowest.
    */
   #handleLocally(item: Item): void {
     const batched = this.#batched

@@ -47,7 +47,7 @@ test.each([2, 3, 4])(
     expect(await endOf(client, 't', 2, { version })).toEqual([0, 0, 2])
     expect(await endOf(client, 't', 4, { version })).toEqual([0, -1, -1])
     expect(await endOf(client, 't', -1, { version })).toEqual([0, -1, -1])
-    // Only −1 means "no leader epoch"; other negative values are treated as epochs.
+    // Only −1 means "no leader epoch", so −5 is looked up like any other epoch.
     expect(await endOf(client, 't', -5, { version })).toEqual([0, -5, 0])
   },
 )

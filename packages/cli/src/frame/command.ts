@@ -11,7 +11,6 @@ export interface Example {
   readonly about?: string
 }
 
-/** A parsed command line. */
 export interface CommandInput<Words, Options> {
   readonly words: Words
   readonly options: Options

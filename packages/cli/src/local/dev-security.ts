@@ -71,7 +71,7 @@ export class DevSecurity {
     return new DevSecurity(local, directory, caIdentity)
   }
 
-  /** Path of the first user's client properties file. */
+  /** Path of the client properties file with which commands connect as the first configured user. */
   get commandConfig(): string {
     return join(this.#directory, 'client.properties')
   }

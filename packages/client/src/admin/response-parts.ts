@@ -42,7 +42,7 @@ export function matchByName<Part extends ResponsePart, Value>(
   })
 }
 
-/** Returns the outcomes for `count` items, which the response lists in request order. */
+/** Returns one outcome per requested item, for a response that lists the items in request order. */
 export function matchByPosition<Part extends ResponsePart, Value>(
   api: string,
   count: number,

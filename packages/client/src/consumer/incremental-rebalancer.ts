@@ -18,7 +18,8 @@ interface IdentifiedPartition extends TopicPartition {
 interface Start {
   readonly target: PartitionsById
   /**
-   * The new partitions, or the lookup's error; undefined while topic names and committed offsets are being looked up.
+   * The state of the newly assigned partitions, or the error from looking up their topic names and committed
+   * offsets. Undefined until that lookup finishes.
    */
   result: Result<readonly PartitionState[], unknown> | undefined
   isApplied: boolean
@@ -34,7 +35,10 @@ export class IncrementalRebalancer implements Rebalancer {
   readonly #offsets: GroupOffsets
   readonly #assigned: AssignedPartitions
   readonly #onChange: () => void
-  /** Assignments identify topics by ID, so a topic that is recreated under its name is revoked and assigned again. */
+  /**
+   * The topic ID of each assigned partition. If a topic is recreated with the same name, its ID changes, so its
+   * partitions are revoked and assigned again.
+   */
   readonly #topicIds: WeakMap<PartitionState, Uuid>
   readonly #commits: Set<Promise<void>>
   #start: Start | undefined
@@ -69,8 +73,8 @@ export class IncrementalRebalancer implements Rebalancer {
     const names = isPattern ? [] : [...new Set(topics)]
     this.#membership.subscribe({ names, regex: isPattern ? translatePattern(topics) : '' })
     this.#cluster.suspendTopicCreation(isPattern)
-    // Request the topics' metadata, which can auto-create them, unlike a group heartbeat. If that fails, `poll`
-    // retries.
+    // A group heartbeat does not auto-create topics, so send a Metadata request, which can. If the request fails,
+    // `poll` retries it.
     if (names.length > 0) void this.#cluster.track(names).catch(() => {})
   }
 
@@ -143,8 +147,8 @@ export class IncrementalRebalancer implements Rebalancer {
   }
 
   /**
-   * Returns the new partitions of the target assignment, only once, when they are ready to be read. If looking them up
-   * failed, throws the error, and the next call tries again.
+   * Returns the newly assigned partitions on the first call after they are ready to be read, and otherwise
+   * undefined. If looking up their offsets failed, throws that error, and the next call tries again.
    */
   #addPartitions(target: PartitionsById): readonly PartitionState[] | undefined {
     if (this.#start?.target !== target) this.#start = this.#beginStart(target)
@@ -204,8 +208,8 @@ export class IncrementalRebalancer implements Rebalancer {
     return response.topics.flatMap(({ topicId, name, isInternal, errorCode }) => {
       ensureNoError(`Metadata for topic ID ${topicId}`, errorCode)
       const topic = name ?? ''
-      // Skip internal topics that only the pattern matched. The coordinator includes them, and an RE2 pattern has no
-      // lookahead to exclude them.
+      // Skip internal topics unless they were subscribed to by name. The coordinator assigns any that match the
+      // subscription pattern, and RE2 has no lookahead with which the pattern could exclude them.
       if (isInternal && this.#membership.subscription?.names.includes(topic) !== true) return []
       return [...(partitions.get(topicId) ?? [])].map((partition) => ({
         topic,

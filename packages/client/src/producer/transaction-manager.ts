@@ -94,7 +94,10 @@ export class TransactionManager {
     this.#call('write', 'send')
   }
 
-  /** Adds a partition to the transaction. Pass the same object for a partition every time. */
+  /**
+   * Adds a partition to the transaction. Partitions are compared by object identity, so always pass the same
+   * object.
+   */
   addPartition(partition: TopicPartition): void {
     if (this.#started === 'no') this.#started = 'maybe'
     if (this.includes(partition)) return

@@ -79,7 +79,10 @@ export function readAs(name: string, text: string): ConfigValue | null {
   return result.ok ? result.value : null
 }
 
-/** The effective value of a broker config, in the unit of its primary key; null if it has none. */
+/**
+ * The effective value of a broker config; null if it has none. A synonym's value is converted to the config's unit,
+ * such as hours to milliseconds.
+ */
 export function brokerValue(layers: ConfigLayers, name: string): ConfigValue | null {
   const values = valuesOf(layers, name)
   // A listener-prefixed config overrides the unprefixed one, whether either is set statically or dynamically.

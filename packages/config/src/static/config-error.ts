@@ -20,7 +20,7 @@ export type ConfigErrorCode =
 export class ConfigError extends BrokerError {
   override readonly name = 'ConfigError'
   readonly code: ConfigErrorCode
-  /** The offending key; '' if the error concerns a whole source. */
+  /** The offending config key; '' if the error is not about one key, as for an unparsable file. */
   readonly key: string
 
   constructor(code: ConfigErrorCode, key: string, message: string, options?: ErrorOptions) {

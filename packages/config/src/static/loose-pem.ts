@@ -3,8 +3,9 @@ import type { ConfigWarning } from './static-config.ts'
 const PEM_END = '-----END'
 
 /**
- * Finds keys that are really lines of a multi-line PEM value that lacks its trailing backslashes. Reporting them as
- * unknown keys would log a private key. They have no dot, unlike every real key except `listeners`.
+ * Finds config keys that are really lines of a multi-line PEM value whose trailing backslashes are missing.
+ * Reporting them as unknown keys would log a private key. They are recognized by having no dot, unlike every real
+ * key except `listeners`.
  */
 export function loosePemLines(properties: ReadonlyMap<string, string>): ReadonlySet<string> {
   const dotless = [...properties].filter(([key]) => !key.includes('.') && key !== 'listeners')

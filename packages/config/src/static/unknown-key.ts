@@ -28,7 +28,8 @@ export function unknownKeyHint(name: string): string {
   }
   if (Object.hasOwn(formerKeys, name)) return ` ${formerKeys[name]}`
   if (clientKeys.has(name)) return ' It is a client config.'
-  // Normalize spellings from environment variables and from frameworks that prefix keys with `kafka.`.
+  // Before looking for a similar key, undo environment variable spelling and remove the `kafka.` prefix that some
+  // frameworks add.
   const plain = name
     .toLowerCase()
     .replaceAll(/[_-]/g, '.')

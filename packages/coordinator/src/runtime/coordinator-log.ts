@@ -8,7 +8,7 @@ export interface AppendOutcome {
   readonly lastOffset: Offset
 }
 
-/** Waits until a partition's high watermark reaches `awaitedOffset`. */
+/** Callbacks that wait for a partition's high watermark to reach an offset. */
 export interface CommitWaiter {
   readonly awaitedOffset: Offset
   onCommitted(): void
@@ -16,7 +16,7 @@ export interface CommitWaiter {
   onFailed(errorCode: number): void
 }
 
-/** A coordinator's view of a partition of its topic that this node leads. */
+/** A partition of `__consumer_offsets` or `__transaction_state` that this node leads, as its coordinator sees it. */
 export interface CoordinatorLog {
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch

@@ -60,13 +60,13 @@ export class TimelineMap<
     return this.#latest.values()
   }
 
-  /** Returns a key's value as of the given version, which must not be below the committed one. */
+  /** Returns a key's value in the given version of the map. Versions before the last committed one cannot be read. */
   getAt(key: Key, epoch: number): Value | undefined {
     const past = this.#past.get(key)?.find((entry) => entry.epoch > epoch)
     return past === undefined ? this.#latest.get(key) : past.before
   }
 
-  /** Iterates over the entries as of the given version, including those deleted since. */
+  /** Iterates over the entries in the given version of the map, including those deleted since. */
   *entriesAt(epoch: number): IterableIterator<[Key, Value]> {
     for (const key of this.#latest.keys()) {
       const value = this.getAt(key, epoch)
@@ -104,7 +104,8 @@ export class TimelineMap<
 
   #remember(key: Key): void {
     const { writingEpoch, committedEpoch } = this.#registry
-    // Records replayed during loading are already committed and need no undo history.
+    // Records replayed while a coordinator loads its partition are already committed, so the old value need not be
+    // kept.
     if (writingEpoch <= committedEpoch) return
     const past = this.#past.get(key)
     if (past?.at(-1)?.epoch === writingEpoch) return
@@ -120,7 +121,7 @@ export class TimelineMap<
   }
 }
 
-/** A single versioned value, which must be immutable. */
+/** Holds one immutable value and its earlier versions, like a `TimelineMap` with a single key. */
 export class TimelineValue<Value extends object> {
   readonly #initial: Value
   readonly #map: TimelineMap<0, Value>

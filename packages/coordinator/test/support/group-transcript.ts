@@ -239,7 +239,7 @@ function ofWhat(initial: InitialDelay | null): string {
   return initial === null ? '' : ` of ${initial.delayMs + initial.remainingMs}`
 }
 
-/** Formats the fields that differ from a default response. */
+/** Formats the response fields that differ from their defaults. */
 function differing(response: object, plain: object): string {
   const entries = Object.entries(response).filter(
     ([key, value]) =>
@@ -284,7 +284,10 @@ function runTranscript(recorded: string): string {
   return lines.join('\n')
 }
 
-/** Returns a transcript's recorded and regenerated text, which are equal if behavior is unchanged. */
+/**
+ * Replays a transcript file of group commands. Returns the file's text and the replay's output, which are equal if
+ * behavior is unchanged.
+ */
 export function groupTranscript(name: string): { readonly recorded: string; readonly run: string } {
   const path = fileURLToPath(new URL(`../transcripts/${name}.txt`, import.meta.url))
   const recorded = readFileSync(path, 'utf8')

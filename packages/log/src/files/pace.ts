@@ -1,8 +1,8 @@
 import type { Clock } from '@samsa/base'
 
 /**
- * Once the disk counts as slow, operations use the thread pool for this long. After that, a single slow operation
- * starts another such period.
+ * How long I/O uses the thread pool after the disk is found to be slow. When that period ends, one slow operation
+ * is enough to start another.
  */
 const SLOW_FOR_MS = 1000
 /**
@@ -12,8 +12,8 @@ const SLOW_FOR_MS = 1000
 const SLOW_POINTS = 3
 const QUICK_POINTS = 0.125
 /**
- * Once synchronous I/O has taken this many milliseconds, a callback is scheduled to reset the I/O time budget for the
- * next event loop turn. Less time is not worth a callback, and simply counts toward the next turn.
+ * Minimum synchronous I/O time for which a callback is scheduled to reset the time budget in the next event loop
+ * turn. Smaller amounts are not worth a callback, and carry over to that turn.
  */
 const UNCOUNTED_MS = 0.5
 
@@ -36,8 +36,8 @@ export class InlineIoBudget {
   #isTurnWatched: boolean
 
   /**
-   * An operation slower than `slowMs` is assumed to have missed the page cache. Synchronous operations may take up
-   * to `turnMsMax` in total per event loop turn, and further ones use the thread pool.
+   * Takes two time limits. A disk operation slower than the first is assumed to have missed the page cache. The
+   * second caps synchronous I/O per event loop turn, after which operations use the thread pool.
    */
   constructor(clock: Clock, slowMs: number, turnMsMax: number) {
     this.#clock = clock

@@ -55,8 +55,8 @@ export function transactionIndexEntries(bytes: Uint8Array): AbortedTransaction[]
 }
 
 /**
- * Whether a time index was preallocated and never written. Exactly 12 zero bytes are a valid entry for timestamp 0
- * at offset 0.
+ * Whether a time index was preallocated and never written. A file of exactly 12 zero bytes does not count, because
+ * that is a valid entry (timestamp 0, offset 0).
  */
 function isZero(bytes: Uint8Array): boolean {
   return bytes.length > TIME_ENTRY_BYTES && bytes.every((byte) => byte === 0)

@@ -109,7 +109,10 @@ class PartitionCheck {
     this.#reportFinding(offsetFileName(baseOffset, LOG_SUFFIX), what, this.#lossRemedy)
   }
 
-  /** The metadata log must be restored, not repaired, because it must not lose committed records. */
+  /**
+   * The remedy to suggest for lost records. The metadata log must be restored, because a repair could drop
+   * committed records.
+   */
   get #lossRemedy(): Remedy {
     return this.#isMetadata ? 'restore' : 'repair'
   }
@@ -184,7 +187,7 @@ class PartitionCheck {
   }
 }
 
-/** Apache Kafka leaves the leader epoch checkpoint empty until there is an epoch. */
+/** Apache Kafka leaves the leader epoch checkpoint file empty until the log has its first epoch. */
 function parseEpochs(text: string, path: string): readonly EpochEntry[] {
   return text === '' ? [] : parseLeaderEpochs(text, path)
 }

@@ -32,7 +32,7 @@ export class DirectoryState {
     this.#members.delete(member)
   }
 
-  /** Takes the directory offline. Only the first failure is recorded. */
+  /** Takes the log directory offline. Only the first failure is recorded. */
   fail(error: BrokerError): void {
     if (this.failure !== undefined) return
     this.failure = error

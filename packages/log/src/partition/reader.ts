@@ -17,9 +17,9 @@ import { readSpan } from './read-span.ts'
 import { makeReadable } from './segment-readiness.ts'
 
 /**
- * Reads a log by offset. It checks the bounds, then tries the tail cache, the position where an earlier read ended,
- * and finally the index. A sequential reader costs one file read per call. A seek costs one more, of one index
- * interval.
+ * Reads a log by offset. To locate an offset, it tries the cache of recent appends, then the position where an
+ * earlier read ended, and finally the index. A sequential read takes one file read. A seek takes a second one, of
+ * about `index.interval.bytes`.
  */
 export class LogReader {
   readonly core: LogCore
@@ -224,8 +224,8 @@ class FileRead {
   }
 
   /**
-   * Completes a log read that found no complete, valid batch to return. It is given the bytes that were read of the
-   * first requested batch.
+   * Completes a log read that found no whole, valid batch. The first argument is the part of the requested batch
+   * that was read.
    */
   #finishEmpty(left: Uint8Array, { isCorrupt, end }: BatchRun): void {
     const { logEndOffset } = this.#core

@@ -11,12 +11,12 @@ import { syncIndexes, syncLogFile } from './sync-files.ts'
 
 /**
  * Truncates the log at the given offset and syncs the truncated segment. The sync cannot be left to a later flush,
- * because the next append may start a new segment, and flushes would then skip this one. The caller must block
- * appends and other exclusive work on the log. After a `DiskError` the truncation is half done, and the caller
- * takes the directory offline.
+ * which would skip this segment if a new one has started by then. The caller must block appends and other exclusive
+ * work on the log. After a `DiskError` the truncation is half done, and the caller takes the log directory offline.
  */
 export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
-  // Remove an epoch that starts at the log end and has no records, because no other replica has it.
+  // There are no records to truncate, but an empty leader epoch may start at the log end. Remove it, because no
+  // other replica has it.
   if (to >= core.logEndOffset) return core.epochs.truncateFromEnd(to)
   const index = core.segments.floorIndex(to)
   if (index < 0) return restartLog(core, to)

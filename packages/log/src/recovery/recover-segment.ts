@@ -29,15 +29,17 @@ const PAIRED_BYTES_MAX = 4_194_304
 export const INCOMPLETE_BATCH = 'the last batch is incomplete'
 
 export interface RecoveryVisitor {
-  /** Whether a batch that skips offsets is invalid. The CRC does not cover the base offset. */
+  /**
+   * Whether to treat an offset gap before a batch as corruption. This detects a damaged base offset, which the CRC
+   * does not cover.
+   */
   readonly isContiguous?: boolean
-  /** Called for every valid batch, in order. The view is valid only during the call. */
+  /** Called for every valid batch, in order. The batch must not be used after the call returns. */
   onBatch(batch: BatchView): void
   /** Hook that runs before the log is truncated at an invalid batch. It can reject to prevent the truncation. */
   beforeTruncate?(bad: BadBatch, reason: string): Promise<void>
 }
 
-/** The result of recovering a segment. */
 export interface RecoveredSegment {
   readonly validBytes: number
   readonly truncatedBytes: number
@@ -185,7 +187,7 @@ class SegmentScan {
         this.#buffers = [new Uint8Array(needed), isPaired ? new Uint8Array(needed) : spare]
         piece = await this.#read(this.#buffers[0], this.validBytes)
       } else if (ahead === undefined) {
-        // The read returned only part of a batch that would have fit in the buffer, so the file is shorter than its
+        // The batch fits in the read buffer, yet only part of it was read. The file must be shorter than its
         // reported size.
         this.reason = INCOMPLETE_BATCH
         return

@@ -10,8 +10,8 @@ import type {
 } from './controller.ts'
 
 /**
- * Combines several controller operations into one. Each sees the metadata image that the earlier ones produce. If
- * one needs more event loop turns, so does the combination.
+ * Combines several controller operations into one. Each sees the metadata image that the earlier ones produce. The
+ * combined operation may span several event loop turns if one of its parts does.
  */
 export function inSequence(
   image: MetadataImage,

@@ -9,7 +9,6 @@ export interface ReplicaAssignment {
   readonly removing: readonly NodeId[]
 }
 
-/** A replica assignment and its ISR. */
 export interface AssignmentAndIsr extends ReplicaAssignment {
   readonly isr: readonly NodeId[]
 }
@@ -26,8 +25,8 @@ export function isReassigning({ addingReplicas, removingReplicas }: PartitionIma
 }
 
 /**
- * Computes the reassignment of a partition to the target replicas. Tools resubmit their plan just to change the
- * throttle, so if the target has no new replica, any replicas that are already being added keep that status.
+ * Computes which replicas a reassignment adds and removes. If the target has no new replica, those already being
+ * added stay marked as adding, because tools resubmit the same plan just to change the throttle.
  */
 export function startReassignment(
   { replicas: current, addingReplicas }: PartitionImage,
@@ -40,8 +39,8 @@ export function startReassignment(
 }
 
 /**
- * Completes a reassignment whose adding replicas are all in the ISR; otherwise returns the input unchanged. If the
- * replication factor decreases, all remaining replicas must be in the ISR too, so that it does not shrink
+ * Completes a reassignment once all replicas being added are in the ISR; otherwise returns the input unchanged. If
+ * the replication factor decreases, all remaining replicas must be in sync too, so that the ISR does not shrink
  * needlessly.
  */
 export function maybeCompleteReassignment(current: AssignmentAndIsr): AssignmentAndIsr {
@@ -57,8 +56,8 @@ export function maybeCompleteReassignment(current: AssignmentAndIsr): Assignment
 }
 
 /**
- * Cancels a reassignment by dropping the replicas that it was adding. If no other replica was in the ISR, an
- * out-of-sync replica must lead, and the result is marked as unclean.
+ * Cancels a reassignment by dropping the replicas that it was adding. If that leaves the ISR empty, an out-of-sync
+ * replica must lead, and the result is marked as unclean.
  */
 export function revertReassignment(
   partition: PartitionImage,

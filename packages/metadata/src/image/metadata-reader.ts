@@ -10,6 +10,9 @@ export interface MetadataPublisher {
 /** Access to the latest committed metadata that this node has replayed. */
 export interface MetadataReader {
   image(): MetadataImage
-  /** Adds a publisher. It first receives the current state as one delta from the empty image. */
+  /**
+   * Subscribes to metadata changes. The subscriber first receives the current state as one delta from the empty
+   * image.
+   */
   subscribe(publisher: MetadataPublisher): void
 }

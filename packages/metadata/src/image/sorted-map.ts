@@ -110,7 +110,7 @@ function branchOf<Value>(children: readonly Node<Value>[]): Branch<Value> {
   return { isLeaf: false, keys: children.map((child) => smallestKey(child)), children }
 }
 
-/** Inserts a key. Returns one node, or two if the node was split. */
+/** Inserts a key into a B+ tree node. Returns the updated node, or two nodes if it had to be split. */
 function inserted<Value>(node: Node<Value>, key: string, value: Value): Node<Value>[] {
   if (node.isLeaf) {
     const index = firstNotBelow(node.keys, key)

@@ -33,8 +33,8 @@ test('the controller stores another broker’s config under its normalized id', 
 
 test('values are checked against the static config only for the controller’s own node', () => {
   const bench = new ControllerBench().addBrokers(2)
-  // Setting 16 I/O threads is rejected for the controller's own node, because it would more than double the current
-  // count. The controller cannot check that for another node.
+  // The controller rejects 16 I/O threads for its own node, because that is more than double the current count. It
+  // accepts 16 for another node, whose current count it does not know.
   expect(setting(bench, '1', 'num.io.threads', '16')).toEqual([
     ErrorCode.INVALID_REQUEST,
     undefined,

@@ -125,7 +125,10 @@ function moving({ topic, partition, ids: replicas, kind }: Step): ControllerOper
   return alterPartitionReassignments(alterPartitionReassignmentsRequest({ topics }))
 }
 
-/** Returns the controller operation for a generated step; undefined if the step is impossible in this state. */
+/**
+ * Returns the controller operation for a randomly generated test step; undefined if the current metadata makes the
+ * step impossible.
+ */
 function operationOf(image: MetadataImage, given: Step): ControllerOperation<unknown> | undefined {
   const id = nodeId(given.broker)
   const broker = image.cluster.brokers.get(id)
@@ -189,7 +192,7 @@ function expectSound({ cluster: { brokers }, topics }: MetadataImage, usesElr: b
   }
 }
 
-/** Checks that epochs increase, because brokers use them to order partition states. */
+/** Checks that the partition epoch and leader epoch increase, because brokers use them to order partition states. */
 function expectOnwards(before: PartitionImage, after: PartitionImage): void {
   if (after === before) return
   expect(after.partitionEpoch).toBeGreaterThan(before.partitionEpoch)

@@ -9,7 +9,10 @@ import { ANONYMOUS, type Principal } from './principal.ts'
 export const HANDSHAKE_MS_MAX = 10_000
 /** Limit on queued ClientHellos. Further connections are closed. */
 export const QUEUED_MAX = 1024
-/** Limit on handshakes waiting for their client. Beyond it, the longest-waiting one is dropped. */
+/**
+ * Maximum number of TLS handshakes that may wait for data from their clients. Beyond it, the longest-waiting one is
+ * dropped.
+ */
 export const AWAITED_MAX = 2048
 
 /**
@@ -66,10 +69,7 @@ interface Pending {
  */
 export class Handshakes {
   readonly #options: HandshakesOptions
-  /**
-   * The TLS handshakes that are waiting for their client, oldest first. The next field holds those waiting for the
-   * server's response, in the same order.
-   */
+  /** The TLS handshakes that are waiting for data from their clients, oldest first. */
   readonly #awaited: Set<Pending>
   readonly #queued: Pending[]
   readonly #scheduler: HandshakeThrottle

@@ -19,12 +19,12 @@ export interface SupportedFeature {
 
 /** The cluster's finalized feature levels. */
 export interface FinalizedFeatures {
-  /** The metadata log offset, which increases with every change. */
+  /** The finalized features epoch. It is the metadata log offset, so it increases with every change. */
   readonly epoch: number
   readonly levels: ReadonlyMap<string, number>
 }
 
-/** Builds ApiVersions responses from one handler table, reading the finalized features on each request. */
+/** Builds ApiVersions responses from a listener's request handlers and the currently finalized features. */
 export class TableApiVersions implements ApiVersionsSource {
   readonly #keys: readonly ApiVersionsResponseApiKey[]
   readonly #supported: readonly SupportedFeature[]

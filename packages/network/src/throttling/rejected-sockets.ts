@@ -1,6 +1,9 @@
 import type { Clock, Socket, Timer } from '@samsa/base'
 
-/** Limit on delayed sockets, since each holds a file descriptor. Further ones are closed immediately. */
+/**
+ * Maximum number of over-quota connections held open, since each uses a file descriptor. Further ones are closed
+ * immediately.
+ */
 const SOCKETS_MAX = 256
 
 /**

@@ -2,7 +2,10 @@ import type { ClusterPlan } from '../model/plan.ts'
 import { type QueryCluster, brokersOf } from './query-cluster.ts'
 import type { PassWait } from './cluster-pass.ts'
 
-/** Waits for all planned brokers to appear in DescribeCluster. Returns undefined once they do. */
+/**
+ * Checks that DescribeCluster lists every broker the cluster should have. Returns undefined if so, or else the
+ * reason to keep waiting.
+ */
 export async function awaitBrokers(
   plan: ClusterPlan,
   queryCluster: QueryCluster,

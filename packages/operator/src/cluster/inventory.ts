@@ -34,7 +34,10 @@ export class Inventory {
     for (const { kind, object } of observed) this.#live.set(textOf(kind, object.metadata), object)
   }
 
-  /** Returns the operator's objects of one kind, as listed at the start of the reconciliation. */
+  /**
+   * Returns the Kubernetes objects of one kind that the operator owns, as listed at the start of the
+   * reconciliation.
+   */
   observed<Of extends KubeObject>(kind: Kind<Of>): Of[] {
     return ofKind(kind, this.#observed)
   }
@@ -63,7 +66,7 @@ export class Inventory {
     if (foreign.length > 0) throw foreignObjectsError(foreign)
   }
 
-  /** Applies objects of one kind and returns their live state. */
+  /** Creates or updates Kubernetes objects of one kind, and returns their live state. */
   async apply<Of extends KubeObject>(kind: Kind<Of>, objects: readonly Of[]): Promise<Of[]> {
     return ofKind(kind, await this.applyAll(objects.map((object) => ({ kind, object }))))
   }

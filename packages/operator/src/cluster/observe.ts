@@ -27,8 +27,8 @@ export interface ClusterName {
 }
 
 /**
- * A change to an object of these kinds triggers a reconciliation. Changes to other kinds are corrected whenever the
- * next one runs.
+ * The Kubernetes object kinds whose changes trigger a reconciliation. Changes to other kinds are corrected by the
+ * next reconciliation.
  */
 export const watchedKinds: readonly Kind[] = [
   podKind,

@@ -60,7 +60,10 @@ function brokerService(plan: ClusterPlan, listener: KafkaListener, node: NodePla
   return serviceOf(listener, metadata, selector, override)
 }
 
-/** If no node port is specified, Kubernetes assigns and owns the field, and applying the Service does not change it. */
+/**
+ * Builds a listener's Service. If no node port is specified, Kubernetes assigns one, and reapplying the Service
+ * does not change it.
+ */
 function serviceOf(
   listener: KafkaListener,
   metadata: ObjectMeta,

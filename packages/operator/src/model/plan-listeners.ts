@@ -100,7 +100,10 @@ function securityFaultOf({
   return configuration?.brokerCertChainAndKey && 'needs tls: true for brokerCertChainAndKey'
 }
 
-/** Whether an option is empty or has its default value, which is accepted for any listener type. */
+/**
+ * Whether a listener configuration option is empty or has its default value. Such an option is accepted for any
+ * listener type.
+ */
 function isDefaultOption(key: string, value: unknown): boolean {
   if (typeof value === 'object') return Object.keys(value ?? {}).length === 0
   return (

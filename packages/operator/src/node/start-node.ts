@@ -11,7 +11,7 @@ import { moveMetadataLog, sync } from './start-node-metadata.ts'
 
 export { configFiles, mountPaths } from '../model/names.ts'
 
-/** A marker file next to `kafka-logN`, showing that Samsa has used the volume. */
+/** The name of the marker file in a volume's root, which shows that Samsa has used the volume. */
 const MARKER = 'written-by-samsa'
 const META_PROPERTIES = 'meta.properties'
 
@@ -26,8 +26,8 @@ export interface NodeVolumes {
 }
 
 /**
- * Marks and formats new volumes, and moves the metadata log to its configured directory. Rejects with
- * `InvalidResourceError` before writing anything, or with a file system error.
+ * Formats new volumes, writes a marker file on each, and moves the metadata log to its configured directory.
+ * Rejects with `InvalidResourceError` before writing anything, or with a file system error.
  */
 export async function prepareVolumes(volumes: NodeVolumes, logger: Logger): Promise<void> {
   const { clusterId, format, logDirs, metadataLogDir } = volumes
@@ -47,8 +47,8 @@ export async function prepareVolumes(volumes: NodeVolumes, logger: Logger): Prom
     await writeFile(join(volume, MARKER), text, { flush: true })
     await sync(volume)
   }
-  // Format every empty volume. It cannot be just an unmounted disk, because a pod starts only after its volumes are
-  // mounted.
+  // Format every empty volume. An empty volume cannot be a disk that failed to mount, because a pod starts only
+  // after its volumes are mounted.
   for (const directory of logDirs) if (!isFormatted(directory)) await format(directory)
   const from = await moveMetadataLog(logDirs, metadataLogDir)
   if (from !== undefined) logger.log('info', 'moved the metadata log', { from, to: metadataLogDir })

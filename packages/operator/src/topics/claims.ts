@@ -11,9 +11,9 @@ export type TopicClaimRole =
   | { readonly is: 'owner' }
   | { readonly is: 'rival'; readonly owner: KafkaTopic }
   | { readonly is: 'paused' | 'unmanaged' }
-  /** This KafkaTopic is being deleted, and its topic is deleted with it. */
+  /** This KafkaTopic resource is being deleted, and the topic in Kafka is deleted with it. */
   | { readonly is: 'deleter' }
-  /** This KafkaTopic is being deleted, but its topic is kept. */
+  /** This KafkaTopic resource is being deleted, but the topic in Kafka is kept. */
   | { readonly is: 'leaver' }
 
 export interface TopicClaim {

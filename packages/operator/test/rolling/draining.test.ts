@@ -195,8 +195,8 @@ describe('a volume that is being removed', () => {
     await story.apply(pool('a'), pool('b', { roles: ['broker'], replicas: 2, storage }), kafka())
     const memory = story.kafka.memoryOf(cluster)
     const cordon = memory.cordons.set.bind(memory.cordons)
-    // Make broker 2 stop responding when its log directory is cordoned. By then, the operator has already decided
-    // to drop the volumes.
+    // Make broker 2 stop responding once its log directory is cordoned, which is after the operator has decided to
+    // remove the volumes.
     memory.cordons.set = (id, paths) => {
       memory.silent.add(2)
       return cordon(id, paths)

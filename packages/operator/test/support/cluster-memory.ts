@@ -25,14 +25,13 @@ export interface SimulatedMove extends TopicPartition {
   readonly endMs: number
 }
 
-/** A replica in a log directory. */
 export interface StoredReplica extends TopicPartition {
   readonly brokerId: number
   path: string
   copy?: { readonly path: string; readonly endMs: number } | undefined
 }
 
-/** The simulated cluster state that is not derived from pods. Tests read and modify it. */
+/** The state of the simulated Kafka cluster, except what is computed from its pods. Tests read and modify it. */
 export class ClusterMemory {
   leaderId = -1
   leaderEpoch = 0
@@ -67,7 +66,7 @@ export class ClusterMemory {
   /** The cluster-wide dynamic broker configs. */
   readonly configs: Map<string, string> = new Map()
   readonly refusedKeys: Set<string> = new Set()
-  /** Reassignments in progress, by partition name. `topics` still has the original replicas. */
+  /** Reassignments in progress, by partition name. The `topics` field keeps the original replicas until they finish. */
   readonly moves: Map<string, SimulatedMove> = new Map()
   /** The replicas that DescribeLogDirs reports. Tests set them separately from `topics`. */
   readonly stored: StoredReplica[] = []
@@ -77,7 +76,7 @@ export class ClusterMemory {
   readonly cordons: Map<number, string> = new Map()
   /** The voters' directory IDs, by node ID; undefined while `kraft.version` is 0. */
   voters: Map<number, Uuid> | undefined
-  /** A log of the mutating requests received. */
+  /** The admin requests received so far that change the simulated cluster. */
   readonly changes: string[] = []
 }
 

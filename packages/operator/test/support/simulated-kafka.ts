@@ -96,8 +96,8 @@ export class SimulatedKafka {
   }
 
   /**
-   * Describes how deleting a pod would break the KRaft quorum or `min.insync.replicas`. A pod that its
-   * StrimziPodSet no longer lists is being removed, not restarted.
+   * Describes how deleting a pod would break the KRaft quorum or `min.insync.replicas`. A pod that is no longer in
+   * its StrimziPodSet counts as a permanent removal rather than a restart.
    */
   async #harmsOf({ name, namespace = '' }: ObjectName): Promise<string[]> {
     const pod = await this.#api.get(podKind, { name, namespace })

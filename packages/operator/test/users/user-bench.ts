@@ -72,7 +72,7 @@ export class UserBench extends EntityBench {
     return this.api.all(userKind).find(({ metadata }) => metadata.name === name)?.status
   }
 
-  /** Returns a user's conditions as one line. */
+  /** Formats a KafkaUser's status conditions as one line. */
   said(name: string): string {
     const conditions = this.status(name)?.conditions ?? []
     return conditions

@@ -15,7 +15,10 @@ const HEADER: readonly number[] = [
 ]
 const HEADER_BYTES = 16
 const MAGIC_BYTES = 8
-/** The first four magic bytes as an int32. In place of a block length, they start another stream. */
+/**
+ * The first four bytes of snappy-java's magic, as an int32. Where a block length is expected, this value marks the
+ * start of another stream.
+ */
 const MAGIC_AS_LENGTH = 0x82534e41 | 0
 /** Block size that snappy-java compresses. */
 const BLOCK_BYTES = 32_768
@@ -40,8 +43,8 @@ export class SnappyCompressor {
 }
 
 /**
- * The unit in which Java clients read decompressed snappy data. They detect corruption anywhere in a unit before
- * using any of it.
+ * Java clients read decompressed snappy data in chunks of this size. Corruption anywhere in a chunk fails the whole
+ * chunk.
  */
 const READ_BYTES = 2048
 

@@ -6,7 +6,7 @@ export interface VersionRange {
   readonly max: number
 }
 
-/** Wire types that have no fields. `int64Wide` is an int64 that is read as a bigint. */
+/** The protocol's primitive types. `int64Wide` is an int64 that is read as a bigint. */
 export type ScalarType =
   | 'bool'
   | 'int8'
@@ -83,7 +83,7 @@ export interface ApiSchema {
   readonly versionMaxStable: number
   readonly flexible: VersionRange | null
   readonly listeners: readonly ListenerKind[]
-  /** The response's header has no tagged fields in any version (ApiVersions only). */
+  /** Whether the response header lacks tagged fields even in flexible versions. True only for ApiVersions. */
   readonly responseHeaderPlain: boolean
   readonly request: MessageSchema
   readonly response: MessageSchema

@@ -4,7 +4,7 @@ import { ErrorCode } from '../errors/error-code.ts'
 const EPOCH_BUMP_VERSION = 2
 const PRODUCER_EPOCH_MAX = 0x7fff
 
-/** The part of a producer's state that decides whether a marker is accepted. */
+/** The part of a producer's state that decides whether a transaction marker is accepted. */
 export interface ProducerEpochs {
   readonly producerEpoch: number
   readonly coordinatorEpoch: number

@@ -16,7 +16,7 @@ import {
 } from '../../src/record/index.ts'
 import { ProducerModel } from './producer-model.ts'
 
-/** A leader's response to one Produce request, with the field names of `batches.jsonl`. */
+/** A partition leader's response to one Produce request. Field names match the test vectors in `batches.jsonl`. */
 export interface ProduceResult {
   readonly errorCode: number
   readonly recordErrors?: readonly number[]

@@ -32,7 +32,10 @@ export function onBeginQuorumEpoch(
   respond(isMeant ? 'NONE' : 'INVALID_VOTER_KEY')
 }
 
-/** Adopts the leader's own endpoints if they differ from those learned from other replicas. */
+/**
+ * Switches to the endpoints that the KRaft leader itself announces, if they differ from those learned from other
+ * replicas.
+ */
 function updateLeaderEndpoints(
   context: StepContext,
   { epoch, leaderEndpoints, leaderId }: BeginQuorumEpochRequest,

@@ -9,12 +9,12 @@ import { isOnlyVoter, isVoter } from './voter-set.ts'
 
 /**
  * A voter whose log started empty (first start, replaced disk, reformat) may have lost records that it once
- * acknowledged. Until it has caught up with a leader, its vote is therefore restricted. All other voters must first
- * report their log ends in the same epoch, and the candidate's log must be at least as up to date as each of those.
- * Such a candidate has every committed record that survives on any disk.
+ * acknowledged. Until it has caught up with a leader, it therefore votes only on two conditions: every other voter
+ * has reported where its log ends, all in the same epoch, and the candidate's log is at least as up to date as each
+ * of those logs. Such a candidate has every committed record that survives on any disk.
  *
- * Voters report their log ends in pre-vote requests. A report stays valid, because a voter that requests pre-votes
- * in an epoch no longer acknowledges records of earlier epochs, and never leads that epoch.
+ * Voters report where their logs end in pre-vote requests. A report stays valid, because a voter that requests
+ * pre-votes in an epoch no longer acknowledges records of earlier epochs, and never leads that epoch.
  */
 
 /** Whether nothing was ever written to the log. The snapshot written by formatting (offset 0) does not count. */
@@ -22,12 +22,15 @@ export function isEmptyLog({ endOffset, newestSnapshot }: LogView): boolean {
   return endOffset === 0 && newestSnapshot === null
 }
 
-/** The initial state of a replica whose log started empty: no other voter has reported its log end. */
+/**
+ * The initial state of a KRaft replica that starts with an empty log. It does not yet know where any other voter's
+ * log ends.
+ */
 export const initialNewLog: NewLog = { epoch: leaderEpoch(0), ends: [], furthest: null }
 
 /**
- * Whether this replica is certainly the only voter. A log that started empty and is only partly fetched may end
- * before the records that added other voters.
+ * Whether this replica is certainly the only voter. It cannot be sure while it is still fetching into a log that
+ * started empty, because later records may add voters.
  */
 export function isKnownOnlyVoter(history: VoterHistory, self: ReplicaKey, isNew: boolean): boolean {
   const { offset, voters } = latestVoters(history)
@@ -64,8 +67,8 @@ export function recordLogEnd(
   const ends = [...reported.filter((one) => one.id !== id), { id, end }]
   context.update({
     newLog: { ...newLog, epoch, ends },
-    // The voter that sent this report is running, and may be waiting for this replica's log end, so clear the retry
-    // backoff for it.
+    // A voter that reports its log end offset is running and may be waiting for this replica's report, so clear the
+    // backoff on requests to that voter.
     links: links.filter(({ peerId, requestId }) => peerId !== id || requestId !== 0),
   })
   if (unreportedVoters(config, context.state).length > 0) return false
@@ -77,7 +80,7 @@ export function recordLogEnd(
   return newLog.furthest === null
 }
 
-/** Returns the other voters that have not reported their log ends in this epoch. */
+/** Returns the other voters that have not reported, in this epoch, where their logs end. */
 function unreportedVoters({ self }: RaftConfig, { epoch, newLog, voters }: RaftState): NodeId[] {
   const reported = newLog?.epoch === epoch ? newLog.ends : []
   return latestVoters(voters)
@@ -86,8 +89,8 @@ function unreportedVoters({ self }: RaftConfig, { epoch, newLog, voters }: RaftS
 }
 
 /**
- * Returns the voters whose log ends this replica needs before it can vote, because its own log started empty. Empty
- * once all have reported, or while it follows a leader.
+ * A replica that started with an empty log cannot vote until the other voters report where their logs end. Returns
+ * the voters that it is still waiting for; none while it follows a leader.
  */
 export function awaitedVoters(config: RaftConfig, state: RaftState): readonly NodeId[] {
   const { newLog, role, voters } = state

@@ -4,7 +4,7 @@ import { isVoter, type VoterSet } from './voter-set.ts'
 
 /** The voter set that applies from a log offset onward. */
 export interface VotersAt {
-  /** Offset of the voters record; −1 if the set comes from the config or from formatting. */
+  /** Offset of the VotersRecord; −1 if the voter set comes from the config or from storage formatting. */
   readonly offset: Offset
   readonly voters: VoterSet
   /** `kraft.version`: 0 for static voters, 1 if the log defines the voters (KIP-853). */
@@ -17,7 +17,7 @@ export interface VotersAt {
  */
 export type VoterHistory = readonly [VotersAt, ...(readonly VotersAt[])]
 
-/** The changes made by a control record. Null fields are unchanged. */
+/** A control record's change to the voter set or `kraft.version`. Null means unchanged. */
 export interface VotersChange {
   readonly offset: Offset
   readonly voters: VoterSet | null
@@ -39,8 +39,8 @@ export function votersBelow(history: VoterHistory, endOffset: Offset): VotersAt 
 }
 
 /**
- * Whether `replica` may be elected: it is a voter, or was one before a change that is not known to be committed. In
- * that case it may have the only log that can win a majority (Raft, 4.2.2).
+ * Whether a replica may be elected: it is a voter, or its removal from the voters is not known to be committed.
+ * Such a removed voter may have the only log that can win a majority (Raft, 4.2.2).
  */
 export function isElectable(
   history: VoterHistory,

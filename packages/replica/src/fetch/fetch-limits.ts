@@ -26,9 +26,9 @@ export function fetchLimitsOf(config: NodeConfig): FetchLimits {
   }
 }
 
-/** An empty fetch may wait longer than requested, by this fraction of its wait time. */
+/** The fraction by which a fetch that finds no data may overrun its requested wait time. */
 const WAIT_SLACK_PART = 1 / 32
-/** Upper bound on how much longer than requested an empty fetch may wait. */
+/** Upper bound on how far a fetch that finds no data may overrun its requested wait time. */
 export const WAIT_SLACK_MS_MAX = 16
 
 /**

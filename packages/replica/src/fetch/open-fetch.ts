@@ -15,9 +15,9 @@ export interface SessionStore {
   readonly replicas: ReplicaManager
   get(id: number): FetchSession | undefined
   remove(session: FetchSession): void
-  /** Advances the session epoch after a request with the expected epoch. */
+  /** Increments a fetch session's epoch, after a request has arrived with the correct one. */
   advance(session: FetchSession): void
-  /** Returns the `FetchOperation` that will run the session's next Fetch request. */
+  /** Returns the object that will execute the fetch session's next request. */
   operationFor(session: FetchSession): SessionPoll
   /** Returns a new or reused `FetchOperation` for a sessionless fetch, or for the first fetch of a session. */
   takeOperation(): FetchOperation
@@ -77,7 +77,8 @@ function openIncremental(
   if (session.usesTopicIds !== usesTopicIds) {
     return fetchResponseOf(ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR, NO_SESSION)
   }
-  // If the previous request is still parked, the client has abandoned it and sent this one on another connection.
+  // If the fetch session's previous request is still waiting for data, fail it: the client has given up on it and
+  // reconnected.
   session.operation?.abandon(ErrorCode.INVALID_FETCH_SESSION_EPOCH)
   session.update(request)
   if (session.size === 0) {

@@ -14,7 +14,7 @@ export class HostedTopic {
   readonly name: string
   readonly id: Uuid
   readonly isInternal: boolean
-  /** The topic's resource for the authorizer, created once. */
+  /** The topic as an ACL resource, cached for authorization checks. */
   readonly resource: TopicResource
   /** The topic's local replicas, indexed by partition number, with holes for partitions not hosted on this broker. */
   readonly partitions: (LocalPartition | undefined)[]

@@ -85,7 +85,7 @@ export class PartitionReplicas implements ProposingPartition {
     return true
   }
 
-  /** Starts this replica's leader epoch at `logEndOffset`. */
+  /** Starts a new leader epoch at the given log end offset, with this replica as the partition leader. */
   begin(role: Leading, logEndOffset: Offset): void {
     this.#role = beginLeaderEpoch(role, logEndOffset, this.#environment.clock.monotonicMs())
   }

@@ -14,7 +14,7 @@ import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
 import type { TopicResource } from '../partition/hosted-topic.ts'
 
-/** Minimum size of a batch whose attributes can be read. */
+/** Number of bytes from the start of a batch to the end of its attributes field. */
 const ATTRIBUTES_END = 23
 
 /** An error that rejects a whole Produce request before any of it is appended. */
@@ -90,9 +90,9 @@ function reason(why: number): string {
 }
 
 /**
- * Whether a Produce request lists a locally hosted partition twice. To detect that, each partition is marked with a
- * number unique to this request. Duplicates in unauthorized topics are ignored, because merging them in the
- * response would reveal that the topic exists.
+ * Whether a Produce request lists a locally hosted partition twice. Duplicates in topics that the client may not
+ * write to are ignored, because merging them in the response would reveal that the topic exists. Each partition
+ * seen is marked with a number unique to this request.
  */
 export function hasDuplicates(
   topics: readonly ProduceRequestTopic[],
@@ -114,7 +114,10 @@ export function hasDuplicates(
   return false
 }
 
-/** Deduplicates partitions, keeping the position of the first occurrence and the batch of the last. */
+/**
+ * Merges a Produce request's duplicate entries for a partition. The last entry's batch is kept, at the first
+ * entry's position.
+ */
 export function lastOfEach(topics: readonly ProduceRequestTopic[]): ProduceRequestTopic[] {
   const byTopic = Map.groupBy(topics, ({ name, topicId }) => (name === '' ? topicId : name))
   return Array.from(byTopic.values(), (entries) => {

@@ -40,7 +40,6 @@ const optionNames = [
 /** Settings that all nodes of a test share, across restarts. */
 export interface TestSettings {
   readonly options: api.KafkaOptions
-  /** The node IDs. */
   readonly ids: readonly number[]
   readonly clock: Clock
   /** The source of random numbers for the Kafka client inside `samsa/testing`. Each node has a separate source. */

@@ -66,7 +66,6 @@ export function createCa(options: IssuingOptions, key?: string): TlsIdentity {
   return certify(root, root, options, caExtensions())
 }
 
-/** Issues an intermediate CA. */
 export function issueIntermediateCa(issuer: TlsIdentity, options: IssuingOptions): TlsIdentity {
   return certify(newParty(options), readCa(issuer), options, caExtensions())
 }

@@ -48,7 +48,6 @@ export function syncFile(
   })
 }
 
-/** Creates a file with this text. */
 export async function writeText(disk: Disk, path: string, text: string): Promise<void> {
   const file = await disk.open(path, 'create')
   await writeAt(disk, file, [Buffer.from(text)], 0)

@@ -11,7 +11,7 @@ export interface SimulationSettings {
   readonly diskMetadataUs: Range
   /** Probability of a short write, 0 … 1. */
   readonly shortWriteChance: number
-  /** Capacity of each host's volume. */
+  /** Disk capacity of each simulated host. */
   readonly diskBytesMax: number
   /** Maximum number of open file descriptors per host. */
   readonly openFilesMax: number

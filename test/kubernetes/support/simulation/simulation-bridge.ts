@@ -3,9 +3,9 @@ import type { Simulation } from '@samsa/testkit'
 import { turn } from '@samsa/testkit/by-hand'
 
 /**
- * Runs the operator outside the deterministic simulation, between simulated events and on the simulated clock. The
- * operator generates cryptographic keys, which is forbidden inside a simulation. None of its decisions depend on
- * the keys' bytes.
+ * Connects the operator to a deterministic simulation: it runs between simulated events, on the simulated clock. It
+ * cannot run inside the simulation, because generating cryptographic keys needs real randomness. Runs stay
+ * deterministic, because the keys' bytes affect no decision.
  */
 export class SimulationBridge {
   readonly clock: Clock

@@ -12,7 +12,6 @@ import type { AcknowledgedRecord, Ledger } from './writers.ts'
 
 export const LOST_EVERYWHERE = 'an acknowledged record is missing from every replica in a recovery'
 
-/** The state of a partition at the end of a run. */
 export interface FinalPartitionState {
   readonly ledger: Ledger
   readonly recoveries: readonly Recovery[]
@@ -22,8 +21,8 @@ export interface FinalPartitionState {
 }
 
 /**
- * Throws if a record was lost that an unclean election could have kept, if a deleted key has reappeared, or if
- * replicas differ.
+ * Checks a partition's final log. Throws if a deleted key has reappeared, if replicas differ, or if a record was
+ * lost although a replica still had it at each unclean election.
  */
 export function checkRecords(
   world: DisasterWorld,
@@ -65,8 +64,8 @@ function checkLog(
     if (!isCompacted) return log.records.get(offset)?.value === value
     const found = latest.get(key)
     if (value !== null) return ledger.deletedKeys.has(key) || found?.value === value
-    // A deleted key may have a newer value, because a produce request that timed out may arrive after the
-    // tombstone.
+    // A tombstone may be followed by a value for its key, because a produce request that timed out can still arrive
+    // later.
     return found === undefined || found.value === null || found.offset > offset
   }
   for (const record of ledger.acknowledged.filter((it) => !isKept(it))) {

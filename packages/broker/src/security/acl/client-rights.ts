@@ -28,7 +28,7 @@ export class ClientRights {
     this.#byResourceType = []
   }
 
-  /** The ACL that decides an operation on a resource. */
+  /** Finds the ACL that allows or denies an operation on a resource. */
   find(resourceType: number, name: string, operation: number): Acl | undefined {
     let found: Acl | undefined
     for (const group of this.#groupsOf(resourceType))

@@ -34,8 +34,8 @@ interface Mechanisms {
 }
 
 /**
- * How long a SASL session lasts if the peer logged in before this controller joined its quorum. The controller's
- * stored credentials may be stale until then.
+ * Lifetime of a SASL session that starts before this controller has joined the KRaft quorum. It is short because
+ * the login was checked against credentials on disk, which may be outdated.
  */
 const EARLY_SESSION_MS = 30_000
 

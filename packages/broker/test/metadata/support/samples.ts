@@ -25,7 +25,10 @@ export interface ExpectedTopic {
   readonly partitions: readonly ExpectedPartition[]
 }
 
-/** The cluster state that Apache Kafka's Admin client reported while the cluster ran. */
+/**
+ * The topics, ACLs and other metadata that the Admin client reported when the sample Apache Kafka cluster was
+ * recorded.
+ */
 export interface Expected {
   readonly topics: Readonly<Record<string, ExpectedTopic>>
   /** The cluster's ACLs; a string instead of a list if the cluster has no authorizer. */

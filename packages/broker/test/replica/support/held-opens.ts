@@ -5,7 +5,7 @@ interface Held {
   readonly go: (error: DiskError | null) => void
 }
 
-/** A disk whose file opens wait until the test releases them, which delays opening logs. */
+/** A disk wrapper that delays file opens until the test lets them proceed, to simulate logs that are slow to open. */
 export class HeldOpens {
   isHolding = false
   #held: Held[] = []
@@ -29,7 +29,7 @@ export class HeldOpens {
     for (const { go } of this.#take('')) go(null)
   }
 
-  /** Fails the delayed file opens for a partition. */
+  /** Makes a partition's pending file opens fail. */
   fail(partition: string): void {
     for (const { path, go } of this.#take(partition)) {
       go(new DiskError('DISK_IO', 'open', path, 'made to fail'))

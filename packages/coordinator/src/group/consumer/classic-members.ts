@@ -1,7 +1,7 @@
 /**
- * Serves the classic protocol's requests to members of a consumer group, while the group migrates. The coordinator
- * computes the assignment, so no member is the leader and no request is parked. A member's generation is its
- * member epoch, and it takes each reconciliation step by rejoining.
+ * Handles requests from classic-protocol members of a KIP-848 consumer group, during migration between the
+ * protocols. The coordinator computes the assignment, so there is no group leader and no request waits for other
+ * members. A member's generation is its member epoch, and it rejoins for each step toward its target assignment.
  */
 import {
   ErrorCode,
@@ -84,7 +84,8 @@ function join(draft: GroupDraft, command: JoinCommand): JoinGroupResponse | Reje
     memberId: member.id,
     generationId: member.current.epoch,
     protocolType: CONSUMER_PROTOCOL_TYPE,
-    // If the group is downgraded to a classic group, the member's SyncGroup must name that group's protocol.
+    // If this request downgrades the group to a classic group, return that group's protocol, because the member's
+    // SyncGroup request must name it.
     protocolName: classic?.protocol ?? protocols[0]!.name,
   })
 }
@@ -126,8 +127,8 @@ export function syncAsClassic(
   if (!isConsistent) return fail(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
   stopTimer(shard, groupId, member.id, 'sync')
   startTimer(shard, groupId, member, 'session')
-  // Make a member with an outdated epoch rejoin, unless it must first revoke partitions. Such a member keeps its old
-  // epoch, and learns from this SyncGroup response which ones to give up.
+  // Make a member with an outdated epoch rejoin. The exception is a member that must first revoke partitions: it
+  // keeps its old epoch, and this SyncGroup response shows it which partitions to give up.
   if (
     current.epoch < group.epochs.get().assignmentEpoch &&
     current.state !== 'UnrevokedPartitions'
@@ -144,8 +145,8 @@ export function syncAsClassic(
 }
 
 /**
- * Returns the heartbeat's error code. It also advances the group's target assignment, which would otherwise stay
- * outdated while no member joins or uses the consumer protocol.
+ * Processes a classic member's heartbeat in a KIP-848 group and returns the error code. Also updates the group's
+ * target assignment, because a group with only classic members would otherwise update it only when one joins.
  */
 export function heartbeatAsClassic(
   shard: GroupShard,
@@ -191,7 +192,10 @@ function findClassicMember(
     : new Rejection(ErrorCode.ILLEGAL_GENERATION)
 }
 
-/** Handles LeaveGroup, with which administrators also remove members that use the consumer protocol. */
+/**
+ * Handles LeaveGroup for a KIP-848 consumer group. Classic members send it to leave, and administrators send it to
+ * remove members of either protocol.
+ */
 export function leaveAsClassic(
   shard: GroupShard,
   { groupId, members }: LeaveGroupRequest,

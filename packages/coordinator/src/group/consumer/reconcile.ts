@@ -24,7 +24,7 @@ import {
 export interface ReconcileInput {
   readonly target: Assignment
   readonly assignmentEpoch: number
-  /** The member's current subscription, which can be newer than its target. */
+  /** The topics that the member now subscribes to. They may have changed since its target assignment was computed. */
   readonly subscribed: ReadonlySet<Uuid>
   /** The partitions that the member reports owning; null if they have not changed. */
   readonly owned: readonly TopicPartitions[] | null
@@ -51,7 +51,7 @@ function nextAssignment(current: CurrentAssignment, input: ReconcileInput): Curr
   const revoking = isRevoking ? copy(current.revoking) : (new Map() as MutableAssignment)
   for (const [topicId, epochs] of current.assigned) {
     for (const [partition, epoch] of epochs) {
-      // While a member is still revoking partitions, take further ones from it only if it has unsubscribed from their
+      // While a member is still revoking partitions, revoke additional ones only if it has unsubscribed from their
       // topic.
       const isKept =
         subscribed.has(topicId) && (isRevoking || hasPartition(target, topicId, partition))

@@ -79,20 +79,23 @@ export interface GroupShardOptions {
   restoreConsumerGroup(shard: GroupShard, group: ConsumerGroup): void
 }
 
-/** A share or streams group from Apache Kafka. Its records stay in the log, and only its offsets are served. */
+/**
+ * Placeholder for a share or streams group that Apache Kafka created. Samsa keeps the group's records in the log,
+ * but supports only its committed offsets.
+ */
 const UNSUPPORTED_GROUP = { type: 'unsupported' } as const
 
 export type Group = StoredGroup | ConsumerGroup | typeof UNSUPPORTED_GROUP
 
-/** Maximum number of members restored per event loop turn after a load. */
+/** Maximum number of group members restored per event loop turn after a `__consumer_offsets` partition is loaded. */
 const TURN_MEMBERS_MAX = 200
 
 /**
- * The groups of one `__consumer_offsets` partition.
+ * The groups stored in one `__consumer_offsets` partition.
  *
- * Durable state, changed only by `replay`: `groups`, `offsets` and `transactions`. In-memory state: `live`, the
- * classic groups that have members, and the context's timers. A group exists while it is in `groups`, and keeps its
- * offsets when it changes its type.
+ * The `groups`, `offsets` and `transactions` fields are durable state, which changes only by replaying records. The
+ * members of classic groups (the `live` field) and all timers exist only in memory. A group exists as long as it is
+ * in `groups`, and keeps its offsets when its type changes.
  */
 export class GroupShard implements ShardState {
   readonly groups: TimelineMap<string, Group>
@@ -153,7 +156,7 @@ export class GroupShard implements ShardState {
     } else if (decoded.type === SHARE_GROUP_KEY || decoded.type === STREAMS_GROUP_KEY) {
       this.#replayOther(decoded.message.groupId, value)
     }
-    // All remaining record types belong to unsupported group types. They are ignored and stay in the log.
+    // Any other record belongs to a group type that Samsa does not support. It is ignored and stays in the log.
   }
 
   replayMarker(producerId: number, isCommitted: boolean): void {
@@ -185,7 +188,10 @@ export class GroupShard implements ShardState {
     this.live.unload()
   }
 
-  /** Joins a classic group. An empty consumer group is replaced with one. */
+  /**
+   * Adds a member to a classic group. If the group ID belongs to an empty KIP-848 consumer group, a classic group
+   * replaces that group.
+   */
   join(
     groupId: string,
     command: JoinCommand,
@@ -310,7 +316,7 @@ export class GroupShard implements ShardState {
     this.startClassicGroup(ClassicGroup.from(groupId, stored), isTooLarge ? reason : undefined)
   }
 
-  /** Takes a stable classic group into memory and starts its members' sessions. */
+  /** Activates a stable classic group and starts its members' session timers. */
   startClassicGroup(group: ClassicGroup, rebalanceReason: string | undefined): void {
     const live = this.live.add(group)
     const step = this.live.newStep()
@@ -375,8 +381,8 @@ export class GroupShard implements ShardState {
 
   /** Returns the in-memory group. Creates an unknown group only if `mayCreate` is set. */
   #open(groupId: string, mayCreate: boolean, nowMs: number): LiveGroup | undefined {
-    // After failed writes, the stored group may list members that have left. Restore them, so that their sessions
-    // expire.
+    // A failed write may have left departed members in the stored group. Restore those members, so that a session
+    // timeout removes them.
     this.restoreClassicGroup(groupId)
     const live = this.live.get(groupId)
     if (live !== undefined) return live
@@ -392,9 +398,9 @@ export class GroupShard implements ShardState {
   }
 
   /**
-   * Delays a response to a group member until the group record that it depends on is committed. This applies to a
-   * new group's first record and to records left by the previous partition leader. Instead of being sent with the
-   * other side effects, the response is returned for the caller to send after the commit.
+   * Delays a response to a group member until the group record that it depends on is committed. That record is a
+   * new group's first one, or one written by the previous partition leader. The response is removed from the side
+   * effects and returned, so that the caller can send it after the commit.
    */
   #deferResponse<Response>(
     { effects }: GroupStep,
@@ -410,7 +416,7 @@ export class GroupShard implements ShardState {
     return waiter
   }
 
-  /** Whether the group is Stable because of a record that is not committed yet. */
+  /** Whether the classic group is in the Stable state, but the record that stores this state is not yet committed. */
   #isStableUncommitted({ groupId, state }: ClassicGroup): boolean {
     return state === 'Stable' && !this.#isSettled(groupId)
   }

@@ -14,8 +14,8 @@ import { describeEntry, selectNames, type DescribedConfig, type DescribeOptions 
 type Overrides = ReadonlyMap<string, string>
 
 /**
- * Returns the broker config values that a topic config inherits. As in Kafka, the list starts at the first value
- * set under the topic config's primary broker synonym.
+ * Returns the broker config values that a topic config inherits, in order of precedence. As in Kafka, values that
+ * rank above the preferred synonym (such as `log.retention.ms` for `retention.ms`) are left out.
  */
 function inheritedFrom(layers: ConfigLayers, key: TopicKey): SetValue[] {
   const first = key.fallbacks[0]?.name

@@ -102,7 +102,7 @@ class DirectoryAssigner {
     this.#rulesFor = partitionRules(image, context)
   }
 
-  /** Returns an error code if the broker has no such replica. */
+  /** Assigns one replica to a log directory. Returns an error code if the broker has no such replica. */
   add({ topicId, partition: partitionId, directoryId }: DirectoryAssignment): number {
     const topic = this.#image.topics.byId(topicId)
     if (topic === undefined) return ErrorCode.UNKNOWN_TOPIC_ID
@@ -126,8 +126,8 @@ class DirectoryAssigner {
   }
 
   /**
-   * Whether the replica's directory was lost while other replicas have the committed records. The broker may have
-   * recreated the replica empty, so it must leave the ELR even after a clean shutdown.
+   * Whether the replica's log directory was lost while other replicas have the committed records. If so, the broker
+   * may have recreated the replica empty, so the replica must leave the ELR even after a clean shutdown.
    */
   #mayBeEmpty(partition: PartitionImage): boolean {
     if (isReplicaOnDisk(this.#image.cluster.brokers.get(this.#brokerId), partition)) return false

@@ -6,13 +6,13 @@ import { setCordons } from './cordons.ts'
 import { type DrainContext, REFUSED, reportProgress } from './draining.ts'
 import { nextCopies } from './next-copies.ts'
 
-/** A broker whose pod has volumes that were removed from its pool's spec. */
+/** A broker whose pod still has volumes that were removed from its KafkaNodePool. */
 export interface VolumeDrain {
   readonly id: number
   readonly podName: string
   /** The log directories on the removed volumes. */
   readonly paths: readonly string[]
-  /** True if the pod already mounts all volumes in the pool's spec. */
+  /** Whether the pod already mounts all volumes that its KafkaNodePool specifies. */
   readonly hasTargets: boolean
 }
 

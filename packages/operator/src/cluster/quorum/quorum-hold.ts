@@ -42,8 +42,8 @@ function isCommitted({ voters, leaderId, highWatermark }: QuorumDescription): bo
 }
 
 /**
- * Returns, by pool name, why the metadata log cannot move to another volume. Moving it changes the directory ID,
- * which makes the node a different voter.
+ * Returns, for each node pool whose metadata log cannot move to another volume, the reason. A move changes the
+ * log's directory ID, so KRaft would see the node as a different voter.
  */
 export async function metadataObstaclesOf(
   pass: ClusterPass,

@@ -41,7 +41,7 @@ export interface RollView {
   readonly health: Result<ClusterHealth, QueryFailure> | undefined
   /** How long a KRaft voter may be behind before it counts as lagging (`controller.quorum.fetch.timeout.ms`). */
   readonly voterLagMsMax: number
-  /** A broker has become ready within the last minute. */
+  /** Whether any broker became ready within the last minute. */
   readonly hasRecentStart?: boolean
 }
 
@@ -77,8 +77,8 @@ export function nextRestart(view: RollView): RollStep {
 }
 
 /**
- * Whether choosing the next pod to restart needs the cluster's health. The query is skipped if an unready node
- * blocks the restart anyway (rule 5).
+ * Whether the cluster's health must be queried to choose the next pod to restart. It need not be if an unready node
+ * blocks the restart anyway.
  */
 function mayNeedHealth(nodes: readonly RollNode[], due: readonly RollNode[]): boolean {
   return nodes.every(isReady) || hasOnlyControllers(nodes) || due.some(hasOldCertificates)

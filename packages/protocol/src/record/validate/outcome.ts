@@ -29,7 +29,7 @@ export interface AcceptedBatch {
   readonly isRebuilt: boolean
   readonly recordsCount: number
   readonly lastOffsetDelta: number
-  /** The batch's max timestamp after validation; rounded above 2^53. */
+  /** The batch's max timestamp after validation. Values above 2^53 are rounded. */
   readonly maxTimestamp: number
   /** Offset delta of the first record that has the max timestamp. */
   readonly offsetDeltaOfMaxTimestamp: number

@@ -6,7 +6,7 @@ import { hasVote, isMajority } from './voting.ts'
 
 /** Liveness checks for a quorum after the faults have ended. */
 
-/** A leader must be elected and have committed within this time after the last fault. */
+/** How soon after the last fault a KRaft leader must be elected and commit a record. */
 const LED_MS_MAX = 10_000
 const CAUGHT_UP_MS_MAX = 30_000
 /** How soon an isolated leader must resign: one and a half fetch timeouts, plus time for messages in flight. */

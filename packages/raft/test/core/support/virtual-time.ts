@@ -5,8 +5,8 @@ interface Happening {
 }
 
 /**
- * Limits on the number of simulated events, to catch endless loops: twice the highest rate of a working quorum,
- * plus an allowance for startup.
+ * Limits on the number of simulated events, to catch endless loops. They allow twice the event rate of a busy,
+ * healthy quorum, plus extra events for startup.
  */
 const HAPPENINGS_PER_MS_MAX = 3
 const HAPPENINGS_MIN = 20_000

@@ -30,7 +30,7 @@ export interface LeaderRange {
   readonly endOffset: Offset
 }
 
-/** How to adjust a log whose end offset is outside the leader's range. */
+/** How a follower adjusts its log when its end offset is outside the partition leader's offset range. */
 export type Realignment =
   | { readonly kind: 'truncate'; readonly to: Offset }
   | { readonly kind: 'restart'; readonly at: Offset }

@@ -18,7 +18,7 @@ import {
 import { buildPartitionResponse, epochRefusal, type LedLog } from './led-log.ts'
 import type { DecodedRequest, ServedVersions } from './plain-server.ts'
 
-/** The partitions that a broker leads. */
+/** The partitions that the test's mock broker leads. */
 export interface LedLogs {
   byId(topicId: Uuid, index: number): LedLog | undefined
   byName(topic: string, index: number): LedLog | undefined

@@ -16,8 +16,8 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
 }
 
 /**
- * Names of the response fields that identify an item, such as a topic or group. Used when the request lists those as
- * plain values rather than structures.
+ * Names of the response fields that identify an item, such as a topic or group. If a request lists its items as
+ * plain values, each value is copied into one of these fields.
  */
 const names: readonly string[] = [
   'name',
@@ -29,8 +29,8 @@ const names: readonly string[] = [
 ]
 
 /**
- * Builds a response in which everything requested fails with one error. Depending on the API, the error is
- * top-level or in each item, and the items then mirror those of the request.
+ * Builds a response that fails the whole request with one error. Depending on the API, the error is set at the top
+ * level or on each requested item, such as a topic.
  */
 export function buildErrorResponse(
   api: Api<unknown, unknown>,
@@ -46,8 +46,8 @@ export function buildErrorResponse(
 }
 
 /**
- * Fills a response template by repeating its single item (such as a topic or partition) for each item in the
- * request, recursively.
+ * Expands a response template, which has one placeholder item (such as a topic or partition), to one item per
+ * requested item. Nested lists are expanded the same way.
  */
 function withItems(template: Struct, requested: unknown): Struct {
   const list = Object.entries(template).find(
@@ -63,8 +63,8 @@ function withItems(template: Struct, requested: unknown): Struct {
 }
 
 /**
- * The items (such as topics) in a request or nested structure: its first list of structures or, failing that, its
- * first list of plain values.
+ * Finds the items (such as topics) that a request lists. Takes the first array of structures or, if there is none,
+ * the first array of plain values.
  */
 function itemsOf(requested: unknown): readonly unknown[] | undefined {
   if (typeof requested !== 'object' || requested === null) return undefined

@@ -52,7 +52,10 @@ export function oauthAccess(
   throw new SecurityConfigError(key, 'this program cannot fetch URLs; use another SASL mechanism.')
 }
 
-/** Creates a client for the endpoint in `key`. As in Kafka, its `ssl.*` settings are options of the login module. */
+/**
+ * Creates an HTTPS client for the OAuth URL in the given config key. As in Kafka, the client's `ssl.*` settings
+ * come from the JAAS login module's options.
+ */
 export function providerAt(
   key: string,
   { jaas, properties }: MechanismConfig,

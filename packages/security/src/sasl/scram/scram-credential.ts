@@ -2,7 +2,7 @@ import { createHash, createHmac, pbkdf2Sync } from 'node:crypto'
 
 export interface ScramMechanism {
   readonly name: 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
-  /** The mechanism's code in metadata records and admin requests. */
+  /** The number that identifies the SCRAM mechanism in metadata records and admin requests. */
   readonly code: number
   readonly hash: 'sha256' | 'sha512'
   readonly hashBytes: number

@@ -55,7 +55,7 @@ function unlock({ label, body }: Block, password: string): KeyObject | undefined
   if (label === 'ENCRYPTED PRIVATE KEY') {
     return new PasswordCrypto().decryptKey(new Der(Buffer.from(body, 'base64')), password)
   }
-  // OpenSSL's traditional encryption names its cipher and IV in headers.
+  // A key encrypted in OpenSSL's traditional format has PEM headers that give its cipher and IV.
   const [headers = '', cipher] =
     /^Proc-Type:4,ENCRYPTEDDEK-Info:(DES[\w-]+,\w{16}|[\w-]+,\w{32})/.exec(body) ?? []
   const key = [

@@ -1,7 +1,7 @@
 import { defineRecord, array, int32, int8, uuid } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Creates a partition. */
+/** The metadata record that creates a partition. */
 export const partitionRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'PartitionRecord',
