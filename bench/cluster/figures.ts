@@ -9,7 +9,7 @@ export interface Goal {
   readonly max?: number
 }
 
-/** Collects the measurements of each compared broker over all rounds. */
+/** Collects the benchmark results of all rounds, for each broker being compared. */
 export class Measurements {
   readonly #values = new Map<string, Map<string, number[]>>()
   readonly #sides = new Set<string>()
@@ -23,7 +23,10 @@ export class Measurements {
     this.#sides.add(side)
   }
 
-  /** Formats the medians and ranges as a table. With two brokers, adds the ratio of the second to the first. */
+  /**
+   * Formats each measurement's median and range as a table. If two brokers are compared, adds the ratio of the
+   * second's median to the first's.
+   */
   table(): string {
     const sides = [...this.#sides]
     const hasRatio = sides.length === 2

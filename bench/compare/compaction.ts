@@ -101,7 +101,7 @@ function cleanAll(
 }
 
 /**
- * Returns the cleaner's throughput in MB/s. Skips the first run if there are others, because it runs before JIT
+ * Returns the log cleaner's throughput in MB/s. If there are several cleanings, the first is left out as JIT
  * warm-up.
  */
 function rateOf(cleanings: readonly Cleaning[]): number {

@@ -59,8 +59,8 @@ export async function measureJoins({
   const protocols = { classic: classicMembers(JOINING_HEARTBEAT_MS), consumer: newConsumerMember }
   const { length } = wideTopic.partitions
   for (const [protocol, newMember] of Object.entries(protocols)) {
-    // The first round is a warm-up. These suffixes give group IDs with the same hash, so that every round uses the same
-    // coordinator.
+    // Each round uses a new group, and the first round is a warm-up. These suffixes give the group IDs the same
+    // hash, so all the groups have the same coordinator.
     for (const [round, suffix] of ['AaAa', 'AaBB', 'BBAa', 'BBBB'].slice(0, ROUNDS + 1).entries()) {
       await using connections = new Connections(cluster)
       const groupId = `joining-${protocol}-${suffix}`
@@ -114,8 +114,8 @@ async function measureIdleGroups(
       members.every(({ partition }) => partition) || undefined
     await eventually('all members have joined', haveJoined, OPERATION_MS_MAX)
     await delay(warmSeconds * 1000)
-    // Measure several rounds. Sessions left by an earlier benchmark case may expire during one, and the median ignores
-    // that outlier.
+    // Measure several rounds and use the median. One round may be an outlier, if group sessions left by an earlier
+    // benchmark expire during it.
     for (let round = 0; round < ROUNDS; round++) {
       const cpu = await measureCpuSeconds(cluster, () => delay(seconds * 1000))
       const figure = `heartbeats of 10,000 groups, ${protocol} protocol: % of a core, all nodes`

@@ -23,8 +23,8 @@ import { LoopbackNet, type LoopbackSocket } from './loopback-net.ts'
 const PORT = 9092
 
 /**
- * Lets a benchmark run the node's `endOfTurn` callbacks early. Otherwise they run at the end of the event loop
- * turn, as usual.
+ * Lets a benchmark run the callbacks that the node has deferred to the end of the event loop turn without waiting
+ * for it. Otherwise they run as usual.
  */
 class ManualTurns {
   readonly #waiting: (() => void)[] = []

@@ -51,7 +51,7 @@ export class LoopbackSocket implements Socket {
     this.hasEnded = true
   }
 
-  /** Sends a request. If the node responds synchronously, also completes its writes. */
+  /** Delivers a request to the node, then completes any socket writes that the node made synchronously. */
   send(frame: Uint8Array): void {
     this.#handlers?.onData(frame)
     this.drain()

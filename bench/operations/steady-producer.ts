@@ -11,10 +11,7 @@ const WARM_UP_SECONDS = 2
 export interface Produced {
   /** Latencies from `send` to the acknowledgement. */
   readonly latencies: LoadStats
-  /**
-   * Latencies of only those records that were sent during the period of interest, which the caller's `isCritical`
-   * callback marks.
-   */
+  /** Latencies of the records that were sent while the measured operation was in progress. */
   readonly criticalLatencies: LoadStats
   /** Number of acknowledged records, including the warm-up. */
   readonly acknowledged: number

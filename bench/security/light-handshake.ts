@@ -135,7 +135,7 @@ function endsWithFinished(flight: Buffer): boolean {
   return false
 }
 
-/** HKDF-Expand-Label, for at most one block. */
+/** TLS 1.3's key derivation function HKDF-Expand-Label, limited to one hash block of output. */
 function expand(secret: Buffer, label: string, length: number, ...context: Buffer[]): Buffer {
   const info = [uint16(length), sized(1, Buffer.from(`tls13 ${label}`)), sized(1, ...context)]
   return hmac(secret, Buffer.concat([...info, Buffer.of(1)])).subarray(0, length)

@@ -20,7 +20,7 @@ export interface DataDirectory {
   readonly port: number
 }
 
-/** Returns the server properties, which are the same for both brokers. */
+/** Returns the server.properties text, which is the same for Samsa and Apache Kafka. */
 function propertiesOf({ path, port }: DataDirectory): string {
   return [
     'process.roles=broker,controller',
@@ -44,7 +44,7 @@ const LOADED = /Loaded \d+ logs in (\d+)ms|"tookMs":(\d+)[^\n]*"msg":"logs loade
 export class StartedBroker {
   /** Time from process start until every partition had a leader. */
   readonly startMs: number
-  /** The part of `startMs` spent loading logs, as logged by the broker. */
+  /** The part of the startup time spent loading logs, according to the broker's log output. */
   readonly loadMs: number
   readonly #child: ChildProcess
   readonly #memoryFile: string
@@ -104,7 +104,10 @@ export class StartedBroker {
     return residentMegabytesOf(this.#child.pid!)
   }
 
-  /** Returns the size of the heap and buffers after a garbage collection. Works only for Samsa. */
+  /**
+   * Returns the broker's heap and buffer size in MB after a garbage collection. Works for Samsa, but not for Apache
+   * Kafka.
+   */
   async heldMegabytes(): Promise<number> {
     rmSync(this.#memoryFile, { force: true })
     this.#child.kill('SIGUSR2')

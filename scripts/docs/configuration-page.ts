@@ -37,7 +37,7 @@ them, and a starting node logs any that you have set. Unknown keys are ignored w
 This page is generated from \`packages/config/src/keys/\` by \`pnpm generate\`.
 `
 
-/** Defaults equal to the largest int or long mean "unlimited". */
+/** The largest int and long values. The page shows these defaults as "unlimited". */
 const unbounded: readonly string[] = ['2147483647', '9223372036854775807']
 
 function defaultOf({ defaultText, isRequired, behind }: KeyDescription): string {
@@ -50,8 +50,7 @@ function defaultOf({ defaultText, isRequired, behind }: KeyDescription): string 
 function table(title: string, keys: readonly KeyDescription[]): string {
   const rows = keys.map((key) => {
     const changes = key.update === 'read-only' ? 'restart' : 'dynamic'
-    // If a broker config is the default for a topic config, keep only the sentence of its description that names
-    // the topic config.
+    // Shorten a description that starts with "Default for the topic config …" to that first sentence.
     const meaning = key.meaning.replace(/(?<=^Default for the topic config \S+\.) .*/, '')
     return `| \`${key.name}\` | ${defaultOf(key)} | ${changes} | ${meaning} |\n`
   })

@@ -129,7 +129,7 @@ async function main(minutes: number, seed: number): Promise<void> {
   }
   print('')
   const neverHappened = occurrences.report()
-  // Count expected events that never occurred as failures, unless the run had already failed early.
+  // Each expected event that never occurred counts as a failure, unless another failure cut the run short.
   if (failed === 0) failed += neverHappened
   print(`\n${passed} passed, ${failed} failed`)
   process.exitCode = failed > 0 ? 1 : 0

@@ -14,7 +14,7 @@ import { freePortPair } from '../support/free-ports.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
-/** Marks test cases to which Apache Kafka sends no response. These are not sent, to avoid the wait. */
+/** Marks test cases that Apache Kafka never responds to. The test skips them, to avoid waiting for a timeout. */
 const NO_RESPONSE = 'no answer'
 
 let directory: string | undefined

@@ -19,7 +19,7 @@ type OutcomesByPhase = ReadonlyMap<string, ReadonlyMap<string, ToolOutcome>>
 const properties: readonly string[] = [
   'min.insync.replicas=2',
   'offsets.topic.replication.factor=3',
-  // Partition leaders move to their preferred replicas only when a test phase requests an election.
+  // Disable automatic leader balancing, so that preferred leaders are elected only when the test asks for it.
   'auto.leader.rebalance.enable=false',
   // Disable retention, because the records in the data directory recorded from Apache Kafka are old.
   'log.retention.ms=-1',

@@ -33,7 +33,8 @@ describe('the leak check that runs after each input', () => {
   test.for(leakKinds)('detects a leak: %s', async (plant) => {
     await node.recordBaseline()
     await node.plant(plant)
-    // Repeat the leak check. A periodic task has no timer while it runs, so one count may hide the leaked timer.
+    // Repeat the leak check until it fails. A periodic task has no timer while it runs, which can cancel out the
+    // leaked timer in one count.
     await expect
       .poll(() => node.expectHealthyWithoutLeaks(300).catch(String))
       .toMatch('the node leaked resources')

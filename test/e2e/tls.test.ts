@@ -339,7 +339,8 @@ test.each<[Record<string, string>, served: Partial<TlsSettings>, refused: Partia
   [{ 'ssl.enabled.protocols': 'TLSv1.2' }, {}, { versions: ['TLSv1.3'] }],
   [{ 'ssl.cipher.suites': 'TLS_AES_256_GCM_SHA384' }, {}, { versions: ['TLSv1.2'] }],
   [{ 'ssl.client.auth': 'requested' }, { identity: undefined }, { identity: foreign }],
-  // A trust anchor can be an intermediate CA. Certificates issued directly by its root are then not trusted.
+  // If the truststore has only an intermediate CA, certificates from that CA are accepted, and those issued
+  // directly by its root CA are rejected.
   [
     { 'ssl.truststore.location': '', 'ssl.truststore.certificates': intermediate.chain[0]! },
     { identity: issueNodeCertificate({}, intermediate) },

@@ -39,7 +39,10 @@ export interface TypedProject {
   readonly knowsNode: boolean
 }
 
-/** All combinations of project settings. `preserve` resolves modules as bundlers do. */
+/**
+ * Every combination of TypeScript project settings to test. The `preserve` module setting resolves modules as
+ * bundlers do.
+ */
 export const typedProjects: readonly TypedProject[] = (['module', 'commonjs'] as const).flatMap(
   (type) =>
     (['node16', 'nodenext', 'preserve'] as const).flatMap((module) =>

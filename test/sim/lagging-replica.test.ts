@@ -64,8 +64,8 @@ async function write({ operator }: ClusterWorld, word: string): Promise<void> {
 }
 
 /**
- * Reads the test topics and returns only the records that all replicas must still have, since each replica runs
- * retention and compaction independently.
+ * Reads the test topics and returns only the records that every replica must still have. Other records may differ
+ * between replicas, which run retention and compaction independently.
  */
 async function read({ operator }: ClusterWorld): Promise<Record<string, string>> {
   const consumer = new Consumer({ ...operator.options, offsetReset: 'earliest' })
@@ -97,7 +97,8 @@ test.for(Object.entries(hindrances))(
       await admin.deleteTopic('renewed')
       await create(world, 'renewed')
       await write(world, 'new')
-      // Delete records up to the middle of a batch. The DeleteRecords response waits for every live follower.
+      // Delete records up to the middle of a batch. Await the response later, because DeleteRecords waits for every
+      // live follower.
       const trimming = admin.deleteRecords([{ topic: 'trimmed', partition: 0, beforeOffset: 16 }])
       await operator.sleep(2000)
       release()

@@ -1,4 +1,4 @@
-/** Tests that the log explains common mistakes in a cluster's setup. */
+/** Tests that a node's log messages explain common mistakes in a cluster's setup. */
 import { replaceFile } from '@samsa/log'
 import { expect, test } from 'vitest'
 import { inCluster, STATIC_VOTERS } from './support/role-cluster.ts'

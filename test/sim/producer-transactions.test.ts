@@ -54,8 +54,8 @@ async function commit(producer: Producer, ...values: readonly string[]): Promise
 }
 
 /**
- * Reads committed records until one has the value "last". Keeps polling, because markers are written only after a
- * commit returns.
+ * Reads committed records until one has the value "last". It polls repeatedly, because a transaction's markers are
+ * written only after its commit has returned.
  */
 async function readCommitted(options: ProducerOptions): Promise<string[]> {
   const isolationLevel = 'read_committed'
@@ -124,7 +124,8 @@ describe.each([1, 2])('transaction.version %i', (level) => {
       await using other = await startProducer(world, {}, { transactionalId: 'other' })
       await beginWith(slow, 'slow')
       await commit(other, 'last')
-      // The open transaction blocks the reader until the coordinator aborts it.
+      // The first producer's open transaction blocks the read_committed consumer until the coordinator aborts that
+      // transaction.
       expect(await readCommitted(world.options())).toEqual(['last'])
       await expect(slow.commitTransaction()).rejects.toMatchObject(FATAL)
     }))

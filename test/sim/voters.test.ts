@@ -45,7 +45,7 @@ test(
       await grow(cluster, 'c5')
       expect(await cluster.voters()).toEqual(['c1', 'c2', 'c3', 'c4', 'c5'])
 
-      // With two of the original voters down, a majority requires the new voters.
+      // Take two of the three original voters down, so that a majority needs the added voters.
       cluster.kill('c1')
       await cluster.wipe('c2')
       await restart(cluster, 'b9')
@@ -84,8 +84,8 @@ test(
     await grow(cluster, 'c2', first)
     expect(await cluster.remove('c1')).toBe('NONE')
     await cluster.sleep(SETTLE_MS)
-    // A new broker finds the quorum through the removed voter, which redirects it. An existing broker finds the
-    // voters in its metadata log.
+    // Both brokers are configured with only the removed voter's address. The new broker is redirected from there to
+    // the quorum, and the existing one finds the voters in its metadata log.
     await cluster.join('b9', first)
     cluster.kill('c2')
     await cluster.sleep(20_000)

@@ -20,8 +20,8 @@ export interface PeerCodec {
 }
 
 /**
- * Sample messages for a third-party client's codec: the request as plain values by field name (int64 as bigint if
- * that client expects it), and the encoded response.
+ * Sample messages for benchmarking a third-party client's codec. The request is given as plain values by field
+ * name, with int64 as bigint if that client expects it. The response is already encoded.
  */
 export interface Content {
   readonly request: Readonly<Record<string, unknown>>
@@ -79,7 +79,10 @@ export async function platformaticCodecs(
   return codecs
 }
 
-/** Builds a function's positional arguments from its parameter names. Returns null if a name is unknown. */
+/**
+ * Builds the arguments for a function by matching its parameter names to the request's fields. Returns null if a
+ * parameter matches no field.
+ */
 function valuesFor(
   source: string,
   request: Readonly<Record<string, unknown>>,

@@ -158,7 +158,10 @@ export class WheelSlots {
     return this.#nextTick() + this.#startMs
   }
 
-  /** Advances to `nowMs` and returns the timers that are due. They are unlinked but have not run yet. */
+  /**
+   * Advances the timing wheel to the given time, then removes and returns the timers that are due. The caller runs
+   * them.
+   */
   takeDue(nowMs: number): readonly WheelTimer[] {
     const nowTick = Math.floor(nowMs - this.#startMs)
     for (let tick = this.#nextTick(); tick <= nowTick; tick = this.#nextOnLevels()) {

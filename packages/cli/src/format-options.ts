@@ -7,7 +7,7 @@ import { flag, type Option, text, texts, type ValuesOf } from './frame/option.ts
 import { UsageError } from './frame/usage-error.ts'
 
 /** Options for the initial state of a new cluster, as in `kafka-storage format`. */
-// A type alias, because an interface is not assignable to `OptionMap`.
+// Declared as a type alias because TypeScript does not accept an interface where the `OptionMap` type is expected.
 export type FormatOptions = {
   readonly standalone: Option<boolean>
   readonly 'initial-controllers': Option<string | undefined>
@@ -74,8 +74,8 @@ export function parseFormatOptions(given: ValuesOf<FormatOptions>): Formatting {
 }
 
 /**
- * Checks that `--cluster-id` may be omitted. Rejects with `CommandError` if a random ID would prevent the node from
- * joining the others.
+ * Rejects with `CommandError` if the node needs an explicit `--cluster-id`, because a random one would keep it from
+ * joining the other nodes.
  */
 export async function ensureClusterIdOptional(
   config: StaticConfig,

@@ -48,7 +48,8 @@ const facts = readFileSync(new URL('support/apache-keys.jsonl', import.meta.url)
 const fixedHere: readonly string[] = ['listeners', 'listener.security.protocol.map']
 
 function expectDefined(keys: Keys, theirs: readonly Definition[]): void {
-  // Apache Kafka's authorizer reads these keys without defining them.
+  // Exclude these keys from the comparison: Apache Kafka's authorizer reads them, but they have no config
+  // definition there.
   const ofAuthorizer = ['allow.everyone.if.no.acl.found', 'super.users']
   const ours = [...keys.values()].filter(
     ({ name }) => !name.startsWith('samsa.') && !ofAuthorizer.includes(name),
@@ -85,7 +86,8 @@ test.each(kinds)('%s keys accept and reject the same values as Apache Kafka', (k
         `${name} takes`,
       )
       .toEqual([])
-    // Java validates a class by loading it. Samsa never loads classes, so skip these keys.
+    // Skip the invalid values of class-valued configs. Apache Kafka rejects them by trying to load the class, which
+    // Samsa never does.
     if (type === 'class') continue
     expect
       .soft(

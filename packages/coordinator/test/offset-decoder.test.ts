@@ -32,7 +32,8 @@ test('a record decodes to what was written, whatever came before it', () => {
       const decoder = new OffsetDecoder()
       for (const [recordOffset, { key, ...offset }] of commits.entries()) {
         const record = offsetRecord(key.group, key.topic, key.partition, offset, writer)
-        // The version of the offset commit record that has an expiry timestamp stores no leader epoch or topic ID.
+        // An offset with an expiry timestamp is written in an older record version, which has no leader epoch or
+        // topic ID.
         const dropped = offset.expireTimestampMs < 0 ? {} : { leaderEpoch: -1, topicId: ZERO_UUID }
         expect(decoder.decodeKey(record.key)).toEqual(key)
         expect(decoder.decodeValue(record.value!, recordOffset)).toEqual({

@@ -13,9 +13,9 @@ export interface LogConfig {
   readonly segmentIndexBytes: number
   /** `index.interval.bytes`: log bytes between two index entries. */
   readonly indexIntervalBytes: number
-  /** `retention.ms`; −1 for no time limit. */
+  /** The `retention.ms` setting: how long records are kept; −1 for no time limit. */
   readonly retentionMs: number
-  /** `retention.bytes`; −1 for no size limit. */
+  /** The `retention.bytes` setting: the size above which old segments are deleted; −1 for no size limit. */
   readonly retentionBytes: number
   /** `cleanup.policy`: delete, compact, or both. */
   readonly isDeleted: boolean
@@ -36,7 +36,7 @@ export interface LogConfig {
   readonly flushMs: number
   /** `file.delete.delay.ms`: delay between renaming a file to `.deleted` and removing it. */
   readonly fileDeleteDelayMs: number
-  /** The broker's `producer.id.expiration.ms`. */
+  /** The broker's `producer.id.expiration.ms` setting: how long an idle producer's state is kept. */
   readonly producerIdExpirationMs: number
 }
 

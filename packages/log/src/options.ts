@@ -9,11 +9,14 @@ export interface LogLimits {
   /** Maximum bytes and number of queued appends in one write to a partition. */
   readonly appendGroupBytesMax: number
   readonly appendGroupPiecesMax: number
-  /** `append` returns false once a partition's queue exceeds this size. */
+  /** A log signals backpressure to its writers once its queued appends exceed this size. */
   readonly partitionAppendQueueBytesMax: number
   /** Writes to a log of up to this size are synchronous, unless such writes have recently been slow. */
   readonly writeNowBytesMax: number
-  /** Appends to all partitions are buffered until the event loop turn ends or they reach this size. */
+  /**
+   * The node buffers appends until the event loop turn ends, or until they total this many bytes across all
+   * partitions.
+   */
   readonly gatheredBytesMax: number
   /** Reads up to this size are synchronous, unless such reads have recently been slow. */
   readonly readNowBytesMax: number
@@ -22,9 +25,9 @@ export interface LogLimits {
    * memory first.
    */
   readonly spanBytesMin: number
-  /** Memory for the node's tail cache; 0 disables it. */
+  /** Memory for the node-wide cache of each partition's newest batches; 0 disables the cache. */
   readonly tailCacheBytesMax: number
-  /** A partition is no longer cached once it has had no tail reads for this long. */
+  /** A partition's newest batches are no longer cached once nothing has read at its log end for this long. */
   readonly tailCacheIdleMsMax: number
   /** Node-wide memory for cached index pages. */
   readonly indexCacheBytesMax: number
@@ -108,7 +111,7 @@ export interface LogDependencies {
 }
 
 export interface LogManagerOptions extends LogDependencies {
-  /** `log.dirs`. A directory with a disk fault goes offline; the others are locked and read. */
+  /** The log directories (`log.dirs`). Each is locked and read at startup, or goes offline if its disk fails. */
   readonly directories: readonly string[]
   /** Directory of the metadata log, which need not be one of `directories`. Defaults to the first of them. */
   readonly metadataDirectory?: string

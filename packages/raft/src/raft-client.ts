@@ -4,7 +4,6 @@ import type { ControlRecord } from './record/control-record.ts'
 import type { MetadataRecord } from './record/metadata-record.ts'
 import type { SnapshotStream } from './snapshot/snapshot.ts'
 
-/** The quorum leader and its epoch. */
 export interface LeaderAndEpoch {
   /** The KRaft leader's node ID; −1 if it is unknown. */
   readonly leaderId: NodeId
@@ -19,7 +18,7 @@ export interface CommittedBatch {
   /** When the leader appended the batch, in milliseconds since the Unix epoch. */
   readonly appendTimestampMs: number
   readonly sizeBytes: number
-  /** Record i has offset `baseOffset + i`. Empty in a control batch. */
+  /** The batch's metadata records, at consecutive offsets from its base offset. Empty in a control batch. */
   readonly records: readonly MetadataRecord[]
   /** Control records such as LeaderChange, KRaftVersion and Voters. Empty in a data batch. */
   readonly controlRecords: readonly ControlRecord[]
@@ -81,7 +80,7 @@ export interface ElectionStatus {
 export interface RaftClient {
   readonly nodeId: NodeId
   leaderAndEpoch(): LeaderAndEpoch
-  /** Returns the leader's address; undefined while it is unknown. */
+  /** Returns the KRaft leader's address; undefined while it is unknown. */
   leaderAddress(): Address | undefined
   electionStatus(): ElectionStatus
   /** All records below this offset are committed, that is, on disk on a majority of voters. */
@@ -108,7 +107,10 @@ export interface RaftClient {
    */
   append(epoch: LeaderEpoch, records: readonly MetadataRecord[]): Offset
 
-  /** Whether this node leads a static quorum and all voters have reported what a `kraft.version` upgrade needs. */
+  /**
+   * Whether this node can upgrade `kraft.version` to 1: it leads a static quorum, and every voter has sent it the
+   * details that the upgrade needs.
+   */
   canFinalizeVoters(): boolean
 
   /**

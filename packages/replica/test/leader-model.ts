@@ -158,7 +158,10 @@ export class LeaderModel {
     if (isr.length < this.#image.isr.length) this.#change({ isr }, 0)
   }
 
-  /** Simulates another ISR member leading for a while. The other logs are truncated to match its log. */
+  /**
+   * Simulates another ISR member being the partition leader for a while. The followers' logs are truncated to match
+   * its log.
+   */
   #usurp(id: number): void {
     if (!this.#image.isr.includes(nodeId(id))) return
     for (const other of REPLICAS) {

@@ -34,7 +34,7 @@ function valuesOf(records: readonly KafkaRecord[]): readonly (string | null)[] {
   return records.map(({ value }) => value)
 }
 
-/** Starts an application consumer that commits what it reads. */
+/** Starts a kafkajs consumer that commits each record it reads. Returns a function that stops it. */
 async function consume(groupId: string, topic: string): Promise<() => Promise<void>> {
   const consumer = clientOf(kafka, 'reader').consumer({ groupId })
   await consumer.connect()

@@ -62,8 +62,8 @@ describe('a crash', () => {
   })
 
   /**
-   * For each crash mode: a pattern for the unsynced bytes that may survive, and the minimum number of distinct
-   * outcomes.
+   * For each kind of simulated crash: a regular expression for what may remain of the unsynced bytes, and how many
+   * different results the test must see at least.
    */
   const outcomes: readonly [CrashMode, RegExp, number][] = [
     ['dropUnsynced', /^$/, 1],

@@ -22,7 +22,7 @@ export const MACHINES: readonly number[] = Array.from({ length: VOTERS_MIN + 1 }
 const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
 const STOP_MS_MAX = 60_000
 
-/** The run has its own network namespace, so all ports are free. */
+/** Fixed ports are safe, because the test runs in its own network namespace. */
 const at = (base: number, machine: number): Address => ({ host: '127.0.0.1', port: base + machine })
 export const addressOf = (machine: number): Address => at(9000, machine)
 const controllerAddressOf = (machine: number): Address => at(9100, machine)
@@ -31,13 +31,16 @@ const textOf = ({ host, port }: Address): string => `${host}:${port}`
 
 export interface NodeEnvironment {
   readonly directory: string
-  /** Path of the bundle to run. */
+  /** Path of the Samsa bundle that the node runs. */
   readonly program: string
   readonly links: Links
   fail(error: Error): void
 }
 
-/** A combined broker and controller that runs as a process behind proxies, across all its restarts. */
+/**
+ * One combined broker and controller in the chaos test. It runs as a child process behind proxies, and this object
+ * outlives its restarts.
+ */
 export class NodeProcess implements OperatedNode {
   id: number
   readonly name: string
@@ -45,7 +48,10 @@ export class NodeProcess implements OperatedNode {
   readonly controllerAddress: Address
   readonly directories: readonly string[]
   readonly files: Disks
-  /** Set while the node is allowed to exit on its own: a node stops when its metadata disk is full. */
+  /**
+   * Called if the node exits on its own. Set only while the test expects that, because the node's metadata disk is
+   * full.
+   */
   onFailure: (() => void) | undefined
   readonly #environment: NodeEnvironment
   readonly #directory: string
@@ -88,7 +94,7 @@ export class NodeProcess implements OperatedNode {
     const hook = fileURLToPath(new URL('sync-journal.ts', import.meta.url))
     const command = [process.execPath, '--import', hook, this.#environment.program, ...args]
     const log = openSync(join(this.#directory, 'samsa.log'), 'a')
-    // The parent-death signal ensures that no node outlives the run.
+    // Have the kernel kill the node if this test process dies.
     const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], {
       stdio: ['ignore', 'ignore', log],
       env: { ...process.env, SAMSA_SYNC_JOURNAL: this.files.journal },
@@ -173,7 +179,7 @@ export class NodeProcess implements OperatedNode {
       'metadata.log.max.record.bytes.between.snapshots=20000',
       'metadata.log.segment.ms=30000',
       'metadata.max.retention.ms=60000',
-      // Free the space of reassigned replicas quickly.
+      // Delete segment files soon, so that replicas that were moved away free their disk space quickly.
       'log.segment.delete.delay.ms=1000',
     ]
   }

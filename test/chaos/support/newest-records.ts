@@ -41,7 +41,8 @@ export class NewestRecords {
   }
 
   #apply(batch: StoredBatch): void {
-    // Skip a batch that is already accounted for: it was an idempotent producer's acknowledged retry.
+    // Skip a batch that has already been applied. An idempotent producer's retry is acknowledged with the original
+    // offset.
     if (batch.baseOffset < this.#endOffset) return
     if (batch.baseOffset > this.#endOffset) {
       throw new Error(`${this.#stream.name}: no known batch accounts for offset ${this.#endOffset}`)

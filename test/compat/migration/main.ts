@@ -92,7 +92,8 @@ const kit =
   exitWithUsageError('SAMSA_PEERS_KIT must point to the kit with Apache Kafka')
 const layout = { isSeparate: args.includes('--separate'), isDynamic: args.includes('--dynamic') }
 
-// Give the verifiable clients the same fast-start JVM options as the servers.
+// Start Apache Kafka's verifiable producer and consumer with the same JVM options that speed up the brokers'
+// startup.
 process.env['KAFKA_JVM_PERFORMANCE_OPTS'] ??= (await ServerClasses.of(kit)).options.join(' ')
 await refreshBundle()
 const outcomes: Outcome[] = []

@@ -18,7 +18,10 @@ function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
-/** Yields the outcome of each command. Ends early if the setup for the next command fails. */
+/**
+ * Runs the test's tool commands against one Kafka implementation and yields each outcome. Stops early if a
+ * command's setup fails.
+ */
 async function* outcomesOn(kit: string, program: Implementation): AsyncGenerator<ToolOutcome> {
   const own = join(directory, program.toLowerCase())
   await mkdir(own)

@@ -2,7 +2,7 @@ import { Admin, type ClusterOptions, type Outcome } from '@samsa/client'
 
 type CallResults = readonly (readonly [call: string, answer: unknown])[]
 
-/** Returns the value, or the error code and the broker's message. */
+/** Returns an admin call's result or, if it failed, the error code and the broker's error message. */
 function summarize(outcome: Outcome<unknown>): unknown {
   if (outcome.ok) return outcome.value
   const { errorCode, message } = outcome.failure

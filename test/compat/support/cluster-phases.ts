@@ -1,6 +1,9 @@
 /** One phase of the three-node test: a change to the cluster, followed by Apache Kafka tool commands. */
 export interface ClusterPhase {
-  /** Stops, kills or starts a node. The commands run after the cluster has settled. */
+  /**
+   * The node to stop, kill or start at the beginning of this test phase. The phase's tool commands run once the
+   * cluster has settled.
+   */
   readonly first?: readonly ['stop' | 'kill' | 'start', node: number]
   /** Whether to elect the preferred partition leaders before this phase's tool commands run. */
   readonly isBalanced?: true

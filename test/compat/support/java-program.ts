@@ -17,8 +17,8 @@ const names = ['Judge', 'ToolShell'] as const
 let args: Promise<readonly string[]> | undefined
 
 /**
- * Returns the arguments for the SAMSA_PEERS_KIT script that run a Java program from `judges/` with Apache Kafka's
- * jars. The program is compiled once per source change, instead of at every start.
+ * Returns the command-line arguments that run one of the Java test programs in `judges/` with Apache Kafka's jars.
+ * They are for the launcher script in SAMSA_PEERS_KIT. The program is recompiled only when its source changes.
  */
 export async function javaProgram(
   kit: string,

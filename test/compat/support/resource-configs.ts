@@ -9,14 +9,14 @@ import {
 } from '@samsa/protocol'
 import type { PlainClient } from '../../support/plain-client.ts'
 
-/** Config changes for the non-topic resources whose configs are stored in the metadata. */
+/** The test's config changes: two for brokers, one for client metrics and one for a group. */
 const changes: readonly (readonly [type: number, name: string, key: string, value: string])[] = [
   [4, '', 'message.max.bytes', '3000000'],
   [4, '1', 'log.flush.interval.ms', '60000'],
   [16, 'subscription', 'interval.ms', '5000'],
   [32, 'readers', 'consumer.session.timeout.ms', '50000'],
 ]
-/** The ConfigSource values of static broker configs and of defaults. */
+/** The DescribeConfigs source codes that mean a config is not set dynamically: static broker config and default. */
 const notSet: readonly number[] = [4, 5]
 
 /** Applies all of `changes`. Throws if the broker rejects one. */

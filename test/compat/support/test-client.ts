@@ -7,7 +7,7 @@ import type { ToolOutcome } from './apache-tools.ts'
 export type Codec = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
 export const codecs: readonly Codec[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 
-/** A record that a group member reported after committing it. */
+/** A record that a test consumer has read, committed and reported to the test. */
 export interface ConsumedRecord {
   readonly partition: number
   readonly offset: number
@@ -22,7 +22,7 @@ export interface TestClient {
   readonly name: string
   /** Returns why the client cannot run on this machine, or undefined if it can. */
   missing(access?: TlsAccess): Promise<string | undefined>
-  /** The codecs that the client includes. */
+  /** The compression codecs that the client supports. */
   readonly codecs: readonly Codec[]
   /** Returns the command that creates a topic with two partitions through the client's admin API. */
   createCommand(bootstrap: string, topic: string): ClientCommand
@@ -121,7 +121,7 @@ export class GroupMemberProcess {
     return this.#stderr
   }
 
-  /** Makes the Java member leave the group and join it again, as in a rolling restart. */
+  /** Makes a Java test consumer leave its group and join it again, as in a rolling restart. */
   rejoin(protocol: GroupProtocol, topic: string): void {
     this.#child.stdin?.write(`${protocol} ${topic}\n`)
   }

@@ -18,8 +18,8 @@ interface Kubeconfig {
 const HOST = '127.0.0.1'
 
 /**
- * Starts a proxy to the cluster's API server and writes a kubeconfig for it to `path`. A request for which `admits`
- * returns false is not forwarded and gets no response. Returns a function that closes the proxy.
+ * Starts a proxy to the Kubernetes API server and writes a kubeconfig file for it. Requests that the callback
+ * rejects are not forwarded and get no response. Returns a function that closes the proxy.
  */
 export async function startApiProxy(
   cluster: KubeCluster,
@@ -38,7 +38,7 @@ export async function startApiProxy(
     const sent = request(target, { path: call.url, method: call.method, headers, agent })
     sent.on('error', () => response.destroy())
     sent.on('response', (upstreamResponse) => {
-      // The client was killed while the proxy was forwarding its request.
+      // Discard the response if the client was killed while the proxy was forwarding its request.
       if (response.destroyed) return void upstreamResponse.destroy()
       response.writeHead(upstreamResponse.statusCode!, upstreamResponse.headers).flushHeaders()
       pipeline(upstreamResponse, response, () => {})

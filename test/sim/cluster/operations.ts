@@ -43,7 +43,7 @@ export class ClusterOperations<Node extends OperatedNode> {
   readonly #running: Promise<unknown>
   #isOver: boolean
 
-  /** Starts the reassignments and voter changes. */
+  /** Starts making random partition reassignments and KRaft voter changes in the background. */
   constructor(
     cluster: OperatedCluster<Node>,
     randomOf: (name: string) => Prng,
@@ -131,8 +131,8 @@ export class ClusterOperations<Node extends OperatedNode> {
   }
 
   /**
-   * Call after the last fault. Reassigns all partitions once more under the current throttles, and checks that they
-   * end up as requested. Resolves with the assignments once all copying has finished.
+   * Ends the test's admin operations; call it after the last fault. Reassigns all partitions once more under the
+   * current throttles and checks the result. Resolves with the assignments once all copying has finished.
    */
   async finish(): Promise<readonly ReplicaAssignment[]> {
     const cluster = this.#cluster

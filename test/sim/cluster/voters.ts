@@ -59,7 +59,10 @@ export class VoterChanges {
   onJoining: ((node: OperatedNode) => void) | undefined
   readonly #cluster: OperatedCluster
   readonly #random: Prng
-  /** Uses its own connections to the nodes, because a voter change request blocks its connection until it completes. */
+  /**
+   * Separate connections to the nodes for voter changes, because such a request blocks its connection until it
+   * completes.
+   */
   readonly #view: ClusterView
   /**
    * IDs of the voters for which an add or remove request got no response. Such a request may still be executed at

@@ -67,7 +67,7 @@ if (values.trace) {
   const [scenario] = chosen
   const world = createQuorumWorld(scenario!, seed)
   traceTo(world, print)
-  // Ignore a failure of this traced run. It is reported below, with the other results.
+  // Ignore a failure here: this seed runs again below, and its failure is reported then.
   await playScenario(scenario!, seed, world).catch(() => undefined)
 }
 const startMs = performance.now()

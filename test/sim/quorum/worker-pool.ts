@@ -6,8 +6,8 @@ import { scenarios } from './scenarios.ts'
 import { type CoverageEvent, EventCoverage } from './event-coverage.ts'
 
 /**
- * Node.js options for the workers: each run allocates a short-lived simulation and thousands of handled errors. Run
- * a seed by itself to get stack traces.
+ * Node.js options that speed up the worker processes. Simulations create many short-lived objects and thousands of
+ * handled errors, so the young generation is large and stack traces are off. Run a single seed to get stack traces.
  */
 const execArgv: string[] = [
   ...process.execArgv,
@@ -17,7 +17,6 @@ const execArgv: string[] = [
 
 const SEEDS_PER_BATCH = 3
 
-/** A batch of seeds for one worker. */
 export interface SeedBatch {
   readonly scenario: string
   readonly seeds: readonly number[]

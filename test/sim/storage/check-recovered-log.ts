@@ -106,7 +106,10 @@ function textOf(record: BatchRecord): string {
   return `${record.offset} ${record.timestamp} ${keyOf(record)} ${value}`
 }
 
-/** Checks the last sequence of each producer that has batches in the log, or had some before compaction. */
+/**
+ * Checks the log's last sequence number for each producer that has batches in the log, or had some before
+ * compaction.
+ */
 function checkProducers(view: LogView, promised: readonly WrittenBatch[]): void {
   const known = new Map(view.producers.map((one) => [one.producerId as number, one.lastSequence]))
   for (const [producerId, sequence] of lastSequences(view.batches)) {

@@ -4,7 +4,7 @@ import { BatchView, records } from '@samsa/protocol'
 import type { WrittenBatch } from './guarantees.ts'
 import { tools } from './storage-node.ts'
 
-/** Everything that a log reports through its API. */
+/** A copy of a log's contents and state, read through its public API. */
 export interface LogView {
   readonly name: string
   readonly topicId: Uuid

@@ -4,7 +4,7 @@ import { Admin, type ConsumedRecord, Consumer, type ProducerOptions } from '@sam
 import { type SimHost, Simulation, type SimulationSettings } from '@samsa/testkit'
 import { formatHost, simulatedTools, startSimulatedNode } from './simulated-node.ts'
 
-/** A running simulated node, and a host for Samsa's own clients. */
+/** A simulation with one running node, and a second host on which Samsa's clients run. */
 export interface ClientWorld {
   readonly simulation: Simulation
   readonly host: SimHost

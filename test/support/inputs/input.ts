@@ -10,11 +10,14 @@ declare module 'vitest' {
 /** An invalid or unusual request and the broker's expected reaction. */
 export interface Input {
   readonly name: string
-  /** Short description of the bytes sent. */
+  /** Short description of what the test case sends to the broker. */
   readonly sent: string
-  /** Expected outcome, in the format of `outcomeOf`. */
+  /** The expected outcome of the request, as text. */
   readonly expected: string
-  /** Apache Kafka's outcome, if Samsa differs on purpose. docs/differences.md gives the reasons. */
+  /**
+   * Apache Kafka's outcome for this test case, set only if Samsa deliberately differs. docs/differences.md gives
+   * the reasons.
+   */
   readonly apache?: string
   /** Sends the test case's request and returns the outcome. */
   readonly send: (to: TargetBroker) => Promise<string>

@@ -16,7 +16,10 @@ function filled<Bytes extends Uint8Array<ArrayBuffer>>(bytes: Bytes): Bytes {
   return process.getBuiltinModule('node:crypto').randomFillSync(bytes)
 }
 
-/** The real `Random`: cryptographically strong, refilled from the operating system 4 KiB at a time. */
+/**
+ * The production source of random numbers: cryptographically strong, and refilled from the operating system 4 KiB
+ * at a time.
+ */
 export class NodeRandom implements Random {
   readonly #pool: Buffer<ArrayBuffer>
   readonly #nextWord: () => number

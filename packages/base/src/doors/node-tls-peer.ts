@@ -25,8 +25,8 @@ export function checkClient(socket: TLSSocket, { peerRules }: TlsSettings): Chec
 }
 
 /**
- * Applies `TlsPeerRules` to the server certificate of an outgoing connection. Replaces the verification result that
- * Node is about to read, so Node still closes a rejected connection before anything is sent.
+ * Adds Samsa's own checks of the server certificate to an outgoing TLS connection. Their result replaces OpenSSL's
+ * before Node.js reads it, so Node.js closes a rejected connection before any data is sent.
  */
 export function applyServerRules(socket: TLSSocket, { peerRules }: TlsSettings): void {
   if (peerRules === undefined) return

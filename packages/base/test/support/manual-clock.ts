@@ -51,7 +51,7 @@ export class ManualClock implements Clock {
     this.#afterIo.push(callback)
   }
 
-  /** Runs every timer up to `ms`, each at its time. */
+  /** Advances the clock to the given time, running each timer at its deadline along the way. */
   advanceTo(ms: number): void {
     for (;;) {
       const next = this.#earliest()

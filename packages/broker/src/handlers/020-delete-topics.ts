@@ -75,7 +75,7 @@ interface ScreenedTopics {
   readonly rejected: readonly DeleteTopicsResponseTopic[]
 }
 
-/** Separates malformed and duplicate topic references from those that go to the controller. */
+/** Rejects the malformed and duplicate topics of a DeleteTopics request. The others go to the controller. */
 function screenTopics(requested: readonly TopicReference[]): ScreenedTopics {
   const rejected: DeleteTopicsResponseTopic[] = []
   const names = new Map<string, number>()

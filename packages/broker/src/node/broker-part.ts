@@ -111,14 +111,14 @@ export class BrokerPart {
     metadata.reader.subscribe(
       new RegistrationRenewal(this.#parts.nodeId, () => void this.#lifecycle.registerAgain()),
     )
-    // Report directories that went offline during registration.
+    // Report to the controller any log directories that went offline while the broker was registering.
     for (const directory of logs.directories) if (directory.isOffline) this.#reports.lost(directory)
     for (const replica of logs.withheld()) this.#reports.withheld(replica)
     followCordoned(nodeConfig, logs, () => this.#lifecycle.heartbeatNow())
     // When another controller becomes active, send it a heartbeat immediately.
     metadata.leaders.onChange(() => this.#lifecycle.heartbeatNow())
-    // Reconnect at once, because the controller starts checking whether a broker is dead once it has had no
-    // heartbeat connection for 100 ms.
+    // Reconnect at once with a heartbeat. After 100 ms without a heartbeat connection, the controller starts
+    // checking whether this broker is dead.
     this.#heartbeats.onDisconnected = () => this.#lifecycle.heartbeatNow()
     watched.stage = 'opening partitions'
     metadata.reader.subscribe(this.#recovery.incomplete)
@@ -131,9 +131,9 @@ export class BrokerPart {
   }
 
   /**
-   * Whether the broker keeps its ports closed until it asks to be unfenced. In a cluster, closed ports send clients
-   * to other brokers and show the active controller that the broker's previous process is dead. This works only if
-   * the advertised addresses are known before the ports are bound.
+   * Whether the starting broker delays binding its ports until it asks to be unfenced. In a cluster, refused
+   * connections make clients try other brokers, and show the active controller that the broker's previous process
+   * is dead. The delay is possible only if the advertised addresses are known without binding.
    */
   #bindsLate(): boolean {
     const { metadata, nodeId } = this.#parts

@@ -112,8 +112,8 @@ function absentIn(
 }
 
 /**
- * Logs one message for each missing log directory. Its count of affected partitions excludes those that were moved
- * by hand to another directory.
+ * Logs one message for each missing log directory, with the number of affected partitions. Partitions that were
+ * moved by hand to another directory are not counted.
  */
 function logMissing(
   options: LoadLogsOptions,
@@ -122,7 +122,7 @@ function logMissing(
 ): void {
   const { logger, logs, survey } = options
   const unavailablePaths = new Map([...survey.missingPaths].map(([path, id]) => [id, path]))
-  // A log directory whose ID could not be read may be one of those that appear to be missing. Its failure has
+  // A log directory that failed before its ID was read may be the one that seems to be missing. That failure has
   // already been logged.
   const hasFailed = logs.directories.some(({ meta }) => meta.directoryId === ZERO_UUID)
   for (const id of missing) {

@@ -21,7 +21,7 @@ export interface FormatStorageOptions extends Pick<
   'features' | 'initialQuorum' | 'metadataVersion' | 'scramUsers'
 > {
   readonly config: StaticConfig
-  /** Defaults to the cluster id of any already formatted directory, otherwise to a random id. */
+  /** The cluster ID. Defaults to that of any directory that is already formatted, otherwise to a random ID. */
   readonly clusterId?: string | undefined
   readonly ignoreFormatted?: boolean
   /** Called with the directories to be formatted, before anything is written. It can reject to abort formatting. */
@@ -115,7 +115,7 @@ export interface StorageDescription {
   readonly metadataLog: {
     readonly lastEpoch: number
     readonly endOffset: number
-    /** The voters in `--initial-controllers` format; null if they are static. */
+    /** The KRaft voters in `--initial-controllers` format; null for a static quorum. */
     readonly voters: string | null
   } | null
   /** One sentence for each problem that prevents the node from starting. */

@@ -91,7 +91,7 @@ export class ControllerRegistrar implements MetadataPublisher {
 
   async #send(): Promise<void> {
     const { channel, logger } = this.#options
-    // Wait until all metadata publishers have seen the change that triggered this registration.
+    // Defer the request until the other metadata subscribers have seen the change that triggered this registration.
     await Promise.resolve()
     const response = await channel.send(controllerRegistrationApi, this.#request()).toPromise()
     const { errorCode = ErrorCode.REQUEST_TIMED_OUT, errorMessage = null } = response ?? {}

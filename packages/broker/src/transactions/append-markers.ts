@@ -82,8 +82,8 @@ function appendMarker(
   if (producerId < 0 || producerEpoch < 0) return ErrorCode.INVALID_PRODUCER_EPOCH
   const isCommitted = marker.transactionResult
   if (topic === CONSUMER_OFFSETS) {
-    // A marker for `__consumer_offsets` first waits in the group coordinator's write queue. Fail the transaction's
-    // writes that are still being verified now, because they would otherwise be queued behind the marker.
+    // A marker for `__consumer_offsets` waits in the group coordinator's write queue. Fail any of the transaction's
+    // offset commits that are still being verified, or they would be written after the marker.
     partition.transactions.rejectEndedWrites(marker)
     const end = { isCommitted, coordinatorEpoch, transactionVersion }
     return groups.completeTransaction(index, { producerId, producerEpoch, end })

@@ -134,7 +134,10 @@ async function describe(
 
 type Partition = Described['partitions'][number]
 
-/** Adds the partitions that are assigned to a member but have no committed offset yet. */
+/**
+ * Extends the list of a group's committed partitions with those that are assigned to a member but have no committed
+ * offset yet.
+ */
 async function addUncommittedPartitions(
   admin: Admin,
   { members }: GroupDescription,

@@ -26,7 +26,7 @@ export function boolean(about: string, example: boolean): JsonShape<boolean> {
   return { type: 'boolean', about, example }
 }
 
-/** Makes a JSON shape nullable. Its description should say when the value is null. */
+/** Allows null in a field of the JSON output. The field's description should say when it is null. */
 export function nullable<Value>(shape: JsonShape<Value>): JsonShape<Value | null> {
   return { ...shape, isNullable: true }
 }

@@ -35,8 +35,8 @@ export interface LogDirectory {
   readonly usableBytes: number
   readonly replicas: readonly ReplicaSize[]
   /**
-   * Truncations that may have removed acknowledged records. Only Samsa brokers report them, with
-   * `includesTruncations`.
+   * Log truncations that may have removed acknowledged records. Only Samsa brokers report them, and only if the
+   * query asks for them.
    */
   readonly truncations?: readonly KeptTruncation[]
 }

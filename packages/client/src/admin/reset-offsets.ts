@@ -18,7 +18,7 @@ export type ResetTarget =
   | 'latest'
   | 'current'
   | { readonly offset: number }
-  /** The first record at or after this time, in ms since 1970. */
+  /** Resets to the first record at or after this time, in milliseconds since the Unix epoch. */
   | { readonly time: Int64 }
   /** Shifts the committed offset by this amount; a negative value moves back. */
   | { readonly shiftBy: number }

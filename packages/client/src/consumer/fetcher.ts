@@ -31,7 +31,6 @@ const OLD_LEADER_TRIES_MAX = 60
  */
 const READ_REPLICA_MS_MAX = 60_000
 
-/** The fetch state for one broker. */
 interface BrokerFetch {
   readonly session: FetchSession
   isInFlight: boolean

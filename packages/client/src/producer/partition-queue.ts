@@ -22,7 +22,7 @@ const HEADER_OVERHEAD_BYTES_MAX = 10
 interface CheckingLeader {
   readonly leaderId: number
   readonly producerId: number
-  /** Until when the leader can be assumed to still have this producer's state, on the monotonic clock. */
+  /** Monotonic time until which the partition leader is assumed to remember this producer's sequence numbers. */
   readonly untilMs: number
 }
 
@@ -42,17 +42,18 @@ export class PartitionQueue {
   readonly partition: number
   readonly #settings: ProducerSettings
   readonly #builder: BatchBuilder
-  /** The closed batches, including those in flight. */
+  /** The batches that accept no more records, including those in flight. */
   readonly #batches: ProducerBatch[]
   #batchBytesMax: number
   #open: Delivery | undefined
   #inFlightCount: number
-  /** The producer ID and epoch to which `#nextSequence` belongs. */
+  /** The producer ID and epoch for which sequence numbers are currently assigned. */
   #identity: ProducerIdentity | undefined
   #nextSequence: number
   #checkingLeader: CheckingLeader | undefined
   /**
-   * The producer ID and epoch of a batch that failed for good, which left a permanent gap in their sequence numbers.
+   * The producer ID and epoch whose sequence numbers have a permanent gap, because one of their batches failed for
+   * good.
    */
   #gapIdentity: ProducerIdentity | undefined
   #mustResetSequences: boolean
@@ -158,7 +159,7 @@ export class PartitionQueue {
     return this.#batches[this.#inFlightCount]
   }
 
-  /** Marks the batch from `peek` as in flight, and gives it sequence numbers if it needs them. */
+  /** Marks the next batch as in flight, and gives it sequence numbers if it needs them. */
   take(batch: ProducerBatch, identity: ProducerIdentity | undefined, leaderId: number): void {
     if (this.#mustResetSequences) this.#resetSequences()
     if (leaderId !== this.#checkingLeader?.leaderId) this.#checkingLeader = undefined
@@ -181,7 +182,7 @@ export class PartitionQueue {
     this.#checkingLeader = { leaderId, producerId: identity.producerId, untilMs }
   }
 
-  /** Keeps the oldest batch for another attempt. */
+  /** Keeps the partition's oldest batch in the queue after a failed attempt, to be resent at the given time. */
   onRetry(retryAtMs: number): void {
     this.#endAttempt(this.#batches[0]!)
     this.#checkingLeader = undefined
@@ -198,13 +199,16 @@ export class PartitionQueue {
     this.#mustResetSequences = true
   }
 
-  /** Keeps a batch whose attempt has ended while an earlier batch is unresolved. It is resent after that one. */
+  /**
+   * Keeps a batch in the queue because its send attempt ended before an earlier batch succeeded or failed. It is
+   * resent after the earlier batch.
+   */
   onDeferred(batch: ProducerBatch, isAppended: boolean): void {
     this.#endAttempt(batch)
     this.#checkingLeader = undefined
     if (!isAppended) return
-    // This batch was appended, so the earlier ones must keep their sequence numbers. With new ones, they would be
-    // duplicated if they are already in the log, and out of order if they are not.
+    // The broker appended this batch, so the earlier batches must keep their sequence numbers. If renumbered, an
+    // earlier batch would be either duplicated or appended out of order.
     this.#gapIdentity = undefined
     for (const earlier of this.#batches.slice(0, this.#batches.indexOf(batch))) {
       earlier.isUncertain = true
@@ -220,8 +224,8 @@ export class PartitionQueue {
   }
 
   /**
-   * Removes the oldest batch, which has failed. `leavesGap` means that it can never be appended, so its sequence
-   * numbers stay unused.
+   * Removes the oldest batch after it has failed. The argument is true if the batch can never be appended, which
+   * leaves a gap in the sequence numbers.
    */
   onFailed(leavesGap: boolean): void {
     const { identity } = this.#removeOldest()

@@ -40,18 +40,17 @@ export type Constraint =
       readonly values: readonly string[] | null
       readonly allowsEmpty: boolean
     }
-  /** `partition:broker` pairs, or `*`. */
+  /** A list of throttled replicas: `partition:broker` pairs, or `*` for all. */
   | { readonly kind: 'throttledReplicas' }
-  /** `earliest`, `latest` or `by_duration:` with an ISO 8601 duration. */
+  /** An offset reset strategy: `earliest`, `latest`, or `by_duration:` with an ISO 8601 duration. */
   | { readonly kind: 'offsetReset' }
-  /** A list of `id@host:port`. */
+  /** A list of KRaft voters, each as `id@host:port`. */
   | { readonly kind: 'quorumVoters' }
-  /** A list of `host:port`. */
+  /** A list of bootstrap servers, each as `host:port`. */
   | { readonly kind: 'bootstrapServers' }
   /** An HTTP address: `host:port`, `:port` or `port`; empty for none. */
   | { readonly kind: 'httpAddress' }
 
-/** The definition of a config key. */
 export interface ConfigKey {
   readonly name: string
   readonly type: ConfigType
@@ -82,7 +81,10 @@ export interface Fallback {
 }
 
 export interface TopicKey extends ConfigKey {
-  /** Broker keys that provide the default; the first one that is set wins. Empty if there are none. */
+  /**
+   * The broker configs that provide this topic config's default; the first one that is set wins. Empty if there are
+   * none.
+   */
   readonly fallbacks: readonly Fallback[]
 }
 

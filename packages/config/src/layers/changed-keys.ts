@@ -10,7 +10,7 @@ function differing(
   )
 }
 
-/** The keys whose dynamic values differ, together with their synonyms. */
+/** Returns the config keys whose dynamic values differ between two states, together with their synonyms. */
 export function changedKeys(before: ConfigLayers, after: ConfigLayers): ReadonlySet<string> {
   const names = [
     ...differing(before.perBroker, after.perBroker),

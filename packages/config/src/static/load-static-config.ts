@@ -82,8 +82,8 @@ export function loadStaticConfig(
   }
   if (unresolved.length === 0) return loaded
   if (isSecured(loaded.value)) return failure(unresolved)
-  // An unresolved config provider placeholder is dangerous because its literal text could be used as a password. A node
-  // without TLS or SASL uses no passwords, so it only warns. It can then use a secured cluster's properties file.
+  // An unresolved config provider placeholder is an error with TLS or SASL, where its literal text could become a
+  // password. This node uses neither, so only warn. That lets it start with a secured cluster's properties file.
   const warnings = unresolved.map(({ key, message }) => ({
     key,
     message,

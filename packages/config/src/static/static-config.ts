@@ -26,7 +26,7 @@ export interface ConfigWarning {
 export interface StaticConfig {
   /** Every configured key, including unknown ones, with placeholders resolved. */
   readonly given: ReadonlyMap<string, string>
-  /** The parsed values of the configured known keys. */
+  /** The parsed value of each configured key. Unknown keys are left out. */
   readonly parsed: ReadonlyMap<string, ConfigValue>
 
   readonly nodeId: NodeId

@@ -18,7 +18,7 @@ export function allowedNumbers(key: ConfigKey, text: string): string {
   return `; expected an integer${boundsOf(key, bits)}`
 }
 
-/** Describes the key's range, or the range of its type if it has none. */
+/** Describes the allowed range of a numeric config, using the limits of its type where it sets none. */
 function boundsOf({ constraint }: ConfigKey, bits?: 16 | 32 | 64): string {
   const range = constraint.kind === 'range' ? constraint : { min: null, max: null, also: null }
   const limit = bits === undefined ? null : 2n ** BigInt(bits - 1)

@@ -7,7 +7,7 @@ import type { GroupShard, DeletedTopicsCleaner } from './shard/group-shard.ts'
 
 /** Maximum number of groups processed per event loop turn. */
 const TURN_GROUPS_MAX = 200
-/** A job over all groups also yields to the event loop once it has produced this many records. */
+/** A background job that visits every group yields to the event loop after producing this many records. */
 const TURN_RECORDS_MAX = 1000
 
 type GroupVisitor = (groupId: string, nowMs: number) => CoordinatorRecord[]

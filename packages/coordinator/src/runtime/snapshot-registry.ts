@@ -9,8 +9,8 @@ export interface Revertible {
 }
 
 /**
- * The keys that changed in one version of the coordinator's state: `keys[i]` changed in the map `owners[i]`. Each
- * pair appears once.
+ * The keys that changed in one version of the coordinator's state. The two arrays are parallel: they list each
+ * changed key once, with the map that contains it.
  */
 interface Step {
   readonly epoch: number
@@ -47,7 +47,10 @@ export class SnapshotRegistry {
     return this.#writingEpoch
   }
 
-  /** Records subsequent state changes under the given version, which is a log offset and must not decrease. */
+  /**
+   * Sets the version under which the coordinator's next state changes are recorded. The version is a log offset and
+   * must not decrease.
+   */
   begin(epoch: number): void {
     assert(
       epoch >= this.#writingEpoch,

@@ -49,8 +49,8 @@ export async function findCleanableRange(
 }
 
 /**
- * Returns the offset where the next compaction starts. The cleaner checkpoint never moves past a corrupt segment,
- * so a log with one continues from where its previous compaction ended.
+ * Returns the offset where the next compaction starts, normally from the cleaner checkpoint. That checkpoint stops
+ * at a corrupt segment, so in a corrupt log this returns the offset where the previous compaction ended.
  */
 function knownFirstDirtyOffset(core: LogCore): Offset {
   const stored = storedFirstDirtyOffset(core)

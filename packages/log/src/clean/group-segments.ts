@@ -17,9 +17,9 @@ export interface IndexBytes {
 export interface GroupLimits {
   /** The `segment.bytes` setting: the maximum size of a segment. */
   readonly segmentBytes: number
-  /** `segment.index.bytes`, which applies to each index separately. */
+  /** The `segment.index.bytes` setting: the maximum size of each index file. */
   readonly segmentIndexBytes: number
-  /** End offset of the last segment. */
+  /** End offset of the last segment to be cleaned. */
   readonly endOffset: Offset
 }
 

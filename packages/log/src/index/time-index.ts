@@ -88,7 +88,10 @@ export class TimeIndex {
     this.loadLast()
   }
 
-  /** Sanity-checks the last index entries. See `OffsetIndex.isPlausible`. */
+  /**
+   * Checks cheaply that the last time index entry is not below the segment's base offset, and that its timestamp is
+   * above the previous entry's.
+   */
   isPlausible(): boolean {
     const { count } = this.entries
     if (count === 0) return true

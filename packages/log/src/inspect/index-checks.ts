@@ -78,8 +78,8 @@ export class TimeIndexCheck implements BatchCheck {
   }
 
   /**
-   * Skips unreadable bytes. They may have held the largest timestamp, so later time index entries cannot be
-   * verified.
+   * Records that part of the segment is unreadable. That part may have held the largest timestamp, so later time
+   * index entries cannot be verified.
    */
   skip(): void {
     this.#isSure = false

@@ -29,7 +29,7 @@ export function logDirectoryFailure(
   logger.log('error', `log directory ${path} has failed: ${message}`, { code })
 }
 
-/** Takes a log directory offline and returns its first failure. The log manager logs it. */
+/** Takes a log directory offline and returns the first error that it had. The log manager logs that error. */
 export function failDirectory(directory: DirectoryState, why: string, cause: unknown): BrokerError {
   const { path } = directory
   directory.fail(offlineError(path, path, why, cause))

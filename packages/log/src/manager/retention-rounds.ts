@@ -2,12 +2,15 @@ import { offset, type Offset } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import type { Log } from '../partition/log.ts'
 
-/** Yield to the event loop after this many logs. */
+/** Retention yields to the event loop after checking this many logs. */
 const LOGS_PER_TURN = 64
 
 export interface RetentionHost {
   isStopped(): boolean
-  /** Returns the log's high watermark, or undefined while it is unknown, in which case retention skips the log. */
+  /**
+   * Returns the log's high watermark, or undefined if it is not known yet. Retention skips the log until it is
+   * known.
+   */
   highWatermark(log: Log): Offset | undefined
 }
 

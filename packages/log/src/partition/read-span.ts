@@ -47,7 +47,7 @@ export function readSpan(
     const found = { pieces: [], sizeBytes, baseOffset, nextOffset, span }
     return new LogReadResult(core, ErrorCode.NONE, found, span, [])
   } catch (error) {
-    // The caller falls back to a normal read, which will hit the same disk error and report it.
+    // Ignore a disk error: the caller falls back to a normal read, which will hit the same error and report it.
     if (error instanceof DiskError) return undefined
     throw error
   }
@@ -55,7 +55,7 @@ export function readSpan(
 
 interface BatchBoundary {
   readonly position: number
-  /** Offset of the first record at `position`. */
+  /** Offset of the first record after this batch boundary. */
   readonly nextOffset: Offset
 }
 

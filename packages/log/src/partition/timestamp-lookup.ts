@@ -8,7 +8,6 @@ import type { TimestampOffset } from '../types.ts'
 import type { LogCore } from './log-core.ts'
 import { makeReadable, makeSearchable } from './segment-readiness.ts'
 
-/** A record's offset and timestamp. */
 export interface RecordTime {
   readonly offset: number
   /** The record's timestamp, as a bigint if a number would round it. */
@@ -95,8 +94,8 @@ function scanForTimestamp(
 }
 
 /**
- * Lowers a search timestamp above 2^53 by the floating-point rounding error. Segments and indexes store such
- * timestamps rounded, so a slightly older one may have been rounded up to the same value.
+ * Lowers a search timestamp above 2^53 to allow for floating-point rounding. Segments and indexes store such
+ * timestamps rounded, so the search must start slightly earlier to be sure of finding the right record.
  */
 function beforeRounding(timestamp: number): number {
   return Number.isSafeInteger(timestamp) ? timestamp : timestamp - Math.abs(timestamp) * 2 ** -51

@@ -146,10 +146,10 @@ class LogLoader {
   }
 
   /**
-   * Returns the log start offset, normally from the checkpoint. A start offset is checkpointed only once the log is
-   * durable up to it. So if the log ends below it, either the checkpoint entry is from an earlier topic of the same
-   * name, or synced batches were lost. In that case the remaining records are kept, and only an empty log restarts
-   * at the checkpointed offset.
+   * Returns the log start offset, normally from the checkpoint. The log should never end below the checkpointed
+   * offset, because that offset is written only once the log is durable up to it. If it does, synced batches were
+   * lost or the checkpoint is from an earlier topic of the same name. A log with records then keeps them, and an
+   * empty log restarts at the checkpointed offset.
    */
   #startOffset(logEndOffset: number): number {
     const { logStartOffset } = this.#hints
@@ -175,7 +175,7 @@ class LogLoader {
     for (const base of bases) {
       const segment = new Segment(this.#environment, this.#path, offset(base), this.#config, 0)
       const status = await this.#environment.disk.status(segment.log.path)
-      // Ignore a foreign directory that is named like a segment.
+      // Ignore a subdirectory that is named like a segment file.
       if (status?.isDirectory === true) continue
       segment.sizeBytes = status?.sizeBytes ?? 0
       segment.writtenBackTo = segment.sizeBytes
@@ -249,7 +249,7 @@ class LogLoader {
     return epochs
   }
 
-  /** Scans from the last index entry and returns the log end offset, or −1 if the tail is invalid. */
+  /** Finds the log end offset by scanning the end of the active segment. Returns −1 if the data there is invalid. */
   async #readTail(): Promise<number> {
     const active = this.#segments.active
     if (active.sizeBytes === 0 && this.#segments.length === 1) return active.baseOffset
@@ -289,9 +289,9 @@ class LogLoader {
   }
 
   /**
-   * Checks the last batch's CRC, because damage to the end of a file can leave every header intact. If it went
-   * unnoticed, this replica could become leader as if it were complete. The metadata log is skipped: it is checked
-   * on replay, and must not lose a committed batch here.
+   * Checks the last batch's CRC, because damage to the end of a file can leave every header intact. A replica with
+   * unnoticed damage could become leader while missing records. The metadata log is skipped, because its CRCs are
+   * checked on replay and recovery must not drop its committed batches.
    */
   #isLastBatchValid(active: Segment, position: number): boolean {
     if (this.#hints.isContiguous || position >= active.sizeBytes) return true
@@ -327,7 +327,7 @@ class LogLoader {
     return this.#recover(0, epochs, producers, snapshots)
   }
 
-  /** Recovers the segments from index `first` on and returns the log end offset. */
+  /** Recovers the segments from the given index on, and returns the log end offset. */
   async #recover(
     first: number,
     epochs: LeaderEpochCache,
@@ -378,9 +378,9 @@ class LogLoader {
   }
 
   /**
-   * Throws if recovery would truncate committed records from the metadata log. Only the last write to that log can
-   * be unsynced and uncommitted. So an invalid batch followed by valid ones means corruption, unless the invalid
-   * one's write never reached the disk.
+   * Throws if recovery would truncate committed records from the metadata log. Only that log's last write can be
+   * unsynced, so a crash can damage only its end. Valid batches after an invalid one therefore indicate corruption,
+   * unless the invalid batch never reached the disk.
    */
   async #guardCommittedMetadata(index: number, bad: BadBatch, reason: string): Promise<void> {
     if (!this.#hints.isContiguous) return

@@ -17,7 +17,7 @@ import { TransactionIndex } from '../index/transaction-index.ts'
 
 /** Value of `firstTimestamp` until the segment's first batch has been read. */
 export const FIRST_TIMESTAMP_UNKNOWN = -2
-/** Value of `firstTimestamp` if the segment is empty or its batches have no timestamps. */
+/** Marks a segment that has no first timestamp, because it is empty or its batches have no timestamps. */
 export const NO_FIRST_TIMESTAMP = -1
 
 /** A log segment: a `.log` file of batches, with its indexes. Only the last segment grows. */
@@ -58,7 +58,7 @@ export class Segment {
   isDeleted: boolean
   /** Whether a corrupt batch was found in the segment. */
   isDamaged: boolean
-  /** Data from this position on was written by this process, and needs no CRC check. */
+  /** Byte position from which this process wrote the segment's data. Those bytes need no CRC check. */
   writtenFrom: number
   /** The byte ranges that have passed a CRC check. Created lazily, because most segments are never read again. */
   #checked: CheckedRanges | undefined
@@ -117,7 +117,7 @@ export class Segment {
     return this.#checked?.has(from, Math.min(to, this.writtenFrom)) ?? false
   }
 
-  /** Marks all bytes as unchecked, after corruption was found in the segment. */
+  /** Makes every byte of the segment need a CRC check again, after corruption was found in it. */
   markUnchecked(): void {
     this.writtenFrom = Number.POSITIVE_INFINITY
     this.#checked = undefined
@@ -128,7 +128,7 @@ export class Segment {
     this.#checked.add(from, to)
   }
 
-  /** Whether `OffsetIndex.lookup` and a log read can run without opening files first. */
+  /** Whether the segment's log file and offset index can be read without opening a file first. */
   get isReadable(): boolean {
     return (
       this.isIndexLoaded && this.log.descriptor !== CLOSED && this.offsetIndex.entries.isReadable
@@ -213,7 +213,7 @@ export class Segment {
     }
   }
 
-  /** Closes the files. Pending index entries are lost. */
+  /** Closes the segment's files. Index entries that are still buffered in memory are lost. */
   async close(): Promise<void> {
     for (const file of this.files) await this.#environment.files.close(file)
   }

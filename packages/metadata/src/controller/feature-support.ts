@@ -27,8 +27,8 @@ export function checkLevelSupported(
 }
 
 /**
- * Returns an error message if another voter has never registered. Returns null if all have, or if
- * `metadata.version` has no controller registration.
+ * Returns an error message if some other KRaft voter has never registered as a controller, else null. Always null
+ * if the `metadata.version` is too old for controllers to register.
  */
 export function checkVotersRegistered(
   { cluster, features }: MetadataImage,

@@ -19,7 +19,10 @@ import type { MetadataImage, PartitionImage } from '../image/image.ts'
 /** One replica of a leaderless partition, as the controller knows it. */
 export interface RecoveryReplica {
   readonly id: NodeId
-  /** The replica's log end; undefined if its broker is not active or has not reported it in this leader epoch. */
+  /**
+   * Where the replica's log ends; undefined if its broker is not active or has not reported that in this leader
+   * epoch.
+   */
   readonly log: ReplicaLogEnd | undefined
   /** True if the replica's broker is active and its log directory is online. */
   readonly canLead: boolean
@@ -28,7 +31,7 @@ export interface RecoveryReplica {
 export interface RecoveryInput {
   /** The partition's replicas in assignment order. If two logs are equally complete, the earlier replica is elected. */
   readonly replicas: readonly RecoveryReplica[]
-  /** The smallest number of replicas that can have acknowledged a committed write. */
+  /** The partition's minimum ISR size: every committed write is on at least this many replicas. */
   readonly minInsyncReplicas: number
   readonly allowsUncleanElection: boolean
   /** True if `samsa.unclean.recovery.timeout.ms` has passed since the first replica reported its log. */

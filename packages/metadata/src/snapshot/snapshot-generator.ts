@@ -73,7 +73,10 @@ export class SnapshotGenerator implements RaftListener {
     // Ignore KRaft leader changes: a snapshot contains only committed records, which no new leader can change.
   }
 
-  /** Enables snapshots. Records committed earlier count toward the first one. */
+  /**
+   * Starts taking metadata snapshots. Records committed before this call count toward the first snapshot's size
+   * threshold.
+   */
   start(): void {
     this.#isStarted = true
     this.#consider()

@@ -28,8 +28,8 @@ import { ControllerBench, registrationOf } from '../support/controller-bench.ts'
 import { change, config, level, partition, topic } from '../support/records.ts'
 
 /**
- * Parses replicas: `EPOCH@OFFSET` (with `!` if records were lost), `new` for a new disk, `down`, or `silent` if
- * online but not reported.
+ * Parses a test's description of replicas, one word each. `EPOCH@OFFSET` is a log end, with `!` if records were
+ * lost. `new` is a new disk, `down` is offline, and `silent` is online but has not reported its log.
  */
 function replicasOf(text: string): RecoveryReplica[] {
   return text.split(' ').map((word, index) => {

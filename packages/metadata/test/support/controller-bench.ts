@@ -93,7 +93,10 @@ export class ControllerBench {
     }
   }
 
-  /** Checks that a replay of the whole log, the live image and the controller's image are all equal. */
+  /**
+   * Checks that replaying the whole metadata log gives the same metadata image as both the node and the controller
+   * hold.
+   */
   expectReplayed(): void {
     const replay = new MetadataReplay(emptyImage, new ListInterner())
     for (const { baseOffset, leaderEpoch, records, controlRecords } of this.raft.batches) {

@@ -10,8 +10,8 @@ export interface Authenticator {
    */
   claims(apiKey: number): boolean
   /**
-   * Processes a frame that belongs to the SASL exchange (see `claims`), taking ownership of it. The response goes
-   * into `slot`, its place in the response queue.
+   * Processes a frame of the SASL exchange and takes ownership of its buffer. The response goes into the given
+   * place in the connection's response queue.
    */
   take(frame: Lease, slot: ResponseSlot): void
   /** Releases the authenticator's resources when the connection closes. */

@@ -19,8 +19,8 @@ const WAIT_MS = 2000
  */
 const UNTIMED_MS = 0.5
 /**
- * TLS handshakes may add this fraction to the duration of an event loop iteration. Otherwise a busy node with long
- * iterations would do only one handshake in each.
+ * In each event loop iteration, TLS handshakes may take this fraction of the iteration's duration as extra time.
+ * Otherwise a busy node with long iterations would do only one handshake per iteration.
  */
 const TURN_SHARE = 0.25
 /** For throttling TLS handshakes, the node counts as busy for this long after its latest Kafka request. */
@@ -37,9 +37,9 @@ export interface HandshakeThrottleOptions {
 }
 
 /**
- * Schedules a listener's responses to TLS ClientHellos. Each one blocks the event loop for up to 1 ms while
- * signing, so requests are read in between, and a sustained burst gets only a share of the time while requests are
- * arriving.
+ * Throttles a listener's TLS handshakes. Responding to a ClientHello blocks the event loop for up to 1 ms, so Kafka
+ * requests are read between handshakes. While requests are arriving, a long burst of handshakes gets only a share
+ * of the time.
  */
 export class HandshakeThrottle {
   readonly #options: HandshakeThrottleOptions
@@ -61,10 +61,7 @@ export class HandshakeThrottle {
     this.#timer = undefined
   }
 
-  /**
-   * How many queued TLS ClientHellos the server can respond to within `WAIT_MS`, after which clients may have timed
-   * out.
-   */
+  /** How many queued TLS ClientHellos the server can respond to before their clients may time out. */
   capacity(): number {
     const share = this.#isServing(this.#earn()) ? this.#options.share : 1
     return (Math.max(0, this.#creditMs) + share * WAIT_MS) / this.#costMs

@@ -7,9 +7,9 @@ import type { RequestContext } from './context.ts'
 import type { ServedApi } from './handler-table.ts'
 
 /**
- * Tracks a request from the start of processing until the last byte of its response is sent. If the decoded request
- * points into its frame, the frame is kept until the request has taken effect and its response is ready. Otherwise
- * the frame is released after decoding, so parked requests hold no frame memory.
+ * Tracks a request from the start of processing until its response is fully sent. The receive buffer is normally
+ * released after decoding, so that waiting requests do not hold it. If the decoded request refers to that buffer,
+ * it is kept until the request has taken effect and its response is ready.
  */
 export class ActiveRequest<Services> {
   readonly served: ServedApi<Services>
@@ -69,8 +69,8 @@ export class ActiveRequest<Services> {
   }
 
   /**
-   * Starts timing the wait for a delayed response, for the request metrics. Does nothing unless the request has already
-   * taken effect on this node.
+   * Starts measuring how long a delayed response waits, for the request metrics. Does nothing while the node is
+   * still processing the request.
    */
   respondLater(): void {
     if (!this.#effectIsPending && !this.#hasResponded) this.times?.waits()
@@ -105,7 +105,7 @@ export class ActiveRequest<Services> {
   #sent(): void {
     this.context.sent()
     const { connection } = this
-    // If the connection closed first, the response was not sent, so record no timings.
+    // Record the request's timings only if the connection is still open. Otherwise the response was never sent.
     if (connection.isOpen) this.times?.sent(this.#slot.sentFromMs, connection.lastActiveMs)
   }
 

@@ -1,7 +1,7 @@
 import { type Admission, Completion } from '@samsa/base'
 
 /**
- * Delays a request's handler until the awaited value is available. Returns a placeholder that later gets the handler's
+ * Runs a request's handler once a pending value is available. Immediately returns a placeholder for the handler's
  * result.
  */
 export function laterAdmission<Value, Response>(

@@ -3,18 +3,18 @@ export interface Charge {
   /** The longest throttle time that the request has caused so far. */
   readonly throttleMs: number
   /**
-   * Charges the processing time so far. The dispatcher calls this once the request has been passed to its handler
-   * or forwarded.
+   * Charges the client's request quota for the processing time so far. Called once the request has been passed to
+   * its handler or forwarded.
    */
   admitted(): void
   /** Returns the response with its throttle time set. Responses can be shared, so it modifies a copy. */
   withThrottleTime(response: unknown): unknown
   /**
-   * Charges the encoding time and, for a fetch, the response bytes other than records. The dispatcher calls this
-   * after encoding the response.
+   * Charges the client's quotas for the time spent encoding the response and, for a fetch, for the response bytes
+   * other than records. Called after encoding.
    */
   encoded(sizeBytes: number): void
-  /** The most record bytes that a fetch should read. */
+  /** The maximum number of record bytes that the client's fetch quota allows in one response. */
   fetchBytesMax(): number
   /**
    * Charges a Fetch response's record bytes to the client's fetch quota. Returns false if the quota is exceeded and

@@ -28,7 +28,8 @@ import { needsRenewal, type Renewal } from './renewal.ts'
 export function generateCa(input: CertificateInput, role: CaRole, renewal: Renewal): ClusterCa {
   const { plan, secrets, nowMs } = input
   const certSecret = secrets.get(caCertSecretName(plan.name, role))
-  // If the certificate Secret was deleted, recover the trusted certificates from the trust bundle.
+  // If the CA's certificate Secret was deleted, recover its certificates from the Secret that bundles all trusted
+  // CAs.
   const known =
     certSecret === undefined
       ? parseCertificates(secretText(secrets.get(trustBundleName(plan.name)), `${role}-ca.crt`))
@@ -102,8 +103,8 @@ export function buildCaSecrets(input: CertificateInput, ca: ClusterCa): Secret[]
   const isOwned = plan.spec[`${role}Ca`]?.generateSecretOwnerReference ?? true
   const secretOf = (name: string, request: string, annotations: Labels, data: Labels): Secret => {
     const live = secrets.get(name)
-    // To clear a `force-renew` or `force-replace` annotation, set it to false. The operator then owns that field,
-    // so its next server-side apply removes it.
+    // Set a completed `force-renew` or `force-replace` annotation to false. That makes the operator its field
+    // manager, so the operator's next server-side apply can remove it.
     const fulfilled = isRequested(live, request) ? { [request]: 'false' } : {}
     const isTemplated = name === caCertSecretName(plan.name, 'cluster')
     const template = isTemplated ? plan.spec.kafka.template?.['clusterCaCert']?.metadata : undefined

@@ -24,7 +24,10 @@ export function generatedCaSecretNames({ name, spec }: ClusterPlan): string[] {
   return caSecretNames(name, generated)
 }
 
-/** Lists the objects that later steps create, so that a name conflict is detected before the first write. */
+/**
+ * Lists the Kubernetes objects that the reconciliation will create, so that a name conflict is detected before the
+ * first write.
+ */
 export function listPlannedObjects(plan: ClusterPlan): ObjectRef[] {
   const { name: cluster, namespace, spec } = plan
   const at = (kind: Kind, names: readonly string[]): ObjectRef[] =>

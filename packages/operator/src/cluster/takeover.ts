@@ -77,8 +77,9 @@ const isClusterResource = ({ kind }: { readonly kind: string }): boolean =>
   kind === kafkaKind.name || kind === nodePoolKind.name
 
 /**
- * Whether Strimzi created the object for the nodes, the CAs or the Entity Operator. Labels alone do not show that:
- * users copy them to their own objects, and an adopted object that the cluster does not need is deleted.
+ * Whether Strimzi created the object for the Kafka nodes, the CAs or the Entity Operator. Labels are not enough to
+ * decide, because users copy them to their own objects. A user's object adopted by mistake would be deleted as
+ * unneeded.
  */
 function isAdoptable(plan: ClusterPlan, { kind, object }: DesiredObject): boolean {
   const { labels = {}, name, ownerReferences = [] } = object.metadata
@@ -113,8 +114,8 @@ async function adopt(api: KubeApi, kind: Kind, { metadata }: KubeObject): Promis
       ownerReferences: owners.length === 0 ? null : owners,
     },
   })
-  // Remove Strimzi's `managedFields` entries in a second patch. The API server ignores an empty list, and after the
-  // first patch the list still has this operator's entry.
+  // Remove Strimzi's `managedFields` entries in a second patch. The API server would ignore a patch that empties
+  // the list, and the first patch added an entry for this operator that keeps it non-empty.
   const { managedFields = [], resourceVersion } = labeled.metadata
   const kept = managedFields.filter(({ manager = '' }) => !STRIMZI_MANAGER.test(manager))
   if (kept.length === managedFields.length) return

@@ -11,7 +11,7 @@ export interface Named extends Fields {
 
 export interface ContainerParts extends Fields {
   readonly name: string
-  /** The image specified in the resource, if any. */
+  /** The container image that the custom resource specifies, if any. */
   readonly image: string | undefined
   readonly jvmOptions: JvmOptions | undefined
   readonly env: readonly Named[]
@@ -105,8 +105,8 @@ export function podSpecOf(
       runAsNonRoot: true,
       runAsUser: USER_ID,
       runAsGroup: USER_ID,
-      // A new volume is owned by root. Have Kubernetes change its ownership only once, instead of for every file at
-      // every start.
+      // A new volume is owned by root, so Kubernetes must change its ownership. Have it do that once, instead of
+      // visiting every file at every pod start.
       fsGroup: USER_ID,
       fsGroupChangePolicy: 'OnRootMismatch',
       seccompProfile: { type: 'RuntimeDefault' },
@@ -129,8 +129,8 @@ export function livenessProbe(path: string, port: number, given: Probe | undefin
 }
 
 /**
- * Builds a readiness probe that runs every second from the start, because each step of a rolling restart waits for
- * it.
+ * Builds a readiness probe. By default it runs every second with no initial delay, because a rolling restart waits
+ * for each pod to become ready.
  */
 export function readinessProbe(path: string, port: number, given: Probe | undefined): Fields {
   return { httpGet: { path, port }, periodSeconds: 1, timeoutSeconds: 5, ...timingOf(given) }

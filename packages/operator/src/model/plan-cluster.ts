@@ -71,8 +71,8 @@ function nodesOf(cluster: string, pool: PoolPlan): NodePlan[] {
 }
 
 /**
- * Watching another namespace is opt-in, because the author of a `Kafka` could otherwise gain permissions in any
- * namespace (CVE-2026-55225).
+ * Rejects an Entity Operator that watches another namespace, unless the operator's settings allow it. Otherwise
+ * anyone who can create a `Kafka` resource could gain permissions in any namespace (CVE-2026-55225).
  */
 function checkWatchedNamespace(plan: ClusterPlan): void {
   const foreign = entitiesOf(plan).find(({ namespace }) => namespace !== plan.namespace)

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path'
 
 const METADATA_LOG = '__cluster_metadata-0'
 /**
- * The temporary directory for a metadata log that is partly copied or being deleted. It is in the volume's root,
- * which a node never reads.
+ * The temporary directory for a metadata log that is being copied or deleted. It is in the volume's root, outside
+ * the log directory, so the node never reads it.
  */
 const IN_TRANSIT = 'metadata-in-transit'
 

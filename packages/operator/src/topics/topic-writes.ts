@@ -53,7 +53,8 @@ export class TopicWrites {
 
   #fail({ topic, resource }: TopicClaim, error: unknown): void {
     this.failedTopics.add(topic)
-    // Do not log a conflict or deletion: the watch will deliver the change.
+    // Do not log the failure if the KafkaTopic was changed or deleted meanwhile, because the Kubernetes watch will
+    // report that change.
     if (hasStatus(error, httpStatus.conflict) || hasStatus(error, httpStatus.notFound)) return
     const reason = messageOf(error)
     const fields = { resource: keyOf(resource.metadata), reason }

@@ -24,8 +24,8 @@ export function isSecretOf(user: KafkaUser, { metadata }: Secret): boolean {
 }
 
 /**
- * Whether a User Operator (Samsa's or Strimzi's) created the Secret for a KafkaUser with this name and cluster. A
- * Secret restored from a backup has no valid owner reference.
+ * Whether a User Operator (Samsa's or Strimzi's) created the Secret for a KafkaUser with this name and cluster.
+ * This relies on labels, because a Secret restored from a backup has no valid owner reference.
  */
 export function isAdoptable(user: KafkaUser, { metadata }: Secret): boolean {
   const { labels = {}, ownerReferences = [] } = metadata
@@ -48,7 +48,8 @@ export function secretOf(user: KafkaUser, settings: UserOperatorSettings, data: 
     ),
     ...template?.labels,
   }
-  // Drop `force-renew` from the template, or every reconciliation would issue a new certificate.
+  // Ignore a `force-renew` annotation in the KafkaUser's Secret template, or every reconciliation would issue a new
+  // certificate.
   const { [annotation.forceRenew]: _, ...annotations } = template?.annotations ?? {}
   const keysOf = (given: Labels): string => Object.keys(given).sort().join()
   return {
@@ -78,14 +79,15 @@ export function secretOf(user: KafkaUser, settings: UserOperatorSettings, data: 
 }
 
 /**
- * Builds a merge patch for the user's Secret that is conditional on its resource version; undefined if nothing
- * differs.
+ * Builds a merge patch that updates the user's Secret, or undefined if it is up to date. The patch applies only if
+ * the Secret's resource version is unchanged.
  */
 export function secretPatch(wanted: Secret, live: Secret): Fields | undefined {
   const { labels, annotations, resourceVersion, ownerReferences: owners = [] } = live.metadata
   const listed = (name: string): string[] => annotations?.[name]?.split(',') ?? []
   const data = difference(wanted.data, live.data, Object.keys(live.data ?? {}))
-  // Remove `force-renew` in the same write as the new certificate, so that it takes effect only once.
+  // Remove the `force-renew` annotation in the same write that stores the new certificate, so that it causes only
+  // one renewal.
   const fulfilled = 'user.crt' in data ? [annotation.forceRenew] : []
   const metadata = {
     labels: difference(wanted.metadata.labels, labels, listed(GIVEN_LABELS)),

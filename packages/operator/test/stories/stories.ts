@@ -13,7 +13,7 @@ export interface Story {
   readonly after?: Story
   /** How many times the test scenario is expected to restart each of the first three Kafka nodes. */
   readonly restarts: number
-  /** Expected restart counts of other nodes, by pod name. */
+  /** How many times the test scenario is expected to restart any Kafka nodes beyond the first three, by pod name. */
   readonly otherRestarts?: Readonly<Record<string, number>>
   begin(stage: Stage): Promise<unknown>
   /**

@@ -2,8 +2,8 @@
 export const SHORT_TEXT_BYTES = 15
 
 /**
- * Decodes at most `SHORT_TEXT_BYTES` bytes of ASCII; returns null for other input. `String.fromCharCode` with
- * explicit arguments builds a flat string in a third of the time of `Buffer.toString`.
+ * Decodes a short ASCII string of at most 15 bytes; returns null if it is not ASCII. This uses
+ * `String.fromCharCode` with explicit arguments, which takes a third of the time of `Buffer.toString`.
  */
 export function shortText(bytes: Uint8Array, at: number, length: number): string | null {
   let bits = 0

@@ -1,7 +1,10 @@
 import { CODEC_SNAPPY } from './codec.ts'
 import { CorruptCompressedDataError } from './errors.ts'
 
-/** Raw snappy blocks (google/snappy format description), bounds checked throughout. */
+/**
+ * Compresses and decompresses raw snappy blocks, as google/snappy's format description defines them. All accesses
+ * are bounds-checked.
+ */
 
 /** Upper bound on snappy's expansion: at best, three bytes encode a copy of 64. */
 const expansionMax = (compressedBytes: number): number => Math.floor((compressedBytes * 64) / 3)

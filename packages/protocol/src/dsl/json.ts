@@ -110,7 +110,7 @@ function structFromJson(schema: MessageSchema, fields: Fields, json: JsonObject)
   return message
 }
 
-/** Whether structures of the message can hold tagged fields. */
+/** Whether any version of the message supports tagged fields. */
 export function hasTags({ flexible, versions }: MessageSchema): boolean {
   return flexible !== null && flexible.min <= versions.max
 }

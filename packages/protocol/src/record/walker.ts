@@ -127,7 +127,10 @@ export function walkRecords(bytes: Uint8Array, end: number, count: number, walk:
   walk.maxTimestampDelta = maxDelta
 }
 
-/** A record's header count of 0 as the varint reader `readPacked` returns it: value × 8 + encoded size in bytes. */
+/**
+ * What the varint reader returns for a record with no headers. It packs its result as value × 8 + size in bytes,
+ * here 0 × 8 + 1.
+ */
 const NO_HEADERS = 1
 
 /**

@@ -273,8 +273,8 @@ describe('memory', () => {
       (reader) => reader.tagSize(),
     ]
     const compact = Buffer.from('ffffffff0700', 'hex')
-    // Measure the memory growth of all reads together, because each measurement runs several full garbage
-    // collections.
+    // Measure the memory growth of all these decoding attempts at once, because each measurement runs several full
+    // garbage collections.
     const growth = leastGrowthBytes(() => [
       ...reads.map((read) => catchDecodeError(() => read(new Reader(hostile)))),
       ...compactReads.map((read) => catchDecodeError(() => read(new Reader(compact)))),
@@ -294,8 +294,8 @@ describe('time', () => {
   }
 
   /**
-   * Times two functions alternately and returns the best time of each. Machine load slows some runs, so measuring
-   * continues until the callback accepts the times.
+   * Times two functions alternately and returns the best time of each. Machine load slows some runs, so it keeps
+   * measuring, up to a limit, until the callback accepts the times.
    */
   function bestMs(
     small: () => unknown,

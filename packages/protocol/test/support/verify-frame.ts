@@ -99,7 +99,10 @@ function servedByBroker(key: number): ServedVersions | undefined {
   return { min: api.versionMin, max: api.versionMaxStable }
 }
 
-/** A line of negotiation.jsonl: a framed request, and the framed response or null if the connection closes. */
+/**
+ * Verifies one line of the test vector file negotiation.jsonl. A line has a request frame and the expected response
+ * frame, or null if the connection must close.
+ */
 export function verifyNegotiation(line: JsonObject): string | null {
   const frame = bytesOfHex(textMember(line, 'request'))
   const size = new Reader(frame).int32()
@@ -110,7 +113,7 @@ export function verifyNegotiation(line: JsonObject): string | null {
   return `responded ${actual ?? 'by closing'} instead of ${textOf(expected)}`
 }
 
-/** The framed response as hex; null if the connection is closed. */
+/** Returns the broker's response to a request frame as hex, or null if the broker would close the connection. */
 function responseTo(frame: Uint8Array): string | null {
   const decision = negotiate(frame, servedByBroker)
   switch (decision.kind) {

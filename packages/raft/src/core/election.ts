@@ -47,7 +47,7 @@ export function onVoteResponse(
   recordVote(context, role, voterId, response.isGranted)
 }
 
-/** Counts a voter that is not running as a rejection, so that a candidate detects a lost election sooner. */
+/** Treats a voter that is known to be down as having voted no, so that a candidate detects a lost election sooner. */
 export function onVoterGone(context: StepContext, voterId: NodeId): void {
   const { role } = context.state
   if (role.name === 'candidate') recordVote(context, role, voterId, false)
@@ -66,7 +66,7 @@ function recordVote(
   countVotes(context)
 }
 
-/** Skips the pre-vote phase, because a voter that does not support pre-votes cannot take part in it. */
+/** Skips the rest of the pre-vote phase when a voter turns out not to support pre-votes. */
 export function onPreVoteUnsupported(context: StepContext): void {
   if (context.state.role.name === 'prospective') becomeCandidateUnlessNew(context)
 }
@@ -101,7 +101,7 @@ const ELECTION_BACKOFF_MS = 100
 /** Returns a random backoff after a lost election, which gives another candidate time to win. */
 function backoffMs(context: StepContext): number {
   const { epoch, log } = context.state
-  // Estimate the number of lost elections as the number of epochs since the last one in the log.
+  // Estimate how many elections were lost in a row: the current epoch minus the log's last epoch.
   const lost = Math.min(epoch - lastEpochOf(log), 10)
   return context.random(
     Math.min(context.config.electionBackoffMsMax, ELECTION_BACKOFF_MS * 2 ** lost),

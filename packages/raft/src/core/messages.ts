@@ -21,7 +21,7 @@ export type RaftError =
   | 'REQUEST_TIMED_OUT'
   | 'SNAPSHOT_NOT_FOUND'
   | 'UNKNOWN_LEADER_EPOCH'
-  /** Represents any error code that is not listed here. The other fields of such a response are ignored. */
+  /** Stands for any error code that is not in this list. The other fields of a response with this error are ignored. */
   | 'UNKNOWN_SERVER_ERROR'
   | 'UNSUPPORTED_VERSION'
   | 'VOTER_NOT_FOUND'
@@ -30,9 +30,9 @@ export interface VoteRequest {
   readonly api: 'Vote'
   readonly epoch: LeaderEpoch
   readonly candidate: ReplicaKey
-  /** The intended recipient, so that a wrong replica can reject the request; null if not specified. */
+  /** The voter that the request is meant for, so that any other replica can reject it; null if not specified. */
   readonly voter: ReplicaKey | null
-  /** End of the candidate's log. */
+  /** The offset and epoch at which the candidate's log ends. */
   readonly logEnd: OffsetAndEpoch
   /**
    * A pre-vote only checks whether the vote would be granted. It carries the candidate's current epoch, not the
@@ -64,9 +64,12 @@ export interface EndQuorumEpochRequest {
 export interface FetchRequest {
   readonly api: 'Fetch'
   readonly epoch: LeaderEpoch
-  /** A negative id marks a client that is not a replica. It gets a response, but its progress is not tracked. */
+  /**
+   * The fetching replica. A negative ID marks a client that is not a replica: it gets a response, but its progress
+   * is not tracked.
+   */
   readonly replica: ReplicaKey
-  /** End of the follower's log. */
+  /** The offset and epoch at which the follower's log ends. */
   readonly logEnd: OffsetAndEpoch
   /**
    * The follower's high watermark, so that the leader can send a newer one immediately (KIP-1166). Infinite before
@@ -92,7 +95,10 @@ export interface AddRaftVoterRequest {
   readonly voter: ReplicaKey
   readonly endpoints: readonly VoterEndpoint[]
   readonly timeoutMs: number
-  /** If false, the leader responds as soon as the change is in its log (KIP-1186). */
+  /**
+   * If false, the KRaft leader responds once the voter change is in its log, without waiting for the commit
+   * (KIP-1186).
+   */
   readonly ackWhenCommitted: boolean
 }
 
@@ -153,7 +159,10 @@ export interface FetchResponse extends LeaderInfo {
   /** The leader's high watermark; −1 if it is unknown. */
   readonly highWatermark: Offset
   readonly logStartOffset: Offset
-  /** Set if the logs diverge: the highest position at which they may still match. The response then has no records. */
+  /**
+   * Set if the follower's log diverges from the leader's: the highest offset and epoch at which they may still
+   * match. The response then has no records.
+   */
   readonly diverging: OffsetAndEpoch | null
   /** Set if the follower must load a snapshot. The response then has no records. */
   readonly snapshot: OffsetAndEpoch | null

@@ -24,8 +24,8 @@ export function onVote(context: StepContext, from: InboundId, request: VoteReque
   }
 
   const isLastReport = isPreVote && recordLogEnd(context, candidate, logEnd)
-  // A replica whose log started empty may vote for itself only after all other voters have reported their log ends.
-  // This was the last report, so restart the pre-vote.
+  // If this replica's log started empty, it may vote for itself only after all other voters have reported their log
+  // ends. If this request brought the last such report, restart the pre-vote.
   if (isLastReport && context.state.role.name === 'prospective') toProspective(context)
 
   const isUpToDate = isAtLeast(logEnd, endOf(context.state.log)) && mayVoteForLog(context, logEnd)

@@ -34,7 +34,7 @@ export interface FetchParams {
    */
   readonly isFirstAttempt: boolean
   mayRead(topic: string): boolean
-  /** Returns the replica that the consumer should read from instead, or −1 for this one. */
+  /** Returns the replica that the consumer should read from (KIP-392), or −1 to stay on this broker. */
   preferredReadReplica(replica: LocalPartition, at: Offset): NodeId
 }
 
@@ -123,8 +123,8 @@ function resolve(partition: FetchPartition, params: FetchParams): LocalPartition
 }
 
 /**
- * Sets the error code of one partition in a fetch. The partition is marked as unknown or unauthorized only if this
- * request never found its log. It is not marked if the log disappeared while the fetch was parked.
+ * Sets the error code of one partition in a fetch. Also flags the partition as unknown or unauthorized if this
+ * request never found its log. A log that disappeared while the fetch was waiting does not set that flag.
  */
 function reject(partition: FetchPartition, errorCode: number, isUnresolved: boolean): undefined {
   partition.fail(errorCode)
@@ -145,7 +145,8 @@ function checkReplica(
   if (epochError !== ErrorCode.NONE) return epochError
   if (!canServeFetch(replica, acceptsFollower)) return errorCode
   if (follower === undefined || replica.isFollowedBy(follower.id)) return ErrorCode.NONE
-  // The fetching broker is not a known replica, but it may have seen a reassignment before this broker has.
+  // The fetching broker is not a replica of this partition as far as this broker knows. It may have seen a
+  // reassignment first, so return a retriable error.
   return partition.currentLeaderEpoch === NO_LEADER_EPOCH
     ? ErrorCode.NOT_LEADER_OR_FOLLOWER
     : ErrorCode.UNKNOWN_LEADER_EPOCH

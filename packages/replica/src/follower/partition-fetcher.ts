@@ -86,7 +86,7 @@ export interface FollowerState {
   readonly tombstones: TombstoneWindow
 }
 
-/** The fetcher that sends a partition's requests to the leader. */
+/** The replica fetcher that sends this partition's Fetch requests to the leader. */
 export interface PartitionFetcherOwner {
   /** Notifies the fetcher that the partition's fetch state or log has changed other than through a Fetch response. */
   onChange(replication: PartitionFetcher): void
@@ -108,7 +108,7 @@ export class PartitionFetcher implements SessionMember {
   lag: number
   isOver: boolean
   resendToken: object
-  /** Monotonic time at which the backoff ends. */
+  /** Monotonic time at which this partition may be fetched again after a backoff. */
   retryAtMs: number
   /**
    * Bytes of this partition that the replication throttle allows in the next Fetch: 0 while it must wait, undefined if
@@ -182,8 +182,8 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * Handles a Fetch response. Returns undefined if there is nothing to append; otherwise resolves once the records
-   * are written and their buffer is free.
+   * Applies this partition's part of a Fetch response. Returns undefined if there is nothing to append. Otherwise
+   * resolves once the records are written and their buffer can be reused.
    */
   onResponse(
     { fetchOffset }: FetchPosition,
@@ -201,14 +201,13 @@ export class PartitionFetcher implements SessionMember {
     return undefined
   }
 
-  /** Truncates or restarts the log as needed, now that the leader's log start and end offsets are known. */
+  /** Truncates or empties the follower's log as needed, now that the leader's log start and end offsets are known. */
   onLeaderRange(range: LeaderRange): void {
     if (this.isOver || this.phase !== 'locating') return
     if (this.#tools.needsRecopy(this.#log)) void this.#resumeRecopy()
     else this.#enter(onLeaderRange(this.#state, this.#log, range, this.#params))
   }
 
-  /** Handles a failure of the follower's request for the leader's log start and end offsets. */
   onLeaderRangeError(errorCode: number): void {
     if (this.isOver || this.phase !== 'locating') return
     this.#enter(onError(this.#state, errorCode, this.#params))
@@ -320,8 +319,8 @@ export class PartitionFetcher implements SessionMember {
    * Resumes an interrupted attempt to discard the follower's log and copy it again from the leader. This must
    * happen before any fetch, because a fetch could put the replica into the ISR.
    *
-   * Without a fetch, the follower does not know where its log diverges from the leader's. After an unclean election
-   * or a loss of metadata, it therefore saves all the log's records to a file first.
+   * Only a fetch would show where the two logs diverge. So if they may have diverged, after an unclean election or
+   * a loss of metadata, all the follower's records are first saved to a file.
    */
   #resumeRecopy(): Promise<void> {
     const { log, partition, topicId } = this.partition
@@ -421,8 +420,8 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * Handles an error from the local log. An offline or closed log is no longer replicated, and reports its own
-   * failure.
+   * Stops replicating the partition if its log is offline or closed; the log reports that failure itself. Any other
+   * log error goes to the fetch state machine.
    */
   #onLogError(errorCode: number): void {
     if (this.#log.isOffline) this.end()
@@ -441,8 +440,8 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * The log has not diverged from the leader's, so apply the leader's high watermark and log start offset, up to
-   * the local log end.
+   * Copies the leader's high watermark and log start offset to the follower, capped at its log end offset. Call it
+   * only if the two logs have not diverged.
    */
   #keepUp(response: FetchResponseTopicPartition): void {
     const log = this.#log
@@ -458,9 +457,9 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * Whether the follower's log has every record that the leader can have compacted. Reaching the high watermark is
-   * not enough, because a new leader's high watermark may be far below those records. The follower must also have
-   * reached the leader's current epoch, or the leader must have nothing more to send.
+   * Whether the follower has fetched every record that the leader may have compacted. It must have reached the high
+   * watermark, but a new leader's high watermark may be far too low. So it must also have reached the leader's
+   * current epoch, or the leader must have nothing more to send.
    */
   #isCaughtUp({ highWatermark, records }: FetchResponseTopicPartition): boolean {
     const { latestLeaderEpoch, logEndOffset } = this.#log
@@ -470,8 +469,8 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * The log start offset advances immediately and becomes durable later. The log itself reports a failure to write
-   * it.
+   * Deletes the follower's records before the given offset. The log start offset advances at once and is written to
+   * disk later. The log itself reports a failure of that write.
    */
   async #deleteBefore(startOffset: Offset): Promise<void> {
     this.#use.begin()
@@ -491,7 +490,10 @@ function appended(log: PartitionLog, entry: AppendEntry): Promise<number> {
   })
 }
 
-/** Returns header fields of the log's last batch, or −1 for each if it cannot be read. */
+/**
+ * Returns the base offset, leader epoch and maximum timestamp of the log's last batch, or −1 for each if it cannot
+ * be read.
+ */
 function lastBatchOf(
   log: PartitionLog,
 ): Promise<Pick<BatchView, 'baseOffset' | 'leaderEpoch' | 'maxTimestamp'>> {

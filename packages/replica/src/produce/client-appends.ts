@@ -43,7 +43,10 @@ export class ClientAppends {
     this.#lastTicket = 0
   }
 
-  /** Returns a number that is unique to one Produce request, used to detect a partition that it lists twice. */
+  /**
+   * Returns a unique number for a Produce request. It is used to detect a request that lists the same partition
+   * twice.
+   */
   nextTicket(): number {
     return ++this.#lastTicket
   }

@@ -15,7 +15,10 @@ const kafkajsMechanisms = {
   'SCRAM-SHA-512': 'scram-sha-512',
 } as const
 
-/** Certificates are valid from 1970 for centuries, because a test may fake the date while OpenSSL sees the real one. */
+/**
+ * The test certificates are valid from 1970 for over 270 years, because a test may fake the date while OpenSSL sees
+ * the real one.
+ */
 const validity = { nowMs: 0, days: 100_000 }
 
 /**

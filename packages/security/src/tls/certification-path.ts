@@ -14,7 +14,10 @@ import { isNamedIssuer, servesAs, whyOutOfDate } from './certificate.ts'
 const SIGNATURE_CHECKS_MAX = 24
 const RSA_BITS_MIN = 2048
 const CURVES: ReadonlySet<string | undefined> = new Set(['prime256v1', 'secp384r1', 'secp521r1'])
-/** RSA (PKCS #1) and ECDSA with SHA-256, SHA-384 or SHA-512; Ed25519 and Ed448. */
+/**
+ * Matches the OIDs of the accepted signature algorithms: Ed25519, Ed448, and RSA (PKCS #1) or ECDSA with SHA-256,
+ * SHA-384 or SHA-512.
+ */
 const STRONG_SIGNATURE =
   /^(1\.2\.840\.113549\.1\.1\.1[123]|1\.2\.840\.10045\.4\.3\.[234]|1\.3\.101\.11[23])$/
 
@@ -78,7 +81,8 @@ export function pathLengthOf(certificate: X509Certificate, isTrusted: boolean): 
 function isUsable(certificate: X509Certificate, role: TlsRole, nowMs: number): boolean {
   const { all, critical } = new Extensions(certificate.raw)
   return (
-    // This comparison rejects a certificate with an unreadable (NaN) date, which the expiry check would miss.
+    // This comparison is false if either date is unreadable (NaN). The expiry check below would accept such a
+    // certificate.
     certificate.validFromDate <= certificate.validToDate &&
     whyOutOfDate(certificate, nowMs) === undefined &&
     servesAs(certificate, role) &&

@@ -45,7 +45,7 @@ export class SimFile {
     return this.#syncedCount + this.#unsynced.length
   }
 
-  /** Copies the file for another volume, with no open descriptors. */
+  /** Copies the simulated file to use it on another simulated disk. The copy has no open descriptors. */
   clone(): SimFile {
     const clone = new SimFile(this.inode)
     clone.modifiedMs = this.modifiedMs

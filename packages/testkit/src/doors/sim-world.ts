@@ -12,7 +12,7 @@ export interface SimWorld {
   readonly nowUs: number
   /** Returns an independent random number stream with the given name. */
   random(name: string): Prng
-  /** Advances virtual time within the current event. */
+  /** Advances virtual time without running other events, to simulate time spent in the current one. */
   spendUs(us: number): void
   /**
    * Schedules a callback after a delay in virtual time. It never runs synchronously, and is dropped if the

@@ -1,7 +1,6 @@
 import { DiskError, type FileStatus } from '@samsa/base'
 import { MemoryFile, type MemoryUse } from './memory-file.ts'
 
-/** A directory of the in-memory file system. */
 export class MemoryDirectory {
   readonly inode: number
   readonly names: Map<string, MemoryFile | MemoryDirectory>
@@ -27,7 +26,7 @@ interface ResolvedMemoryPath {
  */
 export class MemoryVolume {
   readonly use: MemoryUse
-  /** Directories locked by a node. */
+  /** The directories that a running node has locked. */
   readonly locks: Set<string>
   readonly #wallMs: () => number
   readonly #root: MemoryDirectory

@@ -76,7 +76,10 @@ export class Administrator {
     if (world.brokers.includes(node)) world.settingsOf(node).lostDirectoryIds = []
   }
 
-  /** Restarts the node with its missing directories in `samsa.lost.log.dirs`, if a log message advised that. */
+  /**
+   * If a broker's log message advised declaring its missing log directories lost, adds them to
+   * `samsa.lost.log.dirs` and restarts the broker.
+   */
   async declareDirectoriesLost(node: ClusterNode): Promise<void> {
     const ids = this.#missingIds.get(node)
     if (ids === undefined || !node.isServing || !this.#advisedToDeclareLost.delete(node)) return
@@ -102,7 +105,7 @@ export class Administrator {
     world.forcedElections.push(period)
     const request = electLeadersRequest({ electionType: UNCLEAN_ELECTION, topicPartitions: null })
     for (const { controllerAddress } of world.voters.filter((voter) => this.isUp(voter))) {
-      // Send twice: the first request may use a connection from before a restart, and the second gets a new one.
+      // Retry once: the first request may fail on a connection from before the controller restarted.
       const send = () => world.view.send(controllerAddress, electLeadersApi, request)
       if ((await send()) === undefined && (await send()) === undefined)
         await world.operator.sleep(LATE_REQUEST_MS)

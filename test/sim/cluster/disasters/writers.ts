@@ -4,8 +4,8 @@ import type { DisasterPartition } from './disaster-world.ts'
 import type { StoredRecord } from './stored-logs.ts'
 
 /**
- * Longest pause between bursts of writes, which keeps the simulation fast. It is shorter for a compacted topic,
- * which needs more writes to fill segments.
+ * The simulated producer's longest pause between bursts of writes. Pausing keeps the simulation fast. A compacted
+ * topic gets shorter pauses, because it needs more writes to fill segments.
  */
 const PAUSE_MS_MAX = { plain: 1000, compacted: 600 }
 const BURST_MAX = 3
@@ -15,7 +15,10 @@ export interface AcknowledgedRecord extends StoredRecord {
   readonly sentAtMs: number
 }
 
-/** The records written to one partition. Each key gets one value, and in a compacted topic possibly a tombstone. */
+/**
+ * The records that the test wrote to one partition. Each key is written once. In a compacted topic, a tombstone for
+ * it may follow.
+ */
 export class Ledger {
   readonly partition: DisasterPartition
   readonly acknowledged: AcknowledgedRecord[] = []

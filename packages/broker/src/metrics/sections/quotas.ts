@@ -3,8 +3,8 @@ import type { NodeQuotas } from '../../quotas/node-quotas.ts'
 import { type MetricFamily, section, type MetricsSection, unlabeledSection } from '../section.ts'
 
 /**
- * Clients choose their own ids, so each quota exposes only this many user/client-id groups, the most recently
- * active.
+ * Each quota reports metrics for only this many user and client ID combinations, the most recently active. Clients
+ * choose their own IDs, so there could be any number.
  */
 const GROUPS_MAX = 200
 const LABEL_CHARACTERS_MAX = 256

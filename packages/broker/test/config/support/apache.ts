@@ -45,7 +45,10 @@ export interface CreateStep {
     configs: readonly (readonly [string, string | null])[],
   ])[]
   readonly validateOnly: boolean
-  /** The result for each topic. Each config is: name, value, source, read-only, sensitive. */
+  /**
+   * The CreateTopics result for each topic. Each config is a tuple of name, value, source, read-only flag and
+   * sensitive flag.
+   */
   readonly result: readonly (readonly [
     code: number,
     message: string | null,
@@ -96,7 +99,10 @@ function read<Step>(file: string): Session<Step> {
 export const apacheSession = (): Session<AlterStep | DescribeStep | CreateStep> =>
   read('apache-configs.jsonl')
 
-/** A recorded session covering AlterConfigs, ListConfigResources, groups, client metrics and loggers. */
+/**
+ * Requests and responses recorded from Apache Kafka for AlterConfigs and ListConfigResources, and for group, client
+ * metrics and logger configs.
+ */
 export const resourcesSession = (): Session<
   AlterStep | DescribeStep | ReplaceStep | ListStep | TopicsStep
 > => read('apache-resources.jsonl')

@@ -14,7 +14,7 @@ import {
 import type { NodeMetadata } from '../../../src/node/node-metadata.ts'
 import { SELF } from './ids.ts'
 
-/** A stand-in broker that registers with a node's own controller. */
+/** A fake broker for tests, which registers directly with the controller on the same node. */
 export class OwnBroker {
   brokerEpoch: number
   readonly #metadata: NodeMetadata
@@ -24,7 +24,7 @@ export class OwnBroker {
     this.#metadata = metadata
   }
 
-  /** Registers as a controller and as a fenced broker. */
+  /** Registers the test node as a controller and as a fenced broker. */
   async register(
     directoryId: Uuid,
     incarnationId: Uuid,

@@ -1,6 +1,6 @@
 import type { FollowedPartition, Followers } from '@samsa/replica'
 
-/** A fake of the follower side of replication. It records its calls, and releases logs only when the test allows it. */
+/** A fake of the replica fetchers. It records its calls, and can keep a log in use until the test releases it. */
 export class HeldFollowers implements Followers {
   /**
    * The calls that this fake has received, as text. `follow t-0 of 2 in 5` means: follow partition t-0 from leader

@@ -15,9 +15,7 @@ export interface InitialDelay {
 
 /** Why a group record was written. Determines how the group continues when the write commits or fails. */
 export type AfterStore =
-  /** The group was created. */
   | { readonly kind: 'created' }
-  /** The last member left the group. */
   | { readonly kind: 'emptied' }
   | {
       readonly kind: 'assigned'
@@ -38,8 +36,8 @@ export type AfterStore =
     }
 
 /**
- * A side effect requested by a group state change; effects run in order. Starting a timer replaces the previous
- * timer of the same kind (for sessions, of the same member). One step produces at most one `store` effect.
+ * A side effect of a classic group's state change. Effects run in order, and one change writes the group's record
+ * at most once. Starting a timer replaces the previous one of the same kind; session timers are per member.
  */
 export type GroupEffect =
   | {
@@ -64,7 +62,7 @@ export type GroupEffect =
   | { readonly kind: 'endJoinTimer' }
   | { readonly kind: 'syncTimer'; readonly timeoutMs: number; readonly generation: number }
   | { readonly kind: 'endSyncTimer' }
-  /** A debug log line. */
+  /** Writes a debug log line. */
   | { readonly kind: 'note'; readonly text: string }
 
 /** Current values of the `group.*` configs. */

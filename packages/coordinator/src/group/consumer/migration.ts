@@ -37,7 +37,8 @@ export function upgradeGroup(draft: GroupDraft): ConsumerMember[] | Rejection {
   changeType(draft, 'consumer', () => shard.live.dissolve(groupId))
   if (!hasMembers) return []
 
-  // A group in its first rebalance is at generation 0, which is not a valid member epoch.
+  // Use an epoch of at least 1. A classic group in its first rebalance is at generation 0, which is not a valid
+  // member epoch.
   const epoch = Math.max(classic.generation, 1)
   const claims: Claim[] = []
   for (const member of classic.members.values()) {
@@ -58,20 +59,21 @@ export function upgradeGroup(draft: GroupDraft): ConsumerMember[] | Rejection {
   })
   const hash = shard.environment.metadataHash(draft.group.subscribedTopics())
   draft.add([records.groupEpoch(epoch, hash), records.assignmentEpoch(epoch, 0)])
-  // The classic assignment may be incomplete, if the group was rebalancing.
+  // Force a new group epoch, because the classic group's assignment is incomplete if it was rebalancing.
   draft.needsNewEpoch = true
   return members
 }
 
 /**
- * Runs `apply` to update the in-memory classic group once the records that change the group's type are applied. If they
- * are rolled back, the in-memory group is rebuilt from its stored record, as after a failover.
+ * Runs the callback once the records that change a group's type (classic or consumer) are applied. If those records
+ * are rolled back, the in-memory classic group is rebuilt from its stored record, as after a failover.
  */
 function changeType(draft: GroupDraft, type: 'classic' | 'consumer', apply: () => void): void {
   const { shard, groupId } = draft
   let isApplied = false
   draft.onDecided.push(() => {
-    // Check that the group's type has changed, because records that are too large to write are never applied.
+    // The group's type may not have changed after all: the records that change it are dropped if they are too large
+    // to write.
     isApplied = shard.groups.get(groupId)?.type === type
     if (isApplied) apply()
   })
@@ -139,9 +141,9 @@ function readClaim(
 }
 
 /**
- * Returns each member's partitions. A cooperative member still reads partitions that it has yet to revoke, or that
- * an interrupted rebalance has left unassigned. Clients compute classic assignments, so these may overlap, but
- * Apache Kafka fails to load a partition with two owners.
+ * Decides which partitions each classic member owns after the group's upgrade. Besides its assignment, a
+ * cooperative member owns the partitions that it still reads. Each partition gets only one owner, even if
+ * client-computed assignments overlap, because Apache Kafka cannot load a group in which it has two.
  */
 function resolveClaims(claims: readonly Claim[]): Assignment[] {
   const assignments = claims.map(() => new Map<Uuid, Set<number>>())
@@ -177,8 +179,9 @@ export function downgradeIfAllClassic(draft: GroupDraft): ClassicGroup | undefin
   if (classic === undefined) return undefined
   const isStable = group.stateAt(LATEST) === 'Stable'
   const rebalanceReason = isStable ? undefined : 'it was downgraded from a consumer group'
-  // A classic group's record cannot say that a rebalance is due. So store a generation that no member has, which makes
-  // them all rejoin after a failover. In memory they keep their generation, so that they can still commit offsets.
+  // A classic group's stored record has no flag for a pending rebalance. If one is needed, store a generation that
+  // no member has, so that all members rejoin after a coordinator failover. The in-memory group keeps its
+  // generation, so that members can still commit offsets.
   classic.skippedGeneration = isStable ? 0 : classic.generation + 1
   const generation = Math.max(classic.generation, classic.skippedGeneration)
   const stored = { ...classic.toStored(({ assignment }) => assignment), generation }
@@ -187,7 +190,10 @@ export function downgradeIfAllClassic(draft: GroupDraft): ClassicGroup | undefin
   return classic
 }
 
-/** Returns undefined if the members have no assignment protocol in common. */
+/**
+ * Converts a consumer group to a classic group. Returns undefined if the members have no assignment protocol in
+ * common.
+ */
 function toClassicGroup(
   { shard, nowMs }: GroupDraft,
   group: ConsumerGroup,
@@ -206,7 +212,8 @@ function toClassicGroup(
   classic.protocol = classic.selectProtocol()
   classic.topics = group.subscribedTopics()
   for (const member of classic.members.values()) {
-    // Use the partitions that the member really has. Its target may include some that another member still reads.
+    // Use the member's current assignment. Its target assignment may include partitions that another member still
+    // reads.
     const { assigned } = group.members.get(member.memberId)!.current
     const subscription = member.metadataFor(classic.protocol)!
     member.assignment = encodeAssignment(assigned, subscription, shard.environment.image.topics)

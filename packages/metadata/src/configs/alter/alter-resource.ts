@@ -28,7 +28,10 @@ export interface AlteredResource extends ConfigResource {
   readonly outcome?: ApiError | null
 }
 
-/** Checks value sizes, because APPEND can make a list longer than a request could carry. */
+/**
+ * Rejects config values that are too large. The APPEND operation can grow a list beyond the size that one request
+ * could set.
+ */
 function checkValueSizes(values: NewConfigValues): ApiError | null {
   for (const value of values.values()) {
     if (value === null || value.length * 3 <= VALUE_BYTES_MAX) continue

@@ -77,7 +77,7 @@ function registrationRecord(
     inControlledShutdown: same?.inControlledShutdown ?? false,
   })
   if (hasDirectoryAssignment(level)) record.logDirs = [...registration.directories]
-  // Keep the cordoned directories that this broker process has already reported.
+  // If the same broker process registers again, keep the log directories that it has reported as cordoned.
   const cordoned = hasCordonedDirectories(level) ? (same?.cordonedDirectories ?? []) : []
   if (cordoned.length > 0) record.cordonedLogDirs = [...cordoned]
   return metadataRecord(registerBrokerRecordSchema, record, registerBrokerRecordVersion(level))

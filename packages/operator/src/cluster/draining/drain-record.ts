@@ -8,8 +8,8 @@ export interface Drains {
   /** Brokers being drained. If one is no longer to be removed, its reassignments are cancelled. */
   readonly emptied: readonly number[]
   /**
-   * Brokers that the operator has cordoned, so that they get no new partitions. The cordon is a dynamic config that
-   * outlives its broker, so the operator removes it when a new broker reuses the ID.
+   * Brokers that the operator has cordoned, so that they get no new partitions. A cordon is a dynamic broker config
+   * that remains after the broker is removed, so the operator clears it when a new broker reuses the ID.
    */
   readonly cordoned: readonly number[]
 }

@@ -12,7 +12,7 @@ import { caughtUpOf } from './caught-up.ts'
 
 export interface VotersView {
   readonly quorum: QuorumDescription
-  /** The IDs of the planned controllers. */
+  /** The node IDs that should be KRaft voters. */
   readonly wanted: readonly number[]
   /** The IDs of the nodes that are ready and running as controllers. */
   readonly running: ReadonlySet<number>

@@ -18,8 +18,8 @@ export async function propagateManualRoll(
   plan: ClusterPlan,
   sets: readonly StrimziPodSet[],
 ): Promise<PassWait | undefined> {
-  // Ignore a manual-rolling-update annotation that comes from a template, because the next reconciliation would add
-  // it again.
+  // Ignore a manual-rolling-update annotation that comes from the node pool's template. Every reconciliation would
+  // add it again and restart the pods.
   const isTemplated = ({ metadata }: StrimziPodSet): boolean => {
     const pool = plan.pools.find(({ name }) => name === metadata.labels?.[label.poolName])
     return isAnnotated(pool?.spec.template?.['podSet']?.metadata, MANUAL)

@@ -63,7 +63,7 @@ export class MemoryReplica {
   config: RaftConfig
   log: MemoryLog
   election: Election | undefined
-  /** The persisted new-log marker: the log started empty and has not caught up with a leader. */
+  /** Whether the replica's log started empty and has not caught up with a leader yet. This flag survives restarts. */
   isNew: boolean
   state: RaftState
   isRunning: boolean
@@ -73,7 +73,7 @@ export class MemoryReplica {
   #isPersisting: boolean
   #isFlushing: boolean
   #download: Uint8Array
-  /** Notifications of this leader's completed appends that have not been passed to the Raft core yet. */
+  /** Completed appends that this replica made as leader and has not reported to its Raft state machine yet. */
   #written: RaftEvent[]
   /** Callbacks waiting for the flush in progress. */
   #whenFlushed: (() => void)[]
@@ -118,7 +118,7 @@ export class MemoryReplica {
     this.#whenFlushed = []
     this.#written = []
     this.log.crash(fractionKept)
-    // Treat an empty log as a new disk, because a replica that restarts cannot tell the two apart.
+    // If the crash left the log empty, treat the disk as new: a restarting replica cannot tell the difference.
     if (this.log.end === 0) this.isNew = true
   }
 
@@ -246,7 +246,7 @@ export class MemoryReplica {
 
   #lead(effect: RaftEffect & { readonly kind: 'lead' }): void {
     const { epoch, kraftVersion, voters } = effect
-    // The replica may have lost leadership while the election was being persisted.
+    // The replica may have lost leadership while its election state was being written to disk.
     if (this.state.role.name !== 'leader' || this.state.epoch !== epoch) return
     this.log.begin(epoch)
     const change: Entry = { epoch, value: `leader ${this.name}` }
@@ -264,7 +264,7 @@ export class MemoryReplica {
     this.#later(() => this.#reportWritten())
   }
 
-  /** Reports completed appends to the Raft core, even if the replica is no longer the leader. */
+  /** Reports completed appends to the Raft state machine, even if the replica is no longer the leader. */
   #reportWritten(): void {
     for (const event of this.#written.splice(0)) this.handle(event)
     if (this.state.role.name === 'leader') this.#flushOwn()

@@ -9,9 +9,8 @@ export type GapDecision =
    */
   | 'recopy'
   /**
-   * The follower has twice in a row been too slow to copy the log before tombstones could expire
-   * (`delete.retention.ms`). It continues with a warning, because otherwise the copy would never finish. This
-   * result is returned only once.
+   * The follower appends the batches and logs a warning, once. It has twice in a row failed to copy the log within
+   * the time that tombstones are kept (`delete.retention.ms`), and starting over again would never finish.
    */
   | 'append and warn'
 
@@ -69,8 +68,9 @@ export class TombstoneWindow {
   }
 
   /**
-   * Before a follower's first fetch in a leader epoch, forgets when it last caught up. That time cannot rule out a
-   * missed tombstone, because the previous leader may have responded long after it lost leadership.
+   * Forgets when the follower last caught up; called before its first fetch in a leader epoch. The previous leader
+   * may have responded long after it lost leadership, so catching up with it does not prove that no tombstone was
+   * missed.
    */
   onStart(nowMs: number): void {
     this.#caughtUpMs = -Infinity
@@ -78,9 +78,9 @@ export class TombstoneWindow {
   }
 
   /**
-   * Records which partition leader the next append comes from. While a follower copies a partition from scratch,
-   * the copy's start time shows whether it can have missed a tombstone. A leader change invalidates that time,
-   * because the new leader may have compacted much earlier.
+   * Records which partition leader the next append comes from. A follower that copies a partition from scratch uses
+   * the copy's start time to rule out a missed tombstone. That works only with a single leader, because a new
+   * leader may have compacted its log much earlier.
    */
   onRecords(leader: NodeId, isLogEmpty: boolean): void {
     if (isLogEmpty) {
@@ -108,8 +108,8 @@ export class TombstoneWindow {
   }
 
   /**
-   * Decides how to handle an offset gap in the fetched batches, where the leader may have compacted away a
-   * tombstone. Call it for a non-empty log, after `onRecords`.
+   * Decides what a follower does about an offset gap in fetched batches, where the leader may have compacted away a
+   * tombstone. Call it after `onRecords`, and only if the follower's log is not empty.
    */
   decide({ deleteRetentionMs, lastTimestampMs, nowMs }: Gap): GapDecision {
     const copy = this.#copy

@@ -4,7 +4,7 @@ import { TestBroker, type TestBrokerOptions } from './test-broker.ts'
 
 export class RecordingLogger implements Logger {
   readonly lines: string[] = []
-  /** The structured fields of each logged line. */
+  /** The structured fields of each log line that was captured. */
   readonly fields: LogFields[] = []
 
   isEnabled(): boolean {

@@ -21,7 +21,10 @@ export async function loadJaasFile(
   return parseJaasFile(Buffer.from(bytes).toString(), key)
 }
 
-/** Parsed by hand, because Java's `file:` URLs may be relative and unescaped, which `URL` does not handle. */
+/**
+ * Converts a JAAS file's location to a path. A `file:` URL is parsed by hand, because Java allows relative and
+ * unescaped ones and the `URL` class does not.
+ */
 function pathOf(location: string, key: string): string {
   if (/^(https?|ftp|jar):/i.test(location)) {
     throw new SecurityConfigError(key, 'only local files are supported; use a path or a file: URL.')

@@ -37,7 +37,10 @@ export class ProviderKeys {
   #refreshing: Promise<void> | undefined
   #hasFailed: boolean
   #backoffMs: number
-  /** Monotonic times: when the last successful fetch ended, and when the next fetch may start. */
+  /**
+   * When the OAuth provider's keys were last fetched successfully, and when the next fetch may start. Both use the
+   * monotonic clock.
+   */
   #fetchedMs: number
   #nextMs: number
 
@@ -112,7 +115,7 @@ export class ProviderKeys {
       this.#hasFailed = false
       this.#fetchedMs = clock.monotonicMs()
     } catch (error) {
-      // Log an outage's first failure, and later retries only at the maximum backoff.
+      // Log the first failure of an outage. Log later ones only once the backoff has reached its maximum.
       if (!this.#hasFailed || this.#backoffMs >= backoffMsMax) {
         logger.log('warn', "failed to fetch the OAuth provider's signing keys", {
           reason: (error as Error).message,

@@ -40,8 +40,8 @@ function claimPrevious(member: AssignorMember, index: number, owners: Owners): P
     if (!member.topicIds.has(topicId)) continue
     const ofTopic = owners.get(topicId)!
     for (const partition of partitions) {
-      // Skip a partition that is taken or does not exist. An assignment inherited from a classic group was computed by
-      // a client, and may have either defect.
+      // Skip a partition that another member already has or that does not exist. Both are possible if the previous
+      // assignment was computed by a client in a classic group.
       if (ofTopic[partition] !== NO_OWNER) continue
       ofTopic[partition] = index
       claimed.push([ofTopic, partition])
@@ -119,8 +119,8 @@ function levelLoads(
 }
 
 /**
- * Moves one topic's partitions from its most to its least loaded subscribers, and returns how many moved. `sorted` has
- * the subscribers by ascending load.
+ * Moves one topic's partitions from its most to its least loaded subscribers, and returns how many moved. The
+ * subscribers must be sorted by ascending load.
  */
 function levelTopic(ofTopic: Int32Array, sorted: readonly number[], loads: number[]): number {
   if (loads[sorted.at(-1)!]! - loads[sorted[0]!]! <= 1) return 0

@@ -1,7 +1,7 @@
 import { defineRecord, array, int32, int8, uuid } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Changes a partition. Fields at their default value stay unchanged. */
+/** Metadata record that changes a partition. A field left at its default value means no change. */
 export const partitionChangeRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'PartitionChangeRecord',
