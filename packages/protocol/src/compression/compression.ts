@@ -124,7 +124,7 @@ class Codecs implements Compression {
   ): ChunkSource {
     switch (codec) {
       case CODEC_GZIP:
-        return new GzipSource(bytes, outputBytesMax, this.#pool)
+        return new GzipSource(bytes, outputBytesMax, rules, this.#pool)
       case CODEC_SNAPPY:
         return new SnappySource(bytes, outputBytesMax, this.#scratch)
       case CODEC_LZ4:

@@ -2,6 +2,7 @@ import { crc32, gzipSync } from 'node:zlib'
 import { CODEC_GZIP } from './codec.ts'
 import type { DecoderPool } from './decoder-pool.ts'
 import { CorruptCompressedDataError } from './errors.ts'
+import type { DecodingRules } from './rules.ts'
 import { ChunkSource } from './source.ts'
 import { decoderFailure, type ZlibDecoder } from './zlib-decoder.ts'
 
@@ -32,16 +33,18 @@ const FLAG_COMMENT = 0x10
 export class GzipSource extends ChunkSource {
   readonly #pool: DecoderPool
   readonly #input: Uint8Array
+  readonly #rules: DecodingRules
   #decoder: ZlibDecoder | undefined
   #position: number
   #memberCrc: number
   #memberBytes: number
   #state: 'start' | 'member' | 'end'
 
-  constructor(input: Uint8Array, outputBytesMax: number, pool: DecoderPool) {
+  constructor(input: Uint8Array, outputBytesMax: number, rules: DecodingRules, pool: DecoderPool) {
     super(CODEC_GZIP, outputBytesMax)
     this.#pool = pool
     this.#input = input
+    this.#rules = rules
     this.#decoder = undefined
     this.#position = 0
     this.#memberCrc = 0
@@ -102,7 +105,9 @@ export class GzipSource extends ChunkSource {
     }
     if (left - TRAILER_BYTES <= MEMBER_BYTES_MIN) return
     const next = nextMember(input, trailer + TRAILER_BYTES)
-    if (next !== undefined) this.#beginMember(next)
+    if (next === undefined) return
+    if (!this.#rules.acceptsSeveralStreams) throw corrupt('there is more than one member')
+    this.#beginMember(next)
   }
 
   close(): void {

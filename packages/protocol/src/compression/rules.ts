@@ -8,6 +8,8 @@ export interface DecodingRules {
   readonly acceptsLz4LinkedBlocks: boolean
   /** Java treats a truncated zstd frame that follows a complete one as the end of the data. */
   readonly endsAtTruncatedZstdFrame: boolean
+  /** Whether gzip data may have several members, and zstd data several frames. Producers write only one. */
+  readonly acceptsSeveralStreams: boolean
 }
 
 /** Strict decoding rules, exactly as the compression formats specify. */
@@ -16,6 +18,7 @@ export const FORMAT_RULES: DecodingRules = Object.freeze({
   checksLz4Content: true,
   acceptsLz4LinkedBlocks: true,
   endsAtTruncatedZstdFrame: false,
+  acceptsSeveralStreams: true,
 })
 
 /** Decompression rules that accept the same data as Apache Kafka's brokers and consumers. */
@@ -24,6 +27,7 @@ export const KAFKA_RULES: DecodingRules = Object.freeze({
   checksLz4Content: false,
   acceptsLz4LinkedBlocks: false,
   endsAtTruncatedZstdFrame: true,
+  acceptsSeveralStreams: true,
 })
 
 /**

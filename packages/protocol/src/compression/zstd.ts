@@ -63,6 +63,9 @@ export class ZstdSource extends ChunkSource {
     let frame: ZstdFrame
     do {
       if (this.#position === this.#input.length) return false
+      if (this.#position > 0 && !this.#rules.acceptsSeveralStreams) {
+        throw new CorruptCompressedDataError(CODEC_ZSTD, 'there is more than one frame')
+      }
       frame = readZstdFrame(this.#input, this.#position)
       if (frame.isSkippable && !frame.isWhole) this.#handleTruncatedFrame()
       if (frame.isSkippable) this.#position = frame.end

@@ -74,6 +74,8 @@ export {
   validateForAppend,
   type ValidationInput,
 } from './validate/validate.ts'
+export { BatchChecks, type CheckedBatch } from './batch-checks.ts'
+export { createFrameChecker } from './frame-checker.ts'
 export type { BatchRetention } from './filter/batch-retention.ts'
 export { BatchFilter } from './filter/batch-filter.ts'
 export { ByteSink } from './filter/byte-sink.ts'

@@ -1,4 +1,5 @@
 import type { Checksum } from '../checksum/checksum.ts'
+import { shiftCrc32c } from '../checksum/crc32c-shift.ts'
 import {
   type Int64,
   readInt16,
@@ -21,6 +22,7 @@ import {
   LOG_OVERHEAD,
   MAX_TIMESTAMP_OFFSET,
   PARTITION_LEADER_EPOCH_OFFSET,
+  PRODUCER_ID_OFFSET,
   TIMESTAMP_TYPE_MASK,
   type TimestampType,
   timestampTypeOf,
@@ -49,14 +51,52 @@ export function patchMaxTimestamp(
   timestampType: TimestampType,
   checksum: Checksum,
 ): void {
+  if (hasMaxTimestamp(bytes, position, maxTimestamp, timestampType)) return
+  writeMaxTimestamp(bytes, position, maxTimestamp, timestampType)
+  patchCrc(bytes, position, checksum)
+}
+
+/**
+ * Like `patchMaxTimestamp`, but derives the new CRC from the stored one instead of reading the records. `batch` must
+ * be exactly one batch, with a valid CRC.
+ */
+export function patchVerifiedMaxTimestamp(
+  batch: Uint8Array,
+  maxTimestamp: Int64,
+  timestampType: TimestampType,
+  checksum: Checksum,
+): void {
+  if (hasMaxTimestamp(batch, 0, maxTimestamp, timestampType)) return
+  const before = checksum.crc32c(batch, ATTRIBUTES_OFFSET, PRODUCER_ID_OFFSET)
+  writeMaxTimestamp(batch, 0, maxTimestamp, timestampType)
+  const after = checksum.crc32c(batch, ATTRIBUTES_OFFSET, PRODUCER_ID_OFFSET)
+  const change = shiftCrc32c(before ^ after, batch.length - PRODUCER_ID_OFFSET)
+  writeInt32(batch, CRC_OFFSET, readInt32(batch, CRC_OFFSET) ^ change)
+}
+
+function hasMaxTimestamp(
+  bytes: Uint8Array,
+  position: number,
+  maxTimestamp: Int64,
+  timestampType: TimestampType,
+): boolean {
+  return (
+    timestampTypeOf(readInt16(bytes, position + ATTRIBUTES_OFFSET)) === timestampType &&
+    isInt64(bytes, position + MAX_TIMESTAMP_OFFSET, maxTimestamp)
+  )
+}
+
+function writeMaxTimestamp(
+  bytes: Uint8Array,
+  position: number,
+  maxTimestamp: Int64,
+  timestampType: TimestampType,
+): void {
   const attributes = readInt16(bytes, position + ATTRIBUTES_OFFSET)
-  const maxAt = position + MAX_TIMESTAMP_OFFSET
-  if (timestampTypeOf(attributes) === timestampType && isInt64(bytes, maxAt, maxTimestamp)) return
   const typeBit = timestampType === LOG_APPEND_TIME ? TIMESTAMP_TYPE_MASK : 0
   const stamped = (attributes & MEANINGFUL_ATTRIBUTES & ~TIMESTAMP_TYPE_MASK) | typeBit
   writeInt16(bytes, position + ATTRIBUTES_OFFSET, stamped)
-  writeInt64(bytes, maxAt, maxTimestamp)
-  patchCrc(bytes, position, checksum)
+  writeInt64(bytes, position + MAX_TIMESTAMP_OFFSET, maxTimestamp)
 }
 
 const MEANINGFUL_ATTRIBUTES =

@@ -27,12 +27,12 @@ const LAST_OFFSET_END = 27
 /**
  * Runs the checks that need only the batch header, and returns undefined if they pass. They run in Apache Kafka's
  * order (request shape, log append, log validator), because the first failure determines the error code. As a side
- * effect, the given `BatchView` is pointed at the batch.
+ * effect, the given `BatchView` is pointed at the batch. Without a `checksum`, the CRC must already be verified.
  */
 export function checkHeader(
   bytes: Uint8Array,
   rules: AppendRules,
-  checksum: Checksum,
+  checksum: Checksum | undefined,
   view: BatchView,
 ): RejectedBatch | undefined {
   view.reset(bytes, 0)
@@ -75,7 +75,7 @@ function checkShape(
 
 function checkAppend(
   rules: AppendRules,
-  checksum: Checksum,
+  checksum: Checksum | undefined,
   view: BatchView,
 ): RejectedBatch | undefined {
   const { sizeBytes, baseOffset } = view
@@ -89,7 +89,7 @@ function checkAppend(
   if (sizeBytes < LAST_OFFSET_END) return tooSmall(UNKNOWN_SERVER_ERROR, at, sizeBytes)
   if (sizeBytes > rules.messageBytesMax) return tooLarge(rules, sizeBytes)
   if (sizeBytes < RECORD_BATCH_OVERHEAD) return tooSmall(CORRUPT_MESSAGE, at, sizeBytes)
-  const computed = view.computeCrc(checksum)
+  const computed = checksum === undefined ? view.crc : view.computeCrc(checksum)
   if (computed !== view.crc) {
     const message = `${at}: the batch is corrupt (stored CRC ${view.crc}, computed CRC ${computed}): send it again.`
     return rejected(CORRUPT_MESSAGE, message)

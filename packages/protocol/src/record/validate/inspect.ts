@@ -6,13 +6,15 @@ import { type RecordWalk, walkRecords } from '../walker.ts'
 /**
  * Checks that a batch's records are well formed. Returns undefined if they are and no bytes follow them; the given
  * `RecordWalk` then holds their statistics. Unusual records, and those that span two decompressed chunks, are read
- * with the slower `ExactWalker`. Decompression errors propagate.
+ * with the slower `ExactWalker`. Decompression errors propagate. With a `budget`, the scan fails once that
+ * many records have needed the slower parser.
  */
 export function inspectRecords(
   reader: ByteReader,
   mode: WalkMode,
   count: number,
   walk: RecordWalk,
+  budget?: { slowRecordsLeft: number },
 ): RecordFlaw | undefined {
   walk.begin()
   let exact: ExactWalker | undefined
@@ -21,6 +23,7 @@ export function inspectRecords(
     walkRecords(reader.chunk, reader.end, count, walk)
     reader.at = walk.position
     if (walk.index === count) break
+    if (budget !== undefined && --budget.slowRecordsLeft < 0) return OVER_BUDGET
     exact ??= new ExactWalker(reader, mode)
     const flaw = exact.next()
     if (flaw !== undefined) return flaw
@@ -45,6 +48,11 @@ export function inspectEach(
     visit(index, exact.timestampDelta, exact.hasKey)
   }
 }
+
+const OVER_BUDGET: RecordFlaw = Object.freeze({
+  kind: 'unreadable',
+  why: 'too many records need the slow parser',
+})
 
 const TRAILING_BYTES: RecordFlaw = Object.freeze({
   kind: 'malformed',

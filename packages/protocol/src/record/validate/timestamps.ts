@@ -1,6 +1,6 @@
+import type { RecordStatistics } from '../batch-checks.ts'
 import type { BatchView } from '../batch.ts'
 import { CREATE_TIME, NO_TIMESTAMP } from '../layout.ts'
-import type { RecordWalk } from '../walker.ts'
 import {
   INVALID_RECORD,
   INVALID_TIMESTAMP,
@@ -25,7 +25,7 @@ export interface LargestTimestamp {
  */
 export function checkWalkStatistics(
   batch: BatchView,
-  walk: RecordWalk,
+  walk: RecordStatistics,
   rules: AppendRules,
   nowMs: number,
 ): LargestTimestamp | undefined {

@@ -85,10 +85,9 @@ export function validateRecords(
     if (mode === 'skipping' && !walk.isInOrder) {
       return rejected(UNKNOWN_SERVER_ERROR, `${rules.partitionName}: ${OUT_OF_ORDER}`)
     }
-    const isStamped = rules.timestampType !== CREATE_TIME
-    const maxTimestamp = isStamped ? nowMs : largest.timestamp
-    const indexOfMaxTimestamp = isStamped ? 0 : largest.index
-    if (isKept) return { kind: 'kept', maxTimestamp, indexOfMaxTimestamp }
+    const kept = keepRecords(largest, rules, nowMs)
+    if (isKept) return kept
+    const { maxTimestamp, indexOfMaxTimestamp } = kept
     return rebuild(batch, rules, maxTimestamp, indexOfMaxTimestamp, tools, outputBytesMax)
   } catch (error) {
     if (error instanceof DecompressedTooLargeError || !(error instanceof CompressionError)) {
@@ -96,6 +95,17 @@ export function validateRecords(
     }
     return rejected(UNKNOWN_SERVER_ERROR, `${rules.partitionName}: ${error.message}`)
   }
+}
+
+/** Builds the result for valid records. With LogAppendTime, the append time replaces their timestamps. */
+export function keepRecords(
+  largest: LargestTimestamp,
+  rules: AppendRules,
+  nowMs: number,
+): KeptRecords {
+  const isStamped = rules.timestampType !== CREATE_TIME
+  const maxTimestamp = isStamped ? nowMs : largest.timestamp
+  return { kind: 'kept', maxTimestamp, indexOfMaxTimestamp: isStamped ? 0 : largest.index }
 }
 
 const OUT_OF_ORDER =

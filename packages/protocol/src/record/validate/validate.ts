@@ -1,16 +1,19 @@
 import { assert, type Compute, type ComputeTask } from '@samsa/base'
 import { CODEC_LZ4, CODEC_NONE } from '../../compression/codec.ts'
 import { DecompressedTooLargeError } from '../../compression/errors.ts'
+import type { CheckedBatch } from '../batch-checks.ts'
 import { BatchView } from '../batch.ts'
 import type { BatchTools } from '../builder.ts'
 import { LOG_APPEND_TIME } from '../layout.ts'
-import { patchMaxTimestamp } from '../patch.ts'
+import { patchMaxTimestamp, patchVerifiedMaxTimestamp } from '../patch.ts'
 import { RecordWalk } from '../walker.ts'
 import { checkHeader, checkSegment, checkSize } from './header.ts'
 import type { ValidationOutcome } from './outcome.ts'
 import type { AppendRules } from './rules.ts'
 import { checkHeaderInSteps, walkInSteps } from './steps.ts'
+import { checkWalkStatistics } from './timestamps.ts'
 import {
+  keepRecords,
   type ValidationLimits,
   validateRecords,
   type RecordsValidationResult,
@@ -138,6 +141,30 @@ export class BatchValidator {
       ? validateRecords(view, rules, nowMs, tools, walk, PLAIN_AND_WALKED)
       : this.#validateInline(rules, nowMs)
     return this.#finishOrDefer(bytes, rules, nowMs, result)
+  }
+
+  /**
+   * Applies the topic's rules to a batch that a network thread has checked, without reading its records. Returns
+   * undefined, and leaves the batch unchanged, if the records must be recompressed or may break a rule. The caller
+   * must then validate the batch with `begin`.
+   */
+  validateChecked(
+    bytes: Uint8Array,
+    checked: CheckedBatch,
+    rules: AppendRules,
+    nowMs: number,
+  ): ValidationOutcome | undefined {
+    const view = this.#view
+    const rejection = checkHeader(bytes, rules, undefined, view)
+    if (rejection !== undefined) return rejection
+    if (view.codec !== targetCodecOf(view, rules)) return undefined
+    if (checked.decompressedBytes > rules.decompressedBytesMax) return undefined
+    const largest = checkWalkStatistics(view, checked, rules, nowMs)
+    if (largest === undefined) return undefined
+    const kept = keepRecords(largest, rules, nowMs)
+    patchVerifiedMaxTimestamp(bytes, kept.maxTimestamp, rules.timestampType, this.#tools.checksum)
+    // The batch already has this max timestamp, so `#applyResult` does not compute the CRC.
+    return this.#applyResult(bytes, rules, nowMs, kept)
   }
 
   /** Finishes validating a batch, given the result of checking its records on a worker thread. */
