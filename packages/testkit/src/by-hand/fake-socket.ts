@@ -1,4 +1,4 @@
-import type { Address, NetError, Socket, SocketHandlers } from '@samsa/base'
+import type { Address, Frame, NetError, Socket, SocketHandlers } from '@samsa/base'
 
 /** A socket whose peer is the test: `receive` injects bytes, and writes stay pending until `drain`. */
 export class FakeSocket implements Socket {
@@ -64,6 +64,11 @@ export class FakeSocket implements Socket {
 
   receive(bytes: Uint8Array): void {
     this.#handlers?.onData(bytes)
+  }
+
+  /** Delivers a frame as a network thread does. Returns whether it was taken. */
+  receiveFrame(frame: Frame): boolean {
+    return this.#handlers?.onFrame?.(frame) ?? false
   }
 
   receiveEnd(): void {
