@@ -11,9 +11,8 @@ import { closeSync, mkdtempSync, openSync, rmSync, unlinkSync, writeSync } from 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Disk, FileDescriptor } from '@samsa/base'
+import { type Disk, type FileDescriptor, InlineIoBudget } from '@samsa/base'
 import { NodeClock, NodeDisk } from '@samsa/base/node'
-import { InlineIoBudget } from '@samsa/log/pace'
 import { printTable } from './measure.ts'
 
 const KIB = 1024

@@ -7,6 +7,7 @@ export { createNodeDoors, type NodeDoors, type NodeDoorsOptions } from './doors/
 export { fetchHttps } from './doors/node-https.ts'
 export { syncTextWriter } from './doors/node-line-writer.ts'
 export { NodeNet, type NodeNetOptions } from './doors/node-net.ts'
+export { runNetThread } from './doors/node-net-threads.ts'
 export { NodeRandom } from './doors/node-random.ts'
 export { clearInterval, setInterval } from './doors/node-timers.ts'
 export { NodeStallMonitor, type Stalls } from './doors/node-stall-monitor.ts'

@@ -1,4 +1,5 @@
 import type { FileDescriptor, TransferDone } from './doors/disk.ts'
+import type { FileRange } from './doors/net.ts'
 
 /**
  * A byte range of a response that is still in a file. It is read in chunks as the peer consumes it, so a large
@@ -6,6 +7,8 @@ import type { FileDescriptor, TransferDone } from './doors/disk.ts'
  */
 export interface FileSpan {
   readonly byteLength: number
+  /** Where the bytes are, for a network thread that sends them itself. The file stays open as long as this span. */
+  readonly range: FileRange
   /**
    * Fills the buffer from this file range, starting at the given position and stopping at the range's end. A short
    * read means that the file was truncated. The callback may be called synchronously.

@@ -2,6 +2,7 @@ import {
   type Clock,
   type Compute,
   type Disk,
+  InlineIoBudget,
   type Logger,
   type MemoryPool,
   type Random,
@@ -14,7 +15,6 @@ import { AppendLoad } from './files/append-load.ts'
 import { FileShortage } from './files/file-shortage.ts'
 import { FileTable } from './files/file-table.ts'
 import { FullDiskLog } from './files/full-disk-log.ts'
-import { InlineIoBudget } from './files/pace.ts'
 import { WriteBack } from './files/write-back.ts'
 import { IndexPageCache } from './index/page-cache.ts'
 import { JobRunner } from './job/job-runner.ts'

@@ -1,5 +1,7 @@
 import { BrokerError } from '../errors.ts'
+import type { Lease } from '../memory.ts'
 import type { FileDescriptor } from './disk.ts'
+import type { NetThreads } from './net-threads.ts'
 import type { TlsSettings } from './tls.ts'
 
 export interface Address {
@@ -44,6 +46,18 @@ export interface Socket {
    * read the bytes and `write` them, and may retry zero copy once that write completes.
    */
   sendFile(file: FileDescriptor, position: number, sizeBytes: number): number
+  /**
+   * Queues a byte range of an open file after earlier writes. Only sockets that a network thread serves have this
+   * method. The file must stay open until `done` is called. `unreadableAt` is the position in the range at which a
+   * read failed, which also closes the connection; otherwise it is −1, even if the connection closed first.
+   */
+  writeFile?(range: FileRange, done: (unreadableAt: number) => void): void
+  /**
+   * Lets the socket deliver frames that match the rule through `onFrame` instead of `onData`; undefined turns that
+   * off. Only sockets that a network thread serves have this method. Any frame may still arrive through `onData`,
+   * and frames that the thread has already read follow the previous rule.
+   */
+  assembleFrames?(rule: FrameRule | undefined): void
   /** Stops reading until `resume`, so TCP backpressure reaches the peer. Both calls are idempotent. */
   pause(): void
   resume(): void
@@ -53,11 +67,39 @@ export interface Socket {
   destroy(): void
 }
 
+export interface FileRange {
+  readonly file: FileDescriptor
+  readonly position: number
+  readonly sizeBytes: number
+}
+
+/** Selects the Kafka frames that a network thread receives whole, and whose record batches it checks. */
+export interface FrameRule {
+  /** `produceRequest` selects Produce requests. `fetchResponse` selects all frames, and checks them as Fetch responses. */
+  readonly kind: 'produceRequest' | 'fetchResponse'
+  readonly sizeBytesMax: number
+  /** The API version of the responses. Unused for requests, which state their own. */
+  readonly apiVersion: number
+}
+
+/** A frame without its size prefix. If a network thread assembled it, its bytes are in shared memory. */
+export interface Frame extends Lease {
+  /** What the network thread found out about the frame's record batches. Valid until the frame is released. */
+  readonly batchChecks?: Float64Array | undefined
+}
+
 export interface SocketHandlers {
   /** Called when an outgoing connection is established. Never called for accepted sockets. */
   onConnect?(): void
   /** Delivers received bytes. They are valid only during the call, because the read buffer is reused. */
   onData(bytes: Uint8Array): void
+  /**
+   * Delivers a frame selected with `Socket.assembleFrames`. The bytes delivered before it end at a frame boundary.
+   * Returns true to take ownership of the frame. Returns false, after only pausing the socket, to get it again later.
+   */
+  onFrame?(frame: Frame): boolean
+  /** More bytes have arrived of a frame that `onFrame` will deliver. Reported a few milliseconds late. */
+  onPartialFrame?(): void
   /** The peer sent FIN. */
   onEnd(): void
   /** Called last, when the socket has closed. `error` is null for an orderly close. */
@@ -131,6 +173,8 @@ export interface Net {
   connect(to: Address, tls?: TlsSettings): Socket
   /** Returns the operations for accepting TLS connections. The method is absent if this `Net` does not support them. */
   tls?(): TlsServing
+  /** Returns the means to start network threads. The method is absent, or returns undefined, if there are none. */
+  threads?(): NetThreads | undefined
   /** Returns this machine's host name. The method is absent if this `Net` has no host name. */
   hostName?(): string
 }

@@ -1,3 +1,4 @@
+import { copyBytes } from '../copy-bytes.ts'
 import type { ComputeTask } from './compute.ts'
 
 /**
@@ -65,7 +66,7 @@ export function intoSlab(input: unknown, slab: SharedArrayBuffer, at: number): u
   const lay = (value: unknown): unknown => {
     if (!(value instanceof Uint8Array)) return value
     const laid = new Uint8Array(slab, end, value.length)
-    laid.set(value)
+    copyBytes(value, laid, 0)
     end += value.length
     return laid
   }

@@ -295,9 +295,9 @@ class HeldNodeFile implements HeldFile {
   }
 }
 
-function readNowFrom(
+export function readNowFrom(
   system: FileSystem,
-  open: OpenFile,
+  open: Pick<OpenFile, 'file' | 'path'>,
   into: Uint8Array,
   position: number,
 ): number {
@@ -315,9 +315,9 @@ function readNowFrom(
 }
 
 /** Reads until `into` is full or the file ends, because one system call may return fewer bytes than are available. */
-function readFrom(
+export function readFrom(
   system: FileSystem,
-  open: OpenFile,
+  open: Pick<OpenFile, 'file' | 'path'>,
   into: Uint8Array,
   total: number,
   position: number,

@@ -38,12 +38,12 @@ export class LazySystemCalls {
 /** Zero-copy file sending for the sockets of one listener, or for outgoing connections. */
 export class FileSending {
   readonly #calls: LazySystemCalls
-  readonly #sendBufferBytes: number
+  readonly sendBufferBytes: number
 
   /** A send buffer size of −1 keeps the operating system's default. */
   constructor(calls: LazySystemCalls, sendBufferBytes: number = -1) {
     this.#calls = calls
-    this.#sendBufferBytes = sendBufferBytes
+    this.sendBufferBytes = sendBufferBytes
   }
 
   /**
@@ -52,8 +52,8 @@ export class FileSending {
    */
   begin(socket: net.Socket): void {
     const descriptor = descriptorOf(socket)
-    if (descriptor < 0 || this.#sendBufferBytes <= 0) return
-    this.#calls.get()?.setSendBuffer(descriptor, this.#sendBufferBytes)
+    if (descriptor < 0 || this.sendBufferBytes <= 0) return
+    this.#calls.get()?.setSendBuffer(descriptor, this.sendBufferBytes)
   }
 
   /**

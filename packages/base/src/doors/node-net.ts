@@ -2,9 +2,11 @@ import net from 'node:net'
 import { hostname } from 'node:os'
 
 import type { Address, ListenOptions, Listener, Net, Socket } from './net.ts'
+import type { NetThreads } from './net-threads.ts'
 import { FileSending, LazySystemCalls, type SystemCalls } from './node-file-sending.ts'
 import { listenEverywhere, systemResolver, type HostResolver } from './node-listener.ts'
-import { connectSocket, NodeSocket, ReadBuffer, wrapHandle } from './node-socket.ts'
+import { canMoveSockets, type MovedSocket, NodeNetThreads } from './node-net-threads.ts'
+import { connectSocket, detachHandle, NodeSocket, ReadBuffer, wrapHandle } from './node-socket.ts'
 import { NodeTls } from './node-tls.ts'
 import type { TlsSettings } from './tls.ts'
 
@@ -29,6 +31,8 @@ export interface NodeNetOptions {
   readonly lookUp?: HostResolver
   /** Whether listeners and connections keep the process alive. Default true. */
   readonly holdsProcess?: boolean
+  /** The entry module of network threads, which calls `runNetThread`. If absent, there are no network threads. */
+  readonly threadUrl?: URL | undefined
 }
 
 const READ_BUFFER_BYTES = 64 * 1024
@@ -52,6 +56,7 @@ export class NodeNet implements Net {
   readonly #calls: LazySystemCalls
   readonly #lookUp: HostResolver
   readonly #holdsProcess: boolean
+  readonly #threadUrl: URL | undefined
   readonly #acceptedMax: number
   readonly #onRejected: () => void
   readonly #onAcceptedClose: () => void
@@ -62,6 +67,7 @@ export class NodeNet implements Net {
     this.#acceptedMax = options.acceptedMax ?? Infinity
     this.#lookUp = options.lookUp ?? systemResolver
     this.#holdsProcess = options.holdsProcess ?? true
+    this.#threadUrl = options.threadUrl
     this.#onRejected = options.onRejected ?? (() => {})
     this.#onAcceptedClose = () => void this.#acceptedCount--
     this.#acceptedCount = 0
@@ -94,6 +100,21 @@ export class NodeNet implements Net {
   tls(): NodeTls {
     this.#tls ??= new NodeTls()
     return this.#tls
+  }
+
+  threads(): NetThreads | undefined {
+    if (this.#threadUrl === undefined || !canMoveSockets()) return undefined
+    return new NodeNetThreads(this.#threadUrl, () => {
+      this.#acceptedCount++
+      return this.#onAcceptedClose
+    })
+  }
+
+  /** Takes over a connection that another thread has accepted. */
+  adopt({ stream, sendBufferBytes }: MovedSocket): Socket {
+    const files = new FileSending(this.#calls, sendBufferBytes)
+    if (this.#buffer === undefined) return new NodeSocket(stream, false, files)
+    return wrapHandle(detachHandle(stream), this.#buffer, files)
   }
 
   connect(to: Address, tls?: TlsSettings): Socket {

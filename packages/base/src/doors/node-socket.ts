@@ -129,6 +129,11 @@ export class NodeSocket implements Socket {
     return this.#socket
   }
 
+  /** The send buffer size of the listener that accepted this connection. */
+  get sendBufferBytes(): number {
+    return this.#files.sendBufferBytes
+  }
+
   /** Calls `callback` once the socket's file descriptor is closed. */
   whenClosed(callback: () => void): void {
     this.#socket.on('close', callback)
@@ -291,6 +296,13 @@ function forgetOwner(handle: object): void {
   for (const symbol of Object.getOwnPropertySymbols(handle)) {
     if (symbol.description === 'owner_symbol') Reflect.set(handle, symbol, null)
   }
+}
+
+/** Takes the raw handle away from a socket that has not been read or written, for `wrapHandle`. */
+export function detachHandle(socket: net.Socket): unknown {
+  const handle = handleOf(socket)
+  Reflect.set(socket, '_handle', null)
+  return handle
 }
 
 /** Wraps the raw handle of an accepted connection in a socket that reads into `buffer`. */

@@ -13,6 +13,7 @@ const FILE_BYTES = 24 * 1024 * 1024
 
 class CountedSpan implements FileSpan {
   readonly byteLength: number
+  readonly range: FileSpan['range']
   readonly #held: HeldFile
   readonly #position: number
   sentBytes = 0
@@ -20,6 +21,7 @@ class CountedSpan implements FileSpan {
 
   constructor(held: HeldFile, position: number, byteLength: number) {
     this.byteLength = byteLength
+    this.range = { file: held.file, position, sizeBytes: byteLength }
     this.#held = held
     this.#position = position
   }

@@ -1,4 +1,4 @@
-import type { DiskError, FileSend, FileSpan, HeldFile, TransferDone } from '@samsa/base'
+import type { DiskError, FileRange, FileSend, FileSpan, HeldFile, TransferDone } from '@samsa/base'
 import type { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
 
@@ -26,6 +26,10 @@ export class SegmentSpan implements FileSpan {
     this.#segment = segment
     this.#file = disk.hold(files.use(segment.log))
     this.#position = position
+  }
+
+  get range(): FileRange {
+    return { file: this.#file.file, position: this.#position, sizeBytes: this.byteLength }
   }
 
   read(into: Uint8Array, at: number, done: TransferDone): void {

@@ -17,6 +17,7 @@ function spanOf(byteLength: number, presentBytes: number = byteLength): FileSpan
       for (let index = 0; index < count; index++) into[index] = (at + index) % 251
       done(null, count)
     },
+    range: { file: 7, position: 0, sizeBytes: byteLength },
     offer: (at, send) => send(7, at, byteLength - at),
   }
 }
@@ -77,6 +78,7 @@ test('a slow read delays only its own response, which then continues', () => {
   const slow: FileSpan = {
     byteLength: span.byteLength,
     read: (into, at, done) => held.push(() => span.read(into, at, done)),
+    range: span.range,
     offer: () => 0,
   }
   let isDone = false

@@ -1,4 +1,4 @@
-import type { Clock } from '@samsa/base'
+import type { Clock } from './doors/clock.ts'
 
 /**
  * How long I/O uses the thread pool after the disk is found to be slow. When that period ends, one slow operation

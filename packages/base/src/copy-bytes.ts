@@ -1,0 +1,20 @@
+/** Below this size, `TypedArray.set` is faster than a call into Node.js, even for shared memory. */
+const NATIVE_COPY_BYTES_MIN = 512
+
+/**
+ * Copies `source` into `target` at `position`, like `target.set(source, position)`. The two must not overlap. Use it
+ * wherever one of them may be in a `SharedArrayBuffer`: V8 copies shared memory one byte at a time unless both sides
+ * are equally aligned, which is fifty times slower than `memcpy`.
+ */
+export function copyBytes(source: Uint8Array, target: Uint8Array, position: number): void {
+  if (source.length < NATIVE_COPY_BYTES_MIN || !(isShared(source) || isShared(target))) {
+    target.set(source, position)
+    return
+  }
+  // `fill` is the only method of `Buffer` that always uses `memcpy`; `copy` calls `set` for a whole array.
+  Buffer.prototype.fill.call(target, source, position, position + source.length)
+}
+
+function isShared(bytes: Uint8Array): boolean {
+  return bytes.buffer instanceof SharedArrayBuffer
+}

@@ -1,0 +1,172 @@
+/** Network threads as Node.js worker threads: the main thread's side first, then the worker's. */
+import fs from 'node:fs'
+import net from 'node:net'
+import {
+  MessageChannel,
+  type MessagePort,
+  parentPort,
+  receiveMessageOnPort,
+  type Transferable,
+  Worker,
+  workerData,
+} from 'node:worker_threads'
+
+import { assert } from '../errors.ts'
+import type { Net, Socket } from './net.ts'
+import type {
+  BorrowedFiles,
+  NetThread,
+  NetThreadHandlers,
+  NetThreadMain,
+  NetThreads,
+} from './net-threads.ts'
+import { NodeClock } from './node-clock.ts'
+import { readFrom, readNowFrom } from './node-disk.ts'
+import { NodeSocket } from './node-socket.ts'
+import { setImmediate } from './node-timers.ts'
+
+/** A network thread's garbage is short-lived and small, so V8's default young generation would only waste memory. */
+const YOUNG_GENERATION_MB_MAX = 12
+
+interface NetWorkerData {
+  readonly setup: unknown
+  /** Carries values and sockets. It has no listener, so the worker takes each one exactly when it needs it. */
+  readonly queue: MessagePort
+}
+
+/** An accepted connection on its way to a network thread. */
+export interface MovedSocket {
+  readonly stream: net.Socket
+  readonly sendBufferBytes: number
+}
+
+/** Whether this version of Node.js can move a socket to a worker thread. Node 22 and Windows cannot. */
+export function canMoveSockets(): boolean {
+  const symbols = Object.getOwnPropertySymbols(net.Socket.prototype)
+  const isTransferable = symbols.some(({ description }) => description?.includes('transfer'))
+  return isTransferable && process.platform !== 'win32'
+}
+
+export class NodeNetThreads implements NetThreads {
+  readonly #workerUrl: URL
+  readonly #countAccepted: () => () => void
+
+  /**
+   * The worker module must call `runNetThread`. `countAccepted` counts one more open connection until the function
+   * that it returns is called.
+   */
+  constructor(workerUrl: URL, countAccepted: () => () => void) {
+    this.#workerUrl = workerUrl
+    this.#countAccepted = countAccepted
+  }
+
+  start(setup: unknown, handlers: NetThreadHandlers): NetThread {
+    return new NodeNetThread(this.#workerUrl, setup, handlers, this.#countAccepted)
+  }
+}
+
+class NodeNetThread implements NetThread {
+  readonly #queue: MessagePort
+  readonly #countAccepted: () => () => void
+  /** Undefined if Node.js could not create the worker. */
+  readonly #worker: Worker | undefined
+  #failure: Error | undefined
+  #isStopped: boolean
+
+  constructor(
+    url: URL,
+    setup: unknown,
+    handlers: NetThreadHandlers,
+    countAccepted: () => () => void,
+  ) {
+    const { port1, port2 } = new MessageChannel()
+    this.#queue = port1
+    this.#countAccepted = countAccepted
+    this.#failure = undefined
+    this.#isStopped = false
+    const onExit = (): void => {
+      port1.close()
+      const failure = this.#failure ?? new Error('the thread exited')
+      handlers.onExit(this.#isStopped ? undefined : failure)
+    }
+    try {
+      this.#worker = new Worker(url, {
+        name: 'network',
+        workerData: { setup, queue: port2 } satisfies NetWorkerData,
+        transferList: [port2],
+        resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB_MAX },
+      })
+    } catch (error) {
+      this.#worker = undefined
+      this.#failure = error as Error
+      setImmediate(onExit)
+      return
+    }
+    this.#worker.on('message', () => handlers.onWake())
+    this.#worker.on('error', (error: Error) => void (this.#failure = error))
+    this.#worker.on('exit', onExit)
+  }
+
+  get busyMs(): number {
+    return this.#worker?.performance.eventLoopUtilization().active ?? 0
+  }
+
+  wake(): void {
+    this.#worker?.postMessage(0)
+  }
+
+  send(value: unknown): void {
+    this.#queue.postMessage(value)
+  }
+
+  sendSocket(socket: Socket): (() => void) | undefined {
+    if (this.#worker === undefined || !(socket instanceof NodeSocket)) return undefined
+    const { stream, sendBufferBytes } = socket
+    try {
+      const moved: MovedSocket = { stream, sendBufferBytes }
+      this.#queue.postMessage(moved, [stream as unknown as Transferable])
+    } catch {
+      return undefined
+    }
+    return this.#countAccepted()
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    void this.#worker?.terminate()
+  }
+}
+
+/** Runs a network thread's program in the current worker thread. `network` provides the thread's sockets. */
+export function runNetThread(
+  main: NetThreadMain,
+  network: Net & { adopt(moved: MovedSocket): Socket },
+): void {
+  const parent = parentPort
+  assert(parent !== null, 'a network thread must run in a worker thread')
+  const { setup, queue } = workerData as NetWorkerData
+  const receive = (): unknown => {
+    const received = receiveMessageOnPort(queue)
+    assert(received !== undefined, 'the main thread must send a value before it is received')
+    return received.message
+  }
+  const program = main({
+    setup,
+    clock: new NodeClock(),
+    net: network,
+    files: borrowedFiles,
+    wake: () => parent.postMessage(0),
+    receive,
+    receiveSocket: () => network.adopt(receive() as MovedSocket),
+  })
+  parent.on('message', () => program.onWake())
+}
+
+/** Only the main thread knows a descriptor's path, and it reads the file again to report an error. */
+const BORROWED_PATH = 'a log segment'
+
+const borrowedFiles: BorrowedFiles = {
+  readNow: (file, into, position) => readNowFrom(fs, { file, path: BORROWED_PATH }, into, position),
+  read: (file, into, position, done) =>
+    readFrom(fs, { file, path: BORROWED_PATH }, into, 0, position, done),
+}
