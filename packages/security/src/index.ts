@@ -15,6 +15,7 @@ export { clientProperties, type SecurityProperties } from './security-properties
 export type { TlsRole } from './der/x509.ts'
 export { principalMapping } from './tls/principal/principal-mapping.ts'
 export { subjectName } from './tls/principal/subject-name.ts'
+export { createPeerRules } from './tls/peer-rules.ts'
 export { readTlsSettings } from './tls/read-tls-settings.ts'
 export { STORE_BYTES_MAX, type TlsSources } from './tls/stores/open-store.ts'
 export { whyUntrusted } from './tls/trust.ts'

@@ -1,5 +1,5 @@
 import { queueMicrotask } from '@samsa/base'
-import type { Address, Clock, Lease, Logger, NetError, Piece, Socket, TurnJob } from '@samsa/base'
+import type { Address, Clock, Frame, Logger, NetError, Piece, Socket, TurnJob } from '@samsa/base'
 import { type Authenticator, LOGIN_ORDER } from './authenticator.ts'
 import { ANONYMOUS, type Principal } from './principal.ts'
 import type { ConnectionInfo } from './connection-info.ts'
@@ -37,7 +37,7 @@ export interface ConnectionHost {
    * Takes ownership of a request frame, decodes it and passes it to its handler. The response goes into `slot`, the
    * request's place in the response queue.
    */
-  admit(connection: Connection, frame: Lease, slot: ResponseSlot): void
+  admit(connection: Connection, frame: Frame, slot: ResponseSlot): void
   closed(connection: Connection): void
 }
 
@@ -53,6 +53,8 @@ const TURN_READ_BYTES_MAX = 131_072
  * smaller, and cheapest to read at once.
  */
 const LARGE_REQUEST_BYTES = 2_097_152
+/** Larger Produce requests are not assembled by a network thread, because a few of them would use up its memory. */
+const ASSEMBLED_BYTES_MAX = 4_194_304
 
 /**
  * One client connection. It reads request frames and sends the responses in request order. It is read only while it
@@ -83,7 +85,7 @@ export class Connection implements ConnectionInfo, TurnJob {
   #authenticator: Authenticator | undefined
   #state: 'open' | 'closing' | 'ending' | 'gone'
   /** A complete request frame that cannot be processed yet. */
-  #heldFrame: Lease | undefined
+  #heldFrame: Frame | undefined
   #heldSinceMs: number
   /** Arrival time of the most recently started request. */
   #arrivedMs: number
@@ -109,6 +111,8 @@ export class Connection implements ConnectionInfo, TurnJob {
   #isFlushDue: boolean
   #lastActiveMs: number
   #partialSinceMs: number
+  /** Whether a network thread has received part of the next request. */
+  #isFrameArriving: boolean
   readonly #closeCallbacks: Set<() => void>
   // This function is a field initializer on purpose. If the constructor assigned it, V8 would allocate it in the
   // old generation. It would then keep a closed connection alive until the next major garbage collection, and slow
@@ -152,6 +156,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#isFlushDue = false
     this.#lastActiveMs = host.clock.monotonicMs()
     this.#partialSinceMs = -1
+    this.#isFrameArriving = false
     this.#closeCallbacks = new Set()
   }
 
@@ -199,17 +204,24 @@ export class Connection implements ConnectionInfo, TurnJob {
 
   /**
    * Sets the size limit and the memory allocator for the connection's later request frames. Call it between frames.
-   * The limit is capped at `socket.request.max.bytes`.
+   * The limit is capped at `socket.request.max.bytes`. While the limit is finite, as during a login, a network thread
+   * neither assembles frames nor checks their batches.
    */
   limitFrames(frameBytesMax: number, memory: FrameMemory = this.#host.memory): void {
     this.#reader.memory = memory
     this.#reader.frameBytesMax = Math.min(frameBytesMax, this.#host.limits.frameBytesMax)
+    const sizeBytesMax = Math.min(this.#reader.frameBytesMax, ASSEMBLED_BYTES_MAX)
+    const rule = { kind: 'produceRequest', sizeBytesMax, apiVersion: 0 } as const
+    this.#socket.assembleFrames?.(frameBytesMax === Infinity ? rule : undefined)
   }
 
   start(): void {
     this.#authenticator = this.#host.authenticatorOf?.(this, this.#host)
+    if (this.#authenticator === undefined) this.limitFrames(Infinity)
     this.#socket.start({
       onData: (bytes) => this.#onData(bytes),
+      onFrame: (frame) => this.#onFrame(frame),
+      onPartialFrame: () => this.#onPartialFrame(),
       onEnd: () => this.#onEnd(),
       onClose: (error) => this.#onClose(error),
     })
@@ -364,6 +376,36 @@ export class Connection implements ConnectionInfo, TurnJob {
     if (this.#fullReadBytes >= TURN_READ_BYTES_MAX || !this.#host.turns.hasTime()) this.#yieldTurn()
   }
 
+  /** Starts a request that a network thread has assembled. Returns false if the request must wait in the socket. */
+  #onFrame(frame: Frame): boolean {
+    this.#lastActiveMs = this.#host.clock.monotonicMs()
+    this.#isFrameArriving = false
+    this.#partialSinceMs = -1
+    if (this.#stash.length > 0 || !this.#mayRead()) {
+      this.#isPaused = true
+      this.#socket.pause()
+      return false
+    }
+    this.#isReading = true
+    // A re-authentication may have lowered the size limit since the frame was assembled.
+    this.#reader.checkSize(frame.bytes.length)
+    if (this.#reader.fault === undefined) this.#offer(frame, true)
+    else {
+      frame.release()
+      this.#rejectFrame()
+    }
+    this.#isReading = false
+    this.#afterRead()
+    return true
+  }
+
+  #onPartialFrame(): void {
+    if (this.#state !== 'open') return
+    this.#lastActiveMs = this.#host.clock.monotonicMs()
+    this.#isFrameArriving = true
+    this.#afterRead()
+  }
+
   get #isReadingLarge(): boolean {
     return this.#reader.hasPartialFrame && this.#reader.sizeBytes >= LARGE_REQUEST_BYTES
   }
@@ -450,7 +492,7 @@ export class Connection implements ConnectionInfo, TurnJob {
    * Starts processing a request frame, or keeps it for later if it must wait. If `isTurn` is true, other
    * connections have just been served, so the request need not wait for them again.
    */
-  #offer(frame: Lease, isTurn: boolean): void {
+  #offer(frame: Frame, isTurn: boolean): void {
     const bytes = frame.bytes
     const apiKey =
       bytes.length < 2 ? -1 : (((bytes[0] as number) << 24) >> 16) | (bytes[1] as number)
@@ -484,7 +526,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     else this.#host.admit(this, frame, this.#order.push())
   }
 
-  #hold(frame: Lease): void {
+  #hold(frame: Frame): void {
     this.#heldFrame = frame
     if (this.#heldSinceMs < 0) this.#heldSinceMs = this.#lastActiveMs
   }
@@ -492,7 +534,7 @@ export class Connection implements ConnectionInfo, TurnJob {
   #afterRead(): void {
     if (this.#isFlushDue) this.#flush()
     if (this.#state !== 'open') return
-    const isPartial = this.#reader.hasPartialFrame
+    const isPartial = this.#reader.hasPartialFrame || this.#isFrameArriving
     if (!isPartial) this.#partialSinceMs = -1
     else if (this.#partialSinceMs < 0) this.#partialSinceMs = this.#lastActiveMs
     if (this.#stash.length > 0 || !(this.#hasRoom() || this.#awaitsHangUp)) this.#pause()

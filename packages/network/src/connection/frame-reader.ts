@@ -1,4 +1,4 @@
-import type { Lease } from '@samsa/base'
+import { copyBytes, type Lease } from '@samsa/base'
 import { foreignProtocol, type ForeignProtocol } from './foreign-protocol.ts'
 import type { FrameMemory } from './frame-memory.ts'
 
@@ -70,7 +70,7 @@ export class FrameReader {
         this.#prefix[this.#prefixBytes++] = bytes[position++] as number
       }
       if (this.#prefixBytes < PREFIX_BYTES) return position
-      this.#checkSize()
+      this.#readPrefix()
       if (this.#fault !== undefined) return position
     }
     while (position < bytes.length && this.#filledBytes < this.#sizeBytes) {
@@ -81,7 +81,7 @@ export class FrameReader {
         this.#sizeBytes - this.#filledBytes,
         room.bytes.length - this.#filledBytes,
       )
-      room.bytes.set(bytes.subarray(position, position + count), this.#filledBytes)
+      copyBytes(bytes.subarray(position, position + count), room.bytes, this.#filledBytes)
       this.#filledBytes += count
       position += count
     }
@@ -105,9 +105,13 @@ export class FrameReader {
     this.#filledBytes = 0
   }
 
-  #checkSize(): void {
+  #readPrefix(): void {
     const [a, b, c, d] = this.#prefix as unknown as [number, number, number, number]
-    const sizeBytes = (a << 24) | (b << 16) | (c << 8) | d
+    this.checkSize((a << 24) | (b << 16) | (c << 8) | d)
+  }
+
+  /** Checks the size of the next frame, and sets `fault` if it is invalid. */
+  checkSize(sizeBytes: number): void {
     if (sizeBytes <= 0) this.#fault = { kind: 'size', sizeBytes }
     else if (sizeBytes > this.frameBytesMax) {
       this.#fault = { kind: 'tooLarge', sizeBytes, sizeBytesMax: this.frameBytesMax }

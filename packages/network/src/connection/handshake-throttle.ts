@@ -32,6 +32,8 @@ export interface HandshakeThrottleOptions {
   readonly share: number
   /** Returns the monotonic time at which the node last received a Kafka request. */
   readonly lastRequestMs: () => number
+  /** Returns the time that a response to a ClientHello takes in each network thread; 0 without such threads. */
+  readonly offloadedCostMs?: (() => number) | undefined
   /** Responds to one queued ClientHello. Returns false if there is none. */
   readonly respondToNext: () => boolean
 }
@@ -91,7 +93,7 @@ export class HandshakeThrottle {
       const beganMs = nowMs
       if (!respondToNext()) return
       nowMs = this.#earn()
-      const costMs = nowMs - beganMs + UNTIMED_MS
+      const costMs = nowMs - beganMs + UNTIMED_MS + (this.#options.offloadedCostMs?.() ?? 0)
       this.#costMs += (costMs - this.#costMs) / 16
       if (this.#isServing(nowMs)) this.#creditMs -= costMs
     } while (nowMs < untilMs && this.#creditMs >= 0)

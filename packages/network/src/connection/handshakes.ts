@@ -39,7 +39,8 @@ const unmapped: HandshakeFailure = {
 }
 
 export interface HandshakesOptions {
-  readonly door: Pick<TlsServing, 'accept'>
+  /** Runs the handshakes. `handshakeCostMs` is present if they run in network threads. */
+  readonly door: Pick<TlsServing, 'accept'> & { readonly handshakeCostMs?: number }
   readonly clock: Clock
   readonly logger: Pick<Logger, 'log'>
   readonly foreignProtocols: ForeignProtocolLog
@@ -85,6 +86,7 @@ export class Handshakes {
       clock,
       share: tls.handshakeShare,
       lastRequestMs,
+      offloadedCostMs: () => options.door.handshakeCostMs ?? 0,
       respondToNext,
     })
     this.#throttle = new LogThrottle(clock, LOG_INTERVAL_MS)

@@ -104,12 +104,50 @@ export class PieceSender implements TurnJob {
     this.#index = 0
     this.#at = 0
     this.#done = done
+    if (this.#socket.writeFile !== undefined) return this.#queueAll(pieces)
     for (const piece of pieces) this.#unsentBytes += piece.byteLength
     this.#next()
   }
 
   runTurn(): void {
     this.#next()
+  }
+
+  /** Queues the whole response on a socket whose network thread sends the file ranges. */
+  #queueAll(pieces: readonly Piece[]): void {
+    const socket = this.#socket
+    let pendingCount = pieces.length
+    let unreadable: { readonly index: number; readonly at: number } | undefined
+    const onDone = (): void => {
+      if (--pendingCount > 0) return
+      if (unreadable === undefined) this.#finish()
+      else this.#reread(unreadable.index, unreadable.at)
+    }
+    for (const [index, piece] of pieces.entries()) {
+      if (piece instanceof Uint8Array) socket.write([piece], onDone)
+      else {
+        socket.writeFile!(piece.range, (at) => {
+          if (at >= 0) unreadable ??= { index, at }
+          onDone()
+        })
+      }
+    }
+  }
+
+  /**
+   * Repeats a file read that failed in a network thread, which has already closed the connection. Reading through
+   * the span reports a disk failure to its log.
+   */
+  #reread(index: number, at: number): void {
+    const span = this.#pieces[index] as FileSpan
+    this.#chunk = this.#buffers.take()
+    span.read(this.#chunk, at, (error) => this.#lose(span, at, error))
+  }
+
+  #lose(span: FileSpan, at: number, error: DiskError | null): void {
+    this.#finish()
+    const missing = `${span.byteLength - at} of ${span.byteLength} bytes are missing from the file`
+    this.#host.onSpanLost(error?.message ?? missing)
   }
 
   /**
@@ -162,12 +200,7 @@ export class PieceSender implements TurnJob {
   #read(error: DiskError | null, count: number): void {
     const span = this.#pieces[this.#index] as FileSpan
     const chunk = this.#chunk!
-    if (error !== null || count < this.#readBytes) {
-      const left = span.byteLength - this.#at
-      this.#finish()
-      const missing = `${left} of ${span.byteLength} bytes are missing from the file`
-      return this.#host.onSpanLost(error?.message ?? missing)
-    }
+    if (error !== null || count < this.#readBytes) return this.#lose(span, this.#at, error)
     this.#group.push(chunk.subarray(0, count))
     this.#advance(span, count)
     this.#write()

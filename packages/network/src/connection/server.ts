@@ -2,6 +2,7 @@ import { assert, queueMicrotask } from '@samsa/base'
 import type { Address, Clock, Listener, Logger, Net, Socket } from '@samsa/base'
 import { saslAuthenticators } from '../sasl/sasl-authenticator.ts'
 import type { SaslListener } from '../sasl/sasl-listener.ts'
+import type { NetworkThreads } from '../threads/network-threads.ts'
 import { Acceptor } from './acceptor.ts'
 import type { ConnectionLimits } from './connection-limits.ts'
 import type { ConnectionQuotas } from './connection-quotas.ts'
@@ -24,6 +25,8 @@ export interface ServerOptions {
   readonly logger: Logger
   readonly limits: NetLimits
   readonly listeners: readonly ServedListener[]
+  /** The threads that serve the connections' sockets. If absent, this event loop serves them. */
+  readonly threads?: NetworkThreads | undefined
 }
 
 /** A listener and the dispatcher for its requests, which differs between broker and controller listeners. */
@@ -155,7 +158,7 @@ export class Server {
   }
 
   #createAcceptor(served: ServedListener): Acceptor {
-    const { clock, logger, limits } = this.#options
+    const { clock, logger, limits, threads } = this.#options
     const { definition, quotas } = served
     const tally = this.#tallies.find(({ listenerName }) => listenerName === definition.name)!
     const host = this.#hostOf(served, tally)
@@ -175,7 +178,7 @@ export class Server {
       waitingMax: limits.backlogMax,
       serve: (socket) => {
         tally.openedCount++
-        if (handshakes === undefined) open(socket, ANONYMOUS)
+        if (handshakes === undefined) open(threads?.adopt(socket) ?? socket, ANONYMOUS)
         else handshakes.begin(socket)
       },
     })
@@ -189,10 +192,10 @@ export class Server {
     open: (socket: Socket, principal: Principal) => void,
   ): Handshakes | undefined {
     if (tls === undefined) return undefined
-    const { clock, logger, net } = this.#options
+    const { clock, logger, net, threads } = this.#options
     assert(net.tls !== undefined, `listener ${name} requires a network with TLS support`)
     return new Handshakes({
-      door: net.tls(),
+      door: threads ?? net.tls(),
       clock,
       logger,
       foreignProtocols: this.#foreignProtocols,

@@ -8,11 +8,22 @@ import { hasCertificationPath, pathLengthOf } from './certification-path.ts'
 /** Maximum length of a peer's certificate chain: the default of Java's `jdk.tls.maxCertificateChainLength`. */
 const CHAIN_LENGTH_MAX = 10
 
+/** Creates the rules for a peer in the given role. The trusted certificates are PEM, as in `TlsSettings`. */
+export function createPeerRules(
+  trusted: readonly string[] | undefined,
+  role: TlsRole,
+): TlsPeerRules {
+  return new JavaPeerRules(
+    trusted?.map((pem) => new X509Certificate(pem)),
+    role,
+  )
+}
+
 /**
  * Verifies a TLS peer's certificates by Java's rules instead of OpenSSL's, wherever the two differ and Java's are
  * safe.
  */
-export class JavaPeerRules implements TlsPeerRules {
+class JavaPeerRules implements TlsPeerRules {
   /** The trusted certificates; undefined to use the public CAs. */
   readonly #trusted: readonly X509Certificate[] | undefined
   /**

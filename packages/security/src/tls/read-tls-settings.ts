@@ -3,7 +3,7 @@ import type { TlsRole } from '../der/x509.ts'
 import type { SecurityProperties } from '../security-properties.ts'
 import { quotedName, whyOutOfDate } from './certificate.ts'
 import { chooseIdentity } from './identity.ts'
-import { JavaPeerRules } from './peer-rules.ts'
+import { createPeerRules } from './peer-rules.ts'
 import { readProtocols } from './protocols.ts'
 import { type TlsSources, withStore } from './stores/open-store.ts'
 import { type Store, StoreError } from './stores/store.ts'
@@ -64,13 +64,14 @@ export async function readTlsSettings(
     if (checksPeers) checkUsable(store, sources.nowMs)
     return store.trusted
   })
+  const trustedPems = trusted && [...new Set(trusted.map(String))]
   return {
     identity,
-    trusted: trusted && [...new Set(trusted.map(String))],
+    trusted: trustedPems,
     ...protocols,
     clientAuth: clientAuth ?? 'none',
     checksHostName,
-    peerRules: new JavaPeerRules(trusted, role === 'server' ? 'client' : 'server'),
+    peerRules: createPeerRules(trustedPems, role === 'server' ? 'client' : 'server'),
   }
 }
 
