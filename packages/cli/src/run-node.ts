@@ -1,12 +1,15 @@
 import type { Logger, LogLevel } from '@samsa/base'
 import type { RunningNode, StaticConfig } from '@samsa/broker'
 import { startRealNode } from '@samsa/broker/server'
+import { logFastPaths } from './log-fast-paths.ts'
 import { probeApiVersions } from './probe-api-versions.ts'
 import type { ReadyFile } from './ready-file.ts'
 import { runUntilStopped } from './run-until-stopped.ts'
 import { explainStartFailure } from './start-failure.ts'
 
 export interface RunNodeOptions {
+  /** See `RealNodeOptions.usesNetworkThreads`. */
+  readonly usesNetworkThreads?: boolean
   readonly config: StaticConfig
   readonly logger: Logger
   readonly loggerLevels?: ReadonlyMap<string, LogLevel>
@@ -37,6 +40,7 @@ export function runNode(options: RunNodeOptions): Promise<number> {
     portOption,
     raisesLevels = false,
     readyFile,
+    usesNetworkThreads = false,
   } = options
   return runUntilStopped({
     logger,
@@ -49,12 +53,14 @@ export function runNode(options: RunNodeOptions): Promise<number> {
           mayLackHttp,
           raisesLevels,
           signal,
+          usesNetworkThreads,
         })
       } catch (error) {
         throw explainStartFailure(error, config, portOption)
       }
     },
     async onReady(node) {
+      logFastPaths(logger)
       await probeApiVersions(node, config)
       await options.prepare?.(node)
       const startupMs = Math.round(performance.now())

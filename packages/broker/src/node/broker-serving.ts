@@ -10,7 +10,7 @@ import {
   type RunningGroupCoordinator,
   TransactionCoordinator,
 } from '@samsa/coordinator'
-import { Dispatcher } from '@samsa/network'
+import { Dispatcher, type NetworkThreads } from '@samsa/network'
 import {
   createFetchSessions,
   createFollowers,
@@ -35,6 +35,7 @@ import { brokerSettingsOf } from './limits.ts'
 import type { DirectoryReports } from './directory-reports.ts'
 import { Listeners, servedBy, sharedServicesOf } from './listeners.ts'
 import { describeSharedAddress } from '../registration/reach-check.ts'
+import { connectThrough, createNetworkThreads } from './network-threads.ts'
 import type { NodeParts } from './node-parts.ts'
 import type { ReplicaRecovery } from './replica-recovery.ts'
 
@@ -53,6 +54,7 @@ export interface BrokerServingOptions {
 /** The client-facing part of a broker: replicas, the coordinators and the listeners. */
 export class BrokerServing {
   readonly replicas: LocalReplicaManager
+  readonly #threads: NetworkThreads | undefined
   readonly #followers: RunningFollowers
   readonly #parts: NodeParts
   readonly #options: BrokerServingOptions
@@ -68,6 +70,7 @@ export class BrokerServing {
     const { doors, loggers, nodeConfig, tools, wheel } = parts
     this.#parts = parts
     this.#options = options
+    this.#threads = createNetworkThreads(parts)
     this.#followers = this.#createFollowers()
     this.replicas = createReplicaManager({
       ...doors,
@@ -171,6 +174,7 @@ export class BrokerServing {
     this.#followers.close()
     this.#options.toController.close()
     this.#options.partitionsToController.close()
+    await this.#threads?.close()
   }
 
   #channelOptions(): BrokerChannelOptions {
@@ -192,6 +196,7 @@ export class BrokerServing {
     const { incomplete, truncator } = this.#options.recovery
     return createFollowers({
       ...doors,
+      net: connectThrough(this.#threads, doors.net),
       wheel,
       logger: loggers.get('kafka.server'),
       security: this.#parts.security.toListener(interBrokerListenerName),
@@ -240,7 +245,7 @@ export class BrokerServing {
       quotas,
     })
     const endpoints = config.listeners.filter(({ isController }) => !isController)
-    return new Listeners(parts, endpoints, dispatcher)
+    return new Listeners(parts, endpoints, dispatcher, this.#threads)
   }
 
   #createSessions(): FetchSessionCache {

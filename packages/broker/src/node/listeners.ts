@@ -8,6 +8,7 @@ import {
   type Dispatcher,
   type FrameMemory,
   HandlerTable,
+  type NetworkThreads,
   Server,
   TableApiVersions,
 } from '@samsa/network'
@@ -81,7 +82,12 @@ export class Listeners {
   readonly server: Server
   readonly #stopFollowing: () => void
 
-  constructor(parts: NodeParts, endpoints: readonly Endpoint[], dispatcher: Dispatcher<never>) {
+  constructor(
+    parts: NodeParts,
+    endpoints: readonly Endpoint[],
+    dispatcher: Dispatcher<never>,
+    threads?: NetworkThreads,
+  ) {
     const { config, doors, loggers, memory, nodeConfig } = parts
     const { interBrokerListenerName } = config
     const listenerNames = endpoints.map(({ name }) => name)
@@ -102,6 +108,7 @@ export class Listeners {
       clock: doors.clock,
       logger: loggers.get('kafka.network'),
       limits: netLimitsOf(nodeConfig),
+      threads,
       listeners: endpoints.map(({ host, name, port }) => ({
         definition: { name, host, port, tls: parts.security.certificates?.ofListener(name) },
         dispatcher,

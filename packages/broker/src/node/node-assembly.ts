@@ -41,7 +41,7 @@ import { BrokerPart } from './broker-part.ts'
 import { ControllerServing } from './controller-serving.ts'
 import { raiseLevels, reportLowLevels } from './level-upgrade.ts'
 import { NodeHttp } from './node-http.ts'
-import type { NodeParts } from './node-parts.ts'
+import type { NetworkThreadDefaults, NodeParts } from './node-parts.ts'
 import { NodeSecurity } from './node-security.ts'
 import { waitWithProgress } from './wait-with-progress.ts'
 import { explainQuorumWait, QuorumReport } from './quorum-report.ts'
@@ -63,6 +63,7 @@ export interface NodeAssemblyOptions {
   /** Whether to start without HTTP, instead of failing, if the port of `samsa.http.address` is in use. */
   readonly mayLackHttp: boolean
   readonly raisesLevels: boolean
+  readonly networkThreadDefaults: NetworkThreadDefaults
   readonly processStats: ProcessStats | undefined
   readonly closeDoors: () => Promise<void>
 }
@@ -296,6 +297,7 @@ export class NodeAssembly implements RunningNode {
       quotas,
       requests,
       intercept,
+      networkThreadDefaults: this.#options.networkThreadDefaults,
     }
   }
 

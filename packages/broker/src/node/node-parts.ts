@@ -24,4 +24,12 @@ export interface NodeParts {
   /** Request metrics; undefined if the node has no HTTP port to expose them. */
   readonly requests: RequestMetrics | undefined
   readonly intercept: Interceptor | undefined
+  readonly networkThreadDefaults: NetworkThreadDefaults
+}
+
+/** How a node uses network threads if its config does not say. */
+export interface NetworkThreadDefaults {
+  /** The default of `samsa.network.threads.enable`: true only for a node that has its process to itself. */
+  readonly isEnabled: boolean
+  readonly cores: number
 }

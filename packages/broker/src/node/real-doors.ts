@@ -1,11 +1,18 @@
 import { existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { type Logger, LogThrottle } from '@samsa/base'
-import { createNodeDoors, type NodeDoors } from '@samsa/base/node'
+import { createNodeDoors, type NodeDoors, type SystemCalls } from '@samsa/base/node'
 import { loadSystemCalls } from './accelerators.ts'
 
 /** Limit on compute threads. One event loop cannot keep more of them busy. */
 const COMPUTE_WORKERS_MAX = 4
+
+/**
+ * The workers' entry points are next to this file, both in the sources and in the bundle. If a custom bundle omits
+ * one, its work runs on the main thread.
+ */
+const COMPUTE_WORKER_URLS = ['./compute-worker.ts', './compute-worker.cjs']
+const NETWORK_WORKER_URLS = ['./network-worker.ts', './network-worker.cjs']
 
 const REJECTION_LOG_INTERVAL_MS = 10_000
 
@@ -18,16 +25,38 @@ export interface RealDoorsOptions {
 export function createRealDoors(logger: Logger, options: RealDoorsOptions = {}): NodeDoors {
   const { acceptedMax = Infinity } = options
   return createNodeDoors({
-    loadSystemCalls,
-    net: { acceptedMax, onRejected: createRejectionLogger(logger, acceptedMax) },
+    loadSystemCalls: createSystemCallsLoader(logger),
+    net: {
+      acceptedMax,
+      onRejected: createRejectionLogger(logger, acceptedMax),
+      threadUrl: firstExisting(NETWORK_WORKER_URLS),
+    },
     compute: {
-      workerUrl: computeWorkerUrl(),
+      workerUrl: firstExisting(COMPUTE_WORKER_URLS),
       hasFreeCores: availableParallelism() > 1,
       workers: Math.max(1, Math.min(availableParallelism() - 1, COMPUTE_WORKERS_MAX)),
       onThreadDeath: ({ message }) =>
         logger.log('warn', 'compute thread exited unexpectedly', { error: message }),
     },
   })
+}
+
+/**
+ * The disk and the network each load the native library when they first need it. A failure is logged once, to
+ * correct the `fast paths` line of the start. Embedded and test nodes, which omit info lines, stay quiet.
+ */
+function createSystemCallsLoader(logger: Logger): () => SystemCalls | undefined {
+  let hasFailed = false
+  const onFailure = ({ message }: Error): void => {
+    hasFailed = true
+    if (!logger.isEnabled('info')) return
+    logger.log(
+      'warn',
+      'cannot load the native library koffi, so sendfile and write-back are off; reinstall Samsa on this machine',
+      { error: message },
+    )
+  }
+  return () => (hasFailed ? undefined : loadSystemCalls(onFailure))
 }
 
 function createRejectionLogger(logger: Logger, acceptedMax: number): () => void {
@@ -43,13 +72,6 @@ function createRejectionLogger(logger: Logger, acceptedMax: number): () => void 
   }
 }
 
-/**
- * The worker's entry point is next to this file, both in the sources and in the bundle. If a custom bundle omits
- * it, all work runs on the main thread.
- */
-function computeWorkerUrl(): URL | undefined {
-  return [
-    new URL('./compute-worker.ts', import.meta.url),
-    new URL('./compute-worker.cjs', import.meta.url),
-  ].find((url) => existsSync(url))
+function firstExisting(paths: readonly string[]): URL | undefined {
+  return paths.map((path) => new URL(path, import.meta.url)).find((url) => existsSync(url))
 }

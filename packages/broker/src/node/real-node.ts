@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os'
 import type { Logger, LogLevel } from '@samsa/base'
 import { type StaticConfig, valueOrDefault } from '@samsa/config'
 import { createBatchTools, loadNodeAccelerators } from './accelerators.ts'
@@ -10,6 +11,8 @@ import { startNode } from './start-node.ts'
 export interface RealNodeOptions {
   readonly config: StaticConfig
   readonly logger: Logger
+  /** Whether the node may use network threads without being configured to. False for embedded and test nodes. */
+  readonly usesNetworkThreads?: boolean
   /** The remaining options are passed on to `startNode`; see `StartNodeOptions`. */
   readonly loggerLevels?: ReadonlyMap<string, LogLevel> | undefined
   readonly mayLackHttp?: boolean
@@ -27,6 +30,10 @@ export function startRealNode(options: RealNodeOptions): Promise<RunningNode> {
     ...options,
     openFilesMax,
     doors,
+    networkThreadDefaults: {
+      isEnabled: options.usesNetworkThreads ?? false,
+      cores: availableParallelism(),
+    },
     processStats: new NodeProcessStats(),
     tools: createBatchTools(loadNodeAccelerators()),
     closeDoors: () => doors.compute.close(),

@@ -6,6 +6,7 @@ import type { ProcessStats } from '../metrics/process-facts.ts'
 import type { Interceptor } from '@samsa/network'
 import { locateDirectories } from './locate-directories.ts'
 import { NodeAssembly } from './node-assembly.ts'
+import type { NetworkThreadDefaults } from './node-parts.ts'
 import type { RunningNode } from './running-node.ts'
 
 export interface StartNodeOptions {
@@ -33,6 +34,8 @@ export interface StartNodeOptions {
    * nodes of the cluster start together, because the older release cannot run with the raised levels.
    */
   readonly raisesLevels?: boolean
+  /** If absent, the node has network threads only if its config enables them and sets their number. */
+  readonly networkThreadDefaults?: NetworkThreadDefaults
   /** Source of the process metrics. Without it, `/metrics` omits them. */
   readonly processStats?: ProcessStats
   /** Lets tests of Kafka clients replace or modify this node's responses. */
@@ -69,6 +72,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     intercept: options.intercept,
     mayLackHttp: options.mayLackHttp ?? false,
     raisesLevels: options.raisesLevels ?? false,
+    networkThreadDefaults: options.networkThreadDefaults ?? { isEnabled: false, cores: 1 },
     processStats: options.processStats,
     closeDoors: options.closeDoors ?? (() => Promise.resolve()),
   })

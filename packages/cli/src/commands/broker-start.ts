@@ -78,6 +78,7 @@ A minimal file for a single node, to be started with --format:
         logger.log('warn', notice)
     }
     return runNode({
+      usesNetworkThreads: true,
       config,
       logger,
       readyFile,

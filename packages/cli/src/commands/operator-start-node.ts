@@ -39,6 +39,7 @@ ignored, because Kubernetes sets such variables for Services.`,
     if (!level.ok) throw new CommandError(`${level.failure}.`)
     await formatVolumes(config, { clusterId, metadataVersion: level.value }, logger)
     return runNode({
+      usesNetworkThreads: true,
       config,
       logger,
       loggerLevels: options.logger,

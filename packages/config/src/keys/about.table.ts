@@ -231,6 +231,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'metadata.max.retention.ms':
     'Age at which a metadata snapshot is deleted, along with the metadata records that precede the next snapshot.',
   'node.id': "This node's id, unique within the cluster.",
+  'num.network.threads':
+    'Maximum number of threads for the socket I/O, TLS and batch validation of all broker listeners. If it is not set, a broker uses none on fewer than 4 cores, and at most one for every 2 cores.',
   'num.partitions': 'Partition count of topics created without one.',
   'num.recovery.threads.per.data.dir':
     'Number of logs per log directory that are recovered concurrently after an unclean shutdown.',
@@ -320,6 +322,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'samsa.login.deadline.ms': 'Time limit for a new connection on a SASL listener to authenticate.',
   'samsa.lost.log.dirs':
     'The directory.id of each permanently lost log directory, or * for all missing directories. Their replicas are recreated empty in other log directories. Only needed for partitions that no other broker has.',
+  'samsa.network.threads.enable':
+    'Whether a broker may use network threads (see num.network.threads). If false, one event loop serves all sockets. The default is false for embedded nodes and samsa dev.',
   'samsa.oauthbearer.allowed.urls':
     'The only OAuth provider URLs that the node may call. Also set by -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls in KAFKA_OPTS.',
   'samsa.open.files.max': 'Maximum number of segment and index files open at once.',

@@ -66,7 +66,6 @@ metrics.num.samples | Number of samples over which metrics are computed.
 metrics.recording.level | Level of detail of the recorded metrics.
 metrics.sample.window.ms | Length of each metrics sample.
 num.io.threads | Threads that process requests.
-num.network.threads | Network threads per listener.
 principal.builder.class | Class that builds a principal from a client's authentication.
 producer.purgatory.purge.interval.requests | Purge interval of the Produce purgatory, in requests.
 queued.max.requests | Number of queued requests at which the broker stops reading from connections.

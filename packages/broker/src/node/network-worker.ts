@@ -1,0 +1,12 @@
+import { NodeNet, runNetThread } from '@samsa/base/node'
+import { ThreadProgram } from '@samsa/network'
+import { createFrameChecker } from '@samsa/protocol'
+import { createPeerRules } from '@samsa/security'
+import { createBatchTools, loadNodeAccelerators, loadSystemCalls } from './accelerators.ts'
+
+/** Entry point of a node's network threads. Each thread has its own checksum and codec instances. */
+const checkFrame = createFrameChecker(createBatchTools(loadNodeAccelerators()))
+runNetThread(
+  (port) => new ThreadProgram(port, { checkFrame, createPeerRules }),
+  new NodeNet({ loadSystemCalls }),
+)
