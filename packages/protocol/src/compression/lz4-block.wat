@@ -11,8 +11,32 @@
   (func (export "decompress")
     (param $from i32) (param $end i32) (param $floor i32) (param $to i32) (param $limit i32)
     (result i32)
-    (local $token i32) (local $length i32) (local $offset i32)
+    (local $token i32) (local $length i32) (local $offset i32) (local $match i32)
     (loop $sequence
+      ;; Most sequences have both lengths in their token and a back-reference of at least 16 bytes.
+      ;; Away from the ends of the buffers, they need only copies of a fixed size. Any other sequence
+      ;; leaves this loop before a position has changed.
+      (block $general
+        (loop $short
+          (br_if $general (i32.gt_u (i32.add (local.get $from) (i32.const 18)) (local.get $end)))
+          (br_if $general (i32.gt_u (i32.add (local.get $to) (i32.const 32)) (local.get $limit)))
+          (local.set $token (i32.load8_u (local.get $from)))
+          (br_if $general (i32.ge_u (local.get $token) (i32.const 0xf0)))
+          (local.set $length (i32.shr_u (local.get $token) (i32.const 4)))
+          (local.set $token (i32.and (local.get $token) (i32.const 15)))
+          (br_if $general (i32.eq (local.get $token) (i32.const 15)))
+          (local.set $offset (i32.load16_u offset=1 (i32.add (local.get $from) (local.get $length))))
+          (local.set $match (i32.add (local.get $to) (local.get $length)))
+          (br_if $general (i32.lt_u (local.get $offset) (i32.const 16)))
+          (br_if $general (i32.gt_u (local.get $offset) (i32.sub (local.get $match) (local.get $floor))))
+          (v128.store (local.get $to) (v128.load offset=1 (local.get $from)))
+          (local.set $offset (i32.sub (local.get $match) (local.get $offset)))
+          (v128.store (local.get $match) (v128.load (local.get $offset)))
+          (i32.store16 offset=16 (local.get $match) (i32.load16_u offset=16 (local.get $offset)))
+          (local.set $from (i32.add (i32.add (local.get $from) (i32.const 3)) (local.get $length)))
+          (local.set $to (i32.add (i32.add (local.get $match) (i32.const 4)) (local.get $token)))
+          (br $short)))
+
       (if (i32.ge_u (local.get $from) (local.get $end)) (then (return (i32.const -1))))
       (local.set $token (i32.load8_u (local.get $from)))
       (local.set $from (i32.add (local.get $from) (i32.const 1)))
