@@ -41,7 +41,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   CLIENT_NOT_DELIVERED: {
     meaning: 'Only some of the records that were sent together were written.',
-    remedy: 'The error lists each failed record and its cause.',
+    remedy: 'The error message lists each record that was not written, and why.',
   },
   CLIENT_NO_OFFSET: {
     meaning: "A partition has no committed offset, and the offset reset policy is 'none'.",

@@ -44,8 +44,8 @@ export class TimeIndex {
   }
 
   /**
-   * Returns the last offset of the batch from which to scan for the first record with a timestamp ≥ `timestamp`.
-   * All earlier batches are older. Returns the base offset if no entry applies. Throws `DiskError`.
+   * Finds the batch at which a search by timestamp can start, because all earlier batches are older. Returns that
+   * batch's last offset, or the segment's base offset if the time index cannot narrow the search. Throws `DiskError`.
    */
   lookup(timestamp: number): Offset {
     let low = 0

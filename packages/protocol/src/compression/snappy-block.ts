@@ -1,3 +1,4 @@
+import { copyBytes } from '@samsa/base'
 import { CODEC_SNAPPY } from './codec.ts'
 import { CorruptCompressedDataError } from './errors.ts'
 
@@ -70,7 +71,7 @@ export function decompressSnappyBlock(
         if (copied > end - from || copied > limit - to) throw corrupt('a literal is too long')
         if (copied <= 16)
           for (let byte = 0; byte < copied; byte++) output[to + byte] = input[from + byte]!
-        else output.set(input.subarray(from, from + copied), to)
+        else copyBytes(input.subarray(from, from + copied), output, to)
         from += copied
         to += copied
         continue
@@ -94,7 +95,7 @@ export function decompressSnappyBlock(
     }
     if (offset === 0 || offset > to - at)
       throw corrupt('a back-reference points before the start of the output')
-    if (copied > limit - to) throw corrupt('a back-reference is too long')
+    if (copied > limit - to) throw corrupt('a back-reference in the snappy data is too long')
     // Copy byte by byte, because an overlapping source and target encode a repetition.
     for (let source = to - offset, last = to + copied; to < last;) output[to++] = output[source++]!
   }
@@ -189,7 +190,7 @@ function emitLiteral(
     output[to++] = last & 0xff
     output[to++] = last >> 8
   }
-  output.set(input.subarray(start, end), to)
+  copyBytes(input.subarray(start, end), output, to)
   return to + last + 1
 }
 

@@ -94,8 +94,8 @@ export class ReplicationThrottle<Taker> {
     const lackingMs = (this.#neededBytes() - this.#balanceBytes) / this.#bytesPerMs
     if (lackingMs <= (next === taker ? 0 : -GRACE_MS)) return 0
     if (!this.#queue.has(taker)) this.#queue.set(taker, 0)
-    // A caller that must wait although quota is available retries soon. It may be next in the throttle's queue, and
-    // the throttle reserves quota for the first caller only briefly.
+    // If quota is available but reserved for another caller, retry soon: such a reservation is brief, and this caller
+    // may get the next one.
     const waitMs = lackingMs > 0 ? lackingMs : GRACE_MS / 4
     return Math.min(Math.ceil(waitMs), RECHECK_MS_MAX)
   }

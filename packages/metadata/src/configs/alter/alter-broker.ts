@@ -64,8 +64,8 @@ function readAll(values: ReadonlyMap<string, string>): [string, ConfigValue][] {
 }
 
 /**
- * Returns a message if broker configs conflict with each other. Messages that Kafka produces with Scala's `require`
- * get the same prefix.
+ * Returns a message if broker configs conflict with each other. Some messages start with "requirement failed:", as
+ * they do in Apache Kafka.
  */
 function findConflict(startup: StaticConfig, layers: ConfigLayers): string | undefined {
   const { clusterDefault, perBroker } = layers
