@@ -14,6 +14,7 @@ import { wasmFile } from './generator/wasm.ts'
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..')
 const committed = join(root, 'packages/protocol/src/generated')
 const lz4Block = join(root, 'packages/protocol/src/compression/lz4-block.wat')
+const crc32c = join(root, 'packages/protocol/src/checksum/crc32c.wat')
 const [argument] = process.argv.slice(2)
 
 if (argument === '--check') process.exitCode = await check()
@@ -28,7 +29,11 @@ else if (argument?.startsWith('-') === true) {
 /** Empties `target`, writes and formats all generated files, and returns their number. */
 async function generate(target: string): Promise<number> {
   rmSync(target, { recursive: true, force: true })
-  const files = new Map([...generatedFiles(), await wasmFile(lz4Block, 'lz4BlockModule')])
+  const files = new Map([
+    ...generatedFiles(),
+    await wasmFile(lz4Block, 'lz4BlockModule'),
+    await wasmFile(crc32c, 'crc32cModule'),
+  ])
   for (const [path, code] of files) {
     mkdirSync(dirname(join(target, path)), { recursive: true })
     writeFileSync(join(target, path), code)

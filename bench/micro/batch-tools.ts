@@ -1,24 +1,15 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import {
-  type BatchTools,
-  createChecksum,
-  createCompression,
-  type NativeCrc32c,
-} from '@samsa/protocol'
+import { type BatchTools, createChecksum, createCompression } from '@samsa/protocol'
 
 /** A `require` that finds the dependencies of @samsa/protocol. */
 const load = createRequire(import.meta.resolve('@samsa/protocol'))
-
-export function nativeCrc32c(): NativeCrc32c {
-  return (load('@node-rs/crc32') as { crc32c: NativeCrc32c }).crc32c
-}
 
 /** Creates the same checksum and compression implementations that a node uses. */
 export function newBatchTools(): BatchTools {
   const lz4WasmBytes = readFileSync(load.resolve('lz4-wasm/lz4_wasm_bg.wasm'))
   return {
-    checksum: createChecksum({ native: nativeCrc32c() }),
+    checksum: createChecksum(),
     compression: createCompression({ lz4WasmBytes, reuseContexts: true }),
   }
 }

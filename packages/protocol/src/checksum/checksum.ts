@@ -1,4 +1,5 @@
 import crc32cOfPackage from 'crc-32/crc32c.js'
+import { WASM_CRC_BYTES_MAX, WASM_CRC_BYTES_MIN, WasmCrc32c } from './wasm-crc32c.ts'
 
 /** CRC-32C (Castagnoli), the checksum of record batches, snapshots and some other Kafka files. */
 export interface Checksum {
@@ -9,32 +10,70 @@ export interface Checksum {
   crc32c(bytes: Uint8Array, start: number, end: number, seed?: number): number
 }
 
-/** A native CRC-32C, as `@node-rs/crc32` exports it. */
+/** A native CRC-32C that returns an unsigned number. */
 export type NativeCrc32c = (bytes: Uint8Array, seed?: number) => number
 
 export interface ChecksumOptions {
-  /** Native implementation for longer inputs. The caller loads it, because this package does no I/O. */
+  /** Replaces WebAssembly for long inputs. The caller loads it, because this package does no I/O. */
   readonly native?: NativeCrc32c | undefined
+  /** Whether long inputs may use WebAssembly. The default is true. */
+  readonly wasm?: boolean | undefined
 }
 
-/**
- * Input length from which the native CRC is faster than JavaScript: the call overhead equals checksumming about 350
- * bytes (docs/adr/0002-checksums.md).
- */
+/** Input length from which a native CRC is used: the call overhead equals checksumming about 350 bytes. */
 export const NATIVE_CRC_BYTES_MIN = 384
 
 /**
- * Creates a checksum that uses the pure JavaScript package `crc-32`, and the native implementation for long inputs
- * if one is given.
+ * Bytes of long inputs that are checksummed in JavaScript before the WebAssembly instance is created. Creating it
+ * takes about as long as this work and reserves gigabytes of address space, which idle nodes and most tests avoid.
+ */
+export const WASM_CRC_AFTER_BYTES = 1_048_576
+
+/**
+ * Creates a checksum that uses the pure JavaScript package `crc-32` for short inputs, and WebAssembly for long ones
+ * if the runtime supports it (docs/adr/0002-checksums.md).
  */
 export function createChecksum(options: ChecksumOptions = {}): Checksum {
-  const native = options.native
-  return native === undefined ? new PortableChecksum() : new NativeChecksum(native)
+  const { native, wasm = true } = options
+  if (native !== undefined) return new NativeChecksum(native)
+  return wasm ? new WasmChecksum() : new PortableChecksum()
 }
 
 class PortableChecksum implements Checksum {
   crc32c(bytes: Uint8Array, start: number, end: number, seed: number = 0): number {
     return crc32cOfPackage.buf(bytes.subarray(start, end), seed) >>> 0
+  }
+}
+
+class WasmChecksum implements Checksum {
+  #wasm: WasmCrc32c | undefined = undefined
+  #bytesUntilWasm: number = WASM_CRC_AFTER_BYTES
+
+  crc32c(bytes: Uint8Array, start: number, end: number, seed: number = 0): number {
+    // `subarray` would shorten a range that ends after the array, and the module needs a minimum length.
+    const limit = Math.min(end, bytes.length)
+    let crc = seed
+    let at = start
+    while (limit - at >= WASM_CRC_BYTES_MIN) {
+      const wasm = this.#wasm ?? this.#instantiateIfDue(limit - at)
+      if (wasm === undefined) break
+      const pieceEnd = Math.min(limit, at + WASM_CRC_BYTES_MAX)
+      crc = wasm.update(bytes.subarray(at, pieceEnd), crc)
+      at = pieceEnd
+    }
+    return (at < limit ? crc32cOfPackage.buf(bytes.subarray(at, limit), crc) : crc) >>> 0
+  }
+
+  #instantiateIfDue(inputBytes: number): WasmCrc32c | undefined {
+    this.#bytesUntilWasm -= inputBytes
+    if (this.#bytesUntilWasm > 0) return undefined
+    try {
+      this.#wasm = new WasmCrc32c()
+    } catch {
+      // Never try again, because V8 runs several full garbage collections before it gives up on a memory.
+      this.#bytesUntilWasm = Infinity
+    }
+    return this.#wasm
   }
 }
 

@@ -1,10 +1,12 @@
 export {
   createChecksum,
   NATIVE_CRC_BYTES_MIN,
+  WASM_CRC_AFTER_BYTES,
   type Checksum,
   type ChecksumOptions,
   type NativeCrc32c,
 } from './checksum.ts'
+export { supportsWasmCrc32c, WASM_CRC_BYTES_MIN } from './wasm-crc32c.ts'
 export { murmur2, partitionForKey } from './murmur2.ts'
 export { javaHash, partitionForGroup, shareCoordinatorKey } from './java-hash.ts'
 export { xxh32, Xxh32 } from './xxh32.ts'

@@ -1,3 +1,4 @@
+import { copyBytes } from '@samsa/base'
 import { Xxh32, xxh32 } from '../checksum/xxh32.ts'
 import { CODEC_LZ4 } from './codec.ts'
 import { CorruptCompressedDataError } from './errors.ts'
@@ -93,7 +94,7 @@ export class Lz4Source extends ChunkSource {
     const { output } = decoder
     const at = header.isLinked ? this.#keepHistory(output) : 0
     let blockEnd = at + end - start
-    if (isStored) output.set(this.#input.subarray(start, end), at)
+    if (isStored) copyBytes(this.#input.subarray(start, end), output, at)
     else blockEnd = decoder.decompress(this.#input, start, end, at, header.blockBytesMax)
     this.#historyEnd = blockEnd
     return this.#emit(output, at, blockEnd)

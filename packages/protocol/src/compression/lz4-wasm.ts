@@ -1,4 +1,4 @@
-import { assert } from '@samsa/base'
+import { assert, copyBytes } from '@samsa/base'
 import type { Lz4BlockCompressor } from './lz4-compressor.ts'
 
 /** The exports of `lz4-wasm` that compression needs. */
@@ -33,7 +33,7 @@ export function instantiateLz4(wasmBytes: Uint8Array): Lz4BlockCompressor {
     const resultAt = wasm.__wbindgen_add_to_stack_pointer(-RESULT_BYTES)
     try {
       const inputAt = wasm.__wbindgen_malloc(block.length)
-      new Uint8Array(wasm.memory.buffer, inputAt, block.length).set(block)
+      copyBytes(block, new Uint8Array(wasm.memory.buffer), inputAt)
       // The lz4 module's `compress` function takes ownership of the input buffer and frees it.
       wasm.compress(resultAt, inputAt, block.length)
       const result = new Int32Array(wasm.memory.buffer, resultAt, 2)

@@ -1,3 +1,4 @@
+import { copyBytes } from '@samsa/base'
 import { DecompressedTooLargeError } from './errors.ts'
 
 /**
@@ -78,9 +79,11 @@ export function collect(open: () => ChunkSource): Uint8Array {
   return collectExactly(open(), totalBytes)
 }
 
-/** Copies the current chunk. `slice` would not do, because on a `Buffer` it returns a view. */
+/** Copies the current chunk, which may be a view of a request in shared memory. */
 function copyOfPiece({ chunk, length }: ChunkSource): Uint8Array {
-  return new Uint8Array(chunk.subarray(0, length))
+  const copy = new Uint8Array(length)
+  copyBytes(chunk.subarray(0, length), copy, 0)
+  return copy
 }
 
 function collectExactly(source: ChunkSource, totalBytes: number): Uint8Array {
@@ -88,7 +91,7 @@ function collectExactly(source: ChunkSource, totalBytes: number): Uint8Array {
   let at = 0
   try {
     while (source.advance()) {
-      output.set(source.chunk.subarray(0, source.length), at)
+      copyBytes(source.chunk.subarray(0, source.length), output, at)
       at += source.length
     }
   } finally {

@@ -1,9 +1,19 @@
 import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
-import { createChecksum, NATIVE_CRC_BYTES_MIN } from '../../src/checksum/index.ts'
-import { nativeCrc32c } from '../support/tools.ts'
+import { afterEach, describe, expect, test, vi } from 'vitest'
+import {
+  type Checksum,
+  createChecksum,
+  NATIVE_CRC_BYTES_MIN,
+  supportsWasmCrc32c,
+  WASM_CRC_AFTER_BYTES,
+} from '../../src/checksum/index.ts'
+import {
+  WASM_CRC_BYTES_MAX,
+  WASM_CRC_BYTES_MIN,
+  WasmCrc32c,
+} from '../../src/checksum/wasm-crc32c.ts'
 
-const portable = createChecksum()
+const portable = createChecksum({ wasm: false })
 const check = Buffer.from('123456789')
 
 describe('CRC-32C', () => {
@@ -37,21 +47,92 @@ describe('CRC-32C', () => {
     checksum.crc32c(bytes, 1, NATIVE_CRC_BYTES_MIN + 1)
     expect(lengths).toEqual([NATIVE_CRC_BYTES_MIN])
   })
+})
 
-  test('is the same with the native function for any length', (context) => {
-    const crc32c = nativeCrc32c()
-    context.skip(crc32c === undefined, '@node-rs/crc32 has no binary for this platform')
-    const native = createChecksum({ native: crc32c })
-    fc.assert(
-      fc.property(
-        fc.uint8Array({ maxLength: 3000 }),
-        fc.nat({ max: 0xffffffff }),
-        (bytes, seed) => {
-          expect(native.crc32c(bytes, 0, bytes.length, seed)).toBe(
-            portable.crc32c(bytes, 0, bytes.length, seed),
+describe('CRC-32C in WebAssembly', () => {
+  let state = 1
+  const noise = new Uint8Array(WASM_CRC_AFTER_BYTES).map(() => {
+    state = Math.imul(state, 1_103_515_245) + 12_345
+    return state >>> 24
+  })
+  const noiseCrc = portable.crc32c(noise, 0, noise.length)
+
+  afterEach(() => {
+    vi.unstubAllGlobals()
+    vi.restoreAllMocks()
+  })
+
+  function createWarmChecksum(): Checksum {
+    const checksum = createChecksum()
+    const update = vi.spyOn(WasmCrc32c.prototype, 'update')
+    expect(checksum.crc32c(noise, 0, noise.length)).toBe(noiseCrc)
+    expect(update).toHaveBeenCalled()
+    update.mockRestore()
+    return checksum
+  }
+
+  test('equals the JavaScript CRC for every length around the limits of a piece', () => {
+    const checksum = createWarmChecksum()
+    for (const pieceBytes of [0, WASM_CRC_BYTES_MAX]) {
+      for (
+        let end = pieceBytes + 2 * WASM_CRC_BYTES_MIN;
+        end > pieceBytes - 40 && end >= 0;
+        end--
+      ) {
+        expect(checksum.crc32c(noise, 0, end), `${end} bytes`).toBe(portable.crc32c(noise, 0, end))
+      }
+    }
+  })
+
+  test.each([ArrayBuffer, SharedArrayBuffer])(
+    'equals the JavaScript CRC for any range and seed in $name, and leaves the input unchanged',
+    (Memory) => {
+      const checksum = createWarmChecksum()
+      const bytes = new Uint8Array(new Memory(noise.length + 3), 3)
+      bytes.set(noise)
+      const lengths = fc.oneof(fc.nat(3000), fc.nat(5 * WASM_CRC_BYTES_MAX))
+      fc.assert(
+        fc.property(fc.nat(100_000), lengths, fc.nat(0xffffffff), (start, length, seed) => {
+          expect(checksum.crc32c(bytes, start, start + length, seed)).toBe(
+            portable.crc32c(noise, start, start + length, seed),
           )
-        },
-      ),
-    )
+        }),
+        { numRuns: 400 },
+      )
+      expect(portable.crc32c(bytes, 0, bytes.length)).toBe(noiseCrc)
+    },
+  )
+
+  test('stops at the end of the array if the range is longer', () => {
+    const short = noise.subarray(0, 100)
+    expect(createWarmChecksum().crc32c(short, 0, 5000)).toBe(portable.crc32c(short, 0, 100))
+  })
+
+  test('is instantiated once, and only after WASM_CRC_AFTER_BYTES of long inputs', () => {
+    const Instance = vi.spyOn(WebAssembly, 'Instance')
+    const checksum = createChecksum()
+    checksum.crc32c(noise, 0, WASM_CRC_AFTER_BYTES - 1)
+    checksum.crc32c(noise, 0, WASM_CRC_BYTES_MIN - 1)
+    expect(Instance).not.toHaveBeenCalled()
+    checksum.crc32c(noise, 0, WASM_CRC_BYTES_MIN)
+    checksum.crc32c(noise, 0, noise.length)
+    expect(Instance).toHaveBeenCalledOnce()
+  })
+
+  test('falls back to JavaScript if the runtime has no WebAssembly', () => {
+    expect(supportsWasmCrc32c()).toBe(true)
+    vi.stubGlobal('WebAssembly', undefined)
+    expect(supportsWasmCrc32c()).toBe(false)
+    expect(createChecksum().crc32c(noise, 0, noise.length)).toBe(noiseCrc)
+  })
+
+  test('falls back to JavaScript for good if the memory cannot be reserved', () => {
+    const Instance = vi.spyOn(WebAssembly, 'Instance').mockImplementation(function () {
+      throw new RangeError('Out of memory: Cannot allocate Wasm memory for new instance')
+    })
+    const checksum = createChecksum()
+    expect(checksum.crc32c(noise, 0, noise.length)).toBe(noiseCrc)
+    expect(checksum.crc32c(noise, 0, noise.length)).toBe(noiseCrc)
+    expect(Instance).toHaveBeenCalledOnce()
   })
 })
