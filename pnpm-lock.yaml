@@ -8,9 +8,6 @@ importers:
 
   .:
     dependencies:
-      '@node-rs/crc32':
-        specifier: ^1.10.8
-        version: 1.10.8
       koffi:
         specifier: ^3.3.4
         version: 3.3.4
@@ -36,6 +33,13 @@ importers:
       yaml:
         specifier: ^2.9.1
         version: 2.9.1
+    optionalDependencies:
+      '@koromix/koffi-linux-arm64':
+        specifier: 3.3.4
+        version: 3.3.4
+      '@koromix/koffi-linux-x64':
+        specifier: 3.3.4
+        version: 3.3.4
 
   bench:
     dependencies:
@@ -116,11 +120,11 @@ importers:
         specifier: workspace:*
         version: link:../testkit
     optionalDependencies:
-      '@node-rs/crc32':
-        specifier: ^1.10.8
-        version: 1.10.8
-      koffi:
-        specifier: ^3.3.4
+      '@koromix/koffi-linux-arm64':
+        specifier: 3.3.4
+        version: 3.3.4
+      '@koromix/koffi-linux-x64':
+        specifier: 3.3.4
         version: 3.3.4
 
   packages/cli:
@@ -151,11 +155,11 @@ importers:
         specifier: workspace:*
         version: link:../protocol
     optionalDependencies:
-      '@node-rs/crc32':
-        specifier: ^1.10.8
-        version: 1.10.8
-      koffi:
-        specifier: ^3.3.4
+      '@koromix/koffi-linux-arm64':
+        specifier: 3.3.4
+        version: 3.3.4
+      '@koromix/koffi-linux-x64':
+        specifier: 3.3.4
         version: 3.3.4
 
   packages/client:
@@ -297,10 +301,6 @@ importers:
       lz4-wasm:
         specifier: ^0.9.2
         version: 0.9.2
-    optionalDependencies:
-      '@node-rs/crc32':
-        specifier: ^1.10.8
-        version: 1.10.8
 
   packages/raft:
     dependencies:
@@ -348,9 +348,6 @@ importers:
 
   packages/samsa:
     dependencies:
-      '@node-rs/crc32':
-        specifier: ^1.10.8
-        version: 1.10.8
       koffi:
         specifier: ^3.3.4
         version: 3.3.4
@@ -376,6 +373,13 @@ importers:
       '@samsa/testkit':
         specifier: workspace:*
         version: link:../testkit
+    optionalDependencies:
+      '@koromix/koffi-linux-arm64':
+        specifier: 3.3.4
+        version: 3.3.4
+      '@koromix/koffi-linux-x64':
+        specifier: 3.3.4
+        version: 3.3.4
 
   packages/security:
     dependencies:
@@ -2072,6 +2076,7 @@ snapshots:
       '@node-rs/crc32-win32-arm64-msvc': 1.10.8
       '@node-rs/crc32-win32-ia32-msvc': 1.10.8
       '@node-rs/crc32-win32-x64-msvc': 1.10.8
+    optional: true
 
   '@oxc-project/types@0.156.0': {}
 

@@ -8,7 +8,7 @@ COPY pnpm-lock.yaml pnpm-workspace.yaml ./
 RUN npx -y pnpm@12 fetch
 COPY . .
 RUN npx -y pnpm@12 install --offline --frozen-lockfile && npx -y pnpm@12 bundle
-# Copy the bundle, and the native packages that it loads at run time with their platform-specific binaries.
+# Copy the bundle, and the packages that it loads at run time: the lz4 compressor and koffi's binary for sendfile.
 RUN mkdir -p /samsa/node_modules \
   && cp packages/cli/dist/*.cjs /samsa \
   && cd packages/cli/bin && cp container.mjs prepare.mjs run-bundle.mjs healthcheck.mjs /samsa && cd /build \

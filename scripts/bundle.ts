@@ -24,6 +24,7 @@ const binaries: readonly Binary[] = [
     bundle: 'packages/cli/dist/samsa.cjs',
     companions: {
       'compute-worker': 'packages/broker/src/node/compute-worker.ts',
+      'network-worker': 'packages/broker/src/node/network-worker.ts',
       'node-worker': 'packages/broker/src/node/node-worker.ts',
       operator: 'packages/cli/src/operator-main.ts',
     },

@@ -22,7 +22,5 @@ export const scriptOptions: BuildOptions = {
   minifyWhitespace: true,
   lineLimit: 120,
   banner: { js: banner },
-  // Native packages cannot be bundled. They are loaded at run time if installed.
-  external: ['@node-rs/crc32', 'koffi'],
   logLevel: 'warning',
 }

@@ -98,7 +98,7 @@ export const importRows: readonly ImportRow[] = [
   },
   {
     files: /^packages\/broker\/src\/node\//,
-    may: only(layers, `node:.+ ${realDoors} ${connection} @node-rs/crc32 lz4-wasm/.+`),
+    may: only(layers, `node:.+ ${realDoors} ${connection} lz4-wasm/.+`),
   },
   {
     files: /^packages\/broker\/src\/security\//,

@@ -66,6 +66,7 @@ async function buildScripts(root: string): Promise<readonly OutputFile[]> {
     entryPoints: {
       samsa: 'packages/samsa/src/script.ts',
       'compute-worker': 'packages/broker/src/node/compute-worker.ts',
+      'network-worker': 'packages/broker/src/node/network-worker.ts',
     },
   })
   const client = await build({

@@ -16,6 +16,7 @@ const published = [
   'license',
   'type',
   'engines',
+  'optionalDependencies',
   'peerDependencies',
   'peerDependenciesMeta',
 ] as const
@@ -41,7 +42,7 @@ export function buildExports(
   return { ...Object.fromEntries(subpaths), './package.json': './package.json' }
 }
 
-/** Builds the published `package.json`, which has no scripts, dependencies or workspace references. */
+/** Builds the published `package.json`, which has no scripts, required dependencies or workspace references. */
 export function buildPublishedManifest(
   manifest: PackageManifest,
   entries: readonly string[],

@@ -47,6 +47,12 @@ test('the broker does not run as root, and passes its health check', async () =>
   expect(health).toContain('localhost:9092 responded')
 })
 
+test('the image has all fast paths, and its native library loads', async () => {
+  expect(await node.compose('logs')).toContain('"checksums":"WebAssembly","sendfile":true')
+  const program = 'require(`/opt/samsa/node_modules/@koromix/koffi-linux-${process.arch}`).version'
+  expect(await node.docker('exec', container, 'node', '-p', program)).toMatch(/^\d+\./)
+})
+
 test('the node’s metrics are reachable from the host', async () => {
   const page = await fetch(`${http}/metrics`)
   expect(await page.text()).toContain('kafka_server_kafkaserver_brokerstate 3\n')

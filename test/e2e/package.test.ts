@@ -13,10 +13,11 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs'
+import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { SAMSA_VERSION } from '@samsa/cli/versions'
 import { copyExample } from '../install/examples.ts'
 import { runSmokeTest } from '../install/smoke-test.ts'
@@ -32,7 +33,7 @@ beforeAll(async () => {
   shell = shellIn(folder, dirname(process.execPath))
   const pack = [process.execPath, 'scripts/pack-samsa.ts', folder]
   const { stdout: tarball } = await run({ ...shell, cwd: repository }, pack)
-  await run(shell, ['npm', 'install', '--offline', tarball.trim()])
+  await run(shell, ['npm', 'install', '--offline', '--omit=optional', tarball.trim()])
 })
 
 afterAll(() => rmSync(shell.cwd, { recursive: true, force: true }))
@@ -41,7 +42,7 @@ function installed(file: string): string {
   return join(shell.cwd, 'node_modules/samsa', file)
 }
 
-test('the package is small and has no dependencies or install scripts', async () => {
+test('the package is small and has no required dependencies or install scripts', async () => {
   const manifest = JSON.parse(readFileSync(installed('package.json'), 'utf8')) as object
   expect(manifest).not.toHaveProperty('scripts')
   expect(manifest).not.toHaveProperty('dependencies')
@@ -57,7 +58,7 @@ test('the package is small and has no dependencies or install scripts', async ()
   const files = stdout.trim().split('\n')
   expect(files.filter((path) => /(?<!\.d)\.[cm]?ts$/.test(path))).toEqual([])
   const bytes = files.reduce((sum, path) => sum + statSync(join(shell.cwd, path)).size, 0)
-  expect(bytes).toBeLessThan(6.5 * MIB)
+  expect(bytes).toBeLessThan(7 * MIB)
 })
 
 test("the repository's package.json, used for git installs, matches the published one", () => {
@@ -78,6 +79,51 @@ test("the repository's package.json, used for git installs, matches the publishe
 test('the installed CLI serves, produces and consumes, and prints hints with npx', async () => {
   const { output } = await runSmokeTest(shell, ['node_modules/.bin/samsa'])
   expect(output).toMatch(/^ {2}echo hello \| npx samsa produce greetings -b localhost:\d+$/m)
+  expect(output.match(/.*fast paths.*/g)).toEqual([
+    expect.stringMatching(
+      /checksums\W+WebAssembly\W+sendfile\W+false\W+writeBack\W+false\W+reason/,
+    ),
+  ])
+  expect(output).not.toContain('cannot load')
+})
+
+function inNewDirectory(): Shell {
+  return { ...shell, cwd: mkdtempSync(join(shell.cwd, 'node-')) }
+}
+
+/** Installs a copy of the optional native package that throws when it is loaded, until the test ends. */
+function installBrokenBinary(): void {
+  const scope = join(shell.cwd, 'node_modules/@koromix')
+  const directory = join(scope, `koffi-linux-${process.arch}`)
+  mkdirSync(directory, { recursive: true })
+  onTestFinished(() => rmSync(scope, { recursive: true }))
+  writeFileSync(join(directory, 'index.js'), "throw new Error('invalid ELF header')")
+}
+
+test('a node serves under ulimit -v and with a broken native library, and logs both once', async ({
+  skip,
+}) => {
+  skip(process.platform !== 'linux', 'the native library is used only on Linux')
+  installBrokenBinary()
+  const limited = ['sh', '-c', 'ulimit -v 8000000 && exec "$0" "$@"', installed('samsa.mjs')]
+  const { output } = await runSmokeTest(inNewDirectory(), limited)
+  expect(output).toMatch(/checksums\W+JavaScript/)
+  expect(output.match(/.*cannot load the native library.*/g)).toEqual([
+    expect.stringContaining('invalid ELF header'),
+  ])
+})
+
+test('a separately installed koffi replaces a native library that fails to load', async ({
+  skip,
+}) => {
+  skip(process.platform !== 'linux', 'the native library is used only on Linux')
+  installBrokenBinary()
+  const link = join(shell.cwd, 'node_modules/koffi')
+  symlinkSync(dirname(createRequire(import.meta.url).resolve('koffi')), link)
+  onTestFinished(() => rmSync(link))
+  const { output } = await runSmokeTest(inNewDirectory(), [installed('samsa.mjs')])
+  expect(output).toMatch(/sendfile\W+true/)
+  expect(output).not.toContain('cannot load')
 })
 
 test('import and require return the same API, and the program exits once the node is stopped', async () => {

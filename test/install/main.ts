@@ -35,7 +35,9 @@ async function testInstall(
     const startedMs = performance.now()
     const { shell: there, samsa, isDependency } = await method.install[manager](shell, source)
     const installMs = Math.round(performance.now() - startedMs)
-    const { readyMs } = await runSmokeTest(there, samsa)
+    const { readyMs, output } = await runSmokeTest(there, samsa)
+    const usesSendfile = /sendfile\W+true/.test(output) && !output.includes('cannot load')
+    if (process.platform === 'linux' && !usesSendfile) throw new Error(`sendfile is off: ${output}`)
     for (const project of isDependency ? typedProjects : []) {
       const typeErrors = await findTypeErrors(there, project)
       if (typeErrors !== '') throw new Error(typeErrors)

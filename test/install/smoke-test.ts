@@ -7,6 +7,9 @@ import { run, type Shell } from './shell.ts'
 
 const readySecondsMax = 60
 
+/** A line that is long enough to be fetched with sendfile, so that the node loads the native library. */
+const line = `${'hello'.repeat(60_000)}\n`
+
 export interface SmokeTestResult {
   /** Time from running the command until the node is ready, including any installation that the command performs. */
   readonly readyMs: number
@@ -25,7 +28,8 @@ export async function runSmokeTest(
   const readyFile = join(shell.cwd, 'ready.json')
   const [command = '', ...args] = samsa
   const startedMs = performance.now()
-  const node = spawn(command, [...args, 'dev', '-p', '0', '--ready-file', readyFile], {
+  const options = ['-p', '0', '--ready-file', readyFile, '--log-level', 'info']
+  const node = spawn(command, [...args, 'dev', ...options], {
     ...shell,
     stdio: ['ignore', 'pipe', 'pipe'],
   })
@@ -50,10 +54,12 @@ export async function runSmokeTest(
   }
   try {
     const broker = ['--bootstrap-server', listeners.PLAINTEXT]
-    await run(shell, [...samsa, 'produce', 'greetings', ...broker], 'hello\n')
+    await run(shell, [...samsa, 'produce', 'greetings', ...broker], line)
     const { stdout } = await run(shell, [...samsa, 'consume', 'greetings', ...broker, '--exit'])
-    if (stdout !== 'hello\n')
-      throw new Error(`samsa consume printed unexpected output: ${JSON.stringify(stdout)}`)
+    if (stdout !== line)
+      throw new Error(
+        `samsa consume printed unexpected output: ${JSON.stringify(stdout.slice(0, 200))}`,
+      )
   } finally {
     process.kill(pid, 'SIGTERM')
     await ended

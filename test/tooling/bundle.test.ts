@@ -59,6 +59,7 @@ beforeEach(() => {
     'packages/cli/src/unused.ts': "export const unused: string = 'two'\n",
     'packages/broker/package.json': '{"type": "module"}',
     'packages/broker/src/node/compute-worker.ts': "export const served: string = 'tasks'\n",
+    'packages/broker/src/node/network-worker.ts': "export const served: string = 'sockets'\n",
     'packages/broker/src/node/node-worker.ts': "export const served: string = 'a node'\n",
     'packages/cli/src/operator-main.ts': "export const served: string = 'clusters'\n",
     'pnpm-lock.yaml': '',
@@ -104,6 +105,7 @@ test('the bundle exists at every moment of a rebuild, so concurrent starts alway
 test('worker scripts are written next to the bundle, and changing them triggers a rebuild', () => {
   start('dev')
   expect(readFileSync(path('packages/cli/dist/compute-worker.cjs'), 'utf8')).toContain('tasks')
+  expect(readFileSync(path('packages/cli/dist/network-worker.cjs'), 'utf8')).toContain('sockets')
   touch('packages/broker/src/node/compute-worker.ts')
   expect(start('dev').isBundled).toBe(true)
 })

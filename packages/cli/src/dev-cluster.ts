@@ -16,6 +16,7 @@ import {
   startNodeThread,
   countStoredVoters,
 } from '@samsa/broker/server'
+import { logFastPaths } from './log-fast-paths.ts'
 import { probeApiVersions } from './probe-api-versions.ts'
 import { bootstrapText } from './client-listener.ts'
 import { CommandError } from './command-error.ts'
@@ -101,6 +102,7 @@ export class DevCluster implements RunningService {
       await new DevCluster(nodes, configs).stop()
       throw givingUp.signal.reason
     }
+    logFastPaths(logger)
     await Promise.all(nodes.map((node, at) => probeApiVersions(node, configs[at]!)))
     return new DevCluster(nodes, configs)
   }

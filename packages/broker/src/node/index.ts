@@ -1,4 +1,9 @@
-export { createBatchTools, loadNodeAccelerators, type NodeAccelerators } from './accelerators.ts'
+export {
+  createBatchTools,
+  describeFastPaths,
+  loadNodeAccelerators,
+  type NodeAccelerators,
+} from './accelerators.ts'
 export { nodeDirectoryIn, countNodesIn, countStoredVoters } from './cluster-directories.ts'
 export { ensurePortsFree, freePorts } from './free-ports.ts'
 export { standaloneNotice } from './initial-quorum.ts'
