@@ -64,8 +64,8 @@ export class FetchOperation implements SessionPoll {
    */
   readonly #session: FetchSession | undefined
   readonly #sweep: FetchSweep
-  readonly #onDeadline: () => void
-  readonly #onClose: () => void
+  readonly #onDeadline = (): void => this.#expire()
+  readonly #onClose = (): void => this.#closed()
   #state: 'idle' | 'sweeping' | 'parked'
   #isFinal: boolean
   #isQueued: boolean
@@ -93,8 +93,6 @@ export class FetchOperation implements SessionPoll {
       () => this.#onSwept(),
       (error) => this.#fail(error),
     )
-    this.#onDeadline = () => this.#expire()
-    this.#onClose = () => this.#closed()
     this.#state = 'idle'
     this.#isFinal = false
     this.#isQueued = false

@@ -47,7 +47,7 @@ export class FetchSweep {
   readonly #onSwept: () => void
   /** Handles an unexpected error in a later event loop turn, where no caller could catch it. */
   readonly #onFailure: (error: Error) => void
-  readonly #onRead: (read: LogRead) => void
+  readonly #onRead = (read: LogRead): void => this.#received(read)
   readonly #options: SweepRead
   #partitions: FetchPartition[]
   #params: FetchParams | undefined
@@ -75,7 +75,6 @@ export class FetchSweep {
     this.#throttle = throttle
     this.#onSwept = onSwept
     this.#onFailure = onFailure
-    this.#onRead = (read) => this.#received(read)
     this.#options = new SweepRead()
     this.#partitions = []
     this.#params = undefined
