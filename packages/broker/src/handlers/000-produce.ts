@@ -120,7 +120,8 @@ function produceTopic(
     } else if (errorCode === ErrorCode.NONE) errorCode = partition!.errorCode
     const response = partitionResponse(data.index, errorCode)
     partitionResponses[index] = response
-    if (errorCode === ErrorCode.NONE) operation.append(partition!, response, data)
+    if (errorCode === ErrorCode.NONE)
+      operation.append(partition!, response, data, context.batchChecks)
   }
   return { name, topicId, partitionResponses, unknownTaggedFields: null }
 }

@@ -1,3 +1,4 @@
+import { copyBytes } from '@samsa/base'
 import { TAIL_BLOCK_BYTES, TailBlock } from './tail-block.ts'
 import type { TailChunks } from './tail-chunks.ts'
 
@@ -46,7 +47,7 @@ export class TailCache {
     }
     block.isFresh = true
     const start = block.usedBytes
-    block.bytes.set(bytes, start)
+    copyBytes(bytes, block.bytes, start)
     block.usedBytes += bytes.length
     chunks.add(block, start, bytes.length, baseOffset, nextOffset)
   }

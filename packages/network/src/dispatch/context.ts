@@ -1,4 +1,4 @@
-import type { RequestHeader } from '@samsa/protocol'
+import type { BatchChecks, RequestHeader } from '@samsa/protocol'
 import type { Principal } from '../connection/principal.ts'
 import type { ConnectionInfo } from '../connection/connection-info.ts'
 import type { Charge } from '../throttling/charge.ts'
@@ -18,6 +18,8 @@ export class RequestContext<out Services> {
   readonly clientId: string | null
   /** Size of the request frame, excluding the size prefix. */
   readonly requestBytes: number
+  /** The results for a Produce request's batches, if a network thread has checked them. */
+  readonly batchChecks: BatchChecks | undefined
   /** Records the request's usage against the client's quotas. The dispatcher sets it only if a quota may apply. */
   charge: Charge | undefined
   #onSent: (() => void)[] | undefined
@@ -27,6 +29,7 @@ export class RequestContext<out Services> {
     connection: ConnectionInfo,
     header: RequestHeader,
     requestBytes: number,
+    batchChecks?: BatchChecks,
   ) {
     this.services = services
     this.connection = connection
@@ -35,6 +38,7 @@ export class RequestContext<out Services> {
     this.correlationId = header.correlationId
     this.clientId = header.clientId
     this.requestBytes = requestBytes
+    this.batchChecks = batchChecks
     this.charge = undefined
     this.#onSent = undefined
   }

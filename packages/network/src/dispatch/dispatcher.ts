@@ -4,12 +4,12 @@ import {
   assert,
   CLOSE_CONNECTION,
   Completion,
-  type Lease,
+  type Frame,
   type Logger,
   type NamedLoggers,
   NO_RESPONSE,
 } from '@samsa/base'
-import { DecodeError, ErrorCode, negotiate, Writer } from '@samsa/protocol'
+import { BatchChecks, DecodeError, ErrorCode, negotiate, Writer } from '@samsa/protocol'
 import type { Reader, RequestHeader, ServedVersions } from '@samsa/protocol'
 import type { Connection } from '../connection/connection.ts'
 import type { OrderRule } from '../connection/effect-gate.ts'
@@ -79,7 +79,7 @@ export class Dispatcher<Services extends DispatcherServices> {
    * Decodes and dispatches a request, taking ownership of `frame`. The frame is released after decoding or, if the
    * request points into it, once the request has taken effect and its response is ready.
    */
-  admit(connection: Connection, frame: Lease, slot: ResponseSlot): void {
+  admit(connection: Connection, frame: Frame, slot: ResponseSlot): void {
     const negotiated = negotiate(frame.bytes, this.#versionsOf)
     if (negotiated.kind === 'close') {
       connection.warnRejected(negotiated.reason, frame.bytes)
@@ -100,12 +100,14 @@ export class Dispatcher<Services extends DispatcherServices> {
 
   #begin(
     connection: Connection,
-    frame: Lease,
+    frame: Frame,
     slot: ResponseSlot,
     served: ServedApi<Services>,
     header: RequestHeader,
   ): ActiveRequest<Services> {
-    const context = new RequestContext(this.#services, connection, header, frame.bytes.length)
+    const { bytes, batchChecks } = frame
+    const checks = batchChecks && new BatchChecks(bytes, batchChecks)
+    const context = new RequestContext(this.#services, connection, header, bytes.length, checks)
     return new ActiveRequest(connection, slot, served, context, frame, this.#metrics)
   }
 

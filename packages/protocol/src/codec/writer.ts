@@ -1,4 +1,4 @@
-import { assert, type Piece, type Uuid } from '@samsa/base'
+import { assert, copyBytes, type Piece, type Uuid } from '@samsa/base'
 import { EncodeError } from './errors.ts'
 import { STRING_BYTES_MAX } from './reader.ts'
 import type { Records } from './records.ts'
@@ -398,7 +398,7 @@ export class Writer {
 
   #append(bytes: Uint8Array): void {
     this.#ensure(bytes.byteLength)
-    this.#chunk.set(bytes, this.#position)
+    copyBytes(bytes, this.#chunk, this.#position)
     this.#position += bytes.byteLength
   }
 

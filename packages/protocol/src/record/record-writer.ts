@@ -1,3 +1,4 @@
+import { copyBytes } from '@samsa/base'
 import type { Int64 } from './bytes.ts'
 import type { RecordHeader } from './record-cursor.ts'
 import { varintBytes, varlongBytes, writeVarint, writeVarlong } from './varint.ts'
@@ -84,7 +85,7 @@ function writeField(bytes: Uint8Array, at: number, field: Uint8Array | null): nu
   if (field === null) return writeVarint(bytes, at, LENGTH_NULL)
   const { length } = field
   const start = writeVarint(bytes, at, length)
-  if (length >= LONG_FIELD_BYTES) bytes.set(field, start)
+  if (length >= LONG_FIELD_BYTES) copyBytes(field, bytes, start)
   else for (let byte = 0; byte < length; byte++) bytes[start + byte] = field[byte]!
   return start + length
 }

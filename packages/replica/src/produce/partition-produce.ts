@@ -3,6 +3,7 @@ import type { LeaderEpoch, Offset } from '@samsa/base'
 import type { AppendDone, AppendEntry, AppendOutcome } from '@samsa/log'
 import {
   type AppendRules,
+  type CheckedBatch,
   ErrorCode,
   type DeferredValidation,
   type ProduceResponseTopicPartition,
@@ -42,7 +43,9 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
   awaitedOffset: Offset
   firstSequenceMax: number | undefined
   readonly #parts: ProduceParts
-  readonly #done: AppendDone
+  /** What a network thread found out about the batch, if one has checked it. */
+  readonly #checked: CheckedBatch | undefined
+  readonly #done: AppendDone = (outcome) => this.#appended(outcome)
   /** Whether the batch was rejected after it had reserved its place in the append order. */
   #isRejected: boolean
 
@@ -51,6 +54,7 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     partition: LocalPartition,
     response: ProduceResponseTopicPartition,
     bytes: Uint8Array,
+    checked: CheckedBatch | undefined,
   ) {
     this.partition = partition
     this.response = response
@@ -60,13 +64,14 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     this.awaitedOffset = NO_OFFSET
     this.firstSequenceMax = undefined
     this.#parts = parts
-    this.#done = (outcome) => this.#appended(outcome)
+    this.#checked = checked
     this.#isRejected = false
   }
 
   /**
    * Starts the append, which may complete synchronously. If the caller postpones it, the batch only reserves its
-   * place in the partition's append order now, and is validated in a later event loop turn.
+   * place in the partition's append order now, and is validated in a later event loop turn. A batch that a network
+   * thread has checked is not postponed, unless the topic's rules need its records.
    */
   begin(appends: ClientAppends, apiVersion: number, nowMs: number, isPostponed: boolean): void {
     const { partition } = this
@@ -78,11 +83,15 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
       return this.#parts.partAppended()
     }
     const rules = partition.rules.of(partition.hosted.config, apiVersion)
-    if (isPostponed) {
+    const { validator } = appends
+    const checked = this.#checked
+    let outcome: ValidationOutcome | DeferredValidation | undefined =
+      checked && validator.validateChecked(this.bytes, checked, rules, nowMs)
+    if (outcome === undefined && isPostponed) {
       this.#reserveSlot()
       return appends.postponed.add(this.bytes.length, this.#validateLater(appends, rules, nowMs))
     }
-    const outcome = appends.validator.begin(this.bytes, rules, nowMs)
+    outcome ??= validator.begin(this.bytes, rules, nowMs)
     if (outcome.kind === 'deferred') {
       this.#reserveSlot()
       return this.#validateInWorker(appends, outcome)

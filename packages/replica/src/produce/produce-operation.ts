@@ -7,6 +7,7 @@ import {
   type Timer,
 } from '@samsa/base'
 import {
+  type BatchChecks,
   ErrorCode,
   type ProduceRequestTopicPartition,
   type ProduceResponse,
@@ -78,10 +79,11 @@ export class ProduceOperation implements ProduceParts {
     partition: LocalPartition,
     response: ProduceResponseTopicPartition,
     { records }: ProduceRequestTopicPartition,
+    checks: BatchChecks | undefined,
   ): void {
     // A decoded Produce request has each partition's records in a single buffer.
     const bytes = records?.pieces[0] ?? NO_BYTES
-    const part = new PartitionProduce(this, partition, response, bytes)
+    const part = new PartitionProduce(this, partition, response, bytes, checks?.findProduced(bytes))
     this.#appendsPending++
     const isPostponed = !this.#firstTurn.takes(bytes.length)
     if (this.#transaction === undefined) this.#begin(part, isPostponed)
