@@ -1,4 +1,13 @@
-import type { Address, Clock, Net, NetError, Socket, Timer } from '@samsa/base'
+import {
+  type Address,
+  type Clock,
+  copyBytes,
+  type Frame,
+  type Net,
+  type NetError,
+  type Socket,
+  type Timer,
+} from '@samsa/base'
 import {
   type Api,
   apiVersionsApi,
@@ -6,6 +15,9 @@ import {
   type ApiVersionsResponse,
   DecodeError,
   ErrorCode,
+  fetchApi,
+  type FetchRequest,
+  type FetchResponse,
   Reader,
   saslAuthenticateApi,
   saslHandshakeApi,
@@ -40,6 +52,16 @@ export interface FinalizedFeatures {
   readonly levels: ReadonlyMap<string, number>
 }
 
+/** A Fetch response whose records may be in a network thread's memory. */
+export interface InPlaceFetch {
+  readonly response: FetchResponse
+  /**
+   * The frame that the records point into, if a network thread assembled the response. The caller must release it
+   * once the records are no longer used, and must not `recycle` them.
+   */
+  readonly frame: Frame | undefined
+}
+
 interface Pending {
   readonly timer: Timer | undefined
   fail(error: ClientError): void
@@ -47,7 +69,10 @@ interface Pending {
 
 interface InFlight extends Pending {
   readonly correlationId: number
-  onResponse(reader: Reader): void
+  /** Set only if the response may stay in a network thread's memory. Called when part of such a response arrives. */
+  readonly onProgress: (() => void) | undefined
+  /** Takes ownership of `frame`, unless it throws. */
+  onResponse(reader: Reader, frame: Frame | undefined): void
 }
 
 /** A request that gets no response: Produce with acks=0. */
@@ -63,6 +88,8 @@ interface Held {
 
 /** The fraction of a SASL session's lifetime after which the next request re-authenticates (KIP-368). */
 const SESSION_SHARE = 0.85
+/** Larger Fetch responses arrive as a byte stream, so that one response cannot fill a network thread's memory. */
+const ASSEMBLED_BYTES_MAX = 16 * 1024 * 1024
 const SOFTWARE_NAME = 'samsa-client'
 const SOFTWARE_VERSION = '0.1.0'
 
@@ -91,6 +118,8 @@ export class ClientConnection {
   /** When to re-authenticate, on the monotonic clock; Infinity if the session does not expire. */
   #renewAtMs: number
   #lastCorrelationId: number
+  /** The Fetch version for which the socket assembles responses; −1 until the first `fetchInPlace`. */
+  #assembledVersion: number
   #closed: ClientError | undefined
   #onClosed: (() => void) | undefined
   /** Rejects the pending connection attempt. Has no effect once the socket is connected. */
@@ -110,6 +139,7 @@ export class ClientConnection {
     this.#held = undefined
     this.#renewAtMs = Infinity
     this.#lastCorrelationId = 0
+    this.#assembledVersion = -1
     this.#closed = undefined
     this.#onClosed = undefined
     this.#onUnconnected = ignore
@@ -199,12 +229,37 @@ export class ClientConnection {
       this.#submit(api.key, frame, {
         correlationId: this.#lastCorrelationId,
         timer: this.#deadline(api.name, responseMsMax),
-        onResponse: (reader) => {
-          if (api.responseHeaderVersion(version) === 1) reader.unknownTags()
-          const response = api.response.decode(reader, version)
-          this.#throttle(response)
-          resolve(response)
-        },
+        onProgress: undefined,
+        onResponse: (reader) => resolve(this.#decode(api, version, reader)),
+        fail: reject,
+      })
+    })
+  }
+
+  /**
+   * Sends a follower's Fetch request. If a network thread serves the socket, that thread assembles the response and
+   * verifies its CRCs, the records are not copied, and `onProgress` is called while they arrive. Rejects with
+   * `ClientError`.
+   */
+  fetchInPlace(
+    version: number,
+    request: FetchRequest,
+    onProgress: () => void,
+  ): Promise<InPlaceFetch> {
+    return new Promise((resolve, reject) => {
+      if (this.#closed !== undefined) return reject(this.#closed)
+      if (version !== this.#assembledVersion) {
+        this.#assembledVersion = version
+        const sizeBytesMax = Math.min(ASSEMBLED_BYTES_MAX, this.#options.responseBytesMax)
+        this.#socket.assembleFrames?.({ kind: 'fetchResponse', apiVersion: version, sizeBytesMax })
+      }
+      const encoded = this.#encode(fetchApi, version, request)
+      this.#submit(fetchApi.key, encoded, {
+        correlationId: this.#lastCorrelationId,
+        timer: this.#deadline(fetchApi.name, Infinity),
+        onProgress,
+        onResponse: (reader, frame) =>
+          resolve({ response: this.#decode(fetchApi, version, reader), frame }),
         fail: reject,
       })
     })
@@ -241,6 +296,8 @@ export class ClientConnection {
       this.#socket.start({
         onConnect: resolve,
         onData: (bytes) => this.#guarded(() => this.#frames.push(bytes)),
+        onFrame: (frame) => this.#onAssembledFrame(frame),
+        onPartialFrame: () => this.#inFlight[0]?.onProgress?.(),
         onEnd: () => this.#end(this.#lost('the broker closed the connection', null)),
         onClose: (error) => this.#end(this.#lost(reasonOf(error), error)),
       })
@@ -336,6 +393,13 @@ export class ClientConnection {
     })
   }
 
+  #decode<Response>(api: Api<unknown, Response>, version: number, reader: Reader): Response {
+    if (api.responseHeaderVersion(version) === 1) reader.unknownTags()
+    const response = api.response.decode(reader, version)
+    this.#throttle(response)
+    return response
+  }
+
   #throttle(response: unknown): void {
     const { throttleTimeMs = 0 } = response as { readonly throttleTimeMs?: number }
     if (throttleTimeMs <= 0) return
@@ -367,8 +431,26 @@ export class ClientConnection {
     return writer.finish()
   }
 
-  #onFrame(frame: Buffer): void {
-    const reader = new Reader(frame)
+  /**
+   * Takes a response that a network thread has assembled. Only `fetchInPlace` passes the frame on. Other responses are
+   * copied, because their callers may keep parts of them for any time.
+   */
+  #onAssembledFrame(frame: Frame): true {
+    let isPassedOn = false
+    try {
+      this.#guarded(() => {
+        if (this.#inFlight[0]?.onProgress === undefined) return this.#onFrame(copyOf(frame.bytes))
+        this.#onFrame(frame.bytes, frame)
+        isPassedOn = true
+      })
+    } finally {
+      if (!isPassedOn) frame.release()
+    }
+    return true
+  }
+
+  #onFrame(bytes: Uint8Array, frame?: Frame): void {
+    const reader = new Reader(bytes)
     const correlationId = reader.int32()
     const [first] = this.#inFlight
     if (first === undefined || first.correlationId !== correlationId) {
@@ -377,7 +459,7 @@ export class ClientConnection {
         `${this.#name} responded with correlation ID ${correlationId}, expected ${first?.correlationId ?? 'no response'}.`,
       )
     }
-    first.onResponse(reader)
+    first.onResponse(reader, frame)
     first.timer?.cancel()
     this.#inFlight.shift()
   }
@@ -423,6 +505,12 @@ export class ClientConnection {
 }
 
 const ignore = (): void => {}
+
+function copyOf(bytes: Uint8Array): Buffer {
+  const copy = Buffer.allocUnsafeSlow(bytes.length)
+  copyBytes(bytes, copy, 0)
+  return copy
+}
 
 /** Strips the address from a `NetError` message, because the caller adds it. */
 function reasonOf(error: NetError | null): string {

@@ -1,3 +1,4 @@
+import { copyBytes } from '@samsa/base'
 import { ClientError } from '../errors.ts'
 
 const PREFIX_BYTES = 4
@@ -62,7 +63,7 @@ export class ResponseFrames {
         continue
       }
       const count = Math.min(bytes.length - at, frame.length - this.#filledBytes)
-      frame.set(bytes.subarray(at, at + count), this.#filledBytes)
+      copyBytes(bytes.subarray(at, at + count), frame, this.#filledBytes)
       this.#filledBytes += count
       at += count
       if (this.#filledBytes === this.#sizeBytes) this.#complete(frame)

@@ -43,6 +43,8 @@ export class FetchWatchdog {
   /** The time by which the leader should have responded. */
   #dueMs: number
   #delayMsMax: number
+  /** The time at which part of the current response last arrived. */
+  #progressMs: number
   #silenceTimer: Timer | undefined
   #newPartitionTimer: Timer | undefined
   #abortedAtMs: number
@@ -55,6 +57,7 @@ export class FetchWatchdog {
     this.#abort = undefined
     this.#dueMs = 0
     this.#delayMsMax = DELAY_MS_MIN
+    this.#progressMs = -Infinity
     this.#silenceTimer = undefined
     this.#newPartitionTimer = undefined
     this.#abortedAtMs = -Infinity
@@ -70,7 +73,22 @@ export class FetchWatchdog {
     const limitMs = Math.min(waitMs + this.#delayMsMax, this.#responseMsMax)
     this.#abort = abort
     this.#dueMs = nowMs + waitMs
-    this.#silenceTimer = this.#wheel.scheduleLiveness(nowMs + limitMs, () => {
+    this.#progressMs = -Infinity
+    this.#abortIfSilent(nowMs + limitMs, abort)
+  }
+
+  /**
+   * Records that part of the response has arrived, which shows that the connection is not dead. The connection's own
+   * request timeout still applies.
+   */
+  onProgress(): void {
+    this.#progressMs = this.#clock.monotonicMs()
+  }
+
+  #abortIfSilent(atMs: number, abort: () => void): void {
+    this.#silenceTimer = this.#wheel.scheduleLiveness(atMs, () => {
+      const laterMs = this.#progressMs + this.#delayMsMax
+      if (laterMs > atMs) return this.#abortIfSilent(laterMs, abort)
       this.#delayMsMax = Math.min(this.#delayMsMax * 2, this.#responseMsMax)
       abort()
     })

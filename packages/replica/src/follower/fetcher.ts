@@ -1,6 +1,7 @@
-import type { NodeId, Timer } from '@samsa/base'
+import type { Frame, NodeId, Timer } from '@samsa/base'
 import { type ClientConnection, ClientError } from '@samsa/client/connection'
 import {
+  BatchChecks,
   fetchApi,
   fetchRequest,
   type FetchRequest,
@@ -58,6 +59,7 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
   readonly #watchdog: FetchWatchdog
   readonly #throttled: ThrottledPartitions
   readonly #onEmpty: () => void
+  readonly #onProgress = (): void => this.#watchdog.onProgress()
   #retryTimer: Timer | undefined
   #retryAtMs: number
   #wake: (() => void) | undefined
@@ -180,12 +182,17 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
       return this.#leaderConnection.noteFailure(`The leader supports Fetch only up to v${version}.`)
     }
     const request = this.#nextRequest(version)
-    const sent = connection.send(fetchApi, version, request)
-    const response = await this.#awaitResponse(connection, request.maxWaitMs, sent)
-    const problem = this.#session.take(response)
-    if (problem !== '') return this.#leaderConnection.noteFailure(problem)
-    this.#leaderConnection.noteResponse()
-    await this.#take(response, connection)
+    const sent = connection.fetchInPlace(version, request, this.#onProgress)
+    const { response, frame } = await this.#awaitResponse(connection, request.maxWaitMs, sent)
+    try {
+      const problem = this.#session.take(response)
+      if (problem !== '') return this.#leaderConnection.noteFailure(problem)
+      this.#leaderConnection.noteResponse()
+      const records = await this.#take(response, frame)
+      if (frame === undefined && records !== undefined) connection.recycle(records)
+    } finally {
+      frame?.release()
+    }
     if (response.throttleTimeMs > 0) await this.#leaderConnection.pause(response.throttleTimeMs)
   }
 
@@ -249,35 +256,45 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
 
   /**
    * Applies a Fetch response and resolves once all its records are written. A large response is processed over
-   * several event loop turns.
+   * several event loop turns. Resolves with some of the records that were written, if there were any.
    */
-  async #take({ responses }: FetchResponse, connection: ClientConnection): Promise<void> {
+  async #take(
+    { responses }: FetchResponse,
+    frame: Frame | undefined,
+  ): Promise<Uint8Array | undefined> {
     const { clock } = this.#options
+    const checks = frame?.batchChecks && new BatchChecks(frame.bytes, frame.batchChecks)
     const writes: Promise<void>[] = []
     let turnBytes = 0
     let records: Uint8Array | undefined
-    for (const { partitions, topicId } of responses) {
-      for (const response of partitions) {
-        turnBytes += PARTITION_COST_BYTES + (response.records?.sizeBytes ?? 0)
-        if (turnBytes > TURN_BYTES_MAX) {
-          await new Promise<void>((resolve) => clock.afterIo(resolve))
-          turnBytes = 0
+    try {
+      for (const { partitions, topicId } of responses) {
+        for (const response of partitions) {
+          turnBytes += PARTITION_COST_BYTES + (response.records?.sizeBytes ?? 0)
+          if (turnBytes > TURN_BYTES_MAX) {
+            await new Promise<void>((resolve) => clock.afterIo(resolve))
+            turnBytes = 0
+          }
+          const requested = this.#session.find(topicId, response.partitionIndex)
+          if (requested === undefined || requested.member.isOver) continue
+          const { member: replication, position } = requested
+          this.#throttled.count(replication, response.records?.sizeBytes ?? 0)
+          const bytes = response.records?.pieces[0]
+          const verifiedBytes = (bytes && checks?.findVerifiedBytes(bytes)) ?? 0
+          const write = replication.onResponse(position, response, verifiedBytes)
+          if (write !== undefined) {
+            writes.push(write)
+            records = bytes
+            this.#moveToEnd(replication)
+          }
+          this.onChange(replication)
         }
-        const requested = this.#session.find(topicId, response.partitionIndex)
-        if (requested === undefined || requested.member.isOver) continue
-        const { member: replication, position } = requested
-        this.#throttled.count(replication, response.records?.sizeBytes ?? 0)
-        const write = replication.onResponse(position, response)
-        if (write !== undefined) {
-          writes.push(write)
-          records = response.records?.pieces[0]
-          this.#moveToEnd(replication)
-        }
-        this.onChange(replication)
       }
+    } finally {
+      // Wait even after an exception: the caller releases the memory that these writes read.
+      if (writes.length > 0) await Promise.all(writes)
     }
-    if (writes.length > 0) await Promise.all(writes)
-    if (records !== undefined) connection.recycle(records)
+    return records
   }
 
   #moveToEnd(replication: PartitionFetcher): void {

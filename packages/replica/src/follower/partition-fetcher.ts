@@ -183,18 +183,20 @@ export class PartitionFetcher implements SessionMember {
 
   /**
    * Applies this partition's part of a Fetch response. Returns undefined if there is nothing to append. Otherwise
-   * resolves once the records are written and their buffer can be reused.
+   * resolves once the records are written and their buffer can be reused. The CRCs in the first `verifiedBytes` of the
+   * records are known to be valid.
    */
   onResponse(
     { fetchOffset }: FetchPosition,
     response: FetchResponseTopicPartition,
+    verifiedBytes: number,
   ): Promise<void> | undefined {
     if (this.isOver || this.phase !== 'fetching') return undefined
     const { appendQueueBytes, logEndOffset } = this.#log
     const hasLogChanged = logEndOffset !== fetchOffset || appendQueueBytes > 0
     const step = hasLogChanged
       ? onLogChanged(this.#state, this.#params)
-      : onResponse(this.#state, this.#log, response, this.#params)
+      : onResponse(this.#state, this.#log, response, this.#params, verifiedBytes)
     this.#enter(step)
     if (step.effect.kind === 'append') return this.#append(step.effect, response)
     if (step.effect.kind === 'keepUp') this.#keepUp(response)

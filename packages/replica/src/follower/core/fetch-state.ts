@@ -96,12 +96,16 @@ export function onLogChanged(state: FetchState, params: FollowerFetchParams): Fe
   return failed(state, '', params)
 }
 
-/** Handles the leader's Fetch response for one partition. */
+/**
+ * Handles the leader's Fetch response for one partition. The CRCs in the first `verifiedBytes` of its records are
+ * known to be valid.
+ */
 export function onResponse(
   state: FetchState,
   log: FollowerLog,
   response: FetchResponseTopicPartition,
   params: FollowerFetchParams,
+  verifiedBytes = 0,
 ): FetchStep {
   const { errorCode, divergingEpoch, records } = response
   if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
@@ -118,7 +122,14 @@ export function onResponse(
     return written(state, { kind: 'truncate', to: truncationOffset(log, end) })
   }
   if (records === null || records.sizeBytes === 0) return KEPT_UP
-  return onRecords(state, log, bytesOf(records), offset(response.logStartOffset), params)
+  return onRecords(
+    state,
+    log,
+    bytesOf(records),
+    offset(response.logStartOffset),
+    params,
+    verifiedBytes,
+  )
 }
 
 function onRecords(
@@ -127,6 +138,7 @@ function onRecords(
   records: Uint8Array,
   leaderStartOffset: Offset,
   params: FollowerFetchParams,
+  verifiedBytes: number,
 ): FetchStep {
   // Use the leader's log start offset if it is higher. The follower's log then counts as empty if the leader has
   // deleted all of those records.
@@ -136,6 +148,7 @@ function onRecords(
     { logStartOffset, logEndOffset: log.logEndOffset },
     params.leaderEpoch,
     params.checksum,
+    verifiedBytes,
   )
   if (bytes.length > 0) return written(state, { kind: 'append', bytes, restartOffset, hasGap })
   // No batch was accepted. If none was invalid either, this is not an error: the response had only part of a batch,

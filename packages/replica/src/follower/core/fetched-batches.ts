@@ -27,13 +27,15 @@ export interface FetchedBatches {
 /**
  * Accepts fetched batches up to the first that is corrupt, incomplete or out of order. Compaction leaves gaps, so a
  * batch may start after the end of the previous one. No batch may have a later leader epoch than the request,
- * because the leader's log may have been truncated and rewritten since (KAFKA-18723).
+ * because the leader's log may have been truncated and rewritten since (KAFKA-18723). A network thread has
+ * already verified the CRCs of the batches in the first `verifiedBytes`.
  */
 export function checkFetched(
   bytes: Uint8Array,
   log: Pick<FollowerLog, 'logStartOffset' | 'logEndOffset'>,
   leaderEpoch: LeaderEpoch,
   checksum: Checksum,
+  verifiedBytes = 0,
 ): FetchedBatches {
   const isEmpty = log.logStartOffset === log.logEndOffset
   let restartOffset = NO_OFFSET
@@ -46,7 +48,7 @@ export function checkFetched(
   try {
     while (walker.next()) {
       const { batch } = walker
-      if (batch.magic === MAGIC_V2) ensureValid(batch, checksum)
+      if (batch.magic === MAGIC_V2 && walker.position > verifiedBytes) ensureValid(batch, checksum)
       const isFirstOfAll = isEmpty && sizeBytes === 0
       const isReachingIn = batch.baseOffset < nextOffset && batch.lastOffset >= nextOffset
       if (isFirstOfAll && (isReachingIn || batch.lastOffset > offsetMax)) {

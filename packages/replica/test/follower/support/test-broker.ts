@@ -4,6 +4,7 @@ import {
   leaderEpoch,
   type LeaderEpoch,
   type Logger,
+  type Net,
   nodeId,
   type NodeId,
   offset,
@@ -122,6 +123,8 @@ export interface TestBrokerOptions {
   readonly logConfig?: Partial<LogConfig>
   readonly logLimits?: Partial<LogLimits>
   readonly logger?: Logger
+  /** Wraps the network through which the broker fetches. */
+  readonly netOn?: (below: Net) => Net
 }
 
 /** A broker with real logs and no controller. The test makes it lead or follow. */
@@ -212,7 +215,7 @@ export class TestBroker {
     await servePlainly(doors, PORT, servedByLeaders, answer)
     this.followers = createFollowers({
       clock,
-      net,
+      net: this.#options.netOn?.(net) ?? net,
       wheel,
       logger,
       checksum: tools.checksum,
