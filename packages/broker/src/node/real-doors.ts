@@ -7,13 +7,6 @@ import { loadSystemCalls } from './accelerators.ts'
 /** Limit on compute threads. One event loop cannot keep more of them busy. */
 const COMPUTE_WORKERS_MAX = 4
 
-/**
- * The workers' entry points are next to this file, both in the sources and in the bundle. If a custom bundle omits
- * one, its work runs on the main thread.
- */
-const COMPUTE_WORKER_URLS = ['./compute-worker.ts', './compute-worker.cjs']
-const NETWORK_WORKER_URLS = ['./network-worker.ts', './network-worker.cjs']
-
 const REJECTION_LOG_INTERVAL_MS = 10_000
 
 export interface RealDoorsOptions {
@@ -24,15 +17,16 @@ export interface RealDoorsOptions {
 /** Creates the I/O interfaces (`Doors`) for a real node. CPU-heavy work runs in worker threads on the spare cores. */
 export function createRealDoors(logger: Logger, options: RealDoorsOptions = {}): NodeDoors {
   const { acceptedMax = Infinity } = options
+  const workerUrls = findWorkerUrls()
   return createNodeDoors({
     loadSystemCalls: createSystemCallsLoader(logger),
     net: {
       acceptedMax,
       onRejected: createRejectionLogger(logger, acceptedMax),
-      threadUrl: firstExisting(NETWORK_WORKER_URLS),
+      threadUrl: workerUrls.network,
     },
     compute: {
-      workerUrl: firstExisting(COMPUTE_WORKER_URLS),
+      workerUrl: workerUrls.compute,
       hasFreeCores: availableParallelism() > 1,
       workers: Math.max(1, Math.min(availableParallelism() - 1, COMPUTE_WORKERS_MAX)),
       onThreadDeath: ({ message }) =>
@@ -72,6 +66,18 @@ function createRejectionLogger(logger: Logger, acceptedMax: number): () => void 
   }
 }
 
-function firstExisting(paths: readonly string[]): URL | undefined {
-  return paths.map((path) => new URL(path, import.meta.url)).find((url) => existsSync(url))
+/**
+ * The workers' entry points are next to this file, both in the sources and in the bundle. If a custom bundle omits
+ * one, its work runs on the main thread.
+ */
+function findWorkerUrls(): Record<'compute' | 'network', URL | undefined> {
+  const compute = [
+    new URL('./compute-worker.ts', import.meta.url),
+    new URL('./compute-worker.cjs', import.meta.url),
+  ]
+  const network = [
+    new URL('./network-worker.ts', import.meta.url),
+    new URL('./network-worker.cjs', import.meta.url),
+  ]
+  return { compute: compute.find(existsSync), network: network.find(existsSync) }
 }
