@@ -1,7 +1,7 @@
 import type { FrameRule } from '@samsa/base'
 import type { Api } from '../api.ts'
 import { Reader, type ReaderOptions } from '../codec/reader.ts'
-import { CODEC_GZIP, CODEC_NONE, CODEC_ZSTD } from '../compression/codec.ts'
+import { CODEC_GZIP, CODEC_NONE, CODEC_SNAPPY, CODEC_ZSTD } from '../compression/codec.ts'
 import { type DecodingRules, KAFKA_RULES } from '../compression/rules.ts'
 import { produceApi } from '../generated/000-produce.ts'
 import { fetchApi } from '../generated/001-fetch.ts'
@@ -34,8 +34,8 @@ const DECOMPRESSED_BYTES_MAX = 8_388_608
 const FETCHED_BATCHES_MAX = 32_768
 /** This also limits the main thread's work, because it appends all checked batches in one event loop turn. */
 const PRODUCED_BATCHES_MAX = 512
-/** A byte of gzip output counts as this many toward the limit, because gzip is slower than the other codecs. */
-const GZIP_COST = 3
+/** A byte of gzip or snappy output counts as this many toward the limit, because they are slower than the others. */
+const SLOW_CODEC_COST = 3
 
 /** Thousands of empty gzip members or zstd frames take long to decompress, and no limit on the output stops them. */
 const SINGLE_STREAM_RULES: DecodingRules = { ...KAFKA_RULES, acceptsSeveralStreams: false }
@@ -152,7 +152,7 @@ class FrameCheck {
 
   /** Throws `CompressionError` for corrupt data or too much output, which ends the check of the frame. */
   #checkCompressed({ codec, payload, recordsCount, sizeBytes }: BatchView): number {
-    const cost = codec === CODEC_GZIP ? GZIP_COST : 1
+    const cost = codec === CODEC_GZIP || codec === CODEC_SNAPPY ? SLOW_CODEC_COST : 1
     const outputBytesMax = Math.floor(this.#decompressedBytesLeft / cost)
     this.#compressedBytesLeft -= sizeBytes
     const source = this.#tools.compression.open(codec, payload, outputBytesMax, SINGLE_STREAM_RULES)

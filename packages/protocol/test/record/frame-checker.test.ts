@@ -258,6 +258,7 @@ describe('Produce requests', () => {
     expect(count(batchOf(CODEC_ZSTD, 30_000, 0), 12)).toBe(8)
     expect(count(batchOf(CODEC_ZSTD, 1, 1_000_000), 12)).toBe(8)
     expect(count(batchOf(CODEC_GZIP, 1, 1_000_000), 12)).toBe(2)
+    expect(count(batchOf(CODEC_SNAPPY, 1, 1_000_000), 12)).toBe(2)
   })
 
   test.each(bombs)('a bomb of $name gets no result', (bomb) => {
