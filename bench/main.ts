@@ -1,18 +1,23 @@
 import { compareCluster } from './cluster/command.ts'
 import { cold } from './cold/command.ts'
 import { commands as timeCommands } from './commands/command.ts'
+import { APACHE_VERSION_DEFAULT } from './compare/apache-kit.ts'
 import { compareCleaningLatency } from './compare/cleaning-latency.ts'
 import { compareCompaction } from './compare/compaction.ts'
+import { chooseProgram, parseProgramChoice, PROGRAM_USAGE } from './compare/samsa-program.ts'
 import { compareSaturation } from './compare/saturation.ts'
 import { compareTools } from './compare/tools.ts'
 import { compareCoordinators } from './coordinators/command.ts'
 import { embed } from './embed/command.ts'
+import { networkThreads } from './loads/network-threads.ts'
+import { stalls } from './loads/stalls.ts'
 import { micro } from './micro/command.ts'
 import { compareOperations } from './operations/command.ts'
 import { records } from './records/command.ts'
 import { saturate } from './saturate/command.ts'
 import { compareSecurity } from './security/command.ts'
 import { starts } from './starts/command.ts'
+import { compareTargets } from './targets/command.ts'
 import { threads } from './threads/command.ts'
 
 const USAGE = `usage: pnpm bench COMMAND [--help]
@@ -22,8 +27,11 @@ const USAGE = `usage: pnpm bench COMMAND [--help]
   records              throughput of samsa produce and samsa consume
   threads              several nodes in one process: startup, memory, CPU, isolation
   embed                time from startKafka to the first acknowledged record
+  network-threads      one event loop against network threads: throughput and CPU per thread
+  stalls               stalls during five minutes of saturation
 
-Comparisons with Apache Kafka (set SAMSA_PEERS_KIT):
+Comparisons with Apache Kafka ${APACHE_VERSION_DEFAULT} (set SAMSA_PEERS_KIT, and KAFKA_VERSION for another release):
+  compare-targets      throughput, CPU and latency at saturation, against Samsa's targets
   compare-saturation   maximum throughput of one broker
   compare-tools        results of Apache Kafka's own performance tools
   compare-cluster      three nodes: load, failover, creating many topics
@@ -35,23 +43,38 @@ Comparisons with Apache Kafka (set SAMSA_PEERS_KIT):
   cleaning-latency     end-to-end latency while the log cleaner runs
   cold                 consumer throughput with a cold page cache`
 
-const commands: ReadonlyMap<string, (args: readonly string[]) => Promise<void>> = new Map([
+type Command = (args: readonly string[]) => Promise<void>
+
+/** Adds the options that choose the build of Samsa to a command that starts it. */
+function withProgramOptions(command: Command): Command {
+  return async (args) => {
+    const { rest, ...choice } = parseProgramChoice(args)
+    chooseProgram(choice)
+    await command(rest)
+    if (rest.includes('--help')) process.stdout.write(`${PROGRAM_USAGE}\n`)
+  }
+}
+
+const commands: ReadonlyMap<string, Command> = new Map([
   ['micro', micro],
   ['saturate', saturate],
   ['commands', timeCommands],
   ['records', records],
-  ['compare-saturation', compareSaturation],
-  ['compare-tools', compareTools],
-  ['compare-cluster', compareCluster],
-  ['compare-operations', compareOperations],
-  ['compare-coordinators', compareCoordinators],
-  ['compare-security', compareSecurity],
   ['threads', threads],
-  ['starts', starts],
   ['embed', embed],
-  ['compaction', compareCompaction],
-  ['cleaning-latency', compareCleaningLatency],
-  ['cold', cold],
+  ['network-threads', withProgramOptions(networkThreads)],
+  ['stalls', withProgramOptions(stalls)],
+  ['compare-targets', withProgramOptions(compareTargets)],
+  ['compare-saturation', withProgramOptions(compareSaturation)],
+  ['compare-tools', withProgramOptions(compareTools)],
+  ['compare-cluster', withProgramOptions(compareCluster)],
+  ['compare-operations', withProgramOptions(compareOperations)],
+  ['compare-coordinators', withProgramOptions(compareCoordinators)],
+  ['compare-security', withProgramOptions(compareSecurity)],
+  ['starts', withProgramOptions(starts)],
+  ['compaction', withProgramOptions(compareCompaction)],
+  ['cleaning-latency', withProgramOptions(compareCleaningLatency)],
+  ['cold', withProgramOptions(cold)],
 ])
 
 const [name, ...rest] = process.argv.slice(2).filter((argument) => argument !== '--')

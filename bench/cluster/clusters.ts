@@ -3,8 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClusterProcesses } from '@samsa/test/cluster-processes'
 import { eventually } from '@samsa/test/eventually'
+import { apacheKit } from '../compare/apache-kit.ts'
 import { runTool } from '../compare/run-tool.ts'
-import { DELETE_IMMEDIATELY, peersKit } from '../compare/compared-brokers.ts'
+import { DELETE_SOON } from '../compare/compared-brokers.ts'
+import { type SamsaProgram, samsaProgram } from '../compare/samsa-program.ts'
 import { cpuSecondsOf, isRunning } from '../saturate/process-stats.ts'
 
 const STOP_MS_MAX = 600_000
@@ -16,7 +18,7 @@ export const NODE_IDS: readonly number[] = [1, 2, 3]
  * the same instead of using its small fixed default.
  */
 const SETTINGS = [
-  DELETE_IMMEDIATELY,
+  ...DELETE_SOON,
   'socket.receive.buffer.bytes=-1',
   'replica.socket.receive.buffer.bytes=-1',
 ]
@@ -25,6 +27,8 @@ const SETTINGS = [
 export interface BenchCluster {
   readonly name: string
   readonly bootstrap: string
+  readonly isJvm: boolean
+  readonly dataDirectories: readonly string[]
   /** Returns the process IDs in the order of `NODE_IDS`. Valid only while all nodes are running. */
   pids(): readonly number[]
   /** Restarts a node whose process has exited. Resolves once the node is ready. */
@@ -41,15 +45,19 @@ export interface BenchCluster {
 export async function startSamsaCluster(
   profileDirectory?: string,
   settings: readonly string[] = [],
+  program?: SamsaProgram,
 ): Promise<BenchCluster> {
+  const launcher = (program ?? (await samsaProgram())).entry
   const nodeFlags =
     profileDirectory === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileDirectory}`]
-  const cluster = await ClusterProcesses.start([...SETTINGS, ...settings], { nodeFlags })
+  const cluster = await ClusterProcesses.start([...SETTINGS, ...settings], { nodeFlags, launcher })
   const kill = async (): Promise<void> =>
     void (await Promise.all(NODE_IDS.map((id) => cluster.kill(id))))
   return {
     name: 'Samsa',
     bootstrap: cluster.bootstrap,
+    isJvm: false,
+    dataDirectories: cluster.nodes.map(({ logDir }) => logDir),
     pids: () => cluster.pids,
     restart: (id) => cluster.start(id),
     kill,
@@ -59,7 +67,7 @@ export async function startSamsaCluster(
 }
 
 export async function startApacheCluster(settings: readonly string[] = []): Promise<BenchCluster> {
-  const kafka = join(peersKit(), 'kafka')
+  const { kafka, version } = await apacheKit()
   const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
   const server = (verb: string, ...args: string[]): Promise<string> =>
     runTool(kafka, ['server', verb, '--dir', folder, ...args])
@@ -67,7 +75,7 @@ export async function startApacheCluster(settings: readonly string[] = []): Prom
     JSON.parse(await server('start', '--heap', '1g', ...args)) as {
       bootstrap: string
       pids: number[]
-      version: string
+      nodes: { dir: string }[]
     }
   let started = await start(
     '--nodes',
@@ -75,8 +83,10 @@ export async function startApacheCluster(settings: readonly string[] = []): Prom
     ...[...SETTINGS, ...settings].flatMap((one) => ['--config', one]),
   )
   return {
-    name: `Apache Kafka ${started.version}`,
+    name: `Apache Kafka ${version}`,
     bootstrap: started.bootstrap,
+    isJvm: true,
+    dataDirectories: started.nodes.map(({ dir }) => join(dir, 'data')),
     pids: () => started.pids,
     restart: async (id) => void (started = await start('--node', String(id), '--timeout', '600')),
     kill: async () => void (await server('kill')),

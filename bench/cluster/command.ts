@@ -1,7 +1,16 @@
 import { parseArgs } from 'node:util'
-import { describeMachine, writeSection } from '../compare/markdown.ts'
+import { describeSetup, writeSection } from '../compare/markdown.ts'
 import { runTool } from '../compare/run-tool.ts'
-import { progress } from '../progress.ts'
+import { openClusterLoad, waitForIdleDisk } from '../loads/load-side.ts'
+import { checkRoomForRound, warmUpSide } from '../loads/rounds.ts'
+import {
+  describeWarmUp,
+  parseWarmUpLimits,
+  type WarmUp,
+  type WarmUpLimits,
+  warmUntilSteady,
+} from '../loads/warm-up.ts'
+import type { LoadStats } from '../saturate/load-stats.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
 import { assignRoundRobin, withTopic } from './clients.ts'
 import {
@@ -14,7 +23,6 @@ import {
 import { freezeLeader, killLeader } from './fail-over.ts'
 import { Measurements } from './figures.ts'
 import { produceAtFixedRate } from './fixed-rate.ts'
-import { type LeaderLoadResult, loadLeaders } from './leader-load.ts'
 import { createManyTopics } from './many-topics.ts'
 
 const USAGE = `usage: pnpm bench compare-cluster [load] [fail-over] [topics]   (needs SAMSA_PEERS_KIT)
@@ -22,7 +30,8 @@ Compares three-node clusters of Samsa and Apache Kafka (three replicas, acks=all
   --rounds N         number of rounds (3)
   --kills N          leader kills per case for Samsa; Apache Kafka gets one per round (20)
   --seconds N        duration of each load in each round (10)
-  --warm-seconds N   warm-up load on each cluster before the first round (60)
+  --warm-seconds N   shortest warm-up of each cluster, divided among the two loads; 0 for none (60)
+  --warm-seconds-max N   longest warm-up under one load, if the cluster keeps getting faster (180)
   --alone            measure only Samsa
   --markdown FILE    write the tables between their markers in FILE`
 
@@ -31,9 +40,11 @@ interface ClusterBenchPlan {
   readonly rounds: number
   readonly kills: number
   readonly seconds: number
-  readonly warmSeconds: number
+  readonly warmUp: WarmUpLimits
 }
 
+/** Load before each saturated measurement, while the connections' buffers grow. */
+const LEAD_IN_SECONDS = 0.5
 const ASSIGNMENT = assignRoundRobin(NODE_IDS, 12, 3)
 const parts = new Map([
   ['load', compareLoad],
@@ -51,6 +62,7 @@ export async function compareCluster(args: readonly string[]): Promise<void> {
       kills: { type: 'string', default: '20' },
       seconds: { type: 'string', default: '10' },
       'warm-seconds': { type: 'string', default: '60' },
+      'warm-seconds-max': { type: 'string', default: '180' },
       alone: { type: 'boolean', default: false },
       markdown: { type: 'string' },
       help: { type: 'boolean', default: false },
@@ -63,56 +75,75 @@ export async function compareCluster(args: readonly string[]): Promise<void> {
     rounds: Number(values.rounds),
     kills: Number(values.kills),
     seconds: Number(values.seconds),
-    warmSeconds: Number(values['warm-seconds']),
+    warmUp: parseWarmUpLimits(values, 2),
   }
   for (const [name, compare] of parts) {
     if (positionals.length > 0 && !positionals.includes(name)) continue
     const figures = new Measurements()
     await compare(plan, figures)
-    const text = `${figures.table()}\n\n${describeMachine()}.`
+    const text = `${figures.table()}\n\n${await describeSetup()}.`
     process.stdout.write(`${text}\n\n`)
     if (values.markdown !== undefined) writeSection(values.markdown, `cluster ${name}`, text)
   }
 }
 
 function compareLoad(
-  { rounds, seconds, starts, warmSeconds }: ClusterBenchPlan,
+  { rounds, seconds, starts, warmUp }: ClusterBenchPlan,
   figures: Measurements,
 ): Promise<void> {
-  const saturate = (cluster: BenchCluster): Promise<LeaderLoadResult> =>
-    withTopic(cluster.bootstrap, ASSIGNMENT, (topic, admin) =>
-      loadLeaders(topic, admin, { pids: cluster.pids(), seconds }),
-    )
-  const atFixedRate = ({ bootstrap }: BenchCluster) =>
-    withTopic(bootstrap, ASSIGNMENT, ({ name }) => produceAtFixedRate(bootstrap, name, seconds))
+  checkRoomForRound(seconds)
   return withCleanUp(async (clusters) => {
     for (const start of starts) clusters.push(await start())
-    for (const cluster of clusters) {
-      progress(`${cluster.name}: ${warmSeconds} s of load to warm up`)
-      for (let done = 0; done < warmSeconds; done += 2 * seconds) {
-        await atFixedRate(cluster)
-        await saturate(cluster)
-      }
-    }
+    for (const cluster of clusters) await warmUpCluster(cluster, warmUp, figures)
     for (let round = 0; round < rounds; round++) {
       for (const cluster of round % 2 === 0 ? clusters : clusters.toReversed()) {
         const { name } = cluster
-        const saturated = await saturate(cluster)
+        const saturated = await openClusterLoad(cluster).run(seconds, LEAD_IN_SECONDS)
         figures.add(name, 'saturated: MB/s', saturated.megabytesPerSecond)
-        figures.add(name, 'saturated: CPU s/GB, all nodes', saturated.cpuSecondsPerGigabyte)
+        figures.add(name, 'saturated: CPU s/GB, all nodes', saturated.serverCpuSecondsPerGigabyte!)
+        if (!cluster.isJvm)
+          figures.add(
+            name,
+            'saturated: CPU s/GB, main threads',
+            saturated.mainThreadCpuSecondsPerGigabyte!,
+          )
         figures.add(name, 'saturated: p99 ms', saturated.latencyP99Ms)
         figures.add(
           name,
           'resident MB of the largest node after the load',
           Math.max(...cluster.pids().map(residentMegabytesOf)),
         )
-        const latencies = await atFixedRate(cluster)
+        const latencies = await runAtFixedRate(cluster, seconds)
         figures.add(name, '5,000 records/s: p50 ms', latencies.quantile(0.5))
         figures.add(name, '5,000 records/s: p99 ms', latencies.quantile(0.99))
         figures.add(name, '5,000 records/s: max ms', latencies.quantile(1))
       }
     }
   })
+}
+
+async function runAtFixedRate(cluster: BenchCluster, seconds: number): Promise<LoadStats> {
+  const { bootstrap } = cluster
+  const latencies = await withTopic(bootstrap, ASSIGNMENT, ({ name }) =>
+    produceAtFixedRate(bootstrap, name, seconds),
+  )
+  await waitForIdleDisk(cluster.dataDirectories)
+  return latencies
+}
+
+async function warmUpCluster(
+  cluster: BenchCluster,
+  limits: WarmUpLimits,
+  figures: Measurements,
+): Promise<void> {
+  const record = (load: string, warmUp: WarmUp): void =>
+    figures.addNote(`Warm-up of ${cluster.name}, ${load}: ${describeWarmUp(warmUp)}.`)
+  record('saturated', await warmUpSide('saturated', openClusterLoad(cluster), limits))
+  // At a fixed rate, a cluster that is still warming up shows in its falling latency.
+  const runWindow = async (seconds: number): Promise<number> =>
+    1000 / (await runAtFixedRate(cluster, seconds)).quantile(0.5)
+  const load = '5,000 records/s'
+  record(load, await warmUntilSteady(`${load}: ${cluster.name}`, cluster.pids(), limits, runWindow))
 }
 
 async function compareFailOver(

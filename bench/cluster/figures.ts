@@ -14,6 +14,13 @@ export class Measurements {
   readonly #values = new Map<string, Map<string, number[]>>()
   readonly #sides = new Set<string>()
   readonly #goals = new Map<string, Goal>()
+  readonly #notes: string[] = []
+
+  /** Adds a sentence to print below the table. */
+  addNote(text: string): void {
+    progress(text)
+    this.#notes.push(text)
+  }
 
   add(side: string, figure: string, value: number, goal?: Goal): void {
     if (goal !== undefined) this.#goals.set(figure, goal)
@@ -37,7 +44,7 @@ export class Measurements {
       const goal = hasGoals ? [goalText(this.#goals.get(figure), bySide)] : []
       return [figure, ...values.map(cellOf), ...ratio, ...goal]
     })
-    return markdownTable([
+    const table = markdownTable([
       [
         'median (range; rounds)',
         ...sides,
@@ -46,6 +53,7 @@ export class Measurements {
       ],
       ...rows,
     ])
+    return this.#notes.length === 0 ? table : `${table}\n\n${this.#notes.join('\n')}`
   }
 }
 
@@ -61,10 +69,11 @@ function goalText(goal: Goal | undefined, bySide: ReadonlyMap<string, number[]>)
 }
 
 function ratioOf(value: number, base: number): string {
-  return base === 0 ? '–' : (value / base).toFixed(2)
+  return base === 0 || Number.isNaN(value / base) ? '–' : (value / base).toFixed(2)
 }
 
 function cellOf(values: readonly number[]): string {
+  if (values.length === 0) return '–'
   if (values.length === 1) return rounded(values[0]!)
   const range = `${rounded(Math.min(...values))} – ${rounded(Math.max(...values))}`
   return `${rounded(median(values))} (${range}; ${values.length})`

@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util'
 import { loneNodeConfig } from '@samsa/broker'
 import { formatStorage } from '@samsa/broker/server'
 import { median } from '../median.ts'
-import { describeMachine, markdownTable, writeSection } from '../compare/markdown.ts'
+import { describeSetup, markdownTable, writeSection } from '../compare/markdown.ts'
 import { createTopic, fill, freePort } from '../starts/served-topic.ts'
 import { type BrokerName, type DataDirectory, StartedBroker } from '../starts/started-broker.ts'
 import { readAll } from './cold-reader.ts'
@@ -76,7 +76,7 @@ export async function cold(args: readonly string[]): Promise<void> {
     row('warm, from the page cache', again),
   ]
   const what = `${values.gigabytes} GB in ${partitions} partitions`
-  const text = `${what}, medians of ${rounds} rounds. ${describeMachine()}.\n\n${markdownTable(rows)}`
+  const text = `${what}, medians of ${rounds} rounds. ${await describeSetup()}.\n\n${markdownTable(rows)}`
   process.stdout.write(`${text}\n`)
   if (values.markdown !== undefined) writeSection(values.markdown, 'cold', text)
 }

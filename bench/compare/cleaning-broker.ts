@@ -1,13 +1,11 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { fileURLToPath } from 'node:url'
-import { peersKit } from './compared-brokers.ts'
+import { apacheKit } from './apache-kit.ts'
+import { samsaProgram } from './samsa-program.ts'
 
 const START_MS_MAX = 120_000
-const samsaEntry = fileURLToPath(new URL('../../packages/cli/bin/start.mjs', import.meta.url))
 
 export type BrokerName = 'Samsa' | 'Apache Kafka'
 
@@ -52,8 +50,8 @@ export async function withNode<Result>(
   writeFileSync(file, propertiesOf(node))
   const [program, ...args] =
     node.name === 'Samsa'
-      ? [process.execPath, samsaEntry, 'broker', 'start', '-c', file, '--format']
-      : [join(peersKit(), 'kafka'), 'tool', 'kafka-server-start', file]
+      ? [process.execPath, (await samsaProgram()).entry, 'broker', 'start', '-c', file, '--format']
+      : [(await apacheKit()).kafka, 'tool', 'kafka-server-start', file]
   const child = spawn(program!, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...process.env, KAFKA_HEAP_OPTS: '-Xms1g -Xmx1g', KIT_LOG_LEVEL: 'INFO' },

@@ -10,7 +10,7 @@ import { BenchTopics } from '../saturate/bench-topics.ts'
 import { waitUntilServing } from '../starts/served-topic.ts'
 import { type BrokerName, type Cleaning, parseCleanings, withNode } from './cleaning-broker.ts'
 import { copyDirectory, fillDirectory } from './compacted-directory.ts'
-import { describeMachine, markdownTable, writeSection } from './markdown.ts'
+import { describeSetup, markdownTable, writeSection } from './markdown.ts'
 import { type Arrival, SteadyFlow } from './steady-flow.ts'
 
 const USAGE = `usage: pnpm bench cleaning-latency   (also measures Apache Kafka if SAMSA_PEERS_KIT is set)
@@ -81,7 +81,7 @@ export async function compareCleaningLatency(args: readonly string[]): Promise<v
       return started
     })
     const what = `Medians of ${rounds} rounds, ${values.megabytes} MB cleaned in each`
-    const text = `${what}. ${describeMachine()}.\n\n${tableOf(sides)}`
+    const text = `${what}. ${await describeSetup()}.\n\n${tableOf(sides)}`
     process.stdout.write(`${text}\n`)
     if (values.markdown !== undefined) writeSection(values.markdown, 'cleaning-latency', text)
   } finally {

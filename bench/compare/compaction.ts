@@ -6,7 +6,7 @@ import { codecOfName } from '@samsa/protocol'
 import { type BrokerName, type Cleaning, waitForCleanings, withNode } from './cleaning-broker.ts'
 import { copyDirectory, fillDirectory } from './compacted-directory.ts'
 import { BenchTopics } from '../saturate/bench-topics.ts'
-import { describeMachine, markdownTable, writeSection } from './markdown.ts'
+import { describeSetup, markdownTable, writeSection } from './markdown.ts'
 
 const USAGE = `usage: pnpm bench compaction   (also measures Apache Kafka if SAMSA_PEERS_KIT is set)
   --partitions N     partitions, cleaned one at a time; the first is a warm-up (3)
@@ -63,7 +63,7 @@ export async function compareCompaction(args: readonly string[]): Promise<void> 
     }
     const { megabytes, keys, 'value-bytes': valueBytes } = values
     const what = `${megabytes} MB, ${keys} keys, values of ${valueBytes} bytes, codec ${values.codec}`
-    const text = `${what}. ${describeMachine()}.\n\n${tableOf(results)}`
+    const text = `${what}. ${await describeSetup()}.\n\n${tableOf(results)}`
     process.stdout.write(`${text}\n`)
     if (values.markdown !== undefined) writeSection(values.markdown, 'compaction', text)
   } finally {

@@ -3,52 +3,50 @@ import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import type { Stalls } from '@samsa/base/node'
+import { eventually } from '@samsa/test/eventually'
+import { apacheKit } from './apache-kit.ts'
 import { runTool } from './run-tool.ts'
+import { type SamsaProgram, samsaProgram } from './samsa-program.ts'
 
 const stallWatch = new URL('stall-watch.ts', import.meta.url).href
 const START_MS_MAX = 60_000
-/** Makes both brokers delete files immediately, so that one round's data is gone before the next round. */
-export const DELETE_IMMEDIATELY = 'log.segment.delete.delay.ms=0'
+/**
+ * Makes both brokers delete files soon, so that one round's data is gone before the next round. The delay is not 0,
+ * because Apache Kafka would then check for deleted logs every millisecond, which would add to its CPU time.
+ */
+export const DELETE_SOON: readonly string[] = [
+  'log.segment.delete.delay.ms=200',
+  'log.initial.task.delay.ms=1000',
+]
 
 /** A single-node Samsa or Apache Kafka cluster in a benchmark that compares the two. */
 export interface ComparedBroker {
   readonly name: string
   readonly bootstrap: string
   readonly pid: number
+  readonly dataDirectory: string
   stop(): Promise<void>
 }
 
-/** The Samsa broker in a benchmark against Apache Kafka. It also reports its event loop stalls. */
-export interface ComparedSamsa extends ComparedBroker {
-  /** Summarizes the event loop stalls in one sentence. Call it after `stop`. */
-  stallsText(): string
+export interface SamsaSetup {
+  readonly program: SamsaProgram
+  /** Whether to monitor the node's event loop, for `readStalls`. The monitor adds to the node's memory and idle CPU. */
+  readonly isStallWatched?: boolean | undefined
+  /** Directory to which the node writes CPU profiles on shutdown. */
+  readonly profileDirectory?: string | undefined
 }
 
 export interface ComparedBrokers {
-  readonly samsa: ComparedSamsa
+  readonly samsa: ComparedBroker
   readonly apache: ComparedBroker
   stop(): Promise<void>
 }
 
-/**
- * Returns SAMSA_PEERS_KIT, the directory of the script that runs Apache Kafka. Throws if it is unset or the script
- * is missing.
- */
-export function peersKit(): string {
-  const kit = process.env['SAMSA_PEERS_KIT']
-  if (kit === undefined || !existsSync(join(kit, 'kafka'))) {
-    throw new Error(
-      'cannot compare with Apache Kafka: set SAMSA_PEERS_KIT to the directory of the kit that runs it',
-    )
-  }
-  return kit
-}
-
 /** Starts both brokers. Stops them again if one fails to start or this process is interrupted. */
-export async function startBrokers(): Promise<ComparedBrokers> {
-  const kit = peersKit()
+export async function startBrokers(isStallWatched: boolean): Promise<ComparedBrokers> {
+  await apacheKit()
+  const program = await samsaProgram()
   const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
   const started: ComparedBroker[] = []
   const stop = async (): Promise<void> => {
@@ -59,9 +57,12 @@ export async function startBrokers(): Promise<ComparedBrokers> {
   process.once('SIGINT', interrupted)
   process.once('SIGTERM', interrupted)
   try {
-    const samsa = await startWatchedSamsa(join(folder, 'samsa'))
+    const data = join(folder, 'samsa')
+    const overrides = DELETE_SOON.flatMap((one) => ['-o', one])
+    const command = ['dev', '--port', '0', '--data', data, ...overrides]
+    const samsa = await startSamsa(command, data, { program, isStallWatched })
     started.push(samsa)
-    const apache = await startApache(kit, join(folder, 'apache'))
+    const apache = await startApache(join(folder, 'apache'))
     started.push(apache)
     return { samsa, apache, stop }
   } catch (error) {
@@ -70,20 +71,23 @@ export async function startBrokers(): Promise<ComparedBrokers> {
   }
 }
 
-/** Starts a node with the same bundle as `pnpm start`, and resolves when it is ready. */
+/** Runs a command that starts a node on `dataDirectory`, and resolves when the node is ready. */
 export async function startSamsa(
   command: readonly string[],
-  readyFile: string,
-  nodeFlags: readonly string[],
-  env: NodeJS.ProcessEnv = process.env,
+  dataDirectory: string,
+  { isStallWatched = false, profileDirectory, program }: SamsaSetup,
 ): Promise<ComparedBroker> {
-  const entry = fileURLToPath(new URL('../../packages/cli/bin/start.mjs', import.meta.url))
+  const readyFile = `${dataDirectory}.ready.json`
+  const nodeFlags = [
+    ...(isStallWatched ? [`--import=${stallWatch}`] : []),
+    ...(profileDirectory === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileDirectory}`]),
+  ]
   const child = spawn(
     process.execPath,
-    [...nodeFlags, entry, ...command, '--ready-file', readyFile],
+    [...nodeFlags, program.entry, ...command, '--ready-file', readyFile],
     {
       stdio: ['ignore', 'ignore', 'inherit'],
-      env,
+      env: { ...process.env, SAMSA_STALLS_FILE: stallsFileOf(dataDirectory) },
     },
   )
   const deadline = performance.now() + START_MS_MAX
@@ -107,29 +111,20 @@ export async function startSamsa(
     await exited
   }
   const bootstrap = ready.listeners['PLAINTEXT']!
-  return { name: 'Samsa', bootstrap, pid: ready.pid, stop }
+  return { name: 'Samsa', bootstrap, pid: ready.pid, dataDirectory, stop }
 }
 
-async function startWatchedSamsa(folder: string): Promise<ComparedSamsa> {
-  const stallsFile = `${folder}.stalls.json`
-  const side = await startSamsa(
-    ['dev', '--port', '0', '--data', folder, '-o', DELETE_IMMEDIATELY],
-    `${folder}.ready.json`,
-    [`--import=${stallWatch}`],
-    { ...process.env, SAMSA_STALLS_FILE: stallsFile },
-  )
-  let stalls = 'Samsa did not shut down cleanly, so it did not report event loop stalls.'
-  const stop = async (): Promise<void> => {
-    await side.stop()
-    if (existsSync(stallsFile)) stalls = stallsTextOf(readFileSync(stallsFile, 'utf8'))
-  }
-  return { ...side, stop, stallsText: () => stalls }
+/** Returns the event loop stalls since the last call, of a node that was started with `isStallWatched`. */
+export async function readStalls({ dataDirectory, pid }: ComparedBroker): Promise<Stalls> {
+  const file = stallsFileOf(dataDirectory)
+  rmSync(file, { force: true })
+  process.kill(pid, 'SIGUSR2')
+  await eventually('Samsa reports its event loop stalls', () => existsSync(file) || undefined)
+  return JSON.parse(readFileSync(file, 'utf8')) as Stalls
 }
 
-function stallsTextOf(json: string): string {
-  const { stallCount, longestMs } = JSON.parse(json) as Stalls
-  const longest = `longest about ${Math.round(longestMs)} ms`
-  return `Samsa's event loop stalled for more than 50 ms ${stallCount} times, including the warm-up (${longest}).`
+function stallsFileOf(dataDirectory: string): string {
+  return `${dataDirectory}.stalls.json`
 }
 
 /**
@@ -137,21 +132,22 @@ function stallsTextOf(json: string): string {
  * script's `server start` command.
  */
 export async function startApache(
-  kit: string,
   folder: string,
   more: readonly string[] = [],
 ): Promise<ComparedBroker> {
-  const kafka = join(kit, 'kafka')
-  const start = ['server', 'start', '--dir', folder, '--heap', '1g', '--config', DELETE_IMMEDIATELY]
-  const { bootstrap, pids, version } = JSON.parse(await runTool(kafka, [...start, ...more])) as {
+  const { kafka, version } = await apacheKit()
+  const configs = DELETE_SOON.flatMap((one) => ['--config', one])
+  const start = ['server', 'start', '--dir', folder, '--heap', '1g', ...configs, ...more]
+  const { bootstrap, nodes, pids } = JSON.parse(await runTool(kafka, start)) as {
     bootstrap: string
     pids: number[]
-    version: string
+    nodes: { dir: string }[]
   }
   return {
     name: `Apache Kafka ${version}`,
     bootstrap,
     pid: pids[0]!,
+    dataDirectory: join(nodes[0]!.dir, 'data'),
     stop: async () => void (await runTool(kafka, ['server', 'stop', '--dir', folder, '--remove'])),
   }
 }

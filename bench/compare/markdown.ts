@@ -1,5 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { cpus, release, totalmem } from 'node:os'
+import { usedApacheVersion } from './apache-kit.ts'
+import { usedPrograms } from './samsa-program.ts'
 
 /** Describes the benchmark machine and today's date in one line. */
 export function describeMachine(): string {
@@ -10,11 +12,29 @@ export function describeMachine(): string {
   return `${cores}, ${gigabytes} GiB, Linux ${release()}, Node ${process.version}, ${day}`
 }
 
+/** Describes the builds of Samsa and the Apache Kafka release that this process has used, and the machine. */
+export async function describeSetup(): Promise<string> {
+  const samsas = (await usedPrograms()).map(({ commit, nativePackages, variant }) => {
+    const native = nativePackages.length > 0 ? nativePackages.join(', ') : 'no native code'
+    return `Samsa ${commit} ${variant} (${native})`
+  })
+  const version = await usedApacheVersion()
+  const apache = version === undefined ? [] : [`Apache Kafka ${version}`]
+  return [...samsas, ...apache, describeMachine()].join('; ')
+}
+
 export function markdownTable(rows: readonly (readonly string[])[]): string {
   const [head, ...rest] = rows
-  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`
-  const rule = line(head!.map((_, column) => (column === 0 ? '---' : '---:')))
-  return [line(head!), rule, ...rest.map(line)].join('\n')
+  return [markdownHead(head!), ...rest.map(markdownRow)].join('\n')
+}
+
+export function markdownHead(cells: readonly string[]): string {
+  const rule = cells.map((_, column) => (column === 0 ? '---' : '---:'))
+  return `${markdownRow(cells)}\n${markdownRow(rule)}`
+}
+
+export function markdownRow(cells: readonly string[]): string {
+  return `| ${cells.join(' | ')} |`
 }
 
 /**

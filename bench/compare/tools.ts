@@ -2,9 +2,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { describeMachine, writeSection } from './markdown.ts'
+import { apacheKit } from './apache-kit.ts'
+import { describeSetup, writeSection } from './markdown.ts'
 import { runTool } from './run-tool.ts'
-import { peersKit, startBrokers } from './compared-brokers.ts'
+import { startBrokers } from './compared-brokers.ts'
 
 const USAGE = `usage: pnpm bench compare-tools   (needs SAMSA_PEERS_KIT)
 Runs Apache Kafka's Java performance tools against both brokers, using the kit. Takes about 25 minutes.
@@ -33,9 +34,10 @@ export async function compareTools(args: readonly string[]): Promise<void> {
     },
   })
   if (values.help) return void process.stdout.write(`${USAGE}\n`)
-  const bench = join(peersKit(), 'bench')
+  const bench = join((await apacheKit()).directory, 'bench')
   const folder = mkdtempSync(join(tmpdir(), 'samsa-tools-'))
-  const sides = await startBrokers()
+  // No stall monitor, because the suite measures idle memory and CPU.
+  const sides = await startBrokers(false)
   try {
     const { apache, samsa } = sides
     const table = join(folder, 'table.md')
@@ -48,7 +50,7 @@ export async function compareTools(args: readonly string[]): Promise<void> {
       ...(values.cells === undefined ? [] : ['--cells', values.cells]),
     ])
     await sides.stop()
-    const text = `${readFileSync(table, 'utf8').trim()}\n\n${describeMachine()}. ${samsa.stallsText()}`
+    const text = `${readFileSync(table, 'utf8').trim()}\n\n${await describeSetup()}.`
     process.stdout.write(`${text}\n`)
     if (values.markdown !== undefined) writeSection(values.markdown, 'tools', text)
   } finally {

@@ -7,7 +7,7 @@ import {
   withCleanUp,
 } from '../cluster/clusters.ts'
 import { Measurements } from '../cluster/figures.ts'
-import { describeMachine } from '../compare/markdown.ts'
+import { describeSetup } from '../compare/markdown.ts'
 import { parseNumberOption } from '../number-option.ts'
 import type { CoordinatorsContext } from './context.ts'
 import { measureHeartbeats, measureJoins } from './groups.ts'
@@ -87,5 +87,5 @@ export async function compareCoordinators(args: readonly string[]): Promise<void
       }
     }
   })
-  process.stdout.write(`${figures.table()}\n\n${describeMachine()}.\n`)
+  process.stdout.write(`${figures.table()}\n\n${await describeSetup()}.\n`)
 }

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util'
 import { startApacheCluster, startSamsaCluster, withCleanUp } from '../cluster/clusters.ts'
 import { Measurements } from '../cluster/figures.ts'
-import { describeMachine, writeSection } from '../compare/markdown.ts'
+import { describeSetup, writeSection } from '../compare/markdown.ts'
 import { runTool } from '../compare/run-tool.ts'
 import { parseNumberOption } from '../number-option.ts'
 import { emptyBroker } from './empty.ts'
@@ -80,7 +80,7 @@ export async function compareOperations(args: readonly string[]): Promise<void> 
       }
     }
   })
-  const text = `${figures.table()}\n\n${describeMachine()}.`
+  const text = `${figures.table()}\n\n${await describeSetup()}.`
   process.stdout.write(`${text}\n`)
   if (values.markdown !== undefined) writeSection(values.markdown, 'operations', text)
 }

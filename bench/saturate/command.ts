@@ -1,8 +1,9 @@
 import { printTable } from '../micro/measure.ts'
 import { BenchTopics } from './bench-topics.ts'
+import type { ShapeResult } from './measure-loads.ts'
 import { parseSaturate, SATURATE_USAGE } from './options.ts'
 import type { LoopTime } from './process-stats.ts'
-import { runShape, type ShapeResult } from './run-shape.ts'
+import { runShape } from './run-shape.ts'
 import { STALL_MS_MIN } from './stall-probe.ts'
 import { readTarget } from './target.ts'
 
@@ -32,7 +33,12 @@ export async function saturate(args: readonly string[]): Promise<void> {
   for (const result of results) process.stdout.write(`\n${stallLines(result).join('\n')}\n`)
 }
 
-function stallLines({ longestWaitMs, loopTime, shape, stalls }: ShapeResult): readonly string[] {
+export function stallLines({
+  longestWaitMs,
+  loopTime,
+  shape,
+  stalls,
+}: ShapeResult): readonly string[] {
   const longest = stalls.toSorted((one, other) => other.tookMs - one.tookMs).slice(0, STALLS_SHOWN)
   return [
     `${shape}: ${stalls.length} stalls over ${STALL_MS_MIN} ms, longest wait ${longestWaitMs.toFixed(0)} ms`,
@@ -58,11 +64,22 @@ function loopTimeText({ queuedMs, runningMs, wallMs }: LoopTime): string {
 function tableOf(results: readonly ShapeResult[]): readonly (readonly string[])[] {
   const number = (value: number | null, digits: number): string => value?.toFixed(digits) ?? '-'
   return [
-    ['shape', 'MB/s', 'server CPU s/GB', 'cores', 'client', 'p50 ms', 'p99 ms', 'RSS MB'],
+    [
+      'shape',
+      'MB/s',
+      'server CPU s/GB',
+      'main thread s/GB',
+      'cores',
+      'client',
+      'p50 ms',
+      'p99 ms',
+      'RSS MB',
+    ],
     ...results.map((result) => [
       result.shape,
       number(result.megabytesPerSecond, 0),
       number(result.serverCpuSecondsPerGigabyte, 2),
+      number(result.mainThreadCpuSecondsPerGigabyte, 2),
       number(result.serverCores, 2),
       number(result.clientCores, 2),
       number(result.latencyP50Ms, 2),

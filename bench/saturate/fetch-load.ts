@@ -30,6 +30,8 @@ export interface FetchTarget {
  * fetch session. It sends the next Fetch when the previous response has arrived.
  */
 export class FetchLoad {
+  /** Number of complete responses, including the warm-up. */
+  accepted: number
   readonly #target: FetchTarget
   readonly #tally: LoadStats
   readonly #socket: Socket
@@ -48,6 +50,7 @@ export class FetchLoad {
     tally: LoadStats,
     onFailure: (error: Error) => void,
   ) {
+    this.accepted = 0
     this.#target = target
     this.#tally = tally
     this.#frame = requestFrame(target)
@@ -113,6 +116,7 @@ export class FetchLoad {
   }
 
   #onResponse(): void {
+    this.accepted++
     this.#tally.addLatency(performance.now() - this.#sentAtMs)
     if (this.#isStopping) this.#onDrained?.()
     else this.#send()

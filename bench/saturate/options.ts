@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util'
 import type { Address } from '@samsa/base'
 import { SHAPES, type WorkloadShape } from './shapes.ts'
-import type { SaturateOptions } from './run-shape.ts'
+import { LOAD_DEFAULTS, type SaturateOptions } from './run-shape.ts'
 
 export const SATURATE_USAGE: string = `usage: pnpm bench saturate --bootstrap HOST:PORT [--pid PID]
   --shape REGEX     run only the workload shapes whose name matches: ${SHAPES.map(({ name }) => name).join(', ')}
@@ -30,8 +30,8 @@ export function parseSaturate(args: readonly string[]): SaturateCommand | undefi
       shape: { type: 'string', default: '' },
       seconds: { type: 'string', default: '5' },
       'warm-up': { type: 'string', default: '1' },
-      connections: { type: 'string', default: '4' },
-      'in-flight': { type: 'string', default: '4' },
+      connections: { type: 'string', default: String(LOAD_DEFAULTS.connections) },
+      'in-flight': { type: 'string', default: String(LOAD_DEFAULTS.inFlight) },
       json: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
@@ -50,7 +50,7 @@ export function parseSaturate(args: readonly string[]): SaturateCommand | undefi
       warmUpSeconds: Number(values['warm-up']),
       connections: Number(values.connections),
       inFlight: Number(values['in-flight']),
-      consumeBytes: 600e6,
+      consumeBytes: LOAD_DEFAULTS.consumeBytes,
     },
   }
 }

@@ -1,11 +1,37 @@
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 
 const ticksPerSecond = Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }))
 
 /** CPU seconds, user and system, that a process and all its threads have used (Linux). */
 export function cpuSecondsOf(pid: number): number {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
+  return parseCpuSeconds(readFileSync(`/proc/${pid}/stat`, 'utf8'))
+}
+
+export function cpuSecondsOfAll(pids: readonly number[]): number {
+  return pids.reduce((sum, pid) => sum + cpuSecondsOf(pid), 0)
+}
+
+/** CPU seconds of a process's first thread. In Samsa it runs the event loop; in a JVM it only waits. */
+export function mainThreadCpuSecondsOf(pid: number): number {
+  return parseCpuSeconds(readFileSync(`/proc/${pid}/task/${pid}/stat`, 'utf8'))
+}
+
+/** CPU seconds of a JVM's running JIT compiler threads; 0 for any other process. */
+export function jitSecondsOf(pid: number): number {
+  let seconds = 0
+  for (const thread of readdirSync(`/proc/${pid}/task`)) {
+    try {
+      const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, 'utf8')
+      if (/^\d+ \(C[12] Compiler/.test(stat)) seconds += parseCpuSeconds(stat)
+    } catch {
+      // The thread has exited since it was listed.
+    }
+  }
+  return seconds
+}
+
+function parseCpuSeconds(stat: string): number {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond
 }

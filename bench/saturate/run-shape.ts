@@ -1,26 +1,23 @@
 import type { BenchTopics } from './bench-topics.ts'
 import { FetchLoad } from './fetch-load.ts'
-import { buildShapeBatch } from './payload.ts'
+import { LoadStats } from './load-stats.ts'
 import {
-  cpuSecondsOf,
-  type LoopTime,
-  loopTimeBetween,
-  loopTimeOf,
-  ownCpuSeconds,
-  residentMegabytesOf,
-} from './process-stats.ts'
+  type LoadTiming,
+  type Measurement,
+  measureLoads,
+  type ShapeResult,
+} from './measure-loads.ts'
+import { buildShapeBatch } from './payload.ts'
 import { produceFrame, ProduceLoad } from './produce-load.ts'
 import type { WorkloadShape } from './shapes.ts'
-import { StallProbe, type StallReport } from './stall-probe.ts'
-import { LoadStats } from './load-stats.ts'
 import type { LoadTarget } from './target.ts'
 
-export interface SaturateOptions {
+export const LOAD_DEFAULTS = { connections: 4, inFlight: 4, consumeBytes: 600e6 } as const
+
+export interface LoadOptions {
   readonly address: LoadTarget
   /** The broker's process ID. Without it, the broker's CPU time is not reported. */
   readonly pid: number | undefined
-  readonly seconds: number
-  readonly warmUpSeconds: number
   readonly connections: number
   /** Produce requests in flight per connection. */
   readonly inFlight: number
@@ -28,28 +25,17 @@ export interface SaturateOptions {
   readonly consumeBytes: number
 }
 
-/** The result of one benchmark workload. MB and GB are 10^6 and 10^9 bytes of record batches on the wire. */
-export interface ShapeResult extends StallReport {
-  readonly shape: string
-  readonly seconds: number
-  readonly requests: number
-  readonly megabytesPerSecond: number
-  readonly recordsPerSecond: number
-  readonly serverCpuSecondsPerGigabyte: number | null
-  readonly serverCores: number | null
-  readonly clientCores: number
-  readonly latencyP50Ms: number
-  readonly latencyP99Ms: number
-  readonly serverResidentMegabytes: number | null
-  /** How long the broker's main thread ran, and how long it waited for a CPU core, during the measurement. */
-  readonly loopTime: LoopTime | null
+export type SaturateOptions = LoadOptions & LoadTiming
+
+/** A benchmark workload whose topic exists, and is filled if the workload consumes it. */
+export interface PreparedShape {
+  /** Measures the workload. Can be called repeatedly. Rejects if a request fails. */
+  run(timing: LoadTiming): Promise<ShapeResult>
+  /** Deletes the topic. */
+  drop(): Promise<void>
 }
 
-interface Load {
-  start(inFlight: number): void
-  stop(): Promise<void>
-  destroy(): void
-}
+let topicCount = 0
 
 /** Runs one benchmark workload against a temporary topic. Rejects if a request fails. */
 export async function runShape(
@@ -57,39 +43,66 @@ export async function runShape(
   options: SaturateOptions,
   topics: BenchTopics,
 ): Promise<ShapeResult> {
-  const topic = `saturate-${process.pid}-${shape.name.replaceAll(' ', '-')}`
-  await topics.create(topic, shape.partitions)
+  const prepared = await prepareShape(shape, options, topics)
   try {
-    const batches = Array.from({ length: shape.partitions }, (_, index) =>
-      buildShapeBatch(shape, index),
-    )
-    return shape.kind === 'produce'
-      ? await runProduce(shape, options, topics, topic, batches)
-      : await runConsume(shape, options, topics, topic, batches[0]!)
+    return await prepared.run(options)
   } finally {
-    await topics.drop(topic)
+    await prepared.drop()
   }
 }
 
-async function runProduce(
+export async function prepareShape(
   shape: WorkloadShape,
-  options: SaturateOptions,
+  options: LoadOptions,
+  topics: BenchTopics,
+  topicConfigs: Readonly<Record<string, string>> = {},
+): Promise<PreparedShape> {
+  const topic = `saturate-${process.pid}-${topicCount++}-${shape.name.replaceAll(' ', '-')}`
+  const drop = (): Promise<void> => topics.drop(topic)
+  await topics.create(topic, shape.partitions, topicConfigs)
+  try {
+    const prepare = shape.kind === 'produce' ? prepareProduce : prepareConsume
+    return { run: await prepare(shape, options, topics, topic), drop }
+  } catch (error) {
+    await drop()
+    throw error
+  }
+}
+
+function prepareProduce(
+  shape: WorkloadShape,
+  options: LoadOptions,
   topics: BenchTopics,
   topic: string,
-  batches: readonly Uint8Array[],
-): Promise<ShapeResult> {
-  const loads: ProduceLoad[] = []
-  const result = await measured(shape, options, batches[0]!.length, (tally, onFailure) => {
-    loads.push(...produceLoads(options, topic, batches, tally, onFailure))
-    return loads
-  })
-  const accepted = loads.reduce((sum, load) => sum + load.accepted, 0)
-  await checkEndOffsets(shape, topics, topic, accepted)
-  return result
+): PreparedShape['run'] {
+  const batches = Array.from({ length: shape.partitions }, (_, index) =>
+    buildShapeBatch(shape, index),
+  )
+  let accepted = 0
+  return async (timing) => {
+    let loads: readonly ProduceLoad[] = []
+    const result = await measureLoads(
+      planMeasurement(shape, options, batches[0]!, timing),
+      (tally, onFailure) => (loads = produceLoads(options, topic, batches, tally, onFailure)),
+    )
+    accepted += loads.reduce((sum, load) => sum + load.accepted, 0)
+    await checkEndOffsets(shape, topics, topic, accepted)
+    return result
+  }
+}
+
+function planMeasurement(
+  shape: WorkloadShape,
+  { address, inFlight, pid }: LoadOptions,
+  batch: Uint8Array,
+  { seconds, warmUpSeconds }: LoadTiming,
+): Measurement {
+  const brokers = { addresses: [address], pids: pid === undefined ? [] : [pid] }
+  return { ...brokers, shape, batchBytes: batch.length, inFlight, seconds, warmUpSeconds }
 }
 
 function produceLoads(
-  options: SaturateOptions,
+  options: LoadOptions,
   topic: string,
   batches: readonly Uint8Array[],
   tally: LoadStats,
@@ -117,30 +130,31 @@ async function checkEndOffsets(
   }
 }
 
-async function runConsume(
+async function prepareConsume(
   shape: WorkloadShape,
-  options: SaturateOptions,
+  options: LoadOptions,
   topics: BenchTopics,
   topic: string,
-  batch: Uint8Array,
-): Promise<ShapeResult> {
+): Promise<PreparedShape['run']> {
+  const batch = buildShapeBatch(shape, 0)
   const batches = Array.from({ length: shape.partitions }, () => batch)
   const rounds = Math.ceil(options.consumeBytes / (batch.length * shape.partitions))
   await fill(options, topic, batches, rounds)
   await checkEndOffsets(shape, topics, topic, rounds)
   const { partitions, recordsPerBatch } = shape
   const target = { topic, partitions, batchBytes: batch.length, batchRecords: recordsPerBatch }
-  return measured(shape, options, batch.length, (tally, onFailure) =>
-    Array.from(
-      { length: options.connections },
-      () => new FetchLoad(options.address, target, tally, onFailure),
-    ),
-  )
+  return (timing) =>
+    measureLoads(planMeasurement(shape, options, batch, timing), (tally, onFailure) =>
+      Array.from(
+        { length: options.connections },
+        () => new FetchLoad(options.address, target, tally, onFailure),
+      ),
+    )
 }
 
 /** Fills the topic by sending the given number of Produce requests, each with one batch per partition. */
 async function fill(
-  options: SaturateOptions,
+  options: LoadOptions,
   topic: string,
   batches: readonly Uint8Array[],
   rounds: number,
@@ -159,79 +173,4 @@ async function fill(
   }
   load!.destroy()
   if (failure !== undefined) throw failure
-}
-
-async function measured(
-  shape: WorkloadShape,
-  options: SaturateOptions,
-  batchBytes: number,
-  open: (tally: LoadStats, onFailure: (error: Error) => void) => readonly Load[],
-): Promise<ShapeResult> {
-  const tally = new LoadStats()
-  let fail: (error: Error) => void = () => {}
-  const failed = new Promise<never>((_, reject) => (fail = reject))
-  const probe = await StallProbe.open(options.address, options.pid)
-  const loads = open(tally, fail)
-  const during = (milliseconds: number): Promise<void> =>
-    Promise.race([new Promise<void>((resolve) => setTimeout(resolve, milliseconds)), failed])
-  try {
-    for (const load of loads) load.start(options.inFlight)
-    await during(options.warmUpSeconds * 1000)
-    const before = snapshot(options.pid)
-    tally.begin()
-    const waits = await probe.during(during(options.seconds * 1000))
-    tally.end()
-    const after = snapshot(options.pid)
-    await Promise.race([Promise.all(loads.map((load) => load.stop())), failed])
-    return { ...resultOf(shape, tally, batchBytes, before, after), ...waits }
-  } catch (error) {
-    for (const load of loads) load.destroy()
-    throw error
-  } finally {
-    probe.close()
-  }
-}
-
-interface Snapshot {
-  readonly atMs: number
-  readonly serverCpuSeconds: number
-  readonly clientCpuSeconds: number
-  readonly residentMegabytes: number
-  readonly loopTime: LoopTime | null
-}
-
-function snapshot(pid: number | undefined): Snapshot {
-  return {
-    atMs: performance.now(),
-    serverCpuSeconds: pid === undefined ? Number.NaN : cpuSecondsOf(pid),
-    clientCpuSeconds: ownCpuSeconds(),
-    residentMegabytes: pid === undefined ? Number.NaN : residentMegabytesOf(pid),
-    loopTime: pid === undefined ? null : loopTimeOf(pid),
-  }
-}
-
-function resultOf(
-  shape: WorkloadShape,
-  tally: LoadStats,
-  batchBytes: number,
-  before: Snapshot,
-  after: Snapshot,
-): Omit<ShapeResult, keyof StallReport> {
-  const seconds = (after.atMs - before.atMs) / 1000
-  const serverCpu = after.serverCpuSeconds - before.serverCpuSeconds
-  const known = (value: number): number | null => (Number.isNaN(value) ? null : value)
-  return {
-    shape: shape.name,
-    seconds,
-    requests: tally.requests,
-    megabytesPerSecond: tally.payloadBytes / 1e6 / seconds,
-    recordsPerSecond: ((tally.payloadBytes / batchBytes) * shape.recordsPerBatch) / seconds,
-    serverCpuSecondsPerGigabyte: known(serverCpu / (tally.payloadBytes / 1e9)),
-    serverCores: known(serverCpu / seconds),
-    clientCores: (after.clientCpuSeconds - before.clientCpuSeconds) / seconds,
-    latencyP50Ms: tally.quantile(0.5),
-    latencyP99Ms: tally.quantile(0.99),
-    serverResidentMegabytes: known(after.residentMegabytes),
-    loopTime: before.loopTime && after.loopTime && loopTimeBetween(before.loopTime, after.loopTime),
-  }
 }

@@ -4,11 +4,12 @@ import { parseArgs } from 'node:util'
 import { tlsClientOptions } from '@samsa/base/node'
 import { apiVersionsApi, apiVersionsRequest } from '@samsa/protocol'
 import { Measurements } from '../cluster/figures.ts'
-import { describeMachine, writeSection } from '../compare/markdown.ts'
+import { describeSetup, writeSection } from '../compare/markdown.ts'
+import { samsaProgram } from '../compare/samsa-program.ts'
 import { parseNumberOption } from '../number-option.ts'
 import { encodeFrame } from '../saturate/frame.ts'
 import { compareLogin } from './login.ts'
-import { type SecuredBroker, withSecuredBrokers } from './secured-brokers.ts'
+import { type SamsaSide, type SecuredBroker, withSecuredBrokers } from './secured-brokers.ts'
 import { compareStorm } from './storm.ts'
 import { compareTraffic } from './traffic.ts'
 
@@ -70,12 +71,15 @@ export async function compareSecurity(args: readonly string[]): Promise<void> {
     texts.push(text)
     process.stdout.write(`${text}\n\n`)
   }
-  const options = { kinds, overrides: values.override, profileDirectory: values.profile }
+  const setups: ('apache' | SamsaSide)[] = kinds.includes('apache') ? ['apache'] : []
+  if (kinds.includes('samsa'))
+    setups.push({ name: 'Samsa', program: await samsaProgram(), profileDirectory: values.profile })
+  const options = { sides: setups, overrides: values.override }
   await withSecuredBrokers(options, async (sides) => {
     const settings = values.override.map((one) => `With \`${one}\`.`)
     report(
       [
-        `${describeMachine()}.`,
+        `${await describeSetup()}.`,
         ...settings,
         ...(await Promise.all(sides.map(negotiatedText))),
       ].join('\n'),

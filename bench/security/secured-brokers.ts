@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Address } from '@samsa/base'
 import { createCa, issueCertificate } from '@samsa/security/issuing'
+import { freePorts } from '@samsa/test/free-ports'
 import {
-  DELETE_IMMEDIATELY,
-  peersKit,
   type ComparedBroker,
+  DELETE_SOON,
+  type SamsaSetup,
   startApache,
   startSamsa,
 } from '../compare/compared-brokers.ts'
@@ -23,15 +23,11 @@ export const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginMo
  * expects the first two in this order.
  */
 const LISTENERS = ['PLAINTEXT', 'CONTROLLER', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
-/**
- * The brokers' listener ports. They are below the ephemeral range, because ephemeral ports stay in use for a minute
- * after a TLS handshake storm.
- */
-const PORTS = { first: 21_000, last: 22_000 }
 
 /** A broker with TLS and SASL listeners. `bootstrap` is its PLAINTEXT listener. */
 export interface SecuredBroker extends ComparedBroker {
   readonly isJvm: boolean
+  readonly plaintext: LoadTarget
   readonly ssl: LoadTarget
   readonly saslPlaintext: LoadTarget
   readonly saslSsl: LoadTarget
@@ -39,17 +35,21 @@ export interface SecuredBroker extends ComparedBroker {
   readonly commandConfig: string
 }
 
+export interface SamsaSide extends SamsaSetup {
+  readonly name: string
+  /** Server properties for this node only, as `KEY=VALUE`. */
+  readonly overrides?: readonly string[]
+}
+
 export interface SecuredBrokerOptions {
-  readonly kinds: readonly ('apache' | 'samsa')[]
+  readonly sides: readonly ('apache' | SamsaSide)[]
   /** Server properties for every broker, as `KEY=VALUE`. */
   readonly overrides: readonly string[]
-  /** Directory to which Samsa writes CPU profiles on shutdown. */
-  readonly profileDirectory: string | undefined
 }
 
 /**
- * Starts a Samsa and an Apache Kafka node with the same certificate and runs the callback. Removes the nodes
- * afterwards, even if the callback fails or the process is interrupted.
+ * Starts Samsa and Apache Kafka nodes with the same certificate and runs the callback. Removes the nodes afterwards,
+ * even if the callback fails or the process is interrupted.
  */
 export async function withSecuredBrokers(
   options: SecuredBrokerOptions,
@@ -66,9 +66,9 @@ export async function withSecuredBrokers(
   process.once('SIGINT', interrupted).once('SIGTERM', interrupted)
   try {
     writeCertificates(folder)
-    for (const kind of options.kinds) {
-      progress(`starting ${kind}`)
-      starts.push(startSide(kind, folder, options))
+    for (const [index, side] of options.sides.entries()) {
+      progress(`starting ${side === 'apache' ? 'Apache Kafka' : side.name}`)
+      starts.push(startSide(side, folder, join(folder, `broker-${index}`), options.overrides))
       await starts.at(-1)
       if (removed !== undefined) return
     }
@@ -98,9 +98,10 @@ function writeCertificates(folder: string): void {
 }
 
 async function startSide(
-  kind: 'apache' | 'samsa',
+  setup: 'apache' | SamsaSide,
   folder: string,
-  options: SecuredBrokerOptions,
+  brokerFolder: string,
+  overrides: readonly string[],
 ): Promise<SecuredBroker> {
   const port = await firstOfFreePorts()
   const at = (name: (typeof LISTENERS)[number]): Address => ({
@@ -109,24 +110,20 @@ async function startSide(
   })
   const commandConfig = join(folder, 'client.properties')
   const ssl = await readTarget(at('SSL'), commandConfig)
-  const properties = [...sharedProperties(folder, port), ...options.overrides]
-  const isJvm = kind === 'apache'
+  const properties = [...sharedProperties(folder, port), ...overrides]
+  const isJvm = setup === 'apache'
   const side = isJvm
-    ? await startApache(peersKit(), join(folder, kind), [
+    ? await startApache(brokerFolder, [
         '--base-port',
         String(port),
         ...properties.flatMap((one) => ['--config', one]),
       ])
-    : await startSamsaBroker(
-        join(folder, kind),
-        at('CONTROLLER').port,
-        properties,
-        options.profileDirectory,
-      )
+    : await startSamsaBroker(brokerFolder, at('CONTROLLER').port, properties, setup)
   return {
     ...side,
     isJvm,
     commandConfig,
+    plaintext: at('PLAINTEXT'),
     ssl,
     saslPlaintext: at('SASL_PLAINTEXT'),
     saslSsl: { ...ssl, ...at('SASL_SSL') },
@@ -152,11 +149,11 @@ function sharedProperties(folder: string, firstPort: number): readonly string[] 
   ]
 }
 
-function startSamsaBroker(
+async function startSamsaBroker(
   folder: string,
   controllerPort: number,
   properties: readonly string[],
-  profileDirectory: string | undefined,
+  setup: SamsaSide,
 ): Promise<ComparedBroker> {
   const file = `${folder}.properties`
   const own = [
@@ -165,29 +162,22 @@ function startSamsaBroker(
     'controller.listener.names=CONTROLLER',
     `controller.quorum.voters=1@${HOST}:${controllerPort}`,
     `log.dirs=${folder}`,
-    DELETE_IMMEDIATELY,
+    ...DELETE_SOON,
   ]
-  writeFileSync(file, [...own, ...properties].join('\n'))
-  return startSamsa(
-    ['broker', 'start', file, '--format', `--cluster-id=${randomBytes(16).toString('base64url')}`],
-    `${folder}.ready.json`,
-    profileDirectory === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileDirectory}`],
-  )
+  writeFileSync(file, [...own, ...properties, ...(setup.overrides ?? [])].join('\n'))
+  const clusterId = randomBytes(16).toString('base64url')
+  const command = ['broker', 'start', file, '--format', `--cluster-id=${clusterId}`]
+  return { ...(await startSamsa(command, folder, setup)), name: setup.name }
 }
 
+/**
+ * Finds consecutive free ports for all listeners. They are below the ephemeral range, whose ports stay in use for a
+ * minute after a TLS handshake storm.
+ */
 async function firstOfFreePorts(): Promise<number> {
-  for (let first = PORTS.first; first < PORTS.last; first += LISTENERS.length) {
-    const free = await Promise.all(LISTENERS.map((_, index) => canListenOn(first + index)))
-    if (!free.includes(false)) return first
+  for (;;) {
+    // Each of these ports is the first of a free pair.
+    const ports = await freePorts(Math.ceil(LISTENERS.length / 2))
+    if (ports.every((port, index) => port === ports[0]! + 2 * index)) return ports[0]!
   }
-  throw new Error(
-    `found no ${LISTENERS.length} consecutive free ports between ${PORTS.first} and ${PORTS.last}`,
-  )
-}
-
-function canListenOn(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer().once('error', () => resolve(false))
-    server.listen(port, HOST, () => server.close(() => resolve(true)))
-  })
 }

@@ -1,10 +1,12 @@
+import { fileURLToPath } from 'node:url'
 import type { Measurements } from '../cluster/figures.ts'
-import { runSaturate } from '../compare/saturation.ts'
+import { runTool } from '../compare/run-tool.ts'
 import { progress } from '../progress.ts'
-import type { ShapeResult } from '../saturate/run-shape.ts'
+import type { ShapeResult } from '../saturate/measure-loads.ts'
 import { type SecurityBenchPlan, interleaveRounds } from './plan.ts'
 import type { SecuredBroker } from './secured-brokers.ts'
 
+const main = fileURLToPath(new URL('../main.ts', import.meta.url))
 const KINDS = ['produce', 'consume'] as const
 /** Limits the length of one warm-up load, so that its topic is deleted before it can fill the disk. */
 const WARM_LOAD_SECONDS_MAX = 7.5
@@ -27,6 +29,7 @@ export async function compareTraffic(
         figures.add(side.name, `${kind}: ${figure}`, value ?? Number.NaN)
       add('MB/s', result.megabytesPerSecond)
       add('server CPU s/GB', result.serverCpuSecondsPerGigabyte)
+      if (!side.isJvm) add('main thread CPU s/GB', result.mainThreadCpuSecondsPerGigabyte)
       add('p99 ms', result.latencyP99Ms)
       add('max latency of another client, ms', result.longestWaitMs)
     }
@@ -45,13 +48,17 @@ async function warmUp(side: SecuredBroker, seconds: number): Promise<void> {
   }
 }
 
-function load(
+/** Runs `pnpm bench saturate` in a new process, so that every measurement starts from the same client state. */
+async function load(
   { commandConfig, pid, ssl }: SecuredBroker,
   kind: string,
   seconds: number,
   leadInSeconds: number,
 ): Promise<ShapeResult> {
-  const listener = { bootstrap: `${ssl.host}:${ssl.port}`, pid }
-  const more = ['--command-config', commandConfig]
-  return runSaturate(listener, `${kind} 1KiB p12`, String(seconds), String(leadInSeconds), more)
+  const output = await runTool(process.execPath, [
+    ...[main, 'saturate', '--json', '--shape', `^${kind} 1KiB p12$`, '--pid', String(pid)],
+    ...['--bootstrap', `${ssl.host}:${ssl.port}`, '--command-config', commandConfig],
+    ...['--seconds', String(seconds), '--warm-up', String(leadInSeconds)],
+  ])
+  return (JSON.parse(output) as ShapeResult[])[0]!
 }

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util'
 import { loneNodeConfig } from '@samsa/broker'
 import { formatStorage } from '@samsa/broker/server'
 import { median } from '../median.ts'
-import { describeMachine, markdownTable, writeSection } from '../compare/markdown.ts'
+import { describeSetup, markdownTable, writeSection } from '../compare/markdown.ts'
 import { createTopic, fill, freePort } from './served-topic.ts'
 import { type BrokerName, type DataDirectory, StartedBroker } from './started-broker.ts'
 
@@ -75,7 +75,7 @@ export async function starts(args: readonly string[]): Promise<void> {
       row('resident memory per idle partition, KB', resident, kilobytes),
       ['heap and buffers per idle partition, KB', '', kilobytes(held), ''],
     ]
-    const text = `Medians of ${rounds} rounds. ${describeMachine()}.\n\n${markdownTable(rows)}`
+    const text = `Medians of ${rounds} rounds. ${await describeSetup()}.\n\n${markdownTable(rows)}`
     process.stdout.write(`${text}\n`)
     if (values.markdown !== undefined) writeSection(values.markdown, 'starts', text)
   } finally {

@@ -1,15 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { peersKit } from '../compare/compared-brokers.ts'
+import { apacheKit } from '../compare/apache-kit.ts'
+import { samsaProgram } from '../compare/samsa-program.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
 import { waitUntilServing } from './served-topic.ts'
 
 export type BrokerName = 'samsa' | 'apache'
 
-const entry = fileURLToPath(new URL('../../packages/cli/bin/start.mjs', import.meta.url))
 const memoryWatch = new URL('memory-watch.ts', import.meta.url).href
 const POLL_MS = 20
 const STOP_MS_MAX = 120_000
@@ -69,8 +67,16 @@ export class StartedBroker {
     writeFileSync(file, `${propertiesOf(directory)}\n`)
     const [command, args] =
       name === 'samsa'
-        ? [process.execPath, ['--expose-gc', `--import=${memoryWatch}`, entry, ...samsaArgs(file)]]
-        : [join(peersKit(), 'kafka'), ['tool', 'kafka-server-start', file]]
+        ? [
+            process.execPath,
+            [
+              '--expose-gc',
+              `--import=${memoryWatch}`,
+              (await samsaProgram()).entry,
+              ...samsaArgs(file),
+            ],
+          ]
+        : [(await apacheKit()).kafka, ['tool', 'kafka-server-start', file]]
     const startMs = performance.now()
     const child = spawn(command, args, {
       // Use a new process group, so that the child's own child processes are killed with it.

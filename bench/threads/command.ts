@@ -70,7 +70,7 @@ async function warmCost(
       loadLeaders(topic, admin, { pids: [pid], seconds: LOAD_SECONDS, megabytesPerSecond }),
     )
   await load()
-  return (await load()).cpuSecondsPerGigabyte
+  return load()
 }
 
 async function blockOne({ bootstrap, pid }: DevProcess, add: Add): Promise<void> {

@@ -26,9 +26,44 @@ interface BenchmarkRow {
   readonly run: string
 }
 
+/** The medians of one broker under one load, or the bounds for Samsa ÷ Apache Kafka. */
+interface LoadFigures {
+  readonly megabytesPerSecond: number
+  readonly cpuSecondsPerGigabyte: number
+  readonly latencyP99Ms: number
+}
+
+interface LoadResult extends LoadFigures {
+  readonly stalls: number
+  readonly longestWaitMs: number
+  readonly isSteady: boolean
+}
+
+interface TargetRow {
+  readonly load: string
+  readonly targets?: LoadFigures
+  readonly apache: LoadResult
+  readonly samsa: LoadResult
+  readonly withoutNative?: LoadResult
+}
+
+/** The results that `pnpm bench compare-targets --record` writes. */
+export interface TargetResults {
+  readonly command: string
+  readonly date: string
+  readonly commit: string
+  readonly variant: string
+  readonly apacheVersion: string
+  readonly cpu: string
+  readonly rounds: number
+  readonly seconds: number
+  readonly rows: readonly TargetRow[]
+}
+
 export interface BenchmarkResults {
   readonly runs: readonly BenchmarkRun[]
   readonly rows: readonly BenchmarkRow[]
+  readonly targets?: TargetResults
 }
 
 /** A benchmark counts as a tie if the ratio of Samsa's result to Apache Kafka's is this close to 1. */
@@ -44,10 +79,66 @@ function findWinner(row: BenchmarkRow): keyof typeof COLORS {
   return isSamsaBetter ? 'Samsa' : 'Apache Kafka'
 }
 
-/** Returns `page` with its two generated tables replaced. The rest of the page is written by hand. */
+/** Returns `page` with its generated tables replaced. The rest of the page is written by hand. */
 export function performancePage(page: string, results: BenchmarkResults): string {
   const withResults = replaceSection(page, 'results', formatResultsTable(results))
-  return replaceSection(withResults, 'runs', formatRunsTable(results.runs))
+  const targets = results.targets === undefined ? [] : formatTargetsSection(results.targets)
+  const withTargets = replaceSection(withResults, 'targets', targets)
+  return replaceSection(withTargets, 'runs', formatRunsTable(results.runs))
+}
+
+const FIGURES = ['megabytesPerSecond', 'cpuSecondsPerGigabyte', 'latencyP99Ms'] as const
+
+function formatTargetsSection(results: TargetResults): string[] {
+  const { apacheVersion, command, commit, cpu, date, rounds, rows, seconds, variant } = results
+  const unsteady = rows.flatMap(({ apache, load, samsa, withoutNative }) =>
+    Object.entries({
+      'Apache Kafka': apache,
+      Samsa: samsa,
+      'Samsa without native packages': withoutNative,
+    })
+      .filter(([, side]) => side?.isSteady === false)
+      .map(([name]) => `${name} (${load})`),
+  )
+  const warmUp =
+    unsteady.length === 0
+      ? 'Each broker warmed up until its rate was steady.'
+      : `Not steady at the end of the warm-up: ${unsteady.join(', ')}.`
+  return [
+    '## Saturation and targets',
+    '',
+    `Samsa ${variant} ÷ Apache Kafka ${apacheVersion}, medians of ${rounds} interleaved rounds of ${seconds} s, with the target in parentheses. ${warmUp}`,
+    `A stall is a wait of another client over 50 ms. Measured with \`${command}\` (${date}, ${commit}, ${cpu}).`,
+    '',
+    '| Load | MB/s | CPU s/GB | p99 ms | Without native packages: MB/s, CPU, p99 | Stalls (longest wait): Samsa, Apache Kafka |',
+    '| --- | --- | --- | --- | --- | --- |',
+    ...rows.map(formatTargetRow),
+  ]
+}
+
+function formatTargetRow({ apache, load, samsa, targets, withoutNative }: TargetRow): string {
+  const formatRatio = (side: LoadFigures, key: keyof LoadFigures, hasBound: boolean): string => {
+    const ratio = side[key] / apache[key]
+    if (targets === undefined) return ratio.toFixed(2)
+    const [sign, isMet] =
+      key === 'megabytesPerSecond' ? ['≥', ratio >= targets[key]] : ['≤', ratio <= targets[key]]
+    const bound = hasBound ? `${sign} ${targets[key]}: ` : ''
+    return `${ratio.toFixed(2)} (${bound}${isMet ? 'met' : 'missed'})`
+  }
+  const round = (value: number): string =>
+    value.toLocaleString('en-US', { maximumSignificantDigits: 3 })
+  return formatCells([
+    load,
+    ...FIGURES.map(
+      (key) => `${round(samsa[key])} ÷ ${round(apache[key])} = ${formatRatio(samsa, key, true)}`,
+    ),
+    withoutNative === undefined
+      ? 'not measured'
+      : FIGURES.map((key) => formatRatio(withoutNative, key, false)).join(', '),
+    [samsa, apache]
+      .map(({ longestWaitMs, stalls }) => `${stalls} (${longestWaitMs} ms)`)
+      .join(', '),
+  ])
 }
 
 function formatResultsTable({ rows, runs }: BenchmarkResults): string[] {
@@ -85,7 +176,8 @@ function replaceSection(page: string, name: string, lines: readonly string[]): s
   const [begin, end] = [`<!-- ${name} -->`, `<!-- /${name} -->`]
   const [from, to] = [page.indexOf(begin), page.indexOf(end)]
   if (from < 0 || to < from) throw new Error(`${PERFORMANCE_PAGE} has no section ${begin} … ${end}`)
-  return `${page.slice(0, from)}${begin}\n\n${lines.join('\n')}\n\n${page.slice(to)}`
+  const body = lines.length === 0 ? '' : `\n${lines.join('\n')}\n\n`
+  return `${page.slice(0, from)}${begin}\n${body}${page.slice(to)}`
 }
 
 const CHART_WIDTH = 860

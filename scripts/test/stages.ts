@@ -32,7 +32,11 @@ const allChecks: readonly StaticCheck[] = [
 export const checkMinutesMax = 10
 
 const allGroups: readonly TestGroup[] = [
-  { name: 'unit', tests: '{packages/*/test,test/tooling}/**/*.test.ts', minutesMax: 30 },
+  {
+    name: 'unit',
+    tests: '{packages/*/test,test/tooling,bench/test,scripts/docs/test}/**/*.test.ts',
+    minutesMax: 30,
+  },
   { name: 'sim', tests: 'test/sim/**/*.test.ts', minutesMax: 25, isSimulated: true },
   { name: 'e2e', tests: 'test/e2e/**/*.test.ts', minutesMax: 25 },
   { name: 'compat', tests: 'test/compat/**/*.test.ts', minutesMax: 40 },

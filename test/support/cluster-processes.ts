@@ -15,6 +15,8 @@ export interface ClusterSetup {
   readonly words?: readonly string[]
   /** Command-line options for Node.js itself. */
   readonly nodeFlags?: readonly string[]
+  /** Path of an installed `samsa` executable to run instead of the workspace's bundle. */
+  readonly launcher?: string
 }
 
 /**
@@ -84,10 +86,10 @@ export class ClusterProcesses {
     const node = this.nodes.find((one) => one.id === id)!
     const folder = join(this.folder, `node-${id}`)
     await mkdir(folder, { recursive: true })
-    const { propertiesOf = () => [], words = [] } = this.#setup
+    const { launcher, propertiesOf = () => [], words = [] } = this.#setup
     const server = await SamsaServer.start({
       folder,
-      program: 'bundle',
+      program: launcher === undefined ? 'bundle' : { path: launcher },
       properties: [clusterNodeProperties(node, this.nodes), ...this.#extra, ...propertiesOf(node)],
       words: ['--format', `--cluster-id=${this.#clusterId}`, ...words],
       nodeFlags: this.#setup.nodeFlags,

@@ -1,0 +1,115 @@
+import { statfsSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { median } from '../median.ts'
+import { progress } from '../progress.ts'
+import type { ShapeResult } from '../saturate/measure-loads.ts'
+import type { LoadSide } from './load-side.ts'
+import { describeWarmUp, type WarmUp, type WarmUpLimits, warmUntilSteady } from './warm-up.ts'
+
+/** Load before each measurement, while the connections' buffers grow. */
+const LEAD_IN_SECONDS = 0.5
+/** A generous estimate of the rate at which a round fills the disk. */
+const DISK_BYTES_PER_SECOND = 1.5e9
+
+export interface RoundsPlan {
+  readonly rounds: number
+  readonly seconds: number
+  readonly warmUp: WarmUpLimits
+}
+
+/** All measurements of one broker or cluster under one workload. */
+export interface SideRounds {
+  readonly name: string
+  readonly warmUp: WarmUp
+  readonly rounds: ShapeResult[]
+}
+
+/** The medians of one side's rounds, and the stalls of all its rounds. */
+export interface SideSummary {
+  readonly megabytesPerSecond: number
+  readonly cpuSecondsPerGigabyte: number
+  readonly mainThreadCpuSecondsPerGigabyte: number
+  readonly latencyP99Ms: number
+  readonly clientCores: number
+  readonly stalls: number
+  readonly longestWaitMs: number
+  readonly warmSeconds: number
+  readonly isSteady: boolean
+}
+
+/** Warms up each side, measures the sides in interleaved rounds, and closes them. */
+export async function measureInterleaved(
+  load: string,
+  sides: readonly LoadSide[],
+  plan: RoundsPlan,
+): Promise<readonly SideRounds[]> {
+  const results: SideRounds[] = []
+  for (const side of sides) {
+    const warmUp = await warmUpSide(load, side, plan.warmUp)
+    results.push({ name: side.name, warmUp, rounds: [] })
+  }
+  for (let round = 0; round < plan.rounds; round++) {
+    for (const at of orderOfRound(round, sides.length)) {
+      const result = await sides[at]!.run(plan.seconds, LEAD_IN_SECONDS)
+      results[at]!.rounds.push(result)
+      progress(`${load}: ${sides[at]!.name}: ${round + 1}/${plan.rounds}: ${describeRound(result)}`)
+    }
+  }
+  for (const side of sides) await side.close()
+  return results
+}
+
+export async function warmUpSide(
+  load: string,
+  side: LoadSide,
+  limits: WarmUpLimits,
+): Promise<WarmUp> {
+  const label = `${load}: ${side.name}`
+  const runWindow = async (seconds: number): Promise<number> =>
+    (await side.run(seconds, 0)).megabytesPerSecond
+  const warmUp = await warmUntilSteady(label, side.pids, limits, runWindow)
+  progress(`${label}: warmed up for ${describeWarmUp(warmUp)}`)
+  return warmUp
+}
+
+/** Returns the sides' indexes in the order of a round. The order rotates, so that no side is always first. */
+export function orderOfRound(round: number, sideCount: number): readonly number[] {
+  return Array.from({ length: sideCount }, (_, step) => (round + step) % sideCount)
+}
+
+export function summarize({ rounds, warmUp }: SideRounds): SideSummary {
+  const medianOf = (figure: (result: ShapeResult) => number | null): number =>
+    Number(median(rounds.map((result) => figure(result) ?? Number.NaN)).toPrecision(6))
+  return {
+    megabytesPerSecond: medianOf((result) => result.megabytesPerSecond),
+    cpuSecondsPerGigabyte: medianOf((result) => result.serverCpuSecondsPerGigabyte),
+    mainThreadCpuSecondsPerGigabyte: medianOf((result) => result.mainThreadCpuSecondsPerGigabyte),
+    latencyP99Ms: medianOf((result) => result.latencyP99Ms),
+    clientCores: medianOf((result) => result.clientCores),
+    stalls: rounds.reduce((sum, { stalls }) => sum + stalls.length, 0),
+    longestWaitMs: Math.round(Math.max(...rounds.map(({ longestWaitMs }) => longestWaitMs))),
+    warmSeconds: warmUp.seconds,
+    isSteady: warmUp.isSteady,
+  }
+}
+
+export function describeRound(result: ShapeResult): string {
+  const cpu = result.serverCpuSecondsPerGigabyte?.toFixed(2)
+  const p99 = result.latencyP99Ms.toFixed(1)
+  return `${result.megabytesPerSecond.toFixed(0)} MB/s, ${cpu} CPU s/GB, p99 ${p99} ms`
+}
+
+/** Throws unless the temporary directory has room for one round. A round's topic is deleted before the next round. */
+export function checkRoomForRound(seconds: number): void {
+  checkFreeSpace((seconds + LEAD_IN_SECONDS) * DISK_BYTES_PER_SECOND, '--seconds')
+}
+
+/** Throws unless the temporary directory has the given free space. `option` is the flag that lowers the need. */
+export function checkFreeSpace(bytes: number, option: string): void {
+  const { bavail, bsize } = statfsSync(tmpdir())
+  if (bavail * bsize >= bytes) return
+  const [needed, free] = [bytes, bavail * bsize].map((count) => (count / 1e9).toFixed(1))
+  throw new Error(
+    `this benchmark needs ${needed} GB in ${tmpdir()}, which has ${free} GB free: lower ${option} or set TMPDIR`,
+  )
+}

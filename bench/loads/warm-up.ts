@@ -1,0 +1,101 @@
+import { median } from '../median.ts'
+import { parseNumberOption } from '../number-option.ts'
+import { progress } from '../progress.ts'
+import { cpuSecondsOfAll, jitSecondsOf } from '../saturate/process-stats.ts'
+
+/** The fewest windows from which a trend is judged: two groups of three, so that each median ignores an outlier. */
+const WINDOWS_MIN = 6
+/** A rate counts as rising if it grows by more than this fraction from one group of windows to the next. */
+const RISE_MAX = 0.05
+/** A JVM counts as still compiling if its compiler threads use more than this fraction of its CPU time. */
+const JIT_SHARE_MAX = 0.05
+const WINDOW_SECONDS_MIN = 0.5
+/** Each window writes to a new topic, so this limit also bounds the disk space. */
+const WINDOW_SECONDS_MAX = 4
+
+/** Seconds of load for one broker under one workload. A maximum of 0 skips the warm-up. */
+export interface WarmUpLimits {
+  readonly secondsMin: number
+  readonly secondsMax: number
+}
+
+/** One stretch of load during a warm-up. */
+export interface WarmUpWindow {
+  readonly seconds: number
+  /** Any measure that rises as the broker gets faster. */
+  readonly rate: number
+  /** The fraction of the broker's CPU time that a JVM's compiler threads used; 0 for Samsa. */
+  readonly jitShare: number
+}
+
+export interface WarmUp {
+  readonly seconds: number
+  readonly isSteady: boolean
+  readonly windows: readonly WarmUpWindow[]
+}
+
+/**
+ * Whether a broker has stopped getting faster. Compares the last third of the windows with the third before it, so
+ * that a longer warm-up detects a slower rise. A JVM's rate can pause while code still waits to be compiled, so its
+ * compiler must be nearly idle too.
+ */
+export function isSteady(windows: readonly WarmUpWindow[]): boolean {
+  if (windows.length < WINDOWS_MIN) return false
+  const count = Math.max(WINDOWS_MIN / 2, Math.floor(windows.length / 3))
+  const recent = windows.slice(-count)
+  const earlier = windows.slice(-2 * count, -count)
+  const rise = median(recent.map(({ rate }) => rate)) / median(earlier.map(({ rate }) => rate)) - 1
+  return rise <= RISE_MAX && median(recent.map(({ jitShare }) => jitShare)) <= JIT_SHARE_MAX
+}
+
+/** Returns the length of the next window in seconds, or undefined if the warm-up is over. */
+export function planNextWindow(
+  windows: readonly WarmUpWindow[],
+  { secondsMax, secondsMin }: WarmUpLimits,
+): number | undefined {
+  const elapsed = sumSeconds(windows)
+  if (elapsed >= secondsMax || (elapsed >= secondsMin && isSteady(windows))) return undefined
+  const wanted = Math.ceil((2 * Math.max(secondsMin, elapsed)) / WINDOWS_MIN) / 2
+  const seconds = Math.min(Math.max(wanted, WINDOW_SECONDS_MIN), WINDOW_SECONDS_MAX)
+  return Math.min(seconds, Math.max(secondsMax - elapsed, WINDOW_SECONDS_MIN))
+}
+
+/** Runs windows of load until the broker is steady or the time is up. `runWindow` resolves with the window's rate. */
+export async function warmUntilSteady(
+  label: string,
+  pids: readonly number[],
+  limits: WarmUpLimits,
+  runWindow: (seconds: number) => Promise<number>,
+): Promise<WarmUp> {
+  const jitSeconds = (): number => pids.reduce((sum, pid) => sum + jitSecondsOf(pid), 0)
+  const windows: WarmUpWindow[] = []
+  for (;;) {
+    const seconds = planNextWindow(windows, limits)
+    if (seconds === undefined) break
+    const [jitBefore, cpuBefore] = [jitSeconds(), cpuSecondsOfAll(pids)]
+    const rate = await runWindow(seconds)
+    const jitShare = Math.max(0, jitSeconds() - jitBefore) / (cpuSecondsOfAll(pids) - cpuBefore)
+    windows.push({ seconds, rate, jitShare })
+    const jit = jitShare > 0 ? `, JIT ${(100 * jitShare).toFixed(0)} % of its CPU` : ''
+    progress(`${label}: warming up, ${sumSeconds(windows)} s: rate ${rate.toFixed(0)}${jit}`)
+  }
+  return { seconds: sumSeconds(windows), isSteady: isSteady(windows), windows }
+}
+
+/** Parses the limits of a command whose `--warm-seconds` is the total for several loads, and 0 for no warm-up. */
+export function parseWarmUpLimits(
+  values: { readonly 'warm-seconds': string; readonly 'warm-seconds-max': string },
+  loadCount: number,
+): WarmUpLimits {
+  const secondsMin = parseNumberOption('--warm-seconds', values['warm-seconds'], 0) / loadCount
+  const secondsMax = parseNumberOption('--warm-seconds-max', values['warm-seconds-max'], 0)
+  return { secondsMin, secondsMax: secondsMin === 0 ? 0 : Math.max(secondsMin, secondsMax) }
+}
+
+export function describeWarmUp(warmUp: WarmUp): string {
+  return `${warmUp.seconds} s, ${warmUp.isSteady ? 'steady' : 'not steady'}`
+}
+
+function sumSeconds(windows: readonly WarmUpWindow[]): number {
+  return windows.reduce((sum, { seconds }) => sum + seconds, 0)
+}
