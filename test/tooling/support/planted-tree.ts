@@ -53,7 +53,8 @@ export function plant(files: Files): Planted {
   for (const name of tooling) {
     cpSync(join(repository, name), join(planted.root, name), {
       recursive: true,
-      filter: (path) => !path.endsWith('node_modules'),
+      // The tools' own tests are left out, so that only the planted tests run.
+      filter: (path) => !path.endsWith('node_modules') && !path.endsWith('.test.ts'),
     })
   }
   symlinkSync(join(repository, 'node_modules'), join(planted.root, 'node_modules'))
