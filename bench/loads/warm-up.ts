@@ -7,6 +7,8 @@ import { cpuSecondsOfAll, jitSecondsOf } from '../saturate/process-stats.ts'
 const WINDOWS_MIN = 6
 /** A rate counts as rising if it grows by more than this fraction from one group of windows to the next. */
 const RISE_MAX = 0.05
+/** A larger fall than this is not noise: something else is using the machine, or the disk has fallen behind. */
+const FALL_MAX = 0.2
 /** A JVM counts as still compiling if its compiler threads use more than this fraction of its CPU time. */
 const JIT_SHARE_MAX = 0.05
 const WINDOW_SECONDS_MIN = 0.5
@@ -35,7 +37,7 @@ export interface WarmUp {
 }
 
 /**
- * Whether a broker has stopped getting faster. Compares the last third of the windows with the third before it, so
+ * Whether a broker's rate has leveled off. Compares the last third of the windows with the third before it, so
  * that a longer warm-up detects a slower rise. A JVM's rate can pause while code still waits to be compiled, so its
  * compiler must be nearly idle too.
  */
@@ -45,7 +47,8 @@ export function isSteady(windows: readonly WarmUpWindow[]): boolean {
   const recent = windows.slice(-count)
   const earlier = windows.slice(-2 * count, -count)
   const rise = median(recent.map(({ rate }) => rate)) / median(earlier.map(({ rate }) => rate)) - 1
-  return rise <= RISE_MAX && median(recent.map(({ jitShare }) => jitShare)) <= JIT_SHARE_MAX
+  const isFlat = rise <= RISE_MAX && rise >= -FALL_MAX
+  return isFlat && median(recent.map(({ jitShare }) => jitShare)) <= JIT_SHARE_MAX
 }
 
 /** Returns the length of the next window in seconds, or undefined if the warm-up is over. */

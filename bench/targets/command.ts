@@ -21,16 +21,16 @@ import { withSecuredBrokers } from '../security/secured-brokers.ts'
 import { CLUSTER_LOAD, formatTargetRows, TABLE_HEAD, type TargetRow, TARGETS } from './targets.ts'
 
 /** Three JVMs that share the machine's cores compile their code this much more slowly than one. */
-const CLUSTER_WARM_UP_FACTOR = 4
+const CLUSTER_WARM_UP_FACTOR = 3
 
 const USAGE = `usage: pnpm bench compare-targets   (needs SAMSA_PEERS_KIT)
 Measures Samsa, with and without its native packages, and a warm Apache Kafka at saturation, and checks the ratios
-against Samsa's targets. Takes about 20 minutes, or 10 with --seconds 2 --warm-seconds 3 --one-variant.
+against Samsa's targets. Takes about 20 minutes; about 10 with --one-variant --seconds 2 --warm-seconds-max 40.
   --load REGEX          run only the loads whose name matches: ${[...TARGETS.keys()].join(', ')}
   --rounds N            interleaved rounds (5)
   --seconds N           measured time in each round (3)
   --warm-seconds N      shortest warm-up of each broker under each load (6)
-  --warm-seconds-max N  longest warm-up, if the rate keeps rising (40); both are ${CLUSTER_WARM_UP_FACTOR} times as long for three nodes
+  --warm-seconds-max N  longest warm-up, if the rate keeps rising (60); both are ${CLUSTER_WARM_UP_FACTOR} times as long for three nodes
   --one-variant         do not also measure Samsa without its native packages
   -o KEY=VALUE          a server property for all brokers; repeatable
   --out FILE            write the table and every round to FILE as JSON, after each load
@@ -56,7 +56,7 @@ export async function compareTargets(args: readonly string[]): Promise<void> {
       rounds: { type: 'string', default: '5' },
       seconds: { type: 'string', default: '3' },
       'warm-seconds': { type: 'string', default: '6' },
-      'warm-seconds-max': { type: 'string', default: '40' },
+      'warm-seconds-max': { type: 'string', default: '60' },
       'one-variant': { type: 'boolean', default: false },
       override: { type: 'string', short: 'o', multiple: true, default: [] },
       out: { type: 'string' },

@@ -27,6 +27,7 @@ test.for([
   ['a flat rate with noise is steady', [96, 104, 99, 103, 97, 101], true],
   ['a rising rate is not steady', [100, 104, 108, 112, 116, 120], false],
   ['one slow window does not hide a rise', [100, 104, 108, 118, 122, 20], false],
+  ['a rate that has halved is not steady', [100, 100, 100, 50, 50, 50], false],
   ['one fast window is not a rise', [100, 100, 100, 100, 100, 180], true],
   ['an early rise no longer counts', [10, 40, 70, 100, 100, 100, 100, 100, 100], true],
   ['a rate of zero is not steady', [0, 0, 0, 0, 0, 0], false],
