@@ -445,6 +445,8 @@ export class Connection implements ConnectionInfo, TurnJob {
         break
       }
       if (this.#reader.isComplete) {
+        // Each request has its own time limit, even if no socket read ever ends between two requests.
+        this.#partialSinceMs = -1
         this.#offer(this.#reader.take(), isFirst)
         isFirst = false
       } else if (at < bytes.length && at === before) break
@@ -604,7 +606,8 @@ export class Connection implements ConnectionInfo, TurnJob {
     }
     this.#flush(true)
     if (this.#state === 'open') this.#pump()
-    else if (this.#isAllSent()) this.#end()
+    // No timeout applies after `#end`, so a peer that has stopped reading could keep the socket open forever.
+    else if (this.#socket.unsentBytes === 0 && this.#isAllSent()) this.#end()
   }
 
   #onEnd(): void {

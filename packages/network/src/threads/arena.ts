@@ -14,12 +14,15 @@ interface FreeRange {
  * is used first, so that the operating system backs only as much of the block as the busiest moment needed.
  */
 export class Arena {
+  /** Total size of the ranges that have not been released. */
+  usedBytes: number
   /** In ascending order, and never adjacent. */
   readonly #free: FreeRange[]
   /** The size of each allocation, by its start. */
   readonly #allocated: Map<number, number>
 
   constructor(capacityBytes: number) {
+    this.usedBytes = 0
     this.#free = [{ start: 0, end: capacityBytes }]
     this.#allocated = new Map()
   }
@@ -34,6 +37,7 @@ export class Arena {
       range.start += sizeBytes
       if (range.start === range.end) this.#free.splice(index, 1)
       this.#allocated.set(start, sizeBytes)
+      this.usedBytes += sizeBytes
       return start
     }
     return -1
@@ -43,6 +47,7 @@ export class Arena {
     const sizeBytes = this.#allocated.get(start)
     assert(sizeBytes !== undefined, 'a range of shared memory must be released only once')
     this.#allocated.delete(start)
+    this.usedBytes -= sizeBytes
     const end = start + sizeBytes
     const free = this.#free
     let index = 0

@@ -77,13 +77,21 @@ export interface SentTlsSettings extends Omit<TlsSettings, 'peerRules'> {
 
 /**
  * A network thread stops reading a socket while the main thread has not consumed this weight of its input. Bytes
- * weigh their size. An assembled frame weighs less (`frameWeight`), since the arena already bounds its memory.
+ * weigh their size (`dataWeight`). An assembled frame weighs less (`frameWeight`), since the arena already bounds its
+ * memory.
  */
 export const READ_WINDOW_BYTES = 131_072
 /** Maximum output that the main thread passes to a network thread before the kernel has accepted it. */
 export const WRITE_WINDOW_BYTES = 262_144
 /** Progress is acknowledged in steps of this fraction of a window, so that most requests need no acknowledgement. */
 export const ACKNOWLEDGED_FRACTION = 0.25
+
+/** A waiting message costs memory even if it has one byte, so a peer must not be able to fill a window with those. */
+const DATA_WEIGHT_MIN = 256
+
+export function dataWeight(sizeBytes: number): number {
+  return Math.max(sizeBytes, DATA_WEIGHT_MIN)
+}
 
 export function frameWeight(sizeBytes: number): number {
   return Math.ceil(sizeBytes / 8)

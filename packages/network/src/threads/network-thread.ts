@@ -15,6 +15,8 @@ export interface NetworkThreadOptions {
   readonly ringBytes: number
   readonly arenaBytes: number
   readonly onHandshakeCost: (costMs: number) => void
+  /** The thread's program has started. */
+  readonly onReady: () => void
   /** The thread's last socket has closed. */
   readonly onEmpty: (thread: NetworkThread) => void
   /** The thread has ended. `failure` is undefined if it was stopped. Its sockets are closed right after the call. */
@@ -107,8 +109,10 @@ export class NetworkThread implements ThreadSocketHost {
   }
 
   onMessage(message: Message): void {
-    if (message.kind === Event.READY) this.isReady = true
-    else if (message.kind === Event.PROCEEDED) this.#options.onHandshakeCost(message.second)
+    if (message.kind === Event.READY) {
+      this.isReady = true
+      this.#options.onReady()
+    } else if (message.kind === Event.PROCEEDED) this.#options.onHandshakeCost(message.second)
     else this.#sockets.get(message.socketId)!.onEvent(message)
   }
 

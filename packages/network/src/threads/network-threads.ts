@@ -10,7 +10,7 @@ const ARENA_BYTES_MAX = 64 * 1024 * 1024
 const IDLE_MS_MAX = 60_000
 /** How long `close` waits for the threads to send their last responses and close their sockets. */
 const CLOSE_MS_MAX = 1000
-/** After this many threads in a row have failed to start, the main thread serves all new connections. */
+/** After this many threads in a row have failed to start, no more are started. */
 const START_FAILURES_MAX = 3
 /** Assumed time that a response to a TLS ClientHello takes, until it has been measured. */
 const HANDSHAKE_COST_MS = 1
@@ -90,7 +90,8 @@ export class NetworkThreads {
 
   /** The time that each thread spends, on average, when the node responds to one TLS ClientHello. */
   get handshakeCostMs(): number {
-    return this.#isUsable ? this.#handshakeCostMs / this.#options.threadsMax() : 0
+    const threadsMax = this.#usableCount()
+    return threadsMax > 0 ? this.#handshakeCostMs / threadsMax : 0
   }
 
   stats(): NetworkThreadsStats {
@@ -113,15 +114,17 @@ export class NetworkThreads {
     timer.cancel()
   }
 
-  get #isUsable(): boolean {
+  /** Returns how many threads may take connections, including those that would have to be started. */
+  #usableCount(): number {
+    if (this.#closing !== undefined) return 0
     const mayStart = this.#startFailures < START_FAILURES_MAX
-    return mayStart && this.#closing === undefined && this.#options.threadsMax() > 0
+    return Math.min(this.#options.threadsMax(), mayStart ? Infinity : this.#serving.length)
   }
 
   /** Gives a connection to the thread that has the fewest. Returns undefined if no thread takes it. */
   #withThread<Result>(use: (thread: NetworkThread) => Result | undefined): Result | undefined {
-    if (!this.#isUsable) return undefined
-    const threadsMax = this.#options.threadsMax()
+    const threadsMax = this.#usableCount()
+    if (threadsMax === 0) return undefined
     let least: NetworkThread | undefined
     for (const thread of this.#serving.slice(0, threadsMax)) {
       if (least === undefined || thread.socketsCount < least.socketsCount) least = thread
@@ -146,6 +149,7 @@ export class NetworkThreads {
       onHandshakeCost: (costMs) => {
         this.#handshakeCostMs += (costMs - this.#handshakeCostMs) / 16
       },
+      onReady: () => void (this.#startFailures = 0),
       onEmpty: (empty) => this.#onEmpty(empty),
       onExit: (ended, failure) => this.#onExit(ended, failure),
     })
@@ -199,9 +203,10 @@ export class NetworkThreads {
     this.#failedCount++
     const fields = { connections: thread.socketsCount, error: failure.stack ?? failure.message }
     logger.log('error', 'a network thread failed, and its connections are closed', fields)
-    if (thread.isReady || this.#serving.some(({ isReady }) => isReady)) this.#startFailures = 0
-    else if (++this.#startFailures === START_FAILURES_MAX) {
-      logger.log('warn', 'network threads fail to start: the main thread serves new connections')
-    }
+    if (thread.isReady || ++this.#startFailures !== START_FAILURES_MAX) return
+    logger.log(
+      'warn',
+      'network threads fail to start, so no more are started: the running ones, or else the main thread, serve new connections',
+    )
   }
 }

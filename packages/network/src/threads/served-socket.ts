@@ -3,6 +3,7 @@ import { FrameAssembler, type FrameSink, type FrameWorkspace } from './frame-ass
 import type { Link } from './link.ts'
 import {
   ACKNOWLEDGED_FRACTION,
+  dataWeight,
   encodeJson,
   Event,
   frameWeight,
@@ -19,6 +20,8 @@ import { type OutputHandlers, type OutputResources, ThreadOutput } from './threa
 const LINGER_MS_MAX = 250
 /** The same limit after `end`. The main thread has forgotten the connection by then, so no idle timeout applies. */
 const ENDING_MS_MAX = 30_000
+/** An error message can quote a host name of any length, and must fit into one message to the main thread. */
+const ERROR_CHARACTERS_MAX = 1024
 
 /** The services that a socket needs from its network thread. */
 export interface SocketHost extends FrameWorkspace {
@@ -168,9 +171,10 @@ export class ServedSocket implements SocketHandlers, OutputHandlers {
   }
 
   #forwardBytes(bytes: Uint8Array): void {
-    this.#unconsumedWeight += bytes.length
     for (let at = 0; at < bytes.length; at += PAYLOAD_BYTES_MAX) {
-      this.#host.link.sendBytes(Event.DATA, this.#id, bytes.subarray(at, at + PAYLOAD_BYTES_MAX))
+      const payload = bytes.subarray(at, at + PAYLOAD_BYTES_MAX)
+      this.#unconsumedWeight += dataWeight(payload.length)
+      this.#host.link.sendBytes(Event.DATA, this.#id, payload)
     }
   }
 
@@ -188,7 +192,8 @@ export class ServedSocket implements SocketHandlers, OutputHandlers {
 
   #reportClosed(): void {
     const failure = this.#failure
-    const payload = failure && encodeJson({ code: failure.code, message: failure.message })
+    const message = failure?.message.slice(0, ERROR_CHARACTERS_MAX)
+    const payload = failure && encodeJson({ code: failure.code, message })
     this.#host.forget(this.#id)
     this.#host.link.sendBytes(Event.CLOSED, this.#id, payload ?? NO_PAYLOAD)
   }

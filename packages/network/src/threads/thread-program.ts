@@ -1,13 +1,13 @@
 import { assert, createMemoryPool, InlineIoBudget } from '@samsa/base'
 import type { Address, NetThreadPort, Socket, Timer, TlsHandshake } from '@samsa/base'
-import type { TlsPeerRules, TlsServing, TlsSettings } from '@samsa/base'
+import type { HandshakeFailure, TlsPeerRules, TlsServing, TlsSettings } from '@samsa/base'
 import { ChunkBuffers } from '../connection/piece-sender.ts'
 import { Arena } from './arena.ts'
 import type { FrameWorkspace } from './frame-assembler.ts'
 import { Link } from './link.ts'
 import { Command, encodeJson, Event, FRAME_KINDS, NO_TLS } from './messages.ts'
 import type { SentTlsSettings, ThreadSetup } from './messages.ts'
-import { type Message, NO_PAYLOAD } from './ring.ts'
+import { type Message, NO_PAYLOAD, PAYLOAD_BYTES_MAX } from './ring.ts'
 import { ServedSocket, type SocketHost } from './served-socket.ts'
 import type { OutputResources } from './thread-output.ts'
 
@@ -115,17 +115,26 @@ export class ThreadProgram implements SocketHost {
     if (tlsSlot === NO_TLS) return this.#serve(socketId, socket)
     const handshake = this.#tls().accept(socket, this.#tlsSettings[tlsSlot]!, {
       onHello: () => this.link.send(Event.HELLO, socketId),
-      onSecured: (secured, certificate) => {
-        this.#handshakes.delete(socketId)
-        this.link.sendBytes(Event.SECURED, socketId, certificate ?? NO_PAYLOAD)
-        this.#serve(socketId, secured)
-      },
-      onFailed: (failure) => {
-        this.#handshakes.delete(socketId)
-        this.link.sendBytes(Event.HANDSHAKE_FAILED, socketId, encodeJson(failure))
-      },
+      onSecured: (secured, certificate) => this.#onSecured(socketId, secured, certificate),
+      onFailed: (failure) => this.#onHandshakeFailed(socketId, failure),
     })
     this.#handshakes.set(socketId, handshake)
+  }
+
+  #onSecured(socketId: number, socket: Socket, certificate = NO_PAYLOAD): void {
+    if (certificate.length > PAYLOAD_BYTES_MAX) {
+      socket.destroy()
+      const reason = `the peer's certificate is larger than ${PAYLOAD_BYTES_MAX} bytes`
+      return this.#onHandshakeFailed(socketId, { kind: 'failed', reason })
+    }
+    this.#handshakes.delete(socketId)
+    this.link.sendBytes(Event.SECURED, socketId, certificate)
+    this.#serve(socketId, socket)
+  }
+
+  #onHandshakeFailed(socketId: number, failure: HandshakeFailure): void {
+    this.#handshakes.delete(socketId)
+    this.link.sendBytes(Event.HANDSHAKE_FAILED, socketId, encodeJson(failure))
   }
 
   #proceed(socketId: number): void {

@@ -6,6 +6,7 @@ import {
   ACKNOWLEDGED_FRACTION,
   checksPosition,
   Command,
+  dataWeight,
   decodeJson,
   Event,
   FRAME_KINDS,
@@ -221,7 +222,7 @@ export class ThreadSocket implements Socket, TlsHandshake {
       this.#consumed(frameWeight(input.bytes.length))
     } else if (input instanceof Uint8Array) {
       handlers.onData(input)
-      this.#consumed(input.length)
+      this.#consumed(dataWeight(input.length))
     } else if (input === 'end') handlers.onEnd()
     else handlers.onPartialFrame?.()
     return true

@@ -31,6 +31,7 @@ interface Admitted {
 }
 
 interface ConnectOptions {
+  readonly clock?: Clock
   readonly drainsItself?: boolean
   readonly limits?: Partial<NetLimits>
   readonly turns?: RequestTurns
@@ -43,7 +44,7 @@ function connect(options: ConnectOptions = {}) {
   const logged: string[] = []
   let closedCount = 0
   const host: ConnectionHost = {
-    clock,
+    clock: options.clock ?? clock,
     logger: silentLogger,
     memory,
     limits: { ...defaultNetLimits, ...options.limits },
@@ -239,6 +240,30 @@ test('after FIN, pending responses are sent before the connection closes', async
   expect(sent(socket)).toBe('late')
   expect(socket.isEnded).toBe(true)
   expect(connection.isOpen).toBe(false)
+})
+
+test('after FIN, a connection stays subject to timeouts until its peer has read every response', async () => {
+  const { socket, respond, closedCount } = connect({ drainsItself: false })
+  socket.receive(Buffer.concat([frame(3), frame(3)]))
+  for (const index of [0, 1]) {
+    respond(index, 'a')
+    await settled()
+  }
+  socket.receiveEnd()
+  socket.drain(1)
+  expect(closedCount()).toBe(0)
+  socket.drain()
+  expect([socket.isEnded, closedCount()]).toEqual([true, 1])
+})
+
+test('the frame timeout restarts with each request, even if no read ends between two requests', () => {
+  let nowMs = 0
+  const { socket, connection } = connect({ clock: { ...clock, monotonicMs: () => nowMs } })
+  const bytes = Buffer.concat([frame(3), frame(3)])
+  socket.receive(bytes.subarray(0, 6))
+  nowMs = 20_000
+  socket.receive(bytes.subarray(6, 18))
+  expect(connection.partialSinceMs).toBe(20_000)
 })
 
 test('a close callback runs once, unless it was unregistered', () => {

@@ -10,7 +10,7 @@ export class FakeSocket implements Socket {
   isDestroyed = false
   unsentBytes = 0
   #handlers: SocketHandlers | undefined
-  #waiting: (() => void)[] = []
+  readonly #waiting: (() => void)[] = []
   readonly #drainsItself: boolean
 
   constructor(options: { drainsItself?: boolean } = {}) {
@@ -55,11 +55,9 @@ export class FakeSocket implements Socket {
     this.isDestroyed = true
   }
 
-  /** Completes all pending socket writes, as if the peer had read everything. */
-  drain(): void {
-    const waiting = this.#waiting
-    this.#waiting = []
-    for (const done of waiting) done()
+  /** Completes the oldest `count` pending socket writes, by default all, as if the peer had read them. */
+  drain(count: number = Infinity): void {
+    for (const done of this.#waiting.splice(0, count)) done()
   }
 
   receive(bytes: Uint8Array): void {
