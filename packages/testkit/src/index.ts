@@ -8,6 +8,7 @@ export type {
 } from './doors/sim-disk-faults.ts'
 export type { KillMode, SimHost } from './doors/sim-host.ts'
 export type { SimCuts } from './doors/sim-cuts.ts'
+export type { SimNetThread, SimNetThreads } from './doors/sim-net-threads.ts'
 export type { SimNetwork } from './doors/sim-network.ts'
 export type { HostState } from './doors/sim-process.ts'
 export type { SimVolume, VolumeImage } from './doors/sim-volume.ts'

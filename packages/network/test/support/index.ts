@@ -1,1 +1,2 @@
 export { memoryOf } from './frame-memory.ts'
+export { createPoisoningProgram } from './poisoning-program.ts'

@@ -1,4 +1,4 @@
-import type { Listener, ListenOptions, NetError, Socket } from '@samsa/base'
+import type { Frame, Listener, ListenOptions, NetError, Socket } from '@samsa/base'
 
 import type { DoorWorld } from './conformance.ts'
 
@@ -17,6 +17,12 @@ export class SocketProbe {
    */
   isInsideMethod: boolean
   wasCalledInside: boolean
+  /** Decides whether to take an assembled frame. By default, every frame is taken and never released. */
+  takesFrame: (frame: Frame) => boolean
+  /** The assembled frames that were taken. They also count as received bytes, with their size prefixes. */
+  readonly frames: Frame[]
+  /** Resolves when the socket first reports a partly received frame. */
+  readonly partlyReceived: Promise<void>
   readonly #chunks: Uint8Array[]
   readonly #waiting: { readonly bytes: number; readonly resolve: () => void }[]
 
@@ -26,17 +32,23 @@ export class SocketProbe {
     this.calls = []
     this.isInsideMethod = false
     this.wasCalledInside = false
+    this.takesFrame = () => true
+    this.frames = []
     this.#chunks = []
     this.#waiting = []
     const connected = Promise.withResolvers<void>()
     const ended = Promise.withResolvers<void>()
     const closed = Promise.withResolvers<NetError | null>()
+    const partlyReceived = Promise.withResolvers<void>()
+    this.partlyReceived = partlyReceived.promise
     this.connected = connected.promise
     this.ended = ended.promise
     this.closed = closed.promise
     socket.start({
       onConnect: () => this.#called('connect', connected.resolve),
       onData: (bytes) => this.#called('data', () => this.#onData(bytes)),
+      onFrame: (frame) => this.#onFrame(frame),
+      onPartialFrame: () => this.#called('partialFrame', partlyReceived.resolve),
       onEnd: () => this.#called('end', ended.resolve),
       onClose: (error) => this.#called('close', () => closed.resolve(error)),
     })
@@ -72,6 +84,14 @@ export class SocketProbe {
     if (this.isInsideMethod) this.wasCalledInside = true
     if (name !== 'data' || this.calls.at(-1) !== 'data') this.calls.push(name)
     act()
+  }
+
+  #onFrame(frame: Frame): boolean {
+    const bytes = framed(frame.bytes)
+    if (!this.takesFrame(frame)) return false
+    this.frames.push(frame)
+    this.#called('frame', () => this.#onData(bytes))
+    return true
   }
 
   #onData(bytes: Uint8Array): void {
@@ -136,6 +156,21 @@ export function pattern(sizeBytes: number, salt = 0): Buffer {
   const bytes = Buffer.allocUnsafe(sizeBytes)
   for (let index = 0; index < sizeBytes; index++) bytes[index] = index * 7 + (index >> 8) + salt
   return bytes
+}
+
+/** Returns a copy of the bytes with a size prefix. */
+export function framed(body: Uint8Array): Buffer {
+  const bytes = Buffer.allocUnsafe(4 + body.length)
+  bytes.writeInt32BE(body.length)
+  bytes.set(body, 4)
+  return bytes
+}
+
+/** Returns a frame that starts like a request of this API. `sizeBytes` excludes its size prefix. */
+export function requestFrame(apiKey: number, sizeBytes: number, salt = 0): Buffer {
+  const body = pattern(sizeBytes, salt)
+  body.writeInt16BE(apiKey)
+  return framed(body)
 }
 
 /** Sends one byte back and forth several times, which gives other data in flight time to arrive. */

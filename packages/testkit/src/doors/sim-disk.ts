@@ -41,6 +41,8 @@ export class SimDisk implements Disk {
   readonly #random: Prng
   readonly #files: OpenFiles
   readonly #descriptors: Map<FileDescriptor, Descriptor>
+  /** For each descriptor, the file that was last held with it. */
+  readonly #held: Map<FileDescriptor, OpenFile>
   readonly #syncs: SyncScheduler<OpenFile>
   /** Where the search for a free file descriptor starts. All lower ones are in use. */
   #lowestFree: number
@@ -51,6 +53,7 @@ export class SimDisk implements Disk {
     this.#random = process.simulation.random(`disk/${process.host.name}/${process.incarnation}`)
     this.#files = new OpenFiles()
     this.#descriptors = new Map()
+    this.#held = new Map()
     this.#lowestFree = 3
     this.#syncs = new SyncScheduler((file, done) => this.#issueSync(file, done))
   }
@@ -195,6 +198,7 @@ export class SimDisk implements Disk {
 
   hold(file: FileDescriptor): HeldFile {
     const open = this.#files.hold(file)
+    this.#held.set(file, open)
     return {
       file,
       readNow: (into, position) => {
@@ -210,6 +214,21 @@ export class SimDisk implements Disk {
       },
       release: () => this.#files.unhold(open),
     }
+  }
+
+  /** The paths of the files that `hold` keeps open. */
+  heldPaths(): readonly string[] {
+    return [...this.#held.values()].filter(({ holdCount }) => holdCount > 0).map(({ path }) => path)
+  }
+
+  /** Reads a file for a network thread, in no virtual time. The main thread must still hold the file. */
+  readBorrowed(file: FileDescriptor, into: Uint8Array, position: number): number {
+    const open = this.#held.get(file)
+    assert(
+      open !== undefined && open.holdCount > 0,
+      `a network thread read file descriptor ${file}, which the main thread does not hold`,
+    )
+    return this.#readNow(open, into, position)
   }
 
   async lockDirectory(path: string): Promise<DirectoryLock> {
@@ -358,7 +377,8 @@ export class SimDisk implements Disk {
   }
 }
 
-function attempt(action: () => number): number | DiskError {
+/** Runs a read or write, and returns its byte count or its `DiskError`. */
+export function attempt(action: () => number): number | DiskError {
   try {
     return action()
   } catch (error) {

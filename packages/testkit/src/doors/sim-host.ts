@@ -1,9 +1,10 @@
-import { assert, type Doors } from '@samsa/base'
+import { assert, type Doors, type NetThreadMain } from '@samsa/base'
 
 import { SimClock } from './sim-clock.ts'
 import { SimCompute } from './sim-compute.ts'
 import { SimDisk } from './sim-disk.ts'
 import { SimNet } from './sim-net.ts'
+import { SimNetThreads } from './sim-net-threads.ts'
 import type { SimNetwork } from './sim-network.ts'
 import { type HostState, type SimMachine, SimProcess } from './sim-process.ts'
 import { SimRandom } from './sim-random.ts'
@@ -20,6 +21,8 @@ export type KillMode = 'process' | CrashMode
 interface Incarnation {
   readonly process: SimProcess
   readonly doors: Doors
+  readonly disk: SimDisk
+  readonly threads: SimNetThreads
 }
 
 /**
@@ -37,12 +40,15 @@ export class SimHost implements SimMachine {
   #state: HostState
   /** Offset added to the wall clock; changed by `jumpClock`. */
   wallOffsetMs: number
+  /** The program of the node's network threads, also after a restart. Without one, its `Net` has no threads. */
+  netThreadMain: NetThreadMain | undefined
 
   constructor(simulation: SimWorld, network: SimNetwork, name: string, index: number) {
     this.name = name
     this.address = `10.0.${index >> 8}.${(index & 255) + 1}`
     this.volume = new SimVolume(simulation.random(`volume/${name}`), simulation.settings)
     this.wallOffsetMs = 0
+    this.netThreadMain = undefined
     this.#simulation = simulation
     this.#network = network
     this.#state = 'running'
@@ -62,6 +68,16 @@ export class SimHost implements SimMachine {
     return this.#incarnation.process
   }
 
+  /** The network threads of the currently running node. */
+  get threads(): SimNetThreads {
+    return this.#incarnation.threads
+  }
+
+  /** The paths of the files that the node keeps open with `Disk.hold`. */
+  get heldPaths(): readonly string[] {
+    return this.#incarnation.disk.heldPaths()
+  }
+
   /** Kills the node between two events. None of its callbacks runs afterwards, not even for its sockets. */
   kill(mode: KillMode = 'process'): void {
     assert(this.#state === 'running', `${this.name} cannot be killed because it is ${this.#state}`)
@@ -70,6 +86,7 @@ export class SimHost implements SimMachine {
     const isPowerCut = mode !== 'process'
     this.#state = isPowerCut ? 'down' : 'stopped'
     this.#network.onProcessDied(this.process, isPowerCut)
+    for (const thread of this.threads.running) thread.abandon(isPowerCut)
     this.volume.onProcessDied()
     if (isPowerCut) this.volume.crash(mode)
   }
@@ -88,6 +105,7 @@ export class SimHost implements SimMachine {
   freeze(ms: number): void {
     const untilUs = this.#simulation.nowUs + Math.round(ms * 1000)
     this.process.frozenUntilUs = Math.max(this.process.frozenUntilUs, untilUs)
+    for (const thread of this.threads.running) thread.stall(ms)
   }
 
   /** Whether the node is paused. Tests that call into the node directly must check this first. */
@@ -103,13 +121,17 @@ export class SimHost implements SimMachine {
   #newIncarnation(incarnation: number): Incarnation {
     const process = new SimProcess(this, this.#simulation, incarnation)
     const random = this.#simulation.random(`host/${this.name}/${incarnation}`)
+    const disk = new SimDisk(process, this.volume)
+    const threads = new SimNetThreads(process, this.#network, disk, () => this.netThreadMain)
     return {
       process,
+      disk,
+      threads,
       doors: {
         clock: new SimClock(process),
         random: new SimRandom(process, random),
-        disk: new SimDisk(process, this.volume),
-        net: new SimNet(process, this.#network),
+        disk,
+        net: new SimNet(process, this.#network, () => this.netThreadMain && threads),
         compute: new SimCompute(process),
       },
     }

@@ -1,5 +1,6 @@
 import { assert } from '@samsa/base'
-import type { Address, Listener, ListenOptions, Net, Socket, TlsSettings } from '@samsa/base'
+import type { Address, Listener, ListenOptions, Net, NetThreads } from '@samsa/base'
+import type { Socket, TlsSettings } from '@samsa/base'
 
 import { Phase } from './event-queue.ts'
 import type { SimNetwork } from './sim-network.ts'
@@ -10,12 +11,15 @@ import { checksumOfText } from './trace.ts'
 export class SimNet implements Net {
   readonly #process: SimProcess
   readonly #network: SimNetwork
-  readonly #scratch: Uint8Array
+  /** The read buffer of all its sockets. */
+  readonly scratch: Uint8Array
+  readonly threads: () => NetThreads | undefined
 
-  constructor(process: SimProcess, network: SimNetwork) {
+  constructor(process: SimProcess, network: SimNetwork, threads: SimNet['threads']) {
     this.#process = process
     this.#network = network
-    this.#scratch = new Uint8Array(process.simulation.settings.deliveryBytesMax)
+    this.scratch = new Uint8Array(process.simulation.settings.deliveryBytesMax)
+    this.threads = threads
   }
 
   hostName(): string {
@@ -28,7 +32,7 @@ export class SimNet implements Net {
     return new Promise((resolve, reject) => {
       simulation.schedule(0, Phase.io, this.#process, () => {
         try {
-          const scratch = this.#scratch
+          const { scratch } = this
           const listener = this.#network.listen(this.#process, options, {
             scratch,
             onConnection,
@@ -47,6 +51,6 @@ export class SimNet implements Net {
   connect(to: Address, tls?: TlsSettings): Socket {
     assert(tls === undefined, 'the simulated network has no TLS: test it over real sockets')
     this.#process.record('net.connect', checksumOfText(`${to.host}:${to.port}`))
-    return this.#network.connect(this.#process, to, this.#scratch)
+    return this.#network.connect(this.#process, to, this.scratch)
   }
 }

@@ -177,6 +177,14 @@ export class SimNetwork implements Wire {
     return socket
   }
 
+  /** Moves a socket that has not been started to a network thread. If that thread has died, the socket closes. */
+  move(socket: SimSocket, thread: SimProcess, scratch: Uint8Array): void {
+    this.#sockets.get(socket.process)?.delete(socket)
+    socket.moveTo(thread, scratch)
+    if (thread.isAlive) this.#add(socket)
+    else socket.abandon(false)
+  }
+
   /** Resolves a host name or address for a simulated host. `localhost` resolves to that host itself. */
   #resolve(from: SimMachine, name: string): SimMachine | undefined {
     if (isLoopback(name) || name === from.address) return from
@@ -284,10 +292,14 @@ export class SimNetwork implements Wire {
     scratch: Uint8Array,
   ): SimSocket {
     const socket = new SimSocket(process, local, remote, scratch, () => this.#forget(socket))
-    const sockets = this.#sockets.get(process)
-    if (sockets === undefined) this.#sockets.set(process, new Set([socket]))
-    else sockets.add(socket)
+    this.#add(socket)
     return socket
+  }
+
+  #add(socket: SimSocket): void {
+    const sockets = this.#sockets.get(socket.process)
+    if (sockets === undefined) this.#sockets.set(socket.process, new Set([socket]))
+    else sockets.add(socket)
   }
 
   #freePort(host: SimMachine): number {

@@ -24,7 +24,8 @@ type WriteDone = (error: NetError | null) => void
  * | destroyed | – | `onClose`, in a separate event |
  */
 export class SimSocket implements Socket, PipeEnd {
-  readonly process: SimProcess
+  /** The simulated process or network thread that serves the socket. */
+  process: SimProcess
   readonly local: Address
   readonly remote: Address
   isConnected: boolean
@@ -32,7 +33,7 @@ export class SimSocket implements Socket, PipeEnd {
   /** The connection's two one-way pipes. The simulated network sets them once both sockets exist. */
   outbound: Pipe | undefined
   inbound: Pipe | undefined
-  readonly #scratch: Uint8Array
+  #scratch: Uint8Array
   readonly #onGone: () => void
   readonly #early: { pieces: readonly Uint8Array[]; sizeBytes: number; done: WriteDone }[]
   #handlers: SocketHandlers | undefined
@@ -42,6 +43,8 @@ export class SimSocket implements Socket, PipeEnd {
   #isEndSeen: boolean
   #isEndWanted: boolean
   #received: TcpSegment[]
+  /** Set if the socket closed before it was started. A real socket notices that only once it reads. */
+  #missedClose: { readonly error: NetError | null } | undefined
 
   /**
    * All sockets of a simulated process share one read buffer (`scratch`). The cleanup callback (`onGone`) runs just
@@ -71,6 +74,7 @@ export class SimSocket implements Socket, PipeEnd {
     this.#isEndSeen = false
     this.#isEndWanted = false
     this.#received = []
+    this.#missedClose = undefined
   }
 
   get unsentBytes(): number {
@@ -86,6 +90,18 @@ export class SimSocket implements Socket, PipeEnd {
     assert(this.#handlers === undefined, 'a socket must be started only once')
     this.#handlers = handlers
     this.#scheduleDelivery()
+    const missed = this.#missedClose
+    if (missed === undefined) return
+    this.process.simulation.schedule(0, Phase.io, this.process, () =>
+      handlers.onClose(missed.error),
+    )
+  }
+
+  /** Lets a network thread serve the socket, with that thread's read buffer. */
+  moveTo(thread: SimProcess, scratch: Uint8Array): void {
+    assert(this.#handlers === undefined, 'a started socket cannot move to another thread')
+    this.process = thread
+    this.#scratch = scratch
   }
 
   write(pieces: readonly Uint8Array[], done: WriteDone): void {
@@ -247,7 +263,8 @@ export class SimSocket implements Socket, PipeEnd {
       for (const { sizeBytes, done } of queued) this.#failWrite(sizeBytes, done, code)
       this.process.record('net.onClose', this.local.port)
       this.#onGone()
-      this.#handlers?.onClose(error)
+      if (this.#handlers === undefined) this.#missedClose = { error }
+      else this.#handlers.onClose(error)
     })
   }
 

@@ -33,6 +33,10 @@ export interface SimulationSettings {
   readonly retransmitTimeoutMs: number
 
   readonly computeUs: Range
+  /** Time that a network thread takes to start. */
+  readonly threadStartUs: Range
+  /** Time until a thread notices that another has woken it, or has ended. */
+  readonly threadWakeUs: Range
 }
 
 export interface Range {
@@ -59,4 +63,6 @@ export const defaultSettings: SimulationSettings = {
   connectTimeoutMs: 30_000,
   retransmitTimeoutMs: 60_000,
   computeUs: { low: 50, high: 3000 },
+  threadStartUs: { low: 1000, high: 50_000 },
+  threadWakeUs: { low: 2, high: 300 },
 }
