@@ -102,7 +102,7 @@ export class DevCluster implements RunningService {
       await new DevCluster(nodes, configs).stop()
       throw givingUp.signal.reason
     }
-    logFastPaths(logger)
+    logFastPaths(logger, nodes[0]!)
     await Promise.all(nodes.map((node, at) => probeApiVersions(node, configs[at]!)))
     return new DevCluster(nodes, configs)
   }

@@ -23,7 +23,7 @@ export interface RunNodeOptions {
   readonly raisesLevels?: boolean
   /** Extra setup to run before the node counts as ready. */
   readonly prepare?: (node: RunningNode) => Promise<void> | undefined
-  /** Callback that runs when the node is ready, meaning that it has responded to an ApiVersions request. */
+  /** Callback that runs when the node is ready: it serves clients, and has passed `probeApiVersions`. */
   onReady(node: RunningNode, startupMs: number): void
   /** Callback that runs after the node has shut down cleanly. */
   readonly onStopped?: () => void
@@ -60,7 +60,7 @@ export function runNode(options: RunNodeOptions): Promise<number> {
       }
     },
     async onReady(node) {
-      logFastPaths(logger)
+      logFastPaths(logger, node)
       await probeApiVersions(node, config)
       await options.prepare?.(node)
       const startupMs = Math.round(performance.now())

@@ -1,7 +1,8 @@
 import { assert } from '@samsa/base'
 import type { ConfigType } from './keys/config-key.ts'
 import { findBrokerKey, listenerBaseName } from './keys/key-tables.ts'
-import { brokerValue, type ConfigLayers } from './layers/config-layers.ts'
+import { brokerValue, type ConfigLayers, valuesOf } from './layers/config-layers.ts'
+import { configSource } from './layers/config-source.ts'
 import type { ConfigValue } from './values/config-value.ts'
 
 const numbers: readonly ConfigType[] = ['int', 'short', 'long', 'double']
@@ -55,6 +56,11 @@ export class BrokerValues {
     if (value === null) return []
     if (value.list.length === 0) this.#assertIsOf(name, ['list'], value)
     return value.list
+  }
+
+  isSet(name: string): boolean {
+    assert(findBrokerKey(name) !== undefined, `${name} is not a known broker config`)
+    return valuesOf(this.#layers, name).some(({ source }) => source !== configSource.default)
   }
 
   #value(name: string): ConfigValue | null {

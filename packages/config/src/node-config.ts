@@ -20,6 +20,8 @@ export interface NodeConfig {
   list(key: string): readonly string[]
   /** Returns a broker config's value as text; null if it has no value. */
   optionalText(key: string): string | null
+  /** Whether a broker config has a static or dynamic value, even one that equals its default. */
+  isSet(key: string): boolean
 
   /**
    * Returns a getter that caches the result of `read` until a dynamic config changes. A call costs one comparison,

@@ -73,6 +73,10 @@ export class LayeredNodeConfig implements NodeConfig, MetadataPublisher {
     return this.#values.list(key)
   }
 
+  isSet(key: string): boolean {
+    return this.#values.isSet(key)
+  }
+
   live<Value>(read: (config: NodeConfig) => Value): () => Value {
     let generation = this.#generation
     let value = read(this)

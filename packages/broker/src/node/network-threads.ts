@@ -1,4 +1,4 @@
-import type { Net } from '@samsa/base'
+import type { Logger, Net } from '@samsa/base'
 import type { NodeConfig } from '@samsa/config'
 import { NetworkThreads } from '@samsa/network'
 import { frameBudgetOf } from './limits.ts'
@@ -8,27 +8,69 @@ const COUNT_KEY = 'num.network.threads'
 const ENABLE_KEY = 'samsa.network.threads.enable'
 /** On fewer cores, network threads would only compete with the main thread and the disk's threads. */
 const CORES_MIN = 4
+/** Each network thread has its own heap, and one main thread cannot keep more of them busy. */
+const THREADS_MAX = 32
+
+/** What decides, besides its config, whether a broker has network threads. */
+export interface NetworkThreadSupport extends NetworkThreadDefaults {
+  /** Whether the network can serve sockets in threads. */
+  readonly isSupported: boolean
+}
+
+export function networkThreadSupportOf(
+  parts: Pick<NodeParts, 'doors' | 'networkThreadDefaults'>,
+): NetworkThreadSupport {
+  return { ...parts.networkThreadDefaults, isSupported: parts.doors.net.threads?.() !== undefined }
+}
 
 /** Returns how many network threads a broker may run; 0 if its main thread serves all sockets. */
-export function networkThreadsMaxOf(config: NodeConfig, defaults: NetworkThreadDefaults): number {
-  const { given } = config.startup
-  if (!(given.has(ENABLE_KEY) ? config.flag(ENABLE_KEY) : defaults.isEnabled)) return 0
+export function networkThreadsMaxOf(config: NodeConfig, support: NetworkThreadSupport): number {
+  if (!support.isSupported || !isEnabled(config, support)) return 0
   const count = config.number(COUNT_KEY)
-  if (given.has(COUNT_KEY)) return count
-  return defaults.cores < CORES_MIN ? 0 : Math.min(count, Math.floor(defaults.cores / 2))
+  if (config.isSet(COUNT_KEY)) return Math.min(count, THREADS_MAX)
+  return support.cores < CORES_MIN ? 0 : Math.min(count, Math.floor(support.cores / 2))
+}
+
+function isEnabled(config: NodeConfig, defaults: NetworkThreadDefaults): boolean {
+  return config.isSet(ENABLE_KEY) ? config.flag(ENABLE_KEY) : defaults.isEnabled
+}
+
+/** Logs if `num.network.threads` is set but does not take full effect: now, and after each change of the value. */
+export function reportIgnoredThreadCount(
+  config: NodeConfig,
+  support: NetworkThreadSupport,
+  logger: Pick<Logger, 'log'>,
+): void {
+  const report = (): void => {
+    if (!config.isSet(COUNT_KEY)) return
+    const setting = `${COUNT_KEY}=${config.number(COUNT_KEY)}`
+    if (!isEnabled(config, support)) {
+      logger.log('info', `${setting} has no effect, because ${ENABLE_KEY} is not set to true`)
+    } else if (!support.isSupported) {
+      const needs = 'network threads need a recent Node.js 24 or later, and not Windows'
+      logger.log('warn', `${setting} has no effect: ${needs}. The main thread serves all sockets`)
+    } else if (config.number(COUNT_KEY) > THREADS_MAX) {
+      logger.log('warn', `${setting} is above the limit: using ${THREADS_MAX} network threads`)
+    }
+  }
+  report()
+  config.onChange([COUNT_KEY], report)
 }
 
 /** Creates a broker's network threads, none of which is started yet. Returns undefined if the platform has none. */
 export function createNetworkThreads(parts: NodeParts): NetworkThreads | undefined {
-  const { doors, loggers, networkThreadDefaults, nodeConfig } = parts
+  const { doors, loggers, nodeConfig } = parts
+  const logger = loggers.get('kafka.network')
+  const support = networkThreadSupportOf(parts)
+  reportIgnoredThreadCount(nodeConfig, support, logger)
   const door = doors.net.threads?.()
   if (door === undefined) return undefined
   return new NetworkThreads({
     net: doors.net,
     door,
     clock: doors.clock,
-    logger: loggers.get('kafka.network'),
-    threadsMax: nodeConfig.live((config) => networkThreadsMaxOf(config, networkThreadDefaults)),
+    logger,
+    threadsMax: nodeConfig.live((config) => networkThreadsMaxOf(config, support)),
     frameBytesMax: frameBudgetOf(nodeConfig).largeFramesBytesMax,
   })
 }

@@ -40,6 +40,7 @@ import { allowEverything } from '../security/authorizer.ts'
 import { BrokerPart } from './broker-part.ts'
 import { ControllerServing } from './controller-serving.ts'
 import { raiseLevels, reportLowLevels } from './level-upgrade.ts'
+import { networkThreadsMaxOf, networkThreadSupportOf } from './network-threads.ts'
 import { NodeHttp } from './node-http.ts'
 import type { NetworkThreadDefaults, NodeParts } from './node-parts.ts'
 import { NodeSecurity } from './node-security.ts'
@@ -154,6 +155,11 @@ export class NodeAssembly implements RunningNode {
 
   get logDirs(): readonly string[] {
     return this.#options.config.logDirs
+  }
+
+  get networkThreadsMax(): number {
+    if (!this.#options.config.isBroker) return 0
+    return networkThreadsMaxOf(this.#config, networkThreadSupportOf(this.#options))
   }
 
   /**

@@ -19,6 +19,7 @@ export interface ServingNode {
   readonly addresses: ReadonlyMap<string, Address>
   readonly httpAddress: Address | undefined
   readonly logDirs: readonly string[]
+  readonly networkThreadsMax: number
 }
 
 /** An error serialized for another thread, which loses its class. */

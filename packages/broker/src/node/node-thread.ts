@@ -90,6 +90,11 @@ class NodeThread implements RunningNode {
     return this.#info.logDirs
   }
 
+  /** The value when the node started. */
+  get networkThreadsMax(): number {
+    return this.#info.networkThreadsMax
+  }
+
   leave(): Promise<void> {
     this.#send('leave')
     return Promise.race([this.#left.promise, this.#ended.promise])

@@ -66,8 +66,11 @@ async function run(
   })
   const logger = threadLogger(post, logLevel)
   const node = await startRealNode({ ...options, logger, signal: starting.signal })
-  const { addresses, clusterId, httpAddress, logDirs, nodeId } = node
-  post({ kind: 'serving', node: { addresses, clusterId, httpAddress, logDirs, nodeId } })
+  const { addresses, clusterId, httpAddress, logDirs, networkThreadsMax, nodeId } = node
+  post({
+    kind: 'serving',
+    node: { addresses, clusterId, httpAddress, logDirs, networkThreadsMax, nodeId },
+  })
   void node.failed.then((error) => post({ kind: 'failed', error: serialize(error) }))
   void leaving.promise.then(() => node.leave()).then(() => post({ kind: 'left' }))
   if ((await ending.promise) === 'stop') await node.stop()

@@ -9,6 +9,8 @@ export interface RunningNode {
   /** The bound address of `samsa.http.address`; undefined if HTTP is disabled. */
   readonly httpAddress: Address | undefined
   readonly logDirs: readonly string[]
+  /** How many network threads the node may run; 0 if its main thread serves all sockets. */
+  readonly networkThreadsMax: number
   /**
    * Performs the controlled shutdown, the first step of `stop`. To stop a whole cluster, call this on every node
    * before stopping any, because it needs a controller.

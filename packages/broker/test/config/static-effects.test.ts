@@ -232,6 +232,7 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'samsa.features.tolerate': 'packages/broker/test/handlers/broker-lifecycle.test.ts',
   'samsa.http.address': identity,
   'samsa.lost.log.dirs': 'test/e2e/log-directories.test.ts',
+  'samsa.network.threads.enable': 'packages/broker/test/node/network-threads.test.ts',
   'samsa.auto.create.topics.wait.ms': 'test/sim/new-topic.test.ts',
   'samsa.truncated.retention.bytes': 'test/sim/outage.test.ts',
   'samsa.truncated.retention.ms': 'test/sim/outage.test.ts',

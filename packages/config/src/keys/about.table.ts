@@ -232,7 +232,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Age at which a metadata snapshot is deleted, along with the metadata records that precede the next snapshot.',
   'node.id': "This node's id, unique within the cluster.",
   'num.network.threads':
-    'Maximum number of threads for the socket I/O, TLS and batch validation of all broker listeners. If it is not set, a broker uses none on fewer than 4 cores, and at most one for every 2 cores.',
+    'Maximum number of threads for the socket I/O, TLS and batch validation of all broker listeners. A value above 32 counts as 32. If it is not set, a broker uses none on fewer than 4 cores, and at most one for every 2 cores. A change applies to new connections.',
   'num.partitions': 'Partition count of topics created without one.',
   'num.recovery.threads.per.data.dir':
     'Number of logs per log directory that are recovered concurrently after an unclean shutdown.',

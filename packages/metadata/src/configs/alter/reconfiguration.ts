@@ -7,8 +7,8 @@ import {
 } from '@samsa/config'
 
 /**
- * Kafka lets a thread pool grow or shrink by at most a factor of two. Samsa has no such pools but enforces the same
- * rule.
+ * Kafka lets a thread pool grow or shrink by at most a factor of two. Samsa enforces the same rule, also for the pools
+ * that it does not have.
  */
 const threadPools: readonly string[] = [
   'background.threads',
