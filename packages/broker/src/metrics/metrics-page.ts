@@ -42,14 +42,17 @@ export class MetricsPage {
     const process = await this.#process?.read()
     const nowMs = this.#clock.monotonicMs()
     this.#rotateHistograms(nowMs)
+    const networkThreads = this.#node.serving?.networkThreads?.stats()
     const scrape: Scrape = {
       node: this.#node,
       process,
+      networkThreads,
       volumes: this.#volumes.known,
       recent: this.#sums.sample(nowMs, {
         ...(this.#node.metadata?.controller.sums ?? ZERO_SUMS),
         loopActiveMs: process?.loopActiveMs ?? 0,
         loopIdleMs: process?.loopIdleMs ?? 0,
+        networkThreadsBusyMs: networkThreads?.busyMs ?? 0,
       }),
       recentConnections: this.#newConnections(nowMs),
     }
@@ -77,6 +80,7 @@ const ZERO_SUMS: Readonly<Record<RecentSum, number>> = {
   commits: 0,
   loopActiveMs: 0,
   loopIdleMs: 0,
+  networkThreadsBusyMs: 0,
   records: 0,
 }
 

@@ -4,7 +4,7 @@ import type { StaticConfig } from '@samsa/config'
 import type { RunningGroupCoordinator, TransactionCoordinator } from '@samsa/coordinator'
 import type { NodeMetadata } from '../node/node-metadata.ts'
 import type { ReplicaRecovery } from '../node/replica-recovery.ts'
-import type { RequestMetrics, Server } from '@samsa/network'
+import type { NetworkThreads, RequestMetrics, Server } from '@samsa/network'
 import type { FetchSessionCache, LocalReplicaManager, RunningFollowers } from '@samsa/replica'
 import type { NodeQuotas } from '../quotas/node-quotas.ts'
 import type { StandardAuthorizer } from '../security/acl/standard-authorizer.ts'
@@ -30,6 +30,8 @@ export interface ServedParts {
   readonly followers: RunningFollowers
   readonly groups: RunningGroupCoordinator
   readonly markers: MarkerSender
+  /** Undefined if the platform has no network threads. */
+  readonly networkThreads: NetworkThreads | undefined
   readonly recovery: ReplicaRecovery
   readonly replicas: LocalReplicaManager
   readonly sessions: FetchSessionCache

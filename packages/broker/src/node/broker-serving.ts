@@ -131,6 +131,7 @@ export class BrokerServing {
       followers: this.#followers,
       groups: this.#groups,
       markers: this.#markers,
+      networkThreads: this.#threads,
       recovery: this.#options.recovery,
       replicas: this.replicas,
       sessions: this.#sessions,

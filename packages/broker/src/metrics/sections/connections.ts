@@ -2,7 +2,7 @@ import type { ConnectionInfo, ConnectionTally, Server } from '@samsa/network'
 import { type MetricFamily, section, type MetricsSection, unlabeledSection } from '../section.ts'
 
 const NAME = 'kafka_server_socket_server_metrics_'
-/** Samsa has one event loop, so the networkProcessor label is always 0. */
+/** The main thread counts the connections of all network threads, so the networkProcessor label is always 0. */
 const PROCESSOR = '0'
 /** Limit on distinct client software labels. Clients choose these names, so their cardinality must be bounded. */
 const SOFTWARE_MAX = 100

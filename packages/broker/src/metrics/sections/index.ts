@@ -13,6 +13,7 @@ import {
   instrumentsSection,
 } from './instruments.ts'
 import { logDirectoriesSection, logManagerSection, logsSection } from './logs.ts'
+import { networkThreadsSection, threadConnectionsSection } from './network-threads.ts'
 import { idleSection, nodeSection, processorSection } from './node.ts'
 import { partitionsSection } from './partitions.ts'
 import {
@@ -57,6 +58,7 @@ export const metricsSections: Readonly<Record<string, readonly MetricsSection[]>
     authenticationsSection,
     loginsSection,
   ],
+  'Network threads': [networkThreadsSection, threadConnectionsSection],
   Quotas: quotaSections,
   Replicas: [
     replicasSection,

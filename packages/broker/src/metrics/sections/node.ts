@@ -26,18 +26,23 @@ export const nodeSection: MetricsSection = unlabeledSection<WatchedNode>(
   ],
 )
 
-/**
- * One event loop does the work of Apache Kafka's network and request handler threads, so their idle metrics are
- * equal.
- */
-function idleShare(name: string): MetricFamily<Scrape> {
+function mainIdleShare({ process, recent: { by } }: Scrape): number | undefined {
+  const totalMs = by.loopIdleMs + by.loopActiveMs
+  return process === undefined || totalMs <= 0 ? undefined : by.loopIdleMs / totalMs
+}
+
+/** Without network threads, the main thread also does the work of Apache Kafka's network threads. */
+function networkIdleFamily(name: string): MetricFamily<Scrape> {
   return {
     name,
     type: 'gauge',
-    help: 'Recent fraction of time, from 0 to 1, that the event loop was idle.',
-    read({ process, recent: { by } }) {
-      const totalMs = by.loopIdleMs + by.loopActiveMs
-      return process === undefined || totalMs <= 0 ? undefined : by.loopIdleMs / totalMs
+    help: 'Recent fraction of time, from 0 to 1, that the network threads were idle on average. If none is running, that of the main thread.',
+    read(scrape) {
+      const { networkThreads, recent } = scrape
+      const availableMs = recent.ms * (networkThreads?.socketCounts.length ?? 0)
+      if (availableMs <= 0) return mainIdleShare(scrape)
+      // The busy time includes threads that have since ended, so it can exceed the running threads' time.
+      return Math.max(0, 1 - recent.by.networkThreadsBusyMs / availableMs)
     },
   }
 }
@@ -45,8 +50,13 @@ function idleShare(name: string): MetricFamily<Scrape> {
 export const idleSection: MetricsSection = unlabeledSection<Scrape>(
   (scrape) => scrape,
   [
-    idleShare('kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent'),
-    idleShare('kafka_network_socketserver_networkprocessoravgidle_percent'),
+    {
+      name: 'kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent',
+      type: 'gauge',
+      help: 'Recent fraction of time, from 0 to 1, that the main thread was idle.',
+      read: mainIdleShare,
+    },
+    networkIdleFamily('kafka_network_socketserver_networkprocessoravgidle_percent'),
   ],
 )
 
@@ -54,5 +64,5 @@ export const processorSection: MetricsSection = section<Scrape>({
   labels: ['networkProcessor'],
   labelsOf: () => ['0'],
   rows: (scrape) => [scrape],
-  families: [idleShare('kafka_network_processor_idle_percent')],
+  families: [networkIdleFamily('kafka_network_processor_idle_percent')],
 })
