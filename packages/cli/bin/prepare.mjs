@@ -1,5 +1,6 @@
 // Written in plain JavaScript that any Node.js version can parse, so that an old version gets a clear error
 // message.
+import os from 'node:os'
 import v8 from 'node:v8'
 
 /** The Node.js version needed to run the TypeScript sources directly. */
@@ -55,9 +56,20 @@ function disableParallelScavenge() {
  * as when thousands of partitions change leaders.
  */
 function collectYoungGenerationEarly() {
-  const [command, word] = process.argv.slice(2)
-  const isNode = command === 'broker' || (command === 'operator' && word === 'start-node')
-  if (isNode) v8.setFlagsFromString('--minor-gc-task-trigger=20')
+  v8.setFlagsFromString('--minor-gc-task-trigger=20')
+}
+
+const poolThreadsDefault = 4
+const poolThreadsMax = 16
+
+/**
+ * All disk reads, writes and syncs of the process share libuv's thread pool, so a large machine gets one thread per
+ * core. libuv reads the variable when the pool is first used, so this must run before any asynchronous file access.
+ */
+function sizeThreadPool() {
+  const cores = os.availableParallelism()
+  if (process.env.UV_THREADPOOL_SIZE || cores <= poolThreadsDefault) return
+  process.env.UV_THREADPOOL_SIZE = String(Math.min(cores, poolThreadsMax))
 }
 
 /** Process setup that every entry point runs first. */
@@ -65,5 +77,9 @@ export function prepare(needs = forSources) {
   exitIfNodeTooOld(needs)
   dropSeparator()
   disableParallelScavenge()
-  collectYoungGenerationEarly()
+  const [command, word] = process.argv.slice(2)
+  if (command === 'broker' || (command === 'operator' && word === 'start-node')) {
+    collectYoungGenerationEarly()
+    sizeThreadPool()
+  }
 }
