@@ -31,7 +31,8 @@ if (args.includes('--list')) {
   for (const suite of suites) {
     const reason = reasonToSkip(suite)
     const note = reason === undefined ? '' : ` (would be skipped: ${reason})`
-    print(`${suite.name.padEnd(21)} pnpm ${suite.script.join(' ')}${note}`)
+    const variables = Object.entries(suite.environment ?? {}).map((entry) => entry.join('='))
+    print(`${suite.name.padEnd(21)} ${[...variables, 'pnpm', ...suite.script].join(' ')}${note}`)
   }
 } else {
   const results = await runLongSuites(suites, {

@@ -8,6 +8,8 @@ export interface LongSuite {
   readonly name: string
   /** The name of a script in the root package.json, followed by its arguments. */
   readonly script: readonly [string, ...string[]]
+  /** Environment variables for the script. */
+  readonly environment?: Readonly<Record<string, string>>
   readonly requires?: readonly Requirement[]
   /**
    * Decides when the test suite may run. A simulated suite uses virtual time, so it can run beside a suite with real
@@ -51,6 +53,8 @@ const registry = succeeds(
   '--fetch-retries=0',
   '--prefer-online',
 )
+
+const networkThreads = { SAMSA_TEST_NETWORK_THREADS: '2' }
 
 /**
  * The randomized suites run fewer seeds or minutes here than they do by default, so that a whole run takes
@@ -110,6 +114,19 @@ export const longSuites: readonly LongSuite[] = [
     name: 'chaos-reassignments',
     kind: 'real',
     script: ['chaos', '--minutes', '2'],
+    requires: [namespaces],
+  },
+  {
+    name: 'threads-tests',
+    kind: 'real',
+    script: ['test', 'e2e', 'compat'],
+    environment: networkThreads,
+  },
+  {
+    name: 'threads-chaos',
+    kind: 'real',
+    script: ['chaos', '--minutes', '2'],
+    environment: networkThreads,
     requires: [namespaces],
   },
   { name: 'chaos-clients', kind: 'latency', script: ['chaos:load'] },

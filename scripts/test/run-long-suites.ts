@@ -67,6 +67,7 @@ async function runSuite(suite: LongSuite, options: RunOptions): Promise<SuiteRes
     root: options.root,
     minutesMax: SUITE_MINUTES_MAX,
     output: { file: logFile },
+    environment: suite.environment ?? {},
     isLowPriority: suite.kind === 'simulated',
   })
   const detail =

@@ -19,6 +19,8 @@ import { expect, test } from 'vitest'
 import { eventually } from '../support/eventually.ts'
 import { batch } from '../support/inputs/batches.ts'
 import { PlainClient, type TopicName } from '../support/plain-client.ts'
+import { testThreadsConfigs } from '../support/network-threads.ts'
+import { withTestThreads } from './support/in-process-node.ts'
 import { describeDirectories, moveToLogDir } from './support/log-directories.ts'
 
 const COPY_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second'
@@ -54,7 +56,10 @@ class Node implements AsyncDisposable {
   #configOf(directories: readonly string[], overrides: readonly string[] = []): StaticConfig {
     const paths = directories.map((name) => join(this.folder, name))
     const logDir = this.folder
-    return loneNodeConfig({ logDir, overrides: [`log.dirs=${paths.join(',')}`, ...overrides] })
+    return loneNodeConfig({
+      logDir,
+      overrides: [`log.dirs=${paths.join(',')}`, ...testThreadsConfigs, ...overrides],
+    })
   }
 
   /** Formats any unformatted log directories, as `broker start --format` does. */
@@ -63,7 +68,7 @@ class Node implements AsyncDisposable {
   }
 
   async start(): Promise<void> {
-    const doors = createNodeDoors()
+    const doors = withTestThreads(createNodeDoors())
     this.running = await startNode({
       config: this.#config,
       doors: { ...doors, disk: this.failing.disk },

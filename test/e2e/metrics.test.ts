@@ -12,6 +12,7 @@ import {
 } from '@samsa/broker/server'
 import { Admin, Consumer, Producer } from '@samsa/client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { testThreadsConfigs } from '../support/network-threads.ts'
 import { dashboards, type DashboardSeries } from './support/dashboard-series.ts'
 import { parseMetrics, type Sample } from './support/parse-metrics.ts'
 
@@ -23,7 +24,10 @@ let samples: readonly Sample[]
 async function start(http: string, logger: Logger, mayLackHttp: boolean): Promise<RunningNode> {
   const folder = await mkdtemp(join(tmpdir(), 'samsa-watched-'))
   try {
-    const config = loneNodeConfig({ logDir: folder, overrides: [`samsa.http.address=${http}`] })
+    const config = loneNodeConfig({
+      logDir: folder,
+      overrides: [...testThreadsConfigs, `samsa.http.address=${http}`],
+    })
     await formatStorage({ config })
     const node = await startRealNode({ config, logger, mayLackHttp })
     running.push({ node, folder })

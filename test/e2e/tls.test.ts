@@ -207,7 +207,7 @@ test('the client treats a corrupt TLS record as a lost connection, not an authen
 
 test('a health check that connects and disconnects is not logged', async () => {
   await closed(net.connect(at(1)).end())
-  expect(logged('TLS')).toBe(0)
+  expect(lines.filter((line) => line.includes('TLS'))).toEqual([])
 })
 
 test('plaintext and HTTP connections are closed immediately and logged once', async () => {
@@ -217,9 +217,9 @@ test('plaintext and HTTP connections are closed immediately and logged once', as
     socket.write(bytes)
     await closed(socket)
   }
-  expect([logged('closed a plaintext connection'), logged('closed an HTTP connection')]).toEqual([
-    1, 1,
-  ])
+  // A network thread closes the socket before the main thread logs it.
+  await expect.poll(() => logged('closed an HTTP connection'), LONG_WAIT).toBe(1)
+  expect(logged('closed a plaintext connection')).toBe(1)
 })
 
 test('TLS 1.1 is rejected with an alert', async () => {
@@ -249,7 +249,7 @@ test.each([
     for (const suite of [...suites, 'ECDHE-ECDSA-AES128-GCM-SHA256']) {
       expect(await outcome(at(1), { identity, cipherSuites: [suite] })).toMatch(alert)
     }
-    expect(logged(reason)).toBe(1)
+    await expect.poll(() => logged(reason), LONG_WAIT).toBe(1)
   },
 )
 

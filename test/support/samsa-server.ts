@@ -5,16 +5,19 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { endProcess } from './end-process.ts'
 import { eventually } from './eventually.ts'
+import { testThreadsCount } from './network-threads.ts'
 
 const START_MS_MAX = 90_000
+/** The launchers in `threaded-cli` turn on network threads for every command that starts a node. */
+const launchers = testThreadsCount === 0 ? '../../packages/cli/bin' : 'threaded-cli'
 
 /**
  * CLI entry points: `sources` runs the TypeScript directly, `bundle` runs the bundle and rebuilds it if it is
  * stale.
  */
 export const programs: Readonly<Record<'sources' | 'bundle', string>> = {
-  sources: fileURLToPath(new URL('../../packages/cli/bin/samsa.mjs', import.meta.url)),
-  bundle: fileURLToPath(new URL('../../packages/cli/bin/start.mjs', import.meta.url)),
+  sources: fileURLToPath(new URL(`${launchers}/samsa.mjs`, import.meta.url)),
+  bundle: fileURLToPath(new URL(`${launchers}/start.mjs`, import.meta.url)),
 }
 
 export interface SamsaServerOptions {

@@ -11,6 +11,7 @@ import {
 } from '../../sim/cluster/operated-node.ts'
 import { VOTERS_MIN } from '../../sim/cluster/voters.ts'
 import { endProcess } from '../../support/end-process.ts'
+import { testThreadsConfigs } from '../../support/network-threads.ts'
 import { Disks } from './disks.ts'
 import type { Links } from './links.ts'
 
@@ -175,6 +176,7 @@ export class NodeProcess implements OperatedNode {
       'min.insync.replicas=2',
       'samsa.http.address=',
       ...quickProperties,
+      ...testThreadsConfigs,
       // Delete old metadata log segments, so that a node with a new disk must fetch a snapshot.
       'metadata.log.max.record.bytes.between.snapshots=20000',
       'metadata.log.segment.ms=30000',

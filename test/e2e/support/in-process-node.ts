@@ -4,7 +4,13 @@ import { join } from 'node:path'
 import { createMemoryPool, silentLogger, type Address, type PooledMemory } from '@samsa/base'
 import { createNodeDoors, type NodeDoors } from '@samsa/base/node'
 import { loneNodeConfig, startNode, type RunningNode } from '@samsa/broker'
-import { createBatchTools, formatStorage, loadNodeAccelerators } from '@samsa/broker/server'
+import {
+  createBatchTools,
+  createRealDoors,
+  formatStorage,
+  loadNodeAccelerators,
+} from '@samsa/broker/server'
+import { testThreadsConfigs, testThreadsCount } from '../../support/network-threads.ts'
 
 /** A node running in the test process, with real sockets and a temporary directory. */
 export interface InProcessNode {
@@ -16,6 +22,11 @@ export interface InProcessNode {
   dispose(): Promise<void>
 }
 
+/** Replaces the network with one that has network threads, if `SAMSA_TEST_NETWORK_THREADS` is set. */
+export function withTestThreads(doors: NodeDoors): NodeDoors {
+  return testThreadsCount === 0 ? doors : { ...doors, net: createRealDoors(silentLogger).net }
+}
+
 /** Starts a node. By default, released buffers are overwritten with garbage to expose any use after release. */
 export async function startInProcessNode(
   overrides: readonly string[] = [],
@@ -24,7 +35,12 @@ export async function startInProcessNode(
 ): Promise<InProcessNode> {
   const folder = await mkdtemp(join(tmpdir(), 'samsa-node-'))
   try {
-    return await startIn(folder, overrides, doors, memory)
+    return await startIn(
+      folder,
+      [...testThreadsConfigs, ...overrides],
+      withTestThreads(doors),
+      memory,
+    )
   } catch (error) {
     // The node failed to start, so the caller cannot dispose of it. Remove its temporary directory here.
     await rm(folder, { recursive: true, force: true })

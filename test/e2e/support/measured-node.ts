@@ -3,7 +3,9 @@ import { once } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
 import type { Address } from '@samsa/base'
 import { eventually } from '../../support/eventually.ts'
-import { sendRequest, CLOSED } from '../../support/schema-client.ts'
+import { testThreadsCount } from '../../support/network-threads.ts'
+import { RawConnection } from '../../support/raw-connection.ts'
+import { sendRequest, CLOSED, frameOf } from '../../support/schema-client.ts'
 import type { ResourceUsage, LeakKind, MeasuredMessage } from './measured-messages.ts'
 
 const MIB = 1_048_576
@@ -20,6 +22,7 @@ const SETTLED_MS_MAX = 20_000
 const PERIODIC_TASK_MS_MAX = 500
 const TIMER_SAMPLES = 9
 const TIMER_SAMPLE_INTERVAL_MS = 20
+const software = { clientSoftwareName: 'samsa-test', clientSoftwareVersion: '1' }
 
 interface Addresses {
   readonly address: Address
@@ -51,6 +54,7 @@ export class MeasuredNode {
 
   /** Records the current resource usage as the baseline for `expectHealthyWithoutLeaks`. */
   async recordBaseline(): Promise<void> {
+    await eventually('all network threads are running', () => this.#useEveryThread())
     const usage = await this.#measure('collected')
     this.#baseline = { ...usage, timers: await this.#idleTimers(await this.#usualTimers()) }
   }
@@ -66,8 +70,7 @@ export class MeasuredNode {
    * resources that are released asynchronously, such as a closing socket.
    */
   async expectHealthyWithoutLeaks(settledMsMax: number = SETTLED_MS_MAX): Promise<void> {
-    const request = { clientSoftwareName: 'samsa-test', clientSoftwareVersion: '1' }
-    const response = await sendRequest(this.address, 'ApiVersions', 3, request)
+    const response = await sendRequest(this.address, 'ApiVersions', 3, software)
     if (response === CLOSED || response['errorCode'] !== 0)
       throw new Error('the node no longer serves ApiVersions requests')
     // Forcing a garbage collection is slow and can only lower the memory usage, so do it only if the usage is over
@@ -94,6 +97,21 @@ export class MeasuredNode {
     const exited = once(this.#process, 'exit')
     this.#process.send({ ask: 'stop' } satisfies MeasuredMessage)
     await exited
+  }
+
+  /**
+   * Sends a request through each network thread. Threads start on demand, and one that started after the baseline
+   * would look like a leak of memory and of its idle timer. Returns undefined if a connection timed out meanwhile.
+   */
+  async #useEveryThread(): Promise<true | undefined> {
+    const connections = await Promise.all(
+      Array.from({ length: testThreadsCount }, () => RawConnection.open(this.address)),
+    )
+    for (const connection of connections) connection.send(frameOf('ApiVersions', 3, software))
+    const responses = await Promise.allSettled(connections.map((each) => each.frame()))
+    for (const { socket } of connections) socket.end()
+    await Promise.all(connections.map((each) => each.closed()))
+    return responses.every(({ status }) => status === 'fulfilled') || undefined
   }
 
   /**

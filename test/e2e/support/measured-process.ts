@@ -27,10 +27,15 @@ function measureUsage(): ResourceUsage {
     heapBytes: heapUsed + external - samsa.memory.heldBytes,
     residentBytes: rss,
     leasedBytes: samsa.memory.leasedBytes,
-    sockets: count('TCPSocketWrap'),
+    sockets: process.platform === 'linux' ? countSockets() : count('TCPSocketWrap'),
     timers: count('Timeout'),
     strayFiles: strayFiles(),
   }
+}
+
+/** Counts descriptors, because Node.js does not list the sockets of network threads. */
+function countSockets(): number {
+  return readdirSync('/proc/self/fd').filter((each) => linkOf(each)?.startsWith('socket:')).length
 }
 
 function strayFiles(): number {

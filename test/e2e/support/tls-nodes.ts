@@ -13,6 +13,8 @@ import { ClientConnection, type ClientConnectionOptions } from '@samsa/client/co
 import { type CertificateOptions, createCa, issueCertificate } from '@samsa/security/issuing'
 import { PlainClient } from '../../support/plain-client.ts'
 import { freePorts } from '../../support/free-ports.ts'
+import { testThreadsConfigs } from '../../support/network-threads.ts'
+import { withTestThreads } from './in-process-node.ts'
 
 const HOST = '127.0.0.1'
 const nowMs = Date.now()
@@ -91,13 +93,14 @@ export async function planTlsNodes(folder: string): Promise<StartTlsNode> {
         `ssl.keystore.location=${join(folder, 'node.pem')}`,
         'ssl.truststore.type=PEM',
         `ssl.truststore.location=${join(folder, 'authority.pem')}`,
+        ...testThreadsConfigs,
         ...overrides,
       ],
     })
     if (!loaded.ok) throw loaded.failure[0]!
     const config = loaded.value
     await formatStorage({ config, clusterId: 'c2Ftc2EtdGxzLW5vZGVzLg', ignoreFormatted: true })
-    const doors = createNodeDoors()
+    const doors = withTestThreads(createNodeDoors())
     const logger = entryLogger('info', ({ fields, message }) =>
       lines.push(`${message} ${JSON.stringify(fields)}`),
     )

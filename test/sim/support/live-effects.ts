@@ -442,6 +442,7 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'max.connections.per.ip': connections,
   'max.connections.per.ip.overrides': connections,
   'min.insync.replicas': elections,
+  'num.network.threads': 'test/e2e/network-threads.test.ts',
   'num.recovery.threads.per.data.dir': directories,
   'num.replica.fetchers': followers,
   'replica.alter.log.dirs.io.max.bytes.per.second': directories,

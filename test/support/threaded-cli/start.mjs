@@ -1,0 +1,2 @@
+import './add-overrides.mjs'
+import '@samsa/cli/bin/start'
