@@ -89,7 +89,8 @@ export class ThreadProgram implements SocketHost {
 
   schedulePartialFrameReport(socket: ServedSocket): void {
     this.#partlyRead.add(socket)
-    this.#partialFrameTimer ??= this.#port.clock.setTimer(PARTIAL_FRAME_REPORT_MS, () => {
+    if (this.#partialFrameTimer !== undefined) return
+    this.#partialFrameTimer = this.#port.clock.setTimer(PARTIAL_FRAME_REPORT_MS, () => {
       this.#partialFrameTimer = undefined
       for (const partlyRead of this.#partlyRead) partlyRead.reportPartialFrame()
       this.#partlyRead.clear()
