@@ -469,6 +469,9 @@ importers:
       '@samsa/metadata':
         specifier: workspace:*
         version: link:../packages/metadata
+      '@samsa/network':
+        specifier: workspace:*
+        version: link:../packages/network
       '@samsa/operator':
         specifier: workspace:*
         version: link:../packages/operator

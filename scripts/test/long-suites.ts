@@ -92,6 +92,11 @@ export const longSuites: readonly LongSuite[] = [
     kind: 'simulated',
     script: ['sim:cluster', '--transactions', '--disasters', '--seeds', '60'],
   },
+  {
+    name: 'sim-network-threads',
+    kind: 'simulated',
+    script: ['sim:cluster', '--network-threads', '--seeds', '50'],
+  },
   { name: 'mutants', kind: 'simulated', script: ['mutants'] },
 
   { name: 'apache-comparisons', kind: 'real', script: ['compat:apache'], requires: [apacheKafka] },

@@ -1,7 +1,7 @@
 /**
  * `pnpm mutants [NAME…]`: injects each bug and runs the suites for its area until one of them fails, one mutant per
  * core. Prints one row per mutant, and exits with 1 if a mutant survives. The names `controller`, `replication`,
- * `operations`, `recovery`, `transactions` and `groups` select all mutants of that area.
+ * `operations`, `recovery`, `transactions`, `groups` and `threads` select all mutants of that area.
  */
 import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'
@@ -11,6 +11,7 @@ import { controllerMutants } from './controller-mutants.ts'
 import { GROUP_MODEL_SUITE, groupMutants } from './group-mutants.ts'
 import { type Mutant, applyMutant } from './mutant.ts'
 import { mutants } from './mutants.ts'
+import { networkThreadMutants, SOCKETS_SUITE } from './network-thread-mutants.ts'
 import { operationsMutants, RATES_SUITE } from './operations-mutants.ts'
 import { recoveryMutants } from './recovery-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
@@ -99,6 +100,14 @@ const transactingCluster: Suite = {
   args: ['test/sim/cluster/main.ts', '--transactions', '--seeds', '99', '--bail'],
 }
 
+const threadSuites: readonly Suite[] = [
+  {
+    name: 'simulated network threads',
+    args: ['test/sim/cluster/main.ts', '--network-threads', '--seeds', '20', '--bail'],
+  },
+  { name: SOCKETS_SUITE, args: vitest('packages/network/test/threads/conformance.test.ts') },
+]
+
 const recoverySuites: readonly Suite[] = [
   {
     name: 'simulated disasters',
@@ -150,6 +159,7 @@ const modelSuites = models.map(([pathPattern, name, file]) => ({
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
   if (recoveryMutants.includes(mutant)) return recoverySuites
+  if (networkThreadMutants.includes(mutant)) return threadSuites
   if (groupMutants.includes(mutant))
     return [likeliestSuite === groupModel.name ? groupModel : transactingCluster]
   if (transactionMutants.includes(mutant))
@@ -208,6 +218,7 @@ const parts = new Map([
   ['recovery', recoveryMutants],
   ['transactions', transactionMutants],
   ['groups', groupMutants],
+  ['threads', networkThreadMutants],
 ])
 const wanted = process.argv
   .slice(2)

@@ -1,6 +1,7 @@
 import { controllerMutants } from './controller-mutants.ts'
 import { groupMutants } from './group-mutants.ts'
 import type { Mutant } from './mutant.ts'
+import { networkThreadMutants } from './network-thread-mutants.ts'
 import { operationsMutants } from './operations-mutants.ts'
 import { raftMutants } from './raft-mutants.ts'
 import { recoveryMutants } from './recovery-mutants.ts'
@@ -17,4 +18,5 @@ export const mutants: readonly Mutant[] = [
   ...recoveryMutants,
   ...transactionMutants,
   ...groupMutants,
+  ...networkThreadMutants,
 ]

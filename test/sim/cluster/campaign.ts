@@ -32,15 +32,30 @@ export interface SeedRequest {
   readonly hasDisasters?: boolean
   /** Whether the clients use transactions. */
   readonly hasTransactions?: boolean
+  /** Whether the brokers have network threads, which also fail. Not supported with `hasDisasters`. */
+  readonly hasNetworkThreads?: boolean
 }
 
 export async function runSeed(
-  { hasDisasters = false, hasMoves, hasTransactions = false, nodes, seed }: SeedRequest,
+  {
+    hasDisasters = false,
+    hasMoves,
+    hasNetworkThreads,
+    hasTransactions = false,
+    nodes,
+    seed,
+  }: SeedRequest,
   say?: (line: string) => void,
 ): Promise<SeedResult> {
   const world = hasDisasters
     ? new DisasterWorld(seed, nodes, hasTransactions, say)
-    : createClusterWorld(seed, { nodes, hasMoves, hasTransactions, ...(say && { say }) })
+    : createClusterWorld(seed, {
+        nodes,
+        hasMoves,
+        hasNetworkThreads,
+        hasTransactions,
+        ...(say && { say }),
+      })
   let failure: string | undefined
   try {
     if (world instanceof DisasterWorld) await surviveDisasters(world)
@@ -53,10 +68,11 @@ export async function runSeed(
 }
 
 export function replayCommand(order: SeedRequest): string {
-  const { hasDisasters, hasMoves, hasTransactions, nodes, seed } = order
+  const { hasDisasters, hasMoves, hasNetworkThreads, hasTransactions, nodes, seed } = order
   const kind = hasDisasters === true ? ' --disasters' : hasMoves === true ? ' --moves' : ''
   const load = hasTransactions === true ? ' --transactions' : ''
-  return `pnpm sim:cluster --nodes ${nodes} --seed ${seed}${kind}${load} --trace`
+  const threads = hasNetworkThreads === true ? ' --network-threads' : ''
+  return `pnpm sim:cluster --nodes ${nodes} --seed ${seed}${kind}${load}${threads} --trace`
 }
 
 /**

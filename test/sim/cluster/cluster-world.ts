@@ -19,6 +19,8 @@ export interface ClusterWorldOptions {
   readonly hasMoves?: boolean
   /** Whether the clients use transactions. */
   readonly hasTransactions?: boolean
+  /** Whether the nodes' network threads are run, failed and checked. `properties` must enable them. */
+  readonly hasNetworkThreads?: boolean
   readonly settings?: Partial<SimulationSettings>
   /** Additional config lines for every node. */
   readonly properties?: readonly string[]
@@ -37,6 +39,7 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
   readonly isCalm: boolean
   readonly hasMoves: boolean
   readonly hasTransactions: boolean
+  readonly hasNetworkThreads: boolean
   /**
    * An optional test hook that is awaited before each injected fault, to choose its timing. It gets the target node
    * and returns the node to hit.
@@ -52,6 +55,7 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
 
   constructor({
     hasMoves = false,
+    hasNetworkThreads = false,
     hasTransactions = false,
     isCalm = false,
     nodes,
@@ -78,6 +82,7 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
     this.isCalm = isCalm
     this.hasMoves = hasMoves
     this.hasTransactions = hasTransactions
+    this.hasNetworkThreads = hasNetworkThreads
     this.aimFault = undefined
     this.onOperation = undefined
     this.onWarning = undefined

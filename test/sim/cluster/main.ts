@@ -1,9 +1,9 @@
 /**
- * `pnpm sim:cluster [--seed S] [--seeds N] [--nodes N] [--moves | --disasters] [--transactions] [--trace] [--bail]`:
- * simulates clusters of complete nodes under faults, and checks the history of their clients' operations. Runs seeds
- * 1 to 100 by default. A single `--seed` is run twice, to check that it is deterministic. Prints each failure with
- * the command that reproduces it, how often each event occurred, and `N passed, N failed`. Exits with 1 unless all
- * seeds passed.
+ * `pnpm sim:cluster [--seed S] [--seeds N] [--nodes N] [--moves | --disasters] [--transactions] [--network-threads]
+ * [--trace] [--bail]`: simulates clusters of complete nodes under faults, and checks the history of their clients'
+ * operations. Runs seeds 1 to 100 by default. A single `--seed` is run twice, to check that it is deterministic.
+ * Prints each failure with the command that reproduces it, how often each event occurred, and `N passed, N failed`.
+ * Exits with 1 unless all seeds passed.
  *
  * - `--trace` prints every event.
  * - `--bail` stops at the first failure.
@@ -12,6 +12,9 @@
  *   if it never reaches one of the actions or kinds of recovery.
  * - `--transactions` runs transactional clients and groups of both protocols, also with `--moves` or
  *   `--disasters`. A run of 100 seeds or more also fails if it never reaches one of their actions or outcomes.
+ * - `--network-threads` gives the brokers network threads, which stall, die and fail to start; not with
+ *   `--disasters`. A run of 100 seeds or more without `--transactions` also fails if it never reaches one of their
+ *   events.
  * - `--processes N` runs N seeds in parallel.
  */
 import { availableParallelism } from 'node:os'
@@ -24,6 +27,7 @@ import {
   replayCommand,
 } from './campaign.ts'
 import { expectedEvents } from './disasters/survive-disasters.ts'
+import { threadEvents } from './network-threads.ts'
 import { transactionEvents } from './transactions/transaction-load.ts'
 
 const SEEDS = 100
@@ -39,6 +43,7 @@ const { values } = parseArgs({
     moves: { type: 'boolean', default: false },
     disasters: { type: 'boolean', default: false },
     transactions: { type: 'boolean', default: false },
+    'network-threads': { type: 'boolean', default: false },
     trace: { type: 'boolean', default: false },
     bail: { type: 'boolean', default: false },
   },
@@ -53,6 +58,7 @@ const seeds = Number(values.seeds ?? (values.seed === undefined ? SEEDS : 1))
 const hasMoves = values.moves
 const hasDisasters = values.disasters
 const hasTransactions = values.transactions
+const hasNetworkThreads = values['network-threads']
 const nodes = Number(values.nodes ?? (hasMoves ? 4 : 3))
 const nodesMin = hasMoves ? 4 : hasDisasters ? 3 : 1
 if (!Number.isSafeInteger(first) || !(seeds >= 1) || !(nodes >= nodesMin && nodes <= 9)) {
@@ -61,11 +67,22 @@ if (!Number.isSafeInteger(first) || !(seeds >= 1) || !(nodes >= nodesMin && node
   )
   process.exit(2)
 }
+if (hasDisasters && hasNetworkThreads) {
+  process.stderr.write('--network-threads cannot be combined with --disasters.\n')
+  process.exit(2)
+}
 
 /** With `--disasters` and without `--nodes`, the simulation has a fourth broker for every third seed. */
 function requestOf(seed: number): SeedRequest {
   const isLarger = hasDisasters && values.nodes === undefined && seed % 3 === 0
-  return { seed, nodes: isLarger ? nodes + 1 : nodes, hasMoves, hasDisasters, hasTransactions }
+  return {
+    seed,
+    nodes: isLarger ? nodes + 1 : nodes,
+    hasMoves,
+    hasDisasters,
+    hasTransactions,
+    hasNetworkThreads,
+  }
 }
 
 const startMs = performance.now()
@@ -100,6 +117,7 @@ function finish(): never {
   const expected = [
     ...(hasDisasters ? expectedEvents : []),
     ...(hasTransactions ? transactionEvents : []),
+    ...(hasNetworkThreads && !hasTransactions ? Object.values(threadEvents) : []),
   ]
   const missed = passed >= SEEDS ? expected.filter((it) => !seen.has(it)) : []
   for (const event of missed) print(`FAIL never reached: ${event}`)

@@ -8,12 +8,18 @@ export const PARTITIONS = 3
 export const BATCH_BYTES_MAX = 3000
 
 const BURST_MAX = 8
-/** Average size of a record, including its share of the batch header. */
-const RECORD_BYTES = 170
+/** Average size of a record without its padding, including its share of the batch header. */
+const RECORD_OVERHEAD_BYTES = 70
+const PADDING_BYTES_MAX = 200
 
 /** Returns the approximate write rate of one producer. */
-export const bytesPerSecondOf = (pauseMsMax: number): number =>
-  Math.round(((BURST_MAX + 1) * RECORD_BYTES * 1000) / pauseMsMax)
+export function bytesPerSecondOf(
+  pauseMsMax: number,
+  paddingBytesMax: number = PADDING_BYTES_MAX,
+): number {
+  const recordBytes = RECORD_OVERHEAD_BYTES + paddingBytesMax / 2
+  return Math.round(((BURST_MAX + 1) * recordBytes * 1000) / pauseMsMax)
+}
 
 /** Returns the first word of a record's value, which identifies the record. The rest is padding. */
 export function valueOf(record: { readonly value: Uint8Array | null }): string {
@@ -27,6 +33,7 @@ export function producerWorkload(
   acks: Acks,
   onAcknowledged: (sentAtMs: number) => void,
   pauseMsMax = 200,
+  paddingBytesMax: number = PADDING_BYTES_MAX,
 ): ClientWorkload {
   return async (incarnation) => {
     const deliveryMsMax = incarnation.random.between(2000, 15_000)
@@ -40,6 +47,7 @@ export function producerWorkload(
           producer,
           acks,
           `${incarnation.name}/${sent++}`,
+          paddingBytesMax,
           onAcknowledged,
         )
         sending.add(one)
@@ -57,12 +65,13 @@ async function sendOne(
   producer: Producer,
   acks: Acks,
   value: string,
+  paddingBytesMax: number,
   onAcknowledged: (sentAtMs: number) => void,
 ): Promise<void> {
   const client = value.split('/', 1)[0]!
   const place = { client, topic: TOPIC, partition: random.integer(PARTITIONS), value }
   // Occasionally send a record so large that every leader rejects it.
-  const size = random.chance(0.01) ? BATCH_BYTES_MAX : random.integer(200)
+  const size = random.chance(0.01) ? BATCH_BYTES_MAX : random.integer(paddingBytesMax)
   const sentAtMs = nowMs()
   record({ kind: 'send', ...place, acks, isIdempotent: acks === -1 })
   try {

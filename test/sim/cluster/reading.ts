@@ -8,6 +8,7 @@ import { PARTITIONS, TOPIC, valueOf } from './producing.ts'
 export const GROUP = 'readers'
 
 const POLL_MS = 500
+const REREAD_MS_MAX = 5000
 const CONSUMED_MS_MAX = 60_000
 /** The client's minimum retry backoff. */
 const RETRY_MS_MIN = 80
@@ -108,6 +109,20 @@ export const tailingWorkload: ClientWorkload = async (incarnation) => {
     }
   }
   await consumer.close()
+}
+
+/** Workload that keeps fetching the topic from its start, so that large responses are sent from files. */
+export const rereadingWorkload: ClientWorkload = async (incarnation) => {
+  while (!incarnation.isOver) {
+    const consumer = await fromTheStart(incarnation)
+    try {
+      recordReads(incarnation, await consumer.poll(REREAD_MS_MAX))
+    } catch (error) {
+      ensureClientError(error)
+    }
+    await consumer.close()
+    await incarnation.sleep(incarnation.random.integer(REREAD_MS_MAX))
+  }
 }
 
 /** Workload that reads the whole topic after the producers have stopped. */

@@ -12,6 +12,12 @@ import {
   rollingRestart,
   HEALTHY_MS_MAX,
 } from './faults.ts'
+import {
+  ClusterThreads,
+  THREAD_PADDING_BYTES_MAX,
+  threadProperties,
+  threadSettings,
+} from './network-threads.ts'
 import { OffsetWatch } from './offset-watch.ts'
 import { ClusterOperations } from './operations.ts'
 import {
@@ -21,7 +27,13 @@ import {
   producerWorkload,
   TOPIC,
 } from './producing.ts'
-import { auditWorkload, consumeAll, tailingWorkload, groupMemberWorkload } from './reading.ts'
+import {
+  auditWorkload,
+  consumeAll,
+  tailingWorkload,
+  groupMemberWorkload,
+  rereadingWorkload,
+} from './reading.ts'
 import type { ReplicaAssignment } from './reassignments.ts'
 import { compareReplicas, ensureStoredAsAssigned } from './replicas.ts'
 import {
@@ -59,25 +71,37 @@ export interface SurviveOptions {
   readonly nodes: number
   readonly hasMoves?: boolean | undefined
   readonly hasTransactions?: boolean | undefined
+  readonly hasNetworkThreads?: boolean | undefined
   readonly say?: (line: string) => void
 }
 
 export function createClusterWorld(
   seed: number,
-  { hasMoves = false, hasTransactions = false, nodes, say }: SurviveOptions,
+  {
+    hasMoves = false,
+    hasNetworkThreads = false,
+    hasTransactions = false,
+    nodes,
+    say,
+  }: SurviveOptions,
 ): ClusterWorld {
   const settings = {
     ...(seed % 4 === 1 && slowDisks),
     ...(seed % 5 === 2 && slowLinks),
-    ...((hasMoves || hasTransactions) && fewPieces),
+    ...((hasMoves || hasTransactions || hasNetworkThreads) && fewPieces),
+    ...(hasNetworkThreads && threadSettings(seed)),
   }
   const isCalm = nodes > 1 && seed % 8 === 3
-  const properties = hasTransactions ? transactionProperties(seed, nodes) : []
+  const properties = [
+    ...(hasTransactions ? transactionProperties(seed, nodes) : []),
+    ...(hasNetworkThreads ? threadProperties(seed) : []),
+  ]
   return new ClusterWorld({
     seed,
     nodes,
     isCalm,
     hasMoves,
+    hasNetworkThreads,
     hasTransactions,
     properties,
     settings,
@@ -89,8 +113,9 @@ export function createClusterWorld(
 export async function survive(world: ClusterWorld): Promise<HistoryReport> {
   let stuck: Error | undefined
   const run = world.hasTransactions ? runTransactions : runCluster
+  const threads = world.hasNetworkThreads ? new ClusterThreads(world) : undefined
   try {
-    await world.simulation.complete(() => run(world), RUN_MS_MAX)
+    await world.simulation.complete(() => run(world, threads), RUN_MS_MAX)
   } catch (error) {
     stuck = error as Error
   }
@@ -116,13 +141,19 @@ async function startCluster(world: ClusterWorld): Promise<void> {
 async function stopCluster(
   world: ClusterWorld,
   assignments: readonly ReplicaAssignment[] | undefined,
+  threads: ClusterThreads | undefined,
 ): Promise<void> {
+  await threads?.awaitNothingHeld()
   world.close()
   for (const node of world.nodes) await node.stop()
+  threads?.ensureStopped()
   if (assignments !== undefined) ensureStoredAsAssigned(world.nodes, assignments)
 }
 
-async function runTransactions(world: ClusterWorld): Promise<void> {
+async function runTransactions(
+  world: ClusterWorld,
+  threads: ClusterThreads | undefined,
+): Promise<void> {
   await startCluster(world)
   const load = new TransactionLoad(world)
   await load.start(world.nodes.length)
@@ -130,16 +161,16 @@ async function runTransactions(world: ClusterWorld): Promise<void> {
   const watch = new OffsetWatch(world, SPARSE_PAUSE_MS_MAX, 1)
   const watcher = world.client('watcher', (incarnation) => watch.run(incarnation))
   const operations = world.hasMoves ? operate(world, load.clients.length) : undefined
-  await injectFaults(world, operations, watch, load.clients)
+  await injectFaults(world, operations, watch, load.clients, threads)
   const assignments = await operations?.finish()
   world.trace('all faults have ended')
   await load.finish()
   await watcher.finish()
-  await stopCluster(world, assignments)
+  await stopCluster(world, assignments, threads)
   load.checkCopies()
 }
 
-async function runCluster(world: ClusterWorld): Promise<void> {
+async function runCluster(world: ClusterWorld, threads: ClusterThreads | undefined): Promise<void> {
   await startCluster(world)
   await world.admin.createTopic({
     name: TOPIC,
@@ -151,19 +182,26 @@ async function runCluster(world: ClusterWorld): Promise<void> {
   /** Send time of the most recently acknowledged record, by producer. */
   const progress = new Map<string, number>()
   const pauseMsMax = world.hasMoves ? SPARSE_PAUSE_MS_MAX : undefined
+  const paddingBytesMax = threads && THREAD_PADDING_BYTES_MAX
   const producers = ([-1, -1, 1] as const).map((acks, index) => {
     const name = `producer${index + 1}`
     return world.client(
       name,
-      producerWorkload(acks, (sentAtMs) => void progress.set(name, sentAtMs), pauseMsMax),
+      producerWorkload(
+        acks,
+        (sentAtMs) => void progress.set(name, sentAtMs),
+        pauseMsMax,
+        paddingBytesMax,
+      ),
     )
   })
   const members = [1, 2].map((number) => world.client(`member${number}`, groupMemberWorkload))
   const readers = [...members, world.client('follower', tailingWorkload)]
+  if (threads !== undefined) readers.push(world.client('rereader', rereadingWorkload))
   const watch = new OffsetWatch(world, pauseMsMax)
   const watcher = world.client('watcher', (incarnation) => watch.run(incarnation))
-  const operations = world.hasMoves ? operate(world, producers.length) : undefined
-  await injectFaults(world, operations, watch, [...producers, ...readers])
+  const operations = world.hasMoves ? operate(world, producers.length, paddingBytesMax) : undefined
+  await injectFaults(world, operations, watch, [...producers, ...readers], threads)
   const assignments = await operations?.finish()
   world.trace('all faults have ended')
   await awaitProducerProgress(world, producers, progress)
@@ -174,15 +212,19 @@ async function runCluster(world: ClusterWorld): Promise<void> {
   await Promise.all([...readers, watcher].map((reader) => reader.finish()))
   await world.client('auditor', auditWorkload).finish()
   world.trace('the consumers have finished')
-  await stopCluster(world, assignments)
+  await stopCluster(world, assignments, threads)
 }
 
-function operate(world: ClusterWorld, producers: number): ClusterOperations<ClusterNode> {
+function operate(
+  world: ClusterWorld,
+  producers: number,
+  paddingBytesMax?: number,
+): ClusterOperations<ClusterNode> {
   return new ClusterOperations(world, (name) => world.simulation.random(name), {
     // If the simulation allows no failed writes, partitions need three replicas, so that two stay in sync while a
     // node restarts.
     replicasMin: world.isCalm ? 3 : 2,
-    loadBytesPerSecond: producers * bytesPerSecondOf(SPARSE_PAUSE_MS_MAX),
+    loadBytesPerSecond: producers * bytesPerSecondOf(SPARSE_PAUSE_MS_MAX, paddingBytesMax),
   })
 }
 
@@ -191,12 +233,14 @@ async function injectFaults(
   operations: ClusterOperations<ClusterNode> | undefined,
   watch: OffsetWatch,
   clients: readonly ClusterClient[],
+  threads: ClusterThreads | undefined,
 ): Promise<void> {
   const awaitHealthy = (when: string): Promise<void> =>
     operations?.awaitHealthy(when) ?? world.awaitHealthy(when, HEALTHY_MS_MAX)
   if (world.isCalm) return rollingRestart(world, awaitHealthy)
   let isOver = false
   injectClientFaults(world, clients, () => isOver)
+  threads?.injectFaults(() => isOver)
   if (operations === undefined) await injectFaultsOneByOne(world, FAULTS_MS)
   else await injectFaultsByRole(world, operations, watch, MOVING_FAULTS_MS)
   isOver = true

@@ -1,5 +1,5 @@
 import { plainLogger } from '@samsa/base'
-import { formatNode } from '@samsa/broker'
+import { formatNode, type RunningNode } from '@samsa/broker'
 import { ClientConnection, type ClusterOptions } from '@samsa/client'
 import {
   clientProperties,
@@ -30,7 +30,7 @@ export class SaslWorld {
   readonly client: SimHost = this.simulation.host('client')
   readonly logged: string[] = []
 
-  async start(overrides: readonly string[]): Promise<void> {
+  async start(overrides: readonly string[]): Promise<RunningNode> {
     const { doors } = this.node
     const scramUsers = scramMechanisms.map((mechanism) =>
       scramUser({ name: 'alice', mechanism, password: 'alice-secret' }, doors.random),
@@ -41,7 +41,7 @@ export class SaslWorld {
       clock: doors.clock,
       writeLine: (line) => void this.logged.push(line),
     })
-    await startSimulatedNode(this.node, [...settings, ...overrides], logger)
+    return startSimulatedNode(this.node, [...settings, ...overrides], logger)
   }
 
   login(mechanism: MechanismName, user = 'alice', password = 'alice-secret', more = ''): SaslLogin {
