@@ -20,9 +20,9 @@ import type {
   NetThreadMain,
   NetThreads,
 } from './net-threads.ts'
+import { AcceptedSocket, type TcpHandle } from './node-accepted-socket.ts'
 import { NodeClock } from './node-clock.ts'
 import { readFrom, readNowFrom } from './node-disk.ts'
-import { NodeSocket } from './node-socket.ts'
 import { setImmediate } from './node-timers.ts'
 
 /** A network thread's garbage is short-lived and small, so V8's default young generation would only waste memory. */
@@ -36,7 +36,7 @@ interface NetWorkerData {
 
 /** An accepted connection on its way to a network thread. */
 export interface MovedSocket {
-  readonly stream: net.Socket
+  readonly handle: TcpHandle
   readonly sendBufferBytes: number
 }
 
@@ -49,39 +49,27 @@ export function canMoveSockets(): boolean {
 
 export class NodeNetThreads implements NetThreads {
   readonly #workerUrl: URL
-  readonly #countAccepted: () => () => void
 
-  /**
-   * The worker module must call `runNetThread`. `countAccepted` counts one more open connection until the function
-   * that it returns is called.
-   */
-  constructor(workerUrl: URL, countAccepted: () => () => void) {
+  /** The worker module must call `runNetThread`. */
+  constructor(workerUrl: URL) {
     this.#workerUrl = workerUrl
-    this.#countAccepted = countAccepted
   }
 
   start(setup: unknown, handlers: NetThreadHandlers): NetThread {
-    return new NodeNetThread(this.#workerUrl, setup, handlers, this.#countAccepted)
+    return new NodeNetThread(this.#workerUrl, setup, handlers)
   }
 }
 
 class NodeNetThread implements NetThread {
   readonly #queue: MessagePort
-  readonly #countAccepted: () => () => void
   /** Undefined if Node.js could not create the worker. */
   readonly #worker: Worker | undefined
   #failure: Error | undefined
   #isStopped: boolean
 
-  constructor(
-    url: URL,
-    setup: unknown,
-    handlers: NetThreadHandlers,
-    countAccepted: () => () => void,
-  ) {
+  constructor(url: URL, setup: unknown, handlers: NetThreadHandlers) {
     const { port1, port2 } = new MessageChannel()
     this.#queue = port1
-    this.#countAccepted = countAccepted
     this.#failure = undefined
     this.#isStopped = false
     const onExit = (): void => {
@@ -120,15 +108,15 @@ class NodeNetThread implements NetThread {
   }
 
   sendSocket(socket: Socket): (() => void) | undefined {
-    if (this.#worker === undefined || !(socket instanceof NodeSocket)) return undefined
-    const { stream, sendBufferBytes } = socket
+    if (this.#worker === undefined || !(socket instanceof AcceptedSocket)) return undefined
     try {
-      const moved: MovedSocket = { stream, sendBufferBytes }
-      this.#queue.postMessage(moved, [stream as unknown as Transferable])
+      return socket.move((handle, sendBufferBytes) => {
+        const moved: MovedSocket = { handle, sendBufferBytes }
+        this.#queue.postMessage(moved, [handle as unknown as Transferable])
+      })
     } catch {
       return undefined
     }
-    return this.#countAccepted()
   }
 
   stop(): void {

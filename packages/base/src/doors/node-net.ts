@@ -1,12 +1,14 @@
 import net from 'node:net'
 import { hostname } from 'node:os'
 
+import { assert } from '../errors.ts'
 import type { Address, ListenOptions, Listener, Net, Socket } from './net.ts'
 import type { NetThreads } from './net-threads.ts'
+import { AcceptedSocket, type AcceptedSocketHost, type TcpHandle } from './node-accepted-socket.ts'
 import { FileSending, LazySystemCalls, type SystemCalls } from './node-file-sending.ts'
 import { listenEverywhere, systemResolver, type HostResolver } from './node-listener.ts'
 import { canMoveSockets, type MovedSocket, NodeNetThreads } from './node-net-threads.ts'
-import { connectSocket, detachHandle, NodeSocket, ReadBuffer, wrapHandle } from './node-socket.ts'
+import { connectSocket, ReadBuffer, wrapStream } from './node-socket.ts'
 import { NodeTls } from './node-tls.ts'
 import type { TlsSettings } from './tls.ts'
 
@@ -39,17 +41,13 @@ const READ_BUFFER_BYTES = 64 * 1024
 
 /** The internal handle of a listening `net.Server`. Node installs its accept callback as `onconnection`. */
 interface ServerHandle {
-  onconnection?: (status: number, handle: AcceptedHandle | undefined) => void
-}
-
-interface AcceptedHandle {
-  close(): void
+  onconnection?: (status: number, handle: TcpHandle | undefined) => void
 }
 
 /**
- * The real `Net`. Accepted connections are taken as raw handles and wrapped in a `net.Socket` that reads into a
- * shared buffer, because the socket from Node's `connection` event allocates a buffer for every read. Falls back to
- * that event if Node's internal handle has an unexpected shape.
+ * The real `Net`. Accepted connections are taken as raw handles (`AcceptedSocket`), because the socket from Node's
+ * `connection` event allocates a buffer for every read. Falls back to that event if Node's internal handle has an
+ * unexpected shape.
  */
 export class NodeNet implements Net {
   readonly #buffer: ReadBuffer | undefined
@@ -104,17 +102,15 @@ export class NodeNet implements Net {
 
   threads(): NetThreads | undefined {
     if (this.#threadUrl === undefined || !canMoveSockets()) return undefined
-    return new NodeNetThreads(this.#threadUrl, () => {
-      this.#acceptedCount++
-      return this.#onAcceptedClose
-    })
+    return new NodeNetThreads(this.#threadUrl)
   }
 
   /** Takes over a connection that another thread has accepted. */
-  adopt({ stream, sendBufferBytes }: MovedSocket): Socket {
+  adopt({ handle, sendBufferBytes }: MovedSocket): Socket {
+    const buffer = this.#buffer
+    assert(buffer !== undefined, 'a network thread must read into its own buffer')
     const files = new FileSending(this.#calls, sendBufferBytes)
-    if (this.#buffer === undefined) return new NodeSocket(stream, false, files)
-    return wrapHandle(detachHandle(stream), this.#buffer, files)
+    return this.#accept(handle, { buffer, files, onClosed: this.#onAcceptedClose })
   }
 
   connect(to: Address, tls?: TlsSettings): Socket {
@@ -130,9 +126,13 @@ export class NodeNet implements Net {
     server.on('error', () => {})
     if (!this.#holdsProcess) server.unref()
     if (this.#acceptHandles(server, files, onConnection)) return
-    server.on('connection', (socket) => {
-      if (!this.#hasRoom()) return void socket.destroy()
-      onConnection(this.#counted(new NodeSocket(socket, false, files)))
+    server.on('connection', (stream) => {
+      if (!this.#hasRoom()) return void stream.destroy()
+      const socket = wrapStream(stream, files)
+      this.#acceptedCount++
+      socket.whenClosed(this.#onAcceptedClose)
+      if (!this.#holdsProcess) socket.unref()
+      onConnection(socket)
     })
   }
 
@@ -144,9 +144,10 @@ export class NodeNet implements Net {
     const buffer = this.#buffer
     const handle = handleOf(server)
     if (buffer === undefined || handle?.onconnection === undefined) return false
+    const host = { buffer, files, onClosed: this.#onAcceptedClose }
     handle.onconnection = (status, accepted) => {
       if (status !== 0 || accepted === undefined) return
-      if (this.#hasRoom()) onConnection(this.#counted(wrapHandle(accepted, buffer, files)))
+      if (this.#hasRoom()) onConnection(this.#accept(accepted, host))
       else accepted.close()
     }
     return true
@@ -158,11 +159,10 @@ export class NodeNet implements Net {
     return hasRoom
   }
 
-  #counted(socket: NodeSocket): NodeSocket {
+  #accept(handle: TcpHandle, host: AcceptedSocketHost): AcceptedSocket {
     this.#acceptedCount++
-    socket.whenClosed(this.#onAcceptedClose)
-    if (!this.#holdsProcess) socket.unref()
-    return socket
+    if (!this.#holdsProcess) handle.unref()
+    return new AcceptedSocket(handle, host)
   }
 }
 

@@ -37,6 +37,12 @@ interface StreamSink {
   ): void
 }
 
+/** The addresses of a connection. `local` is absent for an outgoing one, which is not established yet. */
+interface Ends {
+  readonly local?: Address
+  readonly remote: Address
+}
+
 /** A write queued until the connection is established. */
 interface EarlyWrite {
   readonly pieces: readonly Uint8Array[]
@@ -91,7 +97,7 @@ export class NodeSocket implements Socket {
     socket: net.Socket,
     hasReadHook: boolean,
     files: FileSending,
-    connectingTo?: Address,
+    { local, remote }: Ends,
   ) {
     this.#socket = socket
     this.#files = files
@@ -99,12 +105,12 @@ export class NodeSocket implements Socket {
     this.#hasReadHook = hasReadHook
     this.#handle = handleOf(socket)
     this.#sink = socket as unknown as StreamSink
-    this.#local = addressOf(socket.localAddress, socket.localPort)
-    this.#remote = connectingTo ?? addressOf(socket.remoteAddress, socket.remotePort)
-    this.#description = `connection ${connectingTo === undefined ? 'from' : 'to'} ${addressText(this.#remote)}`
+    this.#local = local ?? addressOf(socket.localAddress, socket.localPort)
+    this.#remote = remote
+    this.#description = `connection ${local === undefined ? 'to' : 'from'} ${addressText(remote)}`
     this.#handlers = undefined
     this.#unsentBytes = 0
-    this.#early = connectingTo === undefined ? undefined : []
+    this.#early = local === undefined ? [] : undefined
     this.#isDestroyed = false
     this.#failure = null
     this.#isEnding = false
@@ -127,11 +133,6 @@ export class NodeSocket implements Socket {
   /** The underlying Node socket, for wrapping in TLS. */
   get stream(): net.Socket {
     return this.#socket
-  }
-
-  /** The send buffer size of the listener that accepted this connection. */
-  get sendBufferBytes(): number {
-    return this.#files.sendBufferBytes
   }
 
   /** Calls `callback` once the socket's file descriptor is closed. */
@@ -298,30 +299,11 @@ function forgetOwner(handle: object): void {
   }
 }
 
-/** Takes the raw handle away from a socket that has not been read or written, for `wrapHandle`. */
-export function detachHandle(socket: net.Socket): unknown {
-  const handle = handleOf(socket)
-  Reflect.set(socket, '_handle', null)
-  return handle
-}
-
-/** Wraps the raw handle of an accepted connection in a socket that reads into `buffer`. */
-export function wrapHandle(handle: unknown, buffer: ReadBuffer, files: FileSending): NodeSocket {
-  const bytes = buffer.forSocket()
-  const socket = new net.Socket({
-    handle,
-    allowHalfOpen: true,
-    manualStart: true,
-    onread: { buffer: bytes, callback: (count: number) => read(count) },
-  } as net.SocketConstructorOpts)
-  socket.setNoDelay(true)
-  socket.setKeepAlive(true)
-  const wrapped = new NodeSocket(socket, true, files)
-  const read = (count: number): boolean => {
-    wrapped.onRead(bytes.subarray(0, count))
-    return true
-  }
-  return wrapped
+/** Wraps a socket from Node's `connection` event, which reads through its stream. */
+export function wrapStream(socket: net.Socket, files: FileSending): NodeSocket {
+  const local = addressOf(socket.localAddress, socket.localPort)
+  const remote = addressOf(socket.remoteAddress, socket.remotePort)
+  return new NodeSocket(socket, false, files, { local, remote })
 }
 
 export function connectSocket(
@@ -331,13 +313,13 @@ export function connectSocket(
   lookUp: HostResolver,
 ): NodeSocket {
   const base = connectOptions(to, lookUp)
-  if (buffer === undefined) return new NodeSocket(startConnect(base), false, files, to)
+  if (buffer === undefined) return new NodeSocket(startConnect(base), false, files, { remote: to })
   const bytes = buffer.forSocket()
   const socket = startConnect({
     ...base,
     onread: { buffer: bytes, callback: (count: number) => read(count) },
   })
-  const wrapped = new NodeSocket(socket, true, files, to)
+  const wrapped = new NodeSocket(socket, true, files, { remote: to })
   const read = (count: number): boolean => {
     wrapped.onRead(bytes.subarray(0, count))
     return true

@@ -5,6 +5,7 @@ import type { ConnectionOptions, SecureContext, TLSSocket } from 'node:tls'
 import { assert } from '../errors.ts'
 import { NetError } from './net.ts'
 import type { Address, HandshakeHandlers, Socket, TlsHandshake, TlsServing } from './net.ts'
+import { AcceptedSocket } from './node-accepted-socket.ts'
 import type { HostResolver } from './node-listener.ts'
 import { connectOptions, NodeSocket } from './node-socket.ts'
 import { buildSecureContext, tlsClientOptions } from './node-tls-context.ts'
@@ -33,7 +34,10 @@ export class NodeTls implements TlsServing {
   }
 
   accept(socket: Socket, settings: TlsSettings, handlers: HandshakeHandlers): TlsHandshake {
-    assert(socket instanceof NodeSocket, 'NodeTls can only wrap a NodeSocket')
+    assert(
+      socket instanceof AcceptedSocket || socket instanceof NodeSocket,
+      'NodeTls can only wrap a socket that NodeNet has accepted',
+    )
     const secured = this.#serverOver(socket.stream, settings)
     const open = (): Socket => new NodeTlsSocket(secured, this.#buffers, socket.remote, false)
     return new NodeTlsHandshake(secured, settings, open, handlers)
