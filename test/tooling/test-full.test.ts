@@ -72,7 +72,7 @@ test('a name that selects no suite is an error, and nothing runs', () => {
 test('every suite names a script of package.json', () => {
   const manifest = readFileSync(join(repository, 'package.json'), 'utf8')
   const { scripts } = JSON.parse(manifest) as { scripts: Record<string, string> }
-  const named = runFull({}, '--list').lines.map((line) => line.split(/ +/)[2])
+  const named = runFull({}, '--list').lines.map((line) => / pnpm (\S+)/.exec(line)?.[1])
   expect(named).toContain('mutants')
   expect(Object.keys(scripts)).toEqual(expect.arrayContaining([...new Set(named)]))
 })
