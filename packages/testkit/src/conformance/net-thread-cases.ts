@@ -126,7 +126,7 @@ export const netThreadCases: readonly DoorCase[] = [
     async check(world) {
       const { near, far, close } = await acceptAssembling(world)
       const other = await acceptOne(world)
-      const refused = Promise.withResolvers<Frame>()
+      let refused = Promise.withResolvers<Frame>()
       far.takesFrame = (frame) => {
         far.socket.pause()
         refused.resolve(frame)
@@ -137,9 +137,13 @@ export const netThreadCases: readonly DoorCase[] = [
       near.socket.end()
       const frame = await refused.promise
       const calls = [...far.calls]
-      far.takesFrame = () => true
       await pingPong(other, 10)
+      // By now, later input waits behind the frame.
+      refused = Promise.withResolvers<Frame>()
+      far.socket.resume()
+      expect(await refused.promise).toBe(frame)
       expect(far.calls).toEqual(calls)
+      far.takesFrame = () => true
       far.inside(() => far.socket.resume())
       await far.ended
       expect(far.frames[0]).toBe(frame)

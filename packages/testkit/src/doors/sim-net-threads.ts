@@ -195,7 +195,16 @@ export class SimNetThread implements NetThread {
     return {
       readNow(file, into, position) {
         simulation.spendUs(diskReadUs.low)
-        return disk.readBorrowed(file, into, position)
+        try {
+          return disk.readBorrowed(file, into, position)
+        } catch (error) {
+          if (error instanceof DiskError) throw error
+          // The caller may be a microtask, in which an exception would end the process without naming the seed.
+          simulation.schedule(0, Phase.timer, undefined, () => {
+            throw error
+          })
+          return 0
+        }
       },
       read: (file, into, position, done) => {
         simulation.schedule(this.#draw(diskReadUs), Phase.io, this.#process, () => {
