@@ -71,6 +71,7 @@ export function createNetworkThreads(parts: NodeParts): NetworkThreads | undefin
     clock: doors.clock,
     logger,
     threadsMax: nodeConfig.live((config) => networkThreadsMaxOf(config, support)),
+    hasStormThread: isEnabled(nodeConfig, support),
     frameBytesMax: frameBudgetOf(nodeConfig).largeFramesBytesMax,
   })
 }

@@ -32,7 +32,7 @@ export interface HandshakeThrottleOptions {
   readonly share: number
   /** Returns the monotonic time at which the node last received a Kafka request. */
   readonly lastRequestMs: () => number
-  /** Returns the time that a response to a ClientHello takes in each network thread; 0 without such threads. */
+  /** Returns the time that the latest response to a ClientHello takes in each network thread; 0 if it used none. */
   readonly offloadedCostMs?: (() => number) | undefined
   /** Responds to one queued ClientHello. Returns false if there is none. */
   readonly respondToNext: () => boolean
@@ -50,6 +50,8 @@ export class HandshakeThrottle {
   #creditedAtMs: number
   /** Moving average of the time that one handshake takes. */
   #costMs: number
+  /** The last time at which handshakes had used more than their share. */
+  #exhaustedAtMs: number
   #isDue: boolean
   #timer: Timer | undefined
 
@@ -59,6 +61,7 @@ export class HandshakeThrottle {
     this.#creditMs = OPENING_BURST_MS
     this.#creditedAtMs = this.#openedAtMs
     this.#costMs = UNTIMED_MS
+    this.#exhaustedAtMs = -Infinity
     this.#isDue = false
     this.#timer = undefined
   }
@@ -67,6 +70,11 @@ export class HandshakeThrottle {
   capacity(): number {
     const share = this.#isServing(this.#earn()) ? this.#options.share : 1
     return (Math.max(0, this.#creditMs) + share * WAIT_MS) / this.#costMs
+  }
+
+  /** Whether handshakes have used up their burst allowance and had to wait, within the last seconds. */
+  isThrottling(): boolean {
+    return this.#options.clock.monotonicMs() - this.#exhaustedAtMs < WAIT_MS
   }
 
   /** Schedules the processing of queued handshakes. Call when a ClientHello is queued. */
@@ -96,6 +104,7 @@ export class HandshakeThrottle {
       const costMs = nowMs - beganMs + UNTIMED_MS + (this.#options.offloadedCostMs?.() ?? 0)
       this.#costMs += (costMs - this.#costMs) / 16
       if (this.#isServing(nowMs)) this.#creditMs -= costMs
+      if (this.#creditMs < 0) this.#exhaustedAtMs = nowMs
     } while (nowMs < untilMs && this.#creditMs >= 0)
     this.wake()
   }

@@ -1,6 +1,6 @@
 import { addressText, LogThrottle } from '@samsa/base'
 import type { Address, Clock, HandshakeFailure, Logger, Socket, Timer } from '@samsa/base'
-import type { TlsHandshake, TlsServing } from '@samsa/base'
+import type { HandshakeHandlers, TlsHandshake, TlsSettings } from '@samsa/base'
 import type { ForeignProtocolLog } from './foreign-protocol.ts'
 import { HandshakeThrottle } from './handshake-throttle.ts'
 import type { ListenerTls } from './listener-definition.ts'
@@ -38,9 +38,19 @@ const unmapped: HandshakeFailure = {
   reason: "no rule of ssl.principal.mapping.rules matches the subject of the peer's certificate",
 }
 
+/** Runs TLS handshakes: `TlsServing`, or `NetworkThreads`, which must know whether the listener is throttling them. */
+interface HandshakeDoor {
+  accept(
+    socket: Socket,
+    settings: TlsSettings,
+    handlers: HandshakeHandlers,
+    isStorm: boolean,
+  ): TlsHandshake
+  handshakeCostMs?(isStorm: boolean): number
+}
+
 export interface HandshakesOptions {
-  /** Runs the handshakes. `handshakeCostMs` is present if they run in network threads. */
-  readonly door: Pick<TlsServing, 'accept'> & { readonly handshakeCostMs?: number }
+  readonly door: HandshakeDoor
   readonly clock: Clock
   readonly logger: Pick<Logger, 'log'>
   readonly foreignProtocols: ForeignProtocolLog
@@ -59,6 +69,7 @@ export interface HandshakesOptions {
 interface Pending {
   readonly remote: Address
   readonly beganMs: number
+  readonly isStorm: boolean
   readonly handshake: TlsHandshake
   readonly deadline: Timer
 }
@@ -75,6 +86,8 @@ export class Handshakes {
   readonly #queued: Pending[]
   readonly #scheduler: HandshakeThrottle
   readonly #throttle: LogThrottle
+  /** The time that the latest response to a ClientHello takes in each network thread. */
+  #offloadedCostMs: number
 
   constructor(options: HandshakesOptions) {
     const { clock, lastRequestMs, tls } = options
@@ -82,11 +95,12 @@ export class Handshakes {
     this.#options = options
     this.#awaited = new Set()
     this.#queued = []
+    this.#offloadedCostMs = 0
     this.#scheduler = new HandshakeThrottle({
       clock,
       share: tls.handshakeShare,
       lastRequestMs,
-      offloadedCostMs: () => options.door.handshakeCostMs ?? 0,
+      offloadedCostMs: () => this.#offloadedCostMs,
       respondToNext,
     })
     this.#throttle = new LogThrottle(clock, LOG_INTERVAL_MS)
@@ -100,15 +114,22 @@ export class Handshakes {
       socket.destroy()
       return this.#report(remote, tooMany)
     }
+    const isStorm = this.#scheduler.isThrottling()
     const pending: Pending = {
       remote,
+      isStorm,
       beganMs: clock.monotonicMs(),
       deadline: clock.setTimer(HANDSHAKE_MS_MAX, () => this.#fail(pending, late)),
-      handshake: door.accept(socket, tls.settings(), {
-        onHello: () => this.#enqueue(pending),
-        onSecured: (secured, certificate) => this.#secured(pending, secured, certificate),
-        onFailed: (failure) => this.#fail(pending, failure),
-      }),
+      handshake: door.accept(
+        socket,
+        tls.settings(),
+        {
+          onHello: () => this.#enqueue(pending),
+          onSecured: (secured, certificate) => this.#secured(pending, secured, certificate),
+          onFailed: (failure) => this.#fail(pending, failure),
+        },
+        isStorm,
+      ),
     }
     this.#await(pending)
   }
@@ -139,6 +160,7 @@ export class Handshakes {
     const isOverloaded = this.#options.clock.monotonicMs() - first.beganMs > IN_ORDER_MS_MAX
     const next = isOverloaded ? this.#queued.pop()! : this.#queued.shift()!
     this.#await(next)
+    this.#offloadedCostMs = this.#options.door.handshakeCostMs?.(next.isStorm) ?? 0
     next.handshake.proceed()
     return true
   }

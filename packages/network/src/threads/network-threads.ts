@@ -23,6 +23,8 @@ export interface NetworkThreadsOptions {
   readonly logger: Pick<Logger, 'log'>
   /** The `num.network.threads` setting. Called for each connection, because it can change. */
   readonly threadsMax: () => number
+  /** Whether one thread may take the connections of a TLS handshake storm even while `threadsMax` is 0. */
+  readonly hasStormThread?: boolean
   /** The memory budget for requests, of which each thread may use an equal share for its frames. */
   readonly frameBytesMax: number
   /** Size of each of a thread's two message rings. Tests make it small, down to 160 KiB, so that they fill up. */
@@ -73,9 +75,20 @@ export class NetworkThreads {
     return this.#withThread((thread) => thread.accept(socket, undefined)) ?? socket
   }
 
-  /** Like `TlsServing.accept`, but the handshake and the connection's encryption run in a thread. */
-  accept(socket: Socket, settings: TlsSettings, handlers: HandshakeHandlers): TlsHandshake {
-    const moved = this.#withThread((thread) => thread.accept(socket, { settings, handlers }))
+  /**
+   * Like `TlsServing.accept`, but the handshake and the connection's encryption run in a thread. `isStorm` says that
+   * the listener's handshakes are being throttled.
+   */
+  accept(
+    socket: Socket,
+    settings: TlsSettings,
+    handlers: HandshakeHandlers,
+    isStorm = false,
+  ): TlsHandshake {
+    const moved = this.#withThread(
+      (thread) => thread.accept(socket, { settings, handlers }),
+      isStorm,
+    )
     if (moved !== undefined) return moved
     const { net } = this.#options
     assert(net.tls !== undefined, 'accepting a TLS connection requires a network with TLS')
@@ -89,8 +102,8 @@ export class NetworkThreads {
   }
 
   /** The time that each thread spends, on average, when the node responds to one TLS ClientHello. */
-  get handshakeCostMs(): number {
-    const threadsMax = this.#usableCount()
+  handshakeCostMs(isStorm: boolean): number {
+    const threadsMax = this.#usableCount(isStorm)
     return threadsMax > 0 ? this.#handshakeCostMs / threadsMax : 0
   }
 
@@ -115,15 +128,20 @@ export class NetworkThreads {
   }
 
   /** Returns how many threads may take connections, including those that would have to be started. */
-  #usableCount(): number {
+  #usableCount(isStorm: boolean): number {
     if (this.#closing !== undefined) return 0
     const mayStart = this.#startFailures < START_FAILURES_MAX
-    return Math.min(this.#options.threadsMax(), mayStart ? Infinity : this.#serving.length)
+    const { hasStormThread = false, threadsMax } = this.#options
+    const wanted = Math.max(threadsMax(), isStorm && hasStormThread ? 1 : 0)
+    return Math.min(wanted, mayStart ? Infinity : this.#serving.length)
   }
 
   /** Gives a connection to the thread that has the fewest. Returns undefined if no thread takes it. */
-  #withThread<Result>(use: (thread: NetworkThread) => Result | undefined): Result | undefined {
-    const threadsMax = this.#usableCount()
+  #withThread<Result>(
+    use: (thread: NetworkThread) => Result | undefined,
+    isStorm = false,
+  ): Result | undefined {
+    const threadsMax = this.#usableCount(isStorm)
     if (threadsMax === 0) return undefined
     let least: NetworkThread | undefined
     for (const thread of this.#serving.slice(0, threadsMax)) {

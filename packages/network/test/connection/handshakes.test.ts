@@ -9,7 +9,13 @@ import {
 import { FakeSocket, ManualClock, turn, until } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
 import { HandshakeThrottle } from '../../src/connection/handshake-throttle.ts'
-import { AWAITED_MAX, HANDSHAKE_MS_MAX, QUEUED_MAX } from '../../src/connection/handshakes.ts'
+import type { ForeignProtocolLog } from '../../src/connection/foreign-protocol.ts'
+import {
+  AWAITED_MAX,
+  HANDSHAKE_MS_MAX,
+  Handshakes,
+  QUEUED_MAX,
+} from '../../src/connection/handshakes.ts'
 import {
   ANONYMOUS,
   ConnectionQuotas,
@@ -167,4 +173,38 @@ test('a listener past its startup burst queues only what it can handle within se
   expect(pace.capacity()).toBeGreaterThan(QUEUED_MAX)
   await clock.advance(60_000)
   expect(pace.capacity()).toBeCloseTo(325, -1)
+})
+
+test('connections belong to a storm from when the burst allowance is used up until it subsides', async () => {
+  const clock = new ManualClock()
+  const storms: boolean[] = []
+  const handshakes = new Handshakes({
+    door: {
+      accept(socket, settings, handlers, isStorm) {
+        storms.push(isStorm)
+        return door.accept(socket, settings, handlers)
+      },
+      handshakeCostMs: () => 1600,
+    },
+    clock,
+    logger: silentLogger,
+    foreignProtocols: {} as ForeignProtocolLog,
+    listenerName: 'SSL',
+    tls: { settings: () => ({}) as TlsSettings, principalOf: () => ANONYMOUS, handshakeShare: 0.2 },
+    lastRequestMs: () => clock.monotonicMs(),
+    onSecured: () => {},
+    onClosed: () => {},
+  })
+  const secure = async (): Promise<void> => {
+    const peer = new Peer()
+    handshakes.begin(peer)
+    peer.handshake!.onHello()
+    await until(() => peer.isSecured, 'the peer is secured')
+  }
+  await secure()
+  await secure()
+  handshakes.begin(new Peer())
+  await clock.advance(2000)
+  handshakes.begin(new Peer())
+  expect(storms).toEqual([false, false, true, false])
 })

@@ -1,4 +1,4 @@
-import type { HandshakeFailure, Net, TlsSettings } from '@samsa/base'
+import type { HandshakeFailure, Net, Socket, TlsSettings } from '@samsa/base'
 import { acceptOne, pattern, pingPong, type ProbedConnection } from '@samsa/testkit/conformance'
 import { describe, expect, test } from 'vitest'
 import { createPoisoningProgram } from '../support/poisoning-program.ts'
@@ -106,13 +106,46 @@ test(
   ),
 )
 
+test.each([
+  [true, true, 'a thread'],
+  [true, false, 'the main thread'],
+  [false, true, 'the main thread'],
+])(
+  'without threads, with hasStormThread %s and isStorm %s, %s takes a TLS connection',
+  (hasStormThread, isStorm, where) => {
+    const tls = { accept: () => onMain, check: () => Promise.resolve() }
+    const onMain = { proceed: () => {}, abort: () => {} }
+    return withThreads(
+      async ({ peer, threaded, threads }) => {
+        const accepted = Promise.withResolvers<Socket>()
+        const at = { host: 'node', port: 0, backlog: 1 }
+        const { address } = await threaded.doors.net.listen(at, accepted.resolve)
+        peer.net.connect(address).start({ onData: () => {}, onEnd: () => {}, onClose: () => {} })
+        const handlers = { onHello: () => {}, onSecured: () => {}, onFailed: () => {} }
+        const handshake = threads.accept(
+          await accepted.promise,
+          {} as TlsSettings,
+          handlers,
+          isStorm,
+        )
+        const isMoved = where === 'a thread'
+        expect([handshake !== onMain, threads.handshakeCostMs(isStorm) > 0]).toEqual([
+          isMoved,
+          isMoved,
+        ])
+      },
+      { hasStormThread, threadsMax: () => 0, net: { tls: () => tls } as unknown as Net },
+    )()
+  },
+)
+
 describe('threads that fail to start', () => {
   test(
     'after three, the main thread serves new connections',
     withThreads(async (world) => {
       await failStarts(world, 3)
       await open(world, 1)
-      expect([countsOf(world), world.threads.handshakeCostMs]).toEqual([[], 0])
+      expect([countsOf(world), world.threads.handshakeCostMs(false)]).toEqual([[], 0])
       expect(warningsOf(world)).toEqual([expect.stringContaining('fail to start')])
     }),
   )
