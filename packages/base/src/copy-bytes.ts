@@ -4,7 +4,7 @@ const NATIVE_COPY_BYTES_MIN = 512
 /**
  * Copies `source` into `target` at `position`, like `target.set(source, position)`. The two must not overlap. Use it
  * wherever one of them may be in a `SharedArrayBuffer`: V8 copies shared memory one byte at a time unless both sides
- * are equally aligned, which is fifty times slower than `memcpy`.
+ * are equally aligned, which is about forty times slower than `memcpy`.
  */
 export function copyBytes(source: Uint8Array, target: Uint8Array, position: number): void {
   if (source.length < NATIVE_COPY_BYTES_MIN || !(isShared(source) || isShared(target))) {

@@ -7,7 +7,7 @@ import type { FileRange } from './doors/net.ts'
  */
 export interface FileSpan {
   readonly byteLength: number
-  /** Where the bytes are, for a network thread that sends them itself. The file stays open as long as this span. */
+  /** Locates the bytes for a network thread that sends them. The file stays open as long as this span does. */
   readonly range: FileRange
   /**
    * Fills the buffer from this file range, starting at the given position and stopping at the range's end. A short

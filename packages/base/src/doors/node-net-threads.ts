@@ -34,7 +34,7 @@ interface NetWorkerData {
   readonly queue: MessagePort
 }
 
-/** An accepted connection on its way to a network thread. */
+/** An accepted connection that is being transferred to a network thread. */
 export interface MovedSocket {
   readonly handle: TcpHandle
   readonly sendBufferBytes: number
@@ -150,7 +150,7 @@ export function runNetThread(
   parent.on('message', () => program.onWake())
 }
 
-/** Only the main thread knows a descriptor's path, and it reads the file again to report an error. */
+/** Placeholder path for a network thread's read errors. The main thread repeats the read and reports the real path. */
 const BORROWED_PATH = 'a log segment'
 
 const borrowedFiles: BorrowedFiles = {

@@ -8,10 +8,10 @@ const COUNT_KEY = 'num.network.threads'
 const ENABLE_KEY = 'samsa.network.threads.enable'
 /** On fewer cores, network threads would only compete with the main thread and the disk's threads. */
 const CORES_MIN = 4
-/** Each network thread has its own heap, and one main thread cannot keep more of them busy. */
+/** Each network thread has its own heap, and one main thread cannot keep more than this many busy. */
 const THREADS_MAX = 32
 
-/** What decides, besides its config, whether a broker has network threads. */
+/** The platform and defaults that, with a broker's config, decide whether it has network threads. */
 export interface NetworkThreadSupport extends NetworkThreadDefaults {
   /** Whether the network can serve sockets in threads. */
   readonly isSupported: boolean

@@ -37,7 +37,7 @@ export function createRealDoors(logger: Logger, options: RealDoorsOptions = {}):
 
 /**
  * The disk and the network each load the native library when they first need it. A failure is logged once, to
- * correct the `fast paths` line of the start. Embedded and test nodes, which omit info lines, stay quiet.
+ * correct the `fast paths` line logged at startup. Embedded and test nodes omit info lines, and log neither.
  */
 function createSystemCallsLoader(logger: Logger): () => SystemCalls | undefined {
   let hasFailed = false

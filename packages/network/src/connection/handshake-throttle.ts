@@ -32,7 +32,7 @@ export interface HandshakeThrottleOptions {
   readonly share: number
   /** Returns the monotonic time at which the node last received a Kafka request. */
   readonly lastRequestMs: () => number
-  /** Returns the time that the latest response to a ClientHello takes in each network thread; 0 if it used none. */
+  /** Returns the estimated network thread time for the latest ClientHello, per thread; 0 if no thread handles it. */
   readonly offloadedCostMs?: (() => number) | undefined
   /** Responds to one queued ClientHello. Returns false if there is none. */
   readonly respondToNext: () => boolean
@@ -72,7 +72,7 @@ export class HandshakeThrottle {
     return (Math.max(0, this.#creditMs) + share * WAIT_MS) / this.#costMs
   }
 
-  /** Whether handshakes have used up their burst allowance and had to wait, within the last seconds. */
+  /** Whether handshakes have used up their burst allowance and had to wait, within the last `WAIT_MS`. */
   isThrottling(): boolean {
     return this.#options.clock.monotonicMs() - this.#exhaustedAtMs < WAIT_MS
   }

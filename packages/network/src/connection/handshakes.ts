@@ -86,7 +86,7 @@ export class Handshakes {
   readonly #queued: Pending[]
   readonly #scheduler: HandshakeThrottle
   readonly #throttle: LogThrottle
-  /** The time that the latest response to a ClientHello takes in each network thread. */
+  /** Estimated network thread time for the latest ClientHello, divided by the number of threads. */
   #offloadedCostMs: number
 
   constructor(options: HandshakesOptions) {

@@ -6,7 +6,7 @@ import { checksPosition } from './messages.ts'
 const PREFIX_BYTES = 4
 /** The size prefix and the API key of a request. */
 const PEEKED_BYTES = 6
-/** Smaller frames cost the main thread less to copy and check than to lease from a network thread. */
+/** Smaller frames cost the main thread less to copy and check than to borrow from a network thread's memory. */
 const ASSEMBLED_BYTES_MIN = 1024
 /** Room for batch checks: one number for this many bytes of the frame, plus a minimum. */
 const FRAME_BYTES_PER_CHECK = 128

@@ -86,7 +86,7 @@ export const WRITE_WINDOW_BYTES = 262_144
 /** Progress is acknowledged in steps of this fraction of a window, so that most requests need no acknowledgement. */
 export const ACKNOWLEDGED_FRACTION = 0.25
 
-/** A waiting message costs memory even if it has one byte, so a peer must not be able to fill a window with those. */
+/** Minimum weight of a message. Each queued one costs memory, so one-byte reads must not queue up by the thousand. */
 const DATA_WEIGHT_MIN = 256
 
 export function dataWeight(sizeBytes: number): number {

@@ -101,7 +101,7 @@ export class NetworkThreads {
     return socket ?? this.#options.net.connect(to, tls)
   }
 
-  /** The time that each thread spends, on average, when the node responds to one TLS ClientHello. */
+  /** Returns the average time to respond to a TLS ClientHello, divided by the number of threads; 0 without threads. */
   handshakeCostMs(isStorm: boolean): number {
     const threadsMax = this.#usableCount(isStorm)
     return threadsMax > 0 ? this.#handshakeCostMs / threadsMax : 0
@@ -136,7 +136,7 @@ export class NetworkThreads {
     return Math.min(wanted, mayStart ? Infinity : this.#serving.length)
   }
 
-  /** Gives a connection to the thread that has the fewest. Returns undefined if no thread takes it. */
+  /** Gives a connection to the thread with the fewest connections. Returns undefined if no thread takes it. */
   #withThread<Result>(
     use: (thread: NetworkThread) => Result | undefined,
     isStorm = false,

@@ -18,7 +18,7 @@ import { type OutputHandlers, type OutputResources, ThreadOutput } from './threa
  * response, such as a failed login's, and must not delay a shutdown if the peer does not read.
  */
 const LINGER_MS_MAX = 250
-/** The same limit after `end`. The main thread has forgotten the connection by then, so no idle timeout applies. */
+/** How long a socket may keep sending queued output after `end`. The main thread's idle timeout no longer applies. */
 const ENDING_MS_MAX = 30_000
 /** An error message can quote a host name of any length, and must fit into one message to the main thread. */
 const ERROR_CHARACTERS_MAX = 1024

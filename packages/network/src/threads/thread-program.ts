@@ -14,7 +14,7 @@ import type { OutputResources } from './thread-output.ts'
 /** A file read slower than this has missed the page cache. */
 const SLOW_READ_MS = 5
 const READ_TURN_MS_MAX = 10
-/** Partly received frames are reported this late, because most are complete by then and need no report. */
+/** Delay before a partly received frame is reported. Most frames are complete by then and need no report. */
 const PARTIAL_FRAME_REPORT_MS = 20
 /** Limit on the buffers that a thread keeps for reuse. A socket's output needs only a few at a time. */
 const RETAINED_BYTES_MAX = 4 * 1024 * 1024

@@ -23,7 +23,7 @@ export interface ThreadSocketHost extends WritesHost {
   forget(socketId: number): void
 }
 
-/** Input that waits for its handler: bytes, a frame, news of a partly received frame, or the peer's FIN. */
+/** Input that waits for its handler: bytes, a frame, a report of a partly received frame, or the peer's FIN. */
 type Input = Uint8Array | ArenaFrame | 'partialFrame' | 'end'
 
 /**
