@@ -56,9 +56,12 @@ function threadClient(): TestClient {
   return client
 }
 
+/** Text that compresses badly, because a network thread does not check a frame that expands too much. */
+const NOISE = Array.from({ length: 2500 }, (_, index) => Math.imul(index, 0x9e3779b1)).join('')
+
 /** Builds a batch that is too large to decompress on the event loop. */
 const largeBatch = (text: string, more: BatchOptions = {}): Uint8Array =>
-  batch([text, 'x'.repeat(300_000)], { codec: CODEC_ZSTD, ...more })
+  batch([text, NOISE + 'x'.repeat(300_000)], { codec: CODEC_ZSTD, ...more })
 
 async function storedBatch(client: TestClient, topic: string): Promise<BatchView> {
   const { responses } = await fetch(client, [[topic, 0, 0]])

@@ -36,6 +36,12 @@ const FETCHED_BATCHES_MAX = 32_768
 const PRODUCED_BATCHES_MAX = 512
 /** A byte of gzip or snappy output counts as this many toward the limit, because they are slower than the others. */
 const SLOW_CODEC_COST = 3
+/**
+ * Limit on a frame's decompressed bytes, as a multiple of its size. A network thread checks frames before they are
+ * authorized, and reads up to a thousand small ones in a row, so the limits per frame alone would let a client
+ * without any ACL stall the thread for seconds.
+ */
+const EXPANSION_MAX = 64
 
 /** Thousands of empty gzip members or zstd frames take long to decompress, and no limit on the output stops them. */
 const SINGLE_STREAM_RULES: DecodingRules = { ...KAFKA_RULES, acceptsSeveralStreams: false }
@@ -76,6 +82,7 @@ class FrameCheck {
   #recordsLeft = RECORDS_MAX
   #compressedBytesLeft = COMPRESSED_BYTES_MAX
   #decompressedBytesLeft = DECOMPRESSED_BYTES_MAX
+  #expandedBytesLeft: number
   #fetchedBatchesLeft = FETCHED_BATCHES_MAX
   readonly #tools: BatchTools
   readonly #view: BatchView
@@ -90,6 +97,7 @@ class FrameCheck {
     frame: Uint8Array,
     checks: Float64Array,
   ) {
+    this.#expandedBytesLeft = frame.length * EXPANSION_MAX
     this.#tools = tools
     this.#view = view
     this.#walk = walk
@@ -153,12 +161,14 @@ class FrameCheck {
   /** Throws `CompressionError` for corrupt data or too much output, which ends the check of the frame. */
   #checkCompressed({ codec, payload, recordsCount, sizeBytes }: BatchView): number {
     const cost = codec === CODEC_GZIP || codec === CODEC_SNAPPY ? SLOW_CODEC_COST : 1
-    const outputBytesMax = Math.floor(this.#decompressedBytesLeft / cost)
+    const affordableBytes = Math.floor(this.#decompressedBytesLeft / cost)
+    const outputBytesMax = Math.min(affordableBytes, this.#expandedBytesLeft)
     this.#compressedBytesLeft -= sizeBytes
     const source = this.#tools.compression.open(codec, payload, outputBytesMax, SINGLE_STREAM_RULES)
     try {
       const isOrdinary = this.#hasOrdinaryRecords(new ByteReader(source), 'skipping', recordsCount)
       this.#decompressedBytesLeft -= source.producedBytes * cost
+      this.#expandedBytesLeft -= source.producedBytes
       return isOrdinary ? source.producedBytes : -1
     } finally {
       source.close()

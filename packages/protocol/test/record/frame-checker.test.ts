@@ -47,6 +47,8 @@ const validator = new BatchValidator(tools)
 const NOW_MS = 1_750_000_005_000
 const MIB = 1_048_576
 const PRODUCE: FrameRule = { kind: 'produceRequest', sizeBytesMax: 4 * MIB, apiVersion: 0 }
+/** Invalid records that make a frame large enough for any compression ratio of its other batches. */
+const PADDING = new Uint8Array(MIB / 4)
 const CODECS = [CODEC_NONE, CODEC_GZIP, CODEC_SNAPPY, CODEC_LZ4, CODEC_ZSTD]
 
 /** Copies bytes to an odd position in shared memory. */
@@ -205,7 +207,7 @@ describe('Produce requests', () => {
   })
 
   test.each(CODECS)('codec %i: LogAppendTime is set without reading the records', (codec) => {
-    const frame = share(encodeProduce([batchOf(codec, 3000, 100)]))
+    const frame = share(encodeProduce([batchOf(codec, 3000, 100), PADDING]))
     const [bytes] = decodeProduce(frame) as [Uint8Array]
     const checked = check(PRODUCE, frame).findProduced(bytes)!
     const records = bytes.subarray(RECORDS_OFFSET)
@@ -247,13 +249,13 @@ describe('Produce requests', () => {
     'codec %i: 64 batches with 6 MB of records are all checked',
     (codec) => {
       const batches = new Array<Uint8Array>(64).fill(batchOf(codec, 900, 100))
-      expect(findChecked(batches)).not.toContain(false)
+      expect(findChecked([...batches, PADDING]).indexOf(false)).toBe(64)
     },
   )
 
   test('the batches, records and decompressed bytes checked in one frame are limited', () => {
     const count = (one: Uint8Array, copies: number): number =>
-      findChecked(new Array<Uint8Array>(copies).fill(one)).filter(Boolean).length
+      findChecked([...new Array<Uint8Array>(copies).fill(one), PADDING]).filter(Boolean).length
     expect(count(batchOf(CODEC_NONE, 1), 2000)).toBe(512)
     expect(count(batchOf(CODEC_ZSTD, 30_000, 0), 12)).toBe(8)
     expect(count(batchOf(CODEC_ZSTD, 1, 1_000_000), 12)).toBe(8)
@@ -263,8 +265,18 @@ describe('Produce requests', () => {
 
   test.each(bombs)('a bomb of $name gets no result', (bomb) => {
     const bytes = withPayload(batchOf(bomb.codec, 1), bomb.make(12))
-    expect(findChecked([bytes])).toEqual([false])
+    expect(findChecked([bytes, PADDING])).toEqual([false, false])
   })
+
+  test.each([CODEC_GZIP, CODEC_LZ4, CODEC_ZSTD])(
+    'codec %i: a small frame is not decompressed to more than 64 times its size',
+    (codec) => {
+      const batches = new Array<Uint8Array>(3).fill(batchOf(codec, 1, 400_000))
+      const padding = PADDING.subarray(0, 15_000 - encodeProduce(batches).length)
+      expect(findChecked([...batches, padding])).toEqual([true, true, false, false])
+      expect(findChecked([...batches, PADDING])).toEqual([true, true, true, false])
+    },
+  )
 
   test.each<[string, BatchTools]>([
     ['reused', newTools()],
