@@ -39,7 +39,7 @@ export interface NetThread {
    * function is called. Returns undefined, and leaves the socket usable, if it cannot be moved.
    */
   sendSocket(socket: Socket): (() => void) | undefined
-  /** Ends the thread immediately, and closes its sockets. */
+  /** Ends the thread without waiting for its sockets, which are closed. */
   stop(): void
 }
 

@@ -23,10 +23,16 @@ import type {
 import { AcceptedSocket, type TcpHandle } from './node-accepted-socket.ts'
 import { NodeClock } from './node-clock.ts'
 import { readFrom, readNowFrom } from './node-disk.ts'
-import { setImmediate } from './node-timers.ts'
+import { clearTimeout, setImmediate, setTimeout } from './node-timers.ts'
 
 /** A network thread's garbage is short-lived and small, so V8's default young generation would only waste memory. */
 const YOUNG_GENERATION_MB_MAX = 12
+
+/** The messages on a worker's `parentPort`. */
+const WAKE = 0
+const EXIT = 1
+/** A worker that is asked to exit is terminated after this long, in case it is blocked. */
+const EXIT_MS_MAX = 2000
 
 interface NetWorkerData {
   readonly setup: unknown
@@ -100,7 +106,7 @@ class NodeNetThread implements NetThread {
   }
 
   wake(): void {
-    this.#worker?.postMessage(0)
+    this.#worker?.postMessage(WAKE)
   }
 
   send(value: unknown): void {
@@ -119,9 +125,14 @@ class NodeNetThread implements NetThread {
     }
   }
 
+  /** Lets the worker exit by itself, because terminating one while it loads a native library aborts the process. */
   stop(): void {
     this.#isStopped = true
-    void this.#worker?.terminate()
+    const worker = this.#worker
+    if (worker === undefined) return
+    worker.postMessage(EXIT)
+    const timer = setTimeout(() => void worker.terminate(), EXIT_MS_MAX).unref()
+    worker.once('exit', () => clearTimeout(timer))
   }
 }
 
@@ -143,11 +154,12 @@ export function runNetThread(
     clock: new NodeClock(),
     net: network,
     files: borrowedFiles,
-    wake: () => parent.postMessage(0),
+    wake: () => parent.postMessage(WAKE),
     receive,
     receiveSocket: () => network.adopt(receive() as MovedSocket),
   })
-  parent.on('message', () => program.onWake())
+  // In a worker, `process.exit` ends only the thread.
+  parent.on('message', (message) => (message === EXIT ? process.exit() : program.onWake()))
 }
 
 /** Placeholder path for a network thread's read errors. The main thread repeats the read and reports the real path. */
