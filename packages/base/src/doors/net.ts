@@ -1,7 +1,6 @@
 import { BrokerError } from '../errors.ts'
 import type { Lease } from '../memory.ts'
 import type { FileDescriptor } from './disk.ts'
-import type { NetThreads } from './net-threads.ts'
 import type { TlsSettings } from './tls.ts'
 
 export interface Address {
@@ -161,6 +160,47 @@ export interface TlsServing {
    * `client` and a server with these settings fails. Host names are not verified.
    */
   check(settings: TlsSettings, client?: TlsSettings): Promise<void>
+}
+
+/**
+ * Starts network threads: event loops that serve sockets for a node's main thread. This interface only moves sockets
+ * and values to a thread and wakes either side. All other communication goes through shared memory.
+ */
+export interface NetThreads {
+  /**
+   * Starts a thread, which receives a structured clone of `setup`. The thread can be used immediately. A failure to
+   * start is reported through `onExit`.
+   */
+  start(setup: unknown, handlers: NetThreadHandlers): NetThread
+}
+
+/** Callbacks on the main thread. None is called synchronously from a method of the network thread. */
+export interface NetThreadHandlers {
+  /** The network thread has called `wake`. */
+  onWake(): void
+  /**
+   * Called last, when the thread has ended. Its sockets are closed, and it no longer uses any file or shared memory.
+   * `failure` is undefined only if `stop` ended the thread.
+   */
+  onExit(failure: Error | undefined): void
+}
+
+/** The main thread's handle on a network thread. Sent values and sockets share one queue, and arrive in order. */
+export interface NetThread {
+  /** Total time that the thread has spent working instead of waiting for events. */
+  readonly busyMs: number
+  /** Calls the network thread's `onWake`, asynchronously. */
+  wake(): void
+  /** Queues a structured clone of the value for `NetThreadPort.receive`. Does not wake the thread. */
+  send(value: unknown): void
+  /**
+   * Queues an accepted socket that has not been started for `NetThreadPort.receiveSocket`. Does not wake the thread.
+   * The socket must not be used afterwards. It counts against the limit on accepted connections until the returned
+   * function is called. Returns undefined, and leaves the socket usable, if it cannot be moved.
+   */
+  sendSocket(socket: Socket): (() => void) | undefined
+  /** Ends the thread without waiting for its sockets, which are closed. */
+  stop(): void
 }
 
 export interface Net {

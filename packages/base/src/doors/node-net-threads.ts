@@ -12,14 +12,8 @@ import {
 } from 'node:worker_threads'
 
 import { assert } from '../errors.ts'
-import type { Net, Socket } from './net.ts'
-import type {
-  BorrowedFiles,
-  NetThread,
-  NetThreadHandlers,
-  NetThreadMain,
-  NetThreads,
-} from './net-threads.ts'
+import type { Net, NetThread, NetThreadHandlers, NetThreads, Socket } from './net.ts'
+import type { BorrowedFiles, NetThreadMain } from './net-thread-port.ts'
 import { AcceptedSocket, type TcpHandle } from './node-accepted-socket.ts'
 import { NodeClock } from './node-clock.ts'
 import { readFrom, readNowFrom } from './node-disk.ts'
