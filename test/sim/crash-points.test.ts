@@ -40,5 +40,6 @@ test('every operation of the Disk interface occurs in the scripts', async () => 
   for (const script of crashScripts) reports.push(await reportOf(script))
   const calls = new Set(reports.flatMap((report) => [...report.calls]))
   expect(door.length).toBeGreaterThan(15)
-  expect(door.filter((name) => name !== 'constructor' && !calls.has(name))).toEqual([])
+  const outsideInterface = ['constructor', 'heldPaths', 'readBorrowed']
+  expect(door.filter((name) => !outsideInterface.includes(name) && !calls.has(name))).toEqual([])
 })
