@@ -37,13 +37,13 @@ test('write-back starts once 4 MiB have been appended', () => {
   ])
 })
 
-test('while two write-backs are in flight, further appends accumulate into one', () => {
+test('while two write-backs are in flight, further appends accumulate into one, which ends at a 2 MiB boundary', () => {
   const { asked, grow, segment } = setUp()
   for (let count = 0; count < 4; count += 1) grow(4 * MIB)
   expect(asked).toHaveLength(2)
   asked[0]!.done()
   grow(MIB)
-  expect(asked.slice(2)).toMatchObject([{ position: 8 * MIB, sizeBytes: 9 * MIB }])
+  expect(asked.slice(2)).toMatchObject([{ position: 8 * MIB, sizeBytes: 8 * MIB }])
   // Bytes that were truncated away must not be submitted for kernel write-back.
   asked[1]!.done()
   segment.sizeBytes = 10 * MIB
@@ -60,12 +60,15 @@ test('the append load is heavy from 64 MB/s, and stays so for ten seconds becaus
       load.count(partitions[turn % count]!, bytesInTurn)
       await clock.advance(10)
     }
-    return load.isHeavy
+    return load.isHeavyAcrossPartitions
   }
   expect(await second(500_000)).toBe(false)
+  expect(load.isHeavy).toBe(false)
   expect(await second(2_000_000, 1)).toBe(false)
+  expect(load.isHeavy).toBe(true)
   expect(await second(1_000_000)).toBe(true)
   for (let count = 0; count < 9; count += 1) expect(await second(1000)).toBe(true)
   await second(1000)
   expect(await second(1000)).toBe(false)
+  expect(load.isHeavy).toBe(false)
 })

@@ -9,42 +9,52 @@ const HEAVY_BYTES_MIN = 16_000_000
  */
 const HEAVY_FOR_MS = 10_000
 
-/**
- * Detects append rates that keep the disk constantly busy. Any write may block then, so writes must go to the
- * thread pool instead of running on the event loop. Consecutive writes to the same partition do not count toward
- * the rate, because the thread pool would cut the throughput of a single busy partition by a quarter.
- */
-export class AppendLoad {
-  readonly #clock: Clock
-  #windowEndMs: number
-  #bytes: number
-  #last: object | undefined
-  #heavyUntilMs: number
-  /** Whether the append rate counted as heavy at the time of the last write. */
-  isHeavy: boolean
+/** Measures a byte rate, and reports whether it is heavy or recently was. */
+class RateWatch {
+  #windowEndMs = Number.NEGATIVE_INFINITY
+  #bytes = 0
+  #heavyUntilMs = Number.NEGATIVE_INFINITY
 
-  constructor(clock: Clock) {
-    this.#clock = clock
-    this.#windowEndMs = Number.NEGATIVE_INFINITY
-    this.#bytes = 0
-    this.#last = undefined
-    this.#heavyUntilMs = Number.NEGATIVE_INFINITY
-    this.isHeavy = false
-  }
-
-  /**
-   * Counts a partition write toward the measured append rate. Consecutive writes to the same partition count only
-   * once.
-   */
-  count(partition: object, bytes: number): void {
-    const nowMs = this.#clock.monotonicMs()
+  count(bytes: number, nowMs: number): boolean {
     if (nowMs >= this.#windowEndMs) {
       this.#windowEndMs = nowMs + WINDOW_MS
       this.#bytes = 0
     }
-    if (partition !== this.#last) this.#bytes += bytes
-    this.#last = partition
+    this.#bytes += bytes
     if (this.#bytes >= HEAVY_BYTES_MIN) this.#heavyUntilMs = nowMs + HEAVY_FOR_MS
-    this.isHeavy = nowMs < this.#heavyUntilMs
+    return nowMs < this.#heavyUntilMs
+  }
+}
+
+/** Detects append rates that keep the disk constantly busy. Both flags are those at the time of the last write. */
+export class AppendLoad {
+  /** Whether the append rate is so high that write-back must start early, or dirty pages would pile up. */
+  isHeavy: boolean
+  /**
+   * Whether the rate is also heavy without consecutive writes to the same partition. Writes then go to the thread
+   * pool, since any of them may block. A single busy partition would lose a quarter of its throughput that way.
+   */
+  isHeavyAcrossPartitions: boolean
+  readonly #clock: Clock
+  readonly #total: RateWatch
+  readonly #acrossPartitions: RateWatch
+  #last: object | undefined
+
+  constructor(clock: Clock) {
+    this.isHeavy = false
+    this.isHeavyAcrossPartitions = false
+    this.#clock = clock
+    this.#total = new RateWatch()
+    this.#acrossPartitions = new RateWatch()
+    this.#last = undefined
+  }
+
+  /** Counts a partition write toward the measured append rates. */
+  count(partition: object, bytes: number): void {
+    const nowMs = this.#clock.monotonicMs()
+    const isSame = partition === this.#last
+    this.#last = partition
+    this.isHeavy = this.#total.count(bytes, nowMs)
+    this.isHeavyAcrossPartitions = this.#acrossPartitions.count(isSame ? 0 : bytes, nowMs)
   }
 }

@@ -13,6 +13,8 @@ export interface WriteBackSegment {
  * gain.
  */
 const STEP_BYTES = 4_194_304
+/** Write-back stops at a multiple of the largest page cache folio, so the next append never touches a locked one. */
+const ALIGNMENT_BYTES = 2_097_152
 /**
  * Maximum number of concurrent requests to the kernel to write back dirty pages. Each one occupies a disk I/O
  * thread.
@@ -41,10 +43,11 @@ export class WriteBack {
    */
   appended(segment: WriteBackSegment): void {
     const from = segment.writtenBackTo
-    const sizeBytes = segment.sizeBytes - from
+    const to = segment.sizeBytes - (segment.sizeBytes % ALIGNMENT_BYTES)
+    const sizeBytes = to - from
     if (sizeBytes < STEP_BYTES || this.#inFlightCount === IN_FLIGHT_MAX) return
     if (this.#disk.writeBack === undefined) return
-    segment.writtenBackTo = segment.sizeBytes
+    segment.writtenBackTo = to
     this.#inFlightCount++
     this.#disk.writeBack(this.#files.use(segment.log), from, sizeBytes, () => {
       this.#inFlightCount--

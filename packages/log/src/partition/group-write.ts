@@ -36,7 +36,7 @@ export class GroupWrite {
     const { appendLoad, limits, inlineWrites } = environment
     appendLoad.count(this, plan.sizeBytes)
     const isSmall = plan.sizeBytes <= limits.writeNowBytesMax
-    if (isSmall && !appendLoad.isHeavy && inlineWrites.begin()) this.#writeNow()
+    if (isSmall && !appendLoad.isHeavyAcrossPartitions && inlineWrites.begin()) this.#writeNow()
     else this.#write()
   }
 
