@@ -11,6 +11,8 @@ import { type InProcessNode, startInProcessNode } from './support/in-process-nod
 const tools = createBatchTools(loadNodeAccelerators())
 const partitions = 3
 const topic = 'large'
+/** Network threads would validate most batches themselves, and leave no work for the worker threads. */
+const overrides = ['samsa.network.threads.enable=false']
 const disposals: (() => Promise<void>)[] = []
 
 afterEach(async () => {
@@ -23,7 +25,7 @@ interface Threaded extends InProcessNode {
 
 async function startThreaded(): Promise<Threaded> {
   const doors = createRealDoors(silentLogger)
-  const node = await startInProcessNode([], doors)
+  const node = await startInProcessNode(overrides, doors)
   disposals.push(() => node.dispose())
   return { ...node, doors }
 }
@@ -132,7 +134,7 @@ test.for(['sources', 'bundle'] as const)(
   'a broker started from the %s starts worker threads on demand',
   async (program, { skip }) => {
     skip(process.platform !== 'linux', 'needs /proc to read thread names')
-    const broker = await BrokerProcess.start({ program })
+    const broker = await BrokerProcess.start({ program, overrides })
     disposals.push(() => broker.dispose())
     const port = Number(broker.bootstrap.split(':')[1])
     const options = clientOptions({ host: '127.0.0.1', port })
