@@ -15,6 +15,13 @@ export function copyBytes(source: Uint8Array, target: Uint8Array, position: numb
   Buffer.prototype.fill.call(target, source, position, position + source.length)
 }
 
+/** Returns a copy of the bytes that is never in shared memory. Unlike `slice`, it also copies a `Buffer`. */
+export function cloneBytes(source: Uint8Array): Uint8Array {
+  const copy = new Uint8Array(source.length)
+  copyBytes(source, copy, 0)
+  return copy
+}
+
 function isShared(bytes: Uint8Array): boolean {
   return bytes.buffer instanceof SharedArrayBuffer
 }

@@ -26,3 +26,9 @@ export type FileSend = (file: FileDescriptor, position: number, sizeBytes: numbe
 
 /** One part of an encoded response: bytes in memory, or a range of a file. */
 export type Piece = Uint8Array | FileSpan
+
+/**
+ * Bytes per send call. In measurements, smaller sends cost more system calls, and larger ones make one peer wait
+ * while another's connection is filled (docs/adr/0004-sendfile.md).
+ */
+export const SENDFILE_BYTES_MAX = 262_144

@@ -1,12 +1,7 @@
+import { SENDFILE_BYTES_MAX } from '@samsa/base'
 import type { DiskError, FileRange, FileSend, FileSpan, HeldFile, TransferDone } from '@samsa/base'
 import type { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
-
-/**
- * Bytes per send call. In measurements, smaller sends cost more system calls, and larger ones make one peer wait
- * while another's connection is filled (docs/adr/0004-sendfile.md).
- */
-const SEND_BYTES_MAX = 262_144
 
 /**
  * A byte range of whole batches in a segment's file. The file stays open until `release`, even if the segment is
@@ -54,7 +49,7 @@ export class SegmentSpan implements FileSpan {
   offer(at: number, send: FileSend): number {
     const { inlineSends } = this.#core.environment
     if (!inlineSends.begin()) return -1
-    const sizeBytes = Math.min(SEND_BYTES_MAX, this.byteLength - at)
+    const sizeBytes = Math.min(SENDFILE_BYTES_MAX, this.byteLength - at)
     const count = send(this.#file.file, this.#position + at, sizeBytes)
     inlineSends.end()
     return count

@@ -1,4 +1,4 @@
-import { assert, type Clock, copyBytes, queueMicrotask } from '@samsa/base'
+import { assert, type Clock, cloneBytes, copyBytes, queueMicrotask } from '@samsa/base'
 import { type Message, NO_PAYLOAD, PAYLOAD_BYTES_MAX, RingReader, RingWriter } from './ring.ts'
 
 export interface LinkOptions {
@@ -63,7 +63,7 @@ export class Link {
   sendBytes(kind: number, socketId: number, payload: Uint8Array): void {
     const into = this.reserve(payload.length)
     if (into === undefined) {
-      const copy = new Uint8Array(payload)
+      const copy = cloneBytes(payload)
       this.#backlog.push({ kind, socketId, first: 0, second: 0, third: 0, payload: copy })
       return
     }

@@ -1,10 +1,8 @@
 import { DiskError, type BorrowedFiles, type Clock, copyBytes, queueMicrotask } from '@samsa/base'
+import { SENDFILE_BYTES_MAX } from '@samsa/base'
 import type { FileRange, FileSend, FileSpan, InlineIoBudget, Lease } from '@samsa/base'
 import type { MemoryPool, Piece, Socket, TransferDone } from '@samsa/base'
 import { type ChunkBuffers, PieceSender } from '../connection/piece-sender.ts'
-
-/** Bytes per sendfile call, as for a socket of the main thread (docs/adr/0004-sendfile.md). */
-const SEND_BYTES_MAX = 262_144
 
 /** The resources for sending that all sockets of a network thread share. */
 export interface OutputResources {
@@ -152,7 +150,7 @@ class BorrowedSpan implements FileSpan {
     const { inlineReads } = this.#resources
     if (!inlineReads.begin()) return -1
     const { file, position } = this.range
-    const count = send(file, position + at, Math.min(SEND_BYTES_MAX, this.byteLength - at))
+    const count = send(file, position + at, Math.min(SENDFILE_BYTES_MAX, this.byteLength - at))
     inlineReads.end()
     return count
   }

@@ -1,4 +1,4 @@
-import { addressText, assert, copyBytes, NetError, queueMicrotask } from '@samsa/base'
+import { addressText, assert, cloneBytes, NetError, queueMicrotask } from '@samsa/base'
 import type { Address, FileRange, Frame, FrameRule, HandshakeFailure } from '@samsa/base'
 import type { HandshakeHandlers, Socket, SocketHandlers, TlsHandshake } from '@samsa/base'
 import type { Link } from './link.ts'
@@ -209,7 +209,7 @@ export class ThreadSocket implements Socket, TlsHandshake {
     }
     if (this.#held.length === 0 && this.#deliver(input)) return
     // Bytes are in the link's ring, where the next message may overwrite them.
-    this.#held.push(input instanceof Uint8Array ? copyOf(input) : input)
+    this.#held.push(input instanceof Uint8Array ? cloneBytes(input) : input)
   }
 
   /** Passes input to its handler. Returns false if it must wait. */
@@ -292,12 +292,6 @@ class ArenaFrame implements Frame {
     assert(this.#owners > 0, 'each owner must release a frame only once')
     if (--this.#owners === 0) this.#link.send(Command.RELEASE, 0, this.bytes.byteOffset)
   }
-}
-
-function copyOf(bytes: Uint8Array): Uint8Array {
-  const copy = new Uint8Array(bytes.length)
-  copyBytes(bytes, copy, 0)
-  return copy
 }
 
 function decodeError(payload: Uint8Array): NetError {

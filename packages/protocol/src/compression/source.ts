@@ -1,4 +1,4 @@
-import { copyBytes } from '@samsa/base'
+import { cloneBytes, copyBytes } from '@samsa/base'
 import { DecompressedTooLargeError } from './errors.ts'
 
 /**
@@ -81,9 +81,7 @@ export function collect(open: () => ChunkSource): Uint8Array {
 
 /** Copies the current chunk, which may be a view of a request in shared memory. */
 function copyOfPiece({ chunk, length }: ChunkSource): Uint8Array {
-  const copy = new Uint8Array(length)
-  copyBytes(chunk.subarray(0, length), copy, 0)
-  return copy
+  return cloneBytes(chunk.subarray(0, length))
 }
 
 function collectExactly(source: ChunkSource, totalBytes: number): Uint8Array {
