@@ -71,7 +71,12 @@ export class BrokerProcess {
   static async start(options: BrokerProcessOptions = {}): Promise<BrokerProcess> {
     const folder = await mkdtemp(join(options.parentDirectory ?? tmpdir(), 'samsa-broker-'))
     const broker = new BrokerProcess(folder, options)
-    await broker.#start()
+    try {
+      await broker.#start()
+    } catch (error) {
+      await broker.dispose()
+      throw error
+    }
     return broker
   }
 
