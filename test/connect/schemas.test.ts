@@ -14,9 +14,11 @@ import {
   type Schema,
 } from '@samsa/connect/api'
 import { corePlugins } from '@samsa/connect/plugins'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { type InProcessBridge, startInProcessBridge } from '../e2e/support/in-process-bridge.ts'
 import { type InProcessNode, startInProcessNode } from '../e2e/support/in-process-node.ts'
+import { commandsOf, fencesOf } from '../support/documents/fences.ts'
+import { DocumentReader } from '../support/documents/reader.ts'
 import { ecosystemKit, NO_KIT, type Peer, startPeer } from './support/peers.ts'
 
 const ID = '9223372036854775807'
@@ -231,4 +233,18 @@ test('a registry that is down is a retriable error that names it', async ({ skip
   const failure = converter.encode('other', value, schema)
   await expect(failure).rejects.toThrow(RetriableError)
   await expect(failure).rejects.toThrow(registry.url)
+})
+
+test('the commands of docs/schemas.md work as documented', async ({ skip }) => {
+  skip(ecosystemKit === undefined, NO_KIT)
+  const [cli, http] = fencesOf(new URL('../../docs/schemas.md', import.meta.url)).map(commandsOf)
+  const reader = new DocumentReader()
+  onTestFinished(() => reader.close())
+  for (const { line, text } of cli!) {
+    const typed = text.replaceAll('http://localhost:8081', registry.url)
+    expect(await reader.type({ line, text: typed })).toBeUndefined()
+  }
+  expect(reader.takePrinted()).toMatch(/\{"id":1,"price":19.99\}\n\{"id":2,"price":5(\.0)?\}/)
+  const curl = http![0]!.text.replace('localhost:8080', bridge.url)
+  expect(JSON.parse(await run('sh', ['-c', curl]))).toMatchObject({ offsets: [{ offset: 0 }] })
 })
