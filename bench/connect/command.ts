@@ -30,7 +30,7 @@ node and the same databases. Reports medians. Takes about six minutes, and needs
   --databases LIST   some of postgres and mariadb (both); the sink writes to PostgreSQL
   --rows N           rows in each round (80000)
   --rounds N         measured rounds of each load (2)
-  --warm-rounds N    rounds before those (1); the JVM's first load has twice as many
+  --warm-rounds N    rounds before those (3); the JVM's first load has twice as many
   --seconds N        duration of each delay measurement (6)
   --markdown FILE    write the table between its markers in FILE, or create FILE`
 
@@ -58,7 +58,7 @@ export async function compareConnect(args: readonly string[]): Promise<void> {
       databases: { type: 'string', default: DATABASES.join() },
       rows: { type: 'string', default: '80000' },
       rounds: { type: 'string', default: '2' },
-      'warm-rounds': { type: 'string', default: '1' },
+      'warm-rounds': { type: 'string', default: '3' },
       seconds: { type: 'string', default: '6' },
       markdown: { type: 'string' },
       help: { type: 'boolean', default: false },
