@@ -217,6 +217,21 @@ test("the bridge takes the requests of Confluent's REST Proxy, and reports a bad
   })
 })
 
+test('the commands of docs/schemas.md work as documented', async ({ skip }) => {
+  skip(ecosystemKit === undefined, NO_KIT)
+  const [cli, http] = fencesOf(new URL('../../docs/schemas.md', import.meta.url)).map(commandsOf)
+  const reader = new DocumentReader()
+  onTestFinished(() => reader.close())
+  for (const { line, text } of cli!) {
+    const typed = text.replaceAll('http://localhost:8081', registry.url)
+    expect(await reader.type({ line, text: typed })).toBeUndefined()
+  }
+  expect(reader.takePrinted()).toMatch(/\{"id":1,"price":19.99\}\n\{"id":2,"price":5(\.0)?\}/)
+  const curl = http![0]!.text.replace('localhost:8080', bridge.url)
+  expect(JSON.parse(await run('sh', ['-c', curl]))).toMatchObject({ offsets: [{ offset: 0 }] })
+})
+
+// This test stops the registry, so it comes last.
 test('a registry that is down is a retriable error that names it', async ({ skip }) => {
   skip(ecosystemKit === undefined, NO_KIT)
   const converter = createConverter('ProtobufConverter', { 'schema.registry.url': registry.url })
@@ -233,18 +248,4 @@ test('a registry that is down is a retriable error that names it', async ({ skip
   const failure = converter.encode('other', value, schema)
   await expect(failure).rejects.toThrow(RetriableError)
   await expect(failure).rejects.toThrow(registry.url)
-})
-
-test('the commands of docs/schemas.md work as documented', async ({ skip }) => {
-  skip(ecosystemKit === undefined, NO_KIT)
-  const [cli, http] = fencesOf(new URL('../../docs/schemas.md', import.meta.url)).map(commandsOf)
-  const reader = new DocumentReader()
-  onTestFinished(() => reader.close())
-  for (const { line, text } of cli!) {
-    const typed = text.replaceAll('http://localhost:8081', registry.url)
-    expect(await reader.type({ line, text: typed })).toBeUndefined()
-  }
-  expect(reader.takePrinted()).toMatch(/\{"id":1,"price":19.99\}\n\{"id":2,"price":5(\.0)?\}/)
-  const curl = http![0]!.text.replace('localhost:8080', bridge.url)
-  expect(JSON.parse(await run('sh', ['-c', curl]))).toMatchObject({ offsets: [{ offset: 0 }] })
 })
