@@ -126,6 +126,7 @@ export async function runSql(database: DatabaseInfo, sql: string): Promise<strin
     ? ['-qAtX', '-F', '\t', '-v', 'ON_ERROR_STOP=1']
     : ['--batch', '--skip-column-names', '--default-character-set=utf8mb4']
   const running = run(command!, [...args, ...flags], { maxBuffer: 256 << 20 })
-  running.child.stdin!.end(sql)
+  // The client exits before it reads its input if the database is down, and its exit code reports that.
+  running.child.stdin!.on('error', () => {}).end(sql)
   return (await running).stdout.trimEnd()
 }
