@@ -208,6 +208,9 @@ importers:
       '@samsa/log':
         specifier: workspace:*
         version: link:../log
+      '@samsa/mirror':
+        specifier: workspace:*
+        version: link:../mirror
       '@samsa/operator':
         specifier: workspace:*
         version: link:../operator
@@ -425,6 +428,28 @@ importers:
       '@samsa/security':
         specifier: workspace:*
         version: link:../security
+    devDependencies:
+      '@samsa/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
+  packages/mirror:
+    dependencies:
+      '@samsa/base':
+        specifier: workspace:*
+        version: link:../base
+      '@samsa/client':
+        specifier: workspace:*
+        version: link:../client
+      '@samsa/connect':
+        specifier: workspace:*
+        version: link:../connect
+      '@samsa/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      re2js:
+        specifier: ^2.10.0
+        version: 2.10.0
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*
@@ -696,6 +721,9 @@ importers:
       '@samsa/exporter':
         specifier: workspace:*
         version: link:../packages/exporter
+      '@samsa/mirror':
+        specifier: workspace:*
+        version: link:../packages/mirror
       '@samsa/monitor':
         specifier: workspace:*
         version: link:../packages/monitor
@@ -765,6 +793,9 @@ importers:
       '@samsa/metadata':
         specifier: workspace:*
         version: link:../packages/metadata
+      '@samsa/mirror':
+        specifier: workspace:*
+        version: link:../packages/mirror
       '@samsa/monitor':
         specifier: workspace:*
         version: link:../packages/monitor

@@ -158,6 +158,10 @@ export const importRows: readonly ImportRow[] = [
     ),
   },
   {
+    files: /^packages\/mirror\/src\//,
+    may: only('base protocol client', '@samsa/connect/api re2js'),
+  },
+  {
     files: /^packages\/operator\/src\/node\//,
     may: only('base security monitor client config', `node:.+ ${realDoors} yaml`),
   },
@@ -180,7 +184,7 @@ export const importRows: readonly ImportRow[] = [
   {
     files: /^packages\/cli\/src\//,
     may: only(
-      'base security client service serde bridge exporter connect connectors',
+      'base security client service serde bridge exporter connect connectors mirror',
       `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators))? @samsa/operator/(install|node|start-node)`,
     ),
   },

@@ -123,6 +123,12 @@ export const longSuites: readonly LongSuite[] = [
     script: ['connect:test'],
     requires: [variable('SAMSA_ECOSYSTEM_KIT'), apacheKafka],
   },
+  {
+    name: 'mirror',
+    kind: 'real',
+    script: ['mirror:test'],
+    requires: [variable('SAMSA_ECOSYSTEM_KIT'), apacheKafka],
+  },
   { name: 'upgrade', kind: 'real', script: ['compat:upgrade'], requires: [gitHistory] },
   { name: 'install', kind: 'real', script: ['install:test'], requires: [registry] },
   { name: 'chaos-kill', kind: 'real', script: ['chaos:kill'] },

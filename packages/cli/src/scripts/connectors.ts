@@ -2,6 +2,7 @@
 import { corePlugins } from '@samsa/connect/plugins'
 import { runPluginThread } from '@samsa/connect/thread'
 import { builtInConnectors, systemTestConnectors } from '@samsa/connectors'
+import { mirrorConnectors } from '@samsa/mirror'
 
 export function runThread(importModule: (url: string) => Promise<unknown>): void {
   runPluginThread((worker) => {
@@ -9,6 +10,7 @@ export function runThread(importModule: (url: string) => Promise<unknown>): void
       worker['samsa.test.connectors.enable']?.trim().toLowerCase() === 'true'
     return [
       ...builtInConnectors,
+      ...mirrorConnectors,
       ...corePlugins,
       ...(hasTestConnectors ? systemTestConnectors : []),
     ]

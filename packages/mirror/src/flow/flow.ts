@@ -1,0 +1,69 @@
+import type { ClientKind, ClientOptionsByKind } from '@samsa/client/properties'
+import {
+  type BuiltInContext,
+  ConfigError,
+  type ConfigOf,
+  type Properties,
+} from '@samsa/connect/api'
+import type { flowKeys } from './keys.table.ts'
+import { ReplicationPolicy } from './replication-policy.ts'
+
+export type Side = 'source' | 'target'
+
+export interface FlowCluster {
+  readonly alias: string
+  /** The options carry the clock too, so that all of this package runs in a simulation. */
+  readonly clients: ClientOptionsByKind
+}
+
+/** One direction of mirroring. */
+export interface Flow {
+  readonly source: FlowCluster
+  readonly target: FlowCluster
+  readonly policy: ReplicationPolicy
+}
+
+/** The properties of a cluster that all its clients inherit. */
+const CONNECTION_KEY = /^(bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)/
+
+/** Reads a flow from a connector's config. Connects to nothing. Rejects with `ConfigError`. */
+export async function readFlow(
+  config: ConfigOf<typeof flowKeys>,
+  properties: Properties,
+  builtIn: Pick<BuiltInContext, 'readClientOptions'>,
+): Promise<Flow> {
+  const read = async (side: Side): Promise<FlowCluster> => {
+    const of = (kind: ClientKind): Properties => clientPropertiesOf(properties, side, kind)
+    const given = { admin: of('admin'), producer: of('producer'), consumer: of('consumer') }
+    if (!given.admin['bootstrap.servers']) {
+      const key = `${side}.cluster.bootstrap.servers`
+      throw new ConfigError(key, `Set ${key} to the brokers of the ${side} cluster.`)
+    }
+    const { admin, producer, consumer } = await builtIn.readClientOptions(given)
+    const clients = {
+      admin: { ...admin, allowsTopicCreation: false, operationMsMax: config['admin.timeout.ms'] },
+      producer: { ...producer, allowsTopicCreation: false },
+      consumer: { ...consumer, allowsTopicCreation: false },
+    }
+    return { alias: config[`${side}.cluster.alias`], clients }
+  }
+  return {
+    source: await read('source'),
+    target: await read('target'),
+    policy: new ReplicationPolicy(config),
+  }
+}
+
+/** From the weakest prefix to the strongest: `source.cluster.`, `consumer.`, `source.consumer.`. */
+function clientPropertiesOf(properties: Properties, side: Side, kind: ClientKind): Properties {
+  const under = (prefix: string): [string, string][] =>
+    Object.entries(properties).flatMap(([key, value]) =>
+      key.startsWith(prefix) ? [[key.slice(prefix.length), value]] : [],
+    )
+  return Object.fromEntries([
+    ...under(`${side}.cluster.`).filter(([key]) => CONNECTION_KEY.test(key)),
+    // `producer.override.` belongs to the worker, and the two timeouts to the connector.
+    ...under(`${kind}.`).filter(([key]) => !/^(override\.|(poll\.)?timeout\.ms$)/.test(key)),
+    ...under(`${side}.${kind}.`),
+  ])
+}

@@ -1,0 +1,83 @@
+import type { ConfigOf } from '@samsa/connect/api'
+import type { flowKeys } from './keys.table.ts'
+
+export const HEARTBEATS_TOPIC = 'heartbeats'
+
+/** Names remote topics and internal topics, as Apache's default and identity policies do. */
+export class ReplicationPolicy {
+  readonly isIdentity: boolean
+  readonly #sourceAlias: string
+  readonly #separator: string
+  readonly #internalSeparator: string
+
+  constructor(config: ConfigOf<typeof flowKeys>) {
+    this.isIdentity = config['replication.policy.class'].endsWith('.IdentityReplicationPolicy')
+    this.#sourceAlias = config['source.cluster.alias']
+    this.#separator = config['replication.policy.separator']
+    this.#internalSeparator = config['replication.policy.internal.topic.separator.enabled']
+      ? this.#separator
+      : '.'
+  }
+
+  /** The name that a topic of the source cluster has on the target. */
+  remoteTopic(topic: string): string {
+    return this.#keepsName(topic) ? topic : `${this.#sourceAlias}${this.#separator}${topic}`
+  }
+
+  /** The alias of the cluster from which a topic was copied, and its name there, judging by its name. */
+  upstreamOf(topic: string): { readonly alias: string; readonly topic: string } | undefined {
+    if (this.#keepsName(topic)) return { alias: this.#sourceAlias, topic }
+    const at = this.#separator === '' ? -1 : topic.indexOf(this.#separator)
+    const rest = topic.slice(at + this.#separator.length)
+    return at < 0 || rest === '' ? undefined : { alias: topic.slice(0, at), topic: rest }
+  }
+
+  /** Whether a topic has passed through a cluster, so that copying it there would be a loop. */
+  cameFrom(topic: string, alias: string): boolean {
+    const upstream = this.upstreamOf(topic)
+    if (upstream === undefined) return false
+    return (
+      upstream.alias === alias || (upstream.topic !== topic && this.cameFrom(upstream.topic, alias))
+    )
+  }
+
+  /** The name that a topic has in the cluster where it was first written. */
+  originalTopic(topic: string): string {
+    const upstream = this.upstreamOf(topic)?.topic ?? topic
+    return upstream === topic ? topic : this.originalTopic(upstream)
+  }
+
+  isHeartbeatsTopic(topic: string): boolean {
+    return this.originalTopic(topic) === HEARTBEATS_TOPIC
+  }
+
+  isInternalTopic(topic: string): boolean {
+    if (topic.startsWith('__') || topic.startsWith('.')) return true
+    const isOfMirror = topic.startsWith('mm2') && topic.endsWith(this.#internal(''))
+    return isOfMirror || topic.endsWith(this.checkpointsTopic(''))
+  }
+
+  /** On the target. `alias` is the source's. */
+  checkpointsTopic(alias: string): string {
+    return this.#internal(alias, 'checkpoints')
+  }
+
+  /** On either cluster. `alias` is the other one's. */
+  offsetSyncsTopic(alias: string): string {
+    return this.#internal('mm2-offset-syncs', alias)
+  }
+
+  /** On the target. `alias` is the source's. Apache's MirrorMaker takes this name for an internal topic too. */
+  offsetMapTopic(alias: string): string {
+    return this.#internal('mm2-offset-map', alias)
+  }
+
+  #internal(...parts: readonly string[]): string {
+    return [...parts, 'internal'].join(this.#internalSeparator)
+  }
+
+  /** Heartbeats are renamed under both policies, because their names show the route that they took. */
+  #keepsName(topic: string): boolean {
+    return this.isIdentity && !topic.endsWith(HEARTBEATS_TOPIC)
+  }
+}

@@ -1,0 +1,3 @@
+import type { Plugin } from '@samsa/connect/api'
+
+export const mirrorConnectors: readonly Plugin[] = []
