@@ -20,7 +20,7 @@ import { type CreateHost, Herder } from './herder/herder.ts'
 import type { SendToPeer } from './herder/peers.ts'
 import { connectorEndpoints } from './rest/connector-endpoints.ts'
 import { type Endpoint, formatError, routeOf } from './rest/endpoint.ts'
-import { workerSections } from './rest/metrics.ts'
+import { pluginSectionsOf, workerSections } from './rest/metrics.ts'
 import { pluginEndpoints } from './rest/plugin-endpoints.ts'
 import { type NewConnector, putConnector } from './rest/put-connector.ts'
 import {
@@ -253,7 +253,7 @@ function pagesOf(herder: Herder): Record<string, MonitorPage> {
     '/readyz': () => probeResponse(herder.isReady, 'ready'),
     '/metrics': async () =>
       metricsResponse(
-        renderSections(workerSections, herder),
+        renderSections([...workerSections, ...pluginSectionsOf(herder)], herder),
         await renderProcess(herder.worker.context.processStats),
       ),
   }

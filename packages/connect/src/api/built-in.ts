@@ -10,6 +10,27 @@ export interface BuiltInContext {
   readClientOptions(
     properties: Partial<Readonly<Record<keyof ClientOptionsByKind, Properties>>>,
   ): Promise<ClientOptionsByKind>
+  /**
+   * Shows a task's own metrics on the worker's `/metrics`. `collect` is called every few seconds until the task ends
+   * or this method is called again. Outside a task, it does nothing.
+   */
+  publishMetrics(collect: () => PluginMetrics): void
+}
+
+/** A table with one row for each set of label values, and one column for each metric. */
+export interface PluginMetrics {
+  readonly labels: readonly string[]
+  /** The same for all tasks of a plug-in. Other plug-ins must use other names. */
+  readonly families: readonly {
+    readonly name: string
+    readonly type: 'counter' | 'gauge'
+    readonly help: string
+  }[]
+  readonly rows: readonly {
+    readonly labels: readonly string[]
+    /** In the order of `families`. Undefined omits the sample. */
+    readonly values: readonly (number | undefined)[]
+  }[]
 }
 
 /** Returns the worker's additions to the context of `check`, `plan`, `read` or `start`. */

@@ -1,6 +1,6 @@
 import type { Logger, Timer } from '@samsa/base'
 import type { ServiceContext } from '@samsa/service'
-import type { Progress } from '../api/index.ts'
+import type { PluginMetrics, Progress } from '../api/index.ts'
 import type { Running, TaskCounts } from '../host/plugin-host.ts'
 import type { TargetState } from '../storage/config-state.ts'
 import { CONNECTOR, type Job } from '../storage/job.ts'
@@ -22,6 +22,7 @@ export interface Run {
   readonly onFailed: (trace: string) => void
   readonly onProgress: (progress: Progress | null) => void
   readonly onCounts: (counts: TaskCounts) => void
+  readonly onMetrics: (metrics: PluginMetrics) => void
 }
 
 export interface Launched extends Running {
@@ -46,6 +47,7 @@ export class JobRunner {
   warnings: readonly string[] | undefined
   progress: Progress | undefined
   counts: TaskCounts | undefined
+  metrics: PluginMetrics | undefined
   restarts = 0
   /** Resolves once all stopping runs have ended. */
   stopped: Promise<void> = Promise.resolve()
@@ -92,7 +94,7 @@ export class JobRunner {
   #stop(): void {
     const launched = this.#launched
     this.#progressTimer?.cancel()
-    this.#run = this.#launched = this.#progressTimer = this.progress = undefined
+    this.#run = this.#launched = this.#progressTimer = this.progress = this.metrics = undefined
     this.#restartTimer?.cancel()
     if (launched === undefined) return
     this.stopped = launched
@@ -123,6 +125,7 @@ export class JobRunner {
       onFailed: (trace) => void (isCurrent() && this.#fail(trace)),
       onProgress: (progress) => void (isCurrent() && this.#setProgress(progress ?? undefined)),
       onCounts: (counts) => void (isCurrent() && (this.counts = counts)),
+      onMetrics: (metrics) => void (isCurrent() && (this.metrics = metrics)),
     }
     return run
   }

@@ -122,6 +122,7 @@ export class Launcher {
           onFailed: run.onFailed,
           onProgress: run.onProgress,
           onCounts: run.onCounts,
+          onMetrics: run.onMetrics,
           onFinished: () => logger.log('info', 'The task has read all of its source.', { ...job }),
           onTopic(topic) {
             if (run.isCurrent() && context.settings.boolean('topic.tracking.enable'))

@@ -78,5 +78,6 @@ export function createBuiltInContext(
         { admin: toMap(admin), producer: toMap(producer), consumer: toMap(consumer) },
         { ...environment.clients, clientId: `connector-${owner}` },
       ),
+    publishMetrics: () => {},
   }
 }

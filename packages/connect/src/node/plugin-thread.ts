@@ -152,6 +152,7 @@ class PluginThread {
       onTopic: notify('onTopic'),
       onProgress: notify('onProgress'),
       onCounts: notify('onCounts'),
+      onMetrics: notify('onMetrics'),
       verifyGeneration: () => this.channel.call({ method: 'verifyGeneration', id, values: [] }),
       readOffset: (...values) => this.channel.call({ method: 'readOffset', id, values }),
       writeOffsets: (...values) => this.channel.call({ method: 'writeOffsets', id, values }),

@@ -142,11 +142,11 @@ class ThreadHost implements PluginHost {
       setPaused: (isPaused) => thread.channel.notify({ method: 'setPaused', id, isPaused }),
       stop: () => (stopped ??= this.#stop(thread, id).finally(release)),
     }
-    const methods = listener as unknown as Record<ListenerMethod, (...values: unknown[]) => unknown>
+    const methods = listener as Partial<Record<ListenerMethod, (...values: unknown[]) => unknown>>
     thread.members.set(id, {
       onCall: (method, values) => {
         if (method === 'onFailed' || method === 'onFinished') release()
-        return methods[method](...values)
+        return methods[method]?.(...values)
       },
       onThreadFailed: (trace) => {
         release()

@@ -1,4 +1,5 @@
 import { type MetricFamily, type MetricsSection, section, unlabeledSection } from '@samsa/monitor'
+import type { PluginMetrics } from '../api/index.ts'
 import type { Herder } from '../herder/herder.ts'
 import type { JobRunner } from '../herder/job-runner.ts'
 import type { TaskCounts } from '../host/plugin-host.ts'
@@ -23,6 +24,22 @@ function counter(
   count: keyof TaskCounts,
 ): MetricFamily<JobRunner, Herder> {
   return { name, type: 'counter', help, read: ({ counts }) => counts?.[count] ?? 0 }
+}
+
+/** Returns the metrics of built-in tasks. Tasks of one plug-in share a section, because a name may appear only once. */
+export function pluginSectionsOf(herder: Herder): readonly MetricsSection<Herder>[] {
+  const tables = tasksOf(herder).flatMap(({ metrics }) => metrics ?? [])
+  return [...Map.groupBy(tables, ({ families }) => families[0]?.name).values()].map((alike) =>
+    section<PluginMetrics['rows'][number], Herder>({
+      labels: alike[0]!.labels,
+      rows: () => alike.flatMap(({ rows }) => rows),
+      labelsOf: ({ labels }) => labels,
+      families: alike[0]!.families.map((family, index) => ({
+        ...family,
+        read: ({ values }) => values[index],
+      })),
+    }),
+  )
 }
 
 /** The names that start with `kafka_connect_` are those of Strimzi's rules for the JMX exporter. */

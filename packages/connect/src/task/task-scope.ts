@@ -1,7 +1,7 @@
 import { type Clock, type Logger, LogThrottle } from '@samsa/base'
 import type { Stall } from '@samsa/client'
 import type { ClientOptionsByKind } from '@samsa/client/properties'
-import type { ConfigKeys, ConfigOf, Properties, TaskContext } from '../api/index.ts'
+import type { ConfigKeys, ConfigOf, PluginMetrics, Properties, TaskContext } from '../api/index.ts'
 import { connectorKeys, findPlugin } from '../common/index.ts'
 import {
   createBuiltInContext,
@@ -19,6 +19,7 @@ const REPORT_INTERVAL_MS = 1000
 /** A stalled client reports once a second, so it has recovered if it stays silent for longer. */
 const STALL_EXPIRY_MS = 2500
 const TOPIC_REPORT_INTERVAL_MS = 5000
+const METRICS_INTERVAL_MS = 5000
 const WARNING_INTERVAL_MS = 10_000
 const RETRY_DELAY_MS_MAX = 10_000
 const STATUS_WARNINGS_MAX = 10
@@ -48,6 +49,7 @@ export class TaskScope {
   readonly #warnings: LogThrottle
   readonly #reportedTopics = new Set<string>()
   #statusWarnings: readonly string[] | undefined
+  #collectMetrics: (() => PluginMetrics) | undefined
   #isPaused: boolean
   #retrying: string | undefined
   #stall: { readonly cause: string; readonly atMs: number } | undefined
@@ -190,7 +192,10 @@ export class TaskScope {
       connectorName: connector,
       taskId: task,
       signal,
-      builtIn: createBuiltInContext(this.environment, this.connector, `${connector}-${task}`),
+      builtIn: {
+        ...createBuiltInContext(this.environment, this.connector, `${connector}-${task}`),
+        publishMetrics: (collect: () => PluginMetrics) => void (this.#collectMetrics = collect),
+      },
     }
     return {
       ...context,
@@ -206,6 +211,9 @@ export class TaskScope {
     for (let elapsedMs = 0; !this.isStopping; elapsedMs += REPORT_INTERVAL_MS) {
       this.reportCounts()
       if (elapsedMs % TOPIC_REPORT_INTERVAL_MS === 0) this.#reportedTopics.clear()
+      if (elapsedMs % METRICS_INTERVAL_MS === 0 && this.#collectMetrics !== undefined) {
+        this.listener.onMetrics?.(this.#collectMetrics())
+      }
       if (this.#stall && this.clock.monotonicMs() - this.#stall.atMs > STALL_EXPIRY_MS) {
         this.#stall = undefined
         this.reportState()
