@@ -1,0 +1,132 @@
+import type { Route, Run } from './run.ts'
+
+/** A record of the offset map topic. Keys and values are JSON, so that any consumer can show them. */
+export interface MapRecord {
+  readonly key: Uint8Array
+  readonly value: Uint8Array | null
+}
+
+/** What one task copied along a route from one range of the source partition. */
+export interface Chunk {
+  /** The range of source offsets, `to` excluded. Its offsets that are in no run were not copied along the route. */
+  readonly from: number
+  readonly to: number
+  /** No run starts before this offset on the target. */
+  readonly downstream: number
+  /** Whether the task had no stored offset, so that nothing before `from` was copied. */
+  readonly isFirst: boolean
+  /** The timestamp of the last record that was read from the source partition; -1 if unknown. */
+  readonly timestamp: number
+  /** In ascending order on both clusters. */
+  readonly runs: readonly Run[]
+}
+
+/** Offsets that the source deleted before they were copied. */
+export interface LostRange {
+  readonly from: number
+  /** Excluded. Null if the topic was deleted, so that its end is unknown. */
+  readonly to: number | null
+  /** When the mirror noticed the loss, in ms since 1970. */
+  readonly noticedAt: number
+}
+
+/** A record of the topic. The content is undefined for a tombstone. */
+export type MapEntry = { readonly key: string; readonly route: Route } & (
+  | { readonly type: 'chunk'; readonly content: Chunk | undefined }
+  | { readonly type: 'lost'; readonly content: LostRange | undefined }
+)
+
+export function encodeChunk(route: Route, chunk: Chunk): MapRecord {
+  const { from, to, downstream, isFirst, timestamp } = chunk
+  let end = { upstream: from, downstream, count: 0 }
+  const runs = chunk.runs.flatMap((run) => {
+    const skipped = run.upstream - end.upstream - end.count
+    const skippedOnTarget = run.downstream - end.downstream - end.count
+    end = run
+    return [skipped, skippedOnTarget, run.count]
+  })
+  return {
+    key: toBytes(['chunk', ...routeFields(route), from, downstream]),
+    value: toBytes({ to, isFirst, timestamp, runs }),
+  }
+}
+
+export function encodeLostRange(route: Route, { from, to, noticedAt }: LostRange): MapRecord {
+  return { key: toBytes(['lost', ...routeFields(route), from]), value: toBytes({ to, noticedAt }) }
+}
+
+export function encodeTombstone(key: string): MapRecord {
+  return { key: new TextEncoder().encode(key), value: null }
+}
+
+/** Returns undefined for a record that is invalid, or of a type that a later version has added. */
+export function decodeMapRecord(record: {
+  readonly key: Uint8Array | null
+  readonly value: Uint8Array | null
+}): MapEntry | undefined {
+  const decoder = new TextDecoder()
+  const key = decoder.decode(record.key ?? undefined)
+  const fields = parseJson(key)
+  if (!Array.isArray(fields)) return undefined
+  const [type, topic, partition, topicId, remoteTopic, remotePartition, remoteTopicId, from, at] =
+    fields as unknown[]
+  if (!isText(topic) || !isText(topicId) || !isText(remoteTopic) || !isText(remoteTopicId))
+    return undefined
+  if (!isOffset(partition) || !isOffset(remotePartition) || !isOffset(from)) return undefined
+  if (type !== 'chunk' && type !== 'lost') return undefined
+  const route = { topic, partition, topicId, remoteTopic, remotePartition, remoteTopicId }
+  if (record.value === null) return { type, key, route, content: undefined }
+  const value = (parseJson(decoder.decode(record.value)) ?? {}) as Record<string, unknown>
+  if (type === 'chunk') {
+    const content = isOffset(at) ? decodeChunk(from, at, value) : undefined
+    return content && { type, key, route, content }
+  }
+  const { to, noticedAt } = value
+  if ((to !== null && !isOffset(to)) || typeof noticedAt !== 'number') return undefined
+  return { type, key, route, content: { from, to, noticedAt } }
+}
+
+/** Identifies a route in a `Map`. */
+export function routeKeyOf(route: Route): string {
+  return routeFields(route).join(' ')
+}
+
+function decodeChunk(
+  from: number,
+  downstream: number,
+  { to, isFirst, timestamp, runs: numbers }: Record<string, unknown>,
+): Chunk | undefined {
+  if (!isOffset(to) || typeof timestamp !== 'number') return undefined
+  if (!Array.isArray(numbers) || numbers.length % 3 !== 0 || !numbers.every(isOffset))
+    return undefined
+  const runs: Run[] = []
+  let end = { upstream: from, downstream, count: 0 }
+  for (let at = 0; at < numbers.length; at += 3) {
+    end = {
+      upstream: end.upstream + end.count + numbers[at]!,
+      downstream: end.downstream + end.count + numbers[at + 1]!,
+      count: numbers[at + 2]!,
+    }
+    runs.push(end)
+  }
+  if (end.upstream + end.count > to) return undefined
+  return { from, to, downstream, isFirst: isFirst === true, timestamp, runs }
+}
+
+function routeFields(route: Route): readonly (string | number)[] {
+  const { topic, partition, topicId, remoteTopic, remotePartition, remoteTopicId } = route
+  return [topic, partition, topicId, remoteTopic, remotePartition, remoteTopicId]
+}
+
+const toBytes = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value))
+const isText = (value: unknown): value is string => typeof value === 'string'
+const isOffset = (value: unknown): value is number =>
+  Number.isSafeInteger(value) && (value as number) >= 0
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}

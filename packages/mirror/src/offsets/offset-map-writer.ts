@@ -1,0 +1,157 @@
+import type { TopicPartition } from '@samsa/base'
+import {
+  encodeChunk,
+  encodeLostRange,
+  type LostRange,
+  type MapRecord,
+  routeKeyOf,
+} from './map-format.ts'
+import type { Route, Run } from './run.ts'
+
+/** The open chunk is rewritten whenever it changes, so this bounds the map's bytes per transaction: about 2 KB. */
+const CHUNK_RUNS_MAX = 256
+
+/** Where a task starts to copy a partition. */
+export interface Anchor {
+  /** The first source offset that the task reads. */
+  readonly upstream: number
+  /** The remote partition's end offset (`read_uncommitted`), from before the task wrote to it. */
+  readonly downstream: number
+  /** True if there was no stored offset for this incarnation of the source partition. */
+  readonly isFirst: boolean
+}
+
+interface OpenChunk {
+  readonly route: Route
+  readonly from: number
+  to: number
+  readonly downstream: number
+  readonly isFirst: boolean
+  timestamp: number
+  readonly runs: Run[]
+}
+
+interface Reading {
+  /** Since this offset, the task has read the partition without a jump. */
+  readonly from: number
+  readonly isFirst: boolean
+  /** By route. There are several only if a transform changes topics or partitions. */
+  readonly chunks: Map<string, OpenChunk>
+}
+
+/**
+ * Turns what a task has copied into records for partition 0 of the offset map topic. It only appends chunks, so a
+ * starting task loads nothing; `pruneOffsetMap` deletes old ones. Call the methods for one source partition in the
+ * order of its offsets, and only for records that the target has acknowledged.
+ */
+export class OffsetMapWriter {
+  readonly #readings = new Map<string, Reading>()
+  readonly #changed = new Set<OpenChunk>()
+  #losses: MapRecord[] = []
+  readonly #chunkRunsMax: number
+
+  constructor(chunkRunsMax = CHUNK_RUNS_MAX) {
+    this.#chunkRunsMax = chunkRunsMax
+  }
+
+  get hasChanges(): boolean {
+    return this.#changed.size > 0 || this.#losses.length > 0
+  }
+
+  /** Call it before the first record, and again after the source was truncated or either topic was recreated. */
+  start(route: Route, { upstream, downstream, isFirst }: Anchor): void {
+    const reading = { from: upstream, isFirst, chunks: new Map<string, OpenChunk>() }
+    this.#readings.set(nameOf(route), reading)
+    this.#open(reading, route, upstream, downstream, isFirst)
+  }
+
+  /** Records a copied run. Its route may differ from the one given to `start` in the remote topic and partition. */
+  add(route: Route, run: Run): void {
+    if (run.count === 0) return
+    const reading = this.#readings.get(nameOf(route))
+    if (reading === undefined) {
+      this.start(route, { ...run, isFirst: false })
+      return this.add(route, run)
+    }
+    let chunk =
+      reading.chunks.get(routeKeyOf(route)) ??
+      this.#open(reading, route, reading.from, run.downstream, reading.isFirst)
+    const end = endOf(chunk)
+    if (run.upstream < end.upstream || run.downstream < end.downstream) {
+      this.start(route, { ...run, isFirst: false })
+      return this.add(route, run)
+    }
+    const last = chunk.runs.at(-1)
+    if (last !== undefined && run.upstream === end.upstream && run.downstream === end.downstream) {
+      chunk.runs[chunk.runs.length - 1] = { ...last, count: last.count + run.count }
+    } else {
+      if (chunk.runs.length >= this.#chunkRunsMax)
+        chunk = this.#open(reading, route, end.upstream, run.downstream, false)
+      chunk.runs.push(run)
+    }
+    chunk.to = Math.max(chunk.to, run.upstream + run.count)
+    this.#touch(chunk)
+  }
+
+  /**
+   * Records that every source offset before `nextOffset` was either added or has nothing to copy, such as a marker,
+   * an aborted record or a record that a transform dropped. `timestamp` is that of the last record read.
+   */
+  advance(source: TopicPartition, nextOffset: number, timestamp = -1): void {
+    for (const chunk of this.#readings.get(nameOf(source))?.chunks.values() ?? []) {
+      if (nextOffset <= chunk.to && (timestamp < 0 || timestamp === chunk.timestamp)) continue
+      chunk.to = Math.max(chunk.to, nextOffset)
+      if (timestamp >= 0) chunk.timestamp = timestamp
+      this.#touch(chunk)
+    }
+  }
+
+  /** Records offsets that the source deleted before they were copied. Copying continues at `to`, without `start`. */
+  lose(route: Route, range: LostRange): void {
+    this.#losses.push(encodeLostRange(route, range))
+    const before = this.#readings.get(nameOf(route))
+    if (range.to === null || before === undefined) return
+    // The range stays outside all chunks, because an earlier task may have copied a part of it.
+    const reading = { from: range.to, isFirst: false, chunks: new Map<string, OpenChunk>() }
+    this.#readings.set(nameOf(route), reading)
+    for (const chunk of before.chunks.values())
+      this.#open(reading, chunk.route, range.to, endOf(chunk).downstream, false)
+  }
+
+  /** Returns the records to write, in order. If they cannot be written, copying must restart with a new writer. */
+  take(): MapRecord[] {
+    const chunks = [...this.#changed].map((chunk) => encodeChunk(chunk.route, chunk))
+    const records = [...this.#losses, ...chunks]
+    this.#changed.clear()
+    this.#losses = []
+    return records
+  }
+
+  #open(
+    reading: Reading,
+    route: Route,
+    from: number,
+    downstream: number,
+    isFirst: boolean,
+  ): OpenChunk {
+    const timestamp = reading.chunks.get(routeKeyOf(route))?.timestamp ?? -1
+    const chunk = { route, from, to: from, downstream, isFirst, timestamp, runs: [] }
+    reading.chunks.set(routeKeyOf(route), chunk)
+    this.#touch(chunk)
+    return chunk
+  }
+
+  /** Readers take a partition's last record for the mirror's position, so the latest change is written last. */
+  #touch(chunk: OpenChunk): void {
+    this.#changed.delete(chunk)
+    this.#changed.add(chunk)
+  }
+}
+
+const nameOf = ({ topic, partition }: TopicPartition): string => `${topic} ${partition}`
+
+function endOf(chunk: OpenChunk): { readonly upstream: number; readonly downstream: number } {
+  const last = chunk.runs.at(-1)
+  if (last === undefined) return { upstream: chunk.from, downstream: chunk.downstream }
+  return { upstream: last.upstream + last.count, downstream: last.downstream + last.count }
+}

@@ -1,0 +1,106 @@
+/** Selects what to report. */
+export interface StatusFilters {
+  /** Whether the flow copies a topic, by its name on the source. */
+  readonly topics: (topic: string) => boolean
+  readonly groups: (groupId: string) => boolean
+  /** The flow's `offset-syncs.topic.location`. Defaults to `source`. */
+  readonly offsetSyncsLocation?: 'source' | 'target'
+}
+
+export interface MirrorStatus {
+  readonly source: string
+  readonly target: string
+  /** Why the source cluster could not be read, or null. Without it, lag is unknown and groups come from checkpoints. */
+  readonly sourceError: string | null
+  readonly topics: readonly TopicStatus[]
+  readonly groups: readonly GroupStatus[]
+}
+
+export interface TopicStatus {
+  readonly topic: string
+  readonly remoteTopic: string
+  /** The sum over the partitions. Null if unknown. */
+  readonly lagRecords: number | null
+  /** The maximum over the partitions. Null if unknown. */
+  readonly lagSeconds: number | null
+  readonly partitions: readonly PartitionStatus[]
+  readonly lost: readonly LostRecords[]
+}
+
+export interface PartitionStatus {
+  readonly partition: number
+  /** The source offset up to which the partition is copied. Null if the mirror has recorded nothing. */
+  readonly copiedTo: number | null
+  /** The source's last stable offset. */
+  readonly endOffset: number | null
+  /** Counts offsets, so it includes transaction markers and compacted records. */
+  readonly lagRecords: number | null
+  /** The age of the oldest record that is not copied yet; 0 without lag. */
+  readonly lagSeconds: number | null
+  /** The timestamp of the last copied record, in ms since 1970. It is known without the source too. */
+  readonly lastTimestamp: number | null
+}
+
+/** Offsets that the source deleted before they were copied. */
+export interface LostRecords {
+  readonly partition: number
+  readonly from: number
+  /** Excluded. Null if the topic was deleted, so that its end is unknown. */
+  readonly to: number | null
+  /** In ms since 1970. */
+  readonly noticedAt: number
+}
+
+/**
+ * What happens if a group's consumers start on the target now.
+ * - `ready`: they resume at the first record that they have not consumed.
+ * - `would-reread`: they miss nothing, but get about `rereadRecords` records again.
+ * - `not-synced`: a partition has no usable offset on the target, so `auto.offset.reset` would decide, or has one that
+ *   would skip records.
+ * - `active-on-target`: the group already has members there.
+ */
+export type GroupState = 'ready' | 'would-reread' | 'not-synced' | 'active-on-target'
+
+export interface GroupStatus {
+  readonly groupId: string
+  readonly state: GroupState
+  /** A phrase in lower case that explains the state. */
+  readonly reason: string
+  readonly rereadRecords: number
+  /** Null if the source is unreachable. */
+  readonly isActiveOnSource: boolean | null
+  readonly partitions: readonly GroupPartitionStatus[]
+}
+
+export interface GroupPartitionStatus {
+  /** On the target. */
+  readonly remoteTopic: string
+  readonly partition: number
+  /** The group's offset on the source, or that of the last checkpoint if the source is unreachable. */
+  readonly sourceOffset: number
+  /** Null if the offset cannot be translated. */
+  readonly translatedOffset: number | null
+  /** The group's committed offset on the target. */
+  readonly targetOffset: number | null
+  readonly isExact: boolean
+  /** About how many records the group would get again from `translatedOffset` on. */
+  readonly rereadRecords: number
+}
+
+export interface FailoverOptions extends Pick<StatusFilters, 'topics' | 'offsetSyncsLocation'> {
+  /** Computes the result without committing anything. */
+  readonly isDryRun?: boolean
+  /** Also moves offsets on the target backwards. By default, an offset that is already further is kept. */
+  readonly allowsRewind?: boolean
+}
+
+export interface FailoverResult {
+  readonly groupId: string
+  /** Why checkpoints were used instead of the source's offsets, or null. */
+  readonly sourceError: string | null
+  readonly isActiveOnSource: boolean | null
+  /** `targetOffset` is the one from before the failover. */
+  readonly partitions: readonly (GroupPartitionStatus & {
+    readonly action: 'committed' | 'unchanged' | 'kept' | 'untranslated'
+  })[]
+}
