@@ -57,12 +57,17 @@ export class Launcher {
           value === resolved[key] ? config[key]! : value,
         ]),
       )
+    let warnings: readonly string[] | undefined
     return () =>
       host.startConnector(resolved, {
         onFailed: run.onFailed,
+        onWarnings: (current) => {
+          warnings = current.length === 0 ? undefined : current
+          run.onState('RUNNING', undefined, warnings)
+        },
         onPlan: (tasks) => {
           if (!run.isCurrent()) return
-          run.onState('RUNNING')
+          run.onState('RUNNING', undefined, warnings)
           this.#plans.set(name, { run, tasks: tasks.map(restore) })
           this.publishPlans()
         },

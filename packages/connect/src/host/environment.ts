@@ -79,5 +79,6 @@ export function createBuiltInContext(
         { ...environment.clients, clientId: `connector-${owner}` },
       ),
     publishMetrics: () => {},
+    reportWarnings: () => {},
   }
 }

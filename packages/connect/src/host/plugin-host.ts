@@ -62,6 +62,8 @@ export interface RunningTask extends Running {
 export interface ConnectorListener {
   /** Called with the complete task configs once the connector runs, and whenever they change. */
   onPlan(tasks: readonly Properties[]): void
+  /** Called with the current problems of a built-in connector that keeps running. */
+  onWarnings?(warnings: readonly string[]): void
   /** The connector has ended. The trace starts with the cause, in a sentence for the user. */
   onFailed(trace: string): void
 }

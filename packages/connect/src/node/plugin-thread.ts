@@ -146,6 +146,7 @@ class PluginThread {
       }
     return {
       onPlan: notify('onPlan'),
+      onWarnings: notify('onWarnings'),
       onState: notify('onState'),
       onFailed: notify('onFailed'),
       onFinished: notify('onFinished'),

@@ -56,7 +56,11 @@ async function plan(
     connectorName: common.name,
     logger: environment.logger,
     signal,
-    builtIn: createBuiltInContext(environment, properties, common.name),
+    builtIn: {
+      ...createBuiltInContext(environment, properties, common.name),
+      reportWarnings: (warnings: readonly string[]) =>
+        listener.onWarnings?.(warnings.map(createRedactor(properties, plugin.config))),
+    },
   }
   const report = (tasks: TaskPlan): void => {
     if (tasks.length > tasksMax && common['tasks.max.enforce']) {
