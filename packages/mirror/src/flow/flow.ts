@@ -1,4 +1,8 @@
-import type { ClientKind, ClientOptionsByKind } from '@samsa/client/properties'
+import {
+  type ClientKind,
+  type ClientOptionsByKind,
+  ClientPropertyError,
+} from '@samsa/client/properties'
 import {
   type BuiltInContext,
   ConfigError,
@@ -32,25 +36,55 @@ export async function readFlow(
   properties: Properties,
   builtIn: Pick<BuiltInContext, 'readClientOptions'>,
 ): Promise<Flow> {
-  const read = async (side: Side): Promise<FlowCluster> => {
-    const of = (kind: ClientKind): Properties => clientPropertiesOf(properties, side, kind)
-    const given = { admin: of('admin'), producer: of('producer'), consumer: of('consumer') }
-    if (!given.admin['bootstrap.servers']) {
-      const key = `${side}.cluster.bootstrap.servers`
-      throw new ConfigError(key, `Set ${key} to the brokers of the ${side} cluster.`)
-    }
-    const { admin, producer, consumer } = await builtIn.readClientOptions(given)
-    const clients = {
-      admin: { ...admin, allowsTopicCreation: false, operationMsMax: config['admin.timeout.ms'] },
-      producer: { ...producer, allowsTopicCreation: false },
-      consumer: { ...consumer, allowsTopicCreation: false },
-    }
-    return { alias: config[`${side}.cluster.alias`], clients }
-  }
+  checkOldKeys(properties)
   return {
-    source: await read('source'),
-    target: await read('target'),
+    source: await readCluster('source', config, properties, builtIn),
+    target: await readCluster('target', config, properties, builtIn),
     policy: new ReplicationPolicy(config),
+  }
+}
+
+/** Reads one side of a flow. Rejects with `ConfigError`. */
+export async function readCluster(
+  side: Side,
+  config: ConfigOf<typeof flowKeys>,
+  properties: Properties,
+  builtIn: Pick<BuiltInContext, 'readClientOptions'>,
+): Promise<FlowCluster> {
+  const of = (kind: ClientKind): Properties => clientPropertiesOf(properties, side, kind)
+  const given = {
+    admin: of('admin'),
+    producer: of('producer'),
+    consumer: { 'auto.offset.reset': 'earliest', ...of('consumer') },
+  }
+  if (!given.admin['bootstrap.servers']) {
+    const key = `${side}.cluster.bootstrap.servers`
+    throw new ConfigError(key, `Set ${key} to the brokers of the ${side} cluster.`)
+  }
+  const { admin, producer, consumer } = await builtIn
+    .readClientOptions(given)
+    .catch((error: unknown) => {
+      if (!(error instanceof ClientPropertyError)) throw error
+      const { client, key: name } = error
+      const keys = [`${side}.${client}.${name}`, `${client}.${name}`]
+      const key = keys.find((each) => Object.hasOwn(properties, each)) ?? `${side}.cluster.${name}`
+      throw new ConfigError(key, `${key}: ${error.problem}`)
+    })
+  const clients = {
+    admin: { ...admin, allowsTopicCreation: false, operationMsMax: config['admin.timeout.ms'] },
+    producer: { ...producer, allowsTopicCreation: false },
+    consumer: { ...consumer, allowsTopicCreation: false },
+  }
+  return { alias: config[`${side}.cluster.alias`], clients }
+}
+
+/** A key's name before Kafka 2.7 works as an alias, but would be ignored next to the new name. */
+function checkOldKeys(properties: Properties): void {
+  for (const prefix of ['topics', 'groups', 'config.properties']) {
+    const [old, current] = [`${prefix}.blacklist`, `${prefix}.exclude`]
+    const values = new Set([properties[old], properties[current]])
+    if (values.size === 1 || values.has(undefined)) continue
+    throw new ConfigError(old, `${old} is the old name of ${current}. Merge them into ${current}.`)
   }
 }
 

@@ -2,7 +2,11 @@ import type { UnsupportedKey } from '@samsa/connect/api'
 
 /** The keys that all three connectors have. */
 export const flowKeys = {
-  enabled: { type: 'boolean', default: true, about: 'Whether the connector does anything.' },
+  enabled: {
+    type: 'boolean',
+    default: true,
+    about: 'Whether the flow is on. The heartbeat connector runs either way.',
+  },
   'source.cluster.alias': { type: 'string', about: 'The name of the cluster that is copied.' },
   'target.cluster.alias': {
     type: 'string',

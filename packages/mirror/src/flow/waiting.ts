@@ -3,6 +3,8 @@ import { Admin } from '@samsa/client'
 import type { FlowCluster } from './flow.ts'
 
 const TIMER_MS_MAX = 2 ** 31 - 1
+/** Keeps an interval of 0 from becoming a busy loop. */
+const INTERVAL_MS_MIN = 100
 
 /** Resolves after the delay, or once the signal is aborted. */
 export function sleep(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
@@ -24,4 +26,14 @@ export function openAdmin(cluster: FlowCluster, signal: AbortSignal): Admin {
   if (signal.aborted) admin.close()
   else signal.addEventListener('abort', () => admin.close(), { once: true })
   return admin
+}
+
+/** Reads `DUTY.enabled` and `DUTY.interval.seconds`. A negative interval disables a duty too, which gives Infinity. */
+export function intervalMsOf<Duty extends string>(
+  config: NoInfer<Record<`${Duty}.enabled`, boolean> & Record<`${Duty}.interval.seconds`, number>>,
+  duty: Duty,
+): number {
+  const seconds: number = config[`${duty}.interval.seconds` as const]
+  const isEnabled: boolean = config[`${duty}.enabled` as const]
+  return isEnabled && seconds >= 0 ? Math.max(seconds * 1000, INTERVAL_MS_MIN) : Infinity
 }

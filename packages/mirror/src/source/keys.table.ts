@@ -6,7 +6,8 @@ export const ownSourceKeys = {
     type: 'int',
     default: 2,
     min: -1,
-    about: "The replication factor of new remote topics. -1 is the target's default.",
+    about:
+      "The replication factor of new remote topics and of the offset map. -1 is the target's default.",
   },
   'refresh.topics.enabled': {
     type: 'boolean',
@@ -68,7 +69,7 @@ export const ownSourceKeys = {
     type: 'int',
     default: 3,
     min: -1,
-    about: 'The replication factor of the offset syncs and offset map topics.',
+    about: 'The replication factor of the offset syncs topic.',
   },
   'offset.lag.max': {
     type: 'long',

@@ -1,0 +1,108 @@
+import {
+  builtInContextOf,
+  type ConnectorContext,
+  type Properties,
+  type TaskPlan,
+} from '@samsa/connect/api'
+import { readFlow } from '../flow/flow.ts'
+import { Problems, retryMsOf } from '../flow/problems.ts'
+import { intervalMsOf, openAdmin, sleep } from '../flow/waiting.ts'
+import { syncAcls } from './acl-sync.ts'
+import { syncConfigs } from './config-sync.ts'
+import { type SourceConfig, SourceRules } from './rules.ts'
+import type { Sides } from './sides.ts'
+import { type PartitionCounts, TopicSync } from './topic-sync.ts'
+
+/** How soon to look again for a topic that has disappeared, in case the metadata was stale. */
+const RECHECK_MS = 5000
+
+interface Duty {
+  readonly name: string
+  readonly intervalMs: number
+  readonly run: () => Promise<readonly string[]>
+  dueMs: number
+  attemptsCount: number
+}
+
+/** Keeps topics, configs and ACLs in sync, and yields a plan whenever the partitions to copy change. */
+export async function* planSource(
+  context: ConnectorContext<SourceConfig>,
+  tasksMax: number,
+): AsyncGenerator<TaskPlan> {
+  const { config, logger, properties, signal } = context
+  if (!config.enabled) return yield []
+  const rules = new SourceRules(config)
+  const flow = await readFlow(config, properties, builtInContextOf(context))
+  const { clock } = flow.source.clients.admin
+  const [source, target] = [openAdmin(flow.source, signal), openAdmin(flow.target, signal)]
+  const sides: Sides = { flow, config, rules, source, target, logger }
+  const topics = new TopicSync(sides)
+  const duties = createDuties(sides, topics)
+  const problems = new Problems(context)
+  let planText: string | undefined
+  try {
+    while (!signal.aborted) {
+      // Until the first refresh has succeeded, the other duties have nothing to work on.
+      const open = planText === undefined ? duties.slice(0, 1) : duties
+      const duty = open.reduce((first, each) => (each.dueMs < first.dueMs ? each : first))
+      await sleep(clock, duty.dueMs - clock.monotonicMs(), signal)
+      if (signal.aborted || clock.monotonicMs() < duty.dueMs) continue
+      const result = await problems.attempt(duty.name, duty.run)
+      const isRefresh = duty === duties[0]
+      let delayMs = duty.intervalMs
+      if (result === 'done') duty.attemptsCount = 0
+      else delayMs = Math.min(delayMs, retryMsOf(result, duty.attemptsCount++))
+      if (isRefresh && topics.hasShrunk) delayMs = Math.min(delayMs, RECHECK_MS)
+      duty.dueMs = clock.monotonicMs() + delayMs
+      // During an outage, the tasks keep their partitions.
+      if (!isRefresh || result === 'failed') continue
+      const plan = assignPartitions(hasRouter(properties) ? topics.wanted : topics.ready, tasksMax)
+      if (JSON.stringify(plan) === planText) continue
+      planText = JSON.stringify(plan)
+      if (topics.wanted.size === 0)
+        logger.log('info', `no topic of ${flow.source.alias} matches topics and topics.exclude`)
+      yield plan
+    }
+  } finally {
+    source.close()
+    target.close()
+  }
+}
+
+function createDuties(sides: Sides, topics: TopicSync): readonly Duty[] {
+  const { config, flow } = sides
+  const create = (what: string, intervalMs: number, run: Duty['run']): Duty => {
+    const name = `sync ${what} from ${flow.source.alias} to ${flow.target.alias}`
+    return { name, intervalMs, run, dueMs: 0, attemptsCount: 0 }
+  }
+  const optional = [
+    create('topic configs', intervalMsOf(config, 'sync.topic.configs'), () =>
+      syncConfigs(sides, [...topics.ready.keys()]),
+    ),
+    create('ACLs', intervalMsOf(config, 'sync.topic.acls'), () => syncAcls(sides)),
+  ]
+  return [
+    create('topics', intervalMsOf(config, 'refresh.topics'), () => topics.refresh()),
+    ...optional.filter(({ intervalMs }) => intervalMs < Infinity),
+  ]
+}
+
+/** A task that writes to a missing topic stalls all its partitions, but a router sends the records elsewhere. */
+function hasRouter(properties: Properties): boolean {
+  const aliases = properties['transforms']?.split(',') ?? []
+  return aliases.some((alias) => properties[`transforms.${alias.trim()}.type`]?.includes('Router'))
+}
+
+/** Deals the partitions out in turn, so that a busy topic is spread over the tasks. */
+export function assignPartitions(topics: PartitionCounts, tasksMax: number): TaskPlan {
+  const partitions = [...topics.keys()]
+    .sort()
+    .flatMap((topic) =>
+      Array.from({ length: topics.get(topic)! }, (_, index) => `${topic}-${index}`),
+    )
+  const tasksCount = Math.min(tasksMax, partitions.length)
+  return Array.from({ length: tasksCount }, (_, task) => ({
+    'task.assigned.partitions': partitions.filter((_, at) => at % tasksCount === task).join(','),
+    'task.index': String(task),
+  }))
+}

@@ -1,0 +1,27 @@
+import type { Admin } from '@samsa/client'
+import { ConfigError } from '@samsa/connect/api'
+import type { Flow } from '../flow/flow.ts'
+
+/**
+ * Returns whether both sides are one cluster. Throws `ConfigError` if topics would then be copied onto themselves.
+ * The cluster ID is no proof, because all containers of an image may have the same one.
+ */
+export async function checkSameCluster(flow: Flow, source: Admin, target: Admin): Promise<boolean> {
+  const [one, other] = await Promise.all([source.describeCluster(), target.describeCluster()])
+  if (one.clusterId !== other.clusterId) return false
+  const sharesBroker = one.brokers.some(({ host, port }) =>
+    other.brokers.some((broker) => broker.host === host && broker.port === port),
+  )
+  if (!sharesBroker && !(await sharesTopic(source, target))) return false
+  if (flow.policy.remoteTopic('topic') !== 'topic') return true
+  throw new ConfigError(
+    'target.cluster.bootstrap.servers',
+    `${flow.source.alias} and ${flow.target.alias} are the same cluster (${one.clusterId}), and the replication policy keeps the names of topics, so each topic would be copied onto itself for ever. Correct the bootstrap servers, or use DefaultReplicationPolicy.`,
+  )
+}
+
+async function sharesTopic(source: Admin, target: Admin): Promise<boolean> {
+  const [one, other] = await Promise.all([source.listTopics(), target.listTopics()])
+  const known = new Set(one.map(({ name, topicId }) => `${name} ${topicId}`))
+  return other.some(({ name, topicId }) => known.has(`${name} ${topicId}`))
+}

@@ -1,0 +1,170 @@
+import type { NewTopic } from '@samsa/client'
+import { ErrorCode } from '@samsa/protocol'
+import { describeCreationFailure, ensureInternalTopic } from '../flow/internal-topics.ts'
+import { intervalMsOf } from '../flow/waiting.ts'
+import { checkSameCluster } from './same-cluster.ts'
+import { failureOf, isMissingTopic, isUnauthorized, type Sides, splitRequests } from './sides.ts'
+
+/** The active segment is never compacted, and tasks read all of it. Some hosted clusters allow no less. */
+const OFFSET_MAP_SEGMENT_BYTES = 50 * 1024 * 1024
+
+/** Partition counts by the topics' names on the source. */
+export type PartitionCounts = ReadonlyMap<string, number>
+
+/** Finds the topics to copy, and gives each a remote topic with as many partitions. */
+export class TopicSync {
+  /** The topics to copy. */
+  wanted: PartitionCounts = new Map()
+  /** The part of `wanted` that exists on the target. */
+  ready: PartitionCounts = new Map()
+  /** Whether the last pass missed a topic or partition of the pass before, as a broker with stale metadata would. */
+  hasShrunk = false
+  readonly #sides: Sides
+  #hasSearched = false
+  #isSameCluster: boolean | undefined
+
+  constructor(sides: Sides) {
+    this.#sides = sides
+  }
+
+  /** Resolves with the problems of single topics. Rejects with `ClientError` if a cluster is unavailable. */
+  async refresh(): Promise<readonly string[]> {
+    const { config, flow, source, target } = this.#sides
+    // Reports a wrong address or an outage at once, and not only after `admin.timeout.ms`.
+    await Promise.all([source.connect(), target.connect()])
+    this.#isSameCluster ??= await checkSameCluster(flow, source, target)
+    const problems = await this.#createInternalTopics()
+    if (!this.#hasSearched || intervalMsOf(config, 'refresh.topics') < Infinity)
+      await this.#search()
+    const onTarget = await target.listTopics()
+    const existing = new Map(onTarget.map(({ name, partitions }) => [name, partitions.length]))
+    const ready = new Map<string, number>()
+    for (const [topic, count] of this.wanted) {
+      const remoteCount = existing.get(flow.policy.remoteTopic(topic))
+      if (remoteCount !== undefined) ready.set(topic, Math.min(count, remoteCount))
+    }
+    problems.push(...(await this.#grow(ready)), ...(await this.#create(ready)))
+    this.ready = ready
+    return problems
+  }
+
+  async #search(): Promise<void> {
+    const { flow, rules, source } = this.#sides
+    // Within one cluster, the remote topics are on the source too.
+    const isCopy = (topic: string): boolean =>
+      this.#isSameCluster === true && flow.policy.cameFrom(topic, flow.source.alias)
+    const found = (await source.listTopics()).filter(
+      ({ name, partitions }) => partitions.length > 0 && rules.copiesTopic(name) && !isCopy(name),
+    )
+    const wanted = new Map(found.map(({ name, partitions }) => [name, partitions.length]))
+    this.hasShrunk = [...this.wanted].some(([topic, count]) => (wanted.get(topic) ?? 0) < count)
+    this.wanted = wanted
+    this.#hasSearched = true
+  }
+
+  async #createInternalTopics(): Promise<string[]> {
+    const { config, flow } = this.#sides
+    if (!config['emit.offset-syncs.enabled']) return []
+    const side = config['offset-syncs.topic.location']
+    const replicationKey = 'offset-syncs.topic.replication.factor'
+    const problems = [
+      await ensureInternalTopic(this.#sides[side], {
+        name: flow.policy.offsetSyncsTopic(flow[side === 'source' ? 'target' : 'source'].alias),
+        alias: flow[side].alias,
+        replicationFactor: config[replicationKey],
+        replicationKey,
+      }),
+      // The map is written with the records that it describes, so it is as durable and as available as they are.
+      await ensureInternalTopic(this.#sides.target, {
+        name: flow.policy.offsetMapTopic(flow.source.alias),
+        alias: flow.target.alias,
+        replicationFactor: config['replication.factor'],
+        replicationKey: 'replication.factor',
+        configs: { 'segment.bytes': String(OFFSET_MAP_SEGMENT_BYTES) },
+      }),
+    ]
+    return problems.filter((problem) => problem !== undefined)
+  }
+
+  async #grow(ready: Map<string, number>): Promise<string[]> {
+    const { flow, logger, target } = this.#sides
+    const growths = [...ready].flatMap(([topic, count]) => {
+      const partitions = this.wanted.get(topic)!
+      return count < partitions ? [{ topic, name: flow.policy.remoteTopic(topic), partitions }] : []
+    })
+    const problems: string[] = []
+    for (const request of splitRequests(growths, ({ partitions }) => partitions)) {
+      const outcomes = await target.createPartitions(request)
+      for (const { name, partitions, topic } of request) {
+        const failure = failureOf(outcomes.get(name)!)
+        if (failure === undefined)
+          logger.log('info', `raised ${name} on ${flow.target.alias} to ${partitions} partitions`)
+        // INVALID_PARTITIONS means that the metadata was stale, and the partitions exist.
+        if (failure === undefined || failure.errorCode === ErrorCode.INVALID_PARTITIONS) {
+          ready.set(topic, partitions)
+          continue
+        }
+        const advice = isUnauthorized(failure)
+          ? "Allow the mirror's user to Alter it, or add them yourself."
+          : 'Add them yourself.'
+        problems.push(
+          `cannot raise ${name} on ${flow.target.alias} to ${partitions} partitions, so only ${ready.get(topic)} are copied: ${failure.message} ${advice}`,
+        )
+      }
+    }
+    return problems
+  }
+
+  async #create(ready: Map<string, number>): Promise<string[]> {
+    const { flow, logger, target } = this.#sides
+    const { alias } = flow.target
+    const problems: string[] = []
+    const missing = [...this.wanted.keys()].filter((topic) => !ready.has(topic))
+    const topics = await this.#describeNew(missing, problems)
+    const recordsOf = ({ configs = {}, partitions = 1 }: NewTopic): number =>
+      1 + partitions + Object.keys(configs).length
+    for (const request of splitRequests(topics, recordsOf)) {
+      const outcomes = await target.createTopics(request)
+      for (const { name, topic } of request) {
+        const failure = failureOf(outcomes.get(name)!)
+        if (failure === undefined) {
+          logger.log('info', `created topic ${name} on ${alias}`)
+          ready.set(topic, this.wanted.get(topic)!)
+        } else if (failure.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) {
+          // A broker's metadata was stale. Without the topic's partition count, the next pass must decide.
+          problems.push(`waiting for topic ${name} to appear in the metadata of ${alias}`)
+        } else problems.push(describeCreationFailure(name, alias, 'replication.factor', failure))
+      }
+    }
+    return problems
+  }
+
+  async #describeNew(
+    topics: readonly string[],
+    problems: string[],
+  ): Promise<(NewTopic & { readonly topic: string })[]> {
+    const { config, flow, rules, source } = this.#sides
+    const described: (NewTopic & { readonly topic: string })[] = []
+    for (const request of splitRequests(topics, () => 10)) {
+      const outcomes = await source.describeConfigs(
+        request.map((name) => ({ type: 'topic', name })),
+      )
+      for (const [index, topic] of request.entries()) {
+        const outcome = outcomes[index]!
+        const name = flow.policy.remoteTopic(topic)
+        const failure = failureOf(outcome)
+        if (outcome.ok) {
+          const partitions = this.wanted.get(topic)!
+          const configs = rules.compareConfigs(outcome.value).set
+          const replicationFactor = config['replication.factor']
+          described.push({ topic, name, partitions, replicationFactor, configs })
+        } else if (isMissingTopic(failure!)) this.hasShrunk = true
+        else
+          problems.push(
+            `cannot read the configs of ${topic} on ${flow.source.alias}, so it is not copied: ${failure!.message} Allow the mirror's user to DescribeConfigs, or create ${name} on ${flow.target.alias} yourself.`,
+          )
+      }
+    }
+    return described
+  }
+}

@@ -1,0 +1,91 @@
+import type { Acl, ConfigEntry, ConfigSource } from '@samsa/client'
+import { parseConfig, type Properties } from '@samsa/connect/api'
+import { expect, test } from 'vitest'
+import { sourceKeys } from '../src/source/keys.table.ts'
+import { assignPartitions } from '../src/source/plan.ts'
+import { SourceRules } from '../src/source/rules.ts'
+import { splitRequests } from '../src/source/sides.ts'
+
+function rulesOf(properties: Properties = {}): SourceRules {
+  const aliases = { 'source.cluster.alias': 'A', 'target.cluster.alias': 'B' }
+  return new SourceRules(parseConfig(sourceKeys, { ...aliases, ...properties }).config)
+}
+
+function entry(name: string, value: string, source: ConfigSource): ConfigEntry {
+  return { name, value, source, isReadOnly: false, isSensitive: false, synonyms: [] }
+}
+
+test('internal topics and topics that came from the target are not copied', () => {
+  const copied = ['t', 'C.t', 'x.B', 'heartbeats', 'C.heartbeats', 'orders.internal']
+  const others = [
+    'B.t',
+    'C.B.t',
+    'B.heartbeats',
+    '__x',
+    '.x',
+    'C.checkpoints.internal',
+    'mm2-x.internal',
+  ]
+  const rules = rulesOf({ 'topics.exclude': '' })
+  expect([...copied, ...others].filter((topic) => rules.copiesTopic(topic))).toEqual(copied)
+})
+
+test('heartbeats are copied whatever the filter says, unless that is turned off', () => {
+  expect(rulesOf({ topics: 't' }).copiesTopic('C.heartbeats')).toBe(true)
+  const off = rulesOf({ topics: 't', 'heartbeats.replication.enabled': 'false' })
+  expect(off.copiesTopic('heartbeats')).toBe(false)
+})
+
+test("only configs that differ are changed, and defaults are the target's unless use.defaults.from=source", () => {
+  const source = [
+    entry('same', '1', 'DYNAMIC_TOPIC_CONFIG'),
+    entry('changed', '2', 'DYNAMIC_TOPIC_CONFIG'),
+    entry('inherited', '3', 'DYNAMIC_DEFAULT_BROKER_CONFIG'),
+    entry('static', '4', 'STATIC_BROKER_CONFIG'),
+    entry('reverted', '5', 'DEFAULT_CONFIG'),
+    entry('untouched', '6', 'DEFAULT_CONFIG'),
+    entry('min.insync.replicas', '7', 'DYNAMIC_TOPIC_CONFIG'),
+    { ...entry('fixed', '8', 'DYNAMIC_TOPIC_CONFIG'), isReadOnly: true },
+  ]
+  const remote = ['same', 'changed', 'reverted'].map((name) =>
+    entry(name, '1', 'DYNAMIC_TOPIC_CONFIG'),
+  )
+  const set = { changed: '2', inherited: '3' }
+  expect(rulesOf().compareConfigs(source, remote)).toEqual({ set, remove: ['reverted'] })
+  expect(rulesOf({ 'use.defaults.from': 'source' }).compareConfigs(source, remote)).toEqual({
+    set: { ...set, reverted: '5', untouched: '6' },
+    remove: [],
+  })
+})
+
+test.each<[Partial<Acl>, string | undefined]>([
+  [{ operation: 'describe' }, 'A.t allow describe'],
+  [{ operation: 'all' }, 'A.t allow read'],
+  [{ operation: 'all', permission: 'deny' }, 'A.t deny all'],
+  [{ operation: 'write', permission: 'deny' }, 'A.t deny write'],
+  [{ operation: 'write' }, undefined],
+  [{ patternType: 'prefixed' }, undefined],
+  [{ resourceName: 'B.t' }, undefined],
+])('the ACL %o becomes %s', (own, expected) => {
+  const resource = { resourceType: 'topic', resourceName: 't', patternType: 'literal' } as const
+  const rule = { principal: 'User:a', host: '*', operation: 'read', permission: 'allow' } as const
+  const acl = rulesOf().remoteAclOf({ ...resource, ...rule, ...own })
+  expect(acl && `${acl.resourceName} ${acl.permission} ${acl.operation}`).toBe(expected)
+})
+
+test('there are no more tasks than partitions', () => {
+  expect(assignPartitions(new Map([['t', 2]]), 5)).toEqual([
+    { 'task.assigned.partitions': 't-0', 'task.index': '0' },
+    { 'task.assigned.partitions': 't-1', 'task.index': '1' },
+  ])
+  expect(assignPartitions(new Map(), 5)).toEqual([])
+})
+
+test('a topic that is too large to share a request gets its own', () => {
+  expect(splitRequests([900, 900, 900, 5000, 1], (size) => size)).toEqual([
+    [900, 900],
+    [900],
+    [5000],
+    [1],
+  ])
+})
