@@ -20,6 +20,13 @@ interface RunningTask {
   readonly listener: Parameters<Host['startTask']>[1]
 }
 
+/** Replaces the defaults for one worker. */
+export interface WorkerOptions {
+  readonly settings?: readonly string[]
+  readonly createHost?: CreateHost
+  readonly logger?: Logger
+}
+
 const plugin = {
   kind: 'source',
   name: 'test.CountSource',
@@ -36,17 +43,19 @@ export class ConnectWorld {
   starts = 0
   /** What a task does before it has stopped. */
   onStop: (task: RunningTask) => Promise<void> = () => Promise.resolve()
-  readonly #world: ClientWorld
+  readonly #world: Pick<ClientWorld, 'simulation' | 'clock'>
   readonly #settings: readonly string[]
   readonly #servers = new Map<string, Server>()
+  /** The calls in flight, which fail if their worker crashes. */
+  readonly #calls = new Set<{ readonly worker: string; reject(error: Error): void }>()
   readonly #services = new Map<string, RunningService>()
 
-  constructor(world: ClientWorld, settings: readonly string[] = []) {
+  constructor(world: Pick<ClientWorld, 'simulation' | 'clock'>, settings: readonly string[] = []) {
     this.#world = world
     this.#settings = settings
   }
 
-  async start(name: string): Promise<void> {
+  async start(name: string, options: WorkerOptions = {}): Promise<RunningService> {
     const listen: typeof startHttpServer = (server) => {
       this.#servers.set(name, server)
       const stop = (): Promise<void> => Promise.resolve(void this.#servers.delete(name))
@@ -57,7 +66,7 @@ export class ConnectWorld {
         stop,
       })
     }
-    const service = createConnectService(() => this.#hostOf(name), {
+    const service = createConnectService(options.createHost ?? (() => this.#hostOf(name)), {
       hostName: name,
       http: { listen, send: this.#send },
     })
@@ -72,9 +81,10 @@ export class ConnectWorld {
       'status.storage.partitions=1',
       ...topics,
       ...this.#settings,
+      ...(options.settings ?? []),
     ]
     const settings = readSettings(service, { overrides, environment: { SECRET: 'hunter2' } })
-    const logger: Logger = silentLogger
+    const { logger = silentLogger } = options
     const { doors } = this.#world.simulation.host(name)
     this.#services.set(
       name,
@@ -88,6 +98,7 @@ export class ConnectWorld {
         }),
       ),
     )
+    return this.#services.get(name)!
   }
 
   async stop(...names: readonly string[]): Promise<void> {
@@ -101,6 +112,8 @@ export class ConnectWorld {
   forget(name: string): void {
     this.#servers.delete(name)
     this.#services.delete(name)
+    for (const call of this.#calls)
+      if (call.worker === name) call.reject(new Error('connection reset'))
     for (const task of this.tasks) if (task.worker === name) this.tasks.delete(task)
   }
 
@@ -157,9 +170,13 @@ export class ConnectWorld {
       bodyText: body,
       body: body === '' ? undefined : (JSON.parse(body) as unknown),
     }
-    const response = await Promise.resolve(route.handle(request as unknown as HttpRequest)).catch(
+    const handled = Promise.resolve(route.handle(request as unknown as HttpRequest)).catch(
       (error: unknown) => server.formatError(error),
     )
+    const { promise: crashed, reject } = Promise.withResolvers<never>()
+    const call = { worker: url.hostname, reject }
+    this.#calls.add(call)
+    const response = await Promise.race([handled, crashed]).finally(() => this.#calls.delete(call))
     return { status: response.status, body: response.body ?? '' }
   }
 

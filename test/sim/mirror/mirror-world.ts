@@ -1,0 +1,308 @@
+import type { Logger } from '@samsa/base'
+import { formatNode } from '@samsa/broker'
+import { Admin, type ConsumedRecord, Consumer, type ProducerOptions } from '@samsa/client'
+import type { Properties } from '@samsa/connect/api'
+import { createLocalHost } from '@samsa/connect/host'
+import { corePlugins } from '@samsa/connect/plugins'
+import { mirrorConnectors } from '@samsa/mirror'
+import { Simulation, type SimulationSettings } from '@samsa/testkit'
+import {
+  CLIENT_PORT,
+  ClusterNode,
+  clusterNodeConfig,
+  CONTROLLER_PORT,
+} from '../cluster/cluster-node.ts'
+import { sleep } from '../support/client-world.ts'
+import { ConnectWorld } from '../support/connect-world.ts'
+import { simulatedTools } from '../support/simulated-node.ts'
+
+export type Alias = 'A' | 'B'
+export type ConnectorKind = 'Source' | 'Checkpoint' | 'Heartbeat'
+
+export interface MirrorWorldOptions {
+  readonly seed?: number
+  /** The number of nodes of each cluster; 1 by default. */
+  readonly nodes?: Partial<Readonly<Record<Alias, number>>>
+  /** Additional config lines for the nodes of each cluster. */
+  readonly properties?: Partial<Readonly<Record<Alias, readonly string[]>>>
+  readonly isExactlyOnce?: boolean
+  /** Additional config lines for the workers. */
+  readonly worker?: readonly string[]
+  readonly settings?: Partial<SimulationSettings>
+  /** Receives a line for each event, for debugging. */
+  readonly say?: ((line: string) => void) | undefined
+}
+
+export interface ConnectorStatus {
+  readonly connector: JobStatus
+  readonly tasks: readonly JobStatus[]
+}
+
+interface JobStatus {
+  readonly state: string
+  readonly trace?: string
+  readonly warnings?: readonly string[]
+}
+
+const clusterIds = { A: 'Xn4T2NfGSnq7zQqTzP3uWg', B: 'b7Lq0cRkT1y9HwVd4sJmAg' } as const
+const WAIT_MS_MAX = 180_000
+
+export const otherAlias = (alias: Alias): Alias => (alias === 'A' ? 'B' : 'A')
+
+/** One of the two clusters. Its hosts are a1, a2, … or b1, b2, …. */
+export class SimCluster {
+  readonly alias: Alias
+  readonly nodes: readonly ClusterNode[]
+  readonly admin: Admin
+  readonly #world: MirrorWorld
+  readonly #configs: readonly ReturnType<typeof clusterNodeConfig>[]
+
+  constructor(world: MirrorWorld, alias: Alias, count: number, properties: readonly string[]) {
+    const names = Array.from({ length: count }, (_, at) => `${alias.toLowerCase()}${at + 1}`)
+    const voters = names.map((name, at) => `${at + 1}@${name}:${CONTROLLER_PORT}`)
+    this.alias = alias
+    this.#world = world
+    this.#configs = names.map((name, at) =>
+      clusterNodeConfig(at + 1, count, [
+        `advertised.listeners=PLAINTEXT://${name}:${CLIENT_PORT}`,
+        `controller.quorum.voters=${voters.join()}`,
+        'auto.create.topics.enable=false',
+        'metadata.log.max.record.bytes.between.snapshots=1000000',
+        'offsets.topic.num.partitions=1',
+        'transaction.state.log.num.partitions=1',
+        `transaction.state.log.replication.factor=${count}`,
+        `transaction.state.log.min.isr=${Math.min(count, 2)}`,
+        ...properties,
+      ]),
+    )
+    const { simulation } = world
+    this.nodes = names.map(
+      (name, at) =>
+        new ClusterNode(
+          at + 1,
+          simulation.host(name),
+          () => this.#configs[at]!,
+          world.loggerOf(name),
+          (_, error) => simulation.fail(new Error(`${name}: ${error.message}`, { cause: error })),
+        ),
+    )
+    this.admin = new Admin(this.options())
+  }
+
+  get bootstrap(): string {
+    return this.nodes.map(({ name }) => `${name}:${CLIENT_PORT}`).join()
+  }
+
+  async start(): Promise<void> {
+    for (const [at, node] of this.nodes.entries()) {
+      const options = {
+        config: this.#configs[at]!,
+        doors: node.host.doors,
+        tools: simulatedTools(),
+      }
+      await formatNode({ ...options, clusterId: clusterIds[this.alias] })
+      node.start()
+    }
+    await this.#world.until('the nodes serve', () => this.nodes.every((node) => node.isServing))
+  }
+
+  /** Returns options for any client of this cluster. */
+  options(host = 'client'): ProducerOptions {
+    const { clock, net, random } = this.#world.simulation.host(host).doors
+    const bootstrap = this.nodes.map(({ address }) => address)
+    return { clock, net, random, tools: simulatedTools(), bootstrap, clientId: host }
+  }
+
+  /** Reads all committed records of a topic. A missing topic has none. */
+  async read(topic: string): Promise<ConsumedRecord[]> {
+    if ((await this.admin.describeTopics([topic])).get(topic)?.ok !== true) return []
+    const options = { offsetReset: 'earliest', isolationLevel: 'read_committed' } as const
+    await using consumer = new Consumer({ ...this.options(), ...options })
+    await consumer.assign(await consumer.partitionsOf(topic))
+    const records: ConsumedRecord[] = []
+    for await (const some of consumer.readToEnd()) records.push(...some)
+    return records
+  }
+}
+
+/**
+ * Two simulated clusters, A and B, and distributed Connect workers that run the real MirrorMaker connectors. The
+ * workers that write to one cluster form a group, and are called A1, A2, … or B1, B2, ….
+ */
+export class MirrorWorld {
+  readonly simulation: Simulation
+  readonly A: SimCluster
+  readonly B: SimCluster
+  /** The workers that are running. */
+  readonly workers: Set<string> = new Set()
+  /** The warnings and errors that workers have logged. */
+  readonly warnings: string[] = []
+  readonly #connect: ConnectWorld
+  readonly #options: MirrorWorldOptions
+
+  constructor(options: MirrorWorldOptions = {}) {
+    const { nodes, properties, seed = 1, settings = {} } = options
+    this.#options = options
+    this.simulation = new Simulation({ seed, settings })
+    this.A = new SimCluster(this, 'A', nodes?.A ?? 1, properties?.A ?? [])
+    this.B = new SimCluster(this, 'B', nodes?.B ?? 1, properties?.B ?? [])
+    const { clock } = this.simulation.host('client').doors
+    this.#connect = new ConnectWorld({ simulation: this.simulation, clock })
+  }
+
+  /** Starts both clusters and runs `body` in the simulation. Nothing needs to be stopped afterwards. */
+  run<Value>(body: (world: this) => Promise<Value>, withinMs?: number): Promise<Value> {
+    return this.simulation.complete(async () => {
+      await Promise.all([this.A.start(), this.B.start()])
+      return body(this)
+    }, withinMs)
+  }
+
+  /** Starts or restarts a worker, such as B1. It may still be joining its group when this resolves. */
+  async startWorker(name: string): Promise<void> {
+    const cluster = this[name[0] as Alias]
+    const host = this.simulation.host(name)
+    if (host.state !== 'running') host.restart()
+    const { process } = host
+    const logger = this.loggerOf(name)
+    const { clock, net, random } = host.doors
+    const readFile = (): Promise<never> => Promise.reject(new Error('no files'))
+    const service = await this.#connect.start(name, {
+      logger,
+      settings: [
+        `bootstrap.servers=${cluster.bootstrap}`,
+        'group.id=mirror-workers',
+        ...['config', 'offset', 'status'].flatMap((kind) => [
+          `${kind}.storage.topic=mm2-${kind}.internal`,
+          `${kind}.storage.replication.factor=${cluster.nodes.length}`,
+        ]),
+        'offset.storage.partitions=1',
+        'key.converter=ByteArrayConverter',
+        'value.converter=ByteArrayConverter',
+        'header.converter=ByteArrayConverter',
+        'offset.flush.interval.ms=2000',
+        'scheduled.rebalance.max.delay.ms=2000',
+        `exactly.once.source.support=${this.#options.isExactlyOnce === true ? 'enabled' : 'disabled'}`,
+        ...(this.#options.worker ?? []),
+      ],
+      createHost: (worker) =>
+        createLocalHost({
+          plugins: [...mirrorConnectors, ...corePlugins],
+          worker,
+          clients: { clock, net, random, tools: simulatedTools(), readFile },
+          logger,
+          version: '1',
+        }),
+    })
+    this.workers.add(name)
+    void service.failed.then((error) => {
+      if (process.isAlive)
+        this.simulation.fail(new Error(`${name}: ${error.message}`, { cause: error }))
+    })
+  }
+
+  killWorker(name: string): void {
+    this.workers.delete(name)
+    this.simulation.host(name).kill('process')
+    this.#connect.forget(name)
+  }
+
+  async stopWorker(name: string): Promise<void> {
+    this.workers.delete(name)
+    await this.#connect.stop(name)
+  }
+
+  /** Returns the config of a connector that mirrors from `source` to the other cluster, with short intervals. */
+  configOf(kind: ConnectorKind, source: Alias, config: Properties = {}): Properties {
+    const target = otherAlias(source)
+    return {
+      'connector.class': `Mirror${kind}Connector`,
+      'source.cluster.alias': source,
+      'target.cluster.alias': target,
+      'source.cluster.bootstrap.servers': this[source].bootstrap,
+      'target.cluster.bootstrap.servers': this[target].bootstrap,
+      'source.consumer.isolation.level': 'read_committed',
+      'replication.factor': '-1',
+      'offset-syncs.topic.replication.factor': '-1',
+      'checkpoints.topic.replication.factor': '-1',
+      'heartbeats.topic.replication.factor': '-1',
+      'refresh.topics.interval.seconds': '5',
+      'sync.topic.configs.interval.seconds': '5',
+      'sync.topic.acls.interval.seconds': '5',
+      'refresh.groups.interval.seconds': '5',
+      'emit.checkpoints.interval.seconds': '2',
+      'sync.group.offsets.interval.seconds': '2',
+      ...config,
+    }
+  }
+
+  /**
+   * Creates or updates the connector called `kind` on the other cluster's workers, and starts a worker if there is
+   * none. Rejects if the config is invalid.
+   */
+  async mirror(kind: ConnectorKind, source: Alias, config: Properties = {}): Promise<void> {
+    const target = otherAlias(source)
+    if (this.#workerOf(target) === undefined) await this.startWorker(`${target}1`)
+    await this.call(target, `PUT /connectors/${kind}/config`, this.configOf(kind, source, config))
+  }
+
+  status(kind: ConnectorKind, source: Alias): Promise<ConnectorStatus> {
+    return this.call(
+      otherAlias(source),
+      `GET /connectors/${kind}/status`,
+    ) as Promise<ConnectorStatus>
+  }
+
+  /** Calls the REST API of the workers that write to a cluster, until they respond with success or status 400. */
+  async call(target: Alias, line: string, body?: unknown): Promise<unknown> {
+    let result: unknown
+    await this.until(`${line} succeeds`, async () => {
+      const worker = this.#workerOf(target)
+      if (worker === undefined) return false
+      const response = await this.#connect.call(worker, line, body).catch(() => undefined)
+      result = response?.body
+      if (response?.status === 400) throw new Error((result as { message: string }).message)
+      return response !== undefined && response.status < 300
+    })
+    return result
+  }
+
+  sleep(ms: number): Promise<void> {
+    return sleep(this.simulation.host('client').doors.clock, ms)
+  }
+
+  async until(what: string, isMet: () => boolean | Promise<boolean>): Promise<void> {
+    const deadlineMs = this.simulation.nowMs + WAIT_MS_MAX
+    for (let waitMs = 100; !(await isMet()); waitMs = Math.min(waitMs + 100, 1000)) {
+      if (this.simulation.nowMs > deadlineMs) {
+        const recent = this.warnings.slice(-3).join('\n')
+        throw new Error(`timed out waiting until ${what}. The last warnings:\n${recent}`)
+      }
+      await this.sleep(waitMs)
+    }
+  }
+
+  trace(what: string): void {
+    this.#options.say?.(`${(this.simulation.nowMs / 1000).toFixed(3).padStart(8)} ${what}`)
+  }
+
+  loggerOf(host: string): Logger {
+    const isWorker = /^[AB]/.test(host)
+    const logger: Logger = {
+      isEnabled: (level) => level !== 'debug' && level !== 'trace',
+      log: (level, message, fields) => {
+        if (!logger.isEnabled(level)) return
+        if (isWorker && level !== 'info') this.warnings.push(message)
+        if (this.#options.say !== undefined)
+          this.trace(`${host} ${level}: ${message} ${fields ? JSON.stringify(fields) : ''}`)
+      },
+      child: () => logger,
+      atLevel: () => logger,
+    }
+    return logger
+  }
+
+  #workerOf(target: Alias): string | undefined {
+    return [...this.workers].find((name) => name.startsWith(target))
+  }
+}
