@@ -16,6 +16,7 @@ import { measureExporter } from './exporter/command.ts'
 import { networkThreads } from './loads/network-threads.ts'
 import { stalls } from './loads/stalls.ts'
 import { micro } from './micro/command.ts'
+import { compareMirror } from './mirror/command.ts'
 import { compareOperations } from './operations/command.ts'
 import { records } from './records/command.ts'
 import { saturate } from './saturate/command.ts'
@@ -53,7 +54,8 @@ Comparison with Strimzi's HTTP Bridge (set SAMSA_STRIMZI_BRIDGE):
   compare-bridge       single-record POSTs, startup time and idle memory
 
 Comparison with Apache Kafka's Connect worker and Debezium (set SAMSA_ECOSYSTEM_KIT):
-  compare-connect      snapshots, streaming, the SQL sink, startup time and idle memory`
+  compare-connect      snapshots, streaming, the SQL sink, startup time and idle memory
+  compare-mirror       mirroring throughput, CPU, delay and idle memory, against MirrorMaker 2`
 
 type Command = (args: readonly string[]) => Promise<void>
 
@@ -87,6 +89,7 @@ const commands: ReadonlyMap<string, Command> = new Map([
   ['compare-security', withProgramOptions(compareSecurity)],
   ['compare-bridge', withProgramOptions(compareBridge)],
   ['compare-connect', withProgramOptions(compareConnect)],
+  ['compare-mirror', withProgramOptions(compareMirror)],
   ['starts', withProgramOptions(starts)],
   ['compaction', withProgramOptions(compareCompaction)],
   ['cleaning-latency', withProgramOptions(compareCleaningLatency)],

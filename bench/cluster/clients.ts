@@ -13,7 +13,7 @@ import { addressOf } from '../saturate/options.ts'
 
 export const OPERATION_MS_MAX = 600_000
 
-function optionsFor(bootstrap: string): ClusterOptions {
+export function optionsFor(bootstrap: string): ClusterOptions {
   const { clock, net, random } = createNodeDoors()
   const addresses = bootstrap.split(',').map(addressOf)
   return {

@@ -25,6 +25,7 @@ export interface DatabaseInfo {
 
 interface PeerInfos extends Record<DatabaseName, DatabaseInfo> {
   connect: { readonly url: string; readonly pid: number; readonly ready_ms: number }
+  mirror: { readonly pid: number; readonly ready_ms: number }
   registry: { readonly url: string }
   s3: {
     readonly url: string
@@ -37,8 +38,10 @@ interface PeerInfos extends Record<DatabaseName, DatabaseInfo> {
 export interface PeerOptions {
   /** The peer's own keys or flags. */
   readonly config?: Readonly<Record<string, string | number>>
-  /** The Kafka cluster of `connect`. */
+  /** The Kafka cluster of `connect`, or the source of `mirror`. */
   readonly bootstrap?: string
+  /** The target of `mirror`. */
+  readonly target?: string
 }
 
 export interface PeerControls {
@@ -85,8 +88,10 @@ export async function startPeer<Name extends keyof PeerInfos>(
       '--config',
       `${key}=${value}`,
     ])
-    const bootstrap = options.bootstrap === undefined ? [] : ['--bootstrap', options.bootstrap]
-    return call('start', '--port', String(port), '--timeout', '280', ...bootstrap, ...keys)
+    const clusters = (['bootstrap', 'target'] as const).flatMap((flag) =>
+      options[flag] === undefined ? [] : [`--${flag}`, options[flag]],
+    )
+    return call('start', '--port', String(port), '--timeout', '280', ...clusters, ...keys)
   }
   const info = await start({}).catch(async (error: unknown) => {
     await rm(directory, { recursive: true, force: true })
