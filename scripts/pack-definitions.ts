@@ -23,6 +23,7 @@ const plurals = [
   'kafkabridges',
   'kafkaconnects',
   'kafkaconnectors',
+  'kafkamirrormaker2s',
 ]
 
 interface Schema {

@@ -55,11 +55,13 @@ async function installStrimzi(release: string): Promise<void> {
   const directory = join(reference!, 'strimzi', release, 'install/cluster-operator')
   const files = readdirSync(directory)
     .filter((name) =>
-      /-Crd-(kafka(nodepool|topic|user|bridge|connect|connector)?|strimzipodset)\.yaml$/.test(name),
+      /-Crd-(kafka(nodepool|topic|user|bridge|connect|connector|mirrormaker2)?|strimzipodset)\.yaml$/.test(
+        name,
+      ),
     )
     .flatMap((name) => ['-f', join(directory, name)])
   await cluster().kubectl(['create', ...files])
-  await expect.poll(establishedCount).toBe(8)
+  await expect.poll(establishedCount).toBe(9)
 }
 
 /** `kubectl wait` fails on a CRD that has no conditions yet. */
@@ -123,7 +125,7 @@ test('the operator’s RBAC permissions allow it to create every rendered object
 test('the printed manifests work with client-side kubectl apply', async () => {
   const printed = await runSamsa(['operator', 'install', '--namespace', NAMESPACE])
   await cluster().kubectl(['apply', '-f', '-'], printed)
-  await expect.poll(establishedCount).toBe(8)
+  await expect.poll(establishedCount).toBe(9)
 })
 
 test.for([

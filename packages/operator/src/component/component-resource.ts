@@ -1,5 +1,5 @@
 import type { Kind } from '../kube/kinds.ts'
-import type { Fields, KubeObject, Secret } from '../kube/objects.ts'
+import type { Condition, Fields, KubeObject, Secret } from '../kube/objects.ts'
 import type { ComponentType } from '../model/metadata.ts'
 import type { ComponentStatus } from '../resources/shared.ts'
 import type { Warning } from '../runtime/conditions.ts'
@@ -17,20 +17,32 @@ export interface ComponentDefinition<Of extends ComponentResource> {
   readonly type: ComponentType
   /** The kind of the object that has the pods: Deployment or StrimziPodSet. */
   readonly workloadKind: Kind
-  /** Lists the Secrets that the resource refers to. */
+  /** Lists the Secrets that the resource refers to. Throws `InvalidResourceError`. */
   listSecretNames(resource: Of): readonly string[]
   /**
    * `secrets` has those of the listed Secrets that exist, and is undefined when rendering without a cluster. Throws
    * `InvalidResourceError`.
    */
   plan(owner: Owner<Of>, secrets: readonly Secret[] | undefined): ComponentPlan
-  /** Requests further status fields from the API at `url`, once the pods are ready. */
-  readonly fetchStatus?: (url: string) => Promise<Fields>
+  /** Works with the API at `url`, once the pods are ready. A rejection counts as an API that is not reachable yet. */
+  useApi?(url: string, resource: Of): Promise<ApiOutcome>
+}
+
+export interface ApiOutcome {
+  /** Further fields of the status. */
+  readonly fields: Fields
+  /** Ready by default. */
+  readonly condition?: Condition
+  readonly warnings?: readonly Warning[]
+  /** When to use the API again. No watch event reports what changes behind it. */
+  readonly againMs?: number
 }
 
 export interface ComponentPlan {
   readonly component: Component
   /** The address of the component's API inside Kubernetes, for the status. */
   readonly url: string
+  /** The fields of the status while the API is not in use, as during a rollout. Others keep their values. */
+  readonly idleFields?: Fields
   readonly warnings: readonly Warning[]
 }

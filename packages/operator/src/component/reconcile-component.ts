@@ -1,6 +1,6 @@
 import { podKind, secretKind, serviceKind } from '../kube/kinds.ts'
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
-import { type Condition, type Fields, keyOf } from '../kube/objects.ts'
+import { type Condition, keyOf } from '../kube/objects.ts'
 import { selectorOf } from '../kube/selector.ts'
 import { componentName, selectorLabels } from '../model/metadata.ts'
 import { podSetKind } from '../resources/kinds.ts'
@@ -24,7 +24,12 @@ import { writeStatus } from '../runtime/write-status.ts'
 import { applyComponents } from './apply-components.ts'
 import { buildObjects, componentKinds, isComponentObjectName } from './build-objects.ts'
 import type { Component } from './component.ts'
-import type { ComponentDefinition, ComponentPlan, ComponentResource } from './component-resource.ts'
+import type {
+  ApiOutcome,
+  ComponentDefinition,
+  ComponentPlan,
+  ComponentResource,
+} from './component-resource.ts'
 import { removeInitBinding } from './init-binding.ts'
 import { Inventory, listObjects, type ObjectRef, objectRefOf, ofKind } from './inventory.ts'
 import {
@@ -92,7 +97,7 @@ export async function reconcileComponent<Of extends ComponentResource>(
   }
 }
 
-/** Returns the delay before the next check, or undefined if the component is ready. */
+/** Returns the delay before the next check, or undefined if there is nothing to wait for. */
 async function runPass(pass: ComponentPass): Promise<number | undefined> {
   const { context, options, definition, owner } = pass
   const { api } = context
@@ -157,15 +162,23 @@ async function reportRunning(
   pass: ComponentPass,
   plan: ComponentPlan,
 ): Promise<number | undefined> {
-  let fetched: Fields | undefined
+  const { definition, owner } = pass
+  let outcome: ApiOutcome | undefined
   try {
-    if (plan.component.replicas > 0) fetched = await pass.definition.fetchStatus?.(plan.url)
+    if (plan.component.replicas > 0) outcome = await definition.useApi?.(plan.url, owner.resource)
   } catch (error) {
     await report(pass, buildWaitingCondition(pass, messageOf(error)), plan)
     return API_RETRY_MS
   }
-  await report(pass, ready, plan, fetched)
-  return undefined
+  const { condition = ready, againMs } = outcome ?? {}
+  const isWaiting = condition.reason === RECONCILING
+  await report(
+    pass,
+    isWaiting ? buildWaitingCondition(pass, condition.message!) : condition,
+    plan,
+    outcome,
+  )
+  return againMs
 }
 
 /** Deletes Strimzi's objects. Returns what the takeover is waiting for, if anything. */
@@ -222,18 +235,20 @@ async function report(
   { context, definition, owner }: ComponentPass,
   condition: Condition,
   plan?: ComponentPlan,
-  fetched?: Fields,
+  outcome?: ApiOutcome,
 ): Promise<void> {
   const { status: previous, metadata } = owner.resource
+  const warnings = [...(plan?.warnings ?? []), ...(outcome?.warnings ?? [])]
   const status: ComponentStatus = {
     ...previous,
-    ...fetched,
+    ...plan?.idleFields,
+    ...outcome?.fields,
     ...(plan && {
       url: plan.component.replicas === 0 ? undefined : plan.url,
       replicas: plan.component.replicas,
       labelSelector: selectorOf(selectorLabels(owner, definition.type)),
     }),
-    conditions: [...(plan?.warnings ?? []).map(warningCondition), condition],
+    conditions: [...warnings.map(warningCondition), condition],
     observedGeneration: metadata.generation,
   }
   await writeStatus(context, definition.kind, owner.resource, status)

@@ -1,5 +1,6 @@
 import { isoTime } from '@samsa/base'
-import type { AutoRestartStatus, ConnectorStatus, KafkaConnector } from '../resources/connect.ts'
+import type { AutoRestartStatus, ConnectorStatus } from '../resources/connect.ts'
+import type { ConnectorDefinition } from './plan-connector.ts'
 
 const MINUTE_MS = 60_000
 const BACKOFF_MINUTES_MAX = 60
@@ -15,24 +16,25 @@ export interface AutoRestartStep {
  * that time is over starts again from zero.
  */
 export function planAutoRestart(
-  { metadata, spec, status }: KafkaConnector,
+  { name, spec }: ConnectorDefinition,
+  previous: AutoRestartStatus | undefined,
   { connector, tasks }: ConnectorStatus,
   nowMs: number,
 ): AutoRestartStep {
-  const { enabled = true, maxRestarts = Infinity } = spec?.autoRestart ?? { enabled: false }
+  const { enabled = true, maxRestarts = Infinity } = spec.autoRestart ?? { enabled: false }
   if (!enabled) return { restarts: false, status: undefined }
-  const { count = 0, lastRestartTimestamp = '' } = status?.autoRestart ?? {}
+  const { count = 0, lastRestartTimestamp = '' } = previous ?? {}
   const backoffMs = Math.min(count * count + count, BACKOFF_MINUTES_MAX) * MINUTE_MS
   const isDue = lastRestartTimestamp <= isoTime(nowMs - backoffMs)
   const states = [connector, ...tasks].map(({ state }) => state)
   if (isDue && count < maxRestarts && states.includes('FAILED')) {
     const next = {
       count: count + 1,
-      connectorName: metadata.name,
+      connectorName: name,
       lastRestartTimestamp: isoTime(nowMs),
     }
     return { restarts: true, status: next }
   }
   const hasRecovered = isDue && states.every((state) => state === 'RUNNING')
-  return { restarts: false, status: hasRecovered ? undefined : status?.autoRestart }
+  return { restarts: false, status: hasRecovered ? undefined : previous }
 }

@@ -20,11 +20,11 @@ export function startConnectOperators(
   context: OperatorContext,
   options: ConnectOperatorOptions,
 ): ResourceController[] {
-  const fetchStatus = async (url: string) => ({
-    connectorPlugins: await new ConnectApi(options.sendHttp, url).listPlugins(),
+  const useApi = async (url: string) => ({
+    fields: { connectorPlugins: await new ConnectApi(options.sendHttp, url).listPlugins() },
   })
   return [
-    startComponentOperator(context, options, { ...kafkaConnect, fetchStatus }),
+    startComponentOperator(context, options, { ...kafkaConnect, useApi }),
     startConnectorOperator(context, options),
   ]
 }

@@ -1,9 +1,17 @@
 import type { Labels } from '../kube/objects.ts'
 import { configText, mayBeRounded } from '../resources/config-text.ts'
-import type { KafkaConnector } from '../resources/connect.ts'
+import type { ConnectorSpec, KafkaConnector } from '../resources/connect.ts'
 import type { Warning } from '../runtime/conditions.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { TargetState } from './connect-api.ts'
+
+/** A connector as a `KafkaConnector` or a mirror of a `KafkaMirrorMaker2` describes it. */
+export interface ConnectorDefinition {
+  readonly name: string
+  readonly spec: ConnectorSpec
+  /** Where `spec` is in the resource, for messages. */
+  readonly path: string
+}
 
 export interface ConnectorPlan {
   readonly config: Labels
@@ -11,27 +19,31 @@ export interface ConnectorPlan {
   readonly warnings: readonly Warning[]
 }
 
-/** Translates a `KafkaConnector` into what the REST API takes. Throws `InvalidResourceError`. */
-export function planConnector({ metadata, spec = {} }: KafkaConnector): ConnectorPlan {
+export function defineConnector({ metadata, spec = {} }: KafkaConnector): ConnectorDefinition {
+  return { name: metadata.name, spec, path: 'spec' }
+}
+
+/** Translates a connector into what the REST API takes. Throws `InvalidResourceError`. */
+export function planConnector({ name, spec, path }: ConnectorDefinition): ConnectorPlan {
   if (!spec.class)
     throw new InvalidResourceError("spec.class is missing. Set it to the connector's class.")
   const given = Object.entries(spec.config ?? {})
     .filter(([, value]) => value !== null)
-    .map(([key, value]) => [key, formatValue(key, value)] as const)
+    .map(([key, value]) => [key, formatValue(`${path}.config.${key}`, value)] as const)
   const own: Labels = {
-    name: metadata.name,
+    name,
     'connector.class': spec.class,
     ...(spec.tasksMax !== undefined && { 'tasks.max': String(spec.tasksMax) }),
   }
   const ignored = [
     ...given
       .filter(([key, value]) => Object.hasOwn(own, key) && own[key] !== value)
-      .map(([key]) => `spec.config.${key} (the operator sets it to ${own[key]})`),
+      .map(([key]) => `${path}.config.${key} (the operator sets it to ${own[key]})`),
     ...(spec.version === undefined
       ? []
-      : ['spec.version (a worker has one version of each connector)']),
+      : [`${path}.version (a worker has one version of each connector)`]),
     ...(spec.state !== undefined && spec.pause !== undefined
-      ? ['spec.pause (spec.state takes precedence)']
+      ? [`${path}.pause (${path}.state takes precedence)`]
       : []),
   ]
   const message = `These fields have no effect: ${ignored.join('; ')}.`
@@ -44,13 +56,13 @@ export function planConnector({ metadata, spec = {} }: KafkaConnector): Connecto
   }
 }
 
-function formatValue(key: string, value: unknown): string {
+function formatValue(path: string, value: unknown): string {
   if (mayBeRounded(value)) {
     throw new InvalidResourceError(
-      `spec.config.${key} is too large to be read exactly as a number. Put it in quotes.`,
+      `${path} is too large to be read exactly as a number. Put it in quotes.`,
     )
   }
   const text = configText(value)
   if (text !== undefined) return text
-  throw new InvalidResourceError(`spec.config.${key} must be a string, number, boolean or list.`)
+  throw new InvalidResourceError(`${path} must be a string, number, boolean or list.`)
 }

@@ -19,16 +19,15 @@ import { messageOf } from '../runtime/message-of.ts'
 import { measured } from '../runtime/metrics.ts'
 import { type PassResult, RECHECK_MS } from '../runtime/work-queue.ts'
 import { writeStatus } from '../runtime/write-status.ts'
-import { connectUrlOf } from '../services/kafka-connect.ts'
+import { workersUrlOf } from '../services/connect-workers.ts'
 import { ConnectApi, ConnectApiError, type SendHttp } from './connect-api.ts'
-import { reconcileConnector, reportConnector, REST_FAILURE } from './reconcile-connector.ts'
+import { reconcileConnector, reportConnector } from './reconcile-connector.ts'
+import { CHANGING_POLL_MS, deleteConnectors, REST_FAILURE } from './sync-connector.ts'
 
 export interface ConnectOperatorOptions extends ComponentOperatorOptions {
   readonly sendHttp: SendHttp
 }
 
-/** No watch event reports a change in a connector's state, so a connector that is changing is polled this often. */
-const CHANGING_POLL_MS = 2000
 const NO_CLUSTER = 'NoSuchResourceException'
 
 /**
@@ -60,7 +59,7 @@ export async function reconcileConnectors(
     await reportAll(context, await listConnectors(context, cluster), obstacle)
     return { againMs: options.resyncMs }
   }
-  const connect = new ConnectApi(options.sendHttp, connectUrlOf(owner))
+  const connect = new ConnectApi(options.sendHttp, workersUrlOf(owner, 'kafka-connect'))
   return (await syncConnectors(context, connect, cluster)) ? { againMs: CHANGING_POLL_MS } : again
 }
 
@@ -113,7 +112,6 @@ async function syncConnectors(
   connect: ConnectApi,
   cluster: ObjectName,
 ): Promise<boolean> {
-  const { logger } = context
   // Both lists must be complete before anything is deleted, so a failure of either ends the reconciliation.
   const resources = await listConnectors(context, cluster)
   const names = await connect.listConnectors().catch(async (error: unknown) => {
@@ -122,16 +120,8 @@ async function syncConnectors(
   })
   let isChanging = false
   // Delete first, because a renamed connector needs the replication slot or server ID of its predecessor.
-  for (const name of names.filter((one) =>
-    resources.every(({ metadata }) => metadata.name !== one),
-  )) {
-    const fields = { cluster: keyOf(cluster), connector: name }
-    await connect.delete(name).then(
-      () => logger.log('info', 'deleted a connector that has no KafkaConnector', fields),
-      (error: unknown) =>
-        logger.log('warn', 'cannot delete a connector', { ...fields, reason: messageOf(error) }),
-    )
-  }
+  const unwanted = names.filter((name) => resources.every(({ metadata }) => metadata.name !== name))
+  await deleteConnectors(context, connect, cluster, unwanted)
   await forEachActive(context, resources, async (resource) => {
     const reconcile = (): Promise<boolean> =>
       reconcileConnector(context, connect, resource, names.includes(resource.metadata.name))

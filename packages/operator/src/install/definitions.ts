@@ -5,6 +5,7 @@ import {
   connectKind,
   connectorKind,
   kafkaKind,
+  mirrorMakerKind,
   nodePoolKind,
   podSetKind,
   topicKind,
@@ -61,6 +62,7 @@ export function unpackDefinitions(): CrdDefinition[] {
     bridgeKind,
     connectKind,
     connectorKind,
+    mirrorMakerKind,
   ].map((kind) => {
     const { shape, ...rest } = resources.find(({ names }) => names['kind'] === kind.name)!
     return { ...rest, kind, schema: resolve(shape) }

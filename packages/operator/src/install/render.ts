@@ -2,9 +2,10 @@ import { nearestName } from '@samsa/base'
 import { buildObjects } from '../component/build-objects.ts'
 import type { ComponentDefinition, ComponentResource } from '../component/component-resource.ts'
 import { ownerOf } from '../component/owner.ts'
-import { planConnector } from '../connectors/plan-connector.ts'
+import { defineConnector, planConnector } from '../connectors/plan-connector.ts'
 import { secretKind } from '../kube/kinds.ts'
 import { keyOf, type KubeObject } from '../kube/objects.ts'
+import { kafkaMirrorMaker } from '../mirrors/kafka-mirror-maker.ts'
 import { defaultModelSettings, type ModelSettings } from '../model/settings.ts'
 import { usesConnectorResources } from '../resources/connect.ts'
 import type { Kafka } from '../resources/kafka.ts'
@@ -47,11 +48,13 @@ export interface Rendering {
 }
 
 /** Strimzi resource kinds that this operator does not support. */
-const OTHER_KINDS: readonly string[] = 'KafkaMirrorMaker KafkaMirrorMaker2 KafkaRebalance'.split(
-  ' ',
-)
+const OTHER_KINDS: readonly string[] = ['KafkaMirrorMaker', 'KafkaRebalance']
 
-const components: readonly ComponentDefinition<ComponentResource>[] = [kafkaBridge, kafkaConnect]
+const components: readonly ComponentDefinition<ComponentResource>[] = [
+  kafkaBridge,
+  kafkaConnect,
+  kafkaMirrorMaker,
+]
 
 interface Resource {
   /** The resource's location and name for messages, such as `kafka.yaml:1: Kafka my-cluster`. */
@@ -120,7 +123,7 @@ function checkConnector(
   connector: KubeObject,
   resources: readonly Resource[],
 ): RenderedResource {
-  const warnings = planConnector(connector).warnings.map(({ message }) => message)
+  const warnings = planConnector(defineConnector(connector)).warnings.map(({ message }) => message)
   const connect = resources.find(
     ({ kind, object }) => kind === connectKind.name && object && keyOf(object.metadata) === cluster,
   )?.object

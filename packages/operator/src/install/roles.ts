@@ -26,6 +26,7 @@ import {
   connectKind,
   connectorKind,
   kafkaKind,
+  mirrorMakerKind,
   nodePoolKind,
   podSetKind,
   topicKind,
@@ -58,10 +59,11 @@ function namespacedRules(): Fields[] {
     bridgeKind,
     connectKind,
     connectorKind,
+    mirrorMakerKind,
     podSetKind,
   ]
   return [
-    ...rules([...read, 'patch'], [kafkaKind, nodePoolKind, connectorKind]),
+    ...rules([...read, 'patch'], [kafkaKind, nodePoolKind, connectorKind, mirrorMakerKind]),
     ...rules(read, [bridgeKind, connectKind]),
     ...rules([...manage, 'update'], [topicKind, userKind, secretKind]),
     ...rules(['get', 'patch', 'update'], withStatus, '/status'),

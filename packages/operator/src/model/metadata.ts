@@ -10,12 +10,14 @@ export type ComponentType =
   | 'kafka-exporter'
   | 'kafka-bridge'
   | 'kafka-connect'
+  | 'kafka-mirror-maker-2'
   | 'certificate-authority'
 
 const LABEL_LENGTH_MAX = 63
 
 /** The name of a component's Deployment or StrimziPodSet, and of its ServiceAccount. */
 export function componentName({ name }: OwnerName, component: ComponentType): string {
+  if (component === 'kafka-mirror-maker-2') return `${name}-mirrormaker2`
   return `${name}-${component.replace(/^kafka-(?=bridge|connect)/, '')}`
 }
 

@@ -2,6 +2,7 @@ import { hostname } from 'node:os'
 import { startClusterOperator } from '../cluster/cluster-operator.ts'
 import { startComponentOperator } from '../component/component-operator.ts'
 import { startConnectOperators } from '../connectors/connect-operators.ts'
+import { startMirrorOperator } from '../mirrors/mirror-operator.ts'
 import { startPodSetController } from '../pod-sets/pod-set-controller.ts'
 import type { ResourceController } from '../runtime/context.ts'
 import { readClusterSettings } from '../runtime/settings-cluster.ts'
@@ -50,6 +51,7 @@ export function startClusterProcess(
           clusters,
           startComponentOperator(context, shared, kafkaBridge),
           ...startConnectOperators(context, { ...shared, sendHttp }),
+          startMirrorOperator(context, { ...shared, sendHttp }),
         ])
       },
     }

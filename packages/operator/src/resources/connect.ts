@@ -11,17 +11,25 @@ export interface KafkaConnect extends KubeObject {
   readonly status?: ComponentStatus & { readonly connectorPlugins?: readonly Fields[] }
 }
 
-export interface KafkaConnectSpec extends KafkaClientSpec, Fields {
-  readonly replicas?: number
-  readonly image?: string
+export interface KafkaConnectSpec extends WorkerClusterSpec, WorkerPodsSpec, Fields {
+  readonly build?: { readonly plugins: readonly NamedFields[] }
+  readonly plugins?: readonly NamedFields[]
+}
+
+/** The Kafka cluster in which Connect workers keep their state, and their config. */
+export interface WorkerClusterSpec extends KafkaClientSpec {
   /** In v1beta2, the group and the three topics are keys of `config`. */
   readonly groupId?: string
   readonly configStorageTopic?: string
   readonly offsetStorageTopic?: string
   readonly statusStorageTopic?: string
   readonly config?: Fields
-  readonly build?: { readonly plugins: readonly NamedFields[] }
-  readonly plugins?: readonly NamedFields[]
+}
+
+/** The fields that a `KafkaConnect` and a `KafkaMirrorMaker2` have in common. */
+export interface WorkerPodsSpec {
+  readonly replicas?: number
+  readonly image?: string
   /** This field exists only in v1beta2. */
   readonly externalConfiguration?: {
     readonly env?: readonly NamedFields[]
@@ -39,19 +47,21 @@ export interface KafkaConnectSpec extends KafkaClientSpec, Fields {
 }
 
 export interface KafkaConnector extends KubeObject {
-  readonly spec?: {
-    readonly class?: string
-    readonly version?: string
-    readonly tasksMax?: number
-    readonly config?: Fields
-    readonly state?: 'running' | 'paused' | 'stopped'
-    /** This field exists only in v1beta2. `state` takes precedence. */
-    readonly pause?: boolean
-    readonly autoRestart?: { readonly enabled?: boolean; readonly maxRestarts?: number }
-    readonly listOffsets?: { readonly toConfigMap: { readonly name?: string } }
-    readonly alterOffsets?: { readonly fromConfigMap: { readonly name?: string } }
-  }
+  readonly spec?: ConnectorSpec
   readonly status?: KafkaConnectorStatus
+}
+
+export interface ConnectorSpec {
+  readonly class?: string
+  readonly version?: string
+  readonly tasksMax?: number
+  readonly config?: Fields
+  readonly state?: 'running' | 'paused' | 'stopped'
+  /** This field exists only in v1beta2. `state` takes precedence. */
+  readonly pause?: boolean
+  readonly autoRestart?: { readonly enabled?: boolean; readonly maxRestarts?: number }
+  readonly listOffsets?: { readonly toConfigMap: { readonly name?: string } }
+  readonly alterOffsets?: { readonly fromConfigMap: { readonly name?: string } }
 }
 
 export interface KafkaConnectorStatus {
@@ -72,6 +82,7 @@ export interface AutoRestartStatus {
 
 /** The body of `GET /connectors/NAME/status`. */
 export interface ConnectorStatus {
+  readonly name?: string
   readonly connector: JobStatus
   readonly tasks: readonly JobStatus[]
 }
@@ -81,6 +92,8 @@ export interface JobStatus {
   readonly id?: number
   readonly state: string
   readonly trace?: string
+  /** The latest problems that did not stop a task, oldest first. */
+  readonly warnings?: readonly string[]
 }
 
 /** Whether `KafkaConnector` resources, and not the REST API, decide which connectors a `KafkaConnect` has. */

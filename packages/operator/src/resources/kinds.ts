@@ -2,6 +2,7 @@ import { defineKind, type Kind } from '../kube/kinds.ts'
 import type { KafkaBridge } from './bridge.ts'
 import type { KafkaConnect, KafkaConnector } from './connect.ts'
 import type { Kafka } from './kafka.ts'
+import type { KafkaMirrorMaker2 } from './mirror-maker.ts'
 import type { KafkaNodePool } from './node-pool.ts'
 import type { StrimziPodSet } from './pod-set.ts'
 import type { KafkaTopic } from './topic.ts'
@@ -32,6 +33,12 @@ export const connectorKind: Kind<KafkaConnector> = defineKind(
   GROUP,
   'KafkaConnector',
   'kafkaconnectors',
+  both,
+)
+export const mirrorMakerKind: Kind<KafkaMirrorMaker2> = defineKind(
+  GROUP,
+  'KafkaMirrorMaker2',
+  'kafkamirrormaker2s',
   both,
 )
 export const podSetKind: Kind<StrimziPodSet> = defineKind(

@@ -32,6 +32,10 @@ export const annotation = {
   restart: 'strimzi.io/restart',
   restartTask: 'strimzi.io/restart-task',
   connectorOffsets: 'strimzi.io/connector-offsets',
+  /** The same requests on a `KafkaMirrorMaker2`, where they must name one of its connectors. */
+  restartConnector: 'strimzi.io/restart-connector',
+  restartConnectorTask: 'strimzi.io/restart-connector-task',
+  mirrorMakerConnector: 'strimzi.io/mirrormaker-connector',
   forceRenew: 'strimzi.io/force-renew',
   forceReplace: 'strimzi.io/force-replace',
   /** Annotation on a pod: the digest of the StrimziPodSet's pod definition that it was created from. */

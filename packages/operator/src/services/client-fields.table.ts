@@ -36,7 +36,7 @@ export function config(
 
 function checkCustomValue(key: string, value: string, { sasl }: Fields): FieldSupport {
   if (key.startsWith('sasl.') && sasl !== true) {
-    return warned('set spec.authentication.sasl to true to log in with SASL')
+    return warned('set authentication.sasl to true to log in with SASL')
   }
   if (key === 'sasl.mechanism' && !Object.hasOwn(loginModules, value.trim())) {
     return refused(`must be one of ${Object.keys(loginModules).join(', ')}`)

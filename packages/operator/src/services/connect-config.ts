@@ -1,14 +1,14 @@
 /** Builds a Connect worker's `kafka-connect.properties`. */
 import type { Owner } from '../component/owner.ts'
-import type { Fields } from '../kube/objects.ts'
+import type { Fields, Labels } from '../kube/objects.ts'
 import { variableNamed } from '../model/config-providers.ts'
 import { parseHeapLimit } from '../model/containers.ts'
-import { componentName } from '../model/metadata.ts'
+import { componentName, type ComponentType } from '../model/metadata.ts'
 import { ports } from '../model/names.ts'
 import type { Property } from '../model/properties.ts'
 import { rackPlaceholder } from '../model/rack.ts'
 import { configText } from '../resources/config-text.ts'
-import { type KafkaConnectSpec, usesConnectorResources } from '../resources/connect.ts'
+import type { WorkerClusterSpec, WorkerPodsSpec } from '../resources/connect.ts'
 import { isClientKey } from './bridge-config.ts'
 import type { GivenSecrets } from './given-secrets.ts'
 import { configureConnection } from './kafka-connection.ts'
@@ -20,17 +20,29 @@ export const RESTART_KEY = 'samsa.restart.enable'
 
 const PROVIDERS = 'config.providers'
 const PACKAGE = 'org.apache.kafka.common.config.provider'
-const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
 /** The config providers that Strimzi declares for connectors. */
 const ownProviders = { strimzienv: 'EnvVar', strimzifile: 'File', strimzidir: 'Directory' } as const
 
-/** The keys that v1 has fields for, with those fields and Strimzi's defaults for v1beta2. */
+/** The keys that v1 has fields for, with those fields and the endings of Strimzi's defaults for v1beta2. */
 export const identityKeys = [
-  { key: 'group.id', field: 'groupId', fallback: 'connect-cluster' },
-  { key: 'config.storage.topic', field: 'configStorageTopic', fallback: 'connect-cluster-configs' },
-  { key: 'offset.storage.topic', field: 'offsetStorageTopic', fallback: 'connect-cluster-offsets' },
-  { key: 'status.storage.topic', field: 'statusStorageTopic', fallback: 'connect-cluster-status' },
+  { key: 'group.id', field: 'groupId', suffix: '' },
+  { key: 'config.storage.topic', field: 'configStorageTopic', suffix: '-configs' },
+  { key: 'offset.storage.topic', field: 'offsetStorageTopic', suffix: '-offsets' },
+  { key: 'status.storage.topic', field: 'statusStorageTopic', suffix: '-status' },
 ] as const
+
+/** The Connect workers of a `KafkaConnect` or a `KafkaMirrorMaker2`. */
+export interface Workers {
+  readonly type: ComponentType
+  readonly spec: WorkerPodsSpec
+  readonly cluster: WorkerClusterSpec
+  /** Where `cluster` is in the resource, for messages. */
+  readonly clusterPath: string
+  readonly defaultGroupId: string
+  readonly defaultConfig: Labels
+  /** Whether the operator, and not the users of the REST API, decides which connectors the workers have. */
+  readonly hasManagedConnectors: boolean
+}
 
 /** Whether `spec.config` may set this key: it is not one that the operator derives from other fields. */
 export function isWorkerKey(key: string): boolean {
@@ -52,22 +64,22 @@ export function listKubernetesProviders(config: Fields = {}): string[] {
 /** Throws `InvalidResourceError`. */
 export function buildConnectConfig(
   owner: Owner,
-  spec: KafkaConnectSpec,
+  workers: Workers,
   secrets: GivenSecrets,
 ): ServiceConfig {
+  const { spec, cluster } = workers
   const config = new ServiceConfig()
-  configureConnection(config, secrets, spec)
+  configureConnection(config, secrets, cluster, workers.clusterPath)
   // The clients of connectors do not inherit the worker's login.
   config.replacePrefix('kafka.', ['', 'producer.', 'consumer.', 'admin.'])
   config.set('consumer.client.rack', spec.rack && rackPlaceholder(spec.rack))
-  config.set('key.converter', JSON_CONVERTER)
-  config.set('value.converter', JSON_CONVERTER)
+  config.setGiven('', Object.entries(workers.defaultConfig))
   // In a JVM, one connector can use the whole heap.
   config.set('samsa.connector.heap.max.mb', parseHeapLimit(spec.jvmOptions))
-  const given = new Map(listProperties(spec.config, isWorkerKey).map(replaceEnvironmentProvider))
+  const given = new Map(listProperties(cluster.config, isWorkerKey).map(replaceEnvironmentProvider))
   config.setGiven('', given)
-  for (const { key, field, fallback } of identityKeys)
-    config.set(key, spec[field] ?? given.get(key) ?? fallback)
+  for (const { key, field, suffix } of identityKeys)
+    config.set(key, cluster[field] ?? given.get(key) ?? workers.defaultGroupId + suffix)
   config.set(
     PROVIDERS,
     [given.get(PROVIDERS), ...Object.keys(ownProviders)].filter(Boolean).join(','),
@@ -75,12 +87,12 @@ export function buildConnectConfig(
   for (const [alias, name] of Object.entries(ownProviders)) {
     config.set(`${PROVIDERS}.${alias}.class`, `${PACKAGE}.${name}ConfigProvider`)
   }
-  const domain = `${componentName(owner, 'kafka-connect')}.${owner.namespace}.svc`
+  const domain = `${componentName(owner, workers.type)}.${owner.namespace}.svc`
   config.set('listeners', `http://:${REST_PORT}`)
   config.set('rest.advertised.host.name', `${variableNamed(POD_NAME_VARIABLE)}.${domain}`)
   config.set('samsa.http.address', `:${ports.http}`)
-  // Each KafkaConnector's `autoRestart` decides whether and when it restarts, so the worker must not.
-  if (usesConnectorResources(owner.resource)) config.set(RESTART_KEY, false)
+  // Each connector's `autoRestart` decides whether and when it restarts, so the worker must not.
+  if (workers.hasManagedConnectors) config.set(RESTART_KEY, false)
   return config
 }
 

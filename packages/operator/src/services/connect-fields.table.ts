@@ -1,11 +1,13 @@
 /** Whether the operator honors, ignores or rejects each field of `KafkaConnect.spec`, across all schema versions. */
 import type { Owner } from '../component/owner.ts'
-import type { Fields } from '../kube/objects.ts'
+import type { Fields, KubeObject } from '../kube/objects.ts'
 import { HEAP_VARIABLE } from '../model/containers.ts'
 import {
   all,
   exceptValues,
   type FieldSupport,
+  type FieldSupportMap,
+  type GivenField,
   honoured,
   listOf,
   refused,
@@ -28,7 +30,7 @@ import {
   service,
 } from '../model/shared-fields.table.ts'
 import { KAFKA_VERSION } from '../model/versions.ts'
-import { type KafkaConnect, usesConnectorResources } from '../resources/connect.ts'
+import { usesConnectorResources, type WorkerPodsSpec } from '../resources/connect.ts'
 import { authentication, config, SET_BY_OPERATOR, tls } from './client-fields.table.ts'
 import {
   identityKeys,
@@ -38,29 +40,35 @@ import {
   RESTART_KEY,
 } from './connect-config.ts'
 
-type Connect = Owner<KafkaConnect>
+/**
+ * The workers' `config`. `path` is that of its parent. `restartAdvice` is undefined if the workers may restart
+ * failed connectors themselves.
+ */
+export function workerConfig(
+  given: GivenField,
+  path: string,
+  restartAdvice: string | undefined,
+): FieldSupport | undefined {
+  return config(isWorkerKey, SET_BY_OPERATOR, (key, value, parent) => {
+    const { field } = identityKeys.find((one) => one.key === key) ?? {}
+    if (field !== undefined && field in parent) return warned(`${path}.${field} takes precedence`)
+    if (key === RESTART_KEY && restartAdvice !== undefined) return warned(restartAdvice)
+    return checkProviders(given.value as Fields, value)
+  }).instead?.(given)
+}
 
-function checkWorkerValue(
-  { resource }: Connect,
-  key: string,
-  value: string,
-  spec: Fields,
-): FieldSupport {
-  const { field } = identityKeys.find((one) => one.key === key) ?? {}
-  if (field !== undefined && field in spec) return warned(`spec.${field} takes precedence`)
-  if (key === RESTART_KEY && usesConnectorResources(resource)) {
-    return warned('set spec.autoRestart in each KafkaConnector')
-  }
-  const alias = listKubernetesProviders(resource.spec?.config).find((one) =>
-    value.includes(`\${${one}:`),
-  )
+function checkProviders(map: Fields, value: string): FieldSupport {
+  const alias = listKubernetesProviders(map).find((one) => value.includes(`\${${one}:`))
   if (alias === undefined) return honoured
   return refused(
     `uses the config provider ${alias}, which works only in the configs of connectors: pass the value in an environment variable of the template, and write \${strimzienv:NAME}`,
   )
 }
 
-function isOwnVariable({ resource }: Connect, name: string): boolean {
+function isOwnVariable(
+  { resource }: Owner<KubeObject & { readonly spec?: WorkerPodsSpec }>,
+  name: string,
+): boolean {
   return (
     name === POD_NAME_VARIABLE ||
     (name === HEAP_VARIABLE && resource.spec?.jvmOptions?.['-Xmx'] !== undefined)
@@ -71,27 +79,22 @@ const container = containerWith(isOwnVariable)
 const noBuild = warned('nothing is built')
 const noJmx = warned('JMX is not supported')
 
-export const connectFieldSupport: FieldSupport<Connect> = section<Connect>({
-  ...all(
-    'replicas bootstrapServers resources groupId configStorageTopic offsetStorageTopic statusStorageTopic',
-  ),
-  // These fields have a warning of their own, `NothingBuilt`.
-  ...all('image build plugins'),
-  clientRackInitImage: unless(({ value, plan }) =>
-    isSamsaImage(String(value), plan.settings)
-      ? undefined
-      : warned("Samsa's image is used instead"),
-  ),
+export const samsaImageOnly: FieldSupport = unless(({ value, plan }) =>
+  isSamsaImage(String(value), plan.settings) ? undefined : warned("Samsa's image is used instead"),
+)
+
+export const workerClusterFields: FieldSupportMap = {
+  ...all('bootstrapServers groupId configStorageTopic offsetStorageTopic statusStorageTopic'),
+  tls,
+  authentication,
+}
+
+export const workerPodsFields: FieldSupportMap = {
+  ...all('replicas resources'),
+  clientRackInitImage: samsaImageOnly,
   version: exceptValues(
     { [KAFKA_VERSION]: honoured },
     warned(`the workers implement Kafka ${KAFKA_VERSION}`),
-  ),
-  tls,
-  authentication,
-  config: unless<Connect>((given) =>
-    config(isWorkerKey, SET_BY_OPERATOR, (...entry) =>
-      checkWorkerValue(given.plan, ...entry),
-    ).instead?.(given),
   ),
   externalConfiguration: section({
     env: container.fields!['env']!,
@@ -120,4 +123,20 @@ export const connectFieldSupport: FieldSupport<Connect> = section<Connect>({
     ...all('buildPod buildContainer buildConfig buildServiceAccount', noBuild),
     jmxSecret: noJmx,
   }),
+}
+
+export const connectFieldSupport: FieldSupport = section({
+  ...workerClusterFields,
+  ...workerPodsFields,
+  // These fields have a warning of their own, `NothingBuilt`.
+  ...all('image build plugins'),
+  config: unless((given) =>
+    workerConfig(
+      given,
+      'spec',
+      usesConnectorResources(given.plan.resource)
+        ? 'set spec.autoRestart in each KafkaConnector'
+        : undefined,
+    ),
+  ),
 })

@@ -9,7 +9,6 @@ import { listProperties, type ServiceConfig } from './service-config.ts'
 /** A config that names a file in this directory needs the ServiceAccount's token, as for an OAuth login. */
 export const API_TOKEN_DIRECTORY = '/run/secrets/kubernetes.io/serviceaccount'
 
-const PATH = 'spec.authentication'
 const MECHANISM_KEY = 'kafka.sasl.mechanism'
 const JAAS_KEY = 'kafka.sasl.jaas.config'
 const TOKEN_URL_KEY = 'kafka.sasl.oauthbearer.token.endpoint.url'
@@ -25,10 +24,13 @@ export function isCustomKey(key: string): boolean {
 }
 
 /** Throws `InvalidResourceError`. */
-export function checkBootstrapServers({ bootstrapServers }: KafkaClientSpec): void {
+export function checkBootstrapServers(
+  { bootstrapServers }: KafkaClientSpec,
+  specPath: string = 'spec',
+): void {
   if (bootstrapServers.trim() !== '') return
   throw new InvalidResourceError(
-    'spec.bootstrapServers is empty. Set it to HOST:PORT, such as my-cluster-kafka-bootstrap:9092.',
+    `${specPath}.bootstrapServers is empty. Set it to HOST:PORT, such as my-cluster-kafka-bootstrap:9092.`,
   )
 }
 
@@ -43,28 +45,33 @@ export function listConnectionSecrets({ tls, authentication }: KafkaClientSpec):
   ].flatMap((source) => source?.secretName ?? [])
 }
 
-/** Throws `InvalidResourceError`. */
+/** `specPath` is where the fields are in the resource. Throws `InvalidResourceError`. */
 export function configureConnection(
   config: ServiceConfig,
   secrets: GivenSecrets,
   { bootstrapServers, tls, authentication }: KafkaClientSpec,
+  specPath: string = 'spec',
 ): void {
+  const path = `${specPath}.authentication`
   const { type = 'tls', sasl = false } = authentication ?? {}
   const usesSasl = type === 'custom' ? sasl : type !== 'tls'
   config.set('kafka.bootstrap.servers', bootstrapServers)
   config.set('kafka.security.protocol', `${usesSasl ? 'SASL_' : ''}${tls ? 'SSL' : 'PLAINTEXT'}`)
   if (tls?.trustedCertificates?.length) {
-    const trusted = secrets.readTrusted('spec.tls.trustedCertificates', tls.trustedCertificates)
+    const trusted = secrets.readTrusted(
+      `${specPath}.tls.trustedCertificates`,
+      tls.trustedCertificates,
+    )
     config.set('kafka.ssl.truststore.type', 'PEM')
     config.setSecret('kafka.ssl.truststore.certificates', trusted)
   }
   if (authentication === undefined) return
   if (type === 'tls') {
     if (tls === undefined)
-      throw new InvalidResourceError(`${PATH} has type tls, so spec.tls is required.`)
+      throw new InvalidResourceError(`${path} has type tls, so ${specPath}.tls is required.`)
     const { chain, key } = secrets.readIdentity(
-      `${PATH}.certificateAndKey`,
-      required(authentication, 'certificateAndKey'),
+      `${path}.certificateAndKey`,
+      required(path, authentication, 'certificateAndKey'),
     )
     config.set('kafka.ssl.keystore.type', 'PEM')
     config.setSecret('kafka.ssl.keystore.certificate.chain', chain.join(''))
@@ -72,11 +79,11 @@ export function configureConnection(
   } else if (type === 'custom') {
     config.setGiven('kafka.', listProperties(authentication.config, isCustomKey))
   } else if (type === 'oauth') {
-    configureOauth(config, secrets, authentication)
+    configureOauth(config, secrets, authentication, path)
   } else {
-    const username = required(authentication, 'username')
-    const { secretName, password: key } = required(authentication, 'passwordSecret')
-    const password = secrets.readText(`${PATH}.passwordSecret`, { secretName, key })
+    const username = required(path, authentication, 'username')
+    const { secretName, password: key } = required(path, authentication, 'passwordSecret')
+    const password = secrets.readText(`${path}.passwordSecret`, { secretName, key })
     config.set(MECHANISM_KEY, mechanisms[type])
     config.setSecret(JAAS_KEY, jaasOf(mechanisms[type], username, password))
   }
@@ -87,15 +94,16 @@ function configureOauth(
   config: ServiceConfig,
   secrets: GivenSecrets,
   oauth: ClientAuthentication,
+  path: string,
 ): void {
   const { accessToken, accessTokenLocation, saslExtensions = {} } = oauth
   const tokenFile = accessToken
-    ? config.addSecretFile('oauth-token', secrets.readText(`${PATH}.accessToken`, accessToken))
+    ? config.addSecretFile('oauth-token', secrets.readText(`${path}.accessToken`, accessToken))
     : accessTokenLocation
   config.set(MECHANISM_KEY, 'OAUTHBEARER')
   config.set(
     TOKEN_URL_KEY,
-    tokenFile ? `file:${encodeURI(tokenFile)}` : required(oauth, 'tokenEndpointUri'),
+    tokenFile ? `file:${encodeURI(tokenFile)}` : required(path, oauth, 'tokenEndpointUri'),
   )
   const timeouts = { connect: oauth.connectTimeoutSeconds, read: oauth.readTimeoutSeconds }
   for (const [name, seconds] of Object.entries(timeouts)) {
@@ -105,7 +113,7 @@ function configureOauth(
     ([name, value]) => [`extension_${name}`, value] as const,
   )
   const options = {
-    ...(tokenFile ? {} : buildClientCredentials(config, secrets, oauth)),
+    ...(tokenFile ? {} : buildClientCredentials(config, secrets, oauth, path)),
     ...Object.fromEntries(extensions),
   }
   config.setSecret(JAAS_KEY, buildJaasConfig('OAUTHBEARER', options))
@@ -116,12 +124,13 @@ function buildClientCredentials(
   config: ServiceConfig,
   secrets: GivenSecrets,
   oauth: ClientAuthentication,
+  path: string,
 ): Labels {
   const { scope, tlsTrustedCertificates: sources = [] } = oauth
-  const trusted = secrets.readTrusted(`${PATH}.tlsTrustedCertificates`, sources)
+  const trusted = secrets.readTrusted(`${path}.tlsTrustedCertificates`, sources)
   return {
-    clientId: required(oauth, 'clientId'),
-    clientSecret: secrets.readText(`${PATH}.clientSecret`, required(oauth, 'clientSecret')),
+    clientId: required(path, oauth, 'clientId'),
+    clientSecret: secrets.readText(`${path}.clientSecret`, required(path, oauth, 'clientSecret')),
     ...(scope && { scope }),
     ...(sources.length > 0 && {
       'ssl.truststore.type': 'PEM',
@@ -134,12 +143,13 @@ function buildClientCredentials(
 }
 
 function required<Field extends string>(
+  path: string,
   authentication: ClientAuthentication,
   field: Field,
 ): NonNullable<ClientAuthentication[Field]> {
   const value = authentication[field]
   if (value) return value
   throw new InvalidResourceError(
-    `${PATH} has type ${authentication.type}, so ${PATH}.${field} is required.`,
+    `${path} has type ${authentication.type}, so ${path}.${field} is required.`,
   )
 }

@@ -11,6 +11,12 @@ const SECRET_KEY = /^[\w.-]*(jaas\.config|password|passphrase|secret|\.key|token
 export class ServiceConfig {
   readonly #properties = new Map<string, string>()
   readonly #secretFiles = new Map<string, string>()
+  readonly #filePrefix: string
+
+  /** Configs whose secret files share one Secret need different prefixes for the files' names. */
+  constructor(filePrefix: string = '') {
+    this.#filePrefix = filePrefix
+  }
 
   /** Does nothing if the value is undefined. */
   set(key: string, value: string | number | boolean | undefined): void {
@@ -29,7 +35,7 @@ export class ServiceConfig {
   /** Sets a property to a placeholder for a file with the value. */
   setSecret(key: string, value: string): void {
     this.addSecretFile(key, value)
-    this.set(key, fileIn(secretsMount.mountPath, key))
+    this.set(key, fileIn(secretsMount.mountPath, this.#filePrefix + key))
   }
 
   /** Replaces each property that starts with `prefix` by one copy for each of the new prefixes. */
@@ -43,8 +49,12 @@ export class ServiceConfig {
 
   /** Returns the file's path in the pod. */
   addSecretFile(name: string, content: string): string {
-    this.#secretFiles.set(name, content)
-    return `${secretsMount.mountPath}/${name}`
+    this.#secretFiles.set(this.#filePrefix + name, content)
+    return `${secretsMount.mountPath}/${this.#filePrefix}${name}`
+  }
+
+  get properties(): readonly Property[] {
+    return [...this.#properties]
   }
 
   get text(): string {

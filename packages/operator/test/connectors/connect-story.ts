@@ -3,6 +3,7 @@ import type { SendHttp } from '../../src/connectors/connect-api.ts'
 import { startConnectOperators } from '../../src/connectors/connect-operators.ts'
 import { typeOf } from '../../src/kube/kinds.ts'
 import type { Fields, Labels } from '../../src/kube/objects.ts'
+import { startMirrorOperator } from '../../src/mirrors/mirror-operator.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
 import type { KafkaConnect, KafkaConnector } from '../../src/resources/connect.ts'
 import { connectKind, connectorKind } from '../../src/resources/kinds.ts'
@@ -39,11 +40,12 @@ interface FakeConnector {
   /** If set, the task has failed, and fails again after a restart. */
   failure?: string | undefined
   offsets?: string | undefined
+  warnings?: readonly string[]
 }
 
 const states: Labels = { pause: 'PAUSED', stop: 'STOPPED', resume: 'RUNNING' }
 
-/** The REST API of Connect workers that have one connector class and mask the key `password`. */
+/** The REST API of Connect workers that have the file source and MirrorMaker's connectors, and mask the key `password`. */
 export class FakeWorkers {
   readonly connectors: Map<string, FakeConnector> = new Map()
   /** Requests such as `PUT /connectors/orders/stop`. */
@@ -52,8 +54,10 @@ export class FakeWorkers {
   readonly failing: Map<string, number> = new Map()
 
   readonly send: SendHttp = async (method, url, body) => {
-    const { origin, pathname, search } = new URL(url)
-    if (origin !== 'http://my-connect-api.kafka.svc:8083') throw new Error(`unknown host ${origin}`)
+    const { origin, pathname: encoded, search } = new URL(url)
+    const pathname = decodeURIComponent(encoded)
+    if (!/^http:\/\/(my-connect|[\w-]+-mirrormaker2)-api\.kafka\.svc:8083$/.test(origin))
+      throw new Error(`unknown host ${origin}`)
     const request = `${method} ${pathname}${search}`
     this.requests.push(request)
     const failure = this.failing.get(request)
@@ -71,8 +75,8 @@ export class FakeWorkers {
       return method === 'GET' ? [200, [...this.connectors.keys()]] : this.#create(body!)
     const connector = this.connectors.get(name)
     if (connector === undefined) return [404, { message: 'not found' }]
-    const { config, failure, offsets, state } = connector
-    const task = { id: 0, state: failure ? 'FAILED' : state, trace: failure }
+    const { config, failure, offsets, state, warnings } = connector
+    const task = { id: 0, state: failure ? 'FAILED' : state, trace: failure, warnings }
     const views: Fields = {
       config: { ...config, ...(config['password'] && { password: '********' }) },
       status: {
@@ -98,31 +102,33 @@ export class FakeWorkers {
       initial_state: state,
     } = JSON.parse(body) as { name: string; config: Labels; initial_state: string }
     const { 'connector.class': given } = config
-    if (given !== FILE_SOURCE)
+    if (given !== FILE_SOURCE && !given?.startsWith('org.apache.kafka.connect.mirror.'))
       return [400, { message: `Failed to find any connector whose name matches ${given}.` }]
     this.connectors.set(name, { config, state, offsets: OFFSETS })
     return [201, {}]
   }
 }
 
-/** A `Story` in which the controllers for Kafka Connect run too. */
+/** A `Story` in which the controllers for Kafka Connect and MirrorMaker 2 run too. */
 export class ConnectStory extends Story {
   readonly workers: FakeWorkers = new FakeWorkers()
 
   constructor(resourceSelector?: string) {
     super()
-    const controllers = startConnectOperators(
-      { ...this.context, api: this.faultyApi },
-      {
-        namespaces: [undefined],
-        resourceSelector,
-        settings: defaultModelSettings('samsa:test'),
-        resyncMs: 120_000,
-        operationMsMax: 300_000,
-        identity: 'operator-0',
-        sendHttp: this.workers.send,
-      },
-    )
+    const context = { ...this.context, api: this.faultyApi }
+    const options = {
+      namespaces: [undefined],
+      resourceSelector,
+      settings: defaultModelSettings('samsa:test'),
+      resyncMs: 120_000,
+      operationMsMax: 300_000,
+      identity: 'operator-0',
+      sendHttp: this.workers.send,
+    }
+    const controllers = [
+      ...startConnectOperators(context, options),
+      startMirrorOperator(context, options),
+    ]
     onTestFinished(async () => void (await Promise.all(controllers.map((one) => one.stop()))))
   }
 

@@ -220,3 +220,13 @@ test('autoRestart waits 2 and then 6 minutes, stops at maxRestarts, and resets a
   live.failure = undefined
   expect(await countAfter(0.3)).toBeUndefined()
 })
+
+test("a task's warning becomes a condition, and the connector stays Ready", async () => {
+  const story = await runningStory()
+  story.workers.connectors.get('orders')!.warnings = ['a signal was rejected']
+  await story.pass(RECHECK_MS)
+  expect(conditionsOf(story)).toMatchObject([
+    { type: 'Warning', reason: 'TaskWarning', message: 'Task 0 warns: a signal was rejected.' },
+    ready,
+  ])
+})

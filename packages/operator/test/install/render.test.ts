@@ -94,10 +94,10 @@ test.for([
 )
 
 test('other kinds, and a pool without its Kafka, are named and skipped', () => {
-  const { remarks, errors } = rendered(kafka.replace('kind: Kafka\n', 'kind: KafkaMirrorMaker2\n'))
+  const { remarks, errors } = rendered(kafka.replace('kind: Kafka\n', 'kind: KafkaRebalance\n'))
   expect(errors).toEqual([])
   expect(remarks).toEqual([
-    expect.stringContaining('f:1: KafkaMirrorMaker2 shop: skipped'),
+    expect.stringContaining('f:1: KafkaRebalance shop: skipped'),
     expect.stringContaining('f:15: KafkaNodePool main: skipped'),
   ])
 })
@@ -109,7 +109,7 @@ test("Strimzi's examples render, except those with OAuth or Keycloak", ({ skip }
     for (const file of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
       const text = file.endsWith('.yaml') ? readFileSync(join(folder, file), 'utf8') : ''
       if (
-        !/^kind: Kafka(Topic|User|Bridge|Connect|Connector)?$/m.test(text) ||
+        !/^kind: Kafka(Topic|User|Bridge|Connect|Connector|MirrorMaker2)?$/m.test(text) ||
         /oauth|keycloak/i.test(text)
       )
         continue
@@ -121,7 +121,7 @@ test("Strimzi's examples render, except those with OAuth or Keycloak", ({ skip }
 test("a mistyped kind is rejected, and Strimzi's other kinds are skipped", () => {
   const as = (kind: string) => rendered(kafka.replace('kind: KafkaNodePool', `kind: ${kind}`))
   expect(as('KafkaNodepool').errors[0]).toMatch(/unknown kind. Did you mean KafkaNodePool\?$/)
-  expect(as('KafkaMirrorMaker2').remarks).toEqual([expect.stringContaining('main: skipped')])
+  expect(as('KafkaRebalance').remarks).toEqual([expect.stringContaining('main: skipped')])
 })
 
 const withKafkaFields = (fields: string): Rendering =>

@@ -3,6 +3,7 @@ import { unpackDefinitions } from '../../src/install/definitions.ts'
 import { type FieldPath, pathText } from '../../src/install/field-path.ts'
 import { renderCluster } from '../../src/install/render-cluster.ts'
 import type { Schema } from '../../src/install/schema.ts'
+import { mirrorFieldSupport } from '../../src/mirrors/mirror-fields.table.ts'
 import type { FieldSupport } from '../../src/model/field-support.ts'
 import { kafkaFieldSupport, nodePoolFieldSupport } from '../../src/model/field-support.table.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
@@ -56,6 +57,7 @@ test('every schema field is in the support table, and every table entry is in th
 test.for([
   ['KafkaBridge', bridgeFieldSupport],
   ['KafkaConnect', connectFieldSupport],
+  ['KafkaMirrorMaker2', mirrorFieldSupport],
 ] as const)('the %s schema and its support table have the same fields', ([name, support]) => {
   const { schema } = unpackDefinitions().find(({ kind }) => kind.name === name)!
   const ofKind = fieldsOf({

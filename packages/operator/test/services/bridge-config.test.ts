@@ -279,7 +279,7 @@ test('SASL keys of type custom cause a warning unless sasl is true', () => {
     authentication: { type: 'custom', config: { 'sasl.mechanism': 'PLAIN' } },
   })
   expect(warnings.map(({ message }) => message)).toEqual([
-    expect.stringContaining('config.sasl.mechanism (set spec.authentication.sasl to true'),
+    expect.stringContaining('config.sasl.mechanism (set authentication.sasl to true'),
   ])
 })
 

@@ -21,12 +21,15 @@ const manifests = fileURLToPath(new URL('../model/manifests/', import.meta.url))
 export const outcomesPath: string = join(manifests, 'outcomes.txt')
 
 /** Loads Strimzi's example manifests from the directory named by SAMSA_REFERENCE. */
-export function strimziExamples(reference: string): Example[] {
+export function strimziExamples(reference: string, kinds: RegExp = KINDS): Example[] {
   return RELEASES.flatMap((release) => {
     const folder = join(reference, 'strimzi', release, 'examples')
     return globSync('**/*.yaml', { cwd: folder })
       .sort()
-      .map((file) => ({ name: `${release}/${file}`, objects: objectsIn(join(folder, file)) }))
+      .map((file) => ({
+        name: `${release}/${file}`,
+        objects: objectsIn(join(folder, file), kinds),
+      }))
       .filter(({ objects }) => objects.length > 0)
   })
 }
@@ -39,10 +42,10 @@ export function usersExamples(): Example[] {
   }))
 }
 
-function objectsIn(path: string): KubeObject[] {
+function objectsIn(path: string, kinds: RegExp = KINDS): KubeObject[] {
   const text = readFileSync(path, 'utf8')
-  if (!/^kind: Kafka(Topic|User)?$|^kind: KafkaNodePool$/m.test(text)) return []
-  return readManifests(text, path).filter(({ kind }) => KINDS.test(kind))
+  if (![...text.matchAll(/^kind: (\w+)$/gm)].some(([, kind]) => kinds.test(kind!))) return []
+  return readManifests(text, path).filter(({ kind }) => kinds.test(kind))
 }
 
 /**
