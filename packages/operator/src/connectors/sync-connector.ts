@@ -115,7 +115,7 @@ async function steer(
   const condition = conditionOf(status, plan.state)
   return {
     condition,
-    warnings: [...failedRequests, ...warnOfTasks(status)],
+    warnings: [...failedRequests, ...warnOfJobs(status)],
     status,
     topics,
     autoRestart: step ? step.status : autoRestart,
@@ -141,16 +141,16 @@ function conditionOf({ connector, tasks }: ConnectorStatus, target: TargetState)
   return pending.length === 0 ? ready : notReady(RECONCILING, summarizeProblems(pending))
 }
 
-function warnOfTasks({ tasks }: ConnectorStatus): Warning[] {
+function warnOfJobs({ connector, tasks }: ConnectorStatus): Warning[] {
   // A running task has a trace while it retries an error, such as that of a database that is down.
   const retries = tasks
     .filter(({ state, trace }) => state === 'RUNNING' && trace)
     .map((task) => describeJob(task, 'is retrying'))
-  // A message has room for only a few, so the newest of every task come first.
-  const reports = tasks
-    .flatMap((task) => (task.warnings ?? []).toReversed().map((text, age) => ({ task, text, age })))
+  // A message has room for only a few, so the newest of each job come first.
+  const reports = [connector, ...tasks]
+    .flatMap((job) => (job.warnings ?? []).toReversed().map((text, age) => ({ job, text, age })))
     .sort((one, other) => one.age - other.age)
-    .map(({ task, text }) => describeJob({ ...task, trace: text }, 'warns'))
+    .map(({ job, text }) => describeJob({ ...job, trace: text }, 'warns'))
   return Object.entries({ TaskRetrying: retries, TaskWarning: reports })
     .filter(([, problems]) => problems.length > 0)
     .map(([reason, problems]) => ({ reason, message: summarizeProblems(problems) }))

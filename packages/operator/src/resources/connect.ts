@@ -92,7 +92,7 @@ export interface JobStatus {
   readonly id?: number
   readonly state: string
   readonly trace?: string
-  /** The latest problems that did not stop a task, oldest first. */
+  /** The latest problems that did not stop it, oldest first. */
   readonly warnings?: readonly string[]
 }
 

@@ -41,6 +41,7 @@ interface FakeConnector {
   failure?: string | undefined
   offsets?: string | undefined
   warnings?: readonly string[]
+  connectorWarnings?: readonly string[]
 }
 
 const states: Labels = { pause: 'PAUSED', stop: 'STOPPED', resume: 'RUNNING' }
@@ -81,7 +82,7 @@ export class FakeWorkers {
       config: { ...config, ...(config['password'] && { password: '********' }) },
       status: {
         name,
-        connector: { state, version: null },
+        connector: { state, version: null, warnings: connector.connectorWarnings },
         tasks: state === 'STOPPED' ? [] : [task],
       },
       topics: { [name]: { topics: ['b', 'a'] } },

@@ -143,11 +143,12 @@ test('a config that the workers reject does not hold up the other connector', as
   ])
 })
 
-test("a task's warnings become a condition, newest first, and the resource stays Ready", async () => {
+test('the warnings of a connector and its tasks become a condition, newest first, and the resource stays Ready', async () => {
   const story = await new MirrorStory().start()
   story.workers.connectors.get(SOURCE)!.warnings = ['5 records were lost', '7 records were lost']
+  story.workers.connectors.get(SOURCE)!.connectorWarnings = ['cannot copy ACLs']
   await story.pass(RECHECK_MS)
-  const message = `${SOURCE}: Task 0 warns: 7 records were lost. Task 0 warns: 5 records were lost.`
+  const message = `${SOURCE}: The connector warns: cannot copy ACLs. Task 0 warns: 7 records were lost. Task 0 warns: 5 records were lost.`
   expect(story.mirrorMaker.status?.conditions).toMatchObject([
     { type: 'Warning', reason: 'TaskWarning', message },
     ready,
