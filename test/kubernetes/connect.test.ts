@@ -5,24 +5,11 @@
 import { appendFile, readFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
-import type { Pod } from '@samsa/operator/test-support'
 import { afterAll, beforeEach, expect, test } from 'vitest'
 import { type Database, ecosystemKit, NO_KIT, runSql, startPeer } from '../connect/support/peers.ts'
 import { fencesOf } from '../support/documents/fences.ts'
+import { namespaceTools, POLL } from './support/namespace-tools.ts'
 import { useCluster } from './support/use-cluster.ts'
-
-interface Resource {
-  readonly metadata: { readonly generation: number; readonly annotations?: Record<string, string> }
-  readonly status?: {
-    readonly observedGeneration: number
-    readonly conditions: readonly {
-      readonly type: string
-      readonly reason?: string
-      readonly message?: string
-    }[]
-    readonly [field: string]: unknown
-  }
-}
 
 const USER_MANIFEST = new URL(
   '../../packages/operator/test/model/manifests/kafka-connect.yaml',
@@ -33,7 +20,6 @@ const [, CONNECTOR = ''] = fencesOf(new URL('../../docs/operator/connect.md', im
 )
 const CONNECT = 'kafkaconnect/my-cluster'
 const ORDERS = 'kafkaconnector/orders'
-const POLL = { timeout: 180_000, interval: 1000 }
 const cluster = useCluster({ nodes: 'real' })
 let namespace = ''
 let database: Database | undefined
@@ -61,52 +47,13 @@ metadata: { name: connect, labels: { strimzi.io/cluster: my-cluster } }
 spec: { authentication: { type: scram-sha-512 } }
 `
 
-function kubectl(line: string, ...args: readonly string[]): Promise<string> {
-  return cluster().kubectl(['--namespace', namespace, ...line.split(' '), ...args])
-}
-
-const apply = (manifests: string): Promise<string> =>
-  cluster().kubectl(['apply', '--namespace', namespace, '-f', '-'], manifests)
-const get = (resource: string): Promise<Resource> => cluster().get(resource, '-n', namespace)
+const { kubectl, apply, get, awaitReady, patch, request, listPodUids } = namespaceTools(
+  cluster,
+  () => namespace,
+)
 const describeStatus = async (resource: string): Promise<string> =>
   JSON.stringify((await get(resource)).status ?? {})
-
-async function awaitReady(resource: string): Promise<void> {
-  const outcome = async (): Promise<string> => {
-    const { metadata, status } = await get(resource)
-    const isReady =
-      status?.observedGeneration === metadata.generation &&
-      status.conditions.some(({ type }) => type === 'Ready')
-    return isReady ? 'Ready' : JSON.stringify(status ?? {})
-  }
-  await expect.poll(outcome, POLL).toBe('Ready')
-}
-
-async function patch(resource: string, spec: object): Promise<void> {
-  await kubectl(`patch ${resource} --type merge --patch`, JSON.stringify({ spec }))
-  await awaitReady(resource)
-}
-
-/** Annotates the connector, and waits until the operator has carried out the request. */
-async function request(key: string, value: string): Promise<void> {
-  await kubectl(`annotate ${ORDERS} ${key}=${value}`)
-  const outcome = async (): Promise<string> => {
-    const { metadata, status } = await get(ORDERS)
-    return metadata.annotations?.[key] === undefined ? 'done' : JSON.stringify(status)
-  }
-  await expect.poll(outcome, POLL).toBe('done')
-}
-
-async function listWorkerUids(): Promise<unknown[]> {
-  const { items } = await cluster().get<{ items: Pod[] }>(
-    'pods',
-    '-n',
-    namespace,
-    '-l',
-    'strimzi.io/kind=KafkaConnect',
-  )
-  return items.map(({ metadata }) => metadata.uid)
-}
+const listWorkerUids = (): Promise<string[]> => listPodUids('KafkaConnect')
 
 /** Returns the topic's change events as an operation and a row ID, such as `c2`. */
 async function readChanges(): Promise<string[]> {
@@ -250,7 +197,7 @@ test('a connector class that is not built in is named in its status', async () =
 })
 
 test('capture continues without a new snapshot after a restart and after scaling down', async () => {
-  await request('strimzi.io/restart', 'includeTasks')
+  await request(ORDERS, 'strimzi.io/restart', 'includeTasks')
   await expectCaptured(3)
   const [first] = await listWorkerUids()
   await kubectl(`scale ${CONNECT} --replicas 1`)
@@ -267,7 +214,7 @@ test("a stopped connector's offsets are listed, altered and reset, which causes 
     listOffsets: { toConfigMap: target },
     alterOffsets: { fromConfigMap: target },
   })
-  await request('strimzi.io/connector-offsets', 'list')
+  await request(ORDERS, 'strimzi.io/connector-offsets', 'list')
   const { data } = await cluster().get<{ data: Record<string, string> }>(
     'configmap/offsets',
     '-n',
@@ -276,8 +223,8 @@ test("a stopped connector's offsets are listed, altered and reset, which causes 
   expect(JSON.parse(data['offsets.json']!)).toMatchObject({
     offsets: [{ partition: { server: 'db' } }],
   })
-  await request('strimzi.io/connector-offsets', 'alter')
-  await request('strimzi.io/connector-offsets', 'reset')
+  await request(ORDERS, 'strimzi.io/connector-offsets', 'alter')
+  await request(ORDERS, 'strimzi.io/connector-offsets', 'reset')
   await patch(ORDERS, { state: 'running' })
   await expect.poll(readChanges, POLL).toContain('r4')
 })
