@@ -171,6 +171,11 @@ const siblingScriptsPlugin: Plugin = {
       path: './schemas.cjs',
       external: true,
     }))
+    // `samsa mirror` runs the connectors in its own thread.
+    build.onResolve({ filter: /^\.\.\/scripts\/connectors\.ts$/ }, () => ({
+      path: './connectors.cjs',
+      external: true,
+    }))
     const filter = new RegExp(`^\\./(${commandScripts.join('|')})\\.ts$`)
     build.onResolve({ filter }, ({ importer, path }) =>
       basename(importer) === 'launcher.ts'

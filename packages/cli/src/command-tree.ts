@@ -1,6 +1,6 @@
 import type { CommandEntry } from './frame/command.ts'
 
-/** All commands, in the order in which help lists them. */
+/** All commands, in the order in which help lists them. A command must come before its subcommands. */
 export const commands: readonly CommandEntry[] = [
   {
     words: ['dev'],
@@ -309,6 +309,19 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/connect-run.ts')).connectRunCommand,
   },
   {
+    words: ['mirror'],
+    summary: 'copy topics and group offsets to another cluster (MirrorMaker 2)',
+    elsewhere: [
+      'connect-mirror-maker',
+      'connect-mirror-maker.sh',
+      'kafka-mirror-maker',
+      'mirror-maker',
+      'mm2',
+    ],
+    script: 'connect',
+    load: async () => (await import('./commands/mirror.ts')).mirrorCommand,
+  },
+  {
     words: ['operator', 'install'],
     summary: 'print or apply the manifests that install the Kubernetes operator',
     script: 'operator',
@@ -405,7 +418,7 @@ export const commands: readonly CommandEntry[] = [
 export function findCommand(
   argv: readonly string[],
 ): { readonly entry: CommandEntry; readonly rest: readonly string[] } | undefined {
-  const entry = commands.find(({ words }) => words.every((word, index) => argv[index] === word))
+  const entry = commands.findLast(({ words }) => words.every((word, index) => argv[index] === word))
   return entry && { entry, rest: argv.slice(entry.words.length) }
 }
 

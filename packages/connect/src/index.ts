@@ -1,3 +1,5 @@
+export { createDedicatedService, type DedicatedOptions } from './dedicated/service.ts'
+export type { DedicatedWorker } from './dedicated/worker-runner.ts'
 export type { CreateHost } from './herder/herder.ts'
 export type { PluginHost, TaskCounts } from './host/plugin-host.ts'
 export { parseConnectorFile } from './rest/connector-file.ts'

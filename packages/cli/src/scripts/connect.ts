@@ -1,4 +1,4 @@
-/** The entry point of `connect.cjs`. Plug-ins are in `connectors.cjs`, which only their threads load. */
+/** The entry point of `connect.cjs`. Plug-ins are in `connectors.cjs`, which their threads and `samsa mirror` load. */
 import { connectService } from '../services/connect-service.ts'
 import { runServiceThread } from '../services/run-service-thread.ts'
 

@@ -1,8 +1,10 @@
-/** The entry point of `connectors.cjs`: the built-in plug-ins and their drivers, which only plug-in threads load. */
+/** The entry point of `connectors.cjs`: the built-in plug-ins and their drivers, for plug-in threads and `samsa mirror`. */
 import { corePlugins } from '@samsa/connect/plugins'
 import { runPluginThread } from '@samsa/connect/thread'
 import { builtInConnectors, systemTestConnectors } from '@samsa/connectors'
 import { mirrorConnectors } from '@samsa/mirror'
+
+export * as mirrorRuntime from '../mirror/runtime.ts'
 
 export function runThread(importModule: (url: string) => Promise<unknown>): void {
   runPluginThread((worker) => {

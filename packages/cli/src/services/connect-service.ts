@@ -51,14 +51,14 @@ export function connectorWorkerUrl(): URL {
 }
 
 /** Returns an address rather than the host's name, which other containers often cannot resolve. */
-function findOwnAddress(): string {
+export function findOwnAddress(): string {
   const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? [])
   return (
     addresses.find(({ family, internal }) => family === 'IPv4' && !internal)?.address ?? 'localhost'
   )
 }
 
-const createHost: CreateHost = (worker, { logger, version }) =>
+export const createHost: CreateHost = (worker, { logger, version }) =>
   createThreadHost({
     entry: connectorWorkerUrl(),
     worker,

@@ -80,6 +80,31 @@ export function assignJobs({
   }
 }
 
+/** Like `assignJobs`, but only the worker at index `leader` gets the jobs that `isPinned` accepts. */
+export function assignWithPinned(
+  input: AssignorInput,
+  leader: number,
+  isPinned: (job: Job) => boolean,
+): AssignorResult {
+  const { jobs, workers } = input
+  const isFree = (job: Job): boolean => !isPinned(job)
+  const result = assignJobs({
+    ...input,
+    jobs: jobs.filter(isFree),
+    workers: workers.map(({ owned, url }) => ({ url, owned: owned.filter(isFree) })),
+  })
+  const pinned = jobs.filter(isPinned)
+  const running = workers.flatMap(({ owned }) => owned)
+  const changes = result.changes.map(({ assigned, revoked }, at) => ({
+    assigned: [...assigned, ...(at === leader ? without(pinned, running) : [])],
+    revoked: [
+      ...revoked,
+      ...without(workers[at]!.owned.filter(isPinned), at === leader ? pinned : []),
+    ],
+  }))
+  return { ...result, changes }
+}
+
 /** Removes the jobs above each worker's even share, and returns them. The fullest workers keep the remainder. */
 function takeExcess(shares: readonly Job[][], freeCount: number): Job[] {
   const total = shares.reduce((sum, share) => sum + share.length, freeCount)

@@ -33,6 +33,19 @@ export interface HerderOptions {
   readonly hasLogin: boolean
   readonly files: OffsetFiles | undefined
   readonly fetchHttps: FetchHttps | undefined
+  readonly dedicated?: DedicatedHooks
+}
+
+/** What differs on a worker that exists for a fixed set of connectors. */
+export interface DedicatedHooks {
+  readonly workerId: string
+  /** Accepts the jobs that only the leader may run. */
+  isPinned(job: Job): boolean
+  /** Called before the internal topics are created. A rejection fails the start. */
+  checkCluster(admin: Admin): Promise<void>
+  onGroupChange(): void
+  /** No job starts before this has resolved. */
+  beforeJob(): Promise<void>
 }
 
 const RETRY_MS = 1000
@@ -53,6 +66,7 @@ export class Herder {
   readonly #launcher: Launcher
   readonly #admin: Admin
   readonly #workerId: string
+  readonly #dedicated: DedicatedHooks | undefined
   readonly #joined = Promise.withResolvers<void>()
   #plugins: readonly PluginInfo[] = []
   #listing: Promise<readonly PluginInfo[]> | undefined
@@ -63,6 +77,7 @@ export class Herder {
   constructor({
     context: given,
     createHost,
+    dedicated,
     fetchHttps,
     files,
     hasLogin,
@@ -80,6 +95,7 @@ export class Herder {
     const config = new ConfigState()
     const configLog = logs.config((entries) => this.#replay(entries))
     const onChange = (): Promise<void> => this.#onGroupChange()
+    const isPinned = (job: Job): boolean => dedicated?.isPinned(job) === true
     this.worker = {
       context,
       logger,
@@ -95,14 +111,24 @@ export class Herder {
       group:
         cluster === undefined
           ? createStandaloneGroup(config, url)
-          : new WorkerGroup({ context, logger, cluster, url, config, configLog, onChange }),
+          : new WorkerGroup({
+              context,
+              logger,
+              cluster,
+              url,
+              config,
+              configLog,
+              isPinned,
+              onChange,
+            }),
       listPlugins: () => this.#listPlugins(),
       resolveConfig: (each) => resolveConfig(settings, fetchHttps, each),
     }
     this.leader = new Leader(this.worker, hasLogin)
     this.#launcher = new Launcher(this.worker, this.leader, send)
     this.#admin = new Admin({ ...context.kafka.admin, operationMsMax: CONNECT_MS_MAX })
-    this.#workerId = url.replaceAll(/^\w+:\/\/|\/$/g, '')
+    this.#dedicated = dedicated
+    this.#workerId = dedicated?.workerId ?? url.replaceAll(/^\w+:\/\/|\/$/g, '')
   }
 
   /** Whether the worker has read its stores and has joined its group at least once. */
@@ -123,6 +149,7 @@ export class Herder {
     for (;;) {
       try {
         this.clusterId = (await this.#admin.describeCluster()).clusterId
+        await this.#dedicated?.checkCluster(this.#admin)
         const results = await Promise.allSettled(
           [...pending].map((log) => log.start().then(() => pending.delete(log))),
         )
@@ -221,6 +248,7 @@ export class Herder {
   #onGroupChange(): Promise<void> {
     if (this.hasStarted) this.#joined.resolve()
     this.leader.onGroupChange()
+    this.#dedicated?.onGroupChange()
     return this.#reconcile()
   }
 
@@ -233,7 +261,7 @@ export class Herder {
     for (const [key, job] of assigned) {
       if (this.runners.has(key) || this.#goalOf(job) === undefined) continue
       const prepare: Launcher['prepare'] = (run) =>
-        this.#listPlugins().then(() =>
+        Promise.all([this.#listPlugins(), this.#dedicated?.beforeJob()]).then(() =>
           run.isCurrent()
             ? this.#launcher.prepare(run)
             : Promise.reject(new Error('the job has stopped')),

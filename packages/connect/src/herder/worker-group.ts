@@ -5,7 +5,7 @@ import type { ClusterConfig } from '../settings/worker-config.ts'
 import type { ConfigState } from '../storage/config-state.ts'
 import { type Job, jobKey, jobsOf, without } from '../storage/job.ts'
 import { type Log, messageOf } from '../storage/log.ts'
-import { assignJobs, type AssignorState } from './assign-jobs.ts'
+import { assignWithPinned, type AssignorState } from './assign-jobs.ts'
 import {
   decodeAssignment,
   decodeMetadata,
@@ -59,6 +59,8 @@ export interface WorkerGroupOptions {
   readonly url: string
   readonly config: ConfigState
   readonly configLog: Log
+  /** Accepts the jobs that only the leader may run. */
+  readonly isPinned: (job: Job) => boolean
   /** The jobs or the leader have changed. Resolves once the jobs that the worker no longer has have stopped. */
   onChange(): Promise<void>
 }
@@ -216,7 +218,7 @@ export class WorkerGroup implements Group {
   }
 
   async #assign(...[members, group]: Parameters<GroupAssignor>): ReturnType<GroupAssignor> {
-    const { config, configLog, context, url } = this.#options
+    const { config, configLog, context, isPinned, url } = this.#options
     const workers = [...members.values()].map(decodeMetadata)
     if (workers.some(({ configOffset }) => configOffset > config.offset))
       await configLog.readToEnd()
@@ -226,13 +228,15 @@ export class WorkerGroup implements Group {
       version > 0 &&
       this.#assignor !== undefined &&
       (this.isLeader || this.#assignor.generation === group.generation - 1)
-    const { changes, delayMs, state } = assignJobs({
+    const input = {
       workers,
       jobs: configuredJobs(config),
       previous: isCurrent ? this.#assignor : undefined,
       nowMs: context.doors.clock.monotonicMs(),
       delayMsMax: context.settings.number('scheduled.rebalance.max.delay.ms'),
-    })
+    }
+    const leader = [...members.keys()].indexOf(group.memberId)
+    const { changes, delayMs, state } = assignWithPinned(input, leader, isPinned)
     this.#assignor = { ...state, generation: group.generation }
     this.#hasRevoked = changes.some(({ revoked }) => revoked.length > 0)
     const common = {

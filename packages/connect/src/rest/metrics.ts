@@ -1,4 +1,11 @@
-import { type MetricFamily, type MetricsSection, section, unlabeledSection } from '@samsa/monitor'
+import { labelText } from '@samsa/base'
+import {
+  type MetricFamily,
+  type MetricsSection,
+  renderSections,
+  section,
+  unlabeledSection,
+} from '@samsa/monitor'
 import type { PluginMetrics } from '../api/index.ts'
 import type { Herder } from '../herder/herder.ts'
 import type { JobRunner } from '../herder/job-runner.ts'
@@ -27,7 +34,7 @@ function counter(
 }
 
 /** Returns the metrics of built-in tasks. Tasks of one plug-in share a section, because a name may appear only once. */
-export function pluginSectionsOf(herder: Herder): readonly MetricsSection<Herder>[] {
+function pluginSectionsOf(herder: Herder): readonly MetricsSection<Herder>[] {
   const tables = tasksOf(herder).flatMap(({ metrics }) => metrics ?? [])
   return [...Map.groupBy(tables, ({ families }) => families[0]?.name).values()].map((alike) =>
     section<PluginMetrics['rows'][number], Herder>({
@@ -43,7 +50,7 @@ export function pluginSectionsOf(herder: Herder): readonly MetricsSection<Herder
 }
 
 /** The names that start with `kafka_connect_` are those of Strimzi's rules for the JMX exporter. */
-export const workerSections: readonly MetricsSection<Herder>[] = [
+const workerSections: readonly MetricsSection<Herder>[] = [
   unlabeledSection<Herder, Herder>(
     (herder) => herder,
     [
@@ -150,3 +157,24 @@ export const workerSections: readonly MetricsSection<Herder>[] = [
     ],
   }),
 ]
+
+export function renderWorker(herder: Herder): Generator<string> {
+  return renderSections([...workerSections, ...pluginSectionsOf(herder)], herder)
+}
+
+/** Renders several workers as one page, in which a family may appear only once. The label `flow` tells them apart. */
+export function* renderWorkers(herders: ReadonlyMap<string, Herder>): Generator<string> {
+  const families = new Map<string, string[]>()
+  for (const [name, herder] of herders) {
+    const label = labelText(['flow'], [name]).slice(0, -1)
+    let samples: string[] = []
+    for (const chunk of renderWorker(herder)) {
+      for (const [line, head, rest] of chunk.matchAll(/# HELP .*\n# TYPE .*\n|([^{ ]+)(.*\n)/g)) {
+        if (rest === undefined) families.set(line, (samples = families.get(line) ?? []))
+        else samples.push(head + label + (rest.startsWith('{') ? `,${rest.slice(1)}` : `}${rest}`))
+      }
+      yield ''
+    }
+  }
+  for (const [header, samples] of families) yield header + samples.join('')
+}

@@ -1,0 +1,3 @@
+export { type MirrorPlan, planMirror } from './plan.ts'
+export { findSizeProblem, keepsNames, type PlannedFlow, sharesAddress } from './planned-flow.ts'
+export { readStoredFlows, selectTopics } from './stored-flows.ts'

@@ -1,0 +1,63 @@
+import { flowKeys, topicKeys } from '../flow/keys.table.ts'
+
+export const REST_KEY = 'dedicated.mode.enable.internal.rest'
+
+/** The simple class names, which are also the connectors' names. */
+export const connectorNames = [
+  'MirrorSourceConnector',
+  'MirrorHeartbeatConnector',
+  'MirrorCheckpointConnector',
+] as const
+
+/** The keys without a prefix that reach all connectors, apart from `ssl.*`, `sasl.*` and those of the plug-ins' tables. */
+export const sharedConnectorKeys: readonly string[] = [
+  ...Object.keys(flowKeys),
+  ...Object.keys(topicKeys),
+  ...['key', 'value', 'header'].flatMap((part) => [
+    `${part}.converter`,
+    `${part}.converter.plugin.version`,
+  ]),
+  'checkpoints.topic.replication.factor',
+  'config.action.reload',
+  'config.property.filter.class',
+  'connector.plugin.version',
+  'errors.log.enable',
+  'errors.log.include.messages',
+  'errors.retry.delay.max.ms',
+  'errors.retry.timeout',
+  'errors.tolerance',
+  'forwarding.admin.class',
+  'group.filter.class',
+  'heartbeats.topic.replication.factor',
+  'metric.names.formats',
+  'metric.reporters',
+  'predicates',
+  'security.protocol',
+  'tasks.max',
+  'tasks.max.enforce',
+  'topic.filter.class',
+  'transforms',
+]
+
+/** The starts of the keys without a cluster's alias that reach all workers. */
+export const sharedWorkerPrefixes: readonly string[] = [
+  'offset.storage',
+  'config.storage',
+  'status.storage',
+  'key.converter',
+  'value.converter',
+  'header.converter',
+  'task',
+  'worker',
+  'config.providers',
+]
+
+/** Matches the keys that configure the ports of the process. */
+export const PORT_KEY: RegExp = /^(listeners($|\.https\.)|rest\.advertised\.|samsa\.http\.address$)/
+
+/** Matches the properties that all clients of a cluster inherit. */
+export const CONNECTION_KEY: RegExp = /^(bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)/
+
+/** Matches the keys that a connector understands, but only with the prefix of a flow. */
+export const FLOW_ONLY_KEY: RegExp =
+  /^((source|target)\.(cluster|admin|producer|consumer)\.|(transforms|predicates|topic\.creation|transaction\.boundary|(key|value|header)\.converter)(\.|$)|exactly\.once\.support$|offsets\.storage\.topic$|samsa\.source\.cluster\.id$)/

@@ -1,0 +1,94 @@
+import { ConfigError, parseConfig, type Properties } from '@samsa/connect/api'
+import { compileTopicFilter } from '../flow/filters.ts'
+import { topicKeys } from '../flow/keys.table.ts'
+import { keepsNames, type PlannedFlow, sharesAddress } from './planned-flow.ts'
+
+/**
+ * Returns why the flows may copy records in a circle. The default policy sees from a topic's name where it has been.
+ * With the identity policy, a circle is accepted only if two of its flows provably have no topic in common.
+ */
+export function findLoop(flows: readonly PlannedFlow[]): string | undefined {
+  const inPlace = flows.find(
+    ({ config }) =>
+      keepsNames(config) &&
+      !config['transforms'] &&
+      sharesAddress(
+        config['source.cluster.bootstrap.servers'],
+        config['target.cluster.bootstrap.servers'],
+      ),
+  )
+  if (inPlace !== undefined)
+    return `${inPlace.source} and ${inPlace.target} have the same address, so each topic would be copied into itself. Correct their bootstrap.servers.`
+  const circle = flows
+    .values()
+    .map((flow) => findCircle(flows, [flow]))
+    .find((found) => found !== undefined)
+  if (circle === undefined) return undefined
+  return (
+    `${circle.map(({ source, target }) => `${source}->${target}`).join(' and ')} may copy the same topics. With IdentityReplicationPolicy, their records would go round for ever. ` +
+    `Use the default replication policy, or give the flows topics that start differently, or repeat the topics of one in topics.exclude of the other.`
+  )
+}
+
+function findCircle(
+  flows: readonly PlannedFlow[],
+  path: readonly PlannedFlow[],
+): readonly PlannedFlow[] | undefined {
+  const end = path.at(-1)!.target
+  if (!keepsNames(path[0]!.config)) return undefined
+  if (end === path[0]!.source) return path
+  return flows
+    .values()
+    .filter((next) => next.source === end && !path.some(({ target }) => target === next.target))
+    .filter((next) => path.every(({ config }) => mayOverlap(config, next.config)))
+    .map((next) => findCircle(flows, [...path, next]))
+    .find((found) => found !== undefined)
+}
+
+function mayOverlap(one: Properties, other: Properties): boolean {
+  const [first, second] = [one, other].map((each) => parseConfig(topicKeys, each).config)
+  const candidates = (own: typeof first, foreign: typeof first): readonly string[] => {
+    const accepts = compileTopicFilter(foreign!)
+    return branchesOf(own!.topics).filter(
+      (pattern) =>
+        !branchesOf(foreign!['topics.exclude']).includes(pattern) &&
+        (!/^[\w-]+$/.test(pattern) || accepts(pattern)),
+    )
+  }
+  try {
+    const others = candidates(second, first).map(fixedStartOf)
+    return candidates(first, second)
+      .map(fixedStartOf)
+      .some((start) => others.some((each) => canMatchSame(start, each)))
+  } catch (error) {
+    // The connectors report an invalid pattern.
+    if (error instanceof ConfigError) return false
+    throw error
+  }
+}
+
+/** Splits at commas and bars, unless one of them may be inside a group or a class. */
+function branchesOf(patterns: readonly string[]): readonly string[] {
+  const joined = patterns.join('|')
+  return /\([^)]*\||\[[^\]]*\||\([^)]*\(/.test(joined)
+    ? [`(${joined})`]
+    : joined.split('|').filter((each) => each !== '')
+}
+
+/** Returns the characters with which every match starts. Null stands for any character, and '' for the end of the name. */
+function fixedStartOf(pattern: string): readonly (string | null)[] {
+  const start = /^\^?((?:(?:[\w.-]|\\[.-])(?![*?{]))*)/.exec(pattern)!
+  const characters = (start[1]!.match(/\\?./g) ?? []).map((each) =>
+    each === '.' ? null : each.at(-1)!,
+  )
+  return start[0] === pattern ? [...characters, ''] : characters
+}
+
+function canMatchSame(one: readonly (string | null)[], other: readonly (string | null)[]): boolean {
+  return one
+    .slice(0, other.length)
+    .every(
+      (each, at) =>
+        each === other[at] || ((each ?? other[at]) !== '' && (each === null || other[at] === null)),
+    )
+}
