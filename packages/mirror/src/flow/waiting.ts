@@ -33,7 +33,7 @@ export function intervalMsOf<Duty extends string>(
   config: NoInfer<Record<`${Duty}.enabled`, boolean> & Record<`${Duty}.interval.seconds`, number>>,
   duty: Duty,
 ): number {
-  const seconds: number = config[`${duty}.interval.seconds` as const]
-  const isEnabled: boolean = config[`${duty}.enabled` as const]
+  const seconds = Number(config[`${duty}.interval.seconds` as const])
+  const isEnabled = Boolean(config[`${duty}.enabled` as const])
   return isEnabled && seconds >= 0 ? Math.max(seconds * 1000, INTERVAL_MS_MIN) : Infinity
 }

@@ -1,4 +1,4 @@
-import { builtInContextOf, defineSource, type Schema } from '@samsa/connect/api'
+import { builtInContextOf, defineSource, type Schema, type SourcePlugin } from '@samsa/connect/api'
 import { checkStoredOffsets } from '../flow/check-offsets.ts'
 import { readCluster } from '../flow/flow.ts'
 import { encodeHeartbeat } from '../flow/formats.ts'
@@ -13,7 +13,7 @@ const BYTES: Schema = { type: 'bytes', isOptional: false }
 const REPLICATION_KEY = 'heartbeats.topic.replication.factor'
 
 /** As in Apache's, `enabled=false` does not stop heartbeats: those of the idle direction are what a flow copies. */
-export const heartbeatConnector = defineSource({
+export const heartbeatConnector: SourcePlugin = defineSource({
   name: 'org.apache.kafka.connect.mirror.MirrorHeartbeatConnector',
   taskClass: 'org.apache.kafka.connect.mirror.MirrorHeartbeatTask',
   config: heartbeatKeys,

@@ -1,7 +1,6 @@
 import { flowKeys } from '../flow/keys.table.ts'
 
-export const heartbeatKeys = {
-  ...flowKeys,
+const ownKeys = {
   'emit.heartbeats.enabled': {
     type: 'boolean',
     default: true,
@@ -15,3 +14,5 @@ export const heartbeatKeys = {
     about: 'The replication factor of the `heartbeats` topic.',
   },
 } as const
+
+export const heartbeatKeys: typeof flowKeys & typeof ownKeys = { ...flowKeys, ...ownKeys }

@@ -4,6 +4,7 @@ import {
   type ConfigProblem,
   type ConnectorContext,
   defineSource,
+  type SourcePlugin,
 } from '@samsa/connect/api'
 import { copyPartitions } from '../copy/copy-partitions.ts'
 import { checkStoredOffsets } from '../flow/check-offsets.ts'
@@ -13,11 +14,11 @@ import { openAdmin } from '../flow/waiting.ts'
 import { sourceKeys } from './keys.table.ts'
 import { planSource } from './plan.ts'
 import { type SourceConfig, SourceRules } from './rules.ts'
-import { checkSameCluster } from './same-cluster.ts'
+import { checkSameCluster, keepsNames } from './same-cluster.ts'
 
 const PROBE_MS_MAX = 3000
 
-export const sourceConnector = defineSource({
+export const sourceConnector: SourcePlugin = defineSource({
   name: 'org.apache.kafka.connect.mirror.MirrorSourceConnector',
   taskClass: 'org.apache.kafka.connect.mirror.MirrorSourceTask',
   config: sourceKeys,
@@ -35,8 +36,8 @@ async function check(context: ConnectorContext<SourceConfig>): Promise<readonly 
   void new SourceRules(config)
   const flow = await readFlow(config, properties, builtInContextOf(context))
   const problems: ConfigProblem[] = []
-  const isCommitted = flow.source.clients.consumer.isolationLevel === 'read_committed'
-  if (properties['exactly.once.support']?.trim().toLowerCase() === 'required' && !isCommitted) {
+  const readsAborted = flow.source.clients.consumer.isolationLevel === 'read_uncommitted'
+  if (properties['exactly.once.support']?.trim().toLowerCase() === 'required' && readsAborted) {
     const message =
       'Exactly-once delivery needs source.consumer.isolation.level=read_committed, or else the records of aborted transactions are copied.'
     problems.push({ key: 'exactly.once.support', message })
@@ -46,13 +47,14 @@ async function check(context: ConnectorContext<SourceConfig>): Promise<readonly 
     const message = `${unused} has no effect with emit.offset-syncs.enabled=false. Remove one of them.`
     problems.push({ key: 'emit.offset-syncs.enabled', message })
   }
-  if (!config.enabled || flow.policy.remoteTopic('topic') !== 'topic') return problems
+  if (!config.enabled || !keepsNames(flow, properties)) return problems
   // An outage must not prevent a change of the config. The connector repeats this check when it starts.
   const probing = new AbortController()
   const timer = flow.source.clients.admin.clock.setTimer(PROBE_MS_MAX, () => probing.abort())
   const ending = AbortSignal.any([signal, probing.signal])
   try {
-    await checkSameCluster(flow, openAdmin(flow.source, ending), openAdmin(flow.target, ending))
+    const [source, target] = [openAdmin(flow.source, ending), openAdmin(flow.target, ending)]
+    await checkSameCluster({ flow, properties, source, target })
   } catch (error) {
     if (!(error instanceof ClientError)) throw error
   } finally {

@@ -1,7 +1,6 @@
 import { flowKeys, topicKeys } from '../flow/keys.table.ts'
 
-/** The keys that only the source connector has. */
-export const ownSourceKeys = {
+const ownKeys = {
   'replication.factor': {
     type: 'int',
     default: 2,
@@ -82,12 +81,6 @@ export const ownSourceKeys = {
     min: 0,
     about: 'How long a task waits for records from the source.',
   },
-} as const
-
-export const sourceKeys = {
-  ...flowKeys,
-  ...topicKeys,
-  ...ownSourceKeys,
   'task.assigned.partitions': {
     type: 'list',
     default: [],
@@ -95,3 +88,9 @@ export const sourceKeys = {
   },
   'task.index': { type: 'int', default: 0, about: "A task's number. The connector sets it." },
 } as const
+
+export const sourceKeys: typeof flowKeys & typeof topicKeys & typeof ownKeys = {
+  ...flowKeys,
+  ...topicKeys,
+  ...ownKeys,
+}

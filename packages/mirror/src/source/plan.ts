@@ -1,15 +1,10 @@
-import {
-  builtInContextOf,
-  type ConnectorContext,
-  type Properties,
-  type TaskPlan,
-} from '@samsa/connect/api'
+import { builtInContextOf, type ConnectorContext, type TaskPlan } from '@samsa/connect/api'
 import { readFlow } from '../flow/flow.ts'
 import { Problems, retryMsOf } from '../flow/problems.ts'
 import { intervalMsOf, openAdmin, sleep } from '../flow/waiting.ts'
 import { syncAcls } from './acl-sync.ts'
 import { syncConfigs } from './config-sync.ts'
-import { type SourceConfig, SourceRules } from './rules.ts'
+import { hasRouter, type SourceConfig, SourceRules } from './rules.ts'
 import type { Sides } from './sides.ts'
 import { type PartitionCounts, TopicSync } from './topic-sync.ts'
 
@@ -35,7 +30,7 @@ export async function* planSource(
   const flow = await readFlow(config, properties, builtInContextOf(context))
   const { clock } = flow.source.clients.admin
   const [source, target] = [openAdmin(flow.source, signal), openAdmin(flow.target, signal)]
-  const sides: Sides = { flow, config, rules, source, target, logger }
+  const sides: Sides = { flow, config, properties, rules, source, target, logger }
   const topics = new TopicSync(sides)
   const duties = createDuties(sides, topics)
   const problems = new Problems(context)
@@ -56,6 +51,7 @@ export async function* planSource(
       duty.dueMs = clock.monotonicMs() + delayMs
       // During an outage, the tasks keep their partitions.
       if (!isRefresh || result === 'failed') continue
+      // A write to a missing topic would stall all partitions of a task.
       const plan = assignPartitions(hasRouter(properties) ? topics.wanted : topics.ready, tasksMax)
       if (JSON.stringify(plan) === planText) continue
       planText = JSON.stringify(plan)
@@ -85,12 +81,6 @@ function createDuties(sides: Sides, topics: TopicSync): readonly Duty[] {
     create('topics', intervalMsOf(config, 'refresh.topics'), () => topics.refresh()),
     ...optional.filter(({ intervalMs }) => intervalMs < Infinity),
   ]
-}
-
-/** A task that writes to a missing topic stalls all its partitions, but a router sends the records elsewhere. */
-function hasRouter(properties: Properties): boolean {
-  const aliases = properties['transforms']?.split(',') ?? []
-  return aliases.some((alias) => properties[`transforms.${alias.trim()}.type`]?.includes('Router'))
 }
 
 /** Deals the partitions out in turn, so that a busy topic is spread over the tasks. */

@@ -1,19 +1,31 @@
 import type { Admin } from '@samsa/client'
-import { ConfigError } from '@samsa/connect/api'
+import { ConfigError, type Properties } from '@samsa/connect/api'
 import type { Flow } from '../flow/flow.ts'
+import { hasRouter } from './rules.ts'
+import type { Sides } from './sides.ts'
+
+/** Whether records go to a topic of the same name. An empty alias and separator have that effect too. */
+export function keepsNames({ policy }: Flow, properties: Properties): boolean {
+  return policy.remoteTopic('topic') === 'topic' && !hasRouter(properties)
+}
 
 /**
  * Returns whether both sides are one cluster. Throws `ConfigError` if topics would then be copied onto themselves.
  * The cluster ID is no proof, because all containers of an image may have the same one.
  */
-export async function checkSameCluster(flow: Flow, source: Admin, target: Admin): Promise<boolean> {
+export async function checkSameCluster({
+  flow,
+  properties,
+  source,
+  target,
+}: Pick<Sides, 'flow' | 'properties' | 'source' | 'target'>): Promise<boolean> {
   const [one, other] = await Promise.all([source.describeCluster(), target.describeCluster()])
   if (one.clusterId !== other.clusterId) return false
   const sharesBroker = one.brokers.some(({ host, port }) =>
     other.brokers.some((broker) => broker.host === host && broker.port === port),
   )
   if (!sharesBroker && !(await sharesTopic(source, target))) return false
-  if (flow.policy.remoteTopic('topic') !== 'topic') return true
+  if (!keepsNames(flow, properties)) return true
   throw new ConfigError(
     'target.cluster.bootstrap.servers',
     `${flow.source.alias} and ${flow.target.alias} are the same cluster (${one.clusterId}), and the replication policy keeps the names of topics, so each topic would be copied onto itself for ever. Correct the bootstrap servers, or use DefaultReplicationPolicy.`,

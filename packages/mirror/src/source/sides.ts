@@ -1,5 +1,5 @@
 import { type Admin, type ClientError, isRetriable, type Outcome } from '@samsa/client'
-import type { PluginLogger } from '@samsa/connect/api'
+import type { PluginLogger, Properties } from '@samsa/connect/api'
 import { ErrorCode } from '@samsa/protocol'
 import type { Flow } from '../flow/flow.ts'
 import type { SourceConfig, SourceRules } from './rules.ts'
@@ -11,6 +11,7 @@ const REQUEST_RECORDS_MAX = 2000
 export interface Sides {
   readonly flow: Flow
   readonly config: SourceConfig
+  readonly properties: Properties
   readonly rules: SourceRules
   readonly source: Admin
   readonly target: Admin

@@ -32,7 +32,7 @@ export class TopicSync {
     const { config, flow, source, target } = this.#sides
     // Reports a wrong address or an outage at once, and not only after `admin.timeout.ms`.
     await Promise.all([source.connect(), target.connect()])
-    this.#isSameCluster ??= await checkSameCluster(flow, source, target)
+    this.#isSameCluster ??= await checkSameCluster(this.#sides)
     const problems = await this.#createInternalTopics()
     if (!this.#hasSearched || intervalMsOf(config, 'refresh.topics') < Infinity)
       await this.#search()
