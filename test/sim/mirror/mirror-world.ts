@@ -1,10 +1,16 @@
 import type { Logger } from '@samsa/base'
 import { formatNode } from '@samsa/broker'
 import { Admin, type ConsumedRecord, Consumer, type ProducerOptions } from '@samsa/client'
-import type { Properties } from '@samsa/connect/api'
+import { parseConfig, type Properties } from '@samsa/connect/api'
 import { createLocalHost } from '@samsa/connect/host'
 import { corePlugins } from '@samsa/connect/plugins'
-import { mirrorConnectors } from '@samsa/mirror'
+import { type Flow, flowKeys, mirrorConnectors, readFlow } from '@samsa/mirror'
+import {
+  failOverGroup,
+  type FailoverResult,
+  type GroupStatus,
+  readMirrorStatus,
+} from '@samsa/mirror/status'
 import { Simulation, type SimulationSettings } from '@samsa/testkit'
 import {
   CLIENT_PORT,
@@ -137,6 +143,8 @@ export class MirrorWorld {
   readonly workers: Set<string> = new Set()
   /** The warnings and errors that workers have logged. */
   readonly warnings: string[] = []
+  /** Keys for all connectors, and for the status and failover commands. */
+  flowConfig: Properties = {}
   readonly #connect: ConnectWorld
   readonly #options: MirrorWorldOptions
 
@@ -232,6 +240,7 @@ export class MirrorWorld {
       'refresh.groups.interval.seconds': '5',
       'emit.checkpoints.interval.seconds': '2',
       'sync.group.offsets.interval.seconds': '2',
+      ...this.flowConfig,
       ...config,
     }
   }
@@ -253,6 +262,30 @@ export class MirrorWorld {
     ) as Promise<ConnectorStatus>
   }
 
+  /** Returns what `samsa mirror status` shows about a group. */
+  async groupStatus(source: Alias, groupId: string): Promise<GroupStatus | undefined> {
+    const filters = { topics: () => true, groups: (id: string) => id === groupId }
+    return (await readMirrorStatus(await this.flowOf(source), filters)).groups[0]
+  }
+
+  async failOver(source: Alias, groupId: string): Promise<FailoverResult> {
+    return failOverGroup(await this.flowOf(source), groupId, { topics: () => true })
+  }
+
+  flowOf(source: Alias): Promise<Flow> {
+    const properties = this.configOf('Source', source)
+    const optionsOf = (given?: Properties): ProducerOptions =>
+      (given?.['bootstrap.servers'] === this.A.bootstrap ? this.A : this.B).options()
+    return readFlow(parseConfig(flowKeys, properties).config, properties, {
+      readClientOptions: ({ admin }) =>
+        Promise.resolve({
+          admin: optionsOf(admin),
+          producer: optionsOf(admin),
+          consumer: optionsOf(admin),
+        }),
+    })
+  }
+
   /** Calls the REST API of the workers that write to a cluster, until they respond with success or status 400. */
   async call(target: Alias, line: string, body?: unknown): Promise<unknown> {
     let result: unknown
@@ -263,6 +296,8 @@ export class MirrorWorld {
       result = response?.body
       if (response?.status === 400) throw new Error((result as { message: string }).message)
       return response !== undefined && response.status < 300
+    }).catch((error: Error) => {
+      throw new Error(`${error.message}\nThe last response: ${JSON.stringify(result)}`)
     })
     return result
   }
@@ -271,14 +306,14 @@ export class MirrorWorld {
     return sleep(this.simulation.host('client').doors.clock, ms)
   }
 
-  async until(what: string, isMet: () => boolean | Promise<boolean>): Promise<void> {
+  async until(what: string, isMet: () => boolean | Promise<boolean>, pauseMs = 300): Promise<void> {
     const deadlineMs = this.simulation.nowMs + WAIT_MS_MAX
-    for (let waitMs = 100; !(await isMet()); waitMs = Math.min(waitMs + 100, 1000)) {
+    while (!(await isMet())) {
       if (this.simulation.nowMs > deadlineMs) {
         const recent = this.warnings.slice(-3).join('\n')
         throw new Error(`timed out waiting until ${what}. The last warnings:\n${recent}`)
       }
-      await this.sleep(waitMs)
+      await this.sleep(pauseMs)
     }
   }
 

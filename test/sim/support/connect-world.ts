@@ -151,7 +151,9 @@ export class ConnectWorld {
 
   readonly #send: Send = async (to, { body, headers, method, path }) => {
     const url = new URL(path, to)
-    const server = this.#servers.get(url.hostname)
+    // A URL's host name is in lower case.
+    const worker = [...this.#servers.keys()].find((it) => it.toLowerCase() === url.hostname) ?? ''
+    const server = this.#servers.get(worker)
     if (server === undefined) throw new Error('connection refused')
     const patternOf = (text: string): RegExp =>
       new RegExp(`^${text.replaceAll(/\{(\w+)\}/g, '(?<$1>[^/]+)')}$`)
@@ -174,7 +176,7 @@ export class ConnectWorld {
       (error: unknown) => server.formatError(error),
     )
     const { promise: crashed, reject } = Promise.withResolvers<never>()
-    const call = { worker: url.hostname, reject }
+    const call = { worker, reject }
     this.#calls.add(call)
     const response = await Promise.race([handled, crashed]).finally(() => this.#calls.delete(call))
     return { status: response.status, body: response.body ?? '' }
