@@ -5,9 +5,14 @@ export type { Stall } from './cluster/stall-monitor.ts'
 export type { KnownPartition, KnownTopic } from './cluster/cluster-metadata.ts'
 export * from './admin/index.ts'
 export { Producer } from './producer/producer.ts'
-export type { RecordPosition } from './producer/delivery.ts'
+export type { RecordPosition, SentRange } from './producer/delivery.ts'
 export { DeliveryError, type FailedRecord } from './producer/delivery-error.ts'
-export type { ProducerHeader, ProducerRecord, RecordBytes } from './producer/producer-record.ts'
+export type {
+  ProducerHeader,
+  ProducerRecord,
+  RawBatch,
+  RecordBytes,
+} from './producer/producer-record.ts'
 export type { Acks, ProducerOptions } from './producer/options.ts'
 export { Consumer } from './consumer/consumer.ts'
 export type { RebalanceListener, TopicPattern } from './consumer/rebalancer.ts'
@@ -21,6 +26,7 @@ export type {
 export type { GroupMetadata, OffsetToCommit } from './group/group-offsets.ts'
 export { assignRanges, type MemberSubscription } from './group/range-assignor.ts'
 export { PartitionReader, type ReadResult, type ReadTarget } from './consumer/partition-reader.ts'
+export { BatchReader, type FetchedBatches, type FetchStop } from './consumer/batch-reader.ts'
 export { isRetriable } from './cluster/retry.ts'
 export { type GroupAssignor, ProtocolMember, type JoinedGroup } from './group/protocol-member.ts'
 export { ensureCompactedTopic } from './store/compacted-topic.ts'

@@ -1,4 +1,4 @@
-import type { TopicPartition } from '@samsa/base'
+import type { TopicPartition, Uuid } from '@samsa/base'
 import {
   ErrorCode,
   fetchRequestForgottenTopic,
@@ -15,6 +15,9 @@ export interface FetchPosition extends TopicPartition {
    * even if that broker has not noticed the change yet.
    */
   readonly leaderEpoch: number
+  readonly topicId?: Uuid | undefined
+  /** The request's `lastFetchedEpoch`. */
+  readonly epochToCheck?: number
 }
 
 /** The parts of a Fetch request that depend on its session. */
@@ -33,6 +36,8 @@ interface SessionPartition {
   readonly partition: number
   fetchOffset: number
   leaderEpoch: number
+  readonly topicId: Uuid | undefined
+  readonly lastFetchedEpoch: number
 }
 
 /**
@@ -62,19 +67,23 @@ export class FetchSession {
 
   /**
    * Builds the fetch session fields of the next Fetch request, so that exactly the `wanted` partitions are fetched.
-   * Only one request may be in flight at a time.
+   * Only one request may be in flight at a time. From version 13 on, the partitions must have topic IDs.
    */
-  next(wanted: readonly FetchPosition[]): SessionRequest {
+  next(wanted: readonly FetchPosition[], version: number = 12): SessionRequest {
     const isFull = this.#epoch === FIRST_EPOCH
     if (isFull) this.#known = new Map()
     const left = new Set(this.#known.keys())
     const changed: SessionPartition[] = []
-    for (const { topic, partition, fetchOffset, leaderEpoch } of wanted) {
-      const name = `${topic} ${partition}`
+    for (const position of wanted) {
+      const { topic, partition, fetchOffset, leaderEpoch } = position
+      const topicId = version >= 13 ? position.topicId : undefined
+      const lastFetchedEpoch = version >= 12 ? (position.epochToCheck ?? -1) : -1
+      const name = `${topicId ?? topic} ${partition}`
       left.delete(name)
       const known = this.#known.get(name)
-      if (known?.fetchOffset === fetchOffset && known.leaderEpoch === leaderEpoch) continue
-      const now = { topic, partition, fetchOffset, leaderEpoch }
+      const isSame = known?.fetchOffset === fetchOffset && known.leaderEpoch === leaderEpoch
+      if (isSame && known.lastFetchedEpoch === lastFetchedEpoch) continue
+      const now = { topic, topicId, partition, fetchOffset, leaderEpoch, lastFetchedEpoch }
       this.#known.set(name, now)
       changed.push(now)
     }
@@ -118,15 +127,17 @@ export class FetchSession {
 
   #topicsOf(changed: readonly SessionPartition[]): FetchRequestTopic[] {
     const topics = new Map<string, FetchRequestTopic>()
-    for (const { topic, partition, fetchOffset, leaderEpoch } of changed) {
+    for (const each of changed) {
+      const { topic, partition, fetchOffset, leaderEpoch, lastFetchedEpoch } = each
       let entry = topics.get(topic)
-      if (entry === undefined) topics.set(topic, (entry = fetchRequestTopic({ topic })))
+      if (entry === undefined) topics.set(topic, (entry = fetchRequestTopic(nameOf(each))))
       const partitionMaxBytes = this.#partitionBytesMax
       entry.partitions.push(
         fetchRequestTopicPartition({
           partition,
           currentLeaderEpoch: leaderEpoch,
           fetchOffset,
+          lastFetchedEpoch,
           partitionMaxBytes,
         }),
       )
@@ -135,11 +146,16 @@ export class FetchSession {
   }
 }
 
+function nameOf({ topic, topicId }: SessionPartition): { topic: string } | { topicId: Uuid } {
+  return topicId === undefined ? { topic } : { topicId }
+}
+
 function forgottenOf(forgotten: readonly SessionPartition[]): FetchRequestForgottenTopic[] {
   const topics = new Map<string, FetchRequestForgottenTopic>()
-  for (const { topic, partition } of forgotten) {
+  for (const each of forgotten) {
+    const { topic, partition } = each
     let entry = topics.get(topic)
-    if (entry === undefined) topics.set(topic, (entry = fetchRequestForgottenTopic({ topic })))
+    if (entry === undefined) topics.set(topic, (entry = fetchRequestForgottenTopic(nameOf(each))))
     entry.partitions.push(partition)
   }
   return [...topics.values()]

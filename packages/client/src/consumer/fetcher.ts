@@ -1,4 +1,4 @@
-import { addressText, type Timer } from '@samsa/base'
+import { addressText, type Timer, ZERO_UUID } from '@samsa/base'
 import {
   ErrorCode,
   errorMeaning,
@@ -49,6 +49,12 @@ interface BrokerFetch {
   progress: ProgressTracker | undefined
 }
 
+/** Takes fetched data in place of the fetcher's own buffer, and advances the partition's `fetchOffset`. */
+export interface FetchSink {
+  isFull(): boolean
+  accept(state: PartitionState, result: FetchResponseTopicPartition): void
+}
+
 /**
  * Keeps one Fetch in flight to each leader (or preferred read replica) of the assigned partitions. Prefetches at
  * most `bufferedBytesMax`.
@@ -58,6 +64,7 @@ export class Fetcher {
   readonly #settings: ConsumerSettings
   /** Wakes the consumer's pending poll after a Fetch response or a failure. */
   readonly #onChange: () => void
+  readonly #sink: FetchSink | undefined
   readonly #brokers: Map<number, BrokerFetch>
   readonly #fetched: FetchedRecords[]
   #states: readonly PartitionState[]
@@ -68,7 +75,13 @@ export class Fetcher {
   #failure: Error | undefined
   #isClosed: boolean
 
-  constructor(cluster: Cluster, settings: ConsumerSettings, onChange: () => void) {
+  constructor(
+    cluster: Cluster,
+    settings: ConsumerSettings,
+    onChange: () => void,
+    sink?: FetchSink,
+  ) {
+    this.#sink = sink
     this.#cluster = cluster
     this.#settings = settings
     this.#onChange = onChange
@@ -99,12 +112,18 @@ export class Fetcher {
    * partition or pauses it.
    */
   first(): FetchedRecords | undefined {
-    const failure =
-      this.#failure ?? this.#states.find((state) => state.failure && !state.isPaused)?.failure
-    this.#failure = undefined
+    this.throwIfFailed()
+    const failure = this.#states.find((state) => state.failure && !state.isPaused)?.failure
     if (failure !== undefined) throw failure
     while (this.#fetched.length > 0 && !this.#fetched[0]!.isCurrent) this.dropFirst()
     return this.#fetched[0]
+  }
+
+  /** Throws a pending error that belongs to no single partition, once. */
+  throwIfFailed(): void {
+    const failure = this.#failure
+    this.#failure = undefined
+    if (failure !== undefined) throw failure
   }
 
   dropFirst(): void {
@@ -114,6 +133,7 @@ export class Fetcher {
   /** Sends all fetches that can be sent now. Cheap if there is nothing to do. */
   pump(): void {
     if (this.#isClosed || this.#bufferedBytes >= this.#settings.bufferedBytesMax) return
+    if (this.#sink?.isFull() === true) return
     const nowMs = this.#cluster.settings.clock.monotonicMs()
     const byLeader = this.#wantedByLeader(nowMs)
     for (const [nodeId, broker] of this.#brokers) {
@@ -138,6 +158,10 @@ export class Fetcher {
       const leaderId = metadata.leaderOf(state.topic, state.partition)
       if (leaderId < 0) {
         this.#backOff(state, errorFromCode(state.name, ErrorCode.LEADER_NOT_AVAILABLE))
+        continue
+      }
+      if (state.topicId !== undefined && state.topicId !== metadata.topic(state.topic)?.topicId) {
+        this.#backOff(state, errorFromCode(state.name, ErrorCode.UNKNOWN_TOPIC_ID))
         continue
       }
       state.leaderEpoch = metadata.leaderEpochOf(state.topic, state.partition)
@@ -217,7 +241,6 @@ export class Fetcher {
     states: readonly PartitionState[],
   ): Promise<ClientError | undefined> {
     const { fetchWaitMsMax, fetchBytesMin, fetchBytesMax, isolationLevel } = this.#settings
-    const requested = new Map(states.map((state) => [`${state.topic} ${state.partition}`, state]))
     const seeks = new Map(states.map((state) => [state, state.seeks]))
     const epochs = states.map(({ leaderEpoch }) => leaderEpoch)
     try {
@@ -226,7 +249,8 @@ export class Fetcher {
       // serve the fetch as a follower, and might not have the requested offset.
       const wanted = states.filter(({ leaderEpoch }, index) => leaderEpoch === epochs[index])
       if (wanted.length === 0) return undefined
-      const version = connection.versionOf(fetchApi, 12)
+      const hasIds = (wanted[0]!.topicId ?? ZERO_UUID) !== ZERO_UUID
+      const version = connection.versionOf(fetchApi, hasIds ? 13 : 12)
       const request = fetchRequest({
         replicaId: -1,
         maxWaitMs: fetchWaitMsMax,
@@ -234,13 +258,13 @@ export class Fetcher {
         maxBytes: fetchBytesMax,
         isolationLevel: isolationCode(isolationLevel),
         rackId: this.#settings.rack,
-        ...session.next(wanted),
+        ...session.next(wanted, version),
       })
       const response = await connection.send(fetchApi, version, request)
       if (!session.onResponse(response.errorCode, response.sessionId)) {
         return errorFromCode('Fetch', response.errorCode)
       }
-      this.#onResponse(response, requested, seeks)
+      this.#onResponse(response, version >= 13, seeks)
       return undefined
     } catch (error) {
       session.onLost()
@@ -253,12 +277,16 @@ export class Fetcher {
 
   #onResponse(
     response: FetchResponse,
-    requested: ReadonlyMap<string, PartitionState>,
+    isById: boolean,
     seeks: ReadonlyMap<PartitionState, number>,
   ): void {
-    for (const { topic, partitions } of response.responses) {
+    const requested = new Map<string, PartitionState>()
+    for (const state of seeks.keys()) {
+      requested.set(`${isById ? state.topicId : state.topic} ${state.partition}`, state)
+    }
+    for (const { topic, topicId, partitions } of response.responses) {
       for (const result of partitions) {
-        const state = requested.get(`${topic} ${result.partitionIndex}`)
+        const state = requested.get(`${isById ? topicId : topic} ${result.partitionIndex}`)
         // Ignore the data if the partition was unassigned or there was a seek after the request.
         if (state === undefined || !state.isAssigned) continue
         if (state.seeks !== seeks.get(state)) continue
@@ -273,6 +301,7 @@ export class Fetcher {
     state.highWatermark = result.highWatermark
     if (result.preferredReadReplica >= 0)
       return this.#onPreferredReadReplica(state, result.preferredReadReplica)
+    if (this.#sink !== undefined) return this.#sink.accept(state, result)
     const { records } = result
     if (records === null || records.sizeBytes === 0) return
     const [bytes] = records.pieces

@@ -1,4 +1,4 @@
-import { partitionName, type TopicPartition } from '@samsa/base'
+import { partitionName, type TopicPartition, type Uuid } from '@samsa/base'
 import type { OffsetAt } from '../admin/offsets.ts'
 import type { ProgressTracker } from '../cluster/stall-monitor.ts'
 
@@ -19,6 +19,10 @@ export class PartitionState implements TopicPartition {
   fetchOffset: number
   /** The leader epoch to send in fetches; -1 while unknown. */
   leaderEpoch: number
+  /** If set, fetches name the topic by this ID where the broker allows it. Set for all partitions or for none. */
+  topicId: Uuid | undefined
+  /** The leader epoch of the batch before `fetchOffset`, with which the leader detects truncation; -1 to go without. */
+  lastFetchedEpoch: number
   /** The follower that the leader chose for fetches; -1 to fetch from the leader. */
   readReplica: number
   /**
@@ -53,6 +57,8 @@ export class PartitionState implements TopicPartition {
     this.leaderEpochMin = -1
     this.fetchOffset = -1
     this.leaderEpoch = -1
+    this.topicId = undefined
+    this.lastFetchedEpoch = -1
     this.readReplica = -1
     this.readReplicaUntilMs = 0
     this.seeks = 0
@@ -68,6 +74,11 @@ export class PartitionState implements TopicPartition {
 
   get name(): string {
     return partitionName(this.topic, this.partition)
+  }
+
+  /** A follower gets no epoch, because one that lags would report a truncation. */
+  get epochToCheck(): number {
+    return this.readReplica < 0 ? this.lastFetchedEpoch : -1
   }
 
   seek(offset: number, leaderEpoch: number = -1): void {

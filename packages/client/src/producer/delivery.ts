@@ -1,4 +1,4 @@
-import { assert } from '@samsa/base'
+import { assert, type Uuid } from '@samsa/base'
 import type { ClientError } from '../errors.ts'
 
 /** The location of a written record. */
@@ -9,12 +9,22 @@ export interface RecordPosition {
   readonly offset: number
 }
 
+/** The produce result for consecutive records of one call. */
+export interface SentRange extends Part {
+  readonly topic: string
+  /** -1 if the records failed before they had one. */
+  readonly partition: number
+}
+
 /** The produce result for a consecutive range of a batch's records. */
-interface Part {
+export interface Part {
   readonly firstIndex: number
   readonly recordsCount: number
+  /** -1 after an error, or if the broker did not report it. */
   readonly baseOffset: number
   readonly error: ClientError | undefined
+  /** Whether the error is the broker's response to these very records, not the effect of another failure. */
+  readonly isRejected: boolean
 }
 
 /**
@@ -26,6 +36,8 @@ export class Delivery {
   readonly expiresAtMs: number
   /** Resolves when every record has succeeded or failed. Never rejects. */
   readonly settled: Promise<void>
+  /** Set for a `RawBatch`. */
+  readonly topicId: Uuid | undefined
   recordsCount: number
   /** The bytes that these records count toward the producer's `bufferedBytesMax`. */
   bufferedBytes: number
@@ -33,15 +45,21 @@ export class Delivery {
   readonly #parts: Part[]
   #settledCount: number
 
-  constructor(expiresAtMs: number) {
+  constructor(expiresAtMs: number, topicId?: Uuid) {
     const { promise, resolve } = Promise.withResolvers<void>()
     this.expiresAtMs = expiresAtMs
     this.settled = promise
+    this.topicId = topicId
     this.recordsCount = 0
     this.bufferedBytes = 0
     this.#settle = resolve
     this.#parts = []
     this.#settledCount = 0
+  }
+
+  /** The results so far, in the order of the records. */
+  get parts(): readonly Part[] {
+    return this.#parts
   }
 
   get isSettled(): boolean {
@@ -50,11 +68,11 @@ export class Delivery {
 
   /** Marks a range of records as delivered. `baseOffset` is -1 if the broker did not report it. */
   succeed(firstIndex: number, recordsCount: number, baseOffset: number): void {
-    this.#add({ firstIndex, recordsCount, baseOffset, error: undefined })
+    this.#add({ firstIndex, recordsCount, baseOffset, error: undefined, isRejected: false })
   }
 
-  fail(firstIndex: number, recordsCount: number, error: ClientError): void {
-    this.#add({ firstIndex, recordsCount, baseOffset: -1, error })
+  fail(firstIndex: number, recordsCount: number, error: ClientError, isRejected: boolean): void {
+    this.#add({ firstIndex, recordsCount, baseOffset: -1, error, isRejected })
   }
 
   /**
@@ -62,15 +80,17 @@ export class Delivery {
    * or have failed.
    */
   offsetOf(index: number): number {
+    const part = this.partOf(index)
+    if (part.error !== undefined) throw part.error
+    return part.baseOffset < 0 ? -1 : part.baseOffset + index - part.firstIndex
+  }
+
+  partOf(index: number): Part {
     const part = this.#parts.find(
       ({ firstIndex, recordsCount }) => index >= firstIndex && index < firstIndex + recordsCount,
     )
-    assert(
-      part !== undefined,
-      'offsetOf() was called before the record was acknowledged or had failed',
-    )
-    if (part.error !== undefined) throw part.error
-    return part.baseOffset < 0 ? -1 : part.baseOffset + index - part.firstIndex
+    assert(part !== undefined, 'a result was read before the record was acknowledged or had failed')
+    return part
   }
 
   #add(part: Part): void {

@@ -1,5 +1,6 @@
 import { type BatchTools, type CodecName, codecOfName } from '@samsa/protocol'
 import type { ClusterOptions } from '../cluster/options.ts'
+import type { ClientError } from '../errors.ts'
 
 /** Acknowledgements to wait for: 0 for none, 1 for the leader, -1 for all in-sync replicas. */
 export type Acks = 0 | 1 | -1
@@ -35,6 +36,11 @@ export interface ProducerOptions extends ClusterOptions {
   readonly deliveryMsMax?: number
   /** The producer's buffer size: `send` waits while this many bytes are still undelivered. */
   readonly bufferedBytesMax?: number
+  /**
+   * Whether a failed batch also fails all later records of its partition, for the producer's lifetime, so that the log
+   * has no hole. By default later records are still sent.
+   */
+  readonly stopsPartition?: ((error: ClientError) => boolean) | undefined
 }
 
 export interface ProducerSettings {
@@ -50,6 +56,7 @@ export interface ProducerSettings {
   readonly inFlightMax: number
   readonly deliveryMsMax: number
   readonly bufferedBytesMax: number
+  readonly stopsPartition: ((error: ClientError) => boolean) | undefined
 }
 
 export function producerSettings(options: ProducerOptions): ProducerSettings {
@@ -67,5 +74,6 @@ export function producerSettings(options: ProducerOptions): ProducerSettings {
     inFlightMax: options.inFlightMax ?? 5,
     deliveryMsMax: options.deliveryMsMax ?? 120_000,
     bufferedBytesMax: options.bufferedBytesMax ?? 33_554_432,
+    stopsPartition: options.stopsPartition,
   }
 }

@@ -1,10 +1,17 @@
-import { partitionName } from '@samsa/base'
-import { BatchBuilder, type NewRecord } from '@samsa/protocol'
+import { partitionName, type Uuid } from '@samsa/base'
+import {
+  BatchBuilder,
+  BatchView,
+  type NewRecord,
+  patchOffsets,
+  patchProducer,
+} from '@samsa/protocol'
 import type { ProgressTracker } from '../cluster/stall-monitor.ts'
 import type { ClientError } from '../errors.ts'
 import { Delivery } from './delivery.ts'
 import type { ProducerSettings } from './options.ts'
 import { ProducerBatch, type ProducerIdentity } from './producer-batch.ts'
+import type { RawBatch } from './producer-record.ts'
 import { splitBatch } from './split-batch.ts'
 
 /** A broker recognizes a duplicate only among a producer's last five batches in a partition. */
@@ -17,6 +24,7 @@ const PRODUCER_STATE_TRUSTED_MS = 30_000
 /** An upper bound for the bytes that a record needs besides its key, value and headers. */
 const RECORD_OVERHEAD_BYTES_MAX = 40
 const HEADER_OVERHEAD_BYTES_MAX = 10
+const NO_IDENTITY: ProducerIdentity = { producerId: -1, producerEpoch: -1 }
 
 /** A partition leader that has acknowledged a batch, and therefore checks that producer ID's sequence numbers. */
 interface CheckingLeader {
@@ -70,6 +78,8 @@ export class PartitionQueue {
    * empty.
    */
   progress: ProgressTracker | undefined
+  /** Set once a failure has stopped the partition (`stopsPartition`). All further batches fail with it. */
+  stopError: ClientError | undefined
 
   constructor(topic: string, partition: number, settings: ProducerSettings) {
     this.topic = topic
@@ -93,6 +103,7 @@ export class PartitionQueue {
     this.lastError = undefined
     this.retryAtMs = 0
     this.progress = undefined
+    this.stopError = undefined
   }
 
   get name(): string {
@@ -142,6 +153,23 @@ export class PartitionQueue {
     this.#open.recordsCount++
     if (this.#builder.uncompressedSizeBytes >= this.#batchBytesMax) this.isDue = true
     return this.#open
+  }
+
+  /** Appends an encoded batch, without the offsets and the producer that it had before. */
+  appendRaw({ bytes, topicId }: RawBatch, nowMs: number): Delivery {
+    const { deliveryMsMax, transactionalId, tools } = this.#settings
+    this.#close()
+    patchOffsets(bytes, 0, 0, -1)
+    patchProducer(bytes, NO_IDENTITY, -1, transactionalId !== null, tools.checksum)
+    const delivery = new Delivery(nowMs + deliveryMsMax, topicId)
+    delivery.recordsCount = new BatchView(bytes).recordsCount
+    this.#batches.push(new ProducerBatch(bytes, delivery.recordsCount, delivery, 0))
+    return delivery
+  }
+
+  /** The topic ID that the oldest batch requires, if any. */
+  get topicId(): Uuid | undefined {
+    return this.#batches[0]?.delivery.topicId
   }
 
   /**

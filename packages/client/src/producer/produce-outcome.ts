@@ -61,6 +61,10 @@ export function isInvalidBatch(errorCode: number): boolean {
   )
 }
 
+export function isInvalidRecord(errorCode: number): boolean {
+  return errorCode === ErrorCode.INVALID_RECORD || errorCode === ErrorCode.INVALID_TIMESTAMP
+}
+
 export function classifyProduceError(
   errorCode: number,
   { isUncertain, recordsCount }: Pick<ProducerBatch, 'isUncertain' | 'recordsCount'>,

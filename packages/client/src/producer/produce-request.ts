@@ -1,3 +1,4 @@
+import type { Uuid } from '@samsa/base'
 import {
   type ProduceRequest,
   produceRequest,
@@ -16,16 +17,19 @@ export interface InFlightBatch {
   readonly leaderId: number
 }
 
+/** From version 13 on, the request needs the ID of each topic, by name. */
 export function buildProduceRequest(
   sendings: readonly InFlightBatch[],
   { acks, transactionalId }: ProducerSettings,
   timeoutMs: number,
+  topicIds?: ReadonlyMap<string, Uuid>,
 ): ProduceRequest {
   const topics = new Map<string, ReturnType<typeof produceRequestTopic>>()
   for (const { queue, batch } of sendings) {
     let topic = topics.get(queue.topic)
     if (topic === undefined) {
-      topic = produceRequestTopic({ name: queue.topic })
+      const topicId = topicIds?.get(queue.topic)
+      topic = produceRequestTopic(topicId === undefined ? { name: queue.topic } : { topicId })
       topics.set(queue.topic, topic)
     }
     const records = recordsOf(batch.bytes)

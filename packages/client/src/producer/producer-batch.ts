@@ -1,10 +1,4 @@
-import {
-  BASE_SEQUENCE_OFFSET,
-  type Checksum,
-  patchCrc,
-  PRODUCER_EPOCH_OFFSET,
-  PRODUCER_ID_OFFSET,
-} from '@samsa/protocol'
+import { BatchView, type Checksum, patchProducer } from '@samsa/protocol'
 import type { ClientError } from '../errors.ts'
 import { UnconfirmedWriteError } from './delivery-error.ts'
 import type { Delivery } from './delivery.ts'
@@ -48,11 +42,8 @@ export class ProducerBatch {
    * number that follows the batch.
    */
   stamp(identity: ProducerIdentity, baseSequence: number, checksum: Checksum): number {
-    const view = new DataView(this.bytes.buffer, this.bytes.byteOffset, this.bytes.byteLength)
-    view.setBigInt64(PRODUCER_ID_OFFSET, BigInt(identity.producerId))
-    view.setInt16(PRODUCER_EPOCH_OFFSET, identity.producerEpoch)
-    view.setInt32(BASE_SEQUENCE_OFFSET, baseSequence)
-    patchCrc(this.bytes, 0, checksum)
+    const { isTransactional } = new BatchView(this.bytes)
+    patchProducer(this.bytes, identity, baseSequence, isTransactional, checksum)
     this.identity = identity
     this.baseSequence = baseSequence
     return (baseSequence + this.recordsCount) % SEQUENCES
@@ -62,11 +53,12 @@ export class ProducerBatch {
     this.delivery.succeed(this.firstIndex, this.recordsCount, baseOffset)
   }
 
-  fail(error: ClientError): void {
+  fail(error: ClientError, isRejected: boolean): void {
     this.delivery.fail(
       this.firstIndex,
       this.recordsCount,
       this.isUncertain ? new UnconfirmedWriteError(error) : error,
+      isRejected,
     )
   }
 }

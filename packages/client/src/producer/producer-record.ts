@@ -1,3 +1,4 @@
+import type { Uuid } from '@samsa/base'
 import type { Int64, NewRecord, RecordHeader } from '@samsa/protocol'
 
 /** A record's key, value or header. A string is encoded as UTF-8. */
@@ -19,6 +20,16 @@ export interface ProducerRecord {
   readonly headers?: readonly ProducerHeader[] | undefined
   /** Milliseconds since 1970. Defaults to now. */
   readonly timestamp?: Int64 | undefined
+}
+
+/** An encoded batch to be produced. */
+export interface RawBatch {
+  readonly topic: string
+  readonly partition: number
+  /** The batch fails with UNKNOWN_TOPIC_ID if the topic is deleted, instead of going to a new one of that name. */
+  readonly topicId: Uuid
+  /** One batch with a valid CRC, consecutive offsets and CreateTime. The producer overwrites its header. */
+  readonly bytes: Uint8Array
 }
 
 /** Converts a record to bytes. Throws `TypeError` if a field has the wrong type. */

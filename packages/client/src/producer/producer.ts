@@ -3,12 +3,12 @@ import { ErrorCode } from '@samsa/protocol'
 import { Cluster } from '../cluster/cluster.ts'
 import { ClientError } from '../errors.ts'
 import type { GroupMetadata, OffsetToCommit } from '../group/group-offsets.ts'
-import type { Delivery, RecordPosition } from './delivery.ts'
+import type { Delivery, RecordPosition, SentRange } from './delivery.ts'
 import { DeliveryError, type FailedRecord, UnconfirmedWriteError } from './delivery-error.ts'
 import { Partitioner } from './partitioner.ts'
 import { type ProducerOptions, type ProducerSettings, producerSettings } from './options.ts'
 import { PartitionQueue, upperBoundOf } from './partition-queue.ts'
-import { newRecordOf, type ProducerRecord } from './producer-record.ts'
+import { newRecordOf, type ProducerRecord, type RawBatch } from './producer-record.ts'
 import { Sender } from './sender.ts'
 import { TopicLane } from './topic-lane.ts'
 import { TransactionManager } from './transaction-manager.ts'
@@ -94,6 +94,41 @@ export class Producer {
     // The wait does not refer to the records, so that their memory can be freed once they are copied into batches.
     const topics = records.map(({ topic }) => topic)
     return awaitPositions(topics, await this.#appendByTopic(records))
+  }
+
+  /** Like `sendAll`, but resolves with one result for each record, whether it was delivered or not. */
+  async sendAllSettled(records: readonly ProducerRecord[]): Promise<readonly SentRange[]> {
+    this.#ensureOpen()
+    this.#transactions?.ensureOpen()
+    const topics = records.map(({ topic }) => topic)
+    return awaitRanges(topics, await this.#appendByTopic(records))
+  }
+
+  /**
+   * Sends encoded batches without decoding them, unless the broker rejects one and it has to be split. Resolves with
+   * the results in order, with the records of all batches numbered consecutively. The batches wait for missing
+   * partitions, and do not count toward `bufferedBytesMax`, so the caller must limit them. From the first call on,
+   * the producer does not auto-create topics.
+   */
+  async sendBatches(batches: readonly RawBatch[]): Promise<readonly SentRange[]> {
+    this.#ensureOpen()
+    this.#transactions?.ensureOpen()
+    this.#cluster.suspendTopicCreation(true)
+    const nowMs = this.#now().unthrottledMs
+    const sent = batches.map((batch) => {
+      const { topic, partition } = batch
+      const lane = this.#laneOf(topic)
+      if (lane.queues.length === 0) void this.#cluster.track([topic]).catch(() => {})
+      const queue = (lane.queues[partition] ??= new PartitionQueue(
+        topic,
+        partition,
+        this.#settings,
+      ))
+      const delivery = queue.appendRaw(batch, nowMs)
+      this.#sender.onAppended(queue, false)
+      return { topic, partition, delivery }
+    })
+    return awaitBatchRanges(sent)
   }
 
   /** Refreshes the metadata, so that partitions added since the last refresh can be used, and counts a topic's. */
@@ -378,6 +413,45 @@ async function awaitPositions(
   }
   if (failed.length > 0) throw new DeliveryError(failed, positions)
   return positions as RecordPosition[]
+}
+
+async function awaitRanges(
+  topics: readonly string[],
+  receipts: readonly Appended[],
+): Promise<readonly SentRange[]> {
+  const ranges: SentRange[] = []
+  for (const [firstIndex, receipt] of receipts.entries()) {
+    const isQueued = !(receipt instanceof ClientError)
+    if (isQueued && !receipt.delivery.isSettled) await receipt.delivery.settled
+    const { error, isRejected } = isQueued
+      ? receipt.delivery.partOf(receipt.index)
+      : { error: receipt, isRejected: false }
+    ranges.push({
+      topic: topics[firstIndex]!,
+      partition: isQueued ? receipt.partition : -1,
+      firstIndex,
+      recordsCount: 1,
+      baseOffset: isQueued && error === undefined ? receipt.delivery.offsetOf(receipt.index) : -1,
+      error,
+      isRejected,
+    })
+  }
+  return ranges
+}
+
+async function awaitBatchRanges(
+  sent: readonly { topic: string; partition: number; delivery: Delivery }[],
+): Promise<readonly SentRange[]> {
+  const ranges: SentRange[] = []
+  let firstIndex = 0
+  for (const { topic, partition, delivery } of sent) {
+    if (!delivery.isSettled) await delivery.settled
+    for (const { recordsCount, baseOffset, error, isRejected } of delivery.parts) {
+      ranges.push({ topic, partition, firstIndex, recordsCount, baseOffset, error, isRejected })
+      firstIndex += recordsCount
+    }
+  }
+  return ranges
 }
 
 function positionOf(topic: string, { partition, delivery, index }: Receipt): RecordPosition {

@@ -1,4 +1,4 @@
-import { addressText, type Timer } from '@samsa/base'
+import { addressText, type Timer, type Uuid, ZERO_UUID } from '@samsa/base'
 import {
   ErrorCode,
   produceApi,
@@ -11,11 +11,17 @@ import { ClientError } from '../errors.ts'
 import type { Delivery } from './delivery.ts'
 import type { ProducerSettings } from './options.ts'
 import type { PartitionQueue } from './partition-queue.ts'
-import { classifyProduceError, isInvalidBatch } from './produce-outcome.ts'
+import { classifyProduceError, isInvalidBatch, isInvalidRecord } from './produce-outcome.ts'
 import { buildProduceRequest, type InFlightBatch } from './produce-request.ts'
 import type { ProducerBatch, ProducerIdentity } from './producer-batch.ts'
 import { newProducerIdentity, nextEpochOf } from './producer-identity.ts'
 import type { TransactionManager } from './transaction-manager.ts'
+
+/**
+ * A raw batch fails only after this many attempts have not found its topic, which takes about five seconds, because
+ * a broker may not know a new topic yet.
+ */
+const MISSING_TOPIC_TRIES_MAX = 8
 
 /**
  * Sends ready batches to their partitions' leaders and handles the responses.
@@ -111,7 +117,7 @@ export class Sender {
       'the producer was closed before a response arrived.',
     )
     for (const queue of this.#active) {
-      for (const batch of queue.drain()) this.#fail(batch, error)
+      for (const batch of queue.drain()) this.#fail(queue, batch, error)
       queue.progress?.end()
     }
     this.#active.clear()
@@ -139,7 +145,8 @@ export class Sender {
     }
     const byLeader = new Map<number, PartitionQueue[]>()
     for (const queue of this.#active) {
-      if (!queue.hasWork || nowMs < queue.retryAtMs) continue
+      if (queue.stopError !== undefined) this.#failIfIdle(queue, queue.stopError)
+      if (queue.stopError !== undefined || !queue.hasWork || nowMs < queue.retryAtMs) continue
       if (this.#transactions?.includes(queue) !== false)
         this.#assignToLeader(queue, byLeader, nowMs)
     }
@@ -155,10 +162,22 @@ export class Sender {
    * that a transaction's abort marker follows their batches in the log.
    */
   #failIdleQueues(error: ClientError): void {
-    for (const queue of this.#active) {
-      if (queue.inFlightCount > 0) continue
-      for (const batch of queue.drain()) this.#fail(batch, error)
-    }
+    for (const queue of this.#active) this.#failIfIdle(queue, error)
+  }
+
+  #failIfIdle(queue: PartitionQueue, error: ClientError): void {
+    if (queue.inFlightCount > 0) return
+    for (const batch of queue.drain()) this.#fail(queue, batch, error)
+    this.#deactivateIfEmpty(queue)
+  }
+
+  /** Whether the metadata says that the topic of a queue's raw batches is deleted, or replaced by another. */
+  #isTopicGone({ topic, topicId }: PartitionQueue): boolean {
+    if (topicId === undefined) return false
+    const { metadata } = this.#cluster
+    const known = metadata.topic(topic)
+    if (known !== undefined) return known.topicId !== topicId
+    return metadata.errorOf(topic) === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   }
 
   #assignToLeader(
@@ -167,12 +186,18 @@ export class Sender {
     nowMs: number,
   ): void {
     const nodeId = this.#cluster.metadata.leaderOf(queue.topic, queue.partition)
-    if (nodeId < 0) {
+    const isGone = this.#isTopicGone(queue)
+    if (nodeId < 0 || isGone) {
       // The partition has no leader. Count that as a failed attempt only once its in-flight batches have their
       // responses.
       if (queue.inFlightCount > 0) return
-      const errorCode = this.#cluster.metadata.errorOf(queue.topic)
+      const errorCode = isGone
+        ? ErrorCode.UNKNOWN_TOPIC_ID
+        : this.#cluster.metadata.errorOf(queue.topic)
       queue.lastError = errorFromCode(queue.name, errorCode || ErrorCode.LEADER_NOT_AVAILABLE)
+      if (isGone && queue.failures >= MISSING_TOPIC_TRIES_MAX) {
+        return this.#failIfIdle(queue, queue.lastError)
+      }
       queue.progress?.failed(queue.lastError)
       queue.failures++
       queue.retryAtMs = nowMs + this.#scheduleRetry(queue.failures, queue.lastError)
@@ -226,12 +251,14 @@ export class Sender {
     const { requestMsMax } = this.#cluster.settings
     // Produce v12 implicitly adds the partition to the transaction. That needs `transaction.version` 2, so
     // otherwise use v11.
-    const versionMax = this.#transactions?.session?.isV2 === false ? 11 : 12
+    const topicIds = this.#requiredTopicIds(sendings)
+    const versionMax = this.#transactions?.session?.isV2 === false ? 11 : topicIds ? 13 : 12
     let isSent = false
     try {
       const connection = await this.#cluster.broker(nodeId, 'produce')
       const version = connection.versionOf(produceApi, versionMax)
-      const request = buildProduceRequest(sendings, this.#settings, requestMsMax)
+      const usedIds = version >= 13 ? topicIds : undefined
+      const request = buildProduceRequest(sendings, this.#settings, requestMsMax, usedIds)
       if (acks === 0) {
         await connection.sendOnly(produceApi, version, request)
         for (const sending of sendings) {
@@ -240,19 +267,37 @@ export class Sender {
         return
       }
       isSent = true
-      this.#onResponse(sendings, await connection.send(produceApi, version, request))
+      this.#onResponse(sendings, await connection.send(produceApi, version, request), usedIds)
     } catch (error) {
       for (const sending of sendings) this.#onLost(sending, error as ClientError, isSent)
     }
   }
 
-  #onResponse(sendings: readonly InFlightBatch[], response: ProduceResponse): void {
+  /** Returns the topics' IDs if a raw batch requires one, and all are known. */
+  #requiredTopicIds(sendings: readonly InFlightBatch[]): ReadonlyMap<string, Uuid> | undefined {
+    if (sendings.every(({ batch }) => batch.delivery.topicId === undefined)) return undefined
+    const topicIds = new Map<string, Uuid>()
+    for (const { queue, batch } of sendings) {
+      const topicId = batch.delivery.topicId ?? this.#cluster.metadata.topic(queue.topic)?.topicId
+      if (topicId === undefined || topicId === ZERO_UUID) return undefined
+      topicIds.set(queue.topic, topicId)
+    }
+    return topicIds
+  }
+
+  #onResponse(
+    sendings: readonly InFlightBatch[],
+    response: ProduceResponse,
+    topicIds: ReadonlyMap<string, Uuid> | undefined,
+  ): void {
     const results = new Map<string, ProduceResponseTopicPartition>()
-    for (const { name, partitionResponses } of response.responses) {
-      for (const result of partitionResponses) results.set(`${name} ${result.index}`, result)
+    for (const { name, topicId, partitionResponses } of response.responses) {
+      const key = topicIds === undefined ? name : topicId
+      for (const result of partitionResponses) results.set(`${key} ${result.index}`, result)
     }
     for (const sending of sendings) {
-      const result = results.get(`${sending.queue.topic} ${sending.queue.partition}`)
+      const { topic, partition } = sending.queue
+      const result = results.get(`${topicIds?.get(topic) ?? topic} ${partition}`)
       if (result !== undefined) this.#onPartitionResponse(sending, result)
       else {
         const what = `Produce to ${sending.queue.name}: the partition is missing from the response.`
@@ -289,6 +334,10 @@ export class Sender {
         batch.isUncertain = true
         return this.#giveUp(sending, error)
       case 'failed':
+        // A raw batch is split until the invalid record is alone, because its sender cannot tell which one it is.
+        if (queue.topicId !== undefined && batch.recordsCount > 1 && isInvalidRecord(errorCode)) {
+          return queue.onTooLarge()
+        }
         return this.#giveUp(sending, error)
     }
   }
@@ -362,7 +411,7 @@ export class Sender {
     queue.onFailed(!batch.isUncertain || isInvalidBatch(error.errorCode))
     queue.progress?.succeeded()
     this.#deactivateIfEmpty(queue)
-    this.#fail(batch, error)
+    this.#fail(queue, batch, error, true)
   }
 
   #deactivateIfEmpty(queue: PartitionQueue): void {
@@ -371,9 +420,16 @@ export class Sender {
     this.#active.delete(queue)
   }
 
-  #fail(batch: ProducerBatch, error: ClientError): void {
+  #fail(queue: PartitionQueue, batch: ProducerBatch, error: ClientError, isRejected = false): void {
+    if (queue.stopError === undefined && this.#settings.stopsPartition?.(error) === true) {
+      const what = `Produce to ${queue.name}: not sent after an earlier failure. ${error.message}`
+      queue.stopError = new ClientError('CLIENT_REFUSED', what, 0, { cause: error })
+    }
     if (batch.identity === this.#identity) this.#identity = nextEpochOf(this.#identity)
-    batch.fail(this.#transactions?.onRecordsFailed(error, batch.identity !== undefined) ?? error)
+    batch.fail(
+      this.#transactions?.onRecordsFailed(error, batch.identity !== undefined) ?? error,
+      isRejected,
+    )
     this.#settle(batch)
   }
 
@@ -402,7 +458,7 @@ export class Sender {
     for (const queue of this.#active) {
       while (queue.expiresAtMs <= nowMs) {
         const error = this.#timeoutError(queue)
-        this.#fail(queue.dropOldest(), error)
+        this.#fail(queue, queue.dropOldest(), error)
       }
       nextMs = Math.min(nextMs, queue.expiresAtMs)
       this.#deactivateIfEmpty(queue)

@@ -20,7 +20,7 @@ export {
   PARTIAL_BATCH,
   walkBatches,
 } from './walk.ts'
-export { patchCrc, patchMaxTimestamp, patchOffsets } from './patch.ts'
+export { patchCrc, patchMaxTimestamp, patchOffsets, patchProducer } from './patch.ts'
 export { RecordWalk, walkRecords } from './walker.ts'
 export { RecordCursor, type RecordHeader } from './record-cursor.ts'
 export {

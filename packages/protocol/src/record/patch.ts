@@ -13,6 +13,7 @@ import {
 import {
   ATTRIBUTES_OFFSET,
   BASE_OFFSET_OFFSET,
+  BASE_SEQUENCE_OFFSET,
   BATCH_LENGTH_OFFSET,
   COMPRESSION_CODEC_MASK,
   CONTROL_FLAG_MASK,
@@ -22,7 +23,9 @@ import {
   LOG_OVERHEAD,
   MAX_TIMESTAMP_OFFSET,
   PARTITION_LEADER_EPOCH_OFFSET,
+  PRODUCER_EPOCH_OFFSET,
   PRODUCER_ID_OFFSET,
+  RECORDS_COUNT_OFFSET,
   TIMESTAMP_TYPE_MASK,
   type TimestampType,
   timestampTypeOf,
@@ -71,6 +74,28 @@ export function patchVerifiedMaxTimestamp(
   writeMaxTimestamp(batch, 0, maxTimestamp, timestampType)
   const after = checksum.crc32c(batch, ATTRIBUTES_OFFSET, PRODUCER_ID_OFFSET)
   const change = shiftCrc32c(before ^ after, batch.length - PRODUCER_ID_OFFSET)
+  writeInt32(batch, CRC_OFFSET, readInt32(batch, CRC_OFFSET) ^ change)
+}
+
+/**
+ * Sets the producer's fields, and derives the new CRC from the stored one instead of reading the records. `batch` must
+ * be exactly one batch. A CRC that was wrong stays wrong.
+ */
+export function patchProducer(
+  batch: Uint8Array,
+  { producerId, producerEpoch }: { readonly producerId: Int64; readonly producerEpoch: number },
+  baseSequence: number,
+  isTransactional: boolean,
+  checksum: Checksum,
+): void {
+  const before = checksum.crc32c(batch, ATTRIBUTES_OFFSET, RECORDS_COUNT_OFFSET)
+  const others = readInt16(batch, ATTRIBUTES_OFFSET) & ~TRANSACTIONAL_FLAG_MASK
+  writeInt16(batch, ATTRIBUTES_OFFSET, isTransactional ? others | TRANSACTIONAL_FLAG_MASK : others)
+  writeInt64(batch, PRODUCER_ID_OFFSET, producerId)
+  writeInt16(batch, PRODUCER_EPOCH_OFFSET, producerEpoch)
+  writeInt32(batch, BASE_SEQUENCE_OFFSET, baseSequence)
+  const after = checksum.crc32c(batch, ATTRIBUTES_OFFSET, RECORDS_COUNT_OFFSET)
+  const change = shiftCrc32c(before ^ after, batch.length - RECORDS_COUNT_OFFSET)
   writeInt32(batch, CRC_OFFSET, readInt32(batch, CRC_OFFSET) ^ change)
 }
 
