@@ -1,24 +1,34 @@
 import { Producer, type ProducerOptions } from '@samsa/client'
-import type { SourceBatch } from '../api/index.ts'
+import type { SourceBatch, TrackedCheckpoint } from '../api/index.ts'
 import { messageOf } from '../host/trace.ts'
-import { BatchSender } from './batch-sender.ts'
+import { BatchSender, isTolerated, isTracked } from './batch-sender.ts'
 import type { ErrorPolicy } from './error-policy.ts'
 import type { EncodedBatch } from './record-encoder.ts'
 import { alignPositions, Checkpoint, copyOffsets, type SourceWriter } from './source-writer.ts'
 import type { TaskScope } from './task-scope.ts'
 
+const CHECKPOINT_INTERVAL_MS = 1000
+
 /** Stores offsets every `offset.flush.interval.ms`, and only those of acknowledged batches. */
 export class AtLeastOnceWriter implements SourceWriter {
   readonly #scope: TaskScope
+  readonly #producer: Producer
   readonly #sender: BatchSender
   #acknowledged = new Checkpoint()
   /** Offsets are stored one write at a time, so that an older offset cannot overtake a newer one. */
   #storing: Promise<void> = Promise.resolve()
+  #takeCheckpoint: (() => TrackedCheckpoint) | undefined
+  /** After a failed write this stays rejected, because no later offsets may be stored without those records. */
+  #checkpointing: Promise<void> = Promise.resolve()
 
   constructor(scope: TaskScope, options: ProducerOptions, policy: ErrorPolicy) {
-    const producer = new Producer(options)
+    const producer = new Producer({
+      ...options,
+      stopsPartition: (error) => !isTolerated(policy, error),
+    })
     scope.life.onEnd(() => producer.abort())
     this.#scope = scope
+    this.#producer = producer
     this.#sender = new BatchSender(scope, producer, policy)
   }
 
@@ -27,11 +37,20 @@ export class AtLeastOnceWriter implements SourceWriter {
     return Promise.resolve()
   }
 
+  setCheckpointer(take: () => TrackedCheckpoint): void {
+    if (this.#takeCheckpoint === undefined) void this.#checkpointPeriodically()
+    this.#takeCheckpoint = take
+  }
+
   waitForRoom(): Promise<void> {
     return this.#sender.waitForRoom()
   }
 
   write(batch: SourceBatch, encoded: EncodedBatch): Promise<void> {
+    if (isTracked(batch)) {
+      this.#sender.sendTracked(batch, encoded, (count) => (this.#scope.counts.written += count))
+      return Promise.resolve()
+    }
     const offsets = copyOffsets(batch)
     const recordsCount = batch.records.length
     const { indexes } = encoded
@@ -48,9 +67,29 @@ export class AtLeastOnceWriter implements SourceWriter {
   async settle(): Promise<void> {
     try {
       await this.#sender.drain()
+      await this.#checkpoint()
     } finally {
       await this.#store()
     }
+  }
+
+  async #checkpointPeriodically(): Promise<void> {
+    const scope = this.#scope
+    for (;;) {
+      await scope.sleep(CHECKPOINT_INTERVAL_MS)
+      if (scope.isStopping) return
+      await this.#checkpoint().catch((error: unknown) => scope.life.fail(error))
+    }
+  }
+
+  #checkpoint(): Promise<void> {
+    return (this.#checkpointing = this.#checkpointing.then(async () => {
+      const checkpoint = this.#takeCheckpoint?.()
+      if (checkpoint === undefined) return
+      await this.#producer.sendAll(checkpoint.records)
+      this.#acknowledged.add(checkpoint.offsets, undefined)
+      checkpoint.onWritten()
+    }))
   }
 
   async #storePeriodically(): Promise<void> {

@@ -1,12 +1,14 @@
-import { DeliveryError, type Producer } from '@samsa/client'
+import { type ClientError, DeliveryError, type Producer, type SentRange } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
-import type { RecordPosition } from '../api/index.ts'
+import type { RecordPosition, SourceBatch, TrackedBatch } from '../api/index.ts'
 import { untilAborted } from '../host/waiting.ts'
 import type { ErrorPolicy } from './error-policy.ts'
 import type { EncodedBatch } from './record-encoder.ts'
 import type { TaskScope } from './task-scope.ts'
 
 const IN_FLIGHT_BYTES_MAX = 8 * 1024 * 1024
+/** A raw batch takes this many times less of that room, because it has no objects for the garbage collector to trace. */
+const RAW_BYTES_DIVISOR = 3
 /** Charged for each batch, so that the number of empty batches is limited too. */
 const BATCH_OVERHEAD_BYTES = 1024
 
@@ -18,6 +20,15 @@ const recordErrorCodes: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TIMESTAMP,
   ErrorCode.INVALID_TOPIC_EXCEPTION,
 ])
+
+/** Whether a record that Kafka has rejected with this error is skipped. */
+export function isTolerated(policy: ErrorPolicy | undefined, { errorCode }: ClientError): boolean {
+  return policy?.isTolerant === true && recordErrorCodes.has(errorCode)
+}
+
+export function isTracked(batch: SourceBatch): batch is TrackedBatch {
+  return 'onSent' in batch
+}
 
 /** The position of each record that was sent; undefined for one that was skipped. */
 export type SentPositions = readonly (RecordPosition | undefined)[]
@@ -56,6 +67,43 @@ export class BatchSender {
       this.#onRoom?.()
     })
     this.#tail.catch(fail)
+  }
+
+  /** Like `send`, but goes on reporting after a failure, for the partitions that it does not affect. */
+  sendTracked(
+    { raw, onSent }: TrackedBatch,
+    { records, indexes, bytes }: EncodedBatch,
+    onWritten: (recordsCount: number) => void,
+  ): void {
+    const { counts, life } = this.#scope
+    const isRaw = raw.length > 0
+    let sent: Promise<readonly SentRange[]> = Promise.resolve([])
+    if (isRaw) sent = this.#producer.sendBatches(raw)
+    else if (records.length > 0) sent = this.#producer.sendAllSettled(records)
+    // The rejection is reported in its turn, after an earlier batch has named the cause.
+    sent.catch(() => {})
+    const rawBytes = raw.reduce((sum, batch) => sum + batch.bytes.length, 0)
+    const charged = bytes + Math.ceil(rawBytes / RAW_BYTES_DIVISOR) + BATCH_OVERHEAD_BYTES
+    const tolerates = ({ error }: SentRange): boolean => isTolerated(this.#policy, error!)
+    this.#inFlightBytes += charged
+    const report = async (): Promise<void> => {
+      const ranges = await sent
+      for (const range of ranges) {
+        if (isRaw) counts.read += range.recordsCount
+        if (range.error === undefined) onWritten(range.recordsCount)
+        else if (tolerates(range)) counts.skipped += range.recordsCount
+      }
+      onSent(
+        isRaw ? ranges : ranges.map((each) => ({ ...each, firstIndex: indexes[each.firstIndex]! })),
+        tolerates,
+      )
+      const error = ranges.find((range) => range.error !== undefined && !tolerates(range))?.error
+      // A failed transaction fails the records before the rejected one too, which a later batch may still name.
+      if (error !== undefined) void this.#tail.then(() => life.fail(error))
+      this.#inFlightBytes -= charged
+      this.#onRoom?.()
+    }
+    this.#tail = this.#tail.then(report).catch((error: unknown) => life.fail(error))
   }
 
   async waitForRoom(): Promise<void> {

@@ -1,5 +1,5 @@
 import { Producer, type ProducerOptions } from '@samsa/client'
-import type { SourceBatch } from '../api/index.ts'
+import type { SourceBatch, TrackedCheckpoint } from '../api/index.ts'
 import {
   clientPropertiesOf,
   encodeOffsetKey,
@@ -11,7 +11,7 @@ import {
 import { requireConfig } from '../host/registry.ts'
 import { messageOf } from '../host/trace.ts'
 import { untilAborted } from '../host/waiting.ts'
-import { BatchSender } from './batch-sender.ts'
+import { BatchSender, isTracked } from './batch-sender.ts'
 import type { EncodedBatch } from './record-encoder.ts'
 import { alignPositions, Checkpoint, copyOffsets, type SourceWriter } from './source-writer.ts'
 import type { TaskScope } from './task-scope.ts'
@@ -33,6 +33,7 @@ export class ExactlyOnceWriter implements SourceWriter {
   #acknowledgements: ((isCommitted: boolean) => void)[] = []
   #recordsCount = 0
   #isOpen = false
+  #takeCheckpoint: (() => TrackedCheckpoint) | undefined
   /** The last commit. Nothing may be sent while it runs, or after it has failed. */
   #ending: Promise<void> = Promise.resolve()
 
@@ -68,6 +69,10 @@ export class ExactlyOnceWriter implements SourceWriter {
     if (this.#boundary === 'interval') void this.#commitPeriodically()
   }
 
+  setCheckpointer(take: () => TrackedCheckpoint): void {
+    this.#takeCheckpoint = take
+  }
+
   waitForRoom(): Promise<void> {
     return this.#sender.waitForRoom()
   }
@@ -80,15 +85,18 @@ export class ExactlyOnceWriter implements SourceWriter {
     const { onCommitted, transaction } = batch
     const onAcknowledged = batch.onAcknowledged?.bind(batch)
     for (let awaited; awaited !== this.#ending;) await (awaited = this.#ending)
-    if (indexes.length > 0) this.#begin()
-    this.#sender.send(encoded, (positions) => {
-      this.#recordsCount += positions.length
-      this.#checkpoint.add(offsets, onCommitted)
-      if (onAcknowledged === undefined) return
-      this.#acknowledgements.push((isCommitted) =>
-        onAcknowledged(alignPositions(recordsCount, isCommitted ? indexes : [], positions)),
-      )
-    })
+    if (indexes.length > 0 || (isTracked(batch) && batch.raw.length > 0)) this.#begin()
+    if (isTracked(batch))
+      this.#sender.sendTracked(batch, encoded, (count) => (this.#recordsCount += count))
+    else
+      this.#sender.send(encoded, (positions) => {
+        this.#recordsCount += positions.length
+        this.#checkpoint.add(offsets, onCommitted)
+        if (onAcknowledged === undefined) return
+        this.#acknowledgements.push((isCommitted) =>
+          onAcknowledged(alignPositions(recordsCount, isCommitted ? indexes : [], positions)),
+        )
+      })
     if (this.#boundary === 'poll') this.#queue(() => this.#commit(true))
     else if (this.#boundary === 'connector' && transaction !== undefined) {
       this.#queue(() => this.#commit(transaction === 'commit'))
@@ -146,18 +154,25 @@ export class ExactlyOnceWriter implements SourceWriter {
     await this.#sender.drain()
     if (!keepsRecords) await this.#abort()
     const checkpoint = this.#checkpoint
+    const tracked = this.#takeCheckpoint?.()
+    const { records: ownRecords = [], offsets: ownOffsets = [] } = tracked ?? {}
+    checkpoint.add(ownOffsets, undefined)
     const { offsets } = checkpoint
-    if (offsets.length > 0) {
+    if (offsets.length > 0 || ownRecords.length > 0) {
       this.#begin()
       const records = offsets.map(({ partition, offset }) => ({
         topic: this.#offsetsTopic,
         key: encodeOffsetKey(scope.id.connector, partition),
         value: encodeOffsetValue(offset),
       }))
-      await Promise.all([this.#producer.sendAll(records), this.#producer.flush()])
+      await Promise.all([
+        this.#producer.sendAll([...ownRecords, ...records]),
+        this.#producer.flush(),
+      ])
     }
     if (this.#isOpen) await this.#producer.commitTransaction()
     this.#isOpen = false
+    tracked?.onWritten()
     scope.counts.written += this.#recordsCount
     this.#recordsCount = 0
     this.#checkpoint = new Checkpoint()

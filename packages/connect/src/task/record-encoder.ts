@@ -13,6 +13,7 @@ import type { TaskScope } from './task-scope.ts'
 
 /** An estimate of the memory that a record needs besides its bytes. */
 const RECORD_OVERHEAD_BYTES = 200
+const BYTE_ARRAY_CONVERTER = 'org.apache.kafka.connect.converters.ByteArrayConverter'
 
 export interface EncodedBatch {
   readonly records: readonly ProducerRecord[]
@@ -71,6 +72,12 @@ export class RecordEncoder {
         return whenReady(converter.encode(topic, value, valueSchema), work, setValue)
       }),
     ]
+  }
+
+  /** The config key of the first step that does not pass bytes on as they are. */
+  get changedBy(): string | undefined {
+    const stage = this.#steps.find(({ name }) => name !== BYTE_ARRAY_CONVERTER)?.stage
+    return stage === 'TRANSFORMATION' ? 'transforms' : stage?.toLowerCase().replace('_', '.')
   }
 
   async encode(batch: readonly ConnectRecord[]): Promise<EncodedBatch> {

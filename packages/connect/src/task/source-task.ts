@@ -1,9 +1,15 @@
 import type { ClusterOptions, NewTopic } from '@samsa/client'
-import { RetriableError, type SourceBatch, type SourcePlugin } from '../api/index.ts'
+import {
+  RetriableError,
+  type SourceBatch,
+  type SourcePlugin,
+  type TrackingContext,
+} from '../api/index.ts'
 import { isExactlyOnceEnabled } from '../common/index.ts'
 import { readTopicRules } from '../host/topic-rules.ts'
 import { untilAborted } from '../host/waiting.ts'
 import { AtLeastOnceWriter } from './at-least-once-writer.ts'
+import { isTracked } from './batch-sender.ts'
 import { ErrorPolicy } from './error-policy.ts'
 import { ExactlyOnceWriter } from './exactly-once-writer.ts'
 import { type EncodedBatch, RecordEncoder } from './record-encoder.ts'
@@ -82,6 +88,7 @@ class SourceTask {
       ...scope.createContext(this.#plugin, reading.signal),
       offsetOf: scope.listener.readOffset.bind(scope.listener),
       warn: (message: string) => scope.reportWarning(message),
+      tracking: this.#createTrackingContext(),
     }
     scope.life.ending.addEventListener('abort', abort)
     const recovery = scope.clock.setTimer(RECOVERY_MS, () => this.#onRecovered())
@@ -100,6 +107,16 @@ class SourceTask {
     abort()
     await batches?.return?.()
     return end
+  }
+
+  #createTrackingContext(): TrackingContext {
+    return {
+      changedBy: this.#encoder.changedBy,
+      isExactlyOnce: this.#writer instanceof ExactlyOnceWriter,
+      isTolerant: this.#scope.readCommonConfig()['errors.tolerance'] === 'all',
+      reportStall: (cause) => this.#scope.reportStall(cause),
+      setCheckpointer: (take) => this.#writer.setCheckpointer(take),
+    }
   }
 
   async #pump(batches: AsyncIterator<SourceBatch>): Promise<ReadEnd> {
@@ -128,6 +145,7 @@ class SourceTask {
     this.#onRecovered()
     const encoded = await this.#encoder.encode(next.value.records)
     await this.#prepareTopics(encoded)
+    if (isTracked(next.value)) for (const { topic } of next.value.raw) scope.reportTopic(topic)
     await this.#writer.write(next.value, encoded)
     return undefined
   }

@@ -3,6 +3,7 @@ import {
   type RecordPosition,
   type SourceBatch,
   type SourceOffset,
+  type TrackedCheckpoint,
 } from '../api/index.ts'
 import { isOffsetFields, partitionIdOf } from '../common/index.ts'
 import { messageOf } from '../host/trace.ts'
@@ -13,6 +14,7 @@ import type { TaskScope } from './task-scope.ts'
 /** Writes a source's batches to Kafka, and decides when their offsets are stored. */
 export interface SourceWriter {
   start(): Promise<void>
+  setCheckpointer(take: () => TrackedCheckpoint): void
   waitForRoom(): Promise<void>
   /** Does not keep a batch without `onAcknowledged`, because old records are costly for the garbage collector. */
   write(batch: SourceBatch, encoded: EncodedBatch): Promise<void>

@@ -143,6 +143,15 @@ export class TaskScope {
     this.reportState()
   }
 
+  reportStall(cause: string): void {
+    // The first cause is kept, because each change is a write to the status topic.
+    this.#stall = {
+      cause: this.#stall?.cause ?? this.redact(cause),
+      atMs: this.clock.monotonicMs(),
+    }
+    this.reportState()
+  }
+
   reportTopic(topic: string): void {
     if (this.#reportedTopics.has(topic)) return
     this.#reportedTopics.add(topic)
@@ -170,11 +179,7 @@ export class TaskScope {
       `${this.id.connector}-${this.id.task}`,
     )
     const onStall = ({ operation, error }: Stall): void => {
-      if (error === undefined) return
-      // The first cause is kept, because each change is a write to the status topic.
-      const cause = this.#stall?.cause ?? this.redact(`${operation} is waiting: ${error.message}`)
-      this.#stall = { cause, atMs: this.clock.monotonicMs() }
-      this.reportState()
+      if (error !== undefined) this.reportStall(`${operation} is waiting: ${error.message}`)
     }
     return {
       admin: { ...admin, onStall },
