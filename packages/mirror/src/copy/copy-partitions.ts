@@ -1,0 +1,277 @@
+import { BrokerError, partitionNameOf } from '@samsa/base'
+import {
+  type Admin,
+  BatchReader,
+  ClientError,
+  type ConsumerOptions,
+  type FetchedBatches,
+  isRetriable,
+  type Stall,
+} from '@samsa/client'
+import {
+  builtInContextOf,
+  DataError,
+  RetriableError,
+  type SourceContext,
+  type TrackedBatch,
+  trackingContextOf,
+  type TrackingContext,
+} from '@samsa/connect/api'
+import { ErrorCode } from '@samsa/protocol'
+import { type Flow, type FlowCluster, readFlow } from '../flow/flow.ts'
+import { openAdmin } from '../flow/waiting.ts'
+import type { CopyConfig, CopyTask } from './copy-task.ts'
+import { Ledger } from './ledger.ts'
+import { CopyMetrics } from './metrics.ts'
+import { OffsetSyncWriter } from './offset-syncs.ts'
+import { Outbox } from './outbox.ts'
+import { type CopyStart, PartitionCopy } from './partition-copy.ts'
+import { isBacklog } from './repack.ts'
+import { offsetOf, TopicWatcher, toUuid } from './topic-watcher.ts'
+
+const MIB = 1024 * 1024
+/** One fetch is in flight for each broker, so its size limits the throughput from a distant source. */
+const FETCH_DEFAULTS = {
+  fetchBytesMax: 16 * MIB,
+  partitionFetchBytesMax: 4 * MIB,
+  bufferedBytesMax: 8 * MIB,
+} as const
+const POLL_MS_MIN = 100
+const POLL_MS_MAX = 1000
+const EPOCH_STARTS_MAX = 16
+
+/** The `read` of the source connector: copies a task's partitions until the signal is aborted. */
+export async function* copyPartitions(
+  context: SourceContext<CopyConfig>,
+): AsyncGenerator<TrackedBatch> {
+  const { config, properties, signal } = context
+  const worker = trackingContextOf(context)
+  const flow = adjustClients(await readFlow(config, properties, builtInContextOf(context)), worker)
+  if (signal.aborted) return
+  const task: CopyTask = { context, worker, flow, clock: flow.source.clients.admin.clock }
+  if (worker.changedBy?.endsWith('.converter') === true) {
+    context.warn(
+      `Records are decoded and converted, because ${worker.changedBy} is not org.apache.kafka.connect.converters.ByteArrayConverter. Set it to that class for an exact copy.`,
+    )
+  }
+  // The worker aborts the signal only after the last acknowledgement, which may still cause a sync.
+  const syncs = config['emit.offset-syncs.enabled'] ? new OffsetSyncWriter(task) : undefined
+  signal.addEventListener('abort', () => void syncs?.close())
+  try {
+    yield* new Copier(task, syncs).run()
+  } catch (error) {
+    if (signal.aborted) return
+    throw isRetriable(error) ? new RetriableError(error.message, { cause: error }) : error
+  } finally {
+    if (signal.aborted) await syncs?.close()
+  }
+}
+
+function adjustClients(flow: Flow, worker: TrackingContext): Flow {
+  const adjust = ({ alias, clients }: FlowCluster): FlowCluster => {
+    const onStall = ({ operation, error }: Stall): void => {
+      if (error !== undefined)
+        worker.reportStall(`${operation} on ${alias} is waiting: ${error.message}`)
+    }
+    const consumer: ConsumerOptions = {
+      ...FETCH_DEFAULTS,
+      // Otherwise the records of aborted transactions would become committed records on the target.
+      isolationLevel: worker.isExactlyOnce ? 'read_committed' : 'read_uncommitted',
+      ...clients.consumer,
+      onStall,
+    }
+    return { alias, clients: { ...clients, consumer, admin: { ...clients.admin, onStall } } }
+  }
+  return { ...flow, source: adjust(flow.source), target: adjust(flow.target) }
+}
+
+/** Moves fetched batches to the outbox, and decides where to continue if the source's log has changed. */
+class Copier {
+  readonly #task: CopyTask
+  readonly #syncs: OffsetSyncWriter | undefined
+  readonly #admin: Admin
+  readonly #reader: BatchReader
+  readonly #outbox: Outbox
+  readonly #metrics: CopyMetrics
+  readonly #watcher: TopicWatcher
+  readonly #copies = new Map<string, PartitionCopy>()
+  readonly #deletedTopics = new Set<string>()
+
+  constructor(task: CopyTask, syncs: OffsetSyncWriter | undefined) {
+    const { clock, context, flow, worker } = task
+    const ledger = new Ledger(task, syncs)
+    this.#task = task
+    this.#syncs = syncs
+    this.#admin = openAdmin(flow.source, context.signal)
+    this.#reader = new BatchReader(flow.source.clients.consumer)
+    context.signal.addEventListener('abort', () => this.#reader.close())
+    this.#outbox = new Outbox(task, ledger)
+    this.#metrics = new CopyMetrics(clock, flow.source.alias, flow.target.alias)
+    this.#watcher = new TopicWatcher(task, this.#admin, {
+      onOffsetMap: () => ledger.enableOffsetMap(),
+      onStart: (starts) => this.#start(starts),
+    })
+    worker.setCheckpointer(() => ledger.takeCheckpoint())
+    builtInContextOf(context).publishMetrics(() => this.#metrics.collect())
+  }
+
+  async *run(): AsyncGenerator<TrackedBatch> {
+    const { config, signal } = this.#task.context
+    const pollMs = Math.min(Math.max(config['consumer.poll.timeout.ms'], POLL_MS_MIN), POLL_MS_MAX)
+    void this.#watcher.run()
+    while (!signal.aborted) {
+      // These are read before the poll, so that all that was fetched from a deleted topic is still copied.
+      const { failure, restartCause } = this.#watcher
+      const deleted = this.#watcher.deleted.difference(this.#deletedTopics)
+      const fetched = await this.#reader.poll(pollMs)
+      yield* this.#addFetched(fetched)
+      for (const topic of deleted) this.#addDeletion(topic)
+      if (!this.#outbox.isEmpty) yield this.#outbox.take()
+      await this.#resume(fetched.filter(({ stop }) => stop !== undefined))
+      if (!this.#outbox.isEmpty) yield this.#outbox.take()
+      if (failure !== undefined) throw failure.error
+      if (restartCause !== undefined) throw new RetriableError(restartCause)
+      this.#syncs?.sendDue()
+    }
+  }
+
+  async #start(starts: readonly CopyStart[]): Promise<void> {
+    const copies = starts.map((start) => {
+      const { route } = start
+      const metrics =
+        this.#copies.get(partitionNameOf(route))?.metrics ??
+        this.#metrics.add(route.remoteTopic, route.remotePartition)
+      const copy = new PartitionCopy(start, metrics)
+      this.#copies.set(copy.name, copy)
+      return { copy, lastEpoch: start.lastEpoch }
+    })
+    await this.#seek(copies)
+  }
+
+  #seek(copies: readonly { copy: PartitionCopy; lastEpoch: number }[]): Promise<void> {
+    return this.#reader.seek(
+      copies.map(({ copy: { route, readOffset }, lastEpoch }) => ({
+        ...route,
+        topicId: toUuid(route.topicId),
+        offset: readOffset,
+        lastEpoch,
+      })),
+    )
+  }
+
+  *#addFetched(results: readonly FetchedBatches[]): Generator<TrackedBatch> {
+    const outbox = this.#outbox
+    const partitionsCount = new Set(
+      results.filter(({ batches }) => isBacklog(batches)).map(partitionNameOf),
+    ).size
+    const link = { roundTripMs: this.#watcher.roundTripMs, partitionsCount }
+    for (const fetched of results) {
+      const copy = this.#copies.get(partitionNameOf(fetched))!
+      const { nextOffset, lastEpoch, endOffset } = fetched
+      if (!copy.isConfirmed) outbox.add({ kind: 'start', copy })
+      copy.isConfirmed = true
+      if (endOffset >= 0) {
+        copy.endOffset = endOffset
+        copy.metrics.lag = Math.max(0, endOffset - copy.copiedOffset)
+      }
+      if (nextOffset === copy.readOffset) continue
+      recordEpochs(copy, fetched)
+      try {
+        yield* this.#task.worker.changedBy === undefined
+          ? outbox.addRaw(copy, fetched, link)
+          : outbox.addDecoded(copy, fetched)
+      } catch (error) {
+        if (!(error instanceof BrokerError)) throw error
+        const where = `${copy.name} between offsets ${fetched.offset} and ${nextOffset - 1}`
+        throw new DataError(`Cannot decode a batch of ${where}: ${error.message}`, { cause: error })
+      }
+      copy.readOffset = nextOffset
+      outbox.add({ kind: 'progress', copy, nextOffset, lastEpoch })
+    }
+  }
+
+  #addDeletion(topic: string): void {
+    const { context, flow } = this.#task
+    this.#deletedTopics.add(topic)
+    context.logger.log('warn', `topic ${topic} on ${flow.source.alias} was deleted`)
+    for (const copy of this.#copies.values()) {
+      if (copy.route.topic === topic) this.#outbox.add({ kind: 'deleted', copy })
+    }
+  }
+
+  /** Finds the offsets at which stopped partitions continue. Throws if one cannot. */
+  async #resume(stopped: readonly FetchedBatches[]): Promise<void> {
+    if (stopped.length === 0) return
+    const copies = stopped.map((fetched) => this.#copies.get(partitionNameOf(fetched))!)
+    const outOfRange: PartitionCopy[] = []
+    for (const [index, copy] of copies.entries()) {
+      const stop = stopped[index]!.stop!
+      if (stop.kind === 'corrupt') this.#skipCorrupt(copy, stop.nextOffset, stop.reason)
+      else if (stop.kind === 'truncated') {
+        // The leader knows where the shared epoch ends in its own log. In the log that was read, it may end earlier.
+        const nextStart = copy.epochStarts.find(({ epoch }) => epoch > stop.epoch)?.offset
+        const offset = Math.min(stop.endOffset, nextStart ?? Infinity, copy.readOffset)
+        this.#rewind(copy, offset, 'was truncated, as after an unclean leader election')
+      } else if (isOutOfRange(stop.error)) outOfRange.push(copy)
+      else throw stop.error
+    }
+    await this.#moveIntoRange(outOfRange)
+    await this.#seek(copies.map((copy) => ({ copy, lastEpoch: -1 })))
+  }
+
+  async #moveIntoRange(copies: readonly PartitionCopy[]): Promise<void> {
+    const { flow } = this.#task
+    const list = async (at: 'earliest' | 'latest'): Promise<number[]> =>
+      (
+        await this.#admin.listOffsets(
+          copies.map(({ route: { topic, partition } }) => ({ topic, partition, at })),
+        )
+      ).map(offsetOf)
+    const [starts, ends] = await Promise.all([list('earliest'), list('latest')])
+    for (const [index, copy] of copies.entries()) {
+      const [start, end] = [starts[index]!, ends[index]!]
+      if (copy.readOffset >= start && copy.readOffset <= end) continue
+      if (flow.source.clients.consumer.offsetReset === 'none') {
+        throw new Error(
+          `Copying has reached offset ${copy.readOffset} of ${copy.name}, but the log on ${flow.source.alias} starts at ${start} and ends at ${end}, and auto.offset.reset is none. Set the connector's offset, or choose earliest.`,
+        )
+      }
+      if (copy.readOffset < start) this.#skip(copy, start, 'deleted by retention or DeleteRecords.')
+      else this.#rewind(copy, start, `ends at offset ${end}, so it was truncated or recreated`)
+    }
+  }
+
+  #skipCorrupt(copy: PartitionCopy, nextOffset: number, reason: string): void {
+    const { flow, worker } = this.#task
+    const canSkip = nextOffset > copy.readOffset && nextOffset <= copy.endOffset
+    if (canSkip && worker.isTolerant) {
+      return this.#skip(copy, nextOffset, `skipped because errors.tolerance is all: ${reason}`)
+    }
+    const skipping = canSkip ? 'set errors.tolerance=all' : "raise the connector's offset"
+    throw new DataError(
+      `Copying has stopped: the batch at ${copy.name} offset ${copy.readOffset} on ${flow.source.alias} cannot be read: ${reason} Make an intact replica the leader, or ${skipping} to skip the batch.`,
+    )
+  }
+
+  #skip(copy: PartitionCopy, nextOffset: number, cause: string): void {
+    copy.readOffset = nextOffset
+    this.#outbox.add({ kind: 'lost', copy, nextOffset, cause })
+  }
+
+  #rewind(copy: PartitionCopy, nextOffset: number, cause: string): void {
+    copy.readOffset = nextOffset
+    copy.epochStarts = copy.epochStarts.filter(({ offset }) => offset < nextOffset)
+    this.#outbox.add({ kind: 'rewound', copy, nextOffset, cause })
+  }
+}
+
+function isOutOfRange(error: Error): boolean {
+  return error instanceof ClientError && error.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE
+}
+
+function recordEpochs({ epochStarts, start }: PartitionCopy, { batches }: FetchedBatches): void {
+  for (const { leaderEpoch: epoch, baseOffset: offset } of batches) {
+    if (epoch <= (epochStarts.at(-1)?.epoch ?? start.lastEpoch)) continue
+    if (epochStarts.push({ epoch, offset }) > EPOCH_STARTS_MAX) epochStarts.shift()
+  }
+}

@@ -1,0 +1,294 @@
+import type { SentRange } from '@samsa/client'
+import { DataError, type TrackedCheckpoint } from '@samsa/connect/api'
+import { ErrorCode } from '@samsa/protocol'
+import type { OffsetSync } from '../flow/formats.ts'
+import { OffsetMapWriter } from '../offsets/offset-map-writer.ts'
+import type { Route } from '../offsets/run.ts'
+import type { CopyTask } from './copy-task.ts'
+import type { OffsetSyncWriter } from './offset-syncs.ts'
+import type { PartitionCopy } from './partition-copy.ts'
+import type { Packed } from './repack.ts'
+
+/** Something that happened to a partition, which counts only once everything before it is on the target. */
+export type Entry = { readonly copy: PartitionCopy } & (
+  | { readonly kind: 'start' }
+  | {
+      readonly kind: 'records'
+      readonly packed: Packed
+      readonly readAtMs: number
+      /** Returns the size of the key, value and headers of one of the records. */
+      readonly sizeOf: (index: number) => number
+    }
+  | { readonly kind: 'progress'; readonly nextOffset: number; readonly lastEpoch: number }
+  /** The source cannot deliver the offsets before `nextOffset`. */
+  | { readonly kind: 'lost'; readonly nextOffset: number; readonly cause: string }
+  | { readonly kind: 'rewound'; readonly nextOffset: number; readonly cause: string }
+  | { readonly kind: 'deleted' }
+)
+
+type RecordsEntry = Extract<Entry, { kind: 'records' }>
+
+/** Follows what the target has acknowledged, and derives the offsets, the offset map and the loss reports from it. */
+export class Ledger {
+  readonly #task: CopyTask
+  readonly #syncs: OffsetSyncWriter | undefined
+  readonly #changed = new Set<PartitionCopy>()
+  #lastSyncs = new Map<PartitionCopy, OffsetSync>()
+  #map: OffsetMapWriter | undefined
+
+  constructor(task: CopyTask, syncs: OffsetSyncWriter | undefined) {
+    this.#task = task
+    this.#syncs = syncs
+  }
+
+  /** Call it before the first entry. */
+  enableOffsetMap(): void {
+    this.#map = new OffsetMapWriter()
+  }
+
+  /** Applies the entries of one batch. Throws if the target has rejected a record that may not be skipped. */
+  apply(
+    entries: readonly Entry[],
+    ranges: readonly SentRange[],
+    isTolerated: (range: SentRange) => boolean,
+  ): void {
+    let failure: Error | undefined
+    let firstIndex = 0
+    let next = 0
+    for (const entry of entries) {
+      if (entry.kind !== 'records') {
+        if (!entry.copy.hasFailed) this.#applyEvent(entry)
+        continue
+      }
+      let spanIndex = firstIndex
+      for (const span of entry.packed.spans) {
+        const spanEnd = spanIndex + span.count
+        for (; next < ranges.length && ranges[next]!.firstIndex < spanEnd; next++) {
+          const range = ranges[next]!
+          const rangeEnd = range.firstIndex + range.recordsCount
+          const from = Math.max(range.firstIndex, spanIndex)
+          const upstream = span.offset + from - spanIndex
+          const part = {
+            upstream,
+            count: Math.min(rangeEnd, spanEnd) - from,
+            epoch: span.leaderEpoch,
+          }
+          if (range.error === undefined) this.#onCopied(entry, range, from, part)
+          else {
+            const error = this.#onFailed(entry, range, from - firstIndex, part, isTolerated(range))
+            failure ??= error
+          }
+          if (rangeEnd > spanEnd) break
+        }
+        spanIndex = spanEnd
+      }
+      firstIndex = spanIndex
+    }
+    if (failure !== undefined) throw failure
+  }
+
+  takeCheckpoint(): TrackedCheckpoint {
+    const { flow } = this.#task
+    const topic = flow.policy.offsetMapTopic(flow.source.alias)
+    const records = this.#map?.take().map((record) => ({ topic, partition: 0, ...record })) ?? []
+    const offsets = [...this.#changed].map((copy) => copy.toSourceOffset(flow.source.alias))
+    const syncs = this.#lastSyncs
+    this.#changed.clear()
+    this.#lastSyncs = new Map()
+    const onWritten = (): void => {
+      for (const sync of syncs.values()) this.#syncs?.add(sync)
+      this.#syncs?.sendDue()
+    }
+    return { records, offsets, onWritten }
+  }
+
+  #onCopied(
+    { copy, packed, readAtMs }: RecordsEntry,
+    range: SentRange,
+    index: number,
+    part: Part,
+  ): void {
+    if (copy.hasFailed) return
+    const { upstream, count } = part
+    const route = routeOf(copy.route, range)
+    const isKnown = range.baseOffset >= 0
+    // Without an offset from the broker, the lowest possible one keeps translated offsets from skipping records.
+    const downstream = isKnown ? range.baseOffset + index - range.firstIndex : copy.downstream
+    if (route === copy.route) {
+      if (downstream < copy.downstream) this.#reportTargetLoss(copy, downstream)
+      copy.downstream = downstream + count
+      const last = { upstream: upstream + count - 1, downstream: downstream + count - 1 }
+      if (isKnown)
+        this.#lastSyncs.set(copy, { topic: route.topic, partition: route.partition, ...last })
+    }
+    if (isKnown || route === copy.route) this.#map?.add(route, { upstream, downstream, count })
+    const { timestamp, sizeBytes, recordsCount } = packed
+    this.#advance(copy, upstream + count, part.epoch, timestamp)
+    const bytes = Math.round((sizeBytes * count) / recordsCount)
+    if (timestamp < 0) copy.metrics.onCopied(count, bytes)
+    else
+      copy.metrics.onCopied(
+        count,
+        bytes,
+        readAtMs - timestamp,
+        this.#task.clock.wallMs() - timestamp,
+      )
+  }
+
+  /** Returns an error if it can say more than the worker's. */
+  #onFailed(
+    { copy, sizeOf }: RecordsEntry,
+    { error, isRejected, topic }: SentRange,
+    index: number,
+    { upstream, count, epoch }: Part,
+    isTolerated: boolean,
+  ): Error | undefined {
+    const { flow, worker } = this.#task
+    const { errorCode, message } = error!
+    const target = `${topic} on ${flow.target.alias}`
+    const isTooLarge =
+      errorCode === ErrorCode.MESSAGE_TOO_LARGE || errorCode === ErrorCode.RECORD_LIST_TOO_LARGE
+    const describe = (): string => {
+      const record = `record at ${copy.name} ${describeOffsets(upstream, upstream + count)}`
+      if (!isTooLarge) return `${target} has rejected the ${record}: ${message}`
+      const key = errorCode === ErrorCode.MESSAGE_TOO_LARGE ? 'max.message.bytes' : 'segment.bytes'
+      return `the ${record} has ${sizeOf(index)} bytes, which is too large for ${target}. Raise ${key} of that topic, and add the key to config.properties.exclude if the source's value is lower.`
+    }
+    if (isTolerated) {
+      if (copy.hasFailed) return undefined
+      this.#advance(copy, upstream, epoch)
+      this.#lose(copy, upstream + count, `skipped because errors.tolerance is all: ${describe()}`)
+      return undefined
+    }
+    copy.hasFailed = true
+    if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID) {
+      return new Error(`Topic ${target} was deleted. The task copies it again after a restart.`, {
+        cause: error,
+      })
+    }
+    if (
+      !isRejected ||
+      !(
+        isTooLarge ||
+        errorCode === ErrorCode.INVALID_RECORD ||
+        errorCode === ErrorCode.INVALID_TIMESTAMP
+      )
+    )
+      return undefined
+    const skipping = worker.isExactlyOnce
+      ? 'With exactly-once, no record can be skipped.'
+      : 'To skip such records, set errors.tolerance=all.'
+    return new DataError(`Copying has stopped: ${describe()} ${skipping}`, { cause: error })
+  }
+
+  #applyEvent(entry: Exclude<Entry, RecordsEntry>): void {
+    const { copy } = entry
+    switch (entry.kind) {
+      case 'start':
+        return this.#start(copy)
+      case 'progress':
+        return this.#advance(copy, entry.nextOffset, entry.lastEpoch)
+      case 'lost':
+        return this.#lose(copy, entry.nextOffset, entry.cause)
+      case 'rewound':
+        return this.#rewind(copy, entry.nextOffset, entry.cause)
+      case 'deleted':
+        return this.#onDeleted(copy)
+    }
+  }
+
+  #start(copy: PartitionCopy): void {
+    const { clock, context, flow } = this.#task
+    const { route, nextOffset, downstream, stored, recreatedOn } = copy.start
+    const resuming = `Copying ${copy.name} starts again at offset ${nextOffset}.`
+    if (recreatedOn === 'source') {
+      const from = stored!.nextOffset
+      const old = {
+        ...route,
+        topicId: stored!.topicId!,
+        remoteTopicId: stored!.remoteTopicId ?? route.remoteTopicId,
+      }
+      this.#map?.lose(old, { from, to: null, noticedAt: clock.wallMs() })
+      context.warn(
+        `Topic ${route.topic} on ${flow.source.alias} was deleted and recreated. If the old ${copy.name} had records from offset ${from} on, they may not have been copied. ${resuming}`,
+      )
+    } else if (recreatedOn === 'target') {
+      const lost = nextOffset === 0 ? '' : ' The source no longer has the records before it.'
+      context.warn(
+        `Topic ${route.remoteTopic} on ${flow.target.alias} was deleted and recreated. ${resuming}${lost}`,
+      )
+    }
+    const isFirst = stored === undefined || recreatedOn !== undefined
+    this.#map?.start(route, { upstream: nextOffset, downstream, isFirst })
+    this.#changed.add(copy)
+  }
+
+  #advance(copy: PartitionCopy, nextOffset: number, epoch: number, timestamp?: number): void {
+    copy.copiedOffset = nextOffset
+    copy.copiedEpoch = epoch
+    copy.metrics.lag = Math.max(0, copy.endOffset - nextOffset)
+    this.#map?.advance(copy.route, nextOffset, timestamp)
+    this.#changed.add(copy)
+  }
+
+  #lose(copy: PartitionCopy, to: number, cause: string): void {
+    const { clock, context, flow } = this.#task
+    const from = copy.copiedOffset
+    context.warn(
+      `Not copied from ${flow.source.alias}: ${copy.name} ${describeOffsets(from, to)}, ${cause}`,
+    )
+    copy.metrics.lostOffsets += to - from
+    this.#map?.lose(copy.route, { from, to, noticedAt: clock.wallMs() })
+    this.#advance(copy, to, -1)
+  }
+
+  #rewind(copy: PartitionCopy, nextOffset: number, cause: string): void {
+    const { context, flow } = this.#task
+    context.warn(
+      `${copy.name} on ${flow.source.alias} ${cause}. Copying had reached offset ${copy.copiedOffset}, and continues at offset ${nextOffset}. The target keeps the records that it has.`,
+    )
+    this.#map?.start(copy.route, {
+      upstream: nextOffset,
+      downstream: copy.downstream,
+      isFirst: false,
+    })
+    this.#advance(copy, nextOffset, -1)
+  }
+
+  #onDeleted(copy: PartitionCopy): void {
+    const { clock, context, flow } = this.#task
+    const { copiedOffset: from, endOffset, name } = copy
+    if (endOffset <= from) return
+    context.warn(
+      `Not copied from ${flow.source.alias}: ${name} ${describeOffsets(from, endOffset)} and any later ones, because the topic was deleted.`,
+    )
+    copy.metrics.lostOffsets += endOffset - from
+    this.#map?.lose(copy.route, { from, to: null, noticedAt: clock.wallMs() })
+  }
+
+  #reportTargetLoss({ route, downstream }: PartitionCopy, from: number): void {
+    const { context, flow } = this.#task
+    context.warn(
+      `${route.remoteTopic}-${route.remotePartition} on ${flow.target.alias} was truncated, and has lost its ${describeOffsets(from, downstream)}. To copy the records again, lower the connector's offset.`,
+    )
+  }
+}
+
+/** Consecutive source records with the same result. */
+interface Part {
+  readonly upstream: number
+  readonly count: number
+  readonly epoch: number
+}
+
+/** Returns the route that a transform gave to records. The ID of another topic than the usual one is unknown. */
+function routeOf(route: Route, { topic, partition }: SentRange): Route {
+  if (topic === route.remoteTopic && partition === route.remotePartition) return route
+  const remoteTopicId = topic === route.remoteTopic ? route.remoteTopicId : ''
+  return { ...route, remoteTopic: topic, remotePartition: partition, remoteTopicId }
+}
+
+/** `to` is excluded. */
+function describeOffsets(from: number, to: number): string {
+  return to === from + 1 ? `offset ${from}` : `offsets ${from} to ${to - 1}`
+}

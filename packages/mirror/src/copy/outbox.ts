@@ -1,0 +1,128 @@
+import type { FetchedBatches, RawBatch } from '@samsa/client'
+import type { ConnectRecord, Schema, TrackedBatch } from '@samsa/connect/api'
+import { type BatchTools, BatchView, type RecordCursor } from '@samsa/protocol'
+import type { CopyTask } from './copy-task.ts'
+import type { Entry, Ledger } from './ledger.ts'
+import type { PartitionCopy } from './partition-copy.ts'
+import { repack, type Span, visitRecords } from './repack.ts'
+import { toUuid } from './topic-watcher.ts'
+
+/** A batch for the worker ends after this many decoded bytes, which limits memory and the time without a pause. */
+const DECODED_BYTES_MAX = 2 * 1024 * 1024
+/** Re-encoded records take less memory, and a larger batch lets more partitions share the requests. */
+const REENCODED_BYTES_MAX = 8 * 1024 * 1024
+/** An estimate of the memory that a decoded record needs besides its bytes. */
+const RECORD_OVERHEAD_BYTES = 200
+const BYTES: Schema = { type: 'bytes', isOptional: true }
+
+/** Collects the records and the ledger entries of the next batch for the worker. */
+export class Outbox {
+  readonly #task: CopyTask
+  readonly #ledger: Ledger
+  readonly #tools: BatchTools
+  #entries: Entry[] = []
+  #raw: RawBatch[] = []
+  #records: ConnectRecord[] = []
+  #decodedBytes = 0
+
+  constructor(task: CopyTask, ledger: Ledger) {
+    this.#task = task
+    this.#ledger = ledger
+    this.#tools = task.flow.source.clients.consumer.tools
+  }
+
+  get isEmpty(): boolean {
+    return this.#entries.length === 0
+  }
+
+  add(entry: Entry): void {
+    this.#entries.push(entry)
+  }
+
+  /** Adds fetched batches as they are if possible, and yields whenever the outbox is full. */
+  *addRaw(
+    copy: PartitionCopy,
+    { batches, offset }: FetchedBatches,
+    link: Parameters<typeof repack>[2],
+  ): Generator<TrackedBatch> {
+    const tools = this.#tools
+    const { remoteTopic: topic, remotePartition: partition } = copy.route
+    const topicId = toUuid(copy.route.remoteTopicId)
+    const readAtMs = this.#task.clock.wallMs()
+    for (const packed of repack(batches, offset, link, tools)) {
+      const { bytes, encodedBytes } = packed
+      const sizeOf = (index: number): number => measureRecords(bytes, tools)[index]!
+      this.#raw.push({ topic, partition, topicId, bytes })
+      this.add({ kind: 'records', copy, packed, readAtMs, sizeOf })
+      if (encodedBytes > 0) copy.metrics.encodedRecords += packed.recordsCount
+      this.#decodedBytes += encodedBytes
+      if (this.#decodedBytes >= REENCODED_BYTES_MAX) yield this.take()
+    }
+  }
+
+  /** Adds the records of fetched batches for the transforms and converters, and yields whenever the outbox is full. */
+  *addDecoded(copy: PartitionCopy, { batches, offset }: FetchedBatches): Generator<TrackedBatch> {
+    const { remoteTopic: topic, remotePartition: partition } = copy.route
+    const readAtMs = this.#task.clock.wallMs()
+    const decoder = new TextDecoder()
+    for (const batch of batches) {
+      const spans: Span[] = []
+      const sizes: number[] = []
+      visitRecords(batch, offset, this.#tools, spans, (record) => {
+        const { key, value, timestamp } = record
+        const headers = record.headers.map((header) => ({
+          key: decoder.decode(header.key),
+          value: header.value,
+          schema: BYTES,
+        }))
+        this.#records.push({
+          topic,
+          partition,
+          key,
+          keySchema: BYTES,
+          value,
+          valueSchema: BYTES,
+          timestamp,
+          headers,
+        })
+        sizes.push(measure(record))
+        this.#decodedBytes += sizes.at(-1)! + RECORD_OVERHEAD_BYTES
+      })
+      const packed = {
+        spans,
+        recordsCount: sizes.length,
+        sizeBytes: batch.sizeBytes,
+        timestamp: batch.maxTimestamp,
+      }
+      this.add({ kind: 'records', copy, packed, readAtMs, sizeOf: (index) => sizes[index]! })
+      copy.metrics.encodedRecords += sizes.length
+      if (this.#decodedBytes >= DECODED_BYTES_MAX) yield this.take()
+    }
+  }
+
+  take(): TrackedBatch {
+    const entries = this.#entries
+    const batch: TrackedBatch = {
+      records: this.#records,
+      raw: this.#raw,
+      onSent: (ranges, isTolerated) => this.#ledger.apply(entries, ranges, isTolerated),
+    }
+    this.#entries = []
+    this.#raw = []
+    this.#records = []
+    this.#decodedBytes = 0
+    return batch
+  }
+}
+
+function measure({ key, value, headers }: RecordCursor): number {
+  let bytes = (key?.length ?? 0) + (value?.length ?? 0)
+  for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0)
+  return bytes
+}
+
+function measureRecords(bytes: Uint8Array, tools: BatchTools): readonly number[] {
+  const sizes: number[] = []
+  visitRecords(new BatchView(bytes), 0, tools, [], (record) => sizes.push(measure(record)))
+  return sizes
+}

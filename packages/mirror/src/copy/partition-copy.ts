@@ -1,0 +1,88 @@
+import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import type { OffsetFields, SourceOffset } from '@samsa/connect/api'
+import type { Route } from '../offsets/run.ts'
+import type { PartitionMetrics } from './metrics.ts'
+
+/** A stored source offset. Apache's MirrorMaker stores no IDs and no epoch. */
+export interface StoredPosition {
+  readonly nextOffset: number
+  readonly lastEpoch: number
+  readonly topicId: string | undefined
+  readonly remoteTopicId: string | undefined
+}
+
+export interface CopyStart {
+  readonly route: Route
+  readonly nextOffset: number
+  readonly lastEpoch: number
+  /** The remote partition's end offset. */
+  readonly downstream: number
+  readonly stored: StoredPosition | undefined
+  /** The cluster on which the topic is no longer the one of the stored offset. */
+  readonly recreatedOn: 'source' | 'target' | undefined
+}
+
+export function sourcePartitionOf(
+  alias: string,
+  { topic, partition }: TopicPartition,
+): OffsetFields {
+  return { cluster: alias, partition, topic }
+}
+
+export function decodePosition(fields: OffsetFields | undefined): StoredPosition | undefined {
+  const { offset, samsa_topic_id, samsa_remote_topic_id, samsa_leader_epoch } = fields ?? {}
+  const topicId = typeof samsa_topic_id === 'string' ? samsa_topic_id : undefined
+  // Apache takes a negative offset for none. With a topic ID, -1 is the position before the first record.
+  if (typeof offset !== 'number' || offset < (topicId === undefined ? 0 : -1)) return undefined
+  return {
+    nextOffset: offset + 1,
+    lastEpoch: typeof samsa_leader_epoch === 'number' ? samsa_leader_epoch : -1,
+    topicId,
+    remoteTopicId: typeof samsa_remote_topic_id === 'string' ? samsa_remote_topic_id : undefined,
+  }
+}
+
+/** The state of one source partition in a task. */
+export class PartitionCopy {
+  readonly start: CopyStart
+  readonly route: Route
+  readonly name: string
+  readonly metrics: PartitionMetrics
+  /** Whether the source has responded to a fetch, which proves that the route's topic ID is not stale. */
+  isConfirmed = false
+  /** The offset after the last one that was read. */
+  readOffset: number
+  /** The source partition's end at the last fetch; -1 if unknown. */
+  endOffset = -1
+  /** The first offset of each of the last leader epochs that the task has seen begin, in ascending order. */
+  epochStarts: { readonly epoch: number; readonly offset: number }[] = []
+  /** Everything before this offset is on the target, or has been reported as lost. */
+  copiedOffset: number
+  copiedEpoch: number
+  /** The offset after the last record that was written to the remote partition. */
+  downstream: number
+  /** Set after a failed write, from which on `copiedOffset` must not move. */
+  hasFailed = false
+
+  constructor(start: CopyStart, metrics: PartitionMetrics) {
+    this.start = start
+    this.route = start.route
+    this.name = partitionNameOf(start.route)
+    this.metrics = metrics
+    this.readOffset = this.copiedOffset = start.nextOffset
+    this.copiedEpoch = start.lastEpoch
+    this.downstream = start.downstream
+  }
+
+  /** `offset` is the last one that needs no copying, so that Apache's MirrorMaker can resume after it too. */
+  toSourceOffset(alias: string): SourceOffset {
+    const { topicId, remoteTopicId } = this.route
+    const offset = {
+      offset: this.copiedOffset - 1,
+      samsa_leader_epoch: this.copiedEpoch,
+      ...(topicId === '' ? {} : { samsa_topic_id: topicId }),
+      ...(remoteTopicId === '' ? {} : { samsa_remote_topic_id: remoteTopicId }),
+    }
+    return { partition: sourcePartitionOf(alias, this.route), offset }
+  }
+}

@@ -1,0 +1,129 @@
+import {
+  BatchBuilder,
+  type BatchTools,
+  type BatchView,
+  CODEC_GZIP,
+  CODEC_NONE,
+  openRecords,
+  type RecordCursor,
+} from '@samsa/protocol'
+
+/** A producer has at most this many batches of a partition in flight. */
+const BATCHES_IN_FLIGHT = 5
+/** A merged batch is closed at this size before compression, which is a quarter of the default `max.message.bytes`. */
+const MERGED_BYTES_MAX = 256 * 1024
+/** Below this size, a batch's share of a request costs more than encoding it again, however near the target is. */
+const SMALL_BYTES_MIN = 2048
+
+/** Records with consecutive offsets, from one batch of the source. */
+export interface Span {
+  readonly offset: number
+  count: number
+  readonly leaderEpoch: number
+}
+
+/** The source records in one batch for the target. */
+export interface Packed {
+  readonly spans: readonly Span[]
+  readonly recordsCount: number
+  readonly sizeBytes: number
+  /** The largest timestamp in the last source batch; -1 if it has none. */
+  readonly timestamp: number
+}
+
+export interface PackedBatch extends Packed {
+  readonly bytes: Uint8Array
+  /** The size of the records before compression if they were encoded again, and otherwise 0. */
+  readonly encodedBytes: number
+}
+
+/**
+ * Returns the size below which merging a batch takes less time than its share of a round trip to the target.
+ * `partitionsCount` partitions have a backlog, and share the requests.
+ */
+function smallBytesOf(codec: number, roundTripMs: number, partitionsCount: number): number {
+  // Cautious estimates of how many bytes of stored batches one millisecond of merging handles.
+  const bytesPerMs = codec === CODEC_NONE ? 200_000 : codec === CODEC_GZIP ? 10_000 : 50_000
+  const bytes = (bytesPerMs * roundTripMs) / BATCHES_IN_FLIGHT / partitionsCount
+  return Math.min(Math.max(bytes, SMALL_BYTES_MIN), MERGED_BYTES_MAX / 2)
+}
+
+/** Whether one fetch brought more batches of a partition than the producer can send in one round trip. */
+export function isBacklog(batches: readonly BatchView[]): boolean {
+  return batches.length > BATCHES_IN_FLIGHT
+}
+
+/** Whether a producer may send a stored batch as it is, and the target then has the same records. */
+function canPassThrough(batch: BatchView, from: number): boolean {
+  const hasGaps = batch.recordsCount !== batch.lastOffsetDelta + 1
+  return batch.baseOffset >= from && !hasGaps && !batch.isLogAppendTime && !batch.hasDeleteHorizon
+}
+
+/** Turns one partition's fetched batches into batches for the target, with the records from offset `from` on. */
+export function* repack(
+  batches: readonly BatchView[],
+  from: number,
+  link: { readonly roundTripMs: number; readonly partitionsCount: number },
+  tools: BatchTools,
+): Generator<PackedBatch> {
+  const isSmall = (batch: BatchView): boolean =>
+    isBacklog(batches) &&
+    batch.sizeBytes < smallBytesOf(batch.codec, link.roundTripMs, link.partitionsCount)
+  let builder: BatchBuilder | undefined
+  for (let index = 0; index < batches.length;) {
+    const first = batches[index]!
+    const { codec } = first
+    const joins = (at: number): boolean =>
+      batches[at]?.codec === codec && isSmall(first) && isSmall(batches[at]!)
+    if (canPassThrough(first, from) && !joins(index + 1)) {
+      const { baseOffset: offset, recordsCount: count, leaderEpoch, sizeBytes } = first
+      const spans = [{ offset, count, leaderEpoch }]
+      yield {
+        bytes: first.batchBytes,
+        spans,
+        recordsCount: count,
+        sizeBytes,
+        timestamp: first.maxTimestamp,
+        encodedBytes: 0,
+      }
+      index++
+      continue
+    }
+    const open = (builder ??= new BatchBuilder(tools))
+    const spans: Span[] = []
+    do {
+      visitRecords(
+        batches[index++]!,
+        from,
+        tools,
+        spans,
+        ({ key, value, headers, exactTimestamp }) =>
+          open.append({ key, value, headers, timestamp: exactTimestamp }),
+      )
+    } while (joins(index) && open.uncompressedSizeBytes < MERGED_BYTES_MAX)
+    if (spans.length === 0) continue
+    const { recordsCount, uncompressedSizeBytes: encodedBytes } = open
+    const bytes = open.build({ codec })
+    const timestamp = batches[index - 1]!.maxTimestamp
+    yield { bytes, spans, recordsCount, sizeBytes: bytes.length, timestamp, encodedBytes }
+  }
+}
+
+/** Visits a batch's records from offset `from` on, and adds their offsets to `spans`. */
+export function visitRecords(
+  batch: BatchView,
+  from: number,
+  tools: BatchTools,
+  spans: Span[],
+  visit: (record: RecordCursor) => void,
+): void {
+  const cursor = openRecords(batch, tools.compression)
+  let span: Span | undefined
+  while (cursor.next()) {
+    const { offset } = cursor
+    if (offset < from) continue
+    if (span !== undefined && offset === span.offset + span.count) span.count++
+    else spans.push((span = { offset, count: 1, leaderEpoch: batch.leaderEpoch }))
+    visit(cursor)
+  }
+}

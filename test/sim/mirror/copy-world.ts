@@ -1,0 +1,214 @@
+/** Two simulated clusters of one node each, and a host that runs one mirror source task between them. */
+import { type Clock, type Net, silentLogger } from '@samsa/base'
+import {
+  Admin,
+  type ConsumedRecord,
+  Consumer,
+  Producer,
+  type ProducerOptions,
+  type ProducerRecord,
+} from '@samsa/client'
+import type { OffsetFields, PluginMetrics, Properties } from '@samsa/connect/api'
+import { createLocalHost, type RunningTask } from '@samsa/connect/host'
+import { corePlugins } from '@samsa/connect/plugins'
+import { type SimHost, Simulation, type SimulationSettings } from '@samsa/testkit'
+import { decodeMapRecord, type MapEntry } from '../../../packages/mirror/src/offsets/map-format.ts'
+import { sourceConnector } from '../../../packages/mirror/src/source/connector.ts'
+import { sleep, textOf } from '../support/client-world.ts'
+import { formatHost, simulatedTools, startSimulatedNode } from '../support/simulated-node.ts'
+
+const MAP_TOPIC = 'mm2-offset-map.a.internal'
+export const SYNCS_TOPIC = 'mm2-offset-syncs.b.internal'
+export const EXACTLY_ONCE: Properties = {
+  'group.id': 'workers',
+  'offset.storage.topic': 'offsets',
+  'exactly.once.source.support': 'enabled',
+}
+
+export class Side {
+  readonly host: SimHost
+  readonly options: ProducerOptions
+  readonly admin: Admin
+
+  constructor(simulation: Simulation, name: string) {
+    const { net, clock, random } = simulation.host('client').doors
+    const bootstrap = [{ host: name, port: 9092 }]
+    this.host = simulation.host(name)
+    this.options = { net, clock, random, tools: simulatedTools(), bootstrap, clientId: 'client' }
+    this.admin = new Admin(this.options)
+  }
+
+  async start(): Promise<void> {
+    await startSimulatedNode(this.host, [
+      `advertised.listeners=PLAINTEXT://${this.host.name}:9092`,
+      'transaction.state.log.num.partitions=1',
+    ])
+  }
+
+  async create(name: string, partitions = 1, configs: Properties = {}): Promise<void> {
+    await this.admin.createTopic({ name, partitions, replicationFactor: 1, configs })
+  }
+
+  /** Writes each list as one batch to `t-0`, unless its records name another partition. */
+  async write(
+    batches: readonly (readonly (string | Partial<ProducerRecord>)[])[],
+    options: Partial<ProducerOptions> = {},
+  ): Promise<void> {
+    await using producer = new Producer({ ...this.options, lingerMs: 0, ...options })
+    for (const batch of batches) {
+      const fields = batch.map((each) => (typeof each === 'string' ? { value: each } : each))
+      await producer.sendAll(
+        fields.map((each) => ({ topic: 't', partition: 0, value: null, ...each })),
+      )
+    }
+  }
+
+  async read(topic: string, partition = 0): Promise<ConsumedRecord[]> {
+    const options = { offsetReset: 'earliest', isolationLevel: 'read_committed' } as const
+    await using consumer = new Consumer({ ...this.options, ...options })
+    await consumer.assign([{ topic, partition }])
+    const records: ConsumedRecord[] = []
+    for await (const some of consumer.readToEnd()) records.push(...some)
+    return records
+  }
+}
+
+export interface MirrorTask extends RunningTask {
+  readonly seen: {
+    trace?: string
+    retrying?: string | undefined
+    warnings: readonly string[]
+    metrics?: PluginMetrics
+  }
+}
+
+export class CopyWorld {
+  readonly a: Side
+  readonly b: Side
+  readonly clock: Clock
+  /** The stored offsets by partition, for tasks without exactly-once. */
+  readonly offsets = new Map<unknown, OffsetFields>()
+
+  constructor(simulation: Simulation) {
+    this.a = new Side(simulation, 'a')
+    this.b = new Side(simulation, 'b')
+    this.clock = this.a.options.clock
+  }
+
+  /** Starts a task that copies `t-0` to `a.t-0`, unless the config assigns other partitions. */
+  mirror(
+    config: Properties = {},
+    worker: Properties = {},
+    net: Net = this.b.options.net,
+  ): MirrorTask {
+    const host = createLocalHost({
+      plugins: [sourceConnector, ...corePlugins],
+      worker: {
+        'bootstrap.servers': 'b:9092',
+        'key.converter': 'ByteArrayConverter',
+        'value.converter': 'ByteArrayConverter',
+        'header.converter': 'ByteArrayConverter',
+        ...worker,
+      },
+      clients: { ...this.b.options, net, readFile: () => Promise.reject(new Error('no files')) },
+      logger: silentLogger,
+      version: '1',
+    })
+    const connectorConfig = {
+      name: 'm',
+      'connector.class': sourceConnector.name,
+      'source.cluster.alias': 'a',
+      'target.cluster.alias': 'b',
+      'source.cluster.bootstrap.servers': 'a:9092',
+      'target.cluster.bootstrap.servers': 'b:9092',
+      'task.assigned.partitions': 't-0',
+      ...config,
+    }
+    const seen: MirrorTask['seen'] = { warnings: [] }
+    const task = host.startTask(
+      { id: { connector: 'm', task: 0 }, connectorConfig, taskConfig: {}, isPaused: false },
+      {
+        onState: (_, retrying, warnings = []) => void Object.assign(seen, { retrying, warnings }),
+        onFailed: (trace) => (seen.trace = trace),
+        onFinished: () => {},
+        onTopic: () => {},
+        onProgress: () => {},
+        onCounts: () => {},
+        onMetrics: (metrics) => (seen.metrics = metrics),
+        verifyGeneration: () => Promise.resolve(),
+        readOffset: async ({ partition }) => {
+          if (worker['group.id'] === undefined) return this.offsets.get(partition)
+          const last = (await this.b.read('offsets')).at(-1)
+          return last && (JSON.parse(textOf(last)) as OffsetFields)
+        },
+        writeOffsets: (offsets) => {
+          for (const each of offsets) this.offsets.set(each.partition['partition'], each.offset!)
+          return Promise.resolve()
+        },
+      },
+    )
+    return { ...task, seen }
+  }
+
+  async until(isMet: () => unknown): Promise<void> {
+    const deadlineMs = this.clock.monotonicMs() + 60_000
+    while (!(await isMet())) {
+      if (this.clock.monotonicMs() > deadlineMs) throw new Error(`timed out: ${String(isMet)}`)
+      await sleep(this.clock, 250)
+    }
+  }
+
+  /** Waits until a partition of `a.t` ends at this offset or later. */
+  untilCopied(count: number, partition = 0): Promise<void> {
+    return this.until(
+      async () => (await this.b.admin.endOffset({ topic: 'a.t', partition })) >= count,
+    )
+  }
+
+  async copied(partition = 0): Promise<string[]> {
+    return (await this.b.read('a.t', partition)).map(textOf)
+  }
+
+  /** Returns the offset map's runs as `[upstream, downstream, count]`, and its lost ranges as `[from, to]`. */
+  async readMap(): Promise<{ runs: number[][]; lost: (number | null)[][] }> {
+    const entries = (await this.b.read(MAP_TOPIC)).map((record) => decodeMapRecord(record)!)
+    const latest: MapEntry[] = [...new Map(entries.map((each) => [each.key, each])).values()]
+    return {
+      runs: latest
+        .flatMap((each) => (each.type === 'chunk' ? each.content!.runs : []))
+        .map(({ upstream, downstream, count }) => [upstream, downstream, count]),
+      lost: latest.flatMap((each) =>
+        each.type === 'lost' ? [[each.content!.from, each.content!.to]] : [],
+      ),
+    }
+  }
+}
+
+/** Returns a metric of a task's first partition, by the end of its name. */
+export function metricOf({ seen: { metrics } }: MirrorTask, name: string): number | undefined {
+  return metrics?.rows[0]?.values[metrics.families.findIndex((each) => each.name.endsWith(name))]
+}
+
+/** Runs a test with the topics `t` on `a` and `a.t` on `b`, and the internal topics. */
+export function inCopyWorld(
+  body: (world: CopyWorld) => Promise<void>,
+  settings: Partial<SimulationSettings> = {},
+): Promise<void> {
+  const simulation = new Simulation({ seed: 1, settings })
+  return simulation.complete(async () => {
+    const world = new CopyWorld(simulation)
+    const { a, b } = world
+    for (const side of [a, b]) {
+      await formatHost(side.host.doors)
+      await side.start()
+    }
+    await Promise.all([
+      a.create('t'),
+      a.create(SYNCS_TOPIC),
+      b.create('a.t'),
+      b.create(MAP_TOPIC),
+      b.create('offsets'),
+    ])
+    await body(world)
+  }, 7_200_000)
+}

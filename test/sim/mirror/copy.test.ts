@@ -1,0 +1,320 @@
+/** Tests a mirror source task between two simulated clusters. */
+import { BatchReader, type ConsumedRecord, Producer } from '@samsa/client'
+import type { Properties } from '@samsa/connect/api'
+import { type BatchView, fetchApi, type FetchResponse } from '@samsa/protocol'
+import { describe, expect, test } from 'vitest'
+import { decodeOffsetSync } from '../../../packages/mirror/src/flow/formats.ts'
+import { sleep } from '../support/client-world.ts'
+import { TamperingNet } from '../support/tampering-net.ts'
+import {
+  type CopyWorld,
+  EXACTLY_ONCE,
+  inCopyWorld,
+  metricOf,
+  type MirrorTask,
+  type Side,
+  SYNCS_TOPIC,
+} from './copy-world.ts'
+
+const isThorough = process.env['SAMSA_TEST_THOROUGH'] === '1'
+const TOLERANT = { 'errors.tolerance': 'all' }
+const WITH_TRANSFORM = {
+  transforms: 'drop',
+  'transforms.drop.type': 'org.apache.kafka.connect.transforms.Filter',
+  'transforms.drop.predicate': 'tombstone',
+  predicates: 'tombstone',
+  'predicates.tombstone.type': 'org.apache.kafka.connect.transforms.predicates.RecordIsTombstone',
+}
+const numbers = (from: number, to: number): string[] =>
+  Array.from({ length: to - from }, (_, index) => String(from + index))
+const contentOf = ({ key, value, headers, timestamp }: ConsumedRecord): unknown => ({
+  key,
+  value,
+  headers,
+  timestamp,
+})
+
+async function readBatches(side: Side, topic: string): Promise<readonly BatchView[]> {
+  const { topicId } = await side.admin.describeTopic(topic)
+  const reader = new BatchReader(side.options)
+  await reader.seek([{ topic, partition: 0, topicId, offset: 0, lastEpoch: -1 }])
+  const [fetched] = await reader.poll(10_000)
+  reader.close()
+  return fetched!.batches
+}
+
+async function recreate(side: Side, topic: string, configs: Properties = {}): Promise<void> {
+  await side.admin.deleteTopic(topic)
+  await side.create(topic, 1, configs)
+}
+
+/** Runs a task until `a.t-0` has this end offset, and stops it. */
+async function copyUpTo(
+  world: CopyWorld,
+  count: number,
+  config: Properties = {},
+): Promise<MirrorTask> {
+  const task = world.mirror(config)
+  await world.untilCopied(count)
+  await task.stop()
+  expect(task.seen.trace).toBeUndefined()
+  return task
+}
+
+describe('a source task', () => {
+  test('passes compressed batches through, and stores offsets, syncs and metrics as Apache does', () =>
+    inCopyWorld(async (world) => {
+      const { a, b } = world
+      const headers = [
+        { key: 'h', value: 'x' },
+        { key: 'h', value: null },
+      ]
+      await a.write([[{ key: 'k', value: 'v', headers, timestamp: 7 }, { key: 'gone' }], ['2']], {
+        codec: 'gzip',
+      })
+      const task = world.mirror()
+      await world.until(() => metricOf(task, 'record_count') === 3)
+      await task.stop()
+      expect((await b.read('a.t')).map(contentOf)).toEqual((await a.read('t')).map(contentOf))
+      const [originals, copies] = [await readBatches(a, 't'), await readBatches(b, 'a.t')]
+      expect(copies.map(({ payload }) => payload)).toEqual(originals.map(({ payload }) => payload))
+      expect(metricOf(task, 'reencoded_records_total')).toBe(0)
+      expect(task.seen.metrics!.rows[0]!.labels).toEqual(['a', 'b', 'a.t', '0'])
+      expect(world.offsets.get(0)).toMatchObject({ offset: 2 })
+      const sync = decodeOffsetSync((await a.read(SYNCS_TOPIC)).at(-1)!)
+      expect(sync).toEqual({ topic: 't', partition: 0, upstream: 2, downstream: 2 })
+    }))
+
+  test("resumes inside a batch after Apache's offset, and keeps LogAppendTime as CreateTime", () =>
+    inCopyWorld(async (world) => {
+      await recreate(world.a, 't', { 'message.timestamp.type': 'LogAppendTime' })
+      await world.a.write([numbers(0, 4), [{ value: '4', timestamp: 1 }]])
+      world.offsets.set(0, { offset: 1 })
+      await copyUpTo(world, 3)
+      const originals = (await world.a.read('t')).slice(2)
+      expect((await world.b.read('a.t')).map(contentOf)).toEqual(originals.map(contentOf))
+      expect((await world.readMap()).runs).toEqual([[2, 0, 3]])
+    }))
+
+  test('with exactly-once, leaves out aborted records and maps offsets across the markers of both clusters', () =>
+    inCopyWorld(async (world) => {
+      await using producer = new Producer({ ...world.a.options, transactionalId: 'x' })
+      await producer.initTransactions()
+      const transact = async (value: string, end: 'commit' | 'abort'): Promise<void> => {
+        producer.beginTransaction()
+        await producer.send({ topic: 't', value })
+        await producer[`${end}Transaction`]()
+      }
+      await transact('0', 'commit')
+      await transact('aborted', 'abort')
+      await transact('1', 'commit')
+      for (const count of [3, 5]) {
+        const task = world.mirror({}, EXACTLY_ONCE)
+        await world.untilCopied(count)
+        await task.stop()
+        await transact(String(count), 'commit')
+      }
+      expect(await world.copied()).toEqual(['0', '1', '3'])
+      expect((await world.readMap()).runs).toEqual([
+        [0, 0, 1],
+        [4, 1, 1],
+        [6, 3, 1],
+      ])
+    }))
+
+  test('maps offsets around the records that a transform drops', () =>
+    inCopyWorld(async (world) => {
+      await world.a.write([['0', { key: 'gone' }, '2', '3']])
+      await copyUpTo(world, 3, WITH_TRANSFORM)
+      expect(await world.copied()).toEqual(['0', '2', '3'])
+      expect((await world.readMap()).runs).toEqual([
+        [0, 0, 1],
+        [2, 1, 2],
+      ])
+    }))
+
+  test('merges a backlog of tiny batches, and splits what is too large for the target', () =>
+    inCopyWorld(async (world) => {
+      await recreate(world.b, 'a.t', { 'max.message.bytes': '200' })
+      await world.a.write(numbers(0, 40).map((value) => [value]))
+      await copyUpTo(world, 40)
+      expect(await world.copied()).toEqual(numbers(0, 40))
+      expect((await readBatches(world.b, 'a.t')).length).toBeLessThan(8)
+      expect((await world.readMap()).runs).toEqual([[0, 0, 40]])
+    }))
+})
+
+describe('a change on the source', () => {
+  test('a topic that is recreated is copied from its start, even if it is already longer', () =>
+    inCopyWorld(async (world) => {
+      await world.a.write([numbers(0, 2)])
+      await copyUpTo(world, 2)
+      await recreate(world.a, 't')
+      await world.a.write([numbers(2, 5)])
+      const task = world.mirror()
+      await world.untilCopied(5)
+      expect(task.seen.warnings).toEqual([expect.stringMatching(/recreated.* from offset 2 on/)])
+      await recreate(world.a, 't')
+      await world.a.write([numbers(5, 9)])
+      await world.untilCopied(9)
+      await task.stop()
+      expect(task.seen.trace).toBeUndefined()
+      expect(await world.copied()).toEqual(numbers(0, 9))
+      expect((await world.readMap()).lost).toEqual([
+        [2, null],
+        [3, null],
+      ])
+    }))
+
+  test('records that DeleteRecords removed before they were copied are reported', () =>
+    inCopyWorld(async (world) => {
+      await world.a.write([['0']])
+      await copyUpTo(world, 1)
+      await world.a.write([numbers(1, 3), numbers(3, 6)])
+      await world.a.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 4 }])
+      const task = world.mirror()
+      await world.until(() => metricOf(task, 'lost_offsets_total') === 3)
+      await task.stop()
+      expect(await world.copied()).toEqual(['0', '4', '5'])
+      expect(task.seen.warnings).toEqual([expect.stringContaining('t-0 offsets 1 to 3, deleted')])
+      expect((await world.readMap()).lost).toEqual([[1, 4]])
+    }))
+
+  test('a truncated log is copied from where it differs, even if it has grown again', () =>
+    inCopyWorld(async (world) => {
+      const { a } = world
+      await a.write([numbers(0, 2)])
+      await copyUpTo(world, 2)
+      // The stored offset now claims two more records of the first epoch than the source has.
+      world.offsets.set(0, { ...world.offsets.get(0), offset: 3 })
+      a.host.kill()
+      a.host.restart()
+      await a.start()
+      await a.write([numbers(2, 6)])
+      const task = await copyUpTo(world, 6)
+      expect(await world.copied()).toEqual(numbers(0, 6))
+      expect(task.seen.warnings).toEqual([
+        expect.stringMatching(/truncated.* offset 4, and continues at offset 2/),
+      ])
+    }))
+
+  test("a log that ends before Apache's offset is copied from its start", () =>
+    inCopyWorld(async (world) => {
+      await world.a.write([numbers(0, 2)])
+      world.offsets.set(0, { offset: 9 })
+      const task = await copyUpTo(world, 2)
+      expect(task.seen.warnings).toEqual([expect.stringContaining('ends at offset 2')])
+    }))
+
+  test('a corrupt batch stops copying, and is skipped only with errors.tolerance=all', () =>
+    inCopyWorld(async (world) => {
+      await world.a.write([['0'], ['damaged'], ['2']])
+      const net = new TamperingNet(world.a.options, {
+        onResponse({ api }, response) {
+          if (api !== fetchApi) return
+          const bytes = (response as FetchResponse).responses[0]?.partitions[0]?.records?.pieces[0]
+          const at = Buffer.from(bytes ?? []).indexOf('damaged')
+          if (at >= 0) bytes![at] = 0
+        },
+      })
+      const strict = world.mirror({}, {}, net)
+      await world.until(() => strict.seen.trace)
+      expect(strict.seen.trace).toMatch(/batch at t-0 offset 1 on a cannot be read.*CRC/)
+      expect(await world.copied()).toEqual(['0'])
+      const tolerant = world.mirror(TOLERANT, {}, net)
+      await world.untilCopied(2)
+      await tolerant.stop()
+      expect(await world.copied()).toEqual(['0', '2'])
+      expect((await world.readMap()).lost).toEqual([[1, 2]])
+    }))
+})
+
+describe('a problem on the target', () => {
+  const LARGE = 'x'.repeat(3000)
+  const TOO_LARGE =
+    /t-0 offset 2 has 3000 bytes, which is too large for a\.t on b\. Raise max\.message\.bytes/
+
+  async function prepareLargeRecord(world: CopyWorld): Promise<void> {
+    await recreate(world.b, 'a.t', { 'max.message.bytes': '1000' })
+    await world.a.write([['0'], ['1', LARGE, '3'], ['4']])
+  }
+
+  test.each([
+    ['batches', {}],
+    ['decoded records', WITH_TRANSFORM],
+  ])('a record that is too large leaves no hole and no duplicate, with %s', (_, config) =>
+    inCopyWorld(async (world) => {
+      await prepareLargeRecord(world)
+      for (let restarts = 0; restarts < 2; restarts++) {
+        const task = world.mirror(config)
+        await world.until(() => task.seen.trace)
+        expect(task.seen.trace).toMatch(TOO_LARGE)
+        expect(await world.copied()).toEqual(['0', '1'])
+      }
+      const task = await copyUpTo(world, 4, { ...config, ...TOLERANT })
+      expect(await world.copied()).toEqual(['0', '1', '3', '4'])
+      expect(task.seen.warnings).toEqual([expect.stringMatching(TOO_LARGE)])
+      expect((await world.readMap()).lost).toEqual([[2, 3]])
+    }),
+  )
+
+  test('with exactly-once, a record that is too large is named, and nothing is committed', () =>
+    inCopyWorld(async (world) => {
+      await prepareLargeRecord(world)
+      const task = world.mirror({}, EXACTLY_ONCE)
+      await world.until(() => task.seen.trace)
+      expect(task.seen.trace).toMatch(TOO_LARGE)
+      expect([await world.copied(), await world.b.read('offsets')]).toEqual([[], []])
+    }))
+
+  test('a partition that the target lacks waits, and the others do not', () =>
+    inCopyWorld(async (world) => {
+      await world.a.admin.createPartitions([{ name: 't', partitions: 2 }])
+      await world.a.write([['0', { partition: 1, value: '1' }]])
+      const task = world.mirror({ 'task.assigned.partitions': 't-0,t-1' })
+      await world.untilCopied(1)
+      expect(task.seen.retrying).toBe('Copying t-1 is waiting: a.t-1 on b does not exist.')
+      await world.b.admin.createPartitions([{ name: 'a.t', partitions: 2 }])
+      await world.untilCopied(1, 1)
+      await world.until(() => task.seen.retrying === undefined)
+      expect(await world.copied(1)).toEqual(['1'])
+    }))
+
+  test('a remote topic that is recreated gets all records again, in order', () =>
+    inCopyWorld(async (world) => {
+      await world.a.write([numbers(0, 2)])
+      const first = world.mirror()
+      await world.untilCopied(2)
+      await recreate(world.b, 'a.t')
+      await world.a.write([['2']])
+      await world.until(() => first.seen.trace)
+      expect(first.seen.trace).toContain('Topic a.t on b was deleted')
+      const second = world.mirror()
+      await world.untilCopied(3)
+      expect(await world.copied()).toEqual(numbers(0, 3))
+      expect(second.seen.warnings).toEqual([
+        expect.stringContaining('a.t on b was deleted and recreated'),
+      ])
+      // Without a write in flight, the task does not even fail.
+      await world.b.admin.deleteTopic('a.t')
+      await world.until(() => second.seen.retrying?.includes('a.t'))
+      await world.b.create('a.t')
+      await world.untilCopied(3)
+      expect([await world.copied(), second.seen.trace]).toEqual([numbers(0, 3), undefined])
+    }))
+
+  test('copying continues in order after an outage of the target', () =>
+    inCopyWorld(async (world) => {
+      const task = world.mirror()
+      await world.a.write([['0']])
+      await world.untilCopied(1)
+      world.b.host.kill()
+      await world.a.write(numbers(1, 9).map((value) => [value]))
+      await sleep(world.clock, isThorough ? 3_600_000 : 70_000)
+      expect(task.seen.retrying).toContain('is waiting')
+      world.b.host.restart()
+      await world.b.start()
+      await world.untilCopied(9)
+      expect([await world.copied(), task.seen.trace]).toEqual([numbers(0, 9), undefined])
+    }))
+})
