@@ -1,3 +1,4 @@
+import type { TopicPartition } from '@samsa/base'
 import type { Route, Run } from './run.ts'
 
 /** A record of the offset map topic. Keys and values are JSON, so that any consumer can show them. */
@@ -21,6 +22,12 @@ export interface Chunk {
   readonly runs: readonly Run[]
 }
 
+/** Identifies a chunk within its route. */
+export interface ChunkId extends Pick<Chunk, 'from' | 'downstream'> {
+  /** The first record's offset on the target, which tells apart two mirrors that started at the same offsets. */
+  readonly firstCopy: number | null
+}
+
 /** Offsets that the source deleted before they were copied. */
 export interface LostRange {
   readonly from: number
@@ -30,14 +37,37 @@ export interface LostRange {
   readonly noticedAt: number
 }
 
+/** A group's offset in a partition of the target. */
+export interface GroupPartition extends TopicPartition {
+  readonly group: string
+}
+
 /** A record of the topic. The content is undefined for a tombstone. */
-export type MapEntry = { readonly key: string; readonly route: Route } & (
-  | { readonly type: 'chunk'; readonly content: Chunk | undefined }
-  | { readonly type: 'lost'; readonly content: LostRange | undefined }
+export type MapEntry = { readonly key: string } & (
+  | (ChunkId & {
+      readonly type: 'chunk'
+      readonly route: Route
+      readonly content: Chunk | undefined
+    })
+  | { readonly type: 'lost'; readonly route: Route; readonly content: LostRange | undefined }
+  | {
+      readonly type: 'synced'
+      readonly group: string
+      /** Offsets that the mirror has committed for the group, as opposed to the group's consumers. */
+      readonly content: readonly number[] | undefined
+    }
 )
+
+/** The offsets after a chunk's last record. */
+export function endOf(chunk: Chunk): Omit<Run, 'count'> {
+  const last = chunk.runs.at(-1)
+  if (last === undefined) return { upstream: chunk.from, downstream: chunk.downstream }
+  return { upstream: last.upstream + last.count, downstream: last.downstream + last.count }
+}
 
 export function encodeChunk(route: Route, chunk: Chunk): MapRecord {
   const { from, to, downstream, isFirst, timestamp } = chunk
+  const firstCopy = chunk.runs[0]?.downstream ?? null
   let end = { upstream: from, downstream, count: 0 }
   const runs = chunk.runs.flatMap((run) => {
     const skipped = run.upstream - end.upstream - end.count
@@ -46,18 +76,32 @@ export function encodeChunk(route: Route, chunk: Chunk): MapRecord {
     return [skipped, skippedOnTarget, run.count]
   })
   return {
-    key: toBytes(['chunk', ...routeFields(route), from, downstream]),
+    key: new TextEncoder().encode(chunkKeyOf(route, { from, downstream, firstCopy })),
     value: toBytes({ to, isFirst, timestamp, runs }),
   }
+}
+
+export function chunkKeyOf(route: Route, { from, downstream, firstCopy }: ChunkId): string {
+  return JSON.stringify(['chunk', ...routeFields(route), from, downstream, firstCopy])
 }
 
 export function encodeLostRange(route: Route, { from, to, noticedAt }: LostRange): MapRecord {
   return { key: toBytes(['lost', ...routeFields(route), from]), value: toBytes({ to, noticedAt }) }
 }
 
+export function encodeSynced(at: GroupPartition, offsets: readonly number[]): MapRecord {
+  return { key: new TextEncoder().encode(syncedKeyOf(at)), value: toBytes({ offsets }) }
+}
+
+export function syncedKeyOf({ group, topic, partition }: GroupPartition): string {
+  return JSON.stringify(['synced', group, topic, partition])
+}
+
 export function encodeTombstone(key: string): MapRecord {
   return { key: new TextEncoder().encode(key), value: null }
 }
+
+type JsonObject = Readonly<Record<string, unknown>>
 
 /** Returns undefined for a record that is invalid, or of a type that a later version has added. */
 export function decodeMapRecord(record: {
@@ -68,19 +112,35 @@ export function decodeMapRecord(record: {
   const key = decoder.decode(record.key ?? undefined)
   const fields = parseJson(key)
   if (!Array.isArray(fields)) return undefined
-  const [type, topic, partition, topicId, remoteTopic, remotePartition, remoteTopicId, from, at] =
-    fields as unknown[]
+  const value = (parseJson(decoder.decode(record.value ?? undefined)) ?? {}) as JsonObject
+  if (fields[0] === 'synced' && isText(fields[1])) {
+    const { offsets } = value
+    const content = Array.isArray(offsets) && offsets.every(isOffset) ? offsets : undefined
+    return { type: 'synced', key, group: fields[1], content }
+  }
+  const [
+    type,
+    topic,
+    partition,
+    topicId,
+    remoteTopic,
+    remotePartition,
+    remoteTopicId,
+    from,
+    ...rest
+  ] = fields as unknown[]
   if (!isText(topic) || !isText(topicId) || !isText(remoteTopic) || !isText(remoteTopicId))
     return undefined
   if (!isOffset(partition) || !isOffset(remotePartition) || !isOffset(from)) return undefined
-  if (type !== 'chunk' && type !== 'lost') return undefined
   const route = { topic, partition, topicId, remoteTopic, remotePartition, remoteTopicId }
-  if (record.value === null) return { type, key, route, content: undefined }
-  const value = (parseJson(decoder.decode(record.value)) ?? {}) as Record<string, unknown>
-  if (type === 'chunk') {
-    const content = isOffset(at) ? decodeChunk(from, at, value) : undefined
-    return content && { type, key, route, content }
+  const [downstream, firstCopy] = rest
+  if (type === 'chunk' && isOffset(downstream) && (firstCopy === null || isOffset(firstCopy))) {
+    const content = decodeChunk(from, downstream, value)
+    if (content === undefined && record.value !== null) return undefined
+    return { type, key, route, from, downstream, firstCopy, content }
   }
+  if (type !== 'lost') return undefined
+  if (record.value === null) return { type, key, route, content: undefined }
   const { to, noticedAt } = value
   if ((to !== null && !isOffset(to)) || typeof noticedAt !== 'number') return undefined
   return { type, key, route, content: { from, to, noticedAt } }
@@ -94,7 +154,7 @@ export function routeKeyOf(route: Route): string {
 function decodeChunk(
   from: number,
   downstream: number,
-  { to, isFirst, timestamp, runs: numbers }: Record<string, unknown>,
+  { to, isFirst, timestamp, runs: numbers }: JsonObject,
 ): Chunk | undefined {
   if (!isOffset(to) || typeof timestamp !== 'number') return undefined
   if (!Array.isArray(numbers) || numbers.length % 3 !== 0 || !numbers.every(isOffset))

@@ -1,7 +1,8 @@
-import type { TopicPartition } from '@samsa/base'
+import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import {
   encodeChunk,
   encodeLostRange,
+  endOf,
   type LostRange,
   type MapRecord,
   routeKeyOf,
@@ -50,7 +51,7 @@ export class OffsetMapWriter {
   #losses: MapRecord[] = []
   readonly #chunkRunsMax: number
 
-  constructor(chunkRunsMax = CHUNK_RUNS_MAX) {
+  constructor(chunkRunsMax: number = CHUNK_RUNS_MAX) {
     this.#chunkRunsMax = chunkRunsMax
   }
 
@@ -61,14 +62,14 @@ export class OffsetMapWriter {
   /** Call it before the first record, and again after the source was truncated or either topic was recreated. */
   start(route: Route, { upstream, downstream, isFirst }: Anchor): void {
     const reading = { from: upstream, isFirst, chunks: new Map<string, OpenChunk>() }
-    this.#readings.set(nameOf(route), reading)
+    this.#readings.set(partitionNameOf(route), reading)
     this.#open(reading, route, upstream, downstream, isFirst)
   }
 
   /** Records a copied run. Its route may differ from the one given to `start` in the remote topic and partition. */
   add(route: Route, run: Run): void {
     if (run.count === 0) return
-    const reading = this.#readings.get(nameOf(route))
+    const reading = this.#readings.get(partitionNameOf(route))
     if (reading === undefined) {
       this.start(route, { ...run, isFirst: false })
       return this.add(route, run)
@@ -86,7 +87,7 @@ export class OffsetMapWriter {
       chunk.runs[chunk.runs.length - 1] = { ...last, count: last.count + run.count }
     } else {
       if (chunk.runs.length >= this.#chunkRunsMax)
-        chunk = this.#open(reading, route, end.upstream, run.downstream, false)
+        chunk = this.#open(reading, route, end.upstream, end.downstream, false)
       chunk.runs.push(run)
     }
     chunk.to = Math.max(chunk.to, run.upstream + run.count)
@@ -98,7 +99,7 @@ export class OffsetMapWriter {
    * an aborted record or a record that a transform dropped. `timestamp` is that of the last record read.
    */
   advance(source: TopicPartition, nextOffset: number, timestamp = -1): void {
-    for (const chunk of this.#readings.get(nameOf(source))?.chunks.values() ?? []) {
+    for (const chunk of this.#readings.get(partitionNameOf(source))?.chunks.values() ?? []) {
       if (nextOffset <= chunk.to && (timestamp < 0 || timestamp === chunk.timestamp)) continue
       chunk.to = Math.max(chunk.to, nextOffset)
       if (timestamp >= 0) chunk.timestamp = timestamp
@@ -109,11 +110,11 @@ export class OffsetMapWriter {
   /** Records offsets that the source deleted before they were copied. Copying continues at `to`, without `start`. */
   lose(route: Route, range: LostRange): void {
     this.#losses.push(encodeLostRange(route, range))
-    const before = this.#readings.get(nameOf(route))
+    const before = this.#readings.get(partitionNameOf(route))
     if (range.to === null || before === undefined) return
     // The range stays outside all chunks, because an earlier task may have copied a part of it.
     const reading = { from: range.to, isFirst: false, chunks: new Map<string, OpenChunk>() }
-    this.#readings.set(nameOf(route), reading)
+    this.#readings.set(partitionNameOf(route), reading)
     for (const chunk of before.chunks.values())
       this.#open(reading, chunk.route, range.to, endOf(chunk).downstream, false)
   }
@@ -146,12 +147,4 @@ export class OffsetMapWriter {
     this.#changed.delete(chunk)
     this.#changed.add(chunk)
   }
-}
-
-const nameOf = ({ topic, partition }: TopicPartition): string => `${topic} ${partition}`
-
-function endOf(chunk: OpenChunk): { readonly upstream: number; readonly downstream: number } {
-  const last = chunk.runs.at(-1)
-  if (last === undefined) return { upstream: chunk.from, downstream: chunk.downstream }
-  return { upstream: last.upstream + last.count, downstream: last.downstream + last.count }
 }

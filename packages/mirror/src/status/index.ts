@@ -1,3 +1,2 @@
-// To come from here: readMirrorStatus(flow, filters: StatusFilters): Promise<MirrorStatus>
-// and failOverGroup(flow, groupId, options: FailoverOptions): Promise<FailoverResult>.
+export { failOverGroup, readMirrorStatus } from './mirror-status.ts'
 export type * from './types.ts'

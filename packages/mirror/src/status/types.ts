@@ -1,6 +1,6 @@
 /** Selects what to report. */
 export interface StatusFilters {
-  /** Whether the flow copies a topic, by its name on the source. */
+  /** Applies `topics` and `topics.exclude` to a name on the source. Internal topics and loops need no check. */
   readonly topics: (topic: string) => boolean
   readonly groups: (groupId: string) => boolean
   /** The flow's `offset-syncs.topic.location`. Defaults to `source`. */
@@ -14,6 +14,8 @@ export interface MirrorStatus {
   readonly sourceError: string | null
   readonly topics: readonly TopicStatus[]
   readonly groups: readonly GroupStatus[]
+  /** What could not be read, such as the offset map for lack of an ACL. */
+  readonly warnings: readonly string[]
 }
 
 export interface TopicStatus {
@@ -103,4 +105,5 @@ export interface FailoverResult {
   readonly partitions: readonly (GroupPartitionStatus & {
     readonly action: 'committed' | 'unchanged' | 'kept' | 'untranslated'
   })[]
+  readonly warnings: readonly string[]
 }

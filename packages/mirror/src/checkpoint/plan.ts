@@ -1,0 +1,100 @@
+import {
+  builtInContextOf,
+  type ConfigOf,
+  type ConnectorContext,
+  type TaskPlan,
+} from '@samsa/connect/api'
+import { compileFilter, compileTopicFilter, type NameFilter } from '../flow/filters.ts'
+import { readFlow } from '../flow/flow.ts'
+import { ensureInternalTopic } from '../flow/internal-topics.ts'
+import { Problems, retryMsOf } from '../flow/problems.ts'
+import { intervalMsOf, openAdmin, sleep } from '../flow/waiting.ts'
+import { listConsumerGroups } from '../offsets/cluster-view.ts'
+import type { checkpointKeys } from './keys.table.ts'
+
+export type CheckpointConfig = ConfigOf<typeof checkpointKeys>
+
+const REPLICATION_KEY = 'checkpoints.topic.replication.factor'
+
+/** Throws `ConfigError`. */
+export function compileGroupFilter(config: CheckpointConfig): NameFilter {
+  return compileFilter('groups', config.groups, config['groups.exclude'])
+}
+
+/** Yields a plan whenever the groups that consume the flow's topics change. */
+export async function* planCheckpoints(
+  context: ConnectorContext<CheckpointConfig>,
+  tasksMax: number,
+): AsyncGenerator<TaskPlan> {
+  const { config, properties, signal } = context
+  if (!config.enabled || intervalMsOf(config, 'emit.checkpoints') === Infinity) return yield []
+  const flow = await readFlow(config, properties, builtInContextOf(context))
+  const [isWantedTopic, isWantedGroup] = [compileTopicFilter(config), compileGroupFilter(config)]
+  const [source, target] = [openAdmin(flow.source, signal), openAdmin(flow.target, signal)]
+  const problems = new Problems(context)
+  const refreshMs = intervalMsOf(config, 'refresh.groups')
+  let groups: readonly string[] = []
+  const refresh = async (): Promise<string[]> => {
+    const problem = await ensureInternalTopic(target, {
+      name: flow.policy.checkpointsTopic(flow.source.alias),
+      alias: flow.target.alias,
+      replicationFactor: config[REPLICATION_KEY],
+      replicationKey: REPLICATION_KEY,
+    })
+    const listed = [...(await listConsumerGroups(source)).keys()].filter(isWantedGroup)
+    const outcomes = [...(await source.listGroupOffsets(listed))]
+    const known = new Set(groups)
+    groups = outcomes
+      .filter(([id, it]) =>
+        it.ok ? it.value.some(({ topic }) => isWantedTopic(topic)) : known.has(id),
+      )
+      .map(([id]) => id)
+    const unread = outcomes.flatMap(([id, it]) =>
+      it.ok ? [] : [`cannot read group ${id} on ${flow.source.alias}: ${it.failure.message}`],
+    )
+    return problem === undefined ? unread : [problem, ...unread]
+  }
+  let planText: string | undefined
+  try {
+    for (let attemptsCount = 0; !signal.aborted;) {
+      const result = await problems.attempt(`find the groups of ${flow.source.alias}`, refresh)
+      const plan = assignGroups(groups, tasksMax)
+      // During an outage, the tasks keep their groups.
+      if (result !== 'failed' && JSON.stringify(plan) !== planText) {
+        planText = JSON.stringify(plan)
+        yield plan
+      }
+      if (result === 'done' && refreshMs === Infinity) return
+      if (result === 'done') attemptsCount = 0
+      const retryMs = result === 'done' ? Infinity : retryMsOf(result, attemptsCount++)
+      await sleep(flow.source.clients.admin.clock, Math.min(refreshMs, retryMs), signal)
+    }
+  } finally {
+    source.close()
+    target.close()
+  }
+}
+
+export function assignGroups(groups: readonly string[], tasksMax: number): TaskPlan {
+  const tasksCount = Math.min(tasksMax, groups.length)
+  const sorted = groups.toSorted()
+  return Array.from({ length: tasksCount }, (_, task) => {
+    const own = sorted.filter((_group, at) => at % tasksCount === task)
+    // A list is split at commas and trimmed, and the worker would replace `${…}` in it.
+    const isPlain = (group: string): boolean => /^[^,$]+$/.test(group) && group === group.trim()
+    const encoded = own.filter((group) => !isPlain(group)).map((it) => `=${encodeURIComponent(it)}`)
+    return {
+      'task.assigned.groups': own.filter(isPlain).join(','),
+      ...(encoded.length > 0 && { 'samsa.task.assigned.groups': encoded.join(',') }),
+      'task.index': String(task),
+    }
+  })
+}
+
+export function assignedGroupsOf(
+  config: Pick<CheckpointConfig, 'task.assigned.groups' | 'samsa.task.assigned.groups'>,
+): readonly string[] {
+  // The first character keeps the empty group ID from vanishing.
+  const encoded = config['samsa.task.assigned.groups'].map((it) => decodeURIComponent(it.slice(1)))
+  return [...config['task.assigned.groups'], ...encoded]
+}

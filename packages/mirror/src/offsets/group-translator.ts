@@ -1,0 +1,316 @@
+import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import type { CommittedOffset } from '@samsa/client'
+import type { Flow, Side } from '../flow/flow.ts'
+import { type Checkpoint, decodeCheckpoint } from '../flow/formats.ts'
+import { ClusterView } from './cluster-view.ts'
+import type { MappedRoute } from './offset-map.ts'
+import { OffsetSyncs } from './offset-syncs.ts'
+import type { TopicTail } from './topic-tail.ts'
+import {
+  maxBy,
+  type Point,
+  translateBackward,
+  translateForward,
+  type Translation,
+} from './translate.ts'
+
+/** If the map has not changed for so long while a group is ahead of it, Apache's MirrorMaker may have taken over. */
+const STALE_MAP_MS = 60_000
+
+/** A group's offset, with the topic and partition that it belongs to on the target. */
+export interface TranslatedOffset extends TopicPartition {
+  readonly upstream: number
+  readonly metadata: string
+  /** Undefined if there is no safe translation. */
+  readonly translation: Translation | undefined
+  /** Whether the opposite flow committed `upstream`, so that the offset on the target is the original. */
+  readonly isEcho: boolean
+}
+
+export interface TranslatorOptions {
+  readonly topics: (topic: string) => boolean
+  readonly offsetSyncsLocation?: Side | undefined
+  /** Gets problems that make translation less exact, each time that they occur. */
+  readonly warn?: (message: string) => void
+}
+
+/** Translates the offsets of groups from the source to the target. Its methods must not run concurrently. */
+export class GroupTranslator {
+  readonly source: ClusterView
+  readonly target: ClusterView
+  readonly #flow: Flow
+  readonly #options: TranslatorOptions
+  /** By group, then by the partition on the target. */
+  readonly #checkpoints = new Map<string, Map<string, Checkpoint>>()
+  readonly #syncs = new OffsetSyncs()
+  readonly #syncsTail: TopicTail
+  #areSyncsFresh = false
+
+  constructor(flow: Flow, options: TranslatorOptions) {
+    const { source, target, policy } = flow
+    this.#flow = flow
+    this.#options = options
+    this.source = new ClusterView(source, policy.offsetMapTopic(target.alias))
+    this.target = new ClusterView(target, policy.offsetMapTopic(source.alias))
+    this.#syncsTail =
+      options.offsetSyncsLocation === 'target'
+        ? this.target.tail(policy.offsetSyncsTopic(source.alias), this.#syncs)
+        : this.source.tail(policy.offsetSyncsTopic(target.alias), this.#syncs)
+  }
+
+  get checkpointedGroups(): readonly string[] {
+    return [...this.#checkpoints.keys()]
+  }
+
+  async readCheckpoints(isWanted: (group: string) => boolean): Promise<void> {
+    const topic = this.#flow.policy.checkpointsTopic(this.source.alias)
+    const tail = this.target.tail(topic, {
+      replay: (record) => {
+        const checkpoint = decodeCheckpoint(record)
+        if (checkpoint !== undefined && isWanted(checkpoint.group)) this.addCheckpoint(checkpoint)
+      },
+      clear: () => this.#checkpoints.clear(),
+    })
+    if (!(await tail.catchUp())) this.#warnOfDenied(topic, this.target)
+  }
+
+  /** Returns false if the checkpoint is the same as the last one. */
+  addCheckpoint(checkpoint: Checkpoint): boolean {
+    const ofGroup = this.#checkpoints.get(checkpoint.group) ?? new Map<string, Checkpoint>()
+    const last = ofGroup.get(partitionNameOf(checkpoint))
+    this.#checkpoints.set(checkpoint.group, ofGroup.set(partitionNameOf(checkpoint), checkpoint))
+    const fields = ['upstream', 'downstream', 'metadata'] as const
+    return fields.some((field) => last?.[field] !== checkpoint[field])
+  }
+
+  /** Reads the groups' offsets in the topics of the flow. A group that cannot be read is left out, with a warning. */
+  async readSource(groups: readonly string[]): Promise<Map<string, readonly CommittedOffset[]>> {
+    const { source } = this
+    // In this order, no offset is older than its topic's ID, or newer than the record that marks it as an echo.
+    await source.readTopics()
+    const outcomes = await source.admin.listGroupOffsets(groups)
+    // Without a flow in the opposite direction, the mirror needs no right to this topic.
+    if (source.topics?.has(source.mapTopic) === true && !(await source.readMap()))
+      this.#warnOfDenied(source.mapTopic, source)
+    const offsets = new Map<string, readonly CommittedOffset[]>()
+    for (const [group, outcome] of outcomes) {
+      if (outcome.ok)
+        offsets.set(
+          group,
+          outcome.value.filter((it) => this.#isWanted(it)),
+        )
+      else
+        this.#options.warn?.(
+          `cannot read group ${group} on ${source.alias}: ${outcome.failure.message}`,
+        )
+    }
+    return offsets
+  }
+
+  /** Call it after `readSource`, so that the map is not older than the offsets. */
+  async readTarget(): Promise<void> {
+    const { target } = this
+    await target.readTopics()
+    if (!(await target.readMap())) this.#warnOfDenied(target.mapTopic, target)
+    this.#areSyncsFresh = false
+  }
+
+  /** Translates the result of `readSource`. */
+  async translate(
+    offsets: ReadonlyMap<string, readonly CommittedOffset[]>,
+  ): Promise<Map<string, readonly TranslatedOffset[]>> {
+    const groups = new Map<string, readonly TranslatedOffset[]>()
+    for (const [group, ofGroup] of offsets) {
+      const translated: TranslatedOffset[] = []
+      for (const offset of ofGroup) translated.push(...(await this.#translateOffset(group, offset)))
+      groups.set(group, [...Map.groupBy(translated, partitionNameOf).values()].map(lowestOf))
+    }
+    return this.#fitToTarget(groups)
+  }
+
+  /** Returns what the checkpoints say about groups, for when the source is unreachable. */
+  async recall(groupIds: readonly string[]): Promise<Map<string, readonly TranslatedOffset[]>> {
+    const groups = new Map<string, readonly TranslatedOffset[]>()
+    for (const group of groupIds) {
+      const recalled: TranslatedOffset[] = []
+      for (const checkpoint of this.#checkpoints.get(group)?.values() ?? []) {
+        const { topic, partition, upstream, metadata } = checkpoint
+        const routes = this.target.map.routesTo(checkpoint).filter((it) => this.#isCurrent(it))
+        const route = maxBy(routes, ({ last }) => last.offset)
+        if (!this.#options.topics(route?.route.topic ?? this.#sourceTopicOf(topic))) continue
+        const translation = await this.#verify(checkpoint, route)
+        recalled.push({ topic, partition, upstream, metadata, translation, isEcho: false })
+      }
+      groups.set(group, recalled)
+    }
+    return this.#fitToTarget(groups)
+  }
+
+  /** The routes from a source partition between the topics that exist now, with the most recently written last. */
+  currentRoutesFrom(partition: TopicPartition): readonly MappedRoute[] {
+    return this.target.map
+      .routesFrom(partition)
+      .filter((route) => this.#isCurrent(route))
+      .toSorted((one, other) => one.last.offset - other.last.offset)
+  }
+
+  close(): void {
+    this.source.close()
+    this.target.close()
+  }
+
+  async #translateOffset(group: string, committed: CommittedOffset): Promise<TranslatedOffset[]> {
+    const { partition, offset: upstream, metadata } = committed
+    const isEcho = this.source.map.isSynced({ ...committed, group }, upstream)
+    const common = { upstream, metadata, isEcho }
+    const forward = this.currentRoutesFrom(committed)
+    const backward = this.source.map
+      .routesTo(committed)
+      .filter((route) => this.#isCurrent(route, this.target, this.source))
+    const translated: TranslatedOffset[] = []
+    // With the identity policy, one pair of topics can have been copied in both directions, one after the other.
+    if (lastWriteOf(backward) > lastWriteOf(forward)) {
+      for (const mapped of backward) {
+        const translation = await translateBackward(mapped, upstream)
+        const { route } = mapped
+        translated.push({ ...common, topic: route.topic, partition: route.partition, translation })
+      }
+      return translated
+    }
+    for (const mapped of forward) {
+      const remote = { topic: mapped.route.remoteTopic, partition: mapped.route.remotePartition }
+      const translation = await translateForward(mapped, upstream, forward.at(-1)!.last.to, (gap) =>
+        this.#findPoints(
+          group,
+          committed,
+          remote,
+          gap === 'after-end' ? mapped.last.writtenAt : undefined,
+        ),
+      )
+      translated.push({ ...common, ...remote, translation })
+    }
+    if (translated.length > 0) return translated
+    const remote = { topic: this.#targetTopicOf(committed.topic), partition }
+    // Syncs and checkpoints have no topic IDs, so they must not be used for a topic that is known to be recreated.
+    const isRecreated = this.target.map.routesFrom(committed).length > 0
+    const points = isRecreated ? [] : await this.#findPoints(group, committed, remote)
+    const best = maxBy(points, (point) => point.downstream)
+    return [{ ...common, ...remote, translation: best && inexactly(best, upstream) }]
+  }
+
+  /** Asks Apache's offset syncs and the last checkpoint. For an offset past the map, only later syncs can help. */
+  async #findPoints(
+    group: string,
+    committed: CommittedOffset,
+    remote: TopicPartition,
+    mapEndedAt?: number,
+  ): Promise<Point[]> {
+    const { clock } = this.target.client
+    if (mapEndedAt !== undefined && clock.wallMs() - mapEndedAt < STALE_MAP_MS) return []
+    const points: Point[] = []
+    const last = this.#checkpoints.get(group)?.get(partitionNameOf(remote))
+    if (mapEndedAt === undefined && last !== undefined && last.upstream <= committed.offset)
+      points.push(last)
+    const isRenamed = remote.topic !== this.#flow.policy.remoteTopic(committed.topic)
+    if (isRenamed || remote.partition !== committed.partition) return points
+    if (!this.#areSyncsFresh && !(await this.#syncsTail.catchUp()))
+      this.#options.warn?.(
+        "cannot read Apache's offset syncs topic. Allow the mirror's user to Read and Describe it.",
+      )
+    this.#areSyncsFresh = true
+    const sync = this.#syncs.find(committed, committed.offset, mapEndedAt)
+    return sync === undefined ? points : [...points, sync]
+  }
+
+  /**
+   * Compares a checkpoint with the map. It is never raised, because it may be about an earlier incarnation of the
+   * source topic.
+   */
+  async #verify(checkpoint: Checkpoint, route: MappedRoute | undefined): Promise<Translation> {
+    const { upstream, downstream } = checkpoint
+    if (route === undefined) return inexactly(checkpoint, upstream)
+    const position = this.currentRoutesFrom(route.route).at(-1)!.last.to
+    const now = await translateForward(route, upstream, position, () =>
+      Promise.resolve([checkpoint]),
+    )
+    if (now.offset <= downstream) return now
+    const rereadRecords = now.rereadRecords + now.offset - downstream
+    return { ...now, offset: downstream, isExact: false, rereadRecords }
+  }
+
+  /** An offset outside the target's log would leave the decision to `auto.offset.reset`. */
+  async #fitToTarget(
+    groups: ReadonlyMap<string, readonly TranslatedOffset[]>,
+  ): Promise<Map<string, readonly TranslatedOffset[]>> {
+    const partitions = [...groups.values()].flat()
+    const [starts, ends] = await Promise.all([
+      this.target.listOffsets(partitions, 'earliest'),
+      this.target.listOffsets(partitions, 'latest'),
+    ])
+    const fit = (each: TranslatedOffset): TranslatedOffset => {
+      const [start, end] = [starts.get(partitionNameOf(each)), ends.get(partitionNameOf(each))]
+      const { translation } = each
+      if (translation === undefined) return each
+      if (!this.target.hasPartition(each) || translation.offset > (end ?? Infinity))
+        return { ...each, translation: undefined }
+      const deleted = Math.max(0, (start ?? 0) - translation.offset)
+      const rereadRecords = Math.max(0, translation.rereadRecords - deleted)
+      return {
+        ...each,
+        translation: { ...translation, offset: translation.offset + deleted, rereadRecords },
+      }
+    }
+    return new Map([...groups].map(([group, offsets]) => [group, offsets.map(fit)]))
+  }
+
+  #isWanted(partition: TopicPartition): boolean {
+    if (this.#flow.policy.isInternalTopic(partition.topic)) return false
+    return this.#options.topics(partition.topic) && this.source.hasPartition(partition)
+  }
+
+  #isCurrent({ route }: MappedRoute, from = this.source, to = this.target): boolean {
+    return (
+      from.isCurrent(route.topic, route.topicId) &&
+      to.isCurrent(route.remoteTopic, route.remoteTopicId)
+    )
+  }
+
+  /** A topic that was copied from the target has its earlier name there. */
+  #targetTopicOf(topic: string): string {
+    const { policy, target } = this.#flow
+    const upstream = policy.upstreamOf(topic)
+    return upstream?.alias === target.alias ? upstream.topic : policy.remoteTopic(topic)
+  }
+
+  #sourceTopicOf(topic: string): string {
+    const { policy, source, target } = this.#flow
+    const upstream = policy.upstreamOf(topic)
+    if (upstream?.alias === source.alias) return upstream.topic
+    return `${target.alias}${policy.remoteTopic(topic).slice(source.alias.length)}`
+  }
+
+  #warnOfDenied(topic: string, cluster: ClusterView): void {
+    this.#options.warn?.(
+      `cannot read topic ${topic} on ${cluster.alias}, so translated offsets are not exact. Allow the mirror's user to Read and Describe it.`,
+    )
+  }
+}
+
+function inexactly(point: Point, upstream: number): Translation {
+  const rereadRecords = upstream - point.upstream
+  return { offset: point.downstream, isExact: false, rereadRecords, aheadRecords: 0 }
+}
+
+function lastWriteOf(routes: readonly MappedRoute[]): number {
+  return Math.max(...routes.map(({ last }) => last.writtenAt))
+}
+
+/** If a transform merges or splits partitions, several offsets translate to one partition. Only the lowest is safe. */
+function lowestOf(offsets: readonly TranslatedOffset[]): TranslatedOffset {
+  const offsetOf = ({ translation }: TranslatedOffset): number => translation?.offset ?? -1
+  const lowest = maxBy(offsets, (each) => -offsetOf(each))!
+  const spread = offsetOf(maxBy(offsets, offsetOf)!) - offsetOf(lowest)
+  if (lowest.translation === undefined || spread === 0) return lowest
+  const rereadRecords = lowest.translation.rereadRecords + spread
+  return { ...lowest, translation: { ...lowest.translation, isExact: false, rereadRecords } }
+}

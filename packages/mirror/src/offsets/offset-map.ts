@@ -1,0 +1,167 @@
+import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import {
+  type ChunkId,
+  decodeMapRecord,
+  endOf,
+  type GroupPartition,
+  type LostRange,
+  type MapEntry,
+  routeKeyOf,
+  syncedKeyOf,
+} from './map-format.ts'
+import type { Route, Run } from './run.ts'
+import type { ChunkSummary, RouteChunks } from './translate.ts'
+
+/** How many of a route's latest chunks stay in memory. Most groups are inside them. */
+const RECENT_CHUNKS_MAX = 2
+/** How many older chunks stay in memory after they were read again, for all routes. */
+const LOADED_CHUNKS_MAX = 256
+
+export interface StoredRecord {
+  readonly offset: number
+  readonly timestamp: number
+  readonly key: Uint8Array | null
+  readonly value: Uint8Array | null
+}
+
+export interface StoredChunk extends ChunkSummary, ChunkId {
+  /** The offset and timestamp of the chunk's record in the offset map topic. */
+  readonly offset: number
+  readonly writtenAt: number
+}
+
+export interface MappedRoute extends RouteChunks<StoredChunk> {
+  readonly route: Route
+  readonly last: StoredChunk
+}
+
+interface RouteState {
+  readonly route: Route
+  readonly chunks: StoredChunk[]
+  /** The encoded records of the latest chunks, by offset. They take a tenth of the memory of decoded ones. */
+  readonly recent: Map<number, StoredRecord>
+}
+
+interface Synced {
+  readonly group: string
+  readonly offsets: readonly number[]
+  readonly writtenAt: number
+}
+
+/** An index of the offset map topic. */
+export class OffsetMap {
+  /** Both by the key of their record. */
+  readonly lost: Map<string, LostRange & { readonly route: Route }> = new Map()
+  readonly synced: Map<string, Synced> = new Map()
+  readonly #routes = new Map<string, RouteState>()
+  readonly #bySource = new Map<string, RouteState[]>()
+  readonly #byRemote = new Map<string, RouteState[]>()
+  readonly #loaded = new Map<number, readonly Run[] | undefined>()
+  readonly #readRecord: (offset: number) => Promise<StoredRecord | undefined>
+
+  /** `readRecord` returns the topic's first record at or after an offset. */
+  constructor(readRecord: (offset: number) => Promise<StoredRecord | undefined>) {
+    this.#readRecord = readRecord
+  }
+
+  replay(record: StoredRecord): void {
+    const entry = decodeMapRecord(record)
+    if (entry === undefined) return
+    if (entry.type === 'chunk') this.#replayChunk(entry, record)
+    else if (entry.content === undefined) this[entry.type].delete(entry.key)
+    else if (entry.type === 'lost')
+      this.lost.set(entry.key, { ...entry.content, route: entry.route })
+    else {
+      const synced = { group: entry.group, offsets: entry.content, writtenAt: record.timestamp }
+      this.synced.set(entry.key, synced)
+    }
+  }
+
+  clear(): void {
+    const { lost, synced } = this
+    for (const map of [lost, synced, this.#routes, this.#bySource, this.#byRemote, this.#loaded])
+      map.clear()
+  }
+
+  /** These three include the routes of deleted topics. */
+  allRoutes(): readonly MappedRoute[] {
+    return this.#view([...this.#routes.values()])
+  }
+
+  routesFrom(source: TopicPartition): readonly MappedRoute[] {
+    return this.#view(this.#bySource.get(partitionNameOf(source)))
+  }
+
+  routesTo(remote: TopicPartition): readonly MappedRoute[] {
+    return this.#view(this.#byRemote.get(partitionNameOf(remote)))
+  }
+
+  /** Whether a group's offset on the target was committed by the mirror. */
+  isSynced(at: GroupPartition, offset: number): boolean {
+    return this.synced.get(syncedKeyOf(at))?.offsets.includes(offset) === true
+  }
+
+  #replayChunk(entry: MapEntry & { type: 'chunk' }, record: StoredRecord): void {
+    const { route, from, downstream, firstCopy, content: chunk } = entry
+    const { chunks, recent } = this.#stateOf(route)
+    const at = chunks.findLastIndex(
+      (each) =>
+        each.from === from && each.downstream === downstream && each.firstCopy === firstCopy,
+    )
+    if (at >= 0) recent.delete(chunks.splice(at, 1)[0]!.offset)
+    if (chunk === undefined) return
+    const { runs, ...summary } = chunk
+    const { offset, timestamp } = record
+    const recordCount = runs.reduce((sum, run) => sum + run.count, 0)
+    chunks.push({
+      ...summary,
+      firstCopy,
+      end: endOf(chunk),
+      recordCount,
+      offset,
+      writtenAt: timestamp,
+    })
+    // The copies let go of the fetched buffer.
+    const copy = { key: new Uint8Array(record.key!), value: new Uint8Array(record.value!) }
+    recent.set(offset, { offset, timestamp, ...copy })
+    if (recent.size > RECENT_CHUNKS_MAX) recent.delete(recent.keys().next().value!)
+  }
+
+  #stateOf(route: Route): RouteState {
+    const known = this.#routes.get(routeKeyOf(route))
+    if (known !== undefined) return known
+    const state: RouteState = { route, chunks: [], recent: new Map() }
+    const source = partitionNameOf(route)
+    const remote = partitionNameOf({ topic: route.remoteTopic, partition: route.remotePartition })
+    this.#routes.set(routeKeyOf(route), state)
+    this.#bySource.set(source, [...(this.#bySource.get(source) ?? []), state])
+    this.#byRemote.set(remote, [...(this.#byRemote.get(remote) ?? []), state])
+    return state
+  }
+
+  #view(states: readonly RouteState[] = []): readonly MappedRoute[] {
+    return states
+      .filter(({ chunks }) => chunks.length > 0)
+      .map(({ route, chunks, recent }) => ({
+        route,
+        chunks,
+        last: chunks.at(-1)!,
+        loadRuns: async ({ offset }) => runsOf(recent.get(offset)) ?? (await this.#load(offset)),
+      }))
+  }
+
+  async #load(offset: number): Promise<readonly Run[] | undefined> {
+    if (this.#loaded.has(offset)) return this.#loaded.get(offset)
+    const record = await this.#readRecord(offset)
+    const runs = record?.offset === offset ? runsOf(record) : undefined
+    this.#loaded.set(offset, runs)
+    if (this.#loaded.size > LOADED_CHUNKS_MAX)
+      this.#loaded.delete(this.#loaded.keys().next().value!)
+    return runs
+  }
+}
+
+function runsOf(record: StoredRecord | undefined): readonly Run[] | undefined {
+  const entry = record && decodeMapRecord(record)
+  return entry?.type === 'chunk' ? entry.content?.runs : undefined
+}

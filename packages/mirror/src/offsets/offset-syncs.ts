@@ -1,0 +1,60 @@
+import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import { decodeOffsetSync } from '../flow/formats.ts'
+import type { StoredRecord } from './offset-map.ts'
+import { maxBy, type Point } from './translate.ts'
+
+const PARTITION_SYNCS_MAX = 64
+
+interface Sync extends Point {
+  readonly writtenAt: number
+}
+
+/** A sample of Apache's offset syncs, for offsets that the offset map does not cover. */
+export class OffsetSyncs {
+  readonly #partitions = new Map<string, Sync[]>()
+
+  replay(record: StoredRecord): void {
+    const sync = decodeOffsetSync(record)
+    if (sync === undefined) return
+    const { upstream, downstream } = sync
+    const known = this.#partitions.get(partitionNameOf(sync)) ?? []
+    const last = known.at(-1)
+    // Syncs have no topic IDs, so a step back may mean that either topic was recreated.
+    const isRewind =
+      last !== undefined && (upstream <= last.upstream || downstream < last.downstream)
+    const syncs = isRewind ? [] : known
+    syncs.push({ upstream, downstream, writtenAt: record.timestamp })
+    if (syncs.length > PARTITION_SYNCS_MAX) dropOne(syncs)
+    this.#partitions.set(partitionNameOf(sync), syncs)
+  }
+
+  clear(): void {
+    this.#partitions.clear()
+  }
+
+  /** Finds the closest safe point for an offset, among the syncs that were written after a time. */
+  find(
+    partition: TopicPartition,
+    upstream: number,
+    writtenAfter: number = -Infinity,
+  ): Point | undefined {
+    const sync = this.#partitions
+      .get(partitionNameOf(partition))
+      ?.findLast((each) => each.upstream <= upstream && each.writtenAt > writtenAfter)
+    if (sync === undefined) return undefined
+    // Nothing is known about the records after the synced one, except that they follow it.
+    const step = sync.upstream === upstream ? 0 : 1
+    return { upstream: sync.upstream + step, downstream: sync.downstream + step }
+  }
+}
+
+/** Keeps the first sync and the last, and gaps that grow with the distance from the last, where most groups are. */
+function dropOne(syncs: Sync[]): void {
+  const end = syncs.at(-1)!.upstream
+  const inner = syncs.slice(1, -1).map((_, index) => index + 1)
+  const dropped = maxBy(inner, (at) => {
+    const [before, after] = [syncs[at - 1]!.upstream, syncs[at + 1]!.upstream]
+    return (end - after) / (after - before)
+  })
+  syncs.splice(dropped!, 1)
+}

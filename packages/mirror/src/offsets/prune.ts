@@ -1,0 +1,66 @@
+import { partitionNameOf } from '@samsa/base'
+import type { Flow } from '../flow/flow.ts'
+import { ClusterView, listConsumerGroups } from './cluster-view.ts'
+import { chunkKeyOf, encodeTombstone } from './map-format.ts'
+import type { MappedRoute, OffsetMap } from './offset-map.ts'
+
+export const PRUNE_INTERVAL_MS = 3_600_000
+/** How long lost ranges, and the entries of deleted topics and groups, stay in the map. */
+const RETENTION_MS = 7 * 86_400_000
+/** With 256 runs in a chunk, a partition's last million transactions or gaps are translated exactly. */
+const ROUTE_CHUNKS_MAX = 4096
+
+export interface PruneFacts {
+  readonly nowMs: number
+  /** Whether both topics of a route still exist, with the same IDs. */
+  isCurrent(route: MappedRoute): boolean
+  /** By `partitionNameOf`. */
+  readonly sourceLogStarts: ReadonlyMap<string, number>
+  hasGroup(group: string): boolean
+}
+
+/** Deletes the records of a flow's offset map that no group can need any more. Rejects with `ClientError`. */
+export async function pruneOffsetMap(flow: Flow, signal: AbortSignal): Promise<void> {
+  const source = new ClusterView(flow.source, flow.policy.offsetMapTopic(flow.target.alias))
+  const target = new ClusterView(flow.target, flow.policy.offsetMapTopic(flow.source.alias))
+  const close = (): void => [source, target].forEach((view) => view.close())
+  signal.addEventListener('abort', close)
+  try {
+    // The map is read first, so that it has no topic that is newer than the lists of topics.
+    await target.readMap()
+    await Promise.all([source.readTopics(), target.readTopics()])
+    const partitions = target.map.allRoutes().map(({ route }) => route)
+    const groups = await listConsumerGroups(target.admin)
+    const keys = findObsoleteKeys(target.map, {
+      nowMs: target.client.clock.wallMs(),
+      isCurrent: ({ route }) =>
+        source.isCurrent(route.topic, route.topicId) &&
+        target.isCurrent(route.remoteTopic, route.remoteTopicId),
+      sourceLogStarts: await source.listOffsets(partitions, 'earliest'),
+      hasGroup: (group) => groups.has(group),
+    })
+    if (keys.length > 0) await target.writeMap(keys.map(encodeTombstone))
+  } finally {
+    signal.removeEventListener('abort', close)
+    close()
+  }
+}
+
+export function findObsoleteKeys(map: OffsetMap, facts: PruneFacts): string[] {
+  const isOld = (timeMs: number): boolean => facts.nowMs - timeMs > RETENTION_MS
+  const chunks = map.allRoutes().flatMap((mapped) => {
+    const { route, last } = mapped
+    const logStart = facts.sourceLogStarts.get(partitionNameOf(route)) ?? 0
+    const excess = mapped.chunks.length - ROUTE_CHUNKS_MAX
+    // The last chunk of an existing topic stays, because it has the mirror's position.
+    const obsolete = facts.isCurrent(mapped)
+      ? mapped.chunks.slice(0, -1).filter((chunk, index) => index < excess || chunk.to < logStart)
+      : mapped.chunks.filter(() => isOld(last.writtenAt))
+    return obsolete.map((chunk) => chunkKeyOf(route, chunk))
+  })
+  const lost = [...map.lost].filter(([, range]) => isOld(range.noticedAt))
+  const synced = [...map.synced].filter(
+    ([, it]) => isOld(it.writtenAt) && !facts.hasGroup(it.group),
+  )
+  return [...chunks, ...[...lost, ...synced].map(([key]) => key)]
+}

@@ -1,0 +1,80 @@
+import { partitionNameOf } from '@samsa/base'
+import { ClientError, valueOf } from '@samsa/client'
+import type { ClusterView } from './cluster-view.ts'
+import type { TranslatedOffset } from './group-translator.ts'
+import { encodeSynced } from './map-format.ts'
+
+export interface SyncOptions {
+  readonly allowsRewind?: boolean | undefined
+  readonly isDryRun?: boolean | undefined
+  readonly warn?: ((message: string) => void) | undefined
+}
+
+export interface SyncedOffset extends TranslatedOffset {
+  /** The group's offset on the target before the sync. */
+  readonly before: number | undefined
+  readonly action: 'committed' | 'unchanged' | 'kept' | 'untranslated'
+}
+
+/** Commits translated offsets on the target. Rejects with NON_EMPTY_GROUP if the group has members there. */
+export async function syncGroup(
+  target: ClusterView,
+  group: string,
+  offsets: readonly TranslatedOffset[],
+  options: SyncOptions,
+): Promise<readonly SyncedOffset[]> {
+  const committed = valueOf((await target.admin.listGroupOffsets([group])).get(group)!)
+  const current = new Map(committed.map((each) => [partitionNameOf(each), each.offset]))
+  const results = offsets.map((each) => {
+    const before = current.get(partitionNameOf(each))
+    return { ...each, before, action: chooseAction(each, before, options) }
+  })
+  const changes = results.filter(({ action }) => action === 'committed')
+  if (changes.length === 0 || options.isDryRun === true) return results
+  await markAsSynced(target, group, changes, options)
+  const commits = changes.map(({ topic, partition, metadata, translation }) => ({
+    topic,
+    partition,
+    metadata,
+    offset: translation!.offset,
+  }))
+  for (const outcome of await target.admin.alterGroupOffsets(group, commits)) valueOf(outcome)
+  return results
+}
+
+function chooseAction(
+  { translation, isEcho }: TranslatedOffset,
+  before: number | undefined,
+  { allowsRewind = false }: SyncOptions,
+): SyncedOffset['action'] {
+  if (translation === undefined) return 'untranslated'
+  if (before === undefined) return 'committed'
+  if (before === translation.offset) return 'unchanged'
+  return isEcho || (before > translation.offset && !allowsRewind) ? 'kept' : 'committed'
+}
+
+/**
+ * Lets the opposite flow recognize these offsets, which it must not sync back: that would undo a rewind on the source.
+ * The offset that they replace stays marked, because the commit may fail.
+ */
+async function markAsSynced(
+  target: ClusterView,
+  group: string,
+  changes: readonly SyncedOffset[],
+  { warn }: SyncOptions,
+): Promise<void> {
+  if (target.topics?.has(target.mapTopic) !== true) return
+  const records = changes.map(({ topic, partition, before, translation }) => {
+    const at = { group, topic, partition }
+    const earlier = before !== undefined && target.map.isSynced(at, before) ? [before] : []
+    return encodeSynced(at, [...earlier, translation!.offset])
+  })
+  try {
+    await target.writeMap(records)
+  } catch (error) {
+    if (!(error instanceof ClientError) || error.code !== 'CLIENT_REFUSED') throw error
+    warn?.(
+      `cannot write to topic ${target.mapTopic} on ${target.alias}, so a flow in the opposite direction may sync offsets back: ${error.message}`,
+    )
+  }
+}

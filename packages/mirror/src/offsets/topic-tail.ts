@@ -1,0 +1,147 @@
+import type { Clock, TopicPartition, Uuid } from '@samsa/base'
+import {
+  ClientError,
+  type ConsumedRecord,
+  isRetriable,
+  type PartitionReader,
+  valueOf,
+} from '@samsa/client'
+import { ErrorCode } from '@samsa/protocol'
+
+const ATTEMPTS_MAX = 10
+const RETRY_MS = 500
+/** An open transaction hides the committed records after it. Those of an exactly-once mirror are short. */
+const TRANSACTION_WAIT_MS_MAX = 2000
+const TRANSACTION_POLL_MS = 50
+
+/** A client with which the internal topics of one cluster are read. Its isolation level is `read_committed`. */
+export interface TailClient {
+  readonly reader: PartitionReader
+  readonly clock: Clock
+}
+
+export interface TailState {
+  replay(record: ConsumedRecord): void
+  /** The topic was deleted or recreated. */
+  clear(): void
+}
+
+/** Reads partition 0 of an internal topic on demand, each time from where it stopped. */
+export class TopicTail {
+  readonly #client: TailClient
+  readonly #partition: TopicPartition
+  readonly #state: TailState
+  #topicId: Uuid | undefined
+  #position = 0
+
+  constructor(client: TailClient, topic: string, state: TailState) {
+    this.#client = client
+    this.#partition = { topic, partition: 0 }
+    this.#state = state
+  }
+
+  /** Replays the new records. A missing topic has none. Resolves with false if the client may not read the topic. */
+  async catchUp(): Promise<boolean> {
+    try {
+      await this.#retry(() => this.#readToEnd())
+      return true
+    } catch (error) {
+      if (error instanceof ClientError && error.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+        return false
+      throw error
+    }
+  }
+
+  /** Reads a record again that `catchUp` has replayed, or the next one if it has been compacted away. */
+  readRecord(offset: number): Promise<ConsumedRecord | undefined> {
+    const { reader } = this.#client
+    return this.#retry(async (isRetry) => {
+      if (isRetry) await reader.describeTopics([this.#partition.topic])
+      return readFirstRecord(reader, { ...this.#partition, topicId: this.#topicId!, offset })
+    })
+  }
+
+  async #readToEnd(): Promise<void> {
+    const { reader, clock } = this.#client
+    const { topic } = this.#partition
+    const described = (await reader.describeTopics([topic])).get(topic)!
+    const isMissing =
+      !described.ok && described.failure.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    const topicId = isMissing ? undefined : valueOf(described).topicId
+    if (topicId !== this.#topicId) {
+      this.#state.clear()
+      this.#topicId = topicId
+      this.#position = 0
+    }
+    if (topicId === undefined) return
+    const [[start], [end]] = await Promise.all([
+      reader.offsets([this.#partition], 'earliest'),
+      reader.offsets([this.#partition], 'latest', 'read_uncommitted'),
+    ])
+    this.#position = Math.max(this.#position, start!)
+    for (let waitedMs = 0; this.#position < end! && waitedMs < TRANSACTION_WAIT_MS_MAX;) {
+      const offset = this.#position
+      this.#position = await visitRecords(reader, { ...this.#partition, topicId, offset }, (it) => {
+        this.#state.replay(it)
+        return true
+      })
+      if (this.#position > offset) continue
+      await pause(clock, TRANSACTION_POLL_MS)
+      waitedMs += TRANSACTION_POLL_MS
+    }
+  }
+
+  async #retry<Value>(attempt: (isRetry: boolean) => Promise<Value>): Promise<Value> {
+    for (let count = 1; ; count++) {
+      try {
+        return await attempt(count > 1)
+      } catch (error) {
+        // The client has already retried a call that timed out.
+        if (!isRetriable(error) || error.code === 'CLIENT_TIMED_OUT' || count === ATTEMPTS_MAX)
+          throw error
+        await pause(this.#client.clock, RETRY_MS)
+      }
+    }
+  }
+}
+
+interface ReadPosition extends TopicPartition {
+  readonly topicId: Uuid
+  readonly offset: number
+}
+
+/** Fetches once, so it finds nothing if a whole response has only markers and aborted records. */
+export async function readFirstRecord(
+  reader: PartitionReader,
+  from: ReadPosition,
+): Promise<ConsumedRecord | undefined> {
+  let first: ConsumedRecord | undefined
+  await visitRecords(reader, from, (record) => {
+    first = record
+    return false
+  })
+  return first
+}
+
+/** Fetches once, and returns the offset at which to continue. */
+async function visitRecords(
+  reader: PartitionReader,
+  from: ReadPosition,
+  onRecord: (record: ConsumedRecord) => boolean,
+): Promise<number> {
+  const name = `${from.topic}-${from.partition}`
+  const leaderId = reader.leaderOf(from)
+  if (leaderId < 0)
+    throw new ClientError(
+      'CLIENT_REFUSED',
+      `${name} has no leader.`,
+      ErrorCode.LEADER_NOT_AVAILABLE,
+    )
+  const [result] = await reader.fetch(leaderId, [{ ...from, lastEpoch: -1 }], 0)
+  if (result?.error !== undefined) throw result.error
+  return result?.visit({ onRecord, onCorruptBatch: () => {} }).offset ?? from.offset
+}
+
+function pause(clock: Clock, delayMs: number): Promise<void> {
+  return new Promise((resolve) => clock.setTimer(delayMs, resolve))
+}

@@ -1,0 +1,213 @@
+// Translation along one route. A record can be on the target several times, so several chunks can cover one offset.
+import type { Chunk } from './map-format.ts'
+import type { Run } from './run.ts'
+
+/** A chunk without its runs, which are loaded only if an offset falls inside it. */
+export interface ChunkSummary extends Omit<Chunk, 'runs'> {
+  /** The offsets after the chunk's last record. */
+  readonly end: Point
+  readonly recordCount: number
+}
+
+/** An offset on the source, and one on the target that it may safely be translated to. */
+export type Point = Omit<Run, 'count'>
+
+export interface RouteChunks<Summary extends ChunkSummary = ChunkSummary> {
+  /** In the order in which they were last written. Never empty. */
+  readonly chunks: readonly Summary[]
+  /** Resolves with undefined if the chunk has been deleted meanwhile. */
+  readonly loadRuns: (chunk: Summary) => Promise<readonly Run[] | undefined>
+}
+
+export interface Translation {
+  readonly offset: number
+  readonly isExact: boolean
+  /** About how many records a consumer would get again. */
+  readonly rereadRecords: number
+  /** How many of these the mirror has not copied yet. */
+  readonly aheadRecords: number
+}
+
+/** Returns what else is known about an offset that no chunk covers: before the last chunk, or after it. */
+export type FindPoints = (gap: 'before-end' | 'after-end') => Promise<readonly Point[]>
+
+type Side = keyof Point
+
+/**
+ * Returns the highest target offset from which every record at or after `upstream` has a copy. `position` is how far
+ * the mirror has read the source partition.
+ */
+export async function translateForward<Summary extends ChunkSummary>(
+  route: RouteChunks<Summary>,
+  upstream: number,
+  position: number,
+  findPoints: FindPoints,
+): Promise<Translation> {
+  let offset = Infinity
+  let isCovered = false
+  let isExact = true
+  for (const { chunk, from } of coverFrom(route.chunks, upstream)) {
+    isCovered ||= from === upstream
+    if (chunk.downstream < offset)
+      offset = Math.min(offset, (await locate(route, chunk, 'upstream', from)).downstream)
+  }
+  let aheadRecords = Math.max(0, upstream - position)
+  let rereadRecords = 0
+  if (!isCovered) {
+    const gap = await translateInGap(route.chunks, upstream, findPoints)
+    offset = Math.min(offset, gap.offset)
+    rereadRecords = gap.rereadRecords
+    isExact = gap.isExact
+    if (gap.isAfterMirror) aheadRecords = 0
+  }
+  rereadRecords += aheadRecords
+  rereadRecords += await countBetween(route, 'upstream', { upstream, downstream: offset })
+  return { offset, isExact: isExact && rereadRecords === 0, rereadRecords, aheadRecords }
+}
+
+/**
+ * Returns the source offset before which a group at `downstream` has seen every record. Undefined if the records at
+ * `downstream` were copied before the map begins.
+ */
+export async function translateBackward<Summary extends ChunkSummary>(
+  route: RouteChunks<Summary>,
+  downstream: number,
+): Promise<Translation | undefined> {
+  const { chunks } = route
+  const first = maxBy(chunks, (chunk) => -chunk.downstream)!
+  if (downstream < first.downstream && !first.isFirst) return undefined
+  const later = chunks.filter((chunk) => chunk.end.downstream >= downstream)
+  const isCovered = later.some((chunk) => chunk.downstream <= downstream)
+  const earlier = chunks.filter((chunk) => chunk.end.downstream < downstream)
+  const before = isCovered ? undefined : maxBy(earlier, (chunk) => chunk.end.downstream)
+  // The last chunk counts too, because the mirror will copy everything after it, perhaps for the second time.
+  let offset = before?.end.upstream ?? Infinity
+  for (const chunk of [...later, chunks.at(-1)!]) {
+    if (chunk.from < offset)
+      offset = Math.min(offset, (await locate(route, chunk, 'downstream', downstream)).upstream)
+  }
+  // One offset after the last known record is normally the marker of the mirror's transaction.
+  const unknown = before === undefined ? 0 : downstream - before.end.downstream - 1
+  const rereadRecords =
+    unknown + (await countBetween(route, 'downstream', { upstream: offset, downstream }))
+  return { offset, isExact: rereadRecords === 0, rereadRecords, aheadRecords: 0 }
+}
+
+/**
+ * Divides the source offsets from `upstream` on among the chunks. A later chunk replaces an earlier one only where
+ * they overlap: until a repeated copy has caught up, the remaining records exist only in the first copy.
+ */
+function* coverFrom<Summary extends ChunkSummary>(
+  chunks: readonly Summary[],
+  upstream: number,
+): Generator<{ readonly chunk: Summary; readonly from: number }> {
+  let uncovered = [{ from: upstream, to: Infinity }]
+  for (const chunk of chunks.toReversed()) {
+    if (chunk.to <= upstream || chunk.from === chunk.to) continue
+    const rest: typeof uncovered = []
+    for (const { from, to } of uncovered) {
+      if (chunk.from < to && from < chunk.to) yield { chunk, from: Math.max(from, chunk.from) }
+      if (from < chunk.from) rest.push({ from, to: Math.min(to, chunk.from) })
+      if (chunk.to < to) rest.push({ from: Math.max(from, chunk.to), to })
+    }
+    uncovered = rest
+  }
+}
+
+/** Translates an offset that was copied by another mirror, whose chunk is deleted, or that is not copied yet. */
+async function translateInGap(
+  chunks: readonly ChunkSummary[],
+  upstream: number,
+  findPoints: FindPoints,
+): Promise<Omit<Translation, 'aheadRecords'> & { readonly isAfterMirror?: boolean }> {
+  const exactly = (offset: number) => ({ offset, isExact: true, rereadRecords: 0 })
+  const before = maxBy(chunks, (chunk) => (chunk.to <= upstream ? chunk.to : undefined))
+  const after = maxBy(chunks, (chunk) => (chunk.from > upstream ? -chunk.from : undefined))
+  if (before?.to === upstream) return exactly(before.end.downstream)
+  if (before === undefined && after!.isFirst) return exactly(after!.downstream)
+  const limit = after?.downstream ?? Infinity
+  const start = before
+    ? { upstream: before.to, downstream: before.end.downstream }
+    : { upstream: after!.from - limit, downstream: 0 }
+  if (start.downstream >= limit) return exactly(limit)
+  // The bounds reject what remains from an earlier incarnation of either topic.
+  const points = (await findPoints(after === undefined ? 'after-end' : 'before-end')).filter(
+    (point) =>
+      point.upstream <= upstream &&
+      point.downstream > start.downstream &&
+      point.downstream <= limit,
+  )
+  const best = maxBy(points, (point) => point.downstream)
+  if (after === undefined && best === undefined) return exactly(start.downstream)
+  const point = best ?? start
+  const rereadRecords = Math.max(0, Math.min(upstream - point.upstream, limit - point.downstream))
+  return {
+    offset: point.downstream,
+    isExact: false,
+    rereadRecords,
+    isAfterMirror: after === undefined,
+  }
+}
+
+/** Counts the copies that are before the point on one side, but not on the other. */
+async function countBetween<Summary extends ChunkSummary>(
+  route: RouteChunks<Summary>,
+  side: Side,
+  point: Point,
+): Promise<number> {
+  const other = side === 'upstream' ? 'downstream' : 'upstream'
+  let total = 0
+  for (const chunk of route.chunks) {
+    if (startOf(chunk)[side] >= point[side] || chunk.end[other] <= point[other]) continue
+    const before = await locate(route, chunk, side, point[side])
+    const beforeOnOther = await locate(route, chunk, other, point[other])
+    total += Math.max(0, (before.count ?? chunk.recordCount) - (beforeOnOther.count ?? 0))
+  }
+  return total
+}
+
+/**
+ * Finds the offsets after a chunk's last record before `offset`, and counts the records up to there. Unlike the next
+ * record's offsets, these do not change as copying continues, and skip nothing that another producer wrote since.
+ */
+async function locate<Summary extends ChunkSummary>(
+  { loadRuns }: RouteChunks<Summary>,
+  chunk: Summary,
+  side: Side,
+  offset: number,
+): Promise<Point & { readonly count: number | undefined }> {
+  let found = { ...startOf(chunk), count: 0 }
+  if (offset <= found[side]) return found
+  if (offset >= chunk.end[side]) return { ...chunk.end, count: chunk.recordCount }
+  const runs = await loadRuns(chunk)
+  if (runs === undefined) return { ...found, count: undefined }
+  for (const run of runs) {
+    const count = Math.min(offset - run[side], run.count)
+    if (count <= 0) break
+    const { upstream, downstream } = run
+    found = {
+      upstream: upstream + count,
+      downstream: downstream + count,
+      count: found.count + count,
+    }
+  }
+  return found
+}
+
+function startOf({ from, downstream }: ChunkSummary): Point {
+  return { upstream: from, downstream }
+}
+
+/** The last of the items with the highest score. Items without a score are left out. */
+export function maxBy<Item>(
+  items: readonly Item[],
+  scoreOf: (item: Item) => number | undefined,
+): Item | undefined {
+  let best: Item | undefined
+  let highest = -Infinity
+  for (const item of items) {
+    const score = scoreOf(item)
+    if (score !== undefined && score >= highest) [best, highest] = [item, score]
+  }
+  return best
+}

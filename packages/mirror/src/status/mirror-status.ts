@@ -1,0 +1,118 @@
+import { ClientError } from '@samsa/client'
+import { ErrorCode } from '@samsa/protocol'
+import type { Flow } from '../flow/flow.ts'
+import { listConsumerGroups } from '../offsets/cluster-view.ts'
+import { GroupTranslator, type TranslatedOffset } from '../offsets/group-translator.ts'
+import { syncGroup } from '../offsets/sync-group.ts'
+import { assessGroup, toPartitionStatus } from './group-status.ts'
+import { readTopicStatuses } from './topic-status.ts'
+import type { FailoverOptions, FailoverResult, MirrorStatus, StatusFilters } from './types.ts'
+
+interface Groups {
+  readonly sourceError: string | null
+  readonly translated: ReadonlyMap<string, readonly TranslatedOffset[]>
+  /** Whether each group has members on the source. Undefined if the source is unreachable. */
+  readonly onSource: ReadonlyMap<string, boolean> | undefined
+  readonly onTarget: ReadonlyMap<string, boolean>
+}
+
+/** Reports a flow's lag, and which groups can fail over. Rejects with `ClientError` if the target is unreachable. */
+export async function readMirrorStatus(flow: Flow, filters: StatusFilters): Promise<MirrorStatus> {
+  const warnings = new Set<string>()
+  const translator = new GroupTranslator(flow, { ...filters, warn: (it) => warnings.add(it) })
+  const { target } = translator
+  try {
+    const { sourceError, translated, onSource, onTarget } = await readGroups(
+      translator,
+      filters.groups,
+    )
+    const ids = [...translated.keys()].filter((id) => translated.get(id)!.length > 0).sort()
+    const committed = await target.admin.listGroupOffsets(ids)
+    const groups = ids.map((groupId) =>
+      assessGroup({
+        groupId,
+        offsets: translated.get(groupId)!,
+        committed: committed.get(groupId)!,
+        isActiveOnSource: onSource === undefined ? null : onSource.get(groupId) === true,
+        isActiveOnTarget: onTarget.get(groupId) === true,
+        isSynced: (at, offset) => target.map.isSynced({ ...at, group: groupId }, offset),
+      }),
+    )
+    const topics = await readTopicStatuses(flow, translator, filters.topics, sourceError === null)
+    const aliases = { source: flow.source.alias, target: flow.target.alias }
+    return { ...aliases, sourceError, topics, groups, warnings: [...warnings] }
+  } finally {
+    translator.close()
+  }
+}
+
+/**
+ * Commits a group's translated offsets on the target now. They come from the source, or from the checkpoints if it is
+ * unreachable. Rejects with `ClientError`, whose error code is NON_EMPTY_GROUP if the group has members on the target.
+ */
+export async function failOverGroup(
+  flow: Flow,
+  groupId: string,
+  options: FailoverOptions,
+): Promise<FailoverResult> {
+  const warnings = new Set<string>()
+  const warn = (message: string): void => void warnings.add(message)
+  const translator = new GroupTranslator(flow, { ...options, warn })
+  try {
+    const { sourceError, translated, onSource, onTarget } = await readGroups(
+      translator,
+      (id) => id === groupId,
+    )
+    if (onTarget.get(groupId) === true) {
+      const message = `group ${groupId} has members on ${flow.target.alias}. Stop them before you change its offsets.`
+      throw new ClientError('CLIENT_REFUSED', message, ErrorCode.NON_EMPTY_GROUP)
+    }
+    const offsets = translated.get(groupId) ?? []
+    const synced = await syncGroup(translator.target, groupId, offsets, { ...options, warn })
+    return {
+      groupId,
+      sourceError,
+      isActiveOnSource: onSource === undefined ? null : onSource.get(groupId) === true,
+      partitions: synced.map((it) => ({ ...toPartitionStatus(it, it.before), action: it.action })),
+      warnings: [...warnings],
+    }
+  } finally {
+    translator.close()
+  }
+}
+
+async function readGroups(
+  translator: GroupTranslator,
+  isWanted: (groupId: string) => boolean,
+): Promise<Groups> {
+  const { source, target } = translator
+  await target.admin.connect()
+  await translator.readCheckpoints(isWanted)
+  const live = await (async () => {
+    // Unlike the other calls, this one does not retry until the timeout.
+    await source.admin.connect()
+    const onSource = await listConsumerGroups(source.admin)
+    return { onSource, offsets: await translator.readSource([...onSource.keys()].filter(isWanted)) }
+  })().catch((error: unknown) => {
+    if (error instanceof ClientError) return error
+    throw error
+  })
+  await translator.readTarget()
+  const onTarget = await listConsumerGroups(target.admin)
+  if (live instanceof ClientError) {
+    const translated = await translator.recall(translator.checkpointedGroups)
+    return { sourceError: live.message, translated, onSource: undefined, onTarget }
+  }
+  const translated = await translator.translate(live.offsets)
+  // A group whose coordinator is offline has its checkpoints too.
+  const unread = translator.checkpointedGroups.filter(
+    (id) => live.onSource.has(id) && !translated.has(id),
+  )
+  const recalled = await translator.recall(unread)
+  return {
+    sourceError: null,
+    translated: new Map([...translated, ...recalled]),
+    onSource: live.onSource,
+    onTarget,
+  }
+}

@@ -1,0 +1,116 @@
+import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import { ClientError } from '@samsa/client'
+import type { Flow } from '../flow/flow.ts'
+import { type ClusterView, mapInSlices } from '../offsets/cluster-view.ts'
+import type { GroupTranslator } from '../offsets/group-translator.ts'
+import { readFirstRecord } from '../offsets/topic-tail.ts'
+import type { PartitionStatus, TopicStatus } from './types.ts'
+
+/** Compares the mirror's positions with the source. The translator has read the topics and the map. */
+export async function readTopicStatuses(
+  flow: Flow,
+  translator: GroupTranslator,
+  isWanted: (topic: string) => boolean,
+  isSourceUp: boolean,
+): Promise<readonly TopicStatus[]> {
+  const { source, target } = translator
+  const { policy } = flow
+  const counts = new Map<string, number>()
+  if (isSourceUp) {
+    for (const { name, partitions } of source.topics!.values()) {
+      const isCopied = !policy.isInternalTopic(name) && !policy.cameFrom(name, target.alias)
+      if (isCopied) counts.set(name, partitions.length)
+    }
+  } else {
+    for (const { route } of target.map.allRoutes())
+      counts.set(route.topic, Math.max(counts.get(route.topic) ?? 0, route.partition + 1))
+  }
+  // A loss must be reported even if its topic no longer exists.
+  const lost = Map.groupBy(target.map.lost.values(), ({ route }) => route.topic)
+  const names = [...new Set([...counts.keys(), ...lost.keys()])].filter(isWanted).sort()
+  const partitions = names.flatMap((topic) =>
+    Array.from({ length: counts.get(topic) ?? 0 }, (_, partition) => ({ topic, partition })),
+  )
+  const asked = isSourceUp ? partitions : []
+  const [starts, ends] = await Promise.all([
+    source.listOffsets(asked, 'earliest'),
+    source.listOffsets(asked, 'latest', 'read_committed'),
+  ])
+  if (isSourceUp) await source.client.reader.describeTopics(names)
+  const statuses = await mapInSlices(partitions, async (at) => {
+    const routes = translator.currentRoutesFrom(at)
+    const last = routes.at(-1)?.last
+    // If a transform renames the topic, the usual route stays empty.
+    const used = routes.findLast(({ chunks }) => chunks.some((it) => it.recordCount > 0))
+    const remoteTopic = (used ?? routes.at(-1))?.route.remoteTopic ?? policy.remoteTopic(at.topic)
+    const start = starts.get(partitionNameOf(at))
+    const endOffset = ends.get(partitionNameOf(at)) ?? null
+    // If the remote partition exists without a map, Apache's MirrorMaker may have copied any part of it.
+    const next = last?.to ?? (target.hasPartition({ ...at, topic: remoteTopic }) ? undefined : 0)
+    const from = next === undefined ? undefined : Math.max(next, start ?? 0)
+    const lagRecords =
+      from === undefined || endOffset === null ? null : Math.max(0, endOffset - from)
+    const status: PartitionStatus = {
+      partition: at.partition,
+      copiedTo: last?.to ?? null,
+      endOffset,
+      lagRecords,
+      lagSeconds: lagRecords ? await readAgeSeconds(source, at, from!) : lagRecords,
+      lastTimestamp: lastTimestampOf(translator, at),
+    }
+    return { topic: at.topic, remoteTopic, status }
+  })
+  const byTopic = Map.groupBy(statuses, ({ topic }) => topic)
+  return names.map((topic) => {
+    const ofTopic = byTopic.get(topic)?.map(({ status }) => status) ?? []
+    return {
+      topic,
+      remoteTopic: byTopic.get(topic)?.[0]?.remoteTopic ?? policy.remoteTopic(topic),
+      lagRecords: combine(
+        ofTopic.map((it) => it.lagRecords),
+        (one, other) => one + other,
+      ),
+      lagSeconds: combine(
+        ofTopic.map((it) => it.lagSeconds),
+        Math.max,
+      ),
+      partitions: ofTopic,
+      lost: (lost.get(topic) ?? []).map(({ route, ...range }) => ({
+        partition: route.partition,
+        ...range,
+      })),
+    }
+  })
+}
+
+/** A restarted task knows no timestamp until it copies a record, so it is taken from an earlier chunk. */
+function lastTimestampOf(translator: GroupTranslator, partition: TopicPartition): number | null {
+  const chunks = translator.currentRoutesFrom(partition).at(-1)?.chunks
+  return chunks?.findLast(({ timestamp }) => timestamp >= 0)?.timestamp ?? null
+}
+
+async function readAgeSeconds(
+  { client, topics }: ClusterView,
+  partition: TopicPartition,
+  offset: number,
+): Promise<number | null> {
+  const { topicId } = topics!.get(partition.topic)!
+  try {
+    const record = await readFirstRecord(client.reader, { ...partition, topicId, offset })
+    if (record === undefined) return 0
+    if (record.timestamp < 0) return null
+    return Math.max(0, client.clock.wallMs() - record.timestamp) / 1000
+  } catch (error) {
+    if (error instanceof ClientError) return null
+    throw error
+  }
+}
+
+function combine(
+  values: readonly (number | null)[],
+  join: (one: number, other: number) => number,
+): number | null {
+  const known = values.filter((value) => value !== null)
+  if (known.length === 0 || known.length < values.length) return null
+  return known.reduce((one, other) => join(one, other))
+}

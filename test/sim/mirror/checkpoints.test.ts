@@ -1,0 +1,173 @@
+/** Tests offset translation, group syncs, the status and failover, with two simulated clusters. */
+import { Consumer, Producer } from '@samsa/client'
+import { type Flow, flowKeys, readFlow } from '@samsa/mirror'
+import { failOverGroup, type GroupStatus, readMirrorStatus } from '@samsa/mirror/status'
+import { parseConfig, type Properties } from '@samsa/connect/api'
+import { expect, test } from 'vitest'
+import { decodeCheckpoint, encodeOffsetSync } from '../../../packages/mirror/src/flow/formats.ts'
+import { textOf } from '../support/client-world.ts'
+import { type Alias, MirrorWorld, type SimCluster } from './mirror-world.ts'
+
+const SYNC = { 'sync.group.offsets.enabled': 'true' }
+const ALL = { topics: (topic: string) => topic.endsWith('t'), groups: () => true }
+const GROUP = 'billing,eu'
+
+function flowOf(world: MirrorWorld, source: Alias, config: Properties = {}): Promise<Flow> {
+  const properties = world.configOf('Checkpoint', source, config)
+  return readFlow(parseConfig(flowKeys, properties).config, properties, {
+    readClientOptions(given) {
+      const isA = given.admin?.['bootstrap.servers'] === world.A.bootstrap
+      const options = world[isA ? 'A' : 'B'].options()
+      return Promise.resolve({ admin: options, producer: options, consumer: options })
+    },
+  })
+}
+
+/** Writes each string's letters in a transaction, which is aborted if they are capitals. */
+async function produce(cluster: SimCluster, ...transactions: readonly string[]): Promise<void> {
+  await using producer = new Producer({ ...cluster.options(), transactionalId: 'app' })
+  await producer.initTransactions()
+  for (const letters of transactions) {
+    producer.beginTransaction()
+    await producer.sendAll(letters.split('').map((value) => ({ topic: 't', partition: 0, value })))
+    await (/[A-Z]/.test(letters) ? producer.abortTransaction() : producer.commitTransaction())
+  }
+}
+
+async function commit(cluster: SimCluster, topic: string, offset: number): Promise<void> {
+  const [outcome] = await cluster.admin.alterGroupOffsets(GROUP, [{ topic, partition: 0, offset }])
+  expect(outcome!.ok).toBe(true)
+}
+
+async function offsetOf(cluster: SimCluster, topic: string, letter: string): Promise<number> {
+  return (await cluster.read(topic)).findLast((record) => textOf(record) === letter)!.offset
+}
+
+/** What the group would read on a cluster. */
+async function unread(cluster: SimCluster, topic: string): Promise<string | undefined> {
+  const outcome = (await cluster.admin.listGroupOffsets([GROUP])).get(GROUP)!
+  const committed = outcome.ok ? outcome.value.find((it) => it.topic === topic) : undefined
+  if (committed === undefined) return undefined
+  const records = await cluster.read(topic)
+  return records
+    .filter(({ offset }) => offset >= committed.offset)
+    .map(textOf)
+    .join('')
+}
+
+async function groupOf(flow: Flow): Promise<GroupStatus | undefined> {
+  return (await readMirrorStatus(flow, ALL)).groups[0]
+}
+
+function untilUnread(world: MirrorWorld, alias: Alias, topic: string, letters: string) {
+  return world.until(
+    `${letters} is unread`,
+    async () => (await unread(world[alias], topic)) === letters,
+  )
+}
+
+test('a group fails over and back exactly, and a rewind on the source is not undone', () =>
+  new MirrorWorld({ isExactlyOnce: true }).run(async (world) => {
+    const { A, B } = world
+    const flow = await flowOf(world, 'A')
+    await A.admin.createTopic({ name: 't' })
+    await produce(A, 'abc', 'XY', 'de')
+    await commit(A, 't', await offsetOf(A, 't', 'e'))
+    await world.mirror('Source', 'A', { topics: 't' })
+    await world.mirror('Checkpoint', 'A', SYNC)
+    await world.mirror('Checkpoint', 'B', SYNC)
+    await untilUnread(world, 'B', 'A.t', 'e')
+    await produce(A, 'Z', 'fgh')
+    await untilUnread(world, 'B', 'A.t', 'efgh')
+    expect(await groupOf(flow)).toMatchObject({ groupId: GROUP, state: 'ready' })
+
+    await commit(A, 't', 1)
+    await world.sleep(12_000)
+    expect([await unread(A, 't'), await unread(B, 'A.t')]).toEqual(['bcdefgh', 'efgh'])
+    expect(await groupOf(flow)).toMatchObject({
+      state: 'not-synced',
+      reason: expect.stringContaining('rewound'),
+    })
+    const checkpoints = (await B.read('A.checkpoints.internal')).map(decodeCheckpoint)
+    expect(checkpoints.map((it) => `${it!.topic} ${it!.upstream}`)).toEqual(['A.t 8', 'A.t 1'])
+    await failOverGroup(flow, GROUP, { ...ALL, allowsRewind: true })
+    expect(await unread(B, 'A.t')).toBe('bcdefgh')
+
+    await commit(B, 'A.t', await offsetOf(B, 'A.t', 'g'))
+    await untilUnread(world, 'A', 't', 'gh')
+    expect(await groupOf(await flowOf(world, 'B'))).toMatchObject({ state: 'ready' })
+  }))
+
+test('the status follows the mirror, a recreated topic and an outage of the source', () =>
+  new MirrorWorld().run(async (world) => {
+    const { A, B } = world
+    const flow = await flowOf(world, 'A')
+    await A.admin.createTopic({ name: 't' })
+    await produce(A, 'abcdef')
+    await commit(A, 't', 7)
+    expect((await readMirrorStatus(flow, ALL)).topics).toMatchObject([{ lagRecords: 7 }])
+    await world.mirror('Source', 'A', { topics: 't' })
+    await world.mirror('Checkpoint', 'A')
+    const isExact = async () => (await groupOf(flow))?.partitions[0]?.isExact === true
+    await world.until('the offset after the marker is translated', isExact)
+    expect(await groupOf(flow)).toMatchObject({ state: 'not-synced' })
+
+    await world.stopWorker('B1')
+    await produce(A, 'gh')
+    await commit(A, 't', 8)
+    await world.sleep(30_000)
+    await failOverGroup(flow, GROUP, ALL)
+    const behind = await readMirrorStatus(flow, ALL)
+    expect(behind.topics).toMatchObject([{ remoteTopic: 'A.t', lagRecords: 3 }])
+    expect(behind.topics[0]!.lagSeconds).toBeCloseTo(30, -1)
+    expect(behind.groups).toMatchObject([{ state: 'would-reread', rereadRecords: 1 }])
+
+    await A.admin.deleteTopic('t')
+    await A.admin.createTopic({ name: 't' })
+    await produce(A, 'klm')
+    await commit(A, 't', 2)
+    expect((await groupOf(flow))!.partitions).toMatchObject([{ translatedOffset: null }])
+    await world.startWorker('B1')
+    await world.until('the new topic is checkpointed', async () => {
+      const last = (await B.read('A.checkpoints.internal')).map(decodeCheckpoint).at(-1)
+      return last?.upstream === 2 && last.downstream === 8
+    })
+
+    A.nodes[0]!.kill('process')
+    const down = await readMirrorStatus(flow, ALL)
+    expect(down.sourceError).not.toBeNull()
+    expect(down.topics).toMatchObject([{ lagRecords: null, lost: [{ to: null }] }])
+    expect(down.groups).toMatchObject([{ state: 'would-reread', rereadRecords: 2 }])
+    await failOverGroup(flow, GROUP, ALL)
+    expect(await unread(B, 'A.t')).toBe('m')
+    expect(await groupOf(flow)).toMatchObject({ state: 'ready', isActiveOnSource: null })
+  }))
+
+test("without a map, Apache's syncs are used, and a group with members on the target is left alone", () =>
+  new MirrorWorld().run(async (world) => {
+    const { A, B } = world
+    const flow = await flowOf(world, 'A')
+    const syncs = 'mm2-offset-syncs.B.internal'
+    for (const name of ['t', syncs]) await A.admin.createTopic({ name })
+    await B.admin.createTopic({ name: 'A.t' })
+    await produce(A, 'abcdef')
+    await using onA = new Producer(A.options())
+    await using onB = new Producer(B.options())
+    await onB.sendAll('abcdef'.split('').map((value) => ({ topic: 'A.t', value })))
+    const sync = encodeOffsetSync({ topic: 't', partition: 0, upstream: 1, downstream: 1 })
+    await onA.sendAll([{ topic: syncs, ...sync }])
+    await commit(A, 't', 5)
+    const member = new Consumer({ ...B.options(), groupId: GROUP })
+    member.subscribe(['A.t'])
+    while (member.assignment.length === 0) await member.poll(500)
+    await world.mirror('Checkpoint', 'A', SYNC)
+    const isCheckpointed = async () => (await B.read('A.checkpoints.internal')).length > 0
+    await world.until('there is a checkpoint', isCheckpointed)
+    await world.sleep(3000)
+    expect(await unread(B, 'A.t')).toBeUndefined()
+    expect(await groupOf(flow)).toMatchObject({ state: 'active-on-target' })
+    await expect(failOverGroup(flow, GROUP, ALL)).rejects.toThrow('has members on B')
+    await member.close()
+    await untilUnread(world, 'B', 'A.t', 'cdef')
+    expect(await groupOf(flow)).toMatchObject({ state: 'would-reread', rereadRecords: 3 })
+  }))
