@@ -55,6 +55,8 @@ export type MapEntry = { readonly key: string } & (
       readonly group: string
       /** Offsets that the mirror has committed for the group, as opposed to the group's consumers. */
       readonly content: readonly number[] | undefined
+      /** The source offset that the last of them was translated from. */
+      readonly upstream: number | undefined
     }
 )
 
@@ -89,8 +91,12 @@ export function encodeLostRange(route: Route, { from, to, noticedAt }: LostRange
   return { key: toBytes(['lost', ...routeFields(route), from]), value: toBytes({ to, noticedAt }) }
 }
 
-export function encodeSynced(at: GroupPartition, offsets: readonly number[]): MapRecord {
-  return { key: new TextEncoder().encode(syncedKeyOf(at)), value: toBytes({ offsets }) }
+export function encodeSynced(
+  at: GroupPartition,
+  offsets: readonly number[],
+  upstream?: number,
+): MapRecord {
+  return { key: new TextEncoder().encode(syncedKeyOf(at)), value: toBytes({ offsets, upstream }) }
 }
 
 export function syncedKeyOf({ group, topic, partition }: GroupPartition): string {
@@ -114,9 +120,15 @@ export function decodeMapRecord(record: {
   if (!Array.isArray(fields)) return undefined
   const value = (parseJson(decoder.decode(record.value ?? undefined)) ?? {}) as JsonObject
   if (fields[0] === 'synced' && isText(fields[1])) {
-    const { offsets } = value
+    const { offsets, upstream } = value
     const content = Array.isArray(offsets) && offsets.every(isOffset) ? offsets : undefined
-    return { type: 'synced', key, group: fields[1], content }
+    return {
+      type: 'synced',
+      key,
+      group: fields[1],
+      content,
+      upstream: isOffset(upstream) ? upstream : undefined,
+    }
   }
   const [
     type,

@@ -45,6 +45,7 @@ interface RouteState {
 interface Synced {
   readonly group: string
   readonly offsets: readonly number[]
+  readonly upstream: number | undefined
   readonly writtenAt: number
 }
 
@@ -72,8 +73,8 @@ export class OffsetMap {
     else if (entry.type === 'lost')
       this.lost.set(entry.key, { ...entry.content, route: entry.route })
     else {
-      const synced = { group: entry.group, offsets: entry.content, writtenAt: record.timestamp }
-      this.synced.set(entry.key, synced)
+      const { group, content: offsets, upstream } = entry
+      this.synced.set(entry.key, { group, offsets, upstream, writtenAt: record.timestamp })
     }
   }
 
@@ -99,6 +100,13 @@ export class OffsetMap {
   /** Whether a group's offset on the target was committed by the mirror. */
   isSynced(at: GroupPartition, offset: number): boolean {
     return this.synced.get(syncedKeyOf(at))?.offsets.includes(offset) === true
+  }
+
+  /** Whether the mirror committed a group's offset on the target for a later source offset than `upstream`. */
+  isRewound(at: GroupPartition, offset: number, upstream: number): boolean {
+    const synced = this.synced.get(syncedKeyOf(at))
+    if (synced?.offsets.includes(offset) !== true) return false
+    return synced.offsets.at(-1) !== offset || upstream < (synced.upstream ?? Infinity)
   }
 
   #replayChunk(entry: MapEntry & { type: 'chunk' }, record: StoredRecord): void {

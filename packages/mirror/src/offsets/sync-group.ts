@@ -64,10 +64,10 @@ async function markAsSynced(
   { warn }: SyncOptions,
 ): Promise<void> {
   if (target.topics?.has(target.mapTopic) !== true) return
-  const records = changes.map(({ topic, partition, before, translation }) => {
+  const records = changes.map(({ topic, partition, upstream, before, translation }) => {
     const at = { group, topic, partition }
     const earlier = before !== undefined && target.map.isSynced(at, before) ? [before] : []
-    return encodeSynced(at, [...earlier, translation!.offset])
+    return encodeSynced(at, [...earlier, translation!.offset], upstream)
   })
   try {
     await target.writeMap(records)

@@ -1,4 +1,4 @@
-import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import { partitionNameOf } from '@samsa/base'
 import type { CommittedOffset, Outcome } from '@samsa/client'
 import type { TranslatedOffset } from '../offsets/group-translator.ts'
 import type { GroupPartitionStatus, GroupState, GroupStatus } from './types.ts'
@@ -10,8 +10,11 @@ export interface GroupFacts {
   readonly committed: Outcome<readonly CommittedOffset[]>
   readonly isActiveOnSource: boolean | null
   readonly isActiveOnTarget: boolean
-  /** Whether an offset on the target was committed by the mirror. */
-  readonly isSynced: (partition: TopicPartition, offset: number) => boolean
+  /**
+   * Whether the mirror committed an offset on the target before the group was rewound. A lower translation alone is
+   * no proof, because the map may get an earlier copy of the same records later.
+   */
+  readonly isRewound: (translated: TranslatedOffset, offset: number) => boolean
 }
 
 interface Finding {
@@ -73,7 +76,7 @@ export function toPartitionStatus(
 function assessPartition(
   offset: TranslatedOffset,
   onTarget: number | undefined,
-  { isSynced }: GroupFacts,
+  { isRewound }: GroupFacts,
 ): Finding {
   const { translation } = offset
   const name = partitionNameOf(offset)
@@ -89,7 +92,7 @@ function assessPartition(
   if (onTarget === undefined) return found('not-synced', `it has no offset in ${name} yet`)
   const behind = translation.offset - onTarget
   const rereadRecords = translation.rereadRecords + behind
-  if (rereadRecords < 0 && isSynced(offset, onTarget))
+  if (rereadRecords < 0 && isRewound(offset, onTarget))
     return found('not-synced', `it was rewound on the source, so it would skip records of ${name}`)
   if (rereadRecords < 0) return found('ready', `it has consumed ${name} further on the target`)
   if (rereadRecords === 0 && translation.isExact) return found('ready', EXACT)

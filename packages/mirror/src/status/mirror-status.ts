@@ -35,7 +35,8 @@ export async function readMirrorStatus(flow: Flow, filters: StatusFilters): Prom
         committed: committed.get(groupId)!,
         isActiveOnSource: onSource === undefined ? null : onSource.get(groupId) === true,
         isActiveOnTarget: onTarget.get(groupId) === true,
-        isSynced: (at, offset) => target.map.isSynced({ ...at, group: groupId }, offset),
+        isRewound: (at, offset) =>
+          target.map.isRewound({ ...at, group: groupId }, offset, at.upstream),
       }),
     )
     const topics = await readTopicStatuses(flow, translator, filters.topics, sourceError === null)
