@@ -98,6 +98,7 @@ export const longSuites: readonly LongSuite[] = [
     kind: 'simulated',
     script: ['sim:cluster', '--network-threads', '--seeds', '50'],
   },
+  { name: 'sim-mirror', kind: 'simulated', script: ['sim:mirror', '--seeds', '500'] },
   { name: 'mutants', kind: 'simulated', script: ['mutants'] },
 
   { name: 'thorough', kind: 'real', script: ['test', 'unit', 'sim', 'e2e'], environment: thorough },

@@ -1,7 +1,7 @@
 /**
  * `pnpm mutants [NAME…]`: injects each bug and runs the suites for its area until one of them fails, one mutant per
  * core. Prints one row per mutant, and exits with 1 if a mutant survives. The names `controller`, `replication`,
- * `operations`, `recovery`, `transactions`, `groups` and `threads` select all mutants of that area.
+ * `operations`, `recovery`, `transactions`, `groups`, `threads` and `mirror` select all mutants of that area.
  */
 import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'
@@ -9,6 +9,7 @@ import process from 'node:process'
 import { fileURLToPath } from 'node:url'
 import { controllerMutants } from './controller-mutants.ts'
 import { GROUP_MODEL_SUITE, groupMutants } from './group-mutants.ts'
+import { mirrorMutants } from './mirror-mutants.ts'
 import { type Mutant, applyMutant } from './mutant.ts'
 import { mutants } from './mutants.ts'
 import { networkThreadMutants, SOCKETS_SUITE } from './network-thread-mutants.ts'
@@ -100,6 +101,11 @@ const transactingCluster: Suite = {
   args: ['test/sim/cluster/main.ts', '--transactions', '--seeds', '99', '--bail'],
 }
 
+const simulatedMirror: Suite = {
+  name: 'mirror simulation',
+  args: ['test/sim/mirror/main.ts', '--seeds', '40', '--bail'],
+}
+
 const threadSuites: readonly Suite[] = [
   {
     name: 'simulated network threads',
@@ -160,6 +166,7 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
   if (recoveryMutants.includes(mutant)) return recoverySuites
   if (networkThreadMutants.includes(mutant)) return threadSuites
+  if (mirrorMutants.includes(mutant)) return [simulatedMirror]
   if (groupMutants.includes(mutant))
     return [likeliestSuite === groupModel.name ? groupModel : transactingCluster]
   if (transactionMutants.includes(mutant))
@@ -219,6 +226,7 @@ const parts = new Map([
   ['transactions', transactionMutants],
   ['groups', groupMutants],
   ['threads', networkThreadMutants],
+  ['mirror', mirrorMutants],
 ])
 const wanted = process.argv
   .slice(2)

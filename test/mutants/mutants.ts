@@ -1,5 +1,6 @@
 import { controllerMutants } from './controller-mutants.ts'
 import { groupMutants } from './group-mutants.ts'
+import { mirrorMutants } from './mirror-mutants.ts'
 import type { Mutant } from './mutant.ts'
 import { networkThreadMutants } from './network-thread-mutants.ts'
 import { operationsMutants } from './operations-mutants.ts'
@@ -19,4 +20,5 @@ export const mutants: readonly Mutant[] = [
   ...transactionMutants,
   ...groupMutants,
   ...networkThreadMutants,
+  ...mirrorMutants,
 ]

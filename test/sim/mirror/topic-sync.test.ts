@@ -1,0 +1,141 @@
+/** Tests how the source and heartbeat connectors keep two simulated clusters in sync. */
+import type { Acl } from '@samsa/client'
+import { expect, test } from 'vitest'
+import { MirrorWorld, type SimCluster } from './mirror-world.ts'
+
+const IDENTITY = 'org.apache.kafka.connect.mirror.IdentityReplicationPolicy'
+const AUTHORIZER = [
+  'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'allow.everyone.if.no.acl.found=true',
+]
+
+async function topicsOf({ admin }: SimCluster): Promise<string[]> {
+  const topics = (await admin.listTopics()).filter(({ name }) => !/^(__|mm2-)/.test(name))
+  return topics.map(({ name, partitions }) => `${name}:${partitions.length}`)
+}
+
+async function overridesOf({ admin }: SimCluster, name: string): Promise<string> {
+  const [entries] = await admin.describeConfigs([{ type: 'topic', name }])
+  const own = entries!.ok ? entries!.value.filter((it) => it.source === 'DYNAMIC_TOPIC_CONFIG') : []
+  return own.map((entry) => `${entry.name}=${entry.value}`).join()
+}
+
+async function assignmentOf(world: MirrorWorld): Promise<string> {
+  const tasks = (await world.call('B', 'GET /connectors/Source/tasks')) as {
+    config: Record<string, string>
+  }[]
+  return tasks.map(({ config }) => config['task.assigned.partitions']).join(' ')
+}
+
+async function warningsOf(world: MirrorWorld): Promise<string> {
+  return (await world.status('Source', 'A')).connector.warnings?.join('\n') ?? ''
+}
+
+function aclOf(resourceName: string, principal: string, rule: string): Acl {
+  const [permission, operation] = rule.split(' ') as [Acl['permission'], Acl['operation']]
+  const pattern = { resourceType: 'topic', patternType: 'literal', resourceName } as const
+  return { ...pattern, principal: `User:${principal}`, host: '*', permission, operation }
+}
+
+test('topics, partitions and configs follow the source, also after an outage of either cluster', () =>
+  new MirrorWorld().run(async (world) => {
+    const { A, B } = world
+    const configs = { 'retention.ms': '9000000', 'min.insync.replicas': '1' }
+    await A.admin.createTopics([{ name: 't', partitions: 2, configs }, { name: 'tmp' }])
+    A.nodes[0]!.kill('process')
+    await world.mirror('Source', 'A', { 'tasks.max': '2', 'topics.blacklist': 'tmp' })
+    await world.until('the outage is reported', async () =>
+      (await warningsOf(world)).includes('cannot sync topics from A to B'),
+    )
+    A.nodes[0]!.start()
+    await world.until('t is assigned', async () => (await assignmentOf(world)) === 't-0 t-1')
+    expect(await overridesOf(B, 'A.t')).toBe('retention.ms=9000000')
+    expect(await warningsOf(world)).toBe('')
+
+    B.nodes[0]!.kill('process')
+    await A.admin.createPartitions([{ name: 't', partitions: 3 }])
+    await A.admin.createTopics([{ name: 'u' }])
+    const change = { set: { 'cleanup.policy': 'compact' }, remove: ['retention.ms'] }
+    await A.admin.alterConfigs([{ type: 'topic', name: 't', ...change }])
+    await world.sleep(70_000)
+    B.nodes[0]!.start()
+    await world.until(
+      'all is assigned',
+      async () => (await assignmentOf(world)) === 't-0,t-2 t-1,u-0',
+    )
+    expect(await topicsOf(B)).toEqual(['A.t:3', 'A.u:1'])
+    await world.until(
+      'configs follow',
+      async () => (await overridesOf(B, 'A.t')) === 'cleanup.policy=compact',
+    )
+
+    await A.admin.deleteTopic('t')
+    await world.until('t is dropped', async () => (await assignmentOf(world)) === 'u-0')
+    expect(await topicsOf(B)).toEqual(['A.t:3', 'A.u:1'])
+  }))
+
+test('a topic that cannot be created is reported with advice, and the others are copied', () =>
+  new MirrorWorld({ properties: { A: AUTHORIZER, B: AUTHORIZER } }).run(async (world) => {
+    const { A, B } = world
+    const names = ['denied', 'good', 'secret', 'x'.repeat(249)]
+    await A.admin.createTopics(names.map((name) => ({ name })))
+    const denied = aclOf('A.denied', 'other', 'allow all')
+    await B.admin.createAcls([denied])
+    await A.admin.createAcls([
+      aclOf('secret', 'ANONYMOUS', 'allow all'),
+      aclOf('secret', 'ANONYMOUS', 'deny describeConfigs'),
+      aclOf('absent', 'alice', 'allow write'),
+    ])
+    const cluster = { resourceType: 'cluster', resourceName: 'kafka-cluster' } as const
+    await B.admin.createAcls([
+      { ...aclOf('', 'ANONYMOUS', 'allow all'), ...cluster },
+      { ...aclOf('', 'ANONYMOUS', 'deny create'), ...cluster },
+    ])
+    await world.mirror('Source', 'A', { 'replication.factor': '2' })
+    await world.until('the replication factor is reported', async () =>
+      /A\.good on B: .*Set replication\.factor to at most/.test(await warningsOf(world)),
+    )
+    await world.mirror('Source', 'A', { 'use.defaults.from': 'source' })
+    await world.until('good is assigned', async () => (await assignmentOf(world)) === 'good-0')
+    const warnings = await warningsOf(world)
+    expect(warnings).toMatch(/A\.denied on B: .*Allow the mirror's user to Create/)
+    expect(warnings).toMatch(/secret on A, so it is not copied: .*DescribeConfigs/)
+    expect(warnings).toMatch(/xxx on B: .*topics\.exclude/)
+    expect(await overridesOf(B, 'A.good')).toContain('cleanup.policy=delete')
+
+    await B.admin.deleteAcls([denied])
+    await world.until(
+      'denied is assigned',
+      async () => (await assignmentOf(world)) === 'denied-0,good-0',
+    )
+    expect(world.warnings.filter((line) => line.includes('xxx on B'))).toHaveLength(2)
+    const copied = await B.admin.describeAcls({ resourceType: 'topic' })
+    expect(
+      copied.map((acl) => `${acl.resourceName} ${acl.permission} ${acl.operation}`).sort(),
+    ).toEqual(['A.secret allow read', 'A.secret deny describeConfigs'])
+  }))
+
+test('heartbeats cross once, and a cluster is not copied onto itself', () =>
+  new MirrorWorld().run(async (world) => {
+    const { A, B } = world
+    for (const alias of ['A', 'B'] as const) {
+      await world.mirror('Heartbeat', alias, { enabled: 'false' })
+      await world.mirror('Source', alias, { topics: 't' })
+    }
+    await world.until('heartbeats arrive', async () => (await B.read('A.heartbeats')).length > 12)
+    const [first] = await B.read('A.heartbeats')
+    expect(Buffer.from(first!.key!).toString('hex')).toBe('000142000141')
+    expect(await topicsOf(A)).toEqual(['B.heartbeats:1', 'heartbeats:1'])
+    expect(await topicsOf(B)).toEqual(['A.heartbeats:1', 'heartbeats:1'])
+
+    const itself = { 'source.cluster.bootstrap.servers': B.bootstrap, 'source.cluster.alias': 'C' }
+    await expect(
+      world.mirror('Source', 'A', { ...itself, 'replication.policy.class': IDENTITY }),
+    ).rejects.toThrow(/C and B are the same cluster/)
+    await world.mirror('Source', 'A', itself)
+    await world.sleep(12_000)
+    expect((await topicsOf(B)).filter((topic) => topic.startsWith('C.'))).toEqual([
+      'C.A.heartbeats:1',
+      'C.heartbeats:1',
+    ])
+  }))
