@@ -11,9 +11,8 @@ import {
 import type { OffsetFields, PluginMetrics, Properties } from '@samsa/connect/api'
 import { createLocalHost, type RunningTask } from '@samsa/connect/host'
 import { corePlugins } from '@samsa/connect/plugins'
+import { mirrorConnectors } from '@samsa/mirror'
 import { type SimHost, Simulation, type SimulationSettings } from '@samsa/testkit'
-import { decodeMapRecord, type MapEntry } from '../../../packages/mirror/src/offsets/map-format.ts'
-import { sourceConnector } from '../../../packages/mirror/src/source/connector.ts'
 import { sleep, textOf } from '../support/client-world.ts'
 import { formatHost, simulatedTools, startSimulatedNode } from '../support/simulated-node.ts'
 
@@ -102,7 +101,7 @@ export class CopyWorld {
     net: Net = this.b.options.net,
   ): MirrorTask {
     const host = createLocalHost({
-      plugins: [sourceConnector, ...corePlugins],
+      plugins: [...mirrorConnectors, ...corePlugins],
       worker: {
         'bootstrap.servers': 'b:9092',
         'key.converter': 'ByteArrayConverter',
@@ -116,7 +115,7 @@ export class CopyWorld {
     })
     const connectorConfig = {
       name: 'm',
-      'connector.class': sourceConnector.name,
+      'connector.class': 'MirrorSourceConnector',
       'source.cluster.alias': 'a',
       'target.cluster.alias': 'b',
       'source.cluster.bootstrap.servers': 'a:9092',
@@ -171,16 +170,23 @@ export class CopyWorld {
 
   /** Returns the offset map's runs as `[upstream, downstream, count]`, and its lost ranges as `[from, to]`. */
   async readMap(): Promise<{ runs: number[][]; lost: (number | null)[][] }> {
-    const entries = (await this.b.read(MAP_TOPIC)).map((record) => decodeMapRecord(record)!)
-    const latest: MapEntry[] = [...new Map(entries.map((each) => [each.key, each])).values()]
-    return {
-      runs: latest
-        .flatMap((each) => (each.type === 'chunk' ? each.content!.runs : []))
-        .map(({ upstream, downstream, count }) => [upstream, downstream, count]),
-      lost: latest.flatMap((each) =>
-        each.type === 'lost' ? [[each.content!.from, each.content!.to]] : [],
-      ),
+    const records = await this.b.read(MAP_TOPIC)
+    const latest = new Map(records.map((each) => [Buffer.from(each.key!).toString(), textOf(each)]))
+    const runs: number[][] = []
+    const lost: (number | null)[][] = []
+    for (const [key, text] of latest) {
+      const fields = JSON.parse(key) as [string, ...number[]]
+      const value = JSON.parse(text) as { to: number | null; runs?: number[] }
+      let [upstream, downstream] = fields.slice(7) as [number, number]
+      if (fields[0] === 'lost') lost.push([upstream, value.to])
+      for (const deltas = value.runs ?? []; deltas.length > 0;) {
+        const [skipped, skippedOnTarget, count] = deltas.splice(0, 3) as [number, number, number]
+        runs.push([upstream + skipped, downstream + skippedOnTarget, count])
+        upstream += skipped + count
+        downstream += skippedOnTarget + count
+      }
     }
+    return { runs, lost }
   }
 }
 

@@ -1,9 +1,9 @@
 /** Tests a mirror source task between two simulated clusters. */
+import { offset } from '@samsa/base'
 import { BatchReader, type ConsumedRecord, Producer } from '@samsa/client'
 import type { Properties } from '@samsa/connect/api'
 import { type BatchView, fetchApi, type FetchResponse } from '@samsa/protocol'
 import { describe, expect, test } from 'vitest'
-import { decodeOffsetSync } from '../../../packages/mirror/src/flow/formats.ts'
 import { sleep } from '../support/client-world.ts'
 import { TamperingNet } from '../support/tampering-net.ts'
 import {
@@ -81,8 +81,8 @@ describe('a source task', () => {
       expect(metricOf(task, 'reencoded_records_total')).toBe(0)
       expect(task.seen.metrics!.rows[0]!.labels).toEqual(['a', 'b', 'a.t', '0'])
       expect(world.offsets.get(0)).toMatchObject({ offset: 2 })
-      const sync = decodeOffsetSync((await a.read(SYNCS_TOPIC)).at(-1)!)
-      expect(sync).toEqual({ topic: 't', partition: 0, upstream: 2, downstream: 2 })
+      const sync = Buffer.from((await a.read(SYNCS_TOPIC)).at(-1)!.value!)
+      expect([sync.readBigInt64BE(0), sync.readBigInt64BE(8)]).toEqual([2n, 2n])
     }))
 
   test("resumes inside a batch after Apache's offset, and keeps LogAppendTime as CreateTime", () =>
@@ -164,6 +164,28 @@ describe('a change on the source', () => {
         [2, null],
         [3, null],
       ])
+    }))
+
+  test('records of a topic that is deleted before they are copied are reported', () =>
+    inCopyWorld(async (world) => {
+      const { a } = world
+      await a.write([['0']])
+      // The source claims records that it never delivers.
+      const net = new TamperingNet(a.options, {
+        onResponse({ api }, response) {
+          const result = api === fetchApi && (response as FetchResponse).responses[0]?.partitions[0]
+          if (result) result.highWatermark = offset(5)
+        },
+      })
+      const task = world.mirror({}, {}, net)
+      await world.untilCopied(1)
+      await a.admin.deleteTopic('t')
+      await world.until(() => task.seen.warnings.length > 0)
+      await task.stop()
+      expect(task.seen.warnings).toEqual([
+        expect.stringMatching(/t-0 offsets 1 to 4 .* was deleted/),
+      ])
+      expect((await world.readMap()).lost).toEqual([[1, null]])
     }))
 
   test('records that DeleteRecords removed before they were copied are reported', () =>
@@ -265,6 +287,47 @@ describe('a problem on the target', () => {
       await world.until(() => task.seen.trace)
       expect(task.seen.trace).toMatch(TOO_LARGE)
       expect([await world.copied(), await world.b.read('offsets')]).toEqual([[], []])
+    }))
+
+  test('only the invalid record of a batch is skipped with errors.tolerance=all', () =>
+    inCopyWorld(async (world) => {
+      await recreate(world.b, 'a.t', { 'cleanup.policy': 'compact' })
+      await world.a.write([
+        numbers(0, 4).map((value) => ({ key: value === '1' ? null : value, value })),
+      ])
+      const task = await copyUpTo(world, 3, TOLERANT)
+      expect(await world.copied()).toEqual(['0', '2', '3'])
+      expect(task.seen.warnings).toEqual([expect.stringMatching(/t-0 offset 1: .*INVALID_RECORD/)])
+    }))
+
+  test('the task stops reading while the target is down', ({ skip }) => {
+    skip(!isThorough, 'SAMSA_TEST_THOROUGH is not set')
+    return inCopyWorld(
+      async (world) => {
+        // Each of these records is encoded again, so the metric counts those that the task has read.
+        await recreate(world.a, 't', { 'message.timestamp.type': 'LogAppendTime' })
+        await world.a.write([['0']])
+        const task = world.mirror()
+        await world.untilCopied(1)
+        world.b.host.kill()
+        await world.a.write(numbers(0, 80).map(() => ['x'.repeat(500_000)]))
+        await sleep(world.clock, 10_000)
+        expect(metricOf(task, 'reencoded_records_total')).toSatisfy(
+          (count: number) => count > 40 && count < 70,
+        )
+      },
+      { tinyDeliveryChance: 0 },
+    )
+  })
+
+  test('a reader whose buffer is full stops fetching', () =>
+    inCopyWorld(async ({ a, clock }) => {
+      await a.write(numbers(0, 9).map(() => ['x'.repeat(1000)]))
+      const { topicId } = await a.admin.describeTopic('t')
+      const reader = new BatchReader({ ...a.options, fetchBytesMax: 1, bufferedBytesMax: 2000 })
+      await reader.seek([{ topic: 't', partition: 0, topicId, offset: 0, lastEpoch: -1 }])
+      await sleep(clock, 2000)
+      expect((await reader.poll(0)).map(({ nextOffset }) => nextOffset)).toEqual([1, 2])
     }))
 
   test('a partition that the target lacks waits, and the others do not', () =>

@@ -1,10 +1,11 @@
 import { builtInContextOf, type ConnectorContext, type TaskPlan } from '@samsa/connect/api'
+import { hasRouter } from '../copy/copy-task.ts'
 import { readFlow } from '../flow/flow.ts'
 import { Problems, retryMsOf } from '../flow/problems.ts'
 import { intervalMsOf, openAdmin, sleep } from '../flow/waiting.ts'
 import { syncAcls } from './acl-sync.ts'
 import { syncConfigs } from './config-sync.ts'
-import { hasRouter, type SourceConfig, SourceRules } from './rules.ts'
+import { type SourceConfig, SourceRules } from './rules.ts'
 import type { Sides } from './sides.ts'
 import { type PartitionCounts, TopicSync } from './topic-sync.ts'
 

@@ -1,5 +1,5 @@
 import type { Acl, ConfigEntry } from '@samsa/client'
-import type { ConfigOf, Properties } from '@samsa/connect/api'
+import type { ConfigOf } from '@samsa/connect/api'
 import { compilePatterns, compileTopicFilter, type NameFilter } from '../flow/filters.ts'
 import { ReplicationPolicy } from '../flow/replication-policy.ts'
 import type { sourceKeys } from './keys.table.ts'
@@ -9,12 +9,6 @@ export type SourceConfig = ConfigOf<typeof sourceKeys>
 export interface ConfigDifference {
   readonly set: Readonly<Record<string, string>>
   readonly remove: readonly string[]
-}
-
-/** Whether a transform sends records to other topics than the replication policy's. */
-export function hasRouter(properties: Properties): boolean {
-  const aliases = properties['transforms']?.split(',') ?? []
-  return aliases.some((alias) => properties[`transforms.${alias.trim()}.type`]?.includes('Router'))
 }
 
 /** Decides which topics, configs and ACLs go to the target, by Apache's rules. */

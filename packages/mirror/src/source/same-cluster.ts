@@ -1,7 +1,7 @@
 import type { Admin } from '@samsa/client'
 import { ConfigError, type Properties } from '@samsa/connect/api'
 import type { Flow } from '../flow/flow.ts'
-import { hasRouter } from './rules.ts'
+import { hasRouter } from '../copy/copy-task.ts'
 import type { Sides } from './sides.ts'
 
 /** Whether records go to a topic of the same name. An empty alias and separator have that effect too. */
