@@ -2,7 +2,7 @@
 import { offset } from '@samsa/base'
 import { BatchReader, type ConsumedRecord, Producer } from '@samsa/client'
 import type { Properties } from '@samsa/connect/api'
-import { type BatchView, fetchApi, type FetchResponse } from '@samsa/protocol'
+import { type BatchView, ErrorCode, fetchApi, type FetchResponse } from '@samsa/protocol'
 import { describe, expect, test } from 'vitest'
 import { sleep } from '../support/client-world.ts'
 import { TamperingNet } from '../support/tampering-net.ts'
@@ -226,6 +226,28 @@ describe('a change on the source', () => {
       world.offsets.set(0, { offset: 9 })
       const task = await copyUpTo(world, 2)
       expect(task.seen.warnings).toEqual([expect.stringContaining('ends at offset 2')])
+    }))
+
+  test('a partition that may not be read waits, and the others do not', () =>
+    inCopyWorld(async (world) => {
+      await world.a.admin.createPartitions([{ name: 't', partitions: 2 }])
+      await world.b.admin.createPartitions([{ name: 'a.t', partitions: 2 }])
+      await world.a.write([['0', { partition: 1, value: '1' }]])
+      let isDenied = true
+      const net = new TamperingNet(world.a.options, {
+        onResponse({ api }, response) {
+          if (api !== fetchApi || !isDenied) return
+          for (const result of (response as FetchResponse).responses[0]?.partitions ?? []) {
+            if (result.partitionIndex === 0) result.errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED
+          }
+        },
+      })
+      const task = world.mirror({ 'task.assigned.partitions': 't-0,t-1' }, {}, net)
+      await world.untilCopied(1, 1)
+      await world.until(() => task.seen.retrying?.includes('t-0 is waiting: not authorized'))
+      isDenied = false
+      await world.untilCopied(1)
+      expect([await world.copied(), task.seen.trace]).toEqual([['0'], undefined])
     }))
 
   test('a corrupt batch stops copying, and is skipped only with errors.tolerance=all', () =>

@@ -38,6 +38,7 @@ const FETCH_DEFAULTS = {
 } as const
 const POLL_MS_MIN = 100
 const POLL_MS_MAX = 1000
+const DENIED_RETRY_MS = 10_000
 const EPOCH_STARTS_MAX = 16
 
 /** The `read` of the source connector: copies a task's partitions until the signal is aborted. */
@@ -96,6 +97,9 @@ class Copier {
   readonly #watcher: TopicWatcher
   readonly #copies = new Map<string, PartitionCopy>()
   readonly #deletedTopics = new Set<string>()
+  /** The partitions that the task may not read. They must not hold up the others. */
+  readonly #denied: { readonly copy: PartitionCopy; readonly lastEpoch: number }[] = []
+  #deniedRetryAtMs = 0
 
   constructor(task: CopyTask, syncs: OffsetSyncWriter | undefined) {
     const { clock, context, flow, worker } = task
@@ -129,6 +133,7 @@ class Copier {
       if (!this.#outbox.isEmpty) yield this.#outbox.take()
       await this.#resume(fetched.filter(({ stop }) => stop !== undefined))
       if (!this.#outbox.isEmpty) yield this.#outbox.take()
+      await this.#retryDenied()
       if (failure !== undefined) throw failure.error
       if (restartCause !== undefined) throw new RetriableError(restartCause)
       this.#syncs?.sendDue()
@@ -204,7 +209,9 @@ class Copier {
     if (stopped.length === 0) return
     const copies = stopped.map((fetched) => this.#copies.get(partitionNameOf(fetched))!)
     const outOfRange: PartitionCopy[] = []
+    const moved = new Set(copies)
     for (const [index, copy] of copies.entries()) {
+      const { lastEpoch } = stopped[index]!
       const stop = stopped[index]!.stop!
       if (stop.kind === 'corrupt') this.#skipCorrupt(copy, stop.nextOffset, stop.reason)
       else if (stop.kind === 'truncated') {
@@ -212,11 +219,26 @@ class Copier {
         const nextStart = copy.epochStarts.find(({ epoch }) => epoch > stop.epoch)?.offset
         const offset = Math.min(stop.endOffset, nextStart ?? Infinity, copy.readOffset)
         this.#rewind(copy, offset, 'was truncated, as after an unclean leader election')
-      } else if (isOutOfRange(stop.error)) outOfRange.push(copy)
-      else throw stop.error
+      } else if (hasCode(stop.error, ErrorCode.OFFSET_OUT_OF_RANGE)) outOfRange.push(copy)
+      else if (hasCode(stop.error, ErrorCode.TOPIC_AUTHORIZATION_FAILED)) {
+        if (this.#denied.length === 0)
+          this.#deniedRetryAtMs = this.#task.clock.monotonicMs() + DENIED_RETRY_MS
+        this.#denied.push({ copy, lastEpoch })
+        moved.delete(copy)
+      } else throw stop.error
     }
     await this.#moveIntoRange(outOfRange)
-    await this.#seek(copies.map((copy) => ({ copy, lastEpoch: -1 })))
+    await this.#seek([...moved].map((copy) => ({ copy, lastEpoch: -1 })))
+  }
+
+  async #retryDenied(): Promise<void> {
+    const { clock, flow, worker } = this.#task
+    const [first] = this.#denied
+    if (first === undefined) return
+    worker.reportStall(
+      `Copying ${first.copy.name} is waiting: not authorized to read it on ${flow.source.alias}. Allow the mirror's user to Read the topic, or add it to topics.exclude.`,
+    )
+    if (clock.monotonicMs() >= this.#deniedRetryAtMs) await this.#seek(this.#denied.splice(0))
   }
 
   async #moveIntoRange(copies: readonly PartitionCopy[]): Promise<void> {
@@ -265,8 +287,8 @@ class Copier {
   }
 }
 
-function isOutOfRange(error: Error): boolean {
-  return error instanceof ClientError && error.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE
+function hasCode(error: Error, errorCode: number): boolean {
+  return error instanceof ClientError && error.errorCode === errorCode
 }
 
 function recordEpochs({ epochStarts, start }: PartitionCopy, { batches }: FetchedBatches): void {
