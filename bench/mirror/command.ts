@@ -29,6 +29,7 @@ nodes. Reports medians. Takes about eight minutes, and needs 7 GB of disk space.
   --untuned          leave batch and buffer sizes at their defaults
   --markdown FILE    write the table between its markers in FILE, or create FILE`
 
+const MIRROR_VERSION_DEFAULT = '4.3.1'
 const ROUND_TRIP_MS = 50
 const FAR_SHARE = 0.4
 const IDLE_MS = 5000
@@ -86,6 +87,7 @@ export async function compareMirror(args: readonly string[]): Promise<void> {
   })
   if (ecosystemKit === undefined)
     throw new Error('set SAMSA_ECOSYSTEM_KIT to the directory of the kit that runs MirrorMaker 2')
+  process.env['KAFKA_VERSION'] ??= MIRROR_VERSION_DEFAULT
   const { version } = await apacheKit()
   const plan = {
     megabytes: parseNumberOption('--megabytes', values.megabytes, 10),
