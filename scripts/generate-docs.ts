@@ -14,7 +14,7 @@ import { exporter } from '@samsa/exporter'
 import { apisByKey } from '@samsa/protocol'
 import { commandLinePage, COMMAND_LINE_PAGE } from './docs/command-line-page.ts'
 import { configurationPage, CONFIGURATION_PAGE } from './docs/configuration-page.ts'
-import { withConnectorKeys, withSharedKeys } from './docs/connector-keys.ts'
+import { withConnectorKeys, withMirrorKeys, withSharedKeys } from './docs/connector-keys.ts'
 import { withCorePluginKeys } from './docs/core-plugin-keys.ts'
 import { coveragePage, COVERAGE_PAGE, type ServedApis } from './docs/coverage-page.ts'
 import { metricsPage, METRICS_PAGE } from './docs/metrics-page.ts'
@@ -37,6 +37,7 @@ const POSTGRES_PAGE = 'docs/connect/postgres.md'
 const CHANGE_EVENTS_PAGE = 'docs/connect/change-events.md'
 const CHANGE_TRANSFORMS_PAGE = 'docs/connect/change-transforms.md'
 const MYSQL_PAGE = 'docs/connect/mysql.md'
+const MIRROR_PAGE = 'docs/mirroring/connectors.md'
 const S3_PAGE = 'docs/connect/s3.md'
 const HTTP_PAGE = 'docs/connect/http.md'
 const apis = [...apisByKey.values()].filter((api) => api !== undefined)
@@ -98,6 +99,7 @@ const pages: readonly { readonly path: string; readonly text: string }[] = [
       builtInConnectors,
     ),
   },
+  { path: MIRROR_PAGE, text: withMirrorKeys(readText(MIRROR_PAGE)) },
   { path: S3_PAGE, text: withConnectorKeys(readText(S3_PAGE), 'connect/s3', 'S3SinkConnector') },
   {
     path: HTTP_PAGE,

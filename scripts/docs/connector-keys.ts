@@ -1,5 +1,6 @@
 import type { ConfigKeys } from '@samsa/connect/api'
 import { builtInConnectors } from '@samsa/connectors'
+import { mirrorConnectors } from '@samsa/mirror'
 import { withKeyTable } from './service-keys.ts'
 
 function keysOf(className: string): ConfigKeys {
@@ -34,6 +35,28 @@ export function withSharedKeys(
     name,
     Object.entries(keysOf(className)).filter(([key, definition]) => other[key] === definition),
   )
+}
+
+/** Fills each "Keys of" section of MirrorMaker's page with the keys of exactly the connectors that it names. */
+export function withMirrorKeys(page: string): string {
+  const kindOf = (name: string): string => /Mirror(\w+)Connector/.exec(name)![1]!.toLowerCase()
+  const fill = (section: string): string => {
+    const heading = /^## Keys of (.*)/.exec(section)?.[1]?.toLowerCase()
+    if (heading === undefined) return section
+    const named = mirrorConnectors.filter(
+      ({ name }) => heading.startsWith('all') || heading.includes(kindOf(name)),
+    )
+    const entries = Object.entries(named[0]!.config).filter(
+      ([key]) =>
+        !/^(samsa\.)?task\./.test(key) &&
+        mirrorConnectors.every((each) => key in each.config === named.includes(each)),
+    )
+    return withKeys(section, 'mirroring/connectors', entries)
+  }
+  return page
+    .split(/^(?=## )/m)
+    .map(fill)
+    .join('')
 }
 
 function withKeys(

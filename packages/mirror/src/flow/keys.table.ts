@@ -25,7 +25,7 @@ export const flowKeys = {
   'replication.policy.separator': {
     type: 'string',
     default: '.',
-    about: "What stands between the alias and the topic's name.",
+    about: "The text between the alias and the topic's name.",
   },
   'replication.policy.internal.topic.separator.enabled': {
     type: 'boolean',
