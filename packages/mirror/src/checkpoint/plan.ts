@@ -1,3 +1,4 @@
+import type { Admin } from '@samsa/client'
 import {
   builtInContextOf,
   type ConfigOf,
@@ -5,8 +6,8 @@ import {
   type TaskPlan,
 } from '@samsa/connect/api'
 import { compileFilter, compileTopicFilter, type NameFilter } from '../flow/filters.ts'
-import { readFlow } from '../flow/flow.ts'
-import { ensureInternalTopic } from '../flow/internal-topics.ts'
+import { type Flow, readFlow } from '../flow/flow.ts'
+import { ensureInternalTopic, OFFSET_MAP_CONFIGS } from '../flow/internal-topics.ts'
 import { Problems, retryMsOf } from '../flow/problems.ts'
 import { intervalMsOf, openAdmin, sleep } from '../flow/waiting.ts'
 import { listConsumerGroups } from '../offsets/cluster-view.ts'
@@ -35,12 +36,7 @@ export async function* planCheckpoints(
   const refreshMs = intervalMsOf(config, 'refresh.groups')
   let groups: readonly string[] = []
   const refresh = async (): Promise<string[]> => {
-    const problem = await ensureInternalTopic(target, {
-      name: flow.policy.checkpointsTopic(flow.source.alias),
-      alias: flow.target.alias,
-      replicationFactor: config[REPLICATION_KEY],
-      replicationKey: REPLICATION_KEY,
-    })
+    const uncreated = await createTopics(target, flow, config)
     const listed = [...(await listConsumerGroups(source)).keys()].filter(isWantedGroup)
     const outcomes = [...(await source.listGroupOffsets(listed))]
     const known = new Set(groups)
@@ -52,7 +48,7 @@ export async function* planCheckpoints(
     const unread = outcomes.flatMap(([id, it]) =>
       it.ok ? [] : [`cannot read group ${id} on ${flow.source.alias}: ${it.failure.message}`],
     )
-    return problem === undefined ? unread : [problem, ...unread]
+    return [...uncreated, ...unread]
   }
   let planText: string | undefined
   try {
@@ -73,6 +69,25 @@ export async function* planCheckpoints(
     source.close()
     target.close()
   }
+}
+
+/** Resolves with the problems. */
+async function createTopics(admin: Admin, flow: Flow, config: CheckpointConfig): Promise<string[]> {
+  const { policy, source, target } = flow
+  const common = {
+    alias: target.alias,
+    replicationFactor: config[REPLICATION_KEY],
+    replicationKey: REPLICATION_KEY,
+  }
+  const problems = [
+    await ensureInternalTopic(admin, { ...common, name: policy.checkpointsTopic(source.alias) }),
+  ]
+  // Synced offsets are marked in the offset map, and a flow that exists only for failback has no source connector.
+  if (intervalMsOf(config, 'sync.group.offsets') < Infinity) {
+    const map = { name: policy.offsetMapTopic(source.alias), configs: OFFSET_MAP_CONFIGS }
+    problems.push(await ensureInternalTopic(admin, { ...common, ...map }))
+  }
+  return problems.filter((problem) => problem !== undefined)
 }
 
 export function assignGroups(groups: readonly string[], tasksMax: number): TaskPlan {

@@ -1,6 +1,9 @@
 import { type Admin, type ClientError, isRetriable } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 
+/** The active segment is never compacted, and tasks read all of it. Some hosted clusters allow no less than 50 MiB. */
+export const OFFSET_MAP_CONFIGS = { 'segment.bytes': '52428800' } as const
+
 export interface InternalTopic {
   readonly name: string
   /** The alias of the cluster that has the topic. */

@@ -1,9 +1,12 @@
 import { partitionNameOf } from '@samsa/base'
+import { ClientError } from '@samsa/client'
+import type { PluginLogger } from '@samsa/connect/api'
 import type { Flow } from '../flow/flow.ts'
 import { ClusterView, listConsumerGroups } from './cluster-view.ts'
 import { chunkKeyOf, encodeTombstone } from './map-format.ts'
 import type { MappedRoute, OffsetMap } from './offset-map.ts'
 
+export const FIRST_PRUNE_MS = 60_000
 export const PRUNE_INTERVAL_MS = 3_600_000
 /** How long lost ranges, and the entries of deleted topics and groups, stay in the map. */
 const RETENTION_MS = 7 * 86_400_000
@@ -19,8 +22,12 @@ export interface PruneFacts {
   hasGroup(group: string): boolean
 }
 
-/** Deletes the records of a flow's offset map that no group can need any more. Rejects with `ClientError`. */
-export async function pruneOffsetMap(flow: Flow, signal: AbortSignal): Promise<void> {
+/** Deletes the records of a flow's offset map that no group can need any more. A failure is only logged. */
+export async function pruneOffsetMap(
+  flow: Flow,
+  signal: AbortSignal,
+  logger: PluginLogger,
+): Promise<void> {
   const source = new ClusterView(flow.source, flow.policy.offsetMapTopic(flow.target.alias))
   const target = new ClusterView(flow.target, flow.policy.offsetMapTopic(flow.source.alias))
   const close = (): void => [source, target].forEach((view) => view.close())
@@ -40,6 +47,10 @@ export async function pruneOffsetMap(flow: Flow, signal: AbortSignal): Promise<v
       hasGroup: (group) => groups.has(group),
     })
     if (keys.length > 0) await target.writeMap(keys.map(encodeTombstone))
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error
+    const message = `cannot prune topic ${target.mapTopic} on ${target.alias}, and will try again in an hour: ${error.message}`
+    if (!signal.aborted) logger.log('warn', message)
   } finally {
     signal.removeEventListener('abort', close)
     close()

@@ -1,12 +1,13 @@
 import type { NewTopic } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
-import { describeCreationFailure, ensureInternalTopic } from '../flow/internal-topics.ts'
+import {
+  describeCreationFailure,
+  ensureInternalTopic,
+  OFFSET_MAP_CONFIGS,
+} from '../flow/internal-topics.ts'
 import { intervalMsOf } from '../flow/waiting.ts'
 import { checkSameCluster } from './same-cluster.ts'
 import { failureOf, isMissingTopic, isUnauthorized, type Sides, splitRequests } from './sides.ts'
-
-/** The active segment is never compacted, and tasks read all of it. Some hosted clusters allow no less. */
-const OFFSET_MAP_SEGMENT_BYTES = 50 * 1024 * 1024
 
 /** Partition counts by the topics' names on the source. */
 export type PartitionCounts = ReadonlyMap<string, number>
@@ -80,7 +81,7 @@ export class TopicSync {
         alias: flow.target.alias,
         replicationFactor: config['replication.factor'],
         replicationKey: 'replication.factor',
-        configs: { 'segment.bytes': String(OFFSET_MAP_SEGMENT_BYTES) },
+        configs: OFFSET_MAP_CONFIGS,
       }),
     ]
     return problems.filter((problem) => problem !== undefined)

@@ -15,16 +15,7 @@ export async function readTopicStatuses(
 ): Promise<readonly TopicStatus[]> {
   const { source, target } = translator
   const { policy } = flow
-  const counts = new Map<string, number>()
-  if (isSourceUp) {
-    for (const { name, partitions } of source.topics!.values()) {
-      const isCopied = !policy.isInternalTopic(name) && !policy.cameFrom(name, target.alias)
-      if (isCopied) counts.set(name, partitions.length)
-    }
-  } else {
-    for (const { route } of target.map.allRoutes())
-      counts.set(route.topic, Math.max(counts.get(route.topic) ?? 0, route.partition + 1))
-  }
+  const counts = countPartitions(flow, translator, isSourceUp)
   // A loss must be reported even if its topic no longer exists.
   const lost = Map.groupBy(target.map.lost.values(), ({ route }) => route.topic)
   const names = [...new Set([...counts.keys(), ...lost.keys()])].filter(isWanted).sort()
@@ -81,6 +72,25 @@ export async function readTopicStatuses(
       })),
     }
   })
+}
+
+/** Returns the number of partitions of each topic that the flow could copy. */
+function countPartitions(
+  { policy }: Flow,
+  { source, target }: GroupTranslator,
+  isSourceUp: boolean,
+): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>()
+  if (isSourceUp) {
+    for (const { name, partitions } of source.topics!.values()) {
+      const isCopied = !policy.isInternalTopic(name) && !policy.cameFrom(name, target.alias)
+      if (isCopied) counts.set(name, partitions.length)
+    }
+  } else {
+    for (const { route } of target.map.allRoutes())
+      counts.set(route.topic, Math.max(counts.get(route.topic) ?? 0, route.partition + 1))
+  }
+  return counts
 }
 
 /** A restarted task knows no timestamp until it copies a record, so it is taken from an earlier chunk. */
