@@ -45,9 +45,19 @@ export async function readCommandProperties(path: string): Promise<ReadonlyMap<s
 }
 
 /** Reads the properties for a schema registry from the `--command-config` file. */
-export async function readRegistryProperties(path: string): Promise<ReadonlyMap<string, string>> {
+export function readRegistryProperties(path: string): Promise<ReadonlyMap<string, string>> {
+  return readResolved(path, REGISTRY_KEY)
+}
+
+/** Reads only the address and the security of a client properties file, with their placeholders resolved. */
+export async function readConnectionProperties(path: string): Promise<ReadonlyMap<string, string>> {
+  const resolved = await readResolved(path, USED_KEY)
+  return new Map([...resolved].filter(([key]) => USED_KEY.test(key) && key !== 'client.id'))
+}
+
+async function readResolved(path: string, used: RegExp): Promise<ReadonlyMap<string, string>> {
   try {
-    return resolveUsedKeys(await readCommandProperties(path), REGISTRY_KEY)
+    return resolveUsedKeys(await readCommandProperties(path), used)
   } catch (error) {
     if (!(error instanceof SecurityConfigError)) throw error
     throw new CommandError(`${path}: ${error.message}`, { cause: error })

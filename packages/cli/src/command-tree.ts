@@ -322,6 +322,18 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/mirror.ts')).mirrorCommand,
   },
   {
+    words: ['mirror', 'status'],
+    summary: "show a mirror's lag, and which consumer groups can fail over",
+    script: 'connect',
+    load: async () => (await import('./commands/mirror-status.ts')).mirrorStatusCommand,
+  },
+  {
+    words: ['mirror', 'failover'],
+    summary: "commit consumer groups' translated offsets on a mirror's target",
+    script: 'connect',
+    load: async () => (await import('./commands/mirror-failover.ts')).mirrorFailoverCommand,
+  },
+  {
     words: ['operator', 'install'],
     summary: 'print or apply the manifests that install the Kubernetes operator',
     script: 'operator',

@@ -55,18 +55,25 @@ async function ensureReachable(given: ConnectionArgs, options: ClusterOptions): 
   }
 }
 
+/** The options that messages advise the user to change. */
+interface ConnectionFlags {
+  readonly address: string
+  readonly config: string
+}
+
 /** Connects the admin client. Rejects with `CommandError` if no broker responds or authentication fails. */
 export async function connect(
   admin: Admin,
   given: ConnectionArgs,
   options: ClusterOptions,
+  flags: ConnectionFlags = { address: '--bootstrap-server', config: '--command-config' },
 ): Promise<void> {
   const { bootstrap, security } = options
   const where = bootstrap.map(addressText).join(', ')
   const path = given['command-config']
   const remedy = (keys: string): string =>
     path === undefined
-      ? `Set ${keys} in a file and pass it with --command-config FILE.`
+      ? `Set ${keys} in a file and pass it with ${flags.config} FILE.`
       : `Check ${keys} in ${path}.`
   await admin.connect().catch((cause: unknown) => {
     if (cause instanceof BrokerError && cause.code === 'CLIENT_AUTHENTICATION_FAILED') {
@@ -74,7 +81,7 @@ export async function connect(
       const reason = isTls ? `${(cause.cause as Error).message}.` : cause.message
       throw new CommandError(`${reason} ${remedy(isTls ? 'ssl.*' : 'sasl.*')}`, { cause })
     }
-    if (!isHangUp(cause)) throw unreachableError(given, where, cause)
+    if (!isHangUp(cause)) throw unreachableError(given, flags, where, cause)
     const kind = security?.tls === undefined ? 'with' : 'without'
     throw new CommandError(
       `cannot connect to a broker at ${where}: it closed the connection, which suggests a listener ${kind} ` +
@@ -102,9 +109,13 @@ function isHangUp(error: unknown): boolean {
 }
 
 /** Builds the error for an unreachable broker, with advice. */
-function unreachableError(given: ConnectionArgs, where: string, cause: unknown): CommandError {
-  const remedy =
-    'Start a broker with "samsa dev", or specify another address with --bootstrap-server.'
+function unreachableError(
+  given: ConnectionArgs,
+  flags: ConnectionFlags,
+  where: string,
+  cause: unknown,
+): CommandError {
+  const remedy = `Start a broker with "samsa dev", or specify another address with ${flags.address}.`
   const reason = describeConnectFailure(cause, given.timeout)
   const why = reason === undefined ? '' : `: ${reason}`
   return new CommandError(`cannot connect to a broker at ${where}${why}. ${remedy}`, { cause })

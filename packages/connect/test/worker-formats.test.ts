@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { assignJobs } from '../src/herder/assign-jobs.ts'
+import { assignJobs, assignWithPinned } from '../src/herder/assign-jobs.ts'
 import { ConfigState, configEntries } from '../src/storage/config-state.ts'
 import { jobsOf } from '../src/storage/job.ts'
 import { decodeOffsetsFile, encodeOffsetsFile } from '../src/storage/offsets-file.ts'
@@ -32,5 +32,28 @@ test('a job that two workers claim is revoked from one and assigned to none', ()
   ).toEqual([
     { assigned: [], revoked: [] },
     { assigned: [], revoked: jobs },
+  ])
+})
+
+test('a pinned job goes to the leader, but only after its worker has given it up', () => {
+  const [connector, task] = [
+    { connector: 'a', task: -1 },
+    { connector: 'a', task: 0 },
+  ]
+  const assign = (owned: (typeof task)[]) => {
+    const workers = [
+      { url: 'other', owned },
+      { url: 'leader', owned: [] },
+    ]
+    const input = { workers, jobs: [connector, task], previous: undefined, nowMs: 0, delayMsMax: 0 }
+    return assignWithPinned(input, 1, (job) => job.task === -1).changes
+  }
+  expect(assign([connector, task])).toEqual([
+    { assigned: [], revoked: [connector] },
+    { assigned: [], revoked: [] },
+  ])
+  expect(assign([task])).toEqual([
+    { assigned: [], revoked: [] },
+    { assigned: [connector], revoked: [] },
   ])
 })

@@ -1,4 +1,4 @@
-import { addressText, entryLogger, escapeUnprintable, type LogEntry } from '@samsa/base'
+import { addressText, entryLogger, escapeUnprintable } from '@samsa/base'
 import type { GivenSetting, RunningService, SettingsSources } from '@samsa/service'
 import { startService } from '@samsa/service/node'
 import { brokerOptions, type ConnectionArgs } from '../broker-options.ts'
@@ -12,7 +12,7 @@ import { logLevelOption } from '../node-options.ts'
 import { singleConnectorService } from '../services/connect-service.ts'
 import { readConnectorFile } from '../services/connector-file.ts'
 import { ConnectorWatch, type Outcome } from '../services/connector-watch.ts'
-import { StatusLine } from '../services/status-line.ts'
+import { formatEntry, StatusLine } from '../services/status-line.ts'
 import { SAMSA_VERSION } from '../versions.ts'
 
 const PROVIDERS = 'org.apache.kafka.common.config.provider'
@@ -146,11 +146,4 @@ async function waitForEnd(
     clearTimeout(timer)
     stopListening()
   }
-}
-
-function formatEntry({ level, message, fields }: LogEntry): string {
-  const details = Object.entries(fields)
-    .filter(([key]) => !['component', 'connector', 'logger', 'task'].includes(key))
-    .map(([key, value]) => ` ${key}=${String(value)}`)
-  return escapeUnprintable(`${level}: ${message}${details.join('')}`)
 }

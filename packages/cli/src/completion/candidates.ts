@@ -23,7 +23,9 @@ export async function findCandidates(
   const current = words.at(-1) ?? ''
   const before = words.slice(0, -1)
   const found = findCommand(before)
-  if (found === undefined) return matching(commandWords(before), current)
+  const subcommands = matching(commandWords(before), current)
+  // A command that has subcommands may take a file too, so they are offered only once the user has begun to type one.
+  if (found === undefined || (current !== '' && subcommands.length > 0)) return subcommands
   const command = await found.entry.load()
   const options = { ...wordsAsOptions(command.words), ...command.options }
   const atCursor = findOptionAtCursor(options, found.rest, current)

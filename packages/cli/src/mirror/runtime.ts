@@ -5,12 +5,18 @@
 import type { Logger } from '@samsa/base'
 import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators, nodeCredentialAccess } from '@samsa/client/node'
-import { type ClientEnvironment, readClientOptions } from '@samsa/client/properties'
+import {
+  type ClientEnvironment,
+  type ClientKind,
+  type ClientOptionsByKind,
+  readClientOptions,
+} from '@samsa/client/properties'
 import type { Properties } from '@samsa/connect/api'
 import { createLocalHost, type PluginHost } from '@samsa/connect/host'
 import { corePlugins } from '@samsa/connect/plugins'
 import { mirrorConnectors } from '@samsa/mirror'
 import * as dedicated from '@samsa/mirror/dedicated'
+import { type FailoverOptions, type MirrorStatus, readMirrorStatus } from '@samsa/mirror/status'
 
 export { findSizeProblem, keepsNames, selectTopics, sharesAddress } from '@samsa/mirror/dedicated'
 
@@ -40,8 +46,46 @@ export class MirrorRuntime {
   }
 
   async readStoredFlows(connection: Properties): Promise<readonly Properties[]> {
-    const given = new Map(Object.entries(connection))
-    const byKind = { admin: given, producer: given, consumer: given }
-    return dedicated.readStoredFlows(await readClientOptions(byKind, this.#clients))
+    const clients = await this.#readClientOptions({
+      admin: connection,
+      producer: connection,
+      consumer: connection,
+    })
+    return dedicated.readStoredFlows(clients)
+  }
+
+  async readStatus(
+    config: Properties,
+    { hasGroups }: { readonly hasGroups: boolean },
+  ): Promise<MirrorStatus> {
+    const { filters, flow } = await this.#inspect(config)
+    return readMirrorStatus(flow, hasGroups ? filters : { ...filters, groups: () => false })
+  }
+
+  async failOver(
+    config: Properties,
+    groupIds: readonly string[],
+    options: Pick<FailoverOptions, 'allowsRewind' | 'isDryRun'>,
+  ): Promise<dedicated.FailoverOutcome> {
+    return dedicated.failOverGroups(await this.#inspect(config), groupIds, options)
+  }
+
+  #inspect(config: Properties): Promise<dedicated.InspectedFlow> {
+    return dedicated.inspectFlow(config, {
+      readClientOptions: (given) => this.#readClientOptions(given),
+    })
+  }
+
+  #readClientOptions({
+    admin,
+    consumer,
+    producer,
+  }: Partial<Record<ClientKind, Properties>>): Promise<ClientOptionsByKind> {
+    const toMap = (properties: Properties = {}): Map<string, string> =>
+      new Map(Object.entries(properties))
+    return readClientOptions(
+      { admin: toMap(admin), producer: toMap(producer), consumer: toMap(consumer) },
+      this.#clients,
+    )
   }
 }

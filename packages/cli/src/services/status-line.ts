@@ -1,3 +1,5 @@
+import { escapeUnprintable, type LogEntry } from '@samsa/base'
+
 /** The part of `process.stderr` that a status line needs. */
 export interface StatusStream {
   readonly isTTY?: boolean
@@ -48,4 +50,12 @@ export class StatusLine {
     this.#stream.write(CLEAR_LINE)
     this.#shown = undefined
   }
+}
+
+/** Formats a log entry as a message above the status. */
+export function formatEntry({ level, message, fields }: LogEntry): string {
+  const details = Object.entries(fields)
+    .filter(([key]) => !['component', 'connector', 'flow', 'logger', 'task'].includes(key))
+    .map(([key, value]) => ` ${key}=${String(value)}`)
+  return escapeUnprintable(`${level}: ${message}${details.join('')}`)
 }

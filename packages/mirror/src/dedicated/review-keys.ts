@@ -85,7 +85,7 @@ class KeyReview {
     if (this.#isFlowKey(key)) return `It needs a flow in front, such as ${this.#flows[0]}.${key}.`
     const name = key.slice(key.indexOf('.') + 1)
     const isScoped = key.includes('->') || this.#isClusterKey(name)
-    const near = isScoped && key.includes('->') ? '' : suggest('', key, this.#sharedKeys)
+    const near = isScoped ? '' : suggest('', key, this.#sharedKeys)
     if (near !== '' || !(isScoped || this.#isFlowKey(name))) return near
     return `It starts with none of the aliases in clusters (${this.#aliases.join(', ')}), nor with a flow such as ${this.#flows[0]}.`
   }

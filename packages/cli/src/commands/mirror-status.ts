@@ -1,0 +1,172 @@
+import type { MirrorStatus } from '@samsa/mirror/status'
+import { command, type Command, ExitCode } from '../frame/command.ts'
+import { flag } from '../frame/option.ts'
+import { outputOption, show } from '../frame/output.ts'
+import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'
+import { table } from '../frame/table.ts'
+import { fileWord, findFlows, flowOptions } from '../mirror/find-flows.ts'
+import { groupPartitionFields } from '../mirror/group-shape.ts'
+import { withRuntime } from '../mirror/load-runtime.ts'
+
+const topicShape = object('', {
+  topic: string('the name on the source', 'orders'),
+  remoteTopic: string('the name on the target', 'A.orders'),
+  lagRecords: nullable(number('the sum over the partitions; null if unknown', 120)),
+  lagSeconds: nullable(number('the maximum over the partitions; null if unknown', 2)),
+  partitions: list(
+    '',
+    object('', {
+      partition: number('', 0),
+      copiedTo: nullable(
+        number('the source offset up to which it is copied; null if unknown', 880),
+      ),
+      endOffset: nullable(number("the source's last stable offset; null if unknown", 1000)),
+      lagRecords: nullable(
+        number('offsets still to copy, markers and gaps included; null if unknown', 120),
+      ),
+      lagSeconds: nullable(
+        number('the age of the oldest record still to copy; null if unknown', 2),
+      ),
+      lastTimestamp: nullable(
+        number(
+          'the timestamp of the last copied record, in ms; null if unknown',
+          1_767_225_600_000,
+        ),
+      ),
+    }),
+  ),
+  lost: list(
+    'offsets that the source deleted before they were copied',
+    object('', {
+      partition: number('', 0),
+      from: number('the first lost offset', 100),
+      to: nullable(
+        number('the offset after the last lost one; null if the topic was deleted', 250),
+      ),
+      noticedAt: number('when the mirror noticed, in ms', 1_767_225_600_000),
+    }),
+  ),
+})
+
+const json = list(
+  'one entry for each flow',
+  object('', {
+    source: string("the source's alias", 'A'),
+    target: string("the target's alias", 'B'),
+    sourceError: nullable(
+      string('why the source could not be read; null if it could', 'timed out'),
+    ),
+    warnings: list(
+      'problems that make the status less exact',
+      string('', 'cannot read the offset syncs'),
+    ),
+    topics: list('', topicShape),
+    groups: list(
+      '',
+      object('', {
+        groupId: string('', 'billing'),
+        state: string('ready, would-reread, not-synced or active-on-target', 'ready'),
+        reason: string('a phrase that explains the state', 'offsets are exact'),
+        rereadRecords: number('about how many records the group would get again', 0),
+        isActiveOnSource: nullable(
+          boolean('whether it has members there; null if the source is unreachable', true),
+        ),
+        partitions: list('', object('', groupPartitionFields)),
+      }),
+    ),
+  }),
+)
+
+export const mirrorStatusCommand: Command = command({
+  words: { file: fileWord },
+  options: {
+    ...flowOptions,
+    check: flag({
+      about:
+        'exit with 1 unless all topics are up to date and no group would skip or reread records',
+    }),
+    ...outputOption,
+  },
+  notes: `Reads both clusters; the mirror need not be running. A group can fail over now if it is ready: on the target, its
+consumers would resume at the first record that they have not consumed. If the source is down, the lag is unknown.`,
+  examples: [
+    { line: 'samsa mirror status mm2.properties' },
+    { line: 'samsa mirror status --from old:9092 --to new:9092 --check' },
+  ],
+  json,
+
+  run: ({ options, terminal, words }) =>
+    withRuntime(async (runtime) => {
+      const flows = await findFlows(runtime, words.file, options)
+      const results = await Promise.allSettled(
+        flows.map((config) => runtime.mirror.readStatus(config, { hasGroups: true })),
+      )
+      const statuses = results.flatMap((result) =>
+        result.status === 'fulfilled' ? [result.value] : [],
+      )
+      // In a disaster, the flow into the lost cluster must not hide the flow out of it.
+      if (statuses.length > 0)
+        await show(terminal, options.output, json, statuses, () =>
+          statuses
+            .map((status) => formatStatus(status, words.file !== undefined || flows.length > 1))
+            .join('\n'),
+        )
+      for (const warning of statuses.flatMap(({ warnings }) => warnings))
+        terminal.printMessage(warning)
+      for (const result of results) if (result.status === 'rejected') throw result.reason
+      return options.check && !statuses.every(isInSync) ? ExitCode.failed : ExitCode.done
+    }),
+})
+
+function isInSync({ groups, sourceError, topics }: MirrorStatus): boolean {
+  return (
+    sourceError === null &&
+    topics.length > 0 &&
+    topics.every(({ lagRecords }) => lagRecords === 0) &&
+    groups.every(({ state }) => state === 'ready' || state === 'active-on-target')
+  )
+}
+
+function formatStatus(
+  { groups, source, sourceError, target, topics }: MirrorStatus,
+  hasTitle: boolean,
+): string {
+  const lost = topics.flatMap(({ lost: ranges, topic }) =>
+    ranges.map(
+      ({ from, partition, to }) =>
+        `LOST: ${topic}-${partition}, offsets ${from} to ${to === null ? 'the end' : to - 1} were deleted on the source before they were copied.\n`,
+    ),
+  )
+  const topicRows = topics.map(({ lagRecords, lagSeconds, partitions, remoteTopic, topic }) => {
+    const lastMs = partitions.reduce(
+      (latest, { lastTimestamp }) => Math.max(latest, lastTimestamp ?? 0),
+      0,
+    )
+    const last = lastMs > 0 ? new Date(lastMs).toJSON()?.replace(/\.\d+/, '') : null
+    return [
+      topic,
+      remoteTopic,
+      partitions.length,
+      lagRecords,
+      lagSeconds && Math.round(lagSeconds),
+      last ?? null,
+    ]
+  })
+  const groupRows = groups.map(({ groupId, reason, state }) => [groupId, state, reason])
+  return [
+    hasTitle ? `${source}->${target}\n` : '',
+    sourceError === null
+      ? ''
+      : `The source is unreachable, so the lag is unknown: ${sourceError}\n`,
+    topics.length === 0
+      ? 'No topic is mirrored.\n'
+      : table(
+          ['TOPIC', 'ON TARGET', 'PARTITIONS', '>LAG', '>LAG SECONDS', 'LAST COPIED RECORD'],
+          topicRows,
+        ),
+    ...lost,
+    groups.length === 0
+      ? '\nNo group has offsets in these topics.\n'
+      : `\n${table(['GROUP', 'FAILOVER', 'DETAILS'], groupRows)}`,
+  ].join('')
+}

@@ -1,0 +1,245 @@
+import type { Properties } from '@samsa/connect/api'
+import type { MirrorPlan } from '@samsa/mirror/dedicated'
+import { CommandError } from '../command-error.ts'
+import { flag, type Option, texts, type ValuesOf } from '../frame/option.ts'
+import { UsageError } from '../frame/usage-error.ts'
+import type { Runtime } from './load-runtime.ts'
+import { planFile } from './mirror-file.ts'
+import { type ReachedSide, reachSide, readSide, type SideArgs, withKeyPrefix } from './sides.ts'
+
+const section = 'What to copy, without a file'
+
+export const copyOptions: Readonly<
+  Record<'topics' | 'exclude' | 'groups', Option<readonly string[]>> &
+    Record<'prefix' | 'exactly-once', Option<boolean>>
+> = {
+  topics: texts({
+    short: 't',
+    value: 'REGEX',
+    about: 'the topics to copy, comma-separated',
+    without: 'all but the internal ones',
+    section,
+    elsewhere: ['topic', 'include', 'whitelist'],
+  }),
+  exclude: texts({
+    value: 'REGEX',
+    about: 'topics to leave out',
+    section,
+    elsewhere: ['blacklist'],
+  }),
+  groups: texts({
+    value: 'REGEX',
+    about: 'the groups whose offsets are translated',
+    without: 'all but those of tools',
+    section,
+    elsewhere: ['group'],
+  }),
+  prefix: flag({
+    about: 'name each copy ALIAS.TOPIC instead of TOPIC; needs both aliases',
+    section,
+  }),
+  'exactly-once': flag({
+    about: 'copy in transactions, so that a crash repeats no record',
+    section,
+  }),
+}
+
+export type DirectArgs = SideArgs & ValuesOf<typeof copyOptions>
+
+export interface DirectPlan {
+  readonly plan: MirrorPlan
+  /** The variables that the plan's placeholders name. */
+  readonly secrets: Properties
+  /** The config of the one flow, with the secrets in it. */
+  readonly config: Properties
+  /** The source's topics that the flow copies now. */
+  readonly topics: readonly string[]
+}
+
+/** Lets a later run recognize the source under another address. */
+const CLUSTER_ID_KEY = 'samsa.source.cluster.id'
+const ALIAS_LENGTH = 8
+const SECRET_KEY = /(password|secret|jaas\.config|keystore\.key)$/
+const replicatedKinds = [
+  '',
+  'config.storage.',
+  'offset.storage.',
+  'status.storage.',
+  'checkpoints.topic.',
+  'offset-syncs.topic.',
+]
+
+/** Quick to react, and without heartbeats or offset syncs on the source, so that reading it is enough. */
+const defaults: Properties = {
+  'emit.heartbeats.enabled': 'false',
+  'offset-syncs.topic.location': 'target',
+  'sync.group.offsets.enabled': 'true',
+  'sync.group.offsets.interval.seconds': '2',
+  'emit.checkpoints.interval.seconds': '2',
+  'refresh.topics.interval.seconds': '5',
+  'refresh.groups.interval.seconds': '5',
+  'sync.topic.configs.interval.seconds': '30',
+  'sync.topic.acls.interval.seconds': '30',
+  'offset.storage.partitions': '1',
+  'status.storage.partitions': '1',
+}
+
+/** Plans `samsa mirror --from --to`, for which it reads both clusters. Rejects with `UsageError` or `CommandError`. */
+export async function planDirectMirror(
+  runtime: Runtime,
+  args: DirectArgs,
+  overrides: Properties,
+): Promise<DirectPlan> {
+  const sides = [await readSide(args, 'from'), await readSide(args, 'to')] as const
+  if (args.prefix && (args['from-alias'] === undefined || args['to-alias'] === undefined))
+    throw new UsageError(
+      '--prefix needs --from-alias and --to-alias, because topic names then show which clusters a record has passed.',
+    )
+  const [source, target] = await Promise.all([reachSide(args, sides[0]), reachSide(args, sides[1])])
+  const [intoTarget, intoSource] = await Promise.all([
+    runtime.mirror.readStoredFlows(target.connection),
+    // A login that may read only the topics to copy must be enough.
+    runtime.mirror.readStoredFlows(source.connection).catch(() => []),
+  ])
+  const earlier = intoTarget.filter((config) => config[CLUSTER_ID_KEY] === source.clusterId)
+  const from =
+    args['from-alias'] ??
+    (earlier.length === 1 ? earlier[0]!['source.cluster.alias']! : aliasOf(source))
+  const to = args['to-alias'] ?? aliasOf(target)
+  if (from === to)
+    throw new CommandError(
+      `both clusters have the alias ${from}${args['from-alias'] ? '' : ', from their cluster ID'}. If they are different clusters, name them with --from-alias and --to-alias.`,
+    )
+  const secrets: Record<string, string> = {}
+  const hide = ({ connection, name }: ReachedSide): Properties =>
+    hideSecrets(connection, name, secrets)
+  const planWith = (connectionOf: (side: ReachedSide) => Properties): MirrorPlan => {
+    const properties = {
+      ...propertiesOf(args, target.brokersCount),
+      clusters: `${from},${to}`,
+      [`${from}->${to}.enabled`]: 'true',
+      [`${from}->${to}.${CLUSTER_ID_KEY}`]: source.clusterId,
+      ...withKeyPrefix(`${from}.`, {
+        ...connectionOf(source),
+        'consumer.isolation.level': 'read_committed',
+      }),
+      ...withKeyPrefix(`${to}.`, {
+        ...connectionOf(target),
+        'offset.flush.interval.ms': '1000',
+        'exactly.once.source.support': args['exactly-once'] ? 'enabled' : 'disabled',
+      }),
+      ...overrides,
+    }
+    return planFile(runtime, { path: undefined, properties, warnings: [] })
+  }
+  const { config } = planWith(({ connection }) => connection).flows.find(
+    ({ isEnabled }) => isEnabled,
+  )!
+  const topics = runtime.selectTopics(config, source.topics)
+  if (runtime.keepsNames(config)) {
+    refuseSecondCopy(
+      runtime,
+      intoTarget.filter((each) => each['source.cluster.alias'] !== from),
+      source,
+      topics,
+    )
+    refuseCopyBack(runtime, intoSource, target, topics)
+  }
+  return {
+    plan: planWith(hide),
+    secrets,
+    config: { ...config, 'admin.timeout.ms': String(args.timeout) },
+    topics,
+  }
+}
+
+function aliasOf({ clusterId }: ReachedSide): string {
+  return clusterId.replaceAll(/[^a-z0-9]/gi, '').slice(0, ALIAS_LENGTH)
+}
+
+function propertiesOf(args: DirectArgs, brokersCount: number): Properties {
+  const factor = String(Math.min(3, brokersCount))
+  return {
+    ...defaults,
+    ...Object.fromEntries(replicatedKinds.map((kind) => [`${kind}replication.factor`, factor])),
+    'config.providers': 'env',
+    'config.providers.env.class': 'org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+    'replication.policy.class': `org.apache.kafka.connect.mirror.${args.prefix ? 'Default' : 'Identity'}ReplicationPolicy`,
+    'topics.exclude': [
+      'mm2.*\\.internal',
+      '.*\\.checkpoints\\.internal',
+      '.*\\.replica',
+      '__.*',
+      ...args.exclude,
+    ].join(','),
+    ...(args.topics.length > 0 && { topics: args.topics.join(',') }),
+    ...(args.groups.length > 0 && { groups: args.groups.join(',') }),
+  }
+}
+
+/** Replaces secrets with placeholders, because the connectors' configs are stored in a topic of the target. */
+function hideSecrets(
+  connection: Properties,
+  side: string,
+  secrets: Record<string, string>,
+): Properties {
+  return Object.fromEntries(
+    Object.entries(connection).map(([key, value]) => {
+      if (!SECRET_KEY.test(key)) return [key, value]
+      const variable = `MIRROR_${side}_${key}`.toUpperCase().replaceAll('.', '_')
+      secrets[variable] = value
+      return [key, `\${env:${variable}}`]
+    }),
+  )
+}
+
+/** Finds a flow from `side` that copies one of the topics under its own name. */
+function findOverlap(
+  { keepsNames, selectTopics, sharesAddress }: Runtime,
+  stored: readonly Properties[],
+  side: ReachedSide,
+  topics: readonly string[],
+): { readonly alias: string; readonly topic: string } | undefined {
+  const isFromSide = (config: Properties): boolean =>
+    config[CLUSTER_ID_KEY] === undefined
+      ? sharesAddress(
+          config['source.cluster.bootstrap.servers'],
+          side.connection['bootstrap.servers'],
+        )
+      : config[CLUSTER_ID_KEY] === side.clusterId
+  return stored
+    .filter((config) => keepsNames(config) && isFromSide(config))
+    .flatMap((config) =>
+      selectTopics(config, topics).map((topic) => ({
+        alias: config['source.cluster.alias']!,
+        topic,
+      })),
+    )[0]
+}
+
+function refuseSecondCopy(
+  runtime: Runtime,
+  stored: readonly Properties[],
+  source: ReachedSide,
+  topics: readonly string[],
+): void {
+  const found = findOverlap(runtime, stored, source, topics)
+  if (found === undefined) return
+  throw new CommandError(
+    `topic ${found.topic} has been mirrored to this target under the alias ${found.alias}, and would be copied a second time. Continue that mirror with --from-alias ${found.alias}, or choose other topics.`,
+  )
+}
+
+function refuseCopyBack(
+  runtime: Runtime,
+  stored: readonly Properties[],
+  target: ReachedSide,
+  topics: readonly string[],
+): void {
+  const found = findOverlap(runtime, stored, target, topics)
+  if (found === undefined) return
+  throw new CommandError(
+    `topic ${found.topic} has been mirrored in the opposite direction, so its records would return to where they came from. ` +
+      `Choose other topics, or use --prefix in both directions. To reverse the direction for good, stop the other mirror, and delete topic mm2-configs.${found.alias}.internal on the source and the old topics on the target.`,
+  )
+}

@@ -1,0 +1,63 @@
+import { ClientError } from '@samsa/client'
+import { type BuiltInContext, ConfigError, parseConfig, type Properties } from '@samsa/connect/api'
+import { checkpointKeys } from '../checkpoint/keys.table.ts'
+import { compileFilter, compileTopicFilter } from '../flow/filters.ts'
+import { type Flow, readFlow } from '../flow/flow.ts'
+import {
+  failOverGroup,
+  type FailoverOptions,
+  type FailoverResult,
+  type StatusFilters,
+} from '../status/index.ts'
+
+export interface InspectedFlow {
+  readonly flow: Flow
+  readonly filters: StatusFilters
+}
+
+export interface FailoverOutcome {
+  readonly results: readonly FailoverResult[]
+  /** A sentence for each group that could not be moved. */
+  readonly failures: readonly string[]
+}
+
+/** Each failover has its own connections, and its own wait for a source that is down. */
+const GROUPS_AT_ONCE_MAX = 16
+
+/** Reads what a status or a failover needs from a connector's config. Rejects with `ConfigError`. */
+export async function inspectFlow(
+  properties: Properties,
+  builtIn: Pick<BuiltInContext, 'readClientOptions'>,
+): Promise<InspectedFlow> {
+  const {
+    config,
+    problems: [problem],
+  } = parseConfig(checkpointKeys, properties)
+  if (problem !== undefined) throw new ConfigError(problem.key, problem.message)
+  const filters = {
+    topics: compileTopicFilter(config),
+    groups: compileFilter('groups', config.groups, config['groups.exclude']),
+    offsetSyncsLocation: config['offset-syncs.topic.location'],
+  }
+  return { flow: await readFlow(config, properties, builtIn), filters }
+}
+
+/** A group that cannot be moved does not stop the others. */
+export async function failOverGroups(
+  { filters, flow }: InspectedFlow,
+  groupIds: readonly string[],
+  options: Pick<FailoverOptions, 'allowsRewind' | 'isDryRun'>,
+): Promise<FailoverOutcome> {
+  const failOver = (groupId: string): Promise<FailoverResult | string> =>
+    failOverGroup(flow, groupId, { ...filters, ...options }).catch((error: unknown) => {
+      if (!(error instanceof ClientError)) throw error
+      return `cannot move group ${groupId}: ${error.message}`
+    })
+  const outcomes: (FailoverResult | string)[] = []
+  for (let at = 0; at < groupIds.length; at += GROUPS_AT_ONCE_MAX)
+    outcomes.push(...(await Promise.all(groupIds.slice(at, at + GROUPS_AT_ONCE_MAX).map(failOver))))
+  return {
+    results: outcomes.filter((each) => typeof each !== 'string'),
+    failures: outcomes.filter((each) => typeof each === 'string'),
+  }
+}
