@@ -88,7 +88,7 @@ export async function compareMirror(args: readonly string[]): Promise<void> {
   if (ecosystemKit === undefined)
     throw new Error('set SAMSA_ECOSYSTEM_KIT to the directory of the kit that runs MirrorMaker 2')
   process.env['KAFKA_VERSION'] ??= MIRROR_VERSION_DEFAULT
-  const { version } = await apacheKit()
+  await apacheKit()
   const plan = {
     megabytes: parseNumberOption('--megabytes', values.megabytes, 10),
     rounds: parseNumberOption('--rounds', values.rounds, 1),
@@ -98,7 +98,7 @@ export async function compareMirror(args: readonly string[]): Promise<void> {
   }
   const rows: Row[] = [['Measurement', 'Samsa', 'MirrorMaker 2', 'Ratio', 'Target']]
   for (const load of chosen) rows.push(...(await compareLoad(plan, load, load === chosen[0])))
-  const setup = `Rounds of ${plan.megabytes} MB. Apache Kafka ${version}; ${await describeSetup()}.`
+  const setup = `Rounds of ${plan.megabytes} MB. ${await describeSetup()}.`
   const text = `${markdownTable(rows)}\n\n${setup}`
   process.stdout.write(`${text}\n`)
   if (values.markdown !== undefined) writeSection(values.markdown, 'compare-mirror', text)
