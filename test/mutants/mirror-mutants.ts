@@ -23,6 +23,12 @@ export const mirrorMutants: readonly Mutant[] = [
     replace: 'copy.copiedOffset = nextOffset + 1',
   },
   {
+    name: 'mirror-resumes-one-offset-early',
+    file: `${mirror}/copy/ledger.ts`,
+    find: 'copy.copiedOffset = nextOffset',
+    replace: 'copy.copiedOffset = Math.max(0, nextOffset - 1)',
+  },
+  {
     name: 'mirror-copies-topics-back',
     file: `${mirror}/source/rules.ts`,
     find: "!policy.cameFrom(topic, config['target.cluster.alias'])",

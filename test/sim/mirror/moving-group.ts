@@ -80,7 +80,8 @@ export class MovingGroup {
       if (way === 'command') await world.failOver(source, this.id).catch(ignoreClientError)
       const status = await world.groupStatus(source, this.id).catch(ignoreClientError)
       reason = JSON.stringify(status)
-      if (status === null) return false
+      // While the source is down, the status holds only as of the last checkpoint.
+      if (status === null || status?.isActiveOnSource === null) return false
       // A group without offsets has consumed nothing.
       if (status === undefined) return this.consumed.size === 0
       return status.state === 'ready' || (status.state === 'would-reread' && !isExactlyOnce)

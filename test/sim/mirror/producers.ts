@@ -59,7 +59,7 @@ export class Producers {
   }
 
   /** Writes until `isOver`, or until it has written `batchesMax` batches. */
-  async writeStates(batchesMax = Infinity): Promise<void> {
+  async writeStates(batchesMax: number = Infinity): Promise<void> {
     const random = this.#world.simulation.random(`states/${batchesMax}`)
     await using producer = this.#open('A', random)
     for (let count = 0; count < batchesMax && !this.isOver; count++) {
