@@ -75,10 +75,13 @@ test('topics, partitions and configs follow the source, also after an outage of 
   }))
 
 test('a topic that cannot be created is reported with advice, and the others are copied', () =>
-  new MirrorWorld({ properties: { A: AUTHORIZER, B: AUTHORIZER } }).run(async (world) => {
+  new MirrorWorld({
+    properties: { A: AUTHORIZER, B: [...AUTHORIZER, 'log.cleaner.max.compaction.lag.ms=1000'] },
+  }).run(async (world) => {
     const { A, B } = world
     const names = ['denied', 'good', 'secret', 'x'.repeat(249)]
     await A.admin.createTopics(names.map((name) => ({ name })))
+    await A.admin.createTopics([{ name: 'lazy', configs: { 'min.compaction.lag.ms': '5000' } }])
     const denied = aclOf('A.denied', 'other', 'allow all')
     await B.admin.createAcls([denied])
     await A.admin.createAcls([
@@ -95,11 +98,13 @@ test('a topic that cannot be created is reported with advice, and the others are
     await world.until('the replication factor is reported', async () =>
       /A\.good on B: .*Set replication\.factor to at most/.test(await warningsOf(world)),
     )
-    await world.mirror('Source', 'A', { 'use.defaults.from': 'source' })
+    const defaults = { 'use.defaults.from': 'source', 'config.properties.exclude': 'max.comp.*' }
+    await world.mirror('Source', 'A', defaults)
     await world.until('good is assigned', async () => (await assignmentOf(world)) === 'good-0')
     const warnings = await warningsOf(world)
     expect(warnings).toMatch(/A\.denied on B: .*Allow the mirror's user to Create/)
     expect(warnings).toMatch(/secret on A, so it is not copied: .*DescribeConfigs/)
+    expect(warnings).toMatch(/A\.lazy on B: .*Add that config to config\.properties\.exclude/)
     expect(warnings).toMatch(/xxx on B: .*topics\.exclude/)
     expect(await overridesOf(B, 'A.good')).toContain('cleanup.policy=delete')
 
@@ -127,6 +132,12 @@ test('heartbeats cross once, and a cluster is not copied onto itself', () =>
     expect(Buffer.from(first!.key!).toString('hex')).toBe('000142000141')
     expect(await topicsOf(A)).toEqual(['B.heartbeats:1', 'heartbeats:1'])
     expect(await topicsOf(B)).toEqual(['A.heartbeats:1', 'heartbeats:1'])
+
+    const elsewhere = { 'producer.override.bootstrap.servers': A.bootstrap, topics: 't' }
+    await world.mirror('Source', 'A', elsewhere)
+    await world.until('the wrong cluster is reported', async () =>
+      (await warningsOf(world)).includes('the worker writes to cluster'),
+    )
 
     const itself = { 'source.cluster.bootstrap.servers': B.bootstrap, 'source.cluster.alias': 'C' }
     await expect(

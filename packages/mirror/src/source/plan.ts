@@ -3,9 +3,11 @@ import { hasRouter } from '../copy/copy-task.ts'
 import { readFlow } from '../flow/flow.ts'
 import { Problems, retryMsOf } from '../flow/problems.ts'
 import { intervalMsOf, openAdmin, sleep } from '../flow/waiting.ts'
+import { FIRST_PRUNE_MS, PRUNE_INTERVAL_MS, pruneOffsetMap } from '../offsets/prune.ts'
 import { syncAcls } from './acl-sync.ts'
 import { syncConfigs } from './config-sync.ts'
 import { type SourceConfig, SourceRules } from './rules.ts'
+import { checkWorkerCluster } from './same-cluster.ts'
 import type { Sides } from './sides.ts'
 import { type PartitionCounts, TopicSync } from './topic-sync.ts'
 
@@ -33,7 +35,7 @@ export async function* planSource(
   const [source, target] = [openAdmin(flow.source, signal), openAdmin(flow.target, signal)]
   const sides: Sides = { flow, config, properties, rules, source, target, logger }
   const topics = new TopicSync(sides)
-  const duties = createDuties(sides, topics)
+  const duties = createDuties(context, sides, topics)
   const problems = new Problems(context)
   let planText: string | undefined
   try {
@@ -66,7 +68,11 @@ export async function* planSource(
   }
 }
 
-function createDuties(sides: Sides, topics: TopicSync): readonly Duty[] {
+function createDuties(
+  context: ConnectorContext<unknown>,
+  sides: Sides,
+  topics: TopicSync,
+): readonly Duty[] {
   const { config, flow } = sides
   const create = (what: string, intervalMs: number, run: Duty['run']): Duty => {
     const name = `sync ${what} from ${flow.source.alias} to ${flow.target.alias}`
@@ -77,9 +83,23 @@ function createDuties(sides: Sides, topics: TopicSync): readonly Duty[] {
       syncConfigs(sides, [...topics.ready.keys()]),
     ),
     create('ACLs', intervalMsOf(config, 'sync.topic.acls'), () => syncAcls(sides)),
+    {
+      name: 'prune the offset map',
+      intervalMs: config['emit.offset-syncs.enabled'] ? PRUNE_INTERVAL_MS : Infinity,
+      run: () => pruneOffsetMap(flow, context.signal, sides.logger).then(() => []),
+      dueMs: flow.target.clients.admin.clock.monotonicMs() + FIRST_PRUNE_MS,
+      attemptsCount: 0,
+    },
   ]
   return [
     create('topics', intervalMsOf(config, 'refresh.topics'), () => topics.refresh()),
+    {
+      name: "check the worker's cluster",
+      intervalMs: Infinity,
+      run: () => checkWorkerCluster(context, sides),
+      dueMs: 0,
+      attemptsCount: 0,
+    },
     ...optional.filter(({ intervalMs }) => intervalMs < Infinity),
   ]
 }

@@ -1,8 +1,16 @@
 import type { Admin } from '@samsa/client'
-import { ConfigError, type Properties } from '@samsa/connect/api'
+import {
+  builtInContextOf,
+  ConfigError,
+  type ConnectorContext,
+  type Properties,
+} from '@samsa/connect/api'
 import type { Flow } from '../flow/flow.ts'
 import { hasRouter } from '../copy/copy-task.ts'
+import { openAdmin } from '../flow/waiting.ts'
 import type { Sides } from './sides.ts'
+
+const WORKER_PROBE_MS_MAX = 5000
 
 /** Whether records go to a topic of the same name. An empty alias and separator have that effect too. */
 export function keepsNames({ policy }: Flow, properties: Properties): boolean {
@@ -36,4 +44,30 @@ async function sharesTopic(source: Admin, target: Admin): Promise<boolean> {
   const [one, other] = await Promise.all([source.listTopics(), target.listTopics()])
   const known = new Set(one.map(({ name, topicId }) => `${name} ${topicId}`))
   return other.some(({ name, topicId }) => known.has(`${name} ${topicId}`))
+}
+
+/** Resolves with a problem if the worker's producer, which writes the records, is not a client of the target. */
+export async function checkWorkerCluster(
+  context: ConnectorContext<unknown>,
+  { flow, target }: Pick<Sides, 'flow' | 'target'>,
+): Promise<readonly string[]> {
+  const { producer } = await builtInContextOf(context).kafkaOptions()
+  const clients = {
+    ...flow.target.clients,
+    admin: { ...producer, operationMsMax: WORKER_PROBE_MS_MAX },
+  }
+  const ended = new AbortController()
+  const worker = openAdmin(
+    { ...flow.target, clients },
+    AbortSignal.any([context.signal, ended.signal]),
+  )
+  try {
+    const [own, wanted] = await Promise.all([worker.describeCluster(), target.describeCluster()])
+    if (own.clusterId === wanted.clusterId) return []
+    return [
+      `the worker writes to cluster ${own.clusterId}, but ${flow.target.alias} is cluster ${wanted.clusterId}. Run the connector on a worker of the target, or set producer.override.bootstrap.servers.`,
+    ]
+  } finally {
+    ended.abort()
+  }
 }
