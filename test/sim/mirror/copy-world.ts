@@ -86,7 +86,7 @@ export class CopyWorld {
   readonly b: Side
   readonly clock: Clock
   /** The stored offsets by partition, for tasks without exactly-once. */
-  readonly offsets = new Map<unknown, OffsetFields>()
+  readonly offsets: Map<unknown, OffsetFields> = new Map()
 
   constructor(simulation: Simulation) {
     this.a = new Side(simulation, 'a')

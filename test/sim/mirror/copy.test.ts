@@ -133,6 +133,24 @@ describe('a source task', () => {
       ])
     }))
 
+  test('reuses no buffer whose batch may still have to be sent again', () =>
+    inCopyWorld(
+      async (world) => {
+        const values = numbers(0, 4).map((digit) => digit.repeat(140_000))
+        const task = world.mirror({ 'source.consumer.fetch.max.bytes': '1' })
+        await world.a.write([[values[0]!]])
+        await world.untilCopied(1)
+        world.b.host.kill()
+        await world.a.write(values.slice(1).map((value) => [value]))
+        await world.until(() => task.seen.retrying)
+        world.b.host.restart()
+        await world.b.start()
+        await world.untilCopied(4)
+        expect(await world.copied()).toEqual(values)
+      },
+      { tinyDeliveryChance: 0 },
+    ))
+
   test('merges a backlog of tiny batches, and splits what is too large for the target', () =>
     inCopyWorld(async (world) => {
       await recreate(world.b, 'a.t', { 'max.message.bytes': '200' })

@@ -97,6 +97,7 @@ export class BrokerConnections {
       security: this.#settings.security,
       requestMsMax: purpose === 'group' ? groupRequestMsMax : requestMsMax,
       responseBytesMax,
+      takeBuffer: purpose === 'fetch' ? this.#settings.takeFetchBuffer : undefined,
       onThrottle: (throttleMs) => this.#settings.throttle.pause(throttleMs),
       onResponse: this.#settings.observer?.onResponse,
     })

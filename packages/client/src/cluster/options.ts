@@ -1,5 +1,6 @@
 import type { Address, Clock, Net, Random } from '@samsa/base'
 import type { ClientSecurity } from '@samsa/security'
+import type { TakeBuffer } from '../connection/response-frames.ts'
 import { ThrottleTime } from '../connection/throttle-time.ts'
 import { ClientError } from '../errors.ts'
 import { ClientTimers } from './client-timers.ts'
@@ -46,6 +47,8 @@ export interface ClusterOptions {
    * is down or a topic is missing. The operation keeps retrying.
    */
   readonly onStall?: (stall: Stall) => void
+  /** Supplies the buffers of Fetch responses. */
+  readonly takeFetchBuffer?: TakeBuffer | undefined
   readonly observer?: ClientObserver | undefined
 }
 
@@ -80,6 +83,7 @@ export function clusterSettings(options: ClusterOptions): ClusterSettings {
     operationMsMax: options.operationMsMax ?? 60_000,
     metadataMsMax: options.metadataMsMax ?? 300_000,
     allowsTopicCreation: options.allowsTopicCreation ?? true,
+    takeFetchBuffer: options.takeFetchBuffer,
     observer: options.observer,
     throttle,
     stallMonitor: new StallMonitor(options.clock, throttle, options.onStall),

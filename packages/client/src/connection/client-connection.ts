@@ -26,7 +26,7 @@ import {
 import type { ClientSecurity, SaslLogin } from '@samsa/security'
 import { ClientError } from '../errors.ts'
 import { logIn } from './log-in.ts'
-import { ResponseFrames } from './response-frames.ts'
+import { ResponseFrames, type TakeBuffer } from './response-frames.ts'
 import { ThrottledWrites } from './throttled-writes.ts'
 
 export interface ClientConnectionOptions {
@@ -41,6 +41,7 @@ export interface ClientConnectionOptions {
    */
   readonly requestMsMax: number
   readonly responseBytesMax: number
+  readonly takeBuffer?: TakeBuffer | undefined
   /** Called when a response has a throttle time. Throttle times do not count toward `requestMsMax`. */
   readonly onThrottle?: (throttleMs: number) => void
   /** Called for each response to `send`, with the time since its request. */
@@ -133,7 +134,11 @@ export class ClientConnection {
     this.#socket = socket
     this.#writes = new ThrottledWrites(socket, options.clock)
     this.#writer = new Writer()
-    this.#frames = new ResponseFrames(options.responseBytesMax, (frame) => this.#onFrame(frame))
+    this.#frames = new ResponseFrames(
+      options.responseBytesMax,
+      (frame) => this.#onFrame(frame),
+      options.takeBuffer,
+    )
     this.#inFlight = []
     this.#unwritten = new Set()
     this.#ranges = new Map()

@@ -15,6 +15,9 @@ const SMALL_FRAMES_MAX = 64
  */
 const RECYCLED_BYTES_MIN = 4096
 
+/** Returns a buffer of exactly this size for a response, or undefined to have one allocated. */
+export type TakeBuffer = (sizeBytes: number) => Buffer | undefined
+
 /**
  * Splits a broker's byte stream into response frames. Each frame gets its own buffer, because decoded records point
  * into it; a buffer is reused only after the consumer has handed it back. Throws `ClientError`
@@ -23,6 +26,7 @@ const RECYCLED_BYTES_MIN = 4096
 export class ResponseFrames {
   readonly #frameBytesMax: number
   readonly #onFrame: (frame: Buffer) => void
+  readonly #takeBuffer: TakeBuffer | undefined
   readonly #prefix: Buffer
   #prefixBytes: number
   #frame: Buffer | undefined
@@ -32,7 +36,8 @@ export class ResponseFrames {
   #spare: Buffer | undefined
   #smallFrames: number
 
-  constructor(frameBytesMax: number, onFrame: (frame: Buffer) => void) {
+  constructor(frameBytesMax: number, onFrame: (frame: Buffer) => void, takeBuffer?: TakeBuffer) {
+    this.#takeBuffer = takeBuffer
     this.#frameBytesMax = frameBytesMax
     this.#onFrame = onFrame
     this.#prefix = Buffer.alloc(PREFIX_BYTES)
@@ -82,7 +87,9 @@ export class ResponseFrames {
     this.#sizeBytes = sizeBytes
     this.#filledBytes = 0
     this.#frame =
-      this.#takeSpare(sizeBytes) ?? Buffer.allocUnsafeSlow(Math.min(sizeBytes, STEP_BYTES))
+      this.#takeBuffer?.(sizeBytes) ??
+      this.#takeSpare(sizeBytes) ??
+      Buffer.allocUnsafeSlow(Math.min(sizeBytes, STEP_BYTES))
   }
 
   /**

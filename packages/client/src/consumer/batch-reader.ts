@@ -15,6 +15,7 @@ import { Fetcher } from './fetcher.ts'
 import { type ConsumerOptions, type ConsumerSettings, consumerSettings } from './options.ts'
 import type { ReadTarget } from './partition-reader.ts'
 import { PartitionState } from './partition-state.ts'
+import { ResponsePool } from './response-pool.ts'
 
 /** Charged for each result, so that the number of results without records is limited too. */
 const RESULT_OVERHEAD_BYTES = 256
@@ -54,13 +55,18 @@ export class BatchReader {
   readonly #fetcher: Fetcher
   readonly #states = new Map<string, PartitionState>()
   readonly #stopped = new Set<PartitionState>()
+  readonly #pool = new ResponsePool()
   #fetched: FetchedBatches[] = []
   #bufferedBytes = 0
   #wake: (() => void) | undefined
 
   constructor(options: ConsumerOptions) {
     this.#settings = consumerSettings({ ...options, offsetReset: 'none' })
-    this.#cluster = new Cluster({ ...options, allowsTopicCreation: false })
+    this.#cluster = new Cluster({
+      ...options,
+      allowsTopicCreation: false,
+      takeFetchBuffer: (sizeBytes) => this.#pool.take(sizeBytes),
+    })
     this.#fetcher = new Fetcher(this.#cluster, this.#settings, () => this.#onChange(), {
       isFull: () => this.#bufferedBytes >= this.#settings.bufferedBytesMax,
       accept: (state, result) => this.#accept(state, result),
@@ -93,10 +99,16 @@ export class BatchReader {
     }
     this.#fetcher.throwIfFailed()
     const fetched = this.#fetched
+    if (fetched.length === 0) this.#pool.clear()
     this.#fetched = []
     this.#bufferedBytes = 0
     this.#fetcher.pump()
     return fetched
+  }
+
+  /** Lets later responses overwrite the batches of one `poll`. Nothing may read them any more, not even a socket. */
+  recycle(fetched: readonly FetchedBatches[]): void {
+    for (const { batches } of fetched) if (batches[0]) this.#pool.giveBack(batches[0].bytes.buffer)
   }
 
   close(): void {

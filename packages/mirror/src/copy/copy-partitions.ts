@@ -193,6 +193,9 @@ class Copier {
       copy.readOffset = nextOffset
       outbox.add({ kind: 'progress', copy, nextOffset, lastEpoch })
     }
+    // A transform or converter might keep views of decoded records.
+    if (outbox.isEmpty || this.#task.worker.changedBy !== undefined) return
+    outbox.onUnused(() => this.#reader.recycle(results))
   }
 
   #addDeletion(topic: string): void {

@@ -24,6 +24,9 @@ export class Outbox {
   #raw: RawBatch[] = []
   #records: ConnectRecord[] = []
   #decodedBytes = 0
+  #release: (() => void) | undefined
+  /** Whether the target has acknowledged all batches since the last release. Others may still be in a socket's queue. */
+  #isAcknowledged = true
 
   constructor(task: CopyTask, ledger: Ledger) {
     this.#task = task
@@ -100,13 +103,26 @@ export class Outbox {
     }
   }
 
+  /** Calls `release` once the bytes of all batches that were added since the last call are certainly unused. */
+  onUnused(release: () => void): void {
+    this.#release = release
+  }
+
   take(): TrackedBatch {
+    const release = this.#release
     const entries = this.#entries
     const batch: TrackedBatch = {
       records: this.#records,
       raw: this.#raw,
-      onSent: (ranges, isTolerated) => this.#ledger.apply(entries, ranges, isTolerated),
+      onSent: (ranges, isTolerated) => {
+        this.#isAcknowledged &&= ranges.every(({ baseOffset }) => baseOffset >= 0)
+        this.#ledger.apply(entries, ranges, isTolerated)
+        if (release === undefined) return
+        if (this.#isAcknowledged) release()
+        this.#isAcknowledged = true
+      },
     }
+    this.#release = undefined
     this.#entries = []
     this.#raw = []
     this.#records = []
