@@ -122,7 +122,8 @@ function isInSync({ groups, sourceError, topics }: MirrorStatus): boolean {
   return (
     sourceError === null &&
     topics.length > 0 &&
-    topics.every(({ lagRecords }) => lagRecords === 0) &&
+    // A heartbeat is written every second, so those topics are never done.
+    topics.every(({ lagRecords, topic }) => lagRecords === 0 || /(^|\W)heartbeats$/.test(topic)) &&
     groups.every(({ state }) => state === 'ready' || state === 'active-on-target')
   )
 }

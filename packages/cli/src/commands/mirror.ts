@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs'
+import { nearestName } from '@samsa/base'
 import { command, type Command } from '../frame/command.ts'
 import { optionalWords, texts } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
@@ -65,6 +67,9 @@ samsa mirror status shows the lag, and samsa mirror failover moves consumer grou
           terminal,
         ),
       )
+    const near = existsSync(path) ? undefined : nearestName(path, ['status', 'failover'])
+    if (near !== undefined)
+      throw new UsageError(`There is no file ${path}. Did you mean samsa mirror ${near}?`)
     const file = await readMirrorFile(path)
     const targets = [...options.clusters, ...clusters].flatMap((each) => each.split(','))
     return withRuntime((runtime) => {

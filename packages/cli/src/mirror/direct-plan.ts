@@ -72,6 +72,7 @@ const replicatedKinds = [
 /** Quick to react, and without heartbeats or offset syncs on the source, so that reading it is enough. */
 const defaults: Properties = {
   'emit.heartbeats.enabled': 'false',
+  'heartbeats.replication.enabled': 'false',
   'offset-syncs.topic.location': 'target',
   'sync.group.offsets.enabled': 'true',
   'sync.group.offsets.interval.seconds': '2',
@@ -108,7 +109,7 @@ export async function planDirectMirror(
   const to = args['to-alias'] ?? aliasOf(target)
   if (from === to)
     throw new CommandError(
-      `both clusters have the alias ${from}${args['from-alias'] ? '' : ', from their cluster ID'}. If they are different clusters, name them with --from-alias and --to-alias.`,
+      `--from and --to have the same ${args['from-alias'] ? 'alias' : 'cluster ID'}. If they are different clusters, give them different names with --from-alias and --to-alias.`,
     )
   const secrets: Record<string, string> = {}
   const hide = ({ connection, name }: ReachedSide): Properties =>

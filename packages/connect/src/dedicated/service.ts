@@ -87,8 +87,10 @@ async function startWorkers(
       }),
     )
   created.resolve(runners)
-  const problems = (await Promise.all(runners.map((runner) => runner.validate()))).flat()
-  if (problems.length > 0) throw new SettingsError('', problems.join(' '))
+  // Flows share most keys, so the problems of the first are usually those of all.
+  const problems = await Promise.all(runners.map((runner) => runner.validate()))
+  const at = problems.findIndex((each) => each.length > 0)
+  if (at >= 0) throw new SettingsError(runners[at]!.name, problems[at]!.join(' '))
   const monitored = {
     isReady: () => essential().every(({ herder }) => herder.isReady),
     renderMetrics: () => renderWorkers(new Map(runners.map(({ herder, name }) => [name, herder]))),

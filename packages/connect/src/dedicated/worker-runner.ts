@@ -85,7 +85,7 @@ export class WorkerRunner {
       this.worker.connectors.map((config) => validate(this.herder.worker, config)),
     )
     const messages = results.flatMap(({ problems }) =>
-      problems.map(({ message }) => `${this.name}: ${message}`),
+      problems.map(({ message }) => message.replace(/\.?$/, '.')),
     )
     return [...new Set(messages)]
   }
