@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import type { Acl, ProducerRecord } from '@samsa/client'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { ApacheServer, combinedNode } from '../compat/support/apache-server.ts'
 import { formatWithApache } from '../compat/support/format-with-apache.ts'
 import { codecs } from '../compat/support/test-client.ts'
@@ -17,6 +17,7 @@ import { ClusterClient } from './support/cluster-client.ts'
 import { MirrorProcess } from './support/mirror-process.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
+const hasKits = kit !== undefined && ecosystemKit !== undefined
 const run = promisify(execFile)
 const SLOWLY = { timeout: 120_000, interval: 500 }
 const AUTHORIZER = [
@@ -95,7 +96,7 @@ async function describeRemoteTopics({ admin }: ClusterClient, prefix: string): P
   })
 }
 
-describe.skipIf(kit === undefined || ecosystemKit === undefined).for([
+describe.for([
   ['Apache Kafka', 'Samsa'],
   ['Samsa', 'Apache Kafka'],
 ])('from %s to %s', ([from]) => {
@@ -138,7 +139,9 @@ describe.skipIf(kit === undefined || ecosystemKit === undefined).for([
     return await readRecords(target, prefix)
   }
 
+  beforeEach(({ skip }) => skip(!hasKits, 'SAMSA_PEERS_KIT or SAMSA_ECOSYSTEM_KIT is not set'))
   beforeAll(async () => {
+    if (!hasKits) return
     const directory = await mkdtemp(join(tmpdir(), 'samsa-mirror-apache-'))
     stack.defer(() => rm(directory, { recursive: true, force: true }))
     const port = await freePortPair()
