@@ -8,7 +8,12 @@ import { OffsetMap, type StoredRecord } from '../src/offsets/offset-map.ts'
 import { OffsetSyncs } from '../src/offsets/offset-syncs.ts'
 import { findObsoleteKeys, type PruneFacts } from '../src/offsets/prune.ts'
 import type { Route } from '../src/offsets/run.ts'
-import { type Point, translateBackward, translateForward } from '../src/offsets/translate.ts'
+import {
+  type Point,
+  skipsRecords,
+  translateBackward,
+  translateForward,
+} from '../src/offsets/translate.ts'
 
 const ROUTE: Route = {
   topic: 't',
@@ -220,6 +225,29 @@ describe('against a model', () => {
           const { offset } = await target.topic.forward(upstream)
           expect(skippedBy(target.copies, upstream, offset)).toEqual([])
         }
+      }),
+    ))
+
+  test('an offset that skips a record of either mirror is recognized, and no other', () =>
+    fc.assert(
+      fc.asyncProperty(stepsOf('one', 'other'), async (steps) => {
+        const target = new Target()
+        const isRecord = upTo(12).map(() => true)
+        const tasks = { one: new Task(target, isRecord), other: new Task(target, isRecord) }
+        for (const [name, count] of steps) {
+          tasks[name].copy(count)
+          tasks[name].flush()
+        }
+        const route = target.topic.map.routesFrom(ROUTE)[0]!
+        const wrong: Point[] = []
+        for (const upstream of [0, 5, 12]) {
+          for (const downstream of upTo(target.end)) {
+            const isSkipping = skippedBy(target.copies, upstream, downstream).length > 0
+            if ((await skipsRecords(route, { upstream, downstream })) !== isSkipping)
+              wrong.push({ upstream, downstream })
+          }
+        }
+        expect(wrong).toEqual([])
       }),
     ))
 })

@@ -143,6 +143,68 @@ test('the status follows the mirror, a recreated topic and an outage of the sour
     expect(await groupOf(flow)).toMatchObject({ state: 'ready', isActiveOnSource: null })
   }))
 
+test('a synced offset moves back once a second mirror has recorded copies that it skips', () =>
+  new MirrorWorld().run(async (world) => {
+    const { A, B } = world
+    const flow = await flowOf(world, 'A')
+    const mapTopic = 'mm2-offset-map.A.internal'
+    await A.admin.createTopic({ name: 't' })
+    for (const name of ['A.t', mapTopic]) await B.admin.createTopic({ name })
+    await produce(A, 'abcdef')
+    await commit(A, 't', 1)
+    await using onB = new Producer(B.options())
+    await onB.sendAll('abcdefab'.split('').map((value) => ({ topic: 'A.t', value })))
+    const record = (downstream: number, count: number) => {
+      const key = ['chunk', 't', 0, '', 'A.t', 0, '', 0, downstream, downstream]
+      const value = { to: count, isFirst: true, timestamp: 0, runs: [0, 0, count] }
+      return onB.sendAll([
+        { topic: mapTopic, key: JSON.stringify(key), value: JSON.stringify(value) },
+      ])
+    }
+    await record(6, 2)
+    await failOverGroup(flow, GROUP, ALL)
+    expect(await unread(B, 'A.t')).toBe('b')
+
+    await record(0, 6)
+    expect(await groupOf(flow)).toMatchObject({ state: 'not-synced' })
+    await failOverGroup(flow, GROUP, ALL)
+    expect(await unread(B, 'A.t')).toBe('bcdefab')
+
+    await commit(B, 'A.t', 8)
+    await failOverGroup(flow, GROUP, ALL)
+    expect(await unread(B, 'A.t')).toBe('')
+  }))
+
+test('offsets of a deleted remote topic are not used for its successor', ({ skip }) => {
+  skip(!isThorough, 'SAMSA_TEST_THOROUGH is not set')
+  return new MirrorWorld().run(async (world) => {
+    const { A, B } = world
+    const flow = await flowOf(world, 'A')
+    const recreate = async (): Promise<void> => {
+      await B.admin.deleteTopic('A.t')
+      await B.admin.createTopic({ name: 'A.t' })
+    }
+    await A.admin.createTopic({ name: 't' })
+    await produce(A, 'abcdef')
+    await commit(A, 't', 4)
+    await world.mirror('Source', 'A', { topics: 't' })
+    await world.mirror('Checkpoint', 'A', SYNC)
+    await untilUnread(world, 'B', 'A.t', 'ef')
+    await A.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 3 }])
+    await recreate()
+    await untilUnread(world, 'B', 'A.t', 'ef')
+    expect((await B.read('A.t')).map(textOf).join('')).toBe('def')
+
+    await world.stopWorker('B1')
+    await recreate()
+    await using onB = new Producer(B.options())
+    await onB.sendAll('ef'.split('').map((value) => ({ topic: 'A.t', value })))
+    A.nodes[0]!.kill('process')
+    const { partitions } = await failOverGroup(flow, GROUP, ALL)
+    expect(partitions).toMatchObject([{ action: 'untranslated' }])
+  })
+})
+
 test("without a map, Apache's syncs are used, and a group with members on the target is left alone", () =>
   new MirrorWorld().run(async (world) => {
     const { A, B } = world

@@ -25,6 +25,8 @@ export interface TranslatedOffset extends TopicPartition {
   readonly translation: Translation | undefined
   /** Whether the opposite flow committed `upstream`, so that the offset on the target is the original. */
   readonly isEcho: boolean
+  /** The part of the target's offset map that gave the translation, if any. */
+  readonly route?: MappedRoute | undefined
 }
 
 export interface TranslatorOptions {
@@ -139,7 +141,7 @@ export class GroupTranslator {
         const route = maxBy(routes, ({ last }) => last.offset)
         if (!this.#options.topics(route?.route.topic ?? this.#sourceTopicOf(topic))) continue
         const translation = await this.#verify(checkpoint, route)
-        recalled.push({ topic, partition, upstream, metadata, translation, isEcho: false })
+        recalled.push({ topic, partition, upstream, metadata, translation, isEcho: false, route })
       }
       groups.set(group, recalled)
     }
@@ -187,7 +189,7 @@ export class GroupTranslator {
           gap === 'after-end' ? mapped.last.writtenAt : undefined,
         ),
       )
-      translated.push({ ...common, ...remote, translation })
+      translated.push({ ...common, ...remote, translation, route: mapped })
     }
     if (translated.length > 0) return translated
     const remote = { topic: this.#targetTopicOf(committed.topic), partition }
@@ -224,14 +226,20 @@ export class GroupTranslator {
 
   /**
    * Compares a checkpoint with the map. It is never raised, because it may be about an earlier incarnation of the
-   * source topic.
+   * source topic. If the remote topic was recreated, its offset may be about the old one, so only the map counts.
    */
-  async #verify(checkpoint: Checkpoint, route: MappedRoute | undefined): Promise<Translation> {
+  async #verify(
+    checkpoint: Checkpoint,
+    route: MappedRoute | undefined,
+  ): Promise<Translation | undefined> {
     const { upstream, downstream } = checkpoint
-    if (route === undefined) return inexactly(checkpoint, upstream)
+    const isRecreated = this.target.map
+      .routesTo(checkpoint)
+      .some((it) => !this.target.isCurrent(checkpoint.topic, it.route.remoteTopicId))
+    if (route === undefined) return isRecreated ? undefined : inexactly(checkpoint, upstream)
     const position = this.currentRoutesFrom(route.route).at(-1)!.last.to
     const now = await translateForward(route, upstream, position, () =>
-      Promise.resolve([checkpoint]),
+      Promise.resolve(isRecreated ? [] : [checkpoint]),
     )
     if (now.offset <= downstream) return now
     const rereadRecords = now.rereadRecords + now.offset - downstream

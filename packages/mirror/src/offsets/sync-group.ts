@@ -3,6 +3,7 @@ import { ClientError, valueOf } from '@samsa/client'
 import type { ClusterView } from './cluster-view.ts'
 import type { TranslatedOffset } from './group-translator.ts'
 import { encodeSynced } from './map-format.ts'
+import { skipsRecords } from './translate.ts'
 
 export interface SyncOptions {
   readonly allowsRewind?: boolean | undefined
@@ -25,10 +26,13 @@ export async function syncGroup(
 ): Promise<readonly SyncedOffset[]> {
   const committed = valueOf((await target.admin.listGroupOffsets([group])).get(group)!)
   const current = new Map(committed.map((each) => [partitionNameOf(each), each.offset]))
-  const results = offsets.map((each) => {
+  const results: SyncedOffset[] = []
+  for (const each of offsets) {
     const before = current.get(partitionNameOf(each))
-    return { ...each, before, action: chooseAction(each, before, options) }
-  })
+    const allowsRewind =
+      options.allowsRewind === true || (await findSkip(target, group, each, before)) === 'too-far'
+    results.push({ ...each, before, action: chooseAction(each, before, allowsRewind) })
+  }
   const changes = results.filter(({ action }) => action === 'committed')
   if (changes.length === 0 || options.isDryRun === true) return results
   await markAsSynced(target, group, changes, options)
@@ -42,10 +46,29 @@ export async function syncGroup(
   return results
 }
 
+/**
+ * Says why an offset that the mirror has committed on the target would skip records. Either the group was rewound on
+ * the source, or the offset is too far, because a second task that was further ahead had not recorded its copies yet.
+ */
+export async function findSkip(
+  { map }: ClusterView,
+  group: string,
+  { topic, partition, upstream, translation, route }: TranslatedOffset,
+  onTarget: number | undefined,
+): Promise<'rewound' | 'too-far' | undefined> {
+  const at = { group, topic, partition }
+  if (onTarget === undefined || translation === undefined) return undefined
+  if (onTarget <= translation.offset || !map.isSynced(at, onTarget)) return undefined
+  if (map.isRewound(at, onTarget, upstream)) return 'rewound'
+  // A lower translation alone is no proof: it may be inexact, or lead to an earlier copy of the same records.
+  if (route === undefined) return undefined
+  return (await skipsRecords(route, { upstream, downstream: onTarget })) ? 'too-far' : undefined
+}
+
 function chooseAction(
   { translation, isEcho }: TranslatedOffset,
   before: number | undefined,
-  { allowsRewind = false }: SyncOptions,
+  allowsRewind: boolean,
 ): SyncedOffset['action'] {
   if (translation === undefined) return 'untranslated'
   if (before === undefined) return 'committed'

@@ -93,6 +93,26 @@ export async function translateBackward<Summary extends ChunkSummary>(
   return { offset, isExact: rereadRecords === 0, rereadRecords, aheadRecords: 0 }
 }
 
+/** Whether the chunks prove that a record at or after `point` on the source is only before it on the target. */
+export async function skipsRecords<Summary extends ChunkSummary>(
+  route: RouteChunks<Summary>,
+  point: Point,
+): Promise<boolean> {
+  const parts: { from: number; split: number; to: number }[] = []
+  for (const chunk of route.chunks.filter(({ to }) => to > point.upstream)) {
+    // A consumer at the point misses the chunk's records before `split`, and gets the others.
+    const { upstream: split } = await locate(route, chunk, 'downstream', point.downstream)
+    parts.push({ from: Math.max(chunk.from, point.upstream), split, to: chunk.to })
+  }
+  parts.sort((one, other) => one.split - other.split)
+  const missedParts = parts.filter(({ from, split }) => from < split)
+  return missedParts.some((missed) => {
+    let from = missed.from
+    for (const { split, to } of parts) if (split <= from) from = Math.max(from, to)
+    return from < missed.split
+  })
+}
+
 /**
  * Divides the source offsets from `upstream` on among the chunks. A later chunk replaces an earlier one only where
  * they overlap: until a repeated copy has caught up, the remaining records exist only in the first copy.

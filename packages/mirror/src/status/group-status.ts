@@ -1,6 +1,7 @@
 import { partitionNameOf } from '@samsa/base'
 import type { CommittedOffset, Outcome } from '@samsa/client'
 import type { TranslatedOffset } from '../offsets/group-translator.ts'
+import type { findSkip } from '../offsets/sync-group.ts'
 import type { GroupPartitionStatus, GroupState, GroupStatus } from './types.ts'
 
 export interface GroupFacts {
@@ -10,11 +11,8 @@ export interface GroupFacts {
   readonly committed: Outcome<readonly CommittedOffset[]>
   readonly isActiveOnSource: boolean | null
   readonly isActiveOnTarget: boolean
-  /**
-   * Whether the mirror committed an offset on the target before the group was rewound. A lower translation alone is
-   * no proof, because the map may get an earlier copy of the same records later.
-   */
-  readonly isRewound: (translated: TranslatedOffset, offset: number) => boolean
+  /** Says why the offset on the target would skip records, if it would. */
+  readonly findSkip: (translated: TranslatedOffset, offset: number) => ReturnType<typeof findSkip>
 }
 
 interface Finding {
@@ -27,7 +25,7 @@ const SEVERITY: readonly GroupState[] = ['ready', 'would-reread', 'not-synced']
 const EXACT = 'it resumes at the first record that it has not consumed'
 
 /** Decides what would happen if a group's consumers started on the target now. */
-export function assessGroup(facts: GroupFacts): GroupStatus {
+export async function assessGroup(facts: GroupFacts): Promise<GroupStatus> {
   const { groupId, offsets, committed, isActiveOnSource } = facts
   const onTarget = new Map(
     committed.ok ? committed.value.map((each) => [partitionNameOf(each), each.offset]) : [],
@@ -40,9 +38,9 @@ export function assessGroup(facts: GroupFacts): GroupStatus {
     const reason = `its offsets on the target cannot be read: ${committed.failure.message}`
     return { ...common, state: 'not-synced', reason }
   }
-  const findings = offsets.map((it) =>
-    assessPartition(it, onTarget.get(partitionNameOf(it)), facts),
-  )
+  const findings: Finding[] = []
+  for (const each of offsets)
+    findings.push(await assessPartition(each, onTarget.get(partitionNameOf(each)), facts))
   const [worst] = findings.toSorted(
     (one, other) =>
       SEVERITY.indexOf(other.state) - SEVERITY.indexOf(one.state) ||
@@ -73,11 +71,11 @@ export function toPartitionStatus(
   }
 }
 
-function assessPartition(
+async function assessPartition(
   offset: TranslatedOffset,
   onTarget: number | undefined,
-  { isRewound }: GroupFacts,
-): Finding {
+  facts: GroupFacts,
+): Promise<Finding> {
   const { translation } = offset
   const name = partitionNameOf(offset)
   const found = (state: GroupState, reason: string, rereadRecords = 0): Finding => ({
@@ -92,7 +90,10 @@ function assessPartition(
   if (onTarget === undefined) return found('not-synced', `it has no offset in ${name} yet`)
   const behind = translation.offset - onTarget
   const rereadRecords = translation.rereadRecords + behind
-  if (rereadRecords < 0 && isRewound(offset, onTarget))
+  const skip = await facts.findSkip(offset, onTarget)
+  if (skip === 'too-far')
+    return found('not-synced', `${name} was copied twice at once, so it would skip records`)
+  if (skip === 'rewound')
     return found('not-synced', `it was rewound on the source, so it would skip records of ${name}`)
   if (rereadRecords < 0) return found('ready', `it has consumed ${name} further on the target`)
   if (rereadRecords === 0 && translation.isExact) return found('ready', EXACT)

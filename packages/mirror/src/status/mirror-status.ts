@@ -1,9 +1,9 @@
 import { ClientError } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import type { Flow } from '../flow/flow.ts'
-import { listConsumerGroups } from '../offsets/cluster-view.ts'
+import { listConsumerGroups, mapInSlices } from '../offsets/cluster-view.ts'
 import { GroupTranslator, type TranslatedOffset } from '../offsets/group-translator.ts'
-import { syncGroup } from '../offsets/sync-group.ts'
+import { findSkip, syncGroup } from '../offsets/sync-group.ts'
 import { assessGroup, toPartitionStatus } from './group-status.ts'
 import { readTopicStatuses } from './topic-status.ts'
 import type { FailoverOptions, FailoverResult, MirrorStatus, StatusFilters } from './types.ts'
@@ -28,15 +28,14 @@ export async function readMirrorStatus(flow: Flow, filters: StatusFilters): Prom
     )
     const ids = [...translated.keys()].filter((id) => translated.get(id)!.length > 0).sort()
     const committed = await target.admin.listGroupOffsets(ids)
-    const groups = ids.map((groupId) =>
+    const groups = await mapInSlices(ids, (groupId) =>
       assessGroup({
         groupId,
         offsets: translated.get(groupId)!,
         committed: committed.get(groupId)!,
         isActiveOnSource: onSource === undefined ? null : onSource.get(groupId) === true,
         isActiveOnTarget: onTarget.get(groupId) === true,
-        isRewound: (at, offset) =>
-          target.map.isRewound({ ...at, group: groupId }, offset, at.upstream),
+        findSkip: (at, offset) => findSkip(target, groupId, at, offset),
       }),
     )
     const topics = await readTopicStatuses(flow, translator, filters.topics, sourceError === null)
