@@ -257,6 +257,7 @@ class Campaign {
     }
     for (const stream of this.#streams) {
       const isState = stream.topic === STATE
+      const isCompacted = isState && compactsTarget
       const { states } = this.#producers
       const latest = [...new Map(states.map(({ key, signature }) => [key, signature])).values()]
       const originals = await read(stream.origin, stream)
@@ -265,9 +266,10 @@ class Campaign {
         `${stream.topic} of ${stream.origin} is copied`,
         async () => {
           copies = await read(otherAlias(stream.origin), stream)
+          // A repeated copy that has not caught up can make compaction remove the latest values.
           const has = (index: number, record: string) =>
             copies.get(index)?.at(-1) === record ||
-            (!isState && copies.get(index)?.includes(record))
+            (!isCompacted && copies.get(index)?.includes(record))
           return [...originals].every(([index, records]) => has(index, records.at(-1)!))
         },
         1000,
@@ -278,7 +280,6 @@ class Campaign {
         const all = isState ? states.map(({ signature }) => signature) : original
         const ranks = new Map(all.map((signature, rank) => [signature, rank]))
         const forGroups = { ranks, required: isState ? latest : original }
-        const isCompacted = isState && compactsTarget
         const strictness: Strictness = isExactlyOnce ? 'exact' : isState ? 'any' : 'replays'
         const required = isCompacted ? latest : original
         const repeated = checkRecords(
