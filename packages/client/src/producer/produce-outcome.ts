@@ -61,8 +61,9 @@ export function isInvalidBatch(errorCode: number): boolean {
   )
 }
 
-export function isInvalidRecord(errorCode: number): boolean {
-  return errorCode === ErrorCode.INVALID_RECORD || errorCode === ErrorCode.INVALID_TIMESTAMP
+/** Whether a single record can make the leader reject its whole batch with this error. */
+export function isCausedByRecord(errorCode: number): boolean {
+  return isInvalidBatch(errorCode) || errorCode === ErrorCode.INVALID_TIMESTAMP
 }
 
 export function classifyProduceError(

@@ -11,7 +11,7 @@ import { ClientError } from '../errors.ts'
 import type { Delivery } from './delivery.ts'
 import type { ProducerSettings } from './options.ts'
 import type { PartitionQueue } from './partition-queue.ts'
-import { classifyProduceError, isInvalidBatch, isInvalidRecord } from './produce-outcome.ts'
+import { classifyProduceError, isCausedByRecord, isInvalidBatch } from './produce-outcome.ts'
 import { buildProduceRequest, type InFlightBatch } from './produce-request.ts'
 import type { ProducerBatch, ProducerIdentity } from './producer-batch.ts'
 import { newProducerIdentity, nextEpochOf } from './producer-identity.ts'
@@ -317,6 +317,10 @@ export class Sender {
       // attempt to send this batch.
       batch.isUncertain = false
     }
+    // A raw batch is split until the bad record is alone, because its sender may skip whatever fails.
+    if (queue.topicId !== undefined && batch.recordsCount > 1 && isCausedByRecord(errorCode)) {
+      return queue.onTooLarge()
+    }
     const error = errorFromCode(`Produce to ${queue.name}`, errorCode)
     switch (classifyProduceError(errorCode, batch)) {
       case 'delivered':
@@ -334,10 +338,6 @@ export class Sender {
         batch.isUncertain = true
         return this.#giveUp(sending, error)
       case 'failed':
-        // A raw batch is split until the invalid record is alone, because its sender cannot tell which one it is.
-        if (queue.topicId !== undefined && batch.recordsCount > 1 && isInvalidRecord(errorCode)) {
-          return queue.onTooLarge()
-        }
         return this.#giveUp(sending, error)
     }
   }

@@ -41,6 +41,7 @@ export function splitBatch(batch: ProducerBatch, tools: BatchTools): SplitBatch 
     builder.append({ key, value, headers, timestamp })
   }
   close()
+  for (const part of parts) part.isUncertain = batch.isUncertain
   if (batch.identity !== undefined) {
     let sequence = batch.baseSequence
     for (const part of parts) sequence = part.stamp(batch.identity, sequence, tools.checksum)
