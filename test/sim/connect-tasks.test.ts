@@ -156,7 +156,8 @@ describe('a source task', () => {
   test.for(['none', 'all'])('handles an oversized record with errors.tolerance=%s', (tolerance) =>
     inWorld(async (world) => {
       let stored: unknown = 0
-      const large = { records: [{ topic: 'out', value: 'x'.repeat(5000) }] }
+      const values = ['x'.repeat(5000), 'next']
+      const large = { records: values.map((value) => ({ topic: 'out', value })) }
       const source = counter(4, async (n) => (await sleep(world.clock, 200), n === 2 ? large : {}))
       const config = {
         'errors.tolerance': tolerance,
@@ -170,6 +171,7 @@ describe('a source task', () => {
       await until(world.clock, () => seen.isFinished === true || seen.trace !== undefined)
       expect(stored).toBe(tolerance === 'all' ? 4 : 2)
       expect(seen.trace ?? '').toMatch(tolerance === 'all' ? /^$/ : /KAFKA_PRODUCE/)
+      expect((await read(world, 'out')).map(textOf).includes('next')).toBe(tolerance === 'all')
     }),
   )
 

@@ -2,7 +2,13 @@
 import { offset } from '@samsa/base'
 import { BatchReader, type ConsumedRecord, Producer } from '@samsa/client'
 import type { Properties } from '@samsa/connect/api'
-import { type BatchView, ErrorCode, fetchApi, type FetchResponse } from '@samsa/protocol'
+import {
+  type BatchView,
+  ErrorCode,
+  fetchApi,
+  type FetchResponse,
+  produceApi,
+} from '@samsa/protocol'
 import { describe, expect, test } from 'vitest'
 import { sleep } from '../support/client-world.ts'
 import { TamperingNet } from '../support/tampering-net.ts'
@@ -238,6 +244,15 @@ describe('a change on the source', () => {
       ])
     }))
 
+  test('a log without the stored leader epoch, as after a restore, is reported even if it is long enough', () =>
+    inCopyWorld(async (world) => {
+      await world.a.write([numbers(0, 4)])
+      world.offsets.set(0, { offset: 1, samsa_leader_epoch: 9 })
+      const task = await copyUpTo(world, 2)
+      expect(await world.copied()).toEqual(['2', '3'])
+      expect(task.seen.warnings).toEqual([expect.stringMatching(/t-0 on a .*restore.* offset 2/)])
+    }))
+
   test("a log that ends before Apache's offset is copied from its start", () =>
     inCopyWorld(async (world) => {
       await world.a.write([numbers(0, 2)])
@@ -320,6 +335,27 @@ describe('a problem on the target', () => {
     }),
   )
 
+  test('a batch whose first response was lost is still split, so that only the large record is skipped', () =>
+    inCopyWorld(async (world) => {
+      await recreate(world.b, 'a.t', { 'max.message.bytes': '1000' })
+      await world.a.write([['0', '1', LARGE, '3'], ['4']])
+      let producesCount = 0
+      const net = new TamperingNet(world.b.options, {
+        onRequest: ({ api }) =>
+          api === produceApi && producesCount++ === 0 ? 'loseResponse' : 'pass',
+      })
+      world.mirror({ ...TOLERANT, 'emit.offset-syncs.enabled': 'false' }, {}, net)
+      await world.until(async () => (await world.copied()).includes('4'))
+      expect(await world.copied()).toEqual(['0', '1', '3', '4'])
+    }))
+
+  test("a record above the producer's max.request.size is copied if the target accepts it", () =>
+    inCopyWorld(async (world) => {
+      await world.a.write([['0'], [LARGE], ['2']])
+      await copyUpTo(world, 3, { 'producer.override.max.request.size': '1000' })
+      expect(await world.copied()).toEqual(['0', LARGE, '2'])
+    }))
+
   test('with exactly-once, a record that is too large is named, and nothing is committed', () =>
     inCopyWorld(async (world) => {
       await prepareLargeRecord(world)
@@ -354,6 +390,34 @@ describe('a problem on the target', () => {
         await sleep(world.clock, 10_000)
         expect(metricOf(task, 'reencoded_records_total')).toSatisfy(
           (count: number) => count > 40 && count < 70,
+        )
+      },
+      { tinyDeliveryChance: 0 },
+    )
+  })
+
+  test('fetched bytes count toward the limit even if little is left of them to send', ({
+    skip,
+  }) => {
+    skip(!isThorough, 'SAMSA_TEST_THOROUGH is not set')
+    return inCopyWorld(
+      async (world) => {
+        await recreate(world.a, 't', { 'message.timestamp.type': 'LogAppendTime' })
+        await world.a.write([['0']])
+        const task = world.mirror({ 'source.consumer.isolation.level': 'read_committed' })
+        await world.untilCopied(1)
+        world.b.host.kill()
+        await using producer = new Producer({ ...world.a.options, transactionalId: 'x' })
+        await producer.initTransactions()
+        for (let round = 0; round < 50; round++) {
+          producer.beginTransaction()
+          await producer.send({ topic: 't', value: 'x'.repeat(1_000_000) })
+          await world.a.write([['kept']])
+          await producer.abortTransaction()
+        }
+        await sleep(world.clock, 10_000)
+        expect(metricOf(task, 'reencoded_records_total')).toSatisfy(
+          (count: number) => count > 10 && count < 40,
         )
       },
       { tinyDeliveryChance: 0 },

@@ -73,6 +73,8 @@ export interface TrackedCheckpoint {
 export interface TrackedBatch extends SourceBatch {
   /** Encoded batches in place of `records`. */
   readonly raw: readonly RawBatch[]
+  /** The size of the buffers that stay in memory until `onSent`, which may be far larger than `raw`. */
+  readonly heldBytes: number
   /**
    * Called in the order of the batches, before any commit. Records that were filtered out or skipped before they
    * reached the producer are in no range. An error that is not tolerated fails the task; this method may throw a

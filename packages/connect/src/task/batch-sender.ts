@@ -71,7 +71,7 @@ export class BatchSender {
 
   /** Like `send`, but goes on reporting after a failure, for the partitions that it does not affect. */
   sendTracked(
-    { raw, onSent }: TrackedBatch,
+    { raw, heldBytes, onSent }: TrackedBatch,
     { records, indexes, bytes }: EncodedBatch,
     onWritten: (recordsCount: number) => void,
   ): void {
@@ -83,7 +83,8 @@ export class BatchSender {
     // The rejection is reported in its turn, after an earlier batch has named the cause.
     sent.catch(() => {})
     const rawBytes = raw.reduce((sum, batch) => sum + batch.bytes.length, 0)
-    const charged = bytes + Math.ceil(rawBytes / RAW_BYTES_DIVISOR) + BATCH_OVERHEAD_BYTES
+    const keptBytes = Math.max(rawBytes, heldBytes)
+    const charged = bytes + Math.ceil(keptBytes / RAW_BYTES_DIVISOR) + BATCH_OVERHEAD_BYTES
     const tolerates = ({ error }: SentRange): boolean => isTolerated(this.#policy, error!)
     this.#inFlightBytes += charged
     const report = async (): Promise<void> => {
@@ -122,9 +123,11 @@ export class BatchSender {
   #skip(error: unknown, topics: readonly string[]): SentPositions {
     const policy = this.#policy
     if (!(error instanceof DeliveryError) || policy === undefined) throw error
-    if (!error.failed.every((each) => recordErrorCodes.has(each.error.errorCode))) throw error
+    // Without tolerance, the first failure is the cause. It also fails the later records of its partition.
+    const causes = policy.isTolerant ? error.failed : error.failed.slice(0, 1)
+    if (!causes.every((each) => recordErrorCodes.has(each.error.errorCode))) throw error
     const site = { stage: 'KAFKA_PRODUCE', name: 'The producer' } as const
-    for (const failed of error.failed) {
+    for (const failed of causes) {
       const subject = `a record for topic ${topics[failed.index]}`
       policy.skip({ site, error: failed.error, subject })
     }

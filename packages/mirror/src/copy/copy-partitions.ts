@@ -40,6 +40,8 @@ const POLL_MS_MIN = 100
 const POLL_MS_MAX = 1000
 const DENIED_RETRY_MS = 10_000
 const EPOCH_STARTS_MAX = 16
+const REPLACED_LOG =
+  "is not the log that was read before, as after a restore from a backup. Records written since then may have been skipped. To copy them, lower the connector's offset"
 
 /** The `read` of the source connector: copies a task's partitions until the signal is aborted. */
 export async function* copyPartitions(
@@ -52,7 +54,7 @@ export async function* copyPartitions(
   const task: CopyTask = { context, worker, flow, clock: flow.source.clients.admin.clock }
   if (worker.changedBy?.endsWith('.converter') === true) {
     context.warn(
-      `Records are decoded and converted, because ${worker.changedBy} is not org.apache.kafka.connect.converters.ByteArrayConverter. Set it to that class for an exact copy.`,
+      `Records are decoded and converted, because ${worker.changedBy} is not org.apache.kafka.connect.converters.ByteArrayConverter. For an exact copy, set key.converter, value.converter and header.converter to that class. The default header converter turns header values into base64.`,
     )
   }
   // The worker aborts the signal only after the last acknowledgement, which may still cause a sync.
@@ -195,7 +197,9 @@ class Copier {
     }
     // A transform or converter might keep views of decoded records.
     if (outbox.isEmpty || this.#task.worker.changedBy !== undefined) return
-    outbox.onUnused(() => this.#reader.recycle(results))
+    // A batch is a view of all that was fetched of its partition, including aborted records.
+    const heldBytes = results.reduce((sum, { batches }) => sum + (batches[0]?.bytes.length ?? 0), 0)
+    outbox.onUnused(heldBytes, () => this.#reader.recycle(results))
   }
 
   #addDeletion(topic: string): void {
@@ -255,7 +259,11 @@ class Copier {
     const [starts, ends] = await Promise.all([list('earliest'), list('latest')])
     for (const [index, copy] of copies.entries()) {
       const [start, end] = [starts[index]!, ends[index]!]
-      if (copy.readOffset >= start && copy.readOffset <= end) continue
+      if (copy.readOffset >= start && copy.readOffset <= end) {
+        // The leader has rejected the epoch, or its log has grown back since. Where the logs differ is unknown.
+        this.#rewind(copy, copy.readOffset, REPLACED_LOG)
+        continue
+      }
       if (flow.source.clients.consumer.offsetReset === 'none') {
         throw new Error(
           `Copying has reached offset ${copy.readOffset} of ${copy.name}, but the log on ${flow.source.alias} starts at ${start} and ends at ${end}, and auto.offset.reset is none. Set the connector's offset, or choose earliest.`,

@@ -24,6 +24,7 @@ export class Outbox {
   #raw: RawBatch[] = []
   #records: ConnectRecord[] = []
   #decodedBytes = 0
+  #heldBytes = 0
   #release: (() => void) | undefined
   /** Whether the target has acknowledged all batches since the last release. Others may still be in a socket's queue. */
   #isAcknowledged = true
@@ -67,7 +68,7 @@ export class Outbox {
   *addDecoded(copy: PartitionCopy, { batches, offset }: FetchedBatches): Generator<TrackedBatch> {
     const { remoteTopic: topic, remotePartition: partition } = copy.route
     const readAtMs = this.#task.clock.wallMs()
-    const decoder = new TextDecoder()
+    const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
     for (const batch of batches) {
       const spans: Span[] = []
       const sizes: number[] = []
@@ -104,7 +105,8 @@ export class Outbox {
   }
 
   /** Calls `release` once the bytes of all batches that were added since the last call are certainly unused. */
-  onUnused(release: () => void): void {
+  onUnused(heldBytes: number, release: () => void): void {
+    this.#heldBytes = heldBytes
     this.#release = release
   }
 
@@ -114,6 +116,7 @@ export class Outbox {
     const batch: TrackedBatch = {
       records: this.#records,
       raw: this.#raw,
+      heldBytes: this.#heldBytes,
       onSent: (ranges, isTolerated) => {
         this.#isAcknowledged &&= ranges.every(({ baseOffset }) => baseOffset >= 0)
         this.#ledger.apply(entries, ranges, isTolerated)
@@ -122,6 +125,7 @@ export class Outbox {
         this.#isAcknowledged = true
       },
     }
+    this.#heldBytes = 0
     this.#release = undefined
     this.#entries = []
     this.#raw = []
