@@ -27,6 +27,7 @@ export async function pruneOffsetMap(
   flow: Flow,
   signal: AbortSignal,
   logger: PluginLogger,
+  reportedTopics: Set<string>,
 ): Promise<void> {
   const source = new ClusterView(flow.source, flow.policy.offsetMapTopic(flow.target.alias))
   const target = new ClusterView(flow.target, flow.policy.offsetMapTopic(flow.source.alias))
@@ -36,6 +37,7 @@ export async function pruneOffsetMap(
     // The map is read first, so that it has no topic that is newer than the lists of topics.
     await target.readMap()
     await Promise.all([source.readTopics(), target.readTopics()])
+    warnOfDeletedTopics(source, target.map, reportedTopics, logger)
     const partitions = target.map.allRoutes().map(({ route }) => route)
     const groups = await listConsumerGroups(target.admin)
     const keys = findObsoleteKeys(target.map, {
@@ -54,6 +56,24 @@ export async function pruneOffsetMap(
   } finally {
     signal.removeEventListener('abort', close)
     close()
+  }
+}
+
+/** Warns once of each copied topic that is gone, because no task notices a deletion while the mirror is down. */
+function warnOfDeletedTopics(
+  source: ClusterView,
+  map: OffsetMap,
+  reportedTopics: Set<string>,
+  logger: PluginLogger,
+): void {
+  for (const [topic, routes] of Map.groupBy(map.allRoutes(), ({ route }) => route.topic)) {
+    if (source.topics!.has(topic) || reportedTopics.has(topic)) continue
+    reportedTopics.add(topic)
+    const lastMs = routes.reduce((latest, { last }) => Math.max(latest, last.writtenAt), 0)
+    logger.log(
+      'warn',
+      `topic ${topic} on ${source.alias} was deleted, or may no longer be described. The mirror last recorded its position at ${new Date(lastMs).toISOString()}; if the topic had uncopied records, the target lacks them`,
+    )
   }
 }
 

@@ -78,6 +78,7 @@ function createDuties(
     const name = `sync ${what} from ${flow.source.alias} to ${flow.target.alias}`
     return { name, intervalMs, run, dueMs: 0, attemptsCount: 0 }
   }
+  const deletedTopics = new Set<string>()
   const optional = [
     create('topic configs', intervalMsOf(config, 'sync.topic.configs'), () =>
       syncConfigs(sides, [...topics.ready.keys()]),
@@ -86,7 +87,7 @@ function createDuties(
     {
       name: 'prune the offset map',
       intervalMs: config['emit.offset-syncs.enabled'] ? PRUNE_INTERVAL_MS : Infinity,
-      run: () => pruneOffsetMap(flow, context.signal, sides.logger).then(() => []),
+      run: () => pruneOffsetMap(flow, context.signal, sides.logger, deletedTopics).then(() => []),
       dueMs: flow.target.clients.admin.clock.monotonicMs() + FIRST_PRUNE_MS,
       attemptsCount: 0,
     },
