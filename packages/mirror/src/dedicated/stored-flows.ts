@@ -7,7 +7,7 @@ import { isTrue } from './planned-flow.ts'
 
 const CONFIG_TOPIC = /^mm2-configs\..+\.internal$/
 
-/** Returns the source connector's config of each enabled flow that has run into a cluster, whoever ran it. */
+/** Returns the source connector's config of each enabled flow that has run into a cluster, with Samsa or with Apache Kafka. */
 export async function readStoredFlows(
   clients: ClientOptionsByKind,
 ): Promise<readonly Properties[]> {
