@@ -146,6 +146,20 @@ test('a mirror without a file resumes, and neither copies twice nor copies back'
   })
 })
 
+test("a group's checkpoint latency is published", async () => {
+  await Promise.all([startBroker('a', a), startBroker('b', b)])
+  samsa(`produce orders -b ${a}`, 'one')
+  expect(samsa(`group reset billing -t orders --to-latest --yes -b ${a}`).status).toBe(0)
+  await using mirror = await MirrorProcess.start(mirrorProperties(a, b))
+  const gauge = /^kafka_connect_mirror_\w+_checkpoint_latency_ms\{(.*)\} \d+$/m
+  const labels = await eventually(
+    'the latency is published',
+    async () => gauge.exec(await mirror.readMetrics().catch(() => ''))?.[1],
+    WAIT_MS_MAX,
+  )
+  expect(labels).toContain('source="A",target="B",group="billing",topic="A.orders",partition="0"')
+})
+
 test('a cluster that is down is waited for and blocks no other flow, and too few brokers end the process', async () => {
   const c = `localhost:${(await freePorts(1))[0]}`
   await Promise.all([startBroker('a', a), startBroker('b', b)])
