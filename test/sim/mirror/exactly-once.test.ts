@@ -41,6 +41,8 @@ describe('with exactly-once', () => {
       node.start()
       await world.until('the target serves', () => node.isServing)
       await expectCopied(world, ['0', '1', '2', '3', '4', '5'])
+      await world.sleep(10_000)
+      expect((await world.status('Source', 'A')).tasks).toMatchObject([{ state: 'RUNNING' }])
     }))
 
   test('a recreated source topic is appended once, and a deleted remote topic is filled again', () =>

@@ -66,13 +66,12 @@ function warnOfDeletedTopics(
   reportedTopics: Set<string>,
   logger: PluginLogger,
 ): void {
-  for (const [topic, routes] of Map.groupBy(map.allRoutes(), ({ route }) => route.topic)) {
+  for (const topic of map.allRoutes().map(({ route }) => route.topic)) {
     if (source.topics!.has(topic) || reportedTopics.has(topic)) continue
     reportedTopics.add(topic)
-    const lastMs = routes.reduce((latest, { last }) => Math.max(latest, last.writtenAt), 0)
     logger.log(
       'warn',
-      `topic ${topic} on ${source.alias} was deleted, or may no longer be described. The mirror last recorded its position at ${new Date(lastMs).toISOString()}; if the topic had uncopied records, the target lacks them`,
+      `topic ${topic} on ${source.alias} was deleted, or may no longer be described; if it had uncopied records, the target lacks them`,
     )
   }
 }
