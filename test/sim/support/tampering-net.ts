@@ -110,15 +110,18 @@ class TamperedSocket implements Socket {
     })
   }
 
-  /** Tampers with an outgoing request. Relies on the client writing exactly one request per call. */
+  /** Tampers with outgoing requests. Relies on the client writing only whole requests. */
   write(pieces: readonly Uint8Array[], done: (error: NetError | null) => void): void {
-    const frame = Buffer.concat(pieces)
-    const request = parsedRequest(frame)
-    const tampering = this.#rules.onRequest?.(request) ?? 'pass'
-    if (tampering === 'loseRequest') return this.#socket.destroy()
-    this.#inFlight.push({ ...request, tampering })
-    this.#rules.rewriteRequest?.(request, frame)
-    this.#socket.write([frame], done)
+    for (let rest = Buffer.concat(pieces); rest.length > 0;) {
+      const frame = rest.subarray(0, PREFIX_BYTES + rest.readInt32BE(0))
+      rest = rest.subarray(frame.length)
+      const request = parsedRequest(frame)
+      const tampering = this.#rules.onRequest?.(request) ?? 'pass'
+      if (tampering === 'loseRequest') return this.#socket.destroy()
+      this.#inFlight.push({ ...request, tampering })
+      this.#rules.rewriteRequest?.(request, frame)
+      this.#socket.write([frame], rest.length === 0 ? done : () => {})
+    }
   }
 
   sendFile(): number {

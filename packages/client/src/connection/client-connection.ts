@@ -18,6 +18,7 @@ import {
   fetchApi,
   type FetchRequest,
   type FetchResponse,
+  produceApi,
   Reader,
   saslAuthenticateApi,
   saslHandshakeApi,
@@ -93,6 +94,8 @@ interface Held {
 const SESSION_SHARE = 0.85
 /** Larger Fetch responses arrive as a byte stream, so that one response cannot fill a network thread's memory. */
 const ASSEMBLED_BYTES_MAX = 16 * 1024 * 1024
+/** Larger batches go to the socket as they are, because the buffers for copies cause full garbage collections. */
+const COPIED_BATCH_BYTES_MAX = 1024
 const SOFTWARE_NAME = 'samsa-client'
 const SOFTWARE_VERSION = '0.1.0'
 
@@ -133,7 +136,7 @@ export class ClientConnection {
     this.#options = options
     this.#socket = socket
     this.#writes = new ThrottledWrites(socket, options.clock)
-    this.#writer = new Writer()
+    this.#writer = new Writer({ copyBytesMax: COPIED_BATCH_BYTES_MAX })
     this.#frames = new ResponseFrames(
       options.responseBytesMax,
       (frame) => this.#onFrame(frame),
@@ -383,18 +386,18 @@ export class ClientConnection {
       apiKey === saslHandshakeApi.key ||
       apiKey === saslAuthenticateApi.key
     ) {
-      return this.#write(frame, request)
+      return this.#write(frame, request, apiKey === produceApi.key)
     }
     const sendAtMs = this.#options.clock.monotonicMs() + this.#writes.time.leftMs()
     if (sendAtMs >= this.#renewAtMs) this.#logIn(login).catch(ignore)
-    if (this.#held === undefined) this.#write(frame, request)
+    if (this.#held === undefined) this.#write(frame, request, apiKey === produceApi.key)
     else this.#held.push({ frame, request })
   }
 
-  #write(frame: readonly Uint8Array[], request: InFlight | OneWay): void {
+  #write(frame: readonly Uint8Array[], request: InFlight | OneWay, mayGather = false): void {
     if ('correlationId' in request) {
       this.#inFlight.push(request)
-      return this.#writes.write(frame)
+      return mayGather ? this.#writes.gather(frame) : this.#writes.write(frame)
     }
     this.#unwritten.add(request)
     this.#writes.write(frame, (error) => {

@@ -1,4 +1,4 @@
-import type { Clock, Socket, Timer } from '@samsa/base'
+import { type Clock, queueMicrotask, type Socket, type Timer } from '@samsa/base'
 import { ThrottleTime } from './throttle-time.ts'
 
 /** Called once the OS has accepted a frame or the socket has failed. */
@@ -13,15 +13,27 @@ export class ThrottledWrites {
   readonly #frames: Parameters<Socket['write']>[]
   /** Sends the delayed requests when the broker's throttle time ends. Set only while requests are waiting. */
   #timer: Timer | undefined
+  #gathered: Uint8Array[]
 
   constructor(socket: Socket, clock: Clock) {
     this.time = new ThrottleTime(clock)
     this.#socket = socket
     this.#frames = []
     this.#timer = undefined
+    this.#gathered = []
+  }
+
+  /**
+   * Writes a request in a microtask, together with the others that have been gathered by then. That saves system calls
+   * on both sides, and a broker can append the batches of several Produce requests with one write to each log.
+   */
+  gather(frame: readonly Uint8Array[]): void {
+    if (this.#gathered.length === 0) queueMicrotask(() => this.#writeGathered())
+    for (const piece of frame) this.#gathered.push(piece)
   }
 
   write(frame: readonly Uint8Array[], onWritten: OnWritten = ignore): void {
+    this.#writeGathered()
     if (this.#timer === undefined && this.time.leftMs() === 0) {
       this.#socket.write(frame, onWritten)
       return
@@ -36,5 +48,13 @@ export class ThrottledWrites {
   close(): void {
     this.#timer?.cancel()
     this.#frames.length = 0
+    this.#gathered = []
+  }
+
+  #writeGathered(): void {
+    const pieces = this.#gathered
+    if (pieces.length === 0) return
+    this.#gathered = []
+    this.write(pieces)
   }
 }

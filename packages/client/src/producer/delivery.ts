@@ -34,27 +34,31 @@ export interface Part {
 export class Delivery {
   /** The delivery deadline, on a monotonic clock that pauses while the client is throttled. */
   readonly expiresAtMs: number
-  /** Resolves when every record has succeeded or failed. Never rejects. */
-  readonly settled: Promise<void>
   /** Set for a `RawBatch`. */
   readonly topicId: Uuid | undefined
   recordsCount: number
   /** The bytes that these records count toward the producer's `bufferedBytesMax`. */
   bufferedBytes: number
-  readonly #settle: () => void
+  /** Created on demand, because nobody waits for most raw batches. */
+  #settling: PromiseWithResolvers<void> | undefined
   readonly #parts: Part[]
   #settledCount: number
 
   constructor(expiresAtMs: number, topicId?: Uuid) {
-    const { promise, resolve } = Promise.withResolvers<void>()
     this.expiresAtMs = expiresAtMs
-    this.settled = promise
     this.topicId = topicId
     this.recordsCount = 0
     this.bufferedBytes = 0
-    this.#settle = resolve
+    this.#settling = undefined
     this.#parts = []
     this.#settledCount = 0
+  }
+
+  /** Resolves when every record has succeeded or failed. Never rejects. */
+  get settled(): Promise<void> {
+    this.#settling ??= Promise.withResolvers()
+    if (this.#parts.length > 0 && this.isSettled) this.#settling.resolve()
+    return this.#settling.promise
   }
 
   /** The results so far, in the order of the records. */
@@ -96,6 +100,6 @@ export class Delivery {
   #add(part: Part): void {
     this.#parts.push(part)
     this.#settledCount += part.recordsCount
-    if (this.isSettled) this.#settle()
+    if (this.isSettled) this.#settling?.resolve()
   }
 }

@@ -157,10 +157,11 @@ export class PartitionQueue {
 
   /** Appends an encoded batch, without the offsets and the producer that it had before. */
   appendRaw({ bytes, topicId }: RawBatch, nowMs: number): Delivery {
-    const { deliveryMsMax, transactionalId, tools } = this.#settings
+    const { deliveryMsMax, isIdempotent, tools } = this.#settings
     this.#close()
     patchOffsets(bytes, 0, 0, -1)
-    patchProducer(bytes, NO_IDENTITY, -1, transactionalId !== null, tools.checksum)
+    // With idempotence, `take` overwrites these fields.
+    if (!isIdempotent) patchProducer(bytes, NO_IDENTITY, -1, false, tools.checksum)
     const delivery = new Delivery(nowMs + deliveryMsMax, topicId)
     delivery.recordsCount = new BatchView(bytes).recordsCount
     this.#batches.push(new ProducerBatch(bytes, delivery.recordsCount, delivery, 0))
@@ -198,7 +199,9 @@ export class PartitionQueue {
       this.#identity = identity
       this.#nextSequence = 0
     }
-    this.#nextSequence = batch.stamp(identity, this.#nextSequence, this.#settings.tools.checksum)
+    const { transactionalId, tools } = this.#settings
+    const isTransactional = transactionalId !== null
+    this.#nextSequence = batch.stamp(identity, this.#nextSequence, isTransactional, tools.checksum)
   }
 
   /** Removes the oldest batch, which this leader has acknowledged. */

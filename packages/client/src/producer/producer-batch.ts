@@ -1,4 +1,4 @@
-import { BatchView, type Checksum, patchProducer } from '@samsa/protocol'
+import { type Checksum, patchProducer } from '@samsa/protocol'
 import type { ClientError } from '../errors.ts'
 import { UnconfirmedWriteError } from './delivery-error.ts'
 import type { Delivery } from './delivery.ts'
@@ -41,8 +41,12 @@ export class ProducerBatch {
    * Writes the producer ID, epoch and base sequence into the batch, and updates its CRC. Returns the sequence
    * number that follows the batch.
    */
-  stamp(identity: ProducerIdentity, baseSequence: number, checksum: Checksum): number {
-    const { isTransactional } = new BatchView(this.bytes)
+  stamp(
+    identity: ProducerIdentity,
+    baseSequence: number,
+    isTransactional: boolean,
+    checksum: Checksum,
+  ): number {
     patchProducer(this.bytes, identity, baseSequence, isTransactional, checksum)
     this.identity = identity
     this.baseSequence = baseSequence

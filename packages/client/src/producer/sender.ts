@@ -290,14 +290,16 @@ export class Sender {
     response: ProduceResponse,
     topicIds: ReadonlyMap<string, Uuid> | undefined,
   ): void {
-    const results = new Map<string, ProduceResponseTopicPartition>()
+    const results = new Map<string, Map<number, ProduceResponseTopicPartition>>()
     for (const { name, topicId, partitionResponses } of response.responses) {
       const key = topicIds === undefined ? name : topicId
-      for (const result of partitionResponses) results.set(`${key} ${result.index}`, result)
+      const byIndex = results.get(key) ?? new Map<number, ProduceResponseTopicPartition>()
+      for (const result of partitionResponses) byIndex.set(result.index, result)
+      results.set(key, byIndex)
     }
     for (const sending of sendings) {
       const { topic, partition } = sending.queue
-      const result = results.get(`${topicIds?.get(topic) ?? topic} ${partition}`)
+      const result = results.get(topicIds?.get(topic) ?? topic)?.get(partition)
       if (result !== undefined) this.#onPartitionResponse(sending, result)
       else {
         const what = `Produce to ${sending.queue.name}: the partition is missing from the response.`

@@ -23,10 +23,8 @@ export function splitBatch(batch: ProducerBatch, tools: BatchTools): SplitBatch 
   const payload = decompressPayload(view, tools.compression)
   const cursor = new RecordCursor().begin(view, payload)
   const partBytesMax = RECORD_BATCH_OVERHEAD + Math.ceil(payload.length / 2)
-  const builder = new BatchBuilder(tools, {
-    codec: view.codec,
-    isTransactional: view.isTransactional,
-  })
+  const { codec, isTransactional } = view
+  const builder = new BatchBuilder(tools, { codec, isTransactional })
   const parts: ProducerBatch[] = []
   let firstIndex = batch.firstIndex
   const close = (): void => {
@@ -44,7 +42,8 @@ export function splitBatch(batch: ProducerBatch, tools: BatchTools): SplitBatch 
   for (const part of parts) part.isUncertain = batch.isUncertain
   if (batch.identity !== undefined) {
     let sequence = batch.baseSequence
-    for (const part of parts) sequence = part.stamp(batch.identity, sequence, tools.checksum)
+    for (const part of parts)
+      sequence = part.stamp(batch.identity, sequence, isTransactional, tools.checksum)
   }
   return { parts, partBytesMax }
 }

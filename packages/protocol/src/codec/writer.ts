@@ -15,6 +15,8 @@ const TWO_32 = 4_294_967_296
 export interface WriterOptions {
   /** Size of each write buffer; default 64 KiB. Use a small size if the writer encodes only one small message. */
   readonly chunkBytes?: number
+  /** Record data smaller than this is copied; default `RECORDS_COPY_BYTES_MAX`. */
+  readonly copyBytesMax?: number
   /** Accept a bigint in any int64 field. Used only to check test vectors. */
   readonly isExact?: boolean
 }
@@ -48,6 +50,7 @@ export class Writer {
   /** Cache of encoded UUIDs. It is created on first use, because many writers never write a UUID. */
   #uuids: UuidCache | null
   readonly #chunkBytes: number
+  readonly #copyBytesMax: number
   readonly #isExact: boolean
 
   constructor(options?: WriterOptions) {
@@ -63,6 +66,7 @@ export class Writer {
     this.#frameChunk = null
     this.#frameAt = 0
     this.#uuids = null
+    this.#copyBytesMax = options?.copyBytesMax ?? RECORDS_COPY_BYTES_MAX
     this.#isExact = options?.isExact ?? false
   }
 
@@ -406,7 +410,7 @@ export class Writer {
     const { pieces, span } = records
     for (let index = 0; index < pieces.length; index++) {
       const piece = pieces[index]!
-      if (piece.byteLength < RECORDS_COPY_BYTES_MAX) {
+      if (piece.byteLength < this.#copyBytesMax) {
         this.#append(piece)
         continue
       }
