@@ -27,6 +27,7 @@ nodes. Reports medians. Takes about eight minutes, and needs 7 GB of disk space.
   --rounds N         measured rounds of each load (3)
   --warm-rounds N    rounds before those (3)
   --untuned          leave batch and buffer sizes at their defaults
+  --only SIDE        run only samsa or apache, and print only the rounds
   --markdown FILE    write the table between its markers in FILE, or create FILE`
 
 const MIRROR_VERSION_DEFAULT = '4.3.1'
@@ -76,6 +77,7 @@ export async function compareMirror(args: readonly string[]): Promise<void> {
       rounds: { type: 'string', default: '3' },
       'warm-rounds': { type: 'string', default: '3' },
       untuned: { type: 'boolean', default: false },
+      only: { type: 'string' },
       markdown: { type: 'string' },
       help: { type: 'boolean', default: false },
     },
@@ -85,6 +87,9 @@ export async function compareMirror(args: readonly string[]): Promise<void> {
     if (Object.hasOwn(loads, name)) return loads[name]!
     throw new Error(`--loads: unknown name '${name}'; choose from ${Object.keys(loads).join(', ')}`)
   })
+  const { only } = values
+  if (only !== undefined && only !== 'samsa' && only !== 'apache')
+    throw new Error(`--only: unknown side '${only}'; choose samsa or apache`)
   if (ecosystemKit === undefined)
     throw new Error('set SAMSA_ECOSYSTEM_KIT to the directory of the kit that runs MirrorMaker 2')
   process.env['KAFKA_VERSION'] ??= MIRROR_VERSION_DEFAULT
@@ -95,6 +100,10 @@ export async function compareMirror(args: readonly string[]): Promise<void> {
     warmRounds: parseNumberOption('--warm-rounds', values['warm-rounds'], 0),
     isUntuned: values.untuned,
     program: await samsaProgram(),
+  }
+  if (only !== undefined) {
+    for (const load of chosen) await measure(plan, load, only, false)
+    return
   }
   const rows: Row[] = [['Measurement', 'Samsa', 'MirrorMaker 2', 'Ratio', 'Target']]
   for (const load of chosen) rows.push(...(await compareLoad(plan, load, load === chosen[0])))
@@ -115,6 +124,18 @@ async function compareLoad(plan: Plan, load: Load, isFirst: boolean): Promise<re
     formatRow(`${load.title}, MB/s`, mediansOf('megabytesPerSecond'), load.rate),
     formatRow(`${load.title}, CPU seconds per GB`, mediansOf('cpuSecondsPerGigabyte'), load.cpu),
   ]
+  if (load.far === undefined) {
+    rows.push(
+      formatRow(
+        `${load.title}, the same of the source broker`,
+        mediansOf('sourceSecondsPerGigabyte'),
+      ),
+      formatRow(
+        `${load.title}, the same of the target broker`,
+        mediansOf('targetSecondsPerGigabyte'),
+      ),
+    )
+  }
   if (!isFirst) return rows
   const idle = mapSides(results, ({ idleMegabytes }) => idleMegabytes)
   return [
@@ -158,11 +179,12 @@ async function measure(plan: Plan, load: Load, side: Side, isFirst: boolean): Pr
   const megabytes = Math.round(plan.megabytes * (load.far === undefined ? 1 : FAR_SHARE))
   const rounds: Round[] = []
   for (let index = -plan.warmRounds; index < plan.rounds; index++) {
-    const round = await topic.measureBacklog(mirror, megabytes)
+    const round = await topic.measureBacklog(mirror, { source, target }, megabytes)
     if (index >= 0) rounds.push(round)
-    const cpu = `${round.cpuSecondsPerGigabyte.toFixed(2)} CPU s per GB, and ${round.jitSecondsPerGigabyte.toFixed(2)} for the JVM's JIT`
+    const cpu = `${round.cpuSecondsPerGigabyte.toFixed(2)} CPU s per GB, ${round.jitSecondsPerGigabyte.toFixed(2)} for the JVM's JIT`
+    const brokers = `${round.sourceSecondsPerGigabyte.toFixed(2)} for the source, ${round.targetSecondsPerGigabyte.toFixed(2)} for the target`
     progress(
-      `${load.title} (${side}${index < 0 ? ', warm-up' : ''}): ${round.megabytesPerSecond.toFixed(0)} MB/s, ${cpu}`,
+      `${load.title} (${side}${index < 0 ? ', warm-up' : ''}): ${round.megabytesPerSecond.toFixed(0)} MB/s, ${cpu}, ${brokers}`,
     )
   }
   const delaysMs = isFirst ? await topic.measureDelays(DELAY_WARM_UP_SECONDS + DELAY_SECONDS) : []
@@ -178,7 +200,7 @@ async function startCluster(
   stack: AsyncDisposableStack,
   program: SamsaProgram,
   data: string,
-): Promise<{ readonly near: string; readonly far: string }> {
+): Promise<{ readonly pid: number; readonly near: string; readonly far: string }> {
   const [nearPort = 0, farPort = 0] = await freePorts(2)
   const [near, controller, behind, far] = [nearPort, nearPort + 1, farPort + 1, farPort].map(
     (port) => `127.0.0.1:${port}`,
@@ -194,5 +216,5 @@ async function startCluster(
   stack.defer(() => node.stop())
   const link = await openSlowLink(farPort, farPort + 1, ROUND_TRIP_MS)
   stack.defer(() => void link.close())
-  return { near: near!, far: far! }
+  return { pid: node.pid, near: near!, far: far! }
 }

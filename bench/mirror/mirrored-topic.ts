@@ -21,6 +21,9 @@ export interface Round {
   /** Without the JVM's JIT compiler threads, whose work would end in a long run. */
   readonly cpuSecondsPerGigabyte: number
   readonly jitSecondsPerGigabyte: number
+  /** The CPU time of the two brokers, which share the machine with the mirror. */
+  readonly sourceSecondsPerGigabyte: number
+  readonly targetSecondsPerGigabyte: number
 }
 
 /** Writes to a topic on the source, and measures how a mirror copies it. */
@@ -58,7 +61,11 @@ export class MirroredTopic {
     await this.#awaitCopy(mirror)
   }
 
-  async measureBacklog(mirror: RunningMirror, megabytes: number): Promise<Round> {
+  async measureBacklog(
+    mirror: RunningMirror,
+    brokers: Readonly<Record<'source' | 'target', { readonly pid: number }>>,
+    megabytes: number,
+  ): Promise<Round> {
     await this.#closeGate()
     for (let index = 0; index < megabytes; index++) {
       const partition = index % PARTITIONS.length
@@ -67,17 +74,25 @@ export class MirroredTopic {
       )
       this.#recordsCount += this.#values.length
     }
-    const { pid } = mirror
-    const before = { cpu: cpuSecondsOf(pid), jit: jitSecondsOf(pid), atMs: performance.now() }
+    const read = () => ({
+      cpu: cpuSecondsOf(mirror.pid),
+      jit: jitSecondsOf(mirror.pid),
+      source: cpuSecondsOf(brokers.source.pid),
+      target: cpuSecondsOf(brokers.target.pid),
+      seconds: performance.now() / 1000,
+    })
+    const before = read()
     await this.#gate.commitTransaction()
     await this.#awaitCopy(mirror)
-    const seconds = (performance.now() - before.atMs) / 1000
-    const jitSeconds = jitSecondsOf(pid) - before.jit
-    const cpuSeconds = cpuSecondsOf(pid) - before.cpu - jitSeconds
+    const after = read()
+    const perGigabyte = (key: keyof typeof after): number =>
+      ((after[key] - before[key]) * 1000) / megabytes
     return {
-      megabytesPerSecond: megabytes / seconds,
-      cpuSecondsPerGigabyte: (cpuSeconds * 1000) / megabytes,
-      jitSecondsPerGigabyte: (jitSeconds * 1000) / megabytes,
+      megabytesPerSecond: megabytes / (after.seconds - before.seconds),
+      cpuSecondsPerGigabyte: perGigabyte('cpu') - perGigabyte('jit'),
+      jitSecondsPerGigabyte: perGigabyte('jit'),
+      sourceSecondsPerGigabyte: perGigabyte('source'),
+      targetSecondsPerGigabyte: perGigabyte('target'),
     }
   }
 
