@@ -146,3 +146,7 @@ test('offsets that a user stores need the fields that Apache writes', () => {
     "'cluster'",
   )
 })
+
+test("a shell's wildcard is explained", () => {
+  expect(() => compilePatterns('topics', ['orders', '*'])).toThrow(/Write \.\* instead of \*/)
+})

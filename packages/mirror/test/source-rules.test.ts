@@ -89,3 +89,9 @@ test('a topic that is too large to share a request gets its own', () => {
     [1],
   ])
 })
+
+test('an alias that contains the separator does not cause a loop', () => {
+  const rules = rulesOf({ 'target.cluster.alias': 'us.west' })
+  const topics = ['us.west.t', 'eu.north.us.west.t', 'us.western.t', 'us.t']
+  expect(topics.filter((topic) => rules.copiesTopic(topic))).toEqual(['us.western.t', 'us.t'])
+})

@@ -106,6 +106,7 @@ function compileRegex(key: string, whole: string, pattern: string): RE2JS {
     return RE2JS.compile(pattern)
   } catch (error) {
     if (!(error instanceof RE2JSException)) throw error
+    if (/(^|\|)\*/.test(pattern)) throw invalid('Write .* instead of * to match any text.')
     if (!/\(\?<?[=!]/.test(pattern)) throw invalid(`${error.message}.`)
     const other = key.endsWith('.exclude') ? 'a narrower pattern' : `${key}.exclude`
     throw invalid(

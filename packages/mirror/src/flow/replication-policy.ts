@@ -36,6 +36,8 @@ export class ReplicationPolicy {
   cameFrom(topic: string, alias: string): boolean {
     const upstream = this.upstreamOf(topic)
     if (upstream === undefined) return false
+    // An alias such as `us.east` contains the separator. Apache misses it, and copies such topics in a circle.
+    if (upstream.topic !== topic && topic.startsWith(alias + this.#separator)) return true
     return (
       upstream.alias === alias || (upstream.topic !== topic && this.cameFrom(upstream.topic, alias))
     )
