@@ -74,6 +74,10 @@ test.for<[string, RegExp]>([
   ['offset.storage.replication.factr', /Did you mean offset\.storage\.replication\.factor\?/],
   ['exactly.once.source.support', /such as B\.exactly\.once\.source\.support/],
   ['A->B.offset.flush.interval.ms', /write B\.offset\.flush\.interval\.ms/],
+  ['A.isolation.level', /Write A\.consumer\.isolation\.level/],
+  ['A->B.auto.offset.reset', /Write A\.consumer\.auto\.offset\.reset/],
+  ['A->B.source.cluster.isolation.level', /Write A\.consumer\.isolation\.level/],
+  ['consumer.auto.offset.reset', /such as A\.consumer\.auto\.offset\.reset/],
   ['A.topics', /write A->B\.topics/],
   ['A->C.topics', /none of the aliases in clusters \(A, B\)/],
   ['C.bootstrap.servers', /none of the aliases/],
@@ -147,4 +151,26 @@ test('too few brokers name exactly the replication factors to lower', () => {
   expect(findSizeProblem(flow!, 2)).toMatch(
     /or set config\.storage\.replication\.factor=2, status\.storage\.replication\.factor=2, checkpoints\.topic\.replication\.factor=2\. If A/,
   )
+})
+
+test('advice names the target of an enabled flow, whatever the order of clusters', () => {
+  expect(plan({ clusters: 'B,A', 'exactly.once.source.support': 'enabled' }).warnings).toEqual([
+    expect.stringMatching(/such as B\.exactly/),
+  ])
+})
+
+test.for(['emit.checkpoints.enabled', 'emit.offset-syncs.enabled'])(
+  '%s=false turns off only the checkpoint connector',
+  (key) => {
+    const { flows, warnings } = plan({ [key]: 'false', 'sync.group.offsets.enabled': 'true' })
+    expect(flows[0]!.connectors.map(({ enabled }) => enabled)).toEqual(['true', 'true', 'false'])
+    expect(warnings).toEqual([`A->B syncs no group offsets, because ${key} is false.`])
+  },
+)
+
+test('an empty alias and separator loop as the identity policy does', () => {
+  const empty = { 'source.cluster.alias': '', 'replication.policy.separator': '' }
+  expect(plan({ ...empty, 'B->A.enabled': 'true' }).errors).toEqual([
+    expect.stringMatching(/may copy the same topics/),
+  ])
 })

@@ -172,7 +172,7 @@ export class WorkerRunner {
     this.#hasWarned = true
     this.#context.logger.log(
       'warn',
-      `Another mirror leads ${this.name} with other values of ${[...new Set(keys)].join(', ')}. Its values apply until it stops.`,
+      `Another mirror leads ${this.name} with other values of ${[...new Set(keys)].join(', ')}. Its values apply until it stops, also in this process. To run both, give the source another alias in one of them.`,
     )
   }
 

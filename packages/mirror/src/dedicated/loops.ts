@@ -25,7 +25,7 @@ export function findLoop(flows: readonly PlannedFlow[]): string | undefined {
     .find((found) => found !== undefined)
   if (circle === undefined) return undefined
   return (
-    `${circle.map(({ source, target }) => `${source}->${target}`).join(' and ')} may copy the same topics. With IdentityReplicationPolicy, their records would go round for ever. ` +
+    `${circle.map(({ source, target }) => `${source}->${target}`).join(' and ')} may copy the same topics. Topics keep their names, so their records would go round for ever. ` +
     `Use the default replication policy, or give the flows topics that start differently, or repeat the topics of one in topics.exclude of the other.`
   )
 }

@@ -53,11 +53,16 @@ export function planMirror(
   const flows = all.filter(({ target }) => targets.length === 0 || targets.includes(target))
   const errors = findAliasErrors(given, aliases, targets)
   if (errors.length === 0) errors.push(...findFlowErrors(given, aliases, all, flows))
+  const first = all.find(({ isEnabled }) => isEnabled)
+  const ordered = [...new Set([...(first ? [first.source, first.target] : []), ...aliases])]
   return {
     flows,
     ports: filterKeys(given, (key) => PORT_KEY.test(key) || /^(ssl\.|config\.providers)/.test(key)),
     servesRest: isTrue(given[REST_KEY]),
-    warnings: aliases.length < 2 ? [] : reviewKeys(given, aliases, connectorKeys, known.workerKeys),
+    warnings: [
+      ...(aliases.length < 2 ? [] : reviewKeys(given, ordered, connectorKeys, known.workerKeys)),
+      ...flows.flatMap(findSyncWarnings),
+    ],
     errors,
   }
 }
@@ -108,10 +113,26 @@ function planFlow(
   }
   const connectors = connectorNames.map((name) => ({
     ...config,
+    // That connector rejects these settings, and the file has no other way to do without it.
+    ...(name === 'MirrorCheckpointConnector' && findCheckpointsOff(config) && { enabled: 'false' }),
     name,
     'connector.class': `org.apache.kafka.connect.mirror.${name}`,
   }))
   return { source, target, isEnabled: isTrue(config['enabled']), config, connectors, properties }
+}
+
+/** Returns the key that turns checkpoints off. */
+function findCheckpointsOff(config: Properties): string | undefined {
+  return ['emit.checkpoints.enabled', 'emit.offset-syncs.enabled'].find(
+    (key) => config[key]?.trim().toLowerCase() === 'false',
+  )
+}
+
+function findSyncWarnings({ config, isEnabled, source, target }: PlannedFlow): string[] {
+  const key = findCheckpointsOff(config)
+  return isEnabled && key !== undefined && isTrue(config['sync.group.offsets.enabled'])
+    ? [`${source}->${target} syncs no group offsets, because ${key} is false.`]
+    : []
 }
 
 /** Returns a cluster's properties, with its address and login repeated for each kind of client. */

@@ -34,8 +34,13 @@ export function withoutPrefix(given: Properties, prefix: string): Properties {
   )
 }
 
+/** An empty alias and separator were the way to keep names before the identity policy existed. */
 export function keepsNames(config: Properties): boolean {
-  return /IdentityReplicationPolicy\s*$/i.test(config['replication.policy.class'] ?? '')
+  const isEmpty = (key: string): boolean => config[key]?.trim() === ''
+  return (
+    /IdentityReplicationPolicy\s*$/i.test(config['replication.policy.class'] ?? '') ||
+    (isEmpty('source.cluster.alias') && isEmpty('replication.policy.separator'))
+  )
 }
 
 /** Whether two values of `bootstrap.servers` have an address in common. */

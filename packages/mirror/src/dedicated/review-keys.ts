@@ -12,9 +12,14 @@ import {
 const CLIENT_PREFIX = /^(admin|producer|consumer)\.(override\.)?/
 const PASSED_KEY =
   /^(config\.providers|((config|offset|status)\.storage|(key|value|header)\.converter)\.)/
+/** The properties that decide which records are copied. They reach a task only after `consumer.`. */
+const READING_KEY = /^(isolation\.level|auto\.offset\.reset)$/
 const allClients: readonly ClientKind[] = ['admin', 'producer', 'consumer']
 
-/** Returns a warning for each key that has no effect. Apache's MirrorMaker ignores such keys silently. */
+/**
+ * Returns a warning for each key that has no effect. Apache's MirrorMaker ignores such keys silently. The advice
+ * assumes that the first two aliases are a source and its target.
+ */
 export function reviewKeys(
   given: Properties,
   aliases: readonly string[],
@@ -66,7 +71,9 @@ class KeyReview {
     const scope = scopes.find((each) => key.startsWith(`${each}.`))
     if (scope === undefined) return this.#adviseOnUnscoped(key)
     const name = key.slice(scope.length + 1)
-    const target = scope.split('->')[1]
+    const [source, target] = scope.split('->')
+    const bare = name.replace(/^source\.cluster\./, '')
+    if (READING_KEY.test(bare)) return `Write ${source}.consumer.${bare}.`
     if (target === undefined ? this.#isClusterKey(name) : this.#isFlowKey(name)) return undefined
     if (target !== undefined && this.#isClusterKey(name))
       return `It belongs to a cluster: write ${target}.${name}.`
@@ -80,6 +87,8 @@ class KeyReview {
   }
 
   #adviseOnUnscoped(key: string): string {
+    if (READING_KEY.test(key) || (key.startsWith('consumer.') && this.#isClusterKey(key)))
+      return `It needs the source's alias in front, such as ${this.#aliases[0]}.consumer.${key.replace(CLIENT_PREFIX, '')}.`
     if (this.#isClusterKey(key))
       return `It needs a cluster's alias in front, such as ${this.#aliases[1]}.${key}.`
     if (this.#isFlowKey(key)) return `It needs a flow in front, such as ${this.#flows[0]}.${key}.`
