@@ -140,10 +140,32 @@ test('a mirror without a file resumes, and neither copies twice nor copies back'
     samsa(`mirror status --from ${a} --to ${b} -o json`).stdout,
   ) as unknown[]
   expect(status).toMatchObject({ topics: [{ topic: 'orders', lagRecords: 0 }] })
+  const check = `mirror status --from ${a} --to ${b} --check`
+  samsa(`produce heartbeats -b ${a}`, 'up')
+  expect(samsa(check).status).toBe(0)
+  samsa(`produce device-heartbeats -b ${a}`, 'up')
+  expect(samsa(check).status).toBe(1)
   expect(samsa(`mirror failover --from ${a} --to ${b} -g nobody`)).toMatchObject({
     status: 1,
     stderr: expect.stringContaining('nobody') as string,
   })
+})
+
+test('a mirror without a file joins other records only with --merge, and knows its own after other filters', async () => {
+  await Promise.all([startBroker('a', a), startBroker('b', b)])
+  const copy = async (options: string, topic: string, record: string): Promise<string[]> => {
+    samsa(`produce ${topic} -b ${a}`, record)
+    const mirror = start(`mirror --from ${a} --to ${b} -t ${topic}${options}`)
+    const records = await readUntil(record, `${topic} -b ${b}`)
+    expect(await endProcess(mirror.child, 'SIGINT')).toBe(0)
+    return records
+  }
+  samsa(`produce orders -b ${a}`, 'one')
+  samsa(`produce orders -b ${b}`, 'local')
+  expect(samsa(`mirror --from ${a} --to ${b}`).stderr).toMatch(/already has records in orders/)
+  await copy(' --merge', 'orders', 'two')
+  await copy('', 'payments', 'paid')
+  expect(await copy('', 'orders', 'three')).toEqual(['local', 'one', 'two', 'three'])
 })
 
 test("a group's checkpoint latency is published", async () => {

@@ -118,12 +118,16 @@ consumers would resume at the first record that they have not consumed. If the s
     }),
 })
 
-function isInSync({ groups, sourceError, topics }: MirrorStatus): boolean {
+function isInSync({ groups, source, sourceError, topics }: MirrorStatus): boolean {
+  // A heartbeat is written every second, so those topics are never done. `device-heartbeats` is not one of them.
+  const isHeartbeats = ({ remoteTopic, topic }: MirrorStatus['topics'][number]): boolean => {
+    const separator = remoteTopic.slice(source.length, -topic.length) || '.'
+    return topic === 'heartbeats' || topic.endsWith(`${separator}heartbeats`)
+  }
   return (
     sourceError === null &&
     topics.length > 0 &&
-    // A heartbeat is written every second, so those topics are never done.
-    topics.every(({ lagRecords, topic }) => lagRecords === 0 || /(^|\W)heartbeats$/.test(topic)) &&
+    topics.every((topic) => topic.lagRecords === 0 || isHeartbeats(topic)) &&
     groups.every(({ state }) => state === 'ready' || state === 'active-on-target')
   )
 }

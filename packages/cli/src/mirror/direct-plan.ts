@@ -11,7 +11,7 @@ const section = 'What to copy, without a file'
 
 export const copyOptions: Readonly<
   Record<'topics' | 'exclude' | 'groups', Option<readonly string[]>> &
-    Record<'prefix' | 'exactly-once', Option<boolean>>
+    Record<'prefix' | 'merge' | 'exactly-once', Option<boolean>>
 > = {
   topics: texts({
     short: 't',
@@ -38,6 +38,7 @@ export const copyOptions: Readonly<
     about: 'name each copy ALIAS.TOPIC instead of TOPIC; needs both aliases',
     section,
   }),
+  merge: flag({ about: 'also copy into topics that already have other records', section }),
   'exactly-once': flag({
     about: 'copy in transactions, so that a crash repeats no record',
     section,
@@ -56,10 +57,8 @@ export interface DirectPlan {
   readonly topics: readonly string[]
 }
 
-/** Lets a later run recognize the source under another address. */
-const CLUSTER_ID_KEY = 'samsa.source.cluster.id'
 const ALIAS_LENGTH = 8
-const SECRET_KEY = /(password|secret|jaas\.config|keystore\.key)$/
+const SECRET_KEY = /(password|passphrase|secret|jaas\.config|keystore\.key)$/
 const replicatedKinds = [
   '',
   'config.storage.',
@@ -91,6 +90,7 @@ export async function planDirectMirror(
   args: DirectArgs,
   overrides: Properties,
 ): Promise<DirectPlan> {
+  const { CLUSTER_ID_KEY, mirror } = runtime
   const sides = [await readSide(args, 'from'), await readSide(args, 'to')] as const
   if (args.prefix && (args['from-alias'] === undefined || args['to-alias'] === undefined))
     throw new UsageError(
@@ -98,9 +98,9 @@ export async function planDirectMirror(
     )
   const [source, target] = await Promise.all([reachSide(args, sides[0]), reachSide(args, sides[1])])
   const [intoTarget, intoSource] = await Promise.all([
-    runtime.mirror.readStoredFlows(target.connection),
+    mirror.readStoredFlows(target.connection),
     // A login that may read only the topics to copy must be enough.
-    runtime.mirror.readStoredFlows(source.connection).catch(() => []),
+    mirror.readStoredFlows(source.connection).catch(() => []),
   ])
   const earlier = intoTarget.filter((config) => config[CLUSTER_ID_KEY] === source.clusterId)
   const from =
@@ -133,21 +133,30 @@ export async function planDirectMirror(
     }
     return planFile(runtime, { path: undefined, properties, warnings: [] })
   }
-  const { config } = planWith(({ connection }) => connection).flows.find(
+  const { config, properties } = planWith(({ connection }) => connection).flows.find(
     ({ isEnabled }) => isEnabled,
   )!
   const topics = runtime.selectTopics(config, source.topics)
-  if (runtime.keepsNames(config)) {
-    refuseSecondCopy(
-      runtime,
-      intoTarget.filter((each) => each['source.cluster.alias'] !== from),
-      source,
-      topics,
-    )
-    refuseCopyBack(runtime, intoSource, target, topics)
-  }
+  const remoteTopics = runtime.remoteTopicsOf(config, topics)
+  const conflict = runtime.findConflict({
+    config,
+    topics,
+    source: { ...source, servers: source.connection['bootstrap.servers']!, flows: intoSource },
+    target: { ...target, servers: target.connection['bootstrap.servers']!, flows: intoTarget },
+    copied: await mirror.readCopiedTopics(target.connection, properties['offset.storage.topic']!),
+    filled: args.merge ? [] : await mirror.listFilledTopics(target.connection, remoteTopics),
+  })
+  if (conflict !== undefined) throw new CommandError(conflict)
+  const plan = planWith(hide)
+  const renamed = topics.flatMap((topic, at) =>
+    runtime.keepsNames(config) && remoteTopics[at] !== topic
+      ? [
+          `Topic ${topic} is copied to ${remoteTopics[at]}, because MirrorMaker renames every topic whose name ends in heartbeats.`,
+        ]
+      : [],
+  )
   return {
-    plan: planWith(hide),
+    plan: { ...plan, warnings: [...plan.warnings, ...renamed] },
     secrets,
     config: { ...config, 'admin.timeout.ms': String(args.timeout) },
     topics,
@@ -191,56 +200,5 @@ function hideSecrets(
       secrets[variable] = value
       return [key, `\${env:${variable}}`]
     }),
-  )
-}
-
-/** Finds a flow from `side` that copies one of the topics under its own name. */
-function findOverlap(
-  { keepsNames, selectTopics, sharesAddress }: Runtime,
-  stored: readonly Properties[],
-  side: ReachedSide,
-  topics: readonly string[],
-): { readonly alias: string; readonly topic: string } | undefined {
-  const isFromSide = (config: Properties): boolean =>
-    config[CLUSTER_ID_KEY] === undefined
-      ? sharesAddress(
-          config['source.cluster.bootstrap.servers'],
-          side.connection['bootstrap.servers'],
-        )
-      : config[CLUSTER_ID_KEY] === side.clusterId
-  return stored
-    .filter((config) => keepsNames(config) && isFromSide(config))
-    .flatMap((config) =>
-      selectTopics(config, topics).map((topic) => ({
-        alias: config['source.cluster.alias']!,
-        topic,
-      })),
-    )[0]
-}
-
-function refuseSecondCopy(
-  runtime: Runtime,
-  stored: readonly Properties[],
-  source: ReachedSide,
-  topics: readonly string[],
-): void {
-  const found = findOverlap(runtime, stored, source, topics)
-  if (found === undefined) return
-  throw new CommandError(
-    `topic ${found.topic} has been mirrored to this target under the alias ${found.alias}, and would be copied a second time. Continue that mirror with --from-alias ${found.alias}, or choose other topics.`,
-  )
-}
-
-function refuseCopyBack(
-  runtime: Runtime,
-  stored: readonly Properties[],
-  target: ReachedSide,
-  topics: readonly string[],
-): void {
-  const found = findOverlap(runtime, stored, target, topics)
-  if (found === undefined) return
-  throw new CommandError(
-    `topic ${found.topic} has been mirrored in the opposite direction, so its records would return to where they came from. ` +
-      `Choose other topics, or use --prefix in both directions. To reverse the direction for good, stop the other mirror, and delete topic mm2-configs.${found.alias}.internal on the source and the old topics on the target.`,
   )
 }

@@ -18,7 +18,15 @@ import { mirrorConnectors } from '@samsa/mirror'
 import * as dedicated from '@samsa/mirror/dedicated'
 import { type FailoverOptions, type MirrorStatus, readMirrorStatus } from '@samsa/mirror/status'
 
-export { findSizeProblem, keepsNames, selectTopics, sharesAddress } from '@samsa/mirror/dedicated'
+export {
+  CLUSTER_ID_KEY,
+  findConflict,
+  findSizeProblem,
+  keepsNames,
+  remoteTopicsOf,
+  selectTopics,
+  sharesAddress,
+} from '@samsa/mirror/dedicated'
 
 export class MirrorRuntime {
   readonly #clients: ClientEnvironment = {
@@ -46,12 +54,21 @@ export class MirrorRuntime {
   }
 
   async readStoredFlows(connection: Properties): Promise<readonly Properties[]> {
-    const clients = await this.#readClientOptions({
-      admin: connection,
-      producer: connection,
-      consumer: connection,
-    })
-    return dedicated.readStoredFlows(clients)
+    return dedicated.readStoredFlows(await this.#clientsOf(connection))
+  }
+
+  async readCopiedTopics(
+    connection: Properties,
+    offsetsTopic: string,
+  ): Promise<ReadonlyMap<string, string | undefined>> {
+    return dedicated.readCopiedTopics(await this.#clientsOf(connection), offsetsTopic)
+  }
+
+  async listFilledTopics(
+    connection: Properties,
+    topics: readonly string[],
+  ): Promise<readonly string[]> {
+    return dedicated.listFilledTopics(await this.#clientsOf(connection), topics)
   }
 
   async readStatus(
@@ -68,6 +85,14 @@ export class MirrorRuntime {
     options: Pick<FailoverOptions, 'allowsRewind' | 'isDryRun'>,
   ): Promise<dedicated.FailoverOutcome> {
     return dedicated.failOverGroups(await this.#inspect(config), groupIds, options)
+  }
+
+  #clientsOf(connection: Properties): Promise<ClientOptionsByKind> {
+    return this.#readClientOptions({
+      admin: connection,
+      producer: connection,
+      consumer: connection,
+    })
   }
 
   #inspect(config: Properties): Promise<dedicated.InspectedFlow> {

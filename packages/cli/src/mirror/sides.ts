@@ -71,6 +71,7 @@ export interface ReachedSide extends Side {
   readonly clusterId: string
   readonly brokersCount: number
   readonly topics: readonly string[]
+  readonly topicIds: readonly string[]
 }
 
 /** Connects to nothing. Rejects with `UsageError` or `CommandError`. */
@@ -116,6 +117,7 @@ export async function reachSide(args: SideArgs, side: Side): Promise<ReachedSide
       clusterId,
       brokersCount: brokers.length,
       topics: topics.map(({ name }) => name),
+      topicIds: topics.map(({ topicId }) => topicId),
     }
   } finally {
     admin.close()

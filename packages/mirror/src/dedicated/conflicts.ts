@@ -1,0 +1,128 @@
+import { parseConfig, type Properties } from '@samsa/connect/api'
+import { flowKeys } from '../flow/keys.table.ts'
+import { ReplicationPolicy } from '../flow/replication-policy.ts'
+import { keepsNames, sharesAddress } from './planned-flow.ts'
+import { selectTopics } from './stored-flows.ts'
+
+/** Lets a later run recognize the source under another address. */
+export const CLUSTER_ID_KEY = 'samsa.source.cluster.id'
+const SHOWN_MAX = 3
+
+export interface KnownCluster {
+  readonly clusterId: string
+  readonly servers: string
+  /** The configs of the flows that have run into this cluster. */
+  readonly flows: readonly Properties[]
+}
+
+/** What `samsa mirror --from --to` is about to run, and what it has found on the clusters. */
+export interface PlannedRun {
+  readonly config: Properties
+  /** The source's topics that the flow copies. */
+  readonly topics: readonly string[]
+  readonly source: KnownCluster & { readonly topicIds: readonly string[] }
+  readonly target: KnownCluster
+  /** The topics that have stored offsets under the source's alias, each with its ID if that was stored too. */
+  readonly copied: ReadonlyMap<string, string | undefined>
+  /** The remote topics that have records and must not get others. */
+  readonly filled: readonly string[]
+}
+
+/** Returns why the run would repeat, skip or mix records. Nobody has reviewed a file, so the clusters must tell. */
+export function findConflict(run: PlannedRun): string | undefined {
+  const own = run.target.flows.find((each) => aliasOf(each) === aliasOf(run.config))
+  return (
+    (own && findAliasConflict(run, own)) ??
+    findSecondCopy(run) ??
+    findCopyBack(run) ??
+    findMerge(run, own)
+  )
+}
+
+export function remoteTopicsOf(config: Properties, topics: readonly string[]): readonly string[] {
+  const policy = new ReplicationPolicy(parseConfig(flowKeys, config).config)
+  return topics.map((topic) => policy.remoteTopic(topic))
+}
+
+/** Stored offsets belong to an alias, whatever cluster they were read from and whatever topic they were written to. */
+function findAliasConflict(
+  { config, copied, source }: PlannedRun,
+  own: Properties,
+): string | undefined {
+  const servers = own['source.cluster.bootstrap.servers']
+  const ids = [...copied.values()].filter((id) => id !== undefined)
+  // The cluster ID is no proof, because all containers of an image may have the same one.
+  const isOther =
+    (own[CLUSTER_ID_KEY] ?? source.clusterId) !== source.clusterId ||
+    (!sharesAddress(servers, source.servers) &&
+      ids.length > 0 &&
+      !ids.some((id) => source.topicIds.includes(id)))
+  if (isOther)
+    return `the alias ${aliasOf(own)} on this target belongs to another cluster, which was at ${servers}. Correct --from, or choose a new name with --from-alias.`
+  if (keepsNames(own) === keepsNames(config)) return undefined
+  const [was, advice] = keepsNames(own) ? ['without', 'Remove'] : ['with', 'Add']
+  return `the mirror with the alias ${aliasOf(own)} has run ${was} a prefix, so its offsets belong to other topics. ${advice} --prefix to continue it, or choose a new name with --from-alias.`
+}
+
+function findSecondCopy({ config, source, target, topics }: PlannedRun): string | undefined {
+  if (!keepsNames(config)) return undefined
+  const others = target.flows.filter(
+    (each) => aliasOf(each) !== aliasOf(config) && keepsNames(each) && readsFrom(each, source),
+  )
+  const found = findOverlap(others, topics)
+  return (
+    found &&
+    `topic ${found.topic} has been mirrored to this target under the alias ${found.alias}, and would be copied a second time. Continue that mirror with --from-alias ${found.alias}, or choose other topics.`
+  )
+}
+
+/** Prefixes prevent a loop only if both flows use them, with the same aliases. */
+function findCopyBack({ config, source, target, topics }: PlannedRun): string | undefined {
+  const isPaired = (other: Properties): boolean =>
+    !keepsNames(config) &&
+    !keepsNames(other) &&
+    aliasOf(other) === config['target.cluster.alias'] &&
+    aliasOf(config) === other['target.cluster.alias']
+  const opposite = source.flows.filter((each) => readsFrom(each, target) && !isPaired(each))
+  const found = findOverlap(opposite, remoteTopicsOf(config, topics))
+  return (
+    found &&
+    `topic ${found.topic} has been mirrored in the opposite direction or would be, so its records would return to where they came from. ` +
+      `Choose other topics, or use --prefix with the same two aliases in both directions. To reverse the direction for good, stop the other mirror, and delete topic mm2-configs.${found.alias}.internal on the source and the old topics on the target.`
+  )
+}
+
+function findMerge(
+  { config, copied, filled, topics }: PlannedRun,
+  own: Properties | undefined,
+): string | undefined {
+  // The last run may have written records and stopped before it stored an offset.
+  const known = new Set([...copied.keys(), ...(own ? selectTopics(own, topics) : [])])
+  const fresh = topics.filter((topic) => !known.has(topic))
+  const names = [...new Set(remoteTopicsOf(config, fresh)).intersection(new Set(filled))].sort()
+  if (names.length === 0) return undefined
+  const more = names.length > SHOWN_MAX ? ` and ${names.length - SHOWN_MAX} more` : ''
+  return (
+    `the target already has records in ${names.slice(0, SHOWN_MAX).join(', ')}${more}, which this mirror has not written. Choose other topics, or delete those on the target. ` +
+    'With --merge, the mirror appends to them, replaces their configs, and may move groups past the records that are there.'
+  )
+}
+
+function aliasOf(config: Properties): string | undefined {
+  return config['source.cluster.alias']
+}
+
+function readsFrom(config: Properties, { clusterId, servers }: KnownCluster): boolean {
+  return config[CLUSTER_ID_KEY] === undefined
+    ? sharesAddress(config['source.cluster.bootstrap.servers'], servers)
+    : config[CLUSTER_ID_KEY] === clusterId
+}
+
+function findOverlap(
+  flows: readonly Properties[],
+  topics: readonly string[],
+): { readonly alias: string | undefined; readonly topic: string } | undefined {
+  return flows.flatMap((config) =>
+    selectTopics(config, topics).map((topic) => ({ alias: aliasOf(config), topic })),
+  )[0]
+}
