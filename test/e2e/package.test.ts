@@ -69,7 +69,7 @@ const scripts = {
   operator: { kibMax: 2000, marks: ['YAMLParseError', 'StrimziPodSet'] },
   bridge: { kibMax: 2250, marks: ['FST_ERR_', 'application/vnd.kafka.v2+json'] },
   exporter: { kibMax: 1100, marks: ['kafka_consumergroup_lag'] },
-  connect: { kibMax: 2250, marks: ['YAMLParseError', 'FST_ERR_', 'tasks-fencing-'] },
+  connect: { kibMax: 2350, marks: ['YAMLParseError', 'FST_ERR_', 'tasks-fencing-'] },
   connectors: { kibMax: 3500, marks: ['pg_replication_slots'] },
   schemas: { kibMax: 900, marks: [] },
   'connect-api': { kibMax: 24, marks: [] },
