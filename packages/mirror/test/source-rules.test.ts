@@ -1,6 +1,7 @@
 import type { Acl, ConfigEntry, ConfigSource } from '@samsa/client'
 import { parseConfig, type Properties } from '@samsa/connect/api'
 import { expect, test } from 'vitest'
+import { ReplicationPolicy } from '../src/flow/replication-policy.ts'
 import { sourceKeys } from '../src/source/keys.table.ts'
 import { assignPartitions } from '../src/source/plan.ts'
 import { SourceRules } from '../src/source/rules.ts'
@@ -94,4 +95,11 @@ test('an alias that contains the separator does not cause a loop', () => {
   const rules = rulesOf({ 'target.cluster.alias': 'us.west' })
   const topics = ['us.west.t', 'eu.north.us.west.t', 'us.western.t', 'us.t']
   expect(topics.filter((topic) => rules.copiesTopic(topic))).toEqual(['us.western.t', 'us.t'])
+})
+
+test('failback finds the earlier name behind such an alias', () => {
+  const aliases = { 'source.cluster.alias': 'us', 'target.cluster.alias': 'us.west' }
+  const policy = new ReplicationPolicy(parseConfig(sourceKeys, aliases).config)
+  expect(policy.upstreamOf('us.west.t')).toEqual({ alias: 'us.west', topic: 't' })
+  expect(policy.upstreamOf('us.t')).toEqual({ alias: 'us', topic: 't' })
 })

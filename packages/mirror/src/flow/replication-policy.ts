@@ -7,12 +7,17 @@ export const HEARTBEATS_TOPIC = 'heartbeats'
 export class ReplicationPolicy {
   readonly isIdentity: boolean
   readonly #sourceAlias: string
+  /** Both aliases, the longer first. */
+  readonly #aliases: readonly string[]
   readonly #separator: string
   readonly #internalSeparator: string
 
   constructor(config: ConfigOf<typeof flowKeys>) {
     this.isIdentity = config['replication.policy.class'].endsWith('.IdentityReplicationPolicy')
     this.#sourceAlias = config['source.cluster.alias']
+    this.#aliases = [this.#sourceAlias, config['target.cluster.alias']].sort(
+      (one, other) => other.length - one.length,
+    )
     this.#separator = config['replication.policy.separator']
     this.#internalSeparator = config['replication.policy.internal.topic.separator.enabled']
       ? this.#separator
@@ -27,7 +32,9 @@ export class ReplicationPolicy {
   /** The alias of the cluster from which a topic was copied, and its name there, judging by its name. */
   upstreamOf(topic: string): { readonly alias: string; readonly topic: string } | undefined {
     if (this.#keepsName(topic)) return { alias: this.#sourceAlias, topic }
-    const at = this.#separator === '' ? -1 : topic.indexOf(this.#separator)
+    // An alias such as `us.east` contains the separator. Apache splits it, and so copies its topics in a circle.
+    const known = this.#aliases.find((alias) => topic.startsWith(alias + this.#separator))
+    const at = this.#separator === '' ? -1 : topic.indexOf(this.#separator, known?.length)
     const rest = topic.slice(at + this.#separator.length)
     return at < 0 || rest === '' ? undefined : { alias: topic.slice(0, at), topic: rest }
   }
@@ -36,8 +43,6 @@ export class ReplicationPolicy {
   cameFrom(topic: string, alias: string): boolean {
     const upstream = this.upstreamOf(topic)
     if (upstream === undefined) return false
-    // An alias such as `us.east` contains the separator. Apache misses it, and copies such topics in a circle.
-    if (upstream.topic !== topic && topic.startsWith(alias + this.#separator)) return true
     return (
       upstream.alias === alias || (upstream.topic !== topic && this.cameFrom(upstream.topic, alias))
     )
