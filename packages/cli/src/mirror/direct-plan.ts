@@ -103,14 +103,7 @@ export async function planDirectMirror(
     mirror.readStoredFlows(source.connection).catch(() => []),
   ])
   const earlier = intoTarget.filter((config) => config[CLUSTER_ID_KEY] === source.clusterId)
-  const from =
-    args['from-alias'] ??
-    (earlier.length === 1 ? earlier[0]!['source.cluster.alias']! : aliasOf(source))
-  const to = args['to-alias'] ?? aliasOf(target)
-  if (from === to)
-    throw new CommandError(
-      `--from and --to have the same ${args['from-alias'] ? 'alias' : 'cluster ID'}. If they are different clusters, give them different names with --from-alias and --to-alias.`,
-    )
+  const [from, to] = chooseAliases(args, source, target, earlier)
   const secrets: Record<string, string> = {}
   const hide = ({ connection, name }: ReachedSide): Properties =>
     hideSecrets(connection, name, secrets)
@@ -148,19 +141,39 @@ export async function planDirectMirror(
   })
   if (conflict !== undefined) throw new CommandError(conflict)
   const plan = planWith(hide)
-  const renamed = topics.flatMap((topic, at) =>
-    runtime.keepsNames(config) && remoteTopics[at] !== topic
-      ? [
-          `Topic ${topic} is copied to ${remoteTopics[at]}, because MirrorMaker renames every topic whose name ends in heartbeats.`,
-        ]
-      : [],
-  )
+  const renamed = runtime.keepsNames(config) ? describeRenamed(topics, remoteTopics) : []
   return {
     plan: { ...plan, warnings: [...plan.warnings, ...renamed] },
     secrets,
     config: { ...config, 'admin.timeout.ms': String(args.timeout) },
     topics,
   }
+}
+
+/** `earlier` are the flows that have run from the source into the target. Throws `CommandError`. */
+function chooseAliases(
+  args: DirectArgs,
+  source: ReachedSide,
+  target: ReachedSide,
+  earlier: readonly Properties[],
+): [from: string, to: string] {
+  const from =
+    args['from-alias'] ??
+    (earlier.length === 1 ? earlier[0]!['source.cluster.alias']! : aliasOf(source))
+  const to = args['to-alias'] ?? aliasOf(target)
+  if (from === to)
+    throw new CommandError(
+      `--from and --to have the same ${args['from-alias'] ? 'alias' : 'cluster ID'}. If they are different clusters, give them different names with --from-alias and --to-alias.`,
+    )
+  return [from, to]
+}
+
+function describeRenamed(topics: readonly string[], remoteTopics: readonly string[]): string[] {
+  return topics.flatMap((topic, at) =>
+    remoteTopics[at] === topic
+      ? []
+      : `Topic ${topic} is copied to ${remoteTopics[at]}, because MirrorMaker renames every topic whose name ends in heartbeats.`,
+  )
 }
 
 function aliasOf({ clusterId }: ReachedSide): string {
