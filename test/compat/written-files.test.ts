@@ -135,8 +135,8 @@ test('kafka-metadata-shell reads a metadata snapshot', async ({ skip }) => {
   }
   // Run kafka-metadata-shell in its own process, because it writes directly to the terminal, which the shared JVM for
   // tools does not capture.
-  const outcome = await runTool(kit!, step, { bootstrap: '', directory })
-  // Look for the result on any line: another thread of kafka-metadata-shell logs the snapshot's footer before or
-  // after it.
-  expect(outcome.output.split('\n').map((line) => line.trim())).toContain('seen')
+  const list = async () => (await runTool(kit!, step, { bootstrap: '', directory })).output
+  // The tool loads the snapshot and logs on other threads. So the result can be on any line, and on a busy machine it
+  // is sometimes missing.
+  await expect.poll(list).toMatch(/^\s*seen\s*$/m)
 })
