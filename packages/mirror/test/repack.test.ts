@@ -3,6 +3,7 @@ import {
   BatchView,
   buildBatch,
   CODEC_GZIP,
+  CODEC_LZ4,
   createChecksum,
   createCompression,
   patchProducer,
@@ -52,9 +53,16 @@ test('a batch whose records are all before the position gives nothing', () => {
   expect([...repack([batchOf({ lastOffsetDelta: 5 }, [0, 1])], 3, NEAR, tools)]).toEqual([])
 })
 
-test('batches of 16 KB are merged only in a backlog for a distant target', () => {
+test('uncompressed batches of 16 KB are merged in a backlog for a near target too', () => {
   const batches = Array.from({ length: 32 }, (_, baseOffset) =>
     batchOf({ baseOffset }, [0], 16_384),
+  )
+  expect([...repack(batches, 0, NEAR, tools)]).toHaveLength(2)
+})
+
+test('compressed batches of 16 KB are merged only in a backlog for a distant target', () => {
+  const batches = Array.from({ length: 32 }, (_, baseOffset) =>
+    batchOf({ baseOffset, codec: CODEC_LZ4 }, [0], 16_384),
   )
   const far = { roundTripMs: 50, partitionsCount: 12 }
   expect([...repack(batches, 0, NEAR, tools)]).toHaveLength(32)

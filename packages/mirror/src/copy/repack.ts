@@ -14,6 +14,8 @@ const BATCHES_IN_FLIGHT = 5
 const MERGED_BYTES_MAX = 256 * 1024
 /** Below this size, a batch's share of a request costs more than encoding it again, however near the target is. */
 const SMALL_BYTES_MIN = 2048
+/** The same without compression, where merging only copies records and saves the target more than it costs. */
+const SMALL_UNCOMPRESSED_BYTES_MIN = 32 * 1024
 
 /** Records with consecutive offsets, from one batch of the source. */
 export interface Span {
@@ -45,7 +47,8 @@ function smallBytesOf(codec: number, roundTripMs: number, partitionsCount: numbe
   // Cautious estimates of how many bytes of stored batches one millisecond of merging handles.
   const bytesPerMs = codec === CODEC_NONE ? 200_000 : codec === CODEC_GZIP ? 10_000 : 50_000
   const bytes = (bytesPerMs * roundTripMs) / BATCHES_IN_FLIGHT / partitionsCount
-  return Math.min(Math.max(bytes, SMALL_BYTES_MIN), MERGED_BYTES_MAX / 2)
+  const bytesMin = codec === CODEC_NONE ? SMALL_UNCOMPRESSED_BYTES_MIN : SMALL_BYTES_MIN
+  return Math.min(Math.max(bytes, bytesMin), MERGED_BYTES_MAX / 2)
 }
 
 /** Whether one fetch brought more batches of a partition than the producer can send in one round trip. */

@@ -76,9 +76,12 @@ export class TopicWatcher {
       this.#source.describeTopics(this.#topics),
       this.#target.describeTopics([...remoteTopics, mapTopic]),
     ])
-    const sentAtMs = clock.monotonicMs()
-    await this.#target.describeTopics([])
-    this.roundTripMs = Math.min(this.roundTripMs, clock.monotonicMs() - sentAtMs)
+    // A starting process is busy, and one slow response would make it merge batches until the next check.
+    for (let left = this.roundTripMs === Infinity ? 4 : 1; left > 0; left--) {
+      const sentAtMs = clock.monotonicMs()
+      await this.#target.describeTopics([])
+      this.roundTripMs = Math.min(this.roundTripMs, clock.monotonicMs() - sentAtMs)
+    }
     for (const route of this.#started.values()) this.#compare(route, sources, targets)
     const isMapDecided = this.#decideOnMap(mapTopic, targets.get(mapTopic)?.ok === true)
     if (isMapDecided && this.restartCause === undefined) await this.#startReady(sources, targets)
