@@ -21,8 +21,8 @@ import { openSlowLink } from './slow-link.ts'
 
 const USAGE = `usage: pnpm bench compare-mirror   (needs SAMSA_ECOSYSTEM_KIT)
 Runs the same mm2.properties with samsa mirror and with Apache Kafka's MirrorMaker 2, in turns, between two Samsa
-nodes. Reports medians. Takes about eight minutes, and needs 7 GB of disk space.
-  --loads LIST       some of compressed, uncompressed, far-source and far-target (all)
+nodes. Reports medians. Takes about twelve minutes, and needs 7 GB of disk space.
+  --loads LIST       some of compressed, large-batches, uncompressed, far-source and far-target (all)
   --megabytes N      size of a round before compression (500); the far loads take 40 % of it
   --rounds N         measured rounds of each load (3)
   --warm-rounds N    rounds before those (3)
@@ -33,7 +33,9 @@ nodes. Reports medians. Takes about eight minutes, and needs 7 GB of disk space.
 const MIRROR_VERSION_DEFAULT = '4.3.1'
 const ROUND_TRIP_MS = 50
 const FAR_SHARE = 0.4
-const IDLE_MS = 5000
+const STARTED_MS = 5000
+/** By then V8 has given back the memory that it needed for the start. */
+const IDLE_MS = 30_000
 const DELAY_SECONDS = 6
 const DELAY_WARM_UP_SECONDS = 2
 
@@ -42,12 +44,15 @@ interface Load {
   readonly codec: 'none' | 'lz4'
   /** The cluster that the mirror reaches over a slow link. */
   readonly far?: 'source' | 'target'
-  readonly rate: Target
+  /** The `batch.size` of the producer that writes to the source, if it is not the Java client's default. */
+  readonly batchBytes?: number
+  readonly rate?: Target
   readonly cpu?: Target
 }
 
 const loads: Readonly<Record<string, Load>> = {
   compressed: { title: 'LZ4', codec: 'lz4', rate: ['≥', 3], cpu: ['≤', 0.25] },
+  'large-batches': { title: 'LZ4 in batches of 256 KB', codec: 'lz4', batchBytes: 262_144 },
   uncompressed: { title: 'Uncompressed', codec: 'none', rate: ['≥', 1.5], cpu: ['≤', 0.5] },
   'far-source': { title: 'LZ4, source 50 ms away', codec: 'lz4', far: 'source', rate: ['≥', 1] },
   'far-target': { title: 'LZ4, target 50 ms away', codec: 'lz4', far: 'target', rate: ['≥', 1] },
@@ -62,6 +67,7 @@ interface Plan {
 }
 
 interface Result {
+  readonly startedMegabytes: number
   readonly idleMegabytes: number
   readonly rounds: readonly Round[]
   readonly delaysMs: readonly number[]
@@ -124,14 +130,14 @@ async function compareLoad(plan: Plan, load: Load, isFirst: boolean): Promise<re
     formatRow(`${load.title}, MB/s`, mediansOf('megabytesPerSecond'), load.rate),
     formatRow(`${load.title}, CPU seconds per GB`, mediansOf('cpuSecondsPerGigabyte'), load.cpu),
   ]
-  if (load.far === undefined) {
+  if (load.cpu !== undefined) {
     rows.push(
       formatRow(
-        `${load.title}, the same of the source broker`,
+        `${load.title}, the source broker's CPU seconds per GB`,
         mediansOf('sourceSecondsPerGigabyte'),
       ),
       formatRow(
-        `${load.title}, the same of the target broker`,
+        `${load.title}, the target broker's CPU seconds per GB`,
         mediansOf('targetSecondsPerGigabyte'),
       ),
     )
@@ -139,6 +145,10 @@ async function compareLoad(plan: Plan, load: Load, isFirst: boolean): Promise<re
   if (!isFirst) return rows
   const idle = mapSides(results, ({ idleMegabytes }) => idleMegabytes)
   return [
+    formatRow(
+      'Memory (RSS) after the first start, MB',
+      mapSides(results, (each) => each.startedMegabytes),
+    ),
     formatRow('Idle memory (RSS), MB', idle, ['≤', 120, 'MB']),
     ...formatDelays(
       `${load.title}, source to target`,
@@ -158,7 +168,7 @@ async function measure(plan: Plan, load: Load, side: Side, isFirst: boolean): Pr
   stack.defer(() => rmSync(directory, { recursive: true, force: true }))
   const source = await startCluster(stack, plan.program, join(directory, 'source'))
   const target = await startCluster(stack, plan.program, join(directory, 'target'))
-  const topic = new MirroredTopic(source.near, target.near, load.codec)
+  const topic = new MirroredTopic(source.near, target.near, load.codec, load.batchBytes)
   stack.defer(() => topic.close())
   await topic.create()
   const setup = {
@@ -174,7 +184,9 @@ async function measure(plan: Plan, load: Load, side: Side, isFirst: boolean): Pr
       : await startApacheMirror(setup)
   stack.defer(() => mirror.stop())
   await topic.awaitMirror(mirror)
-  if (isFirst) await sleep(IDLE_MS)
+  if (isFirst) await sleep(STARTED_MS)
+  const startedMegabytes = residentMegabytesOf(mirror.pid)
+  if (isFirst) await sleep(IDLE_MS - STARTED_MS)
   const idleMegabytes = residentMegabytesOf(mirror.pid)
   const megabytes = Math.round(plan.megabytes * (load.far === undefined ? 1 : FAR_SHARE))
   const rounds: Round[] = []
@@ -189,6 +201,7 @@ async function measure(plan: Plan, load: Load, side: Side, isFirst: boolean): Pr
   }
   const delaysMs = isFirst ? await topic.measureDelays(DELAY_WARM_UP_SECONDS + DELAY_SECONDS) : []
   return {
+    startedMegabytes,
     idleMegabytes,
     rounds,
     delaysMs: delaysMs.slice(DELAY_WARM_UP_SECONDS * RECORDS_PER_SECOND),

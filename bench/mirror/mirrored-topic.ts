@@ -37,11 +37,11 @@ export class MirroredTopic {
   readonly #values: readonly Buffer[]
   #recordsCount = 0
 
-  constructor(source: string, target: string, codec: 'none' | 'lz4') {
+  constructor(source: string, target: string, codec: 'none' | 'lz4', batchBytesMax = 16_384) {
     this.#targetBootstrap = target
     this.#source = new Admin(optionsFor(source))
     this.#target = new Admin(optionsFor(target))
-    this.#producer = newProducer(source, { codec })
+    this.#producer = newProducer(source, { codec, batchBytesMax })
     this.#gate = newProducer(source, { transactionalId: 'gate', transactionTimeoutMs: 600_000 })
     const text = generateText(1000 * RECORD_BYTES)
     this.#values = Array.from({ length: 1000 }, (_, index) =>
