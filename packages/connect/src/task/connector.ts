@@ -1,10 +1,11 @@
+import { sleep } from '@samsa/base'
 import { type Properties, RetriableError, type TaskPlan } from '../api/index.ts'
 import { connectorKeys, findPlugin } from '../common/index.ts'
 import { createBuiltInContext, type HostEnvironment } from '../host/environment.ts'
 import type { ConnectorListener } from '../host/plugin-host.ts'
 import { requireConfig, requireConnector } from '../host/registry.ts'
 import { createRedactor, messageOf } from '../host/trace.ts'
-import { backoffMsOf, sleep } from '../host/waiting.ts'
+import { backoffMsOf } from '../host/waiting.ts'
 import { Lifetime } from './lifetime.ts'
 
 const RETRY_DELAY_MS_MAX = 10_000

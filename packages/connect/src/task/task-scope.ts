@@ -1,4 +1,4 @@
-import { type Clock, type Logger, LogThrottle } from '@samsa/base'
+import { type Clock, type Logger, LogThrottle, sleep } from '@samsa/base'
 import type { Stall } from '@samsa/client'
 import type { ClientOptionsByKind } from '@samsa/client/properties'
 import type { ConfigKeys, ConfigOf, PluginMetrics, Properties, TaskContext } from '../api/index.ts'
@@ -12,7 +12,7 @@ import {
 import type { TaskCounts, TaskId, TaskListener, TaskStart } from '../host/plugin-host.ts'
 import { type ConnectorPlugin, requireConfig } from '../host/registry.ts'
 import { createRedactor, messageOf } from '../host/trace.ts'
-import { backoffMsOf, sleep, untilAborted } from '../host/waiting.ts'
+import { backoffMsOf, untilAborted } from '../host/waiting.ts'
 import { Lifetime } from './lifetime.ts'
 
 const REPORT_INTERVAL_MS = 1000

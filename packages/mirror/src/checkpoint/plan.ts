@@ -1,3 +1,4 @@
+import { sleep } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import {
   builtInContextOf,
@@ -9,7 +10,7 @@ import { compileFilter, compileTopicFilter, type NameFilter } from '../flow/filt
 import { type Flow, readFlow } from '../flow/flow.ts'
 import { ensureInternalTopic, OFFSET_MAP_CONFIGS } from '../flow/internal-topics.ts'
 import { Problems, retryMsOf } from '../flow/problems.ts'
-import { intervalMsOf, openAdmin, sleep } from '../flow/waiting.ts'
+import { intervalMsOf, openAdmin } from '../flow/waiting.ts'
 import { listConsumerGroups } from '../offsets/cluster-view.ts'
 import type { checkpointKeys } from './keys.table.ts'
 

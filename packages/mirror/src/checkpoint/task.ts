@@ -1,3 +1,4 @@
+import { sleep } from '@samsa/base'
 import { ClientError } from '@samsa/client'
 import {
   builtInContextOf,
@@ -10,7 +11,7 @@ import { ErrorCode } from '@samsa/protocol'
 import { compileTopicFilter } from '../flow/filters.ts'
 import { readFlow } from '../flow/flow.ts'
 import { type Checkpoint, encodeCheckpoint } from '../flow/formats.ts'
-import { intervalMsOf, sleep } from '../flow/waiting.ts'
+import { intervalMsOf } from '../flow/waiting.ts'
 import { type ClusterView, listConsumerGroups, mapInSlices } from '../offsets/cluster-view.ts'
 import { GroupTranslator, type TranslatedOffset } from '../offsets/group-translator.ts'
 import { syncGroup } from '../offsets/sync-group.ts'

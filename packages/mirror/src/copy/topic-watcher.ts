@@ -1,9 +1,9 @@
-import { partitionNameOf, type TopicPartition, type Uuid, ZERO_UUID } from '@samsa/base'
+import { partitionNameOf, type TopicPartition, type Uuid, ZERO_UUID, sleep } from '@samsa/base'
 import { type Admin, isRetriable, type Outcomes, type TopicDescription } from '@samsa/client'
 import { ConfigError } from '@samsa/connect/api'
 import { ErrorCode } from '@samsa/protocol'
 import type { Route } from '../offsets/run.ts'
-import { openAdmin, sleep } from '../flow/waiting.ts'
+import { openAdmin } from '../flow/waiting.ts'
 import { type CopyTask, hasRouter } from './copy-task.ts'
 import { type CopyStart, decodePosition, sourcePartitionOf } from './partition-copy.ts'
 

@@ -1,24 +1,8 @@
-import type { Clock } from '@samsa/base'
 import { Admin } from '@samsa/client'
 import type { FlowCluster } from './flow.ts'
 
-const TIMER_MS_MAX = 2 ** 31 - 1
 /** Keeps an interval of 0 from becoming a busy loop. */
 const INTERVAL_MS_MIN = 100
-
-/** Resolves after the delay, or once the signal is aborted. */
-export function sleep(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) return resolve()
-    const end = (): void => {
-      timer.cancel()
-      signal.removeEventListener('abort', end)
-      resolve()
-    }
-    const timer = clock.setTimer(Math.min(Math.max(Math.ceil(delayMs), 0), TIMER_MS_MAX), end)
-    signal.addEventListener('abort', end)
-  })
-}
 
 /** Creates an admin client that the signal closes, which ends its calls with CLIENT_CLOSED. */
 export function openAdmin(cluster: FlowCluster, signal: AbortSignal): Admin {

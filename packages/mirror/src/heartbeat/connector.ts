@@ -1,3 +1,4 @@
+import { sleep } from '@samsa/base'
 import { builtInContextOf, defineSource, type Schema, type SourcePlugin } from '@samsa/connect/api'
 import { checkStoredOffsets } from '../flow/check-offsets.ts'
 import { readCluster } from '../flow/flow.ts'
@@ -6,7 +7,7 @@ import { ensureInternalTopic } from '../flow/internal-topics.ts'
 import { unsupportedFlowKeys } from '../flow/keys.table.ts'
 import { Problems, retryMsOf } from '../flow/problems.ts'
 import { HEARTBEATS_TOPIC } from '../flow/replication-policy.ts'
-import { intervalMsOf, openAdmin, sleep } from '../flow/waiting.ts'
+import { intervalMsOf, openAdmin } from '../flow/waiting.ts'
 import { heartbeatKeys } from './keys.table.ts'
 
 const BYTES: Schema = { type: 'bytes', isOptional: false }
