@@ -82,6 +82,9 @@ importers:
       '@samsa/raft':
         specifier: workspace:*
         version: link:../packages/raft
+      '@samsa/reassignment':
+        specifier: workspace:*
+        version: link:../packages/reassignment
       '@samsa/security':
         specifier: workspace:*
         version: link:../packages/security
@@ -94,6 +97,37 @@ importers:
       '@samsa/testkit':
         specifier: workspace:*
         version: link:../packages/testkit
+
+  packages/balancer:
+    dependencies:
+      '@samsa/base':
+        specifier: workspace:*
+        version: link:../base
+      '@samsa/client':
+        specifier: workspace:*
+        version: link:../client
+      '@samsa/monitor':
+        specifier: workspace:*
+        version: link:../monitor
+      '@samsa/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@samsa/reassignment':
+        specifier: workspace:*
+        version: link:../reassignment
+      '@samsa/security':
+        specifier: workspace:*
+        version: link:../security
+      '@samsa/service':
+        specifier: workspace:*
+        version: link:../service
+      re2js:
+        specifier: ^2.10.0
+        version: 2.10.0
+    devDependencies:
+      '@samsa/testkit':
+        specifier: workspace:*
+        version: link:../testkit
 
   packages/base:
     dependencies:
@@ -184,6 +218,9 @@ importers:
 
   packages/cli:
     dependencies:
+      '@samsa/balancer':
+        specifier: workspace:*
+        version: link:../balancer
       '@samsa/base':
         specifier: workspace:*
         version: link:../base
@@ -214,6 +251,9 @@ importers:
       '@samsa/operator':
         specifier: workspace:*
         version: link:../operator
+      '@samsa/reassignment':
+        specifier: workspace:*
+        version: link:../reassignment
       '@samsa/security':
         specifier: workspace:*
         version: link:../security
@@ -496,6 +536,9 @@ importers:
 
   packages/operator:
     dependencies:
+      '@samsa/balancer':
+        specifier: workspace:*
+        version: link:../balancer
       '@samsa/base':
         specifier: workspace:*
         version: link:../base
@@ -508,6 +551,9 @@ importers:
       '@samsa/monitor':
         specifier: workspace:*
         version: link:../monitor
+      '@samsa/reassignment':
+        specifier: workspace:*
+        version: link:../reassignment
       '@samsa/security':
         specifier: workspace:*
         version: link:../security
@@ -548,6 +594,22 @@ importers:
       '@samsa/log':
         specifier: workspace:*
         version: link:../log
+      '@samsa/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+    devDependencies:
+      '@samsa/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
+  packages/reassignment:
+    dependencies:
+      '@samsa/base':
+        specifier: workspace:*
+        version: link:../base
+      '@samsa/client':
+        specifier: workspace:*
+        version: link:../client
       '@samsa/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -693,6 +755,9 @@ importers:
 
   scripts:
     dependencies:
+      '@samsa/balancer':
+        specifier: workspace:*
+        version: link:../packages/balancer
       '@samsa/base':
         specifier: workspace:*
         version: link:../packages/base
@@ -705,6 +770,9 @@ importers:
       '@samsa/protocol':
         specifier: workspace:*
         version: link:../packages/protocol
+      '@samsa/reassignment':
+        specifier: workspace:*
+        version: link:../packages/reassignment
     devDependencies:
       '@platformatic/kafka':
         specifier: ^2.12.1
@@ -763,6 +831,9 @@ importers:
 
   test:
     dependencies:
+      '@samsa/balancer':
+        specifier: workspace:*
+        version: link:../packages/balancer
       '@samsa/base':
         specifier: workspace:*
         version: link:../packages/base
@@ -814,6 +885,9 @@ importers:
       '@samsa/raft':
         specifier: workspace:*
         version: link:../packages/raft
+      '@samsa/reassignment':
+        specifier: workspace:*
+        version: link:../packages/reassignment
       '@samsa/security':
         specifier: workspace:*
         version: link:../packages/security

@@ -96,6 +96,9 @@ export const importRows: readonly ImportRow[] = [
   },
   { files: /^packages\/client\/src\//, may: only('base protocol security') },
 
+  { files: /^packages\/reassignment\/src\/(model|planner)\//, may: only('base') },
+  { files: /^packages\/reassignment\/src\//, may: only('base protocol client') },
+
   // The next rules list the broker's packages from the lowest layer up. The `replica` and `coordinator` packages
   // must not import each other.
   { files: /^packages\/config\/src\//, may: only('base security'), mayTypes: only('log raft') },
@@ -132,6 +135,10 @@ export const importRows: readonly ImportRow[] = [
     files: /^packages\/(bridge|exporter)\/src\//,
     may: only(`${ground} service serde`, 'node:(buffer|crypto) re2js yaml'),
   },
+  {
+    files: /^packages\/balancer\/src\//,
+    may: only(`${ground} service reassignment`, 'node:(buffer|crypto) re2js'),
+  },
   // Plug-ins get this API as `samsa/connect`, so it must be self-contained.
   {
     files: /^packages\/connect\/src\/api\//,
@@ -167,7 +174,7 @@ export const importRows: readonly ImportRow[] = [
   },
   {
     files: /^packages\/operator\/src\//,
-    may: only('base security monitor client config', 'node:crypto yaml'),
+    may: only('base security monitor client config reassignment', 'node:crypto yaml'),
     mayTypes: /^@samsa\/balancer\/api$/,
   },
   {
@@ -184,7 +191,7 @@ export const importRows: readonly ImportRow[] = [
   {
     files: /^packages\/cli\/src\//,
     may: only(
-      'base security client service serde bridge exporter connect connectors mirror',
+      'base security client service serde bridge exporter connect connectors mirror reassignment balancer',
       `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators))? @samsa/operator/(install|node|start-node)`,
     ),
   },

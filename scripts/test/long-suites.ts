@@ -130,6 +130,12 @@ export const longSuites: readonly LongSuite[] = [
     script: ['mirror:test'],
     requires: [variable('SAMSA_ECOSYSTEM_KIT'), apacheKafka],
   },
+  {
+    name: 'balancer',
+    kind: 'real',
+    script: ['balancer:test'],
+    requires: [variable('SAMSA_ECOSYSTEM_KIT')],
+  },
   { name: 'upgrade', kind: 'real', script: ['compat:upgrade'], requires: [gitHistory] },
   { name: 'install', kind: 'real', script: ['install:test'], requires: [registry] },
   { name: 'chaos-kill', kind: 'real', script: ['chaos:kill'] },

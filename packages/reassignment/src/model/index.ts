@@ -1,0 +1,2 @@
+export type * from './cluster-model.ts'
+export * from './proposal.ts'
