@@ -85,6 +85,13 @@ export interface ProposalRequest {
   readonly excludedForReplicas?: readonly number[] | undefined
   /** Brokers that get no new leadership. */
   readonly excludedForLeadership?: readonly number[] | undefined
+  /**
+   * Reports a hard goal that cannot be met in `Proposal.goals` instead of throwing, and a partition that has no
+   * broker to go to in `Proposal.stranded`. A hard goal then gets worse only if the operation requires it.
+   */
+  readonly isBestEffort?: boolean | undefined
+  /** Moves only the replicas that the operation requires to move, even if a hard goal needs more. */
+  readonly movesOnlyRequired?: boolean | undefined
 }
 
 /** The change of one partition: its replicas, their order, its leader, its log directories, or several of these. */
@@ -158,6 +165,8 @@ export interface Proposal {
   readonly goals: readonly GoalResult[]
   /** Partitions that the operation must move but that have no leader. */
   readonly leaderless: readonly TopicPartition[]
+  /** Partitions that the operation must move but for which too few brokers remain. Only with `isBestEffort`. */
+  readonly stranded: readonly TopicPartition[]
 }
 
 /** The operation is invalid for this cluster, or a hard goal cannot be met. The message says why and what to do. */

@@ -1,0 +1,5 @@
+export { applyMoves } from './apply-moves.ts'
+export { brokerLoads } from './broker-loads.ts'
+export * from './goal-names.ts'
+export { checkGoals, propose, proposeNow } from './propose.ts'
+export { defaultThresholds } from './thresholds.ts'
