@@ -1,2 +1,3 @@
 export * from './model/index.ts'
 export * from './planner/index.ts'
+export * from './executor/index.ts'

@@ -1,0 +1,106 @@
+import type { Clock } from '@samsa/base'
+import type { Admin } from '@samsa/client'
+
+export type ExecutionAdmin = Pick<
+  Admin,
+  | 'alterConfigs'
+  | 'alterPartitionReassignments'
+  | 'alterReplicaLogDirs'
+  | 'describeCluster'
+  | 'describeConfigs'
+  | 'describeLogDirs'
+  | 'describeTopics'
+  | 'electPreferredLeaders'
+  | 'listPartitionReassignments'
+>
+
+/**
+ * Keeps one unfinished execution across a crash, as JSON values under a few keys. Keys consist of letters, digits and
+ * dashes. The moves are saved once, in values of at most about 500 kB. Only a small value is saved repeatedly.
+ */
+export interface ExecutionStore {
+  load(): Promise<ReadonlyMap<string, unknown>>
+  /** Replaces one value atomically, and resolves once it is durable. */
+  save(key: string, value: unknown): Promise<void>
+  /** Deletes all values. It need not be atomic. */
+  clear(): Promise<void>
+}
+
+export interface ExecutionContext {
+  readonly admin: ExecutionAdmin
+  readonly clock: Clock
+  /** Without a store, a crash leaves the throttles behind. */
+  readonly store?: ExecutionStore | undefined
+}
+
+/** The most moves in flight at one time. Reassignments that other clients started count too. */
+export interface Concurrency {
+  /** Partitions that a broker copies from or to other brokers. */
+  readonly replicaMovesPerBroker: number
+  readonly replicaMovesPerCluster: number
+  readonly directoryMovesPerBroker: number
+  readonly directoryMovesPerCluster: number
+  /** Leaderships that a broker gains or loses. */
+  readonly leaderMovesPerBroker: number
+  readonly leaderMovesPerCluster: number
+}
+
+/** Cruise Control's defaults. */
+export const defaultConcurrency: Concurrency = {
+  replicaMovesPerBroker: 5,
+  replicaMovesPerCluster: 1250,
+  directoryMovesPerBroker: 2,
+  directoryMovesPerCluster: 1250,
+  leaderMovesPerBroker: 250,
+  leaderMovesPerCluster: 1000,
+}
+
+/** Cruise Control's replica movement strategies, by their simple class names. */
+export const movementStrategies = [
+  'BaseReplicaMovementStrategy',
+  'PrioritizeSmallReplicaMovementStrategy',
+  'PrioritizeLargeReplicaMovementStrategy',
+  'PostponeUrpReplicaMovementStrategy',
+  'PrioritizeMinIsrWithOfflineReplicasStrategy',
+  'PrioritizeOneAboveMinIsrWithOfflineReplicasStrategy',
+] as const
+
+export type MovementStrategy = (typeof movementStrategies)[number]
+
+/** Accepts a simple or a full class name. */
+export function parseMovementStrategy(text: string): MovementStrategy | undefined {
+  const name = text.trim().split('.').at(-1)
+  return movementStrategies.find((strategy) => strategy === name)
+}
+
+/** Whether a stop cancels the moves in flight or lets them finish. */
+export type StopMode = 'cancel' | 'finish'
+
+/** The options that can change during an execution. An omitted option keeps its value. */
+export interface ExecutionLimits {
+  readonly concurrency?: { readonly [Key in keyof Concurrency]?: number | undefined } | undefined
+  /** Limits what each broker sends, receives, and copies between its log directories. Null, the default, is no limit. */
+  readonly throttleBytesPerSecond?: number | null | undefined
+  /** The longest time between two steps of `run`. Defaults to 1 second. */
+  readonly pollMs?: number | undefined
+}
+
+export interface ExecutionOptions extends ExecutionLimits {
+  /** The order of the moves. A later strategy breaks the ties of an earlier one. Defaults to the given order. */
+  readonly strategies?: readonly MovementStrategy[] | undefined
+  /** Set this only if the user chose the number of replicas. Defaults to false. */
+  readonly allowsReplicationFactorChange?: boolean | undefined
+  /** Whether a move replaces a reassignment in progress whose target is the move's `from`. Defaults to false. */
+  readonly redirects?: boolean | undefined
+  /** Defaults to `cancel`. */
+  readonly stopMode?: StopMode | undefined
+  /** How long a move waits for an offline broker, a leader or a lagging replica. Defaults to 5 minutes. */
+  readonly graceMs?: number | undefined
+  /** A small JSON value of the caller, such as a task ID, which is stored with the execution. */
+  readonly attachment?: unknown
+}
+
+/** An execution cannot start. The message says why and what to do. */
+export class ExecutionError extends Error {
+  override readonly name = 'ExecutionError'
+}
