@@ -1,0 +1,131 @@
+import type { ExecutionProposal } from './proposals.ts'
+
+export interface ExecutionTask {
+  readonly executionId: number
+  readonly type: 'INTER_BROKER_REPLICA_ACTION' | 'INTRA_BROKER_REPLICA_ACTION' | 'LEADER_ACTION'
+  readonly state: 'PENDING' | 'IN_PROGRESS' | 'ABORTING' | 'ABORTED' | 'DEAD' | 'COMPLETED'
+  readonly proposal: ExecutionProposal
+  readonly brokerId: number
+}
+
+/** The optional fields are present during an execution. Amounts of data are in MiB. */
+export interface ExecutorState {
+  readonly state:
+    | 'NO_TASK_IN_PROGRESS'
+    | 'GENERATING_PROPOSALS_FOR_EXECUTION'
+    | 'STARTING_EXECUTION'
+    | 'INTER_BROKER_REPLICA_MOVEMENT_TASK_IN_PROGRESS'
+    | 'INTRA_BROKER_REPLICA_MOVEMENT_TASK_IN_PROGRESS'
+    | 'LEADER_MOVEMENT_TASK_IN_PROGRESS'
+    | 'STOPPING_EXECUTION'
+  readonly recentlyRemovedBrokers: readonly number[]
+  readonly recentlyDemotedBrokers: readonly number[]
+  readonly triggeredUserTaskId?: string
+  readonly triggeredSelfHealingTaskId?: string
+  /** Ends with the start time, as in `(Client: 10.0.0.1, Date: 2026-01-31T12:00:00Z)`. */
+  readonly triggeredTaskReason?: string
+  readonly numTotalPartitionMovements?: number
+  readonly numPendingPartitionMovements?: number
+  readonly numInProgressPartitionMovements?: number
+  readonly numFinishedPartitionMovements?: number
+  readonly numCancelledPartitionMovements?: number
+  readonly finishedDataMovement?: number
+  readonly totalDataToMove?: number
+  readonly maximumConcurrentPartitionMovementsPerBroker?: number
+  readonly numTotalIntraBrokerPartitionMovements?: number
+  readonly numPendingIntraBrokerPartitionMovements?: number
+  readonly numInProgressIntraBrokerPartitionMovements?: number
+  readonly numFinishedIntraBrokerPartitionMovements?: number
+  readonly numCancelledIntraBrokerPartitionMovements?: number
+  readonly finishedIntraBrokerDataMovement?: number
+  readonly totalIntraBrokerDataToMove?: number
+  readonly maximumConcurrentIntraBrokerPartitionMovementsPerBroker?: number
+  readonly numTotalLeadershipMovements?: number
+  readonly numPendingLeadershipMovements?: number
+  readonly numFinishedLeadershipMovements?: number
+  readonly numCancelledLeadershipMovements?: number
+  readonly clusterLeaderMovementConcurrency?: number
+  readonly maximumBrokerLeaderMovementConcurrency?: number
+  /** Only with `verbose=true`. */
+  readonly inProgressPartitionMovement?: readonly ExecutionTask[]
+  readonly inProgressIntraBrokerPartitionMovement?: readonly ExecutionTask[]
+  /** Samsa's additions. */
+  readonly estimatedTimeToCompletionMs?: number
+  readonly waitingFor?: string
+  /** Why this balancer cannot execute at present. */
+  readonly error?: string
+}
+
+export interface MonitorState {
+  readonly state: 'LOADING' | 'RUNNING' | 'PAUSED'
+  readonly trained: boolean
+  readonly trainingPct: number
+  readonly numMonitoredWindows: number
+  readonly numValidPartitions: number
+  readonly numTotalPartitions: number
+  readonly monitoringCoveragePct: number
+  readonly numFlawedPartitions: number
+  readonly reasonOfLatestPauseOrResume?: string
+  readonly error?: string
+}
+
+export interface AnalyzerState {
+  readonly isProposalReady: boolean
+  readonly readyGoals: readonly string[]
+}
+
+export type AnomalyType =
+  | 'GOAL_VIOLATION'
+  | 'BROKER_FAILURE'
+  | 'DISK_FAILURE'
+  | 'METRIC_ANOMALY'
+  | 'TOPIC_ANOMALY'
+  | 'MAINTENANCE_EVENT'
+
+export interface AnomalyDetails {
+  readonly anomalyId: string
+  readonly detectionMs: number
+  readonly statusUpdateMs: number
+  readonly status:
+    | 'DETECTED'
+    | 'IGNORED'
+    | 'CHECK_WITH_DELAY'
+    | 'FIX_STARTED'
+    | 'FIX_FAILED_TO_START'
+  /** What is wrong, and why it has this status. */
+  readonly description: string
+  readonly fixableViolatedGoals?: readonly string[]
+  readonly unfixableViolatedGoals?: readonly string[]
+  readonly failedBrokersByTimeMs?: Readonly<Record<string, number>>
+  readonly failedDisksByTimeMs?: Readonly<Record<string, Readonly<Record<string, number>>>>
+}
+
+export interface AnomalyDetectorState {
+  readonly selfHealingEnabled: readonly AnomalyType[]
+  readonly selfHealingDisabled: readonly AnomalyType[]
+  readonly selfHealingEnabledRatio: Readonly<Record<AnomalyType, number>>
+  readonly recentGoalViolations: readonly AnomalyDetails[]
+  readonly recentBrokerFailures: readonly AnomalyDetails[]
+  readonly recentDiskFailures: readonly AnomalyDetails[]
+  readonly recentMetricAnomalies: readonly AnomalyDetails[]
+  readonly recentTopicAnomalies: readonly AnomalyDetails[]
+  readonly recentMaintenanceEvents: readonly AnomalyDetails[]
+  readonly metrics: {
+    readonly meanTimeBetweenAnomaliesMs: Readonly<Record<AnomalyType, number>>
+    readonly meanTimeToStartFixMs: number
+    readonly numSelfHealingStarted: number
+    readonly numSelfHealingFailedToStart: number
+    readonly ongoingAnomalyDurationMs: number
+  }
+  readonly ongoingSelfHealingAnomaly?: string
+  readonly balancednessScore: number
+}
+
+/** The response of `state`, with the parts that `substates` names. */
+export interface BalancerState {
+  readonly version: number
+  readonly MonitorState?: MonitorState
+  readonly ExecutorState?: ExecutorState
+  readonly AnalyzerState?: AnalyzerState
+  readonly AnomalyDetectorState?: AnomalyDetectorState
+}

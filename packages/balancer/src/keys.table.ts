@@ -1,0 +1,604 @@
+import type { ServiceKey } from '@samsa/service'
+
+type Limit = NonNullable<ServiceKey['constraint']>
+
+const key = (
+  name: string,
+  type: ServiceKey['type'],
+  defaultText: string | null,
+  about: string,
+  constraint?: Limit,
+): ServiceKey => ({ name, type, defaultText, about, ...(constraint && { constraint }) })
+
+const range = (min: number, max: number | null = null): Limit => ({
+  kind: 'range',
+  min,
+  max,
+  also: null,
+})
+
+const words = (text: string): readonly string[] => text.trim().split(/\s+/)
+
+const port = range(0, 65_535)
+const share = range(0, 1)
+/** A longer delay would overflow a timer. */
+const interval = range(10, 2 ** 31 - 1)
+
+const resources = [
+  ['disk', 'disk use'],
+  ['network.inbound', 'inbound traffic'],
+  ['network.outbound', 'outbound traffic'],
+  ['cpu', 'CPU use'],
+] as const
+
+const httpKeys: readonly ServiceKey[] = [
+  key(
+    'webserver.http.address',
+    'string',
+    '127.0.0.1',
+    'The interface to listen on. `0.0.0.0` means all.',
+  ),
+  key('webserver.http.port', 'int', '9090', 'The port of the API. 0 picks a free port.', port),
+  key(
+    'webserver.api.urlprefix',
+    'string',
+    '/kafkacruisecontrol/*',
+    'The path before each endpoint.',
+  ),
+  key(
+    'webserver.request.maxBlockTimeMs',
+    'long',
+    '10000',
+    'How long a request waits for its result before it gets status 202.',
+    range(0, 600_000),
+  ),
+  key(
+    'webserver.session.maxExpiryTimeMs',
+    'long',
+    '60000',
+    'How long a session cookie finds its user task after the last request.',
+    range(1),
+  ),
+  key('webserver.security.enable', 'boolean', 'false', 'Requires Basic authentication.'),
+  key(
+    'webserver.auth.credentials.file',
+    'string',
+    null,
+    'The users, in lines such as `alice: PASSWORD,ADMIN`.',
+  ),
+  key('webserver.ssl.enable', 'boolean', 'false', 'Serves the API over TLS.'),
+  key(
+    'webserver.ssl.keystore.location',
+    'string',
+    null,
+    'The keystore with the certificate and key.',
+  ),
+  key('webserver.ssl.keystore.type', 'string', null, 'JKS, PKCS12 or PEM.'),
+  key('webserver.ssl.keystore.password', 'password', null, 'The password of the keystore.'),
+  key('webserver.ssl.key.password', 'password', null, 'The password of the key.'),
+  key(
+    'webserver.ssl.certificate.location',
+    'string',
+    null,
+    'The PEM file with the certificate chain, instead of a keystore.',
+  ),
+  key('webserver.ssl.key.location', 'string', null, 'The PEM file with the private key.'),
+  key(
+    'webserver.ssl.certificate',
+    'string',
+    null,
+    'The certificate chain in PEM, instead of a file.',
+  ),
+  key('webserver.ssl.key', 'password', null, 'The private key in PEM, instead of a file.'),
+  key('webserver.ssl.include.protocols', 'string', 'TLSv1.2,TLSv1.3', 'The TLS versions.'),
+  key('webserver.ssl.include.ciphers', 'string', null, "The cipher suites, by Java's names."),
+  key(
+    'webserver.http.cors.enabled',
+    'boolean',
+    'false',
+    'Whether web pages from other origins may use the API.',
+  ),
+  key('webserver.http.cors.origin', 'list', '*', 'The origins of those pages, or `*` for any.'),
+  key(
+    'webserver.http.cors.allowmethods',
+    'list',
+    'OPTIONS,GET,POST',
+    'The methods that those pages may use.',
+  ),
+  key(
+    'request.reason.required',
+    'boolean',
+    'false',
+    'Whether a request that starts an execution needs the parameter `reason`.',
+  ),
+  key(
+    'max.active.user.tasks',
+    'int',
+    '5',
+    'The most requests that wait for a proposal at one time.',
+    range(1, 1000),
+  ),
+  key(
+    'max.cached.completed.user.tasks',
+    'int',
+    '25',
+    'How many finished user tasks are kept: so many executions, and so many other requests.',
+    range(1, 1000),
+  ),
+  key(
+    'completed.user.task.retention.time.ms',
+    'long',
+    '86400000',
+    'How long a finished user task is kept.',
+    range(0),
+  ),
+  key(
+    'samsa.management.port',
+    'int',
+    null,
+    'A second port, without TLS and login, for `/healthy`, `/ready` and `/metrics`.',
+    port,
+  ),
+  key(
+    'samsa.management.host',
+    'string',
+    null,
+    'The interface of that port. Defaults to `webserver.http.address`.',
+  ),
+]
+
+const loadKeys: readonly ServiceKey[] = [
+  key(
+    'capacity.config.file',
+    'string',
+    null,
+    "The brokers' capacities. Without it, brokers report their disk sizes, and CPU and network have no limit.",
+  ),
+  key(
+    'metric.sampling.interval.ms',
+    'long',
+    '30000',
+    'The time between two samples of the load.',
+    interval,
+  ),
+  key(
+    'partition.metrics.window.ms',
+    'long',
+    '300000',
+    'Traffic is averaged over this time, multiplied by the next key.',
+    range(1),
+  ),
+  key('num.partition.metrics.windows', 'int', '1', 'The number of those windows.', range(1)),
+]
+
+const goalKeys: readonly ServiceKey[] = [
+  key('goals', 'list', null, 'The goals that a request may name. Defaults to all.'),
+  key(
+    'default.goals',
+    'list',
+    null,
+    'The goals of a request that names none, by priority. Defaults to the usual goals that `goals` allows.',
+  ),
+  key(
+    'hard.goals',
+    'list',
+    null,
+    'The goals that a request must include, unless it has `skip_hard_goal_check=true`. Defaults to the hard ones of `default.goals`.',
+  ),
+  key(
+    'intra.broker.goals',
+    'list',
+    null,
+    'The goals of `rebalance_disk=true`. Defaults to both disk goals.',
+  ),
+  key(
+    'topics.excluded.from.partition.movement',
+    'string',
+    null,
+    'A regular expression for the topics that stay where they are, unless a request has `excluded_topics`.',
+  ),
+  ...resources.flatMap(([name, what]) => [
+    key(
+      `${name}.balance.threshold`,
+      'double',
+      '1.1',
+      `The allowed ratio of a broker's ${what} to the mean.`,
+      range(1),
+    ),
+    key(
+      `${name}.capacity.threshold`,
+      'double',
+      name === 'cpu' ? '0.7' : '0.8',
+      `The limit of ${what}, as a share of the capacity.`,
+      share,
+    ),
+    key(
+      `${name}.low.utilization.threshold`,
+      'double',
+      '0',
+      `Below this share on every broker, ${what} is not balanced.`,
+      share,
+    ),
+  ]),
+  key(
+    'replica.count.balance.threshold',
+    'double',
+    '1.1',
+    "The allowed ratio of a broker's replicas to the mean.",
+    range(1),
+  ),
+  key('leader.replica.count.balance.threshold', 'double', '1.1', 'The same for leaders.', range(1)),
+  key(
+    'topic.replica.count.balance.threshold',
+    'double',
+    '3',
+    'The same for the replicas of one topic.',
+    range(1),
+  ),
+  key(
+    'topic.replica.count.balance.min.gap',
+    'int',
+    '2',
+    "A topic's replicas on a broker may always differ from the mean by this many.",
+    range(1),
+  ),
+  key(
+    'topic.replica.count.balance.max.gap',
+    'int',
+    '40',
+    'They may never differ by more than this many.',
+    range(1),
+  ),
+  key('max.replicas.per.broker', 'long', '10000', 'The limit of `ReplicaCapacityGoal`.', range(0)),
+  key(
+    'topics.with.min.leaders.per.broker',
+    'string',
+    null,
+    'A regular expression for the topics of `MinTopicLeadersPerBrokerGoal`.',
+  ),
+  key(
+    'min.topic.leaders.per.broker',
+    'int',
+    '1',
+    'The leaders of each such topic that a broker needs.',
+    range(0),
+  ),
+]
+
+const executionKeys: readonly ServiceKey[] = [
+  key(
+    'num.concurrent.partition.movements.per.broker',
+    'int',
+    '5',
+    'The most replica moves from or to one broker at a time.',
+    range(1),
+  ),
+  key(
+    'max.num.cluster.partition.movements',
+    'int',
+    '1250',
+    'The most replica moves in the cluster at a time.',
+    range(1),
+  ),
+  key(
+    'num.concurrent.intra.broker.partition.movements',
+    'int',
+    '2',
+    "The most moves between a broker's log directories at a time.",
+    range(1),
+  ),
+  key(
+    'num.concurrent.leader.movements',
+    'int',
+    '1000',
+    'The most leader changes in the cluster at a time.',
+    range(1),
+  ),
+  key(
+    'num.concurrent.leader.movements.per.broker',
+    'int',
+    '250',
+    'The most leader changes of one broker at a time.',
+    range(1),
+  ),
+  key(
+    'max.num.cluster.movements',
+    'int',
+    '1250',
+    'The upper bound of all these limits, also in requests.',
+    range(1),
+  ),
+  key(
+    'default.replication.throttle',
+    'long',
+    null,
+    'The bytes per second that a broker copies for moves. Without it, there is no throttle.',
+    range(1),
+  ),
+  key(
+    'default.replica.movement.strategies',
+    'list',
+    null,
+    'The order of moves, unless a request has `replica_movement_strategies`.',
+  ),
+  key(
+    'execution.progress.check.interval.ms',
+    'long',
+    '1000',
+    'The longest time between two checks of the moves in flight.',
+    interval,
+  ),
+  key(
+    'removal.history.retention.time.ms',
+    'long',
+    '1209600000',
+    'How long a broker counts as recently removed.',
+    range(0),
+  ),
+  key(
+    'demotion.history.retention.time.ms',
+    'long',
+    '1209600000',
+    'How long a broker counts as recently demoted.',
+    range(0),
+  ),
+  key(
+    'samsa.balancer.topic',
+    'string',
+    '__samsa_balancer',
+    'The compacted topic with the execution in progress, and the consumer group that elects the balancer which executes.',
+  ),
+  key(
+    'samsa.balancer.session.timeout.ms',
+    'int',
+    '10000',
+    'How long after a crash another balancer takes over.',
+    range(100),
+  ),
+]
+
+const anomalyKeys: readonly ServiceKey[] = [
+  key(
+    'anomaly.detection.interval.ms',
+    'long',
+    '300000',
+    'The default of the next three keys.',
+    interval,
+  ),
+  key(
+    'goal.violation.detection.interval.ms',
+    'long',
+    null,
+    'The time between two checks of the goals.',
+    interval,
+  ),
+  key(
+    'disk.failure.detection.interval.ms',
+    'long',
+    null,
+    'The longest time between two checks for failed log directories, which also follow each sample.',
+    interval,
+  ),
+  key(
+    'broker.failure.detection.interval.ms',
+    'long',
+    null,
+    'The same for offline brokers.',
+    interval,
+  ),
+  key(
+    'anomaly.detection.goals',
+    'list',
+    null,
+    'The goals whose violation is an anomaly. Defaults to `RackAwareGoal`, `MinTopicLeadersPerBrokerGoal`, `ReplicaCapacityGoal` and `DiskCapacityGoal`, if they are default goals.',
+  ),
+  key(
+    'goal.violation.distribution.threshold.multiplier',
+    'double',
+    '1',
+    'Multiplies the balance thresholds for detection, so that a cluster near a threshold is left alone.',
+    range(1),
+  ),
+  key(
+    'num.cached.recent.anomaly.states',
+    'int',
+    '10',
+    'How many anomalies of each type `state` lists.',
+    range(1, 100),
+  ),
+  key('self.healing.enabled', 'boolean', 'false', 'The default of the next three keys.'),
+  key(
+    'self.healing.broker.failure.enabled',
+    'boolean',
+    null,
+    'Moves all replicas off a broker that stays offline.',
+  ),
+  key(
+    'self.healing.disk.failure.enabled',
+    'boolean',
+    null,
+    'Replaces the replicas of a failed log directory.',
+  ),
+  key(
+    'self.healing.goal.violation.enabled',
+    'boolean',
+    null,
+    'Rebalances when a goal is violated.',
+  ),
+  key(
+    'self.healing.goals',
+    'list',
+    null,
+    'The goals of self-healing. Defaults to `default.goals`.',
+  ),
+  key(
+    'self.healing.exclude.recently.removed.brokers',
+    'boolean',
+    'true',
+    'Whether self-healing keeps replicas off recently removed brokers.',
+  ),
+  key(
+    'self.healing.exclude.recently.demoted.brokers',
+    'boolean',
+    'true',
+    'Whether it keeps leaders off recently demoted brokers.',
+  ),
+  key(
+    'broker.failure.alert.threshold.ms',
+    'long',
+    '900000',
+    'How long a broker is offline before a warning is logged.',
+    range(0),
+  ),
+  key(
+    'broker.failure.self.healing.threshold.ms',
+    'long',
+    '1800000',
+    'How long a broker is offline before self-healing replaces its replicas.',
+    range(0),
+  ),
+  key(
+    'fixable.failed.broker.count.threshold',
+    'int',
+    '10',
+    'Self-healing does nothing while more brokers than this are offline.',
+    range(0),
+  ),
+  key(
+    'fixable.failed.broker.percentage.threshold',
+    'double',
+    '0.4',
+    'The same as a share of all brokers.',
+    share,
+  ),
+]
+
+/** The keys that take effect, by section of the reference. */
+export const keySections: Readonly<Record<string, readonly ServiceKey[]>> = {
+  HTTP: httpKeys,
+  Load: loadKeys,
+  Goals: goalKeys,
+  Execution: executionKeys,
+  'Anomalies and self-healing': anomalyKeys,
+}
+
+/** Features that the balancer lacks, by key: the values that are accepted all the same, and what to use instead. */
+export interface UnsupportedKey {
+  readonly names: readonly string[]
+  /** Matches the values that ask for nothing that is missing. */
+  readonly accepted: RegExp
+  readonly problem: string
+}
+
+const off = /^(false)?$/i
+
+export const unsupportedKeys: readonly UnsupportedKey[] = [
+  {
+    names: ['two.step.verification.enabled'],
+    accepted: off,
+    problem:
+      'two-step verification is not supported. Give the role ADMIN only to the users who may approve',
+  },
+  {
+    names: ['webserver.security.provider'],
+    accepted: /(^|\.)BasicSecurityProvider$/,
+    problem: 'only BasicSecurityProvider is supported',
+  },
+  {
+    names: ['webserver.ssl.exclude.ciphers', 'webserver.ssl.exclude.protocols'],
+    accepted: /^$/,
+    problem:
+      'exclusions are not supported. Use webserver.ssl.include.ciphers and webserver.ssl.include.protocols',
+  },
+  {
+    names: ['webserver.ssl.sts.enabled'],
+    accepted: off,
+    problem: 'Strict-Transport-Security is not supported',
+  },
+  {
+    names: ['anomaly.notifier.class'],
+    accepted: /(^|\.)(SelfHealing|Noop)Notifier$/,
+    problem: 'only SelfHealingNotifier and NoopNotifier are supported. Alert on /metrics instead',
+  },
+  {
+    names: ['executor.notifier.class'],
+    accepted: /(^|\.)ExecutorNoopNotifier$/,
+    problem: 'Java classes cannot be loaded',
+  },
+  {
+    names: ['broker.capacity.config.resolver.class'],
+    accepted: /(^|\.)BrokerCapacityConfigFileResolver$/,
+    problem: 'Java classes cannot be loaded. Use capacity.config.file',
+  },
+  {
+    names: ['rack.aware.goal.rack.id.mapper.class'],
+    accepted: /(^|\.)NoOpRackAwareGoalRackIdMapper$/,
+    problem: 'Java classes cannot be loaded. Racks are taken from broker.rack',
+  },
+  {
+    names: words(
+      'self.healing.metric.anomaly.enabled self.healing.topic.anomaly.enabled self.healing.maintenance.event.enabled',
+    ),
+    accepted: off,
+    problem: 'only broker failures, disk failures and goal violations are detected',
+  },
+  {
+    names: words(
+      'concurrency.adjuster.inter.broker.replica.enabled concurrency.adjuster.leadership.enabled concurrency.adjuster.leadership.per.broker.enabled',
+    ),
+    accepted: off,
+    problem: 'the concurrency adjuster is not supported. Set default.replication.throttle instead',
+  },
+]
+
+/** Keys about the JVM, ZooKeeper, the metrics reporter and its samples, and the tuning of features that are absent. */
+const ignoredKeys = words(`
+  zookeeper.connect zookeeper.security.enabled zookeeper.ssl.client.enable zookeeper.client.socket
+  zookeeper.ssl.keystore.location zookeeper.ssl.keystore.password zookeeper.ssl.keystore.type
+  zookeeper.ssl.truststore.location zookeeper.ssl.truststore.password zookeeper.ssl.truststore.type
+  failed.brokers.zk.path failed.brokers.file.path kafka.broker.failure.detection.enable broker.failure.detection.enable
+  metric.reporter.topic metric.reporter.topic.pattern metric.reporter.sampler.bootstrap.servers metric.reporter.sampler.group.id
+  cruise.control.metrics.topic cruise.control.metrics.topic.auto.create cruise.control.metrics.topic.num.partitions
+  cruise.control.metrics.topic.replication.factor cruise.control.metrics.topic.min.insync.replicas cruise.control.metrics.topic.retention.ms
+  metric.sampler.class metric.sampler.partition.assignor.class num.metric.fetchers fetch.metric.samples.max.retry.count
+  sample.store.class sample.store.topic.replication.factor sample.partition.metric.store.on.execution.class skip.loading.samples
+  partition.metric.sample.store.topic broker.metric.sample.store.topic partition.sample.store.topic.partition.count
+  broker.sample.store.topic.partition.count num.sample.loading.threads skip.sample.store.topic.rack.awareness.check
+  broker.metrics.window.ms num.broker.metrics.windows min.samples.per.partition.metrics.window min.samples.per.broker.metrics.window
+  max.allowed.extrapolations.per.partition max.allowed.extrapolations.per.broker min.valid.partition.ratio
+  partition.metric.sample.aggregator.completeness.cache.size broker.metric.sample.aggregator.completeness.cache.size
+  leader.network.inbound.weight.for.cpu.util leader.network.outbound.weight.for.cpu.util follower.network.inbound.weight.for.cpu.util
+  use.linear.regression.model linear.regression.model.cpu.util.bucket.size linear.regression.model.required.samples.per.bucket
+  linear.regression.model.min.num.cpu.util.buckets sampling.allow.cpu.capacity.estimation monitor.state.update.interval.ms
+  metadata.factor.exponent network.client.provider.class topic.config.provider.class cluster.configs.file
+  proposal.expiration.ms num.proposal.precompute.threads allow.capacity.estimation.on.proposal.precompute
+  optimization.options.generator.class fast.mode.per.broker.move.timeout.ms goal.balancedness.priority.weight goal.balancedness.strictness.weight
+  overprovisioned.min.extra.racks overprovisioned.min.brokers overprovisioned.max.replicas.per.broker provisioner.class provisioner.enable
+  broker.set.resolver.class broker.set.config.file broker.set.assignment.policy.class replica.to.broker.set.mapping.policy.class
+  metric.anomaly.finder.class metric.anomaly.class metric.anomaly.detection.interval.ms metric.anomaly.analyzer.metrics
+  metric.anomaly.percentile.upper.threshold metric.anomaly.percentile.lower.threshold topic.anomaly.finder.class
+  topic.anomaly.detection.interval.ms broker.failures.class goal.violations.class disk.failures.class broker.failure.detection.backoff.ms
+  anomaly.detection.allow.capacity.estimation maintenance.event.reader.class maintenance.event.class
+  replica.movement.strategies min.execution.progress.check.interval.ms leader.movement.timeout.ms logdir.response.timeout.ms
+  admin.client.request.timeout.ms list.partition.reassignment.timeout.ms list.partition.reassignment.max.attempts
+  task.execution.alerting.threshold.ms slow.task.alerting.backoff.ms inter.broker.replica.movement.rate.alerting.threshold
+  intra.broker.replica.movement.rate.alerting.threshold auto.stop.external.agent concurrency.adjuster.min.isr.check.enabled
+  max.cached.completed.kafka.monitor.user.tasks max.cached.completed.cruise.control.monitor.user.tasks
+  max.cached.completed.kafka.admin.user.tasks max.cached.completed.cruise.control.admin.user.tasks
+  completed.kafka.monitor.user.task.retention.time.ms completed.cruise.control.monitor.user.task.retention.time.ms
+  completed.kafka.admin.user.task.retention.time.ms completed.cruise.control.admin.user.task.retention.time.ms
+  two.step.purgatory.retention.time.ms two.step.purgatory.max.requests vertx.enabled webserver.ui.diskpath webserver.ui.urlprefix
+  webserver.accesslog.enabled webserver.accesslog.path webserver.accesslog.retention.days webserver.http.header.size
+  webserver.http.cors.exposeheaders webserver.session.path webserver.ssl.protocol
+`)
+
+/** Cruise Control's keys, and Samsa's own, which start with `samsa.`. */
+export const balancerKeys: readonly ServiceKey[] = [
+  ...Object.values(keySections).flat(),
+  ...[...unsupportedKeys.flatMap(({ names }) => names), ...ignoredKeys].map((name): ServiceKey => ({
+    name,
+    type: 'string',
+    defaultText: null,
+    about: null,
+  })),
+]
