@@ -29,15 +29,15 @@ export interface Clock {
 const TIMER_MS_MAX = 2 ** 31 - 1
 
 /** Resolves after the delay, or once the signal is aborted. */
-export function sleep(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
+export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
-    if (signal.aborted) return resolve()
+    if (signal?.aborted) return resolve()
     const end = (): void => {
       timer.cancel()
-      signal.removeEventListener('abort', end)
+      signal?.removeEventListener('abort', end)
       resolve()
     }
     const timer = clock.setTimer(Math.min(Math.max(Math.ceil(delayMs), 0), TIMER_MS_MAX), end)
-    signal.addEventListener('abort', end)
+    signal?.addEventListener('abort', end)
   })
 }

@@ -34,6 +34,8 @@ export interface LogDirectory {
   /** Size of the directory's file system; -1 if the broker does not report it. */
   readonly totalBytes: number
   readonly usableBytes: number
+  /** Set if the directory gets no new replicas (KIP-1066); otherwise absent. */
+  readonly isCordoned?: true
   readonly replicas: readonly ReplicaSize[]
   /**
    * Log truncations that may have removed acknowledged records. Only Samsa brokers report them, and only if the
@@ -87,7 +89,7 @@ export async function describeLogDirs(
 }
 
 function directoryOf(result: DescribeLogDirsResponseResult): LogDirectory {
-  const { errorCode, logDir: path, topics, totalBytes, usableBytes } = result
+  const { errorCode, logDir: path, topics, totalBytes, usableBytes, isCordoned } = result
   const replicas = topics.flatMap(({ name, partitions }) =>
     partitions.map((replica) => ({
       topic: name,
@@ -98,7 +100,15 @@ function directoryOf(result: DescribeLogDirsResponseResult): LogDirectory {
     })),
   )
   const truncations = truncationsTag.decode(result.unknownTaggedFields)
-  return { path, errorCode, totalBytes, usableBytes, replicas, ...(truncations && { truncations }) }
+  return {
+    path,
+    errorCode,
+    totalBytes,
+    usableBytes,
+    replicas,
+    ...(isCordoned && { isCordoned }),
+    ...(truncations && { truncations }),
+  }
 }
 
 /** The log directory to which a replica should move on its broker (KIP-113). */

@@ -1,0 +1,182 @@
+import { type Clock, partitionNameOf, sleep } from '@samsa/base'
+import { type Admin, ClientError, type FoundOffset, type OffsetAt } from '@samsa/client'
+import type { ClusterModel, ModelPartition } from '../model/index.ts'
+import { PartitionTraffic } from './partition-traffic.ts'
+import { type ClusterReading, type ModelOptions, readCluster } from './read-model.ts'
+
+export interface LoadMonitorOptions extends ModelOptions {
+  readonly admin: Admin
+  readonly clock: Clock
+  /** The time over which traffic is averaged. Defaults to five minutes. */
+  readonly windowMs?: number | undefined
+}
+
+export interface LoadMonitorState {
+  readonly samples: number
+  /** The time between the first and the last sample. */
+  readonly observedMs: number
+  /** In ms since 1970. */
+  readonly lastSampleMs: number | undefined
+  /** The share of the partitions whose leader responded to the last sample, from 0 to 1. */
+  readonly monitoredShare: number
+  readonly partitions: number
+}
+
+const DEFAULT_WINDOW_MS = 300_000
+/** The time between the first two samples. The second finds traffic whose record timestamps are old. */
+const FIRST_INTERVAL_MS = 500
+
+/** Rough CPU costs in seconds. Only their proportions matter unless a CPU capacity is given. */
+const cpuSecondsPer = { byteProduced: 2e-9, record: 1e-7, byteSent: 5e-10, byteReplicated: 1e-9 }
+
+/**
+ * Estimates each partition's traffic from what every Kafka broker reports: offsets, sizes and committed offsets.
+ * Each group that reads a partition is assumed to keep up, because catching up is no lasting load.
+ */
+export class LoadMonitor {
+  readonly #options: LoadMonitorOptions
+  readonly #windowMs: number
+  /** By topic ID and partition. */
+  #traffic = new Map<string, PartitionTraffic>()
+  #state: LoadMonitorState = {
+    samples: 0,
+    observedMs: 0,
+    lastSampleMs: undefined,
+    monitoredShare: 0,
+    partitions: 0,
+  }
+  #sampling: Promise<ClusterReading> | undefined
+
+  constructor(options: LoadMonitorOptions) {
+    this.#options = options
+    this.#windowMs = options.windowMs ?? DEFAULT_WINDOW_MS
+  }
+
+  state(): LoadMonitorState {
+    return this.#state
+  }
+
+  /** Takes a sample, or waits for the one in progress. Rejects with `ClientError` if the cluster is unreachable. */
+  async sample(): Promise<void> {
+    await this.#sampleOnce()
+  }
+
+  /** Returns the current assignments and sizes with the sampled traffic. Samples first if some of it is missing. */
+  async model(): Promise<ClusterModel> {
+    const { admin, clock } = this.#options
+    if (this.#state.samples === 0) await this.#sampleOnce()
+    if (this.#state.samples === 1) await sleep(clock, FIRST_INTERVAL_MS)
+    let reading = await (this.#state.samples === 1
+      ? this.#sampleOnce()
+      : readCluster(admin, this.#options))
+    const isNew = (it: ModelPartition): boolean =>
+      it.leader >= 0 && !this.#traffic.has(keyOf(reading, it))
+    if (reading.model.partitions.some(isNew)) reading = await this.#sampleOnce()
+    const partitions = reading.model.partitions.map((it) => this.#withTraffic(reading, it))
+    return { ...reading.model, partitions }
+  }
+
+  #sampleOnce(): Promise<ClusterReading> {
+    this.#sampling ??= this.#takeSample().finally(() => void (this.#sampling = undefined))
+    return this.#sampling
+  }
+
+  async #takeSample(): Promise<ClusterReading> {
+    const { admin, clock } = this.#options
+    const reading = await readCluster(admin, this.#options)
+    const { partitions } = reading.model
+    const led = partitions.filter(({ leader }) => leader >= 0)
+    const fresh = led.filter((it) => !this.#traffic.has(keyOf(reading, it)))
+    const atMs = clock.wallMs()
+    const [ends, starts, recents] = await Promise.all([
+      lookUp(admin, led, 'latest'),
+      lookUp(admin, led, 'earliest'),
+      lookUp(admin, fresh, Math.max(Math.round(atMs - this.#windowMs), 0)),
+    ])
+    const next = new Map<string, PartitionTraffic>()
+    for (const partition of partitions) {
+      const key = keyOf(reading, partition)
+      const [start, end] = [starts.get(partition), ends.get(partition)]
+      let traffic = this.#traffic.get(key)
+      if (start !== undefined && end !== undefined) {
+        const { sizeBytes } = partition
+        const sample = { atMs, startOffset: start.offset, endOffset: end.offset, sizeBytes }
+        traffic?.add(sample)
+        traffic ??= new PartitionTraffic(this.#windowMs, sample, recents.get(partition))
+      }
+      if (traffic !== undefined) next.set(key, traffic)
+    }
+    this.#traffic = next
+    await this.#sampleGroups(reading)
+    const { samples, observedMs, lastSampleMs = atMs } = this.#state
+    this.#state = {
+      samples: samples + 1,
+      observedMs: observedMs + Math.max(atMs - lastSampleMs, 0),
+      lastSampleMs: atMs,
+      monitoredShare: partitions.length === 0 ? 1 : ends.size / partitions.length,
+      partitions: partitions.length,
+    }
+    return reading
+  }
+
+  /** Keeps the known readers if the groups cannot be listed, as while a coordinator fails over. */
+  async #sampleGroups(reading: ClusterReading): Promise<void> {
+    const { admin } = this.#options
+    const groups = await admin.listGroups().catch((error: unknown) => {
+      if (!(error instanceof ClientError)) throw error
+    })
+    if (groups === undefined) return
+    const groupIds = new Set(groups.map(({ groupId }) => groupId))
+    for (const traffic of this.#traffic.values()) traffic.retainGroups(groupIds)
+    const offsets = await admin.listGroupOffsets([...groupIds])
+    for (const { groupId, state } of groups) {
+      const outcome = offsets.get(groupId)
+      for (const commit of outcome?.ok ? outcome.value : []) {
+        const traffic = this.#traffic.get(keyOf(reading, commit))
+        traffic?.addCommit(groupId, commit.offset, state !== 'Empty')
+      }
+    }
+  }
+
+  #withTraffic(reading: ClusterReading, partition: ModelPartition): ModelPartition {
+    const traffic = this.#traffic.get(keyOf(reading, partition))
+    if (traffic === undefined) return partition
+    const bytesIn = traffic.bytesPerSecond(reading.compactedTopics.has(partition.topic))
+    const bytesOut = bytesIn * traffic.readers
+    const bytesSent = bytesOut + bytesIn * (partition.replicas.length - 1)
+    return {
+      ...partition,
+      recordsInPerSecond: traffic.recordsPerSecond,
+      bytesInPerSecond: bytesIn,
+      bytesOutPerSecond: bytesOut,
+      leaderCpu:
+        bytesIn * cpuSecondsPer.byteProduced +
+        traffic.recordsPerSecond * cpuSecondsPer.record +
+        bytesSent * cpuSecondsPer.byteSent,
+      followerCpu: bytesIn * cpuSecondsPer.byteReplicated,
+    }
+  }
+}
+
+function keyOf(
+  { topicIds }: ClusterReading,
+  partition: Pick<ModelPartition, 'topic' | 'partition'>,
+): string {
+  return `${topicIds.get(partition.topic)} ${partitionNameOf(partition)}`
+}
+
+/** Leaves out the partitions whose leader does not respond or has no such offset. */
+async function lookUp(
+  admin: Admin,
+  partitions: readonly ModelPartition[],
+  at: OffsetAt,
+): Promise<ReadonlyMap<ModelPartition, FoundOffset>> {
+  const outcomes = await admin.listOffsets(
+    partitions.map(({ topic, partition }) => ({ topic, partition, at })),
+  )
+  return new Map(
+    outcomes.flatMap((outcome, index) =>
+      outcome.ok && outcome.value.offset >= 0 ? [[partitions[index]!, outcome.value]] : [],
+    ),
+  )
+}
