@@ -7,6 +7,7 @@ export {
   ExecutionError,
   type ExecutionLimits,
   type ExecutionOptions,
+  type ExecutionSettings,
   type ExecutionStore,
   type MovementStrategy,
   movementStrategies,

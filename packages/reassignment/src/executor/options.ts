@@ -104,3 +104,48 @@ export interface ExecutionOptions extends ExecutionLimits {
 export class ExecutionError extends Error {
   override readonly name = 'ExecutionError'
 }
+
+/** The options with their defaults. */
+export interface ExecutionSettings {
+  readonly concurrency: Concurrency
+  readonly throttleBytesPerSecond: number | null
+  readonly pollMs: number
+  readonly strategies: readonly MovementStrategy[]
+  readonly allowsReplicationFactorChange: boolean
+  readonly redirects: boolean
+  readonly stopMode: StopMode
+  readonly graceMs: number
+  readonly attachment?: unknown
+}
+
+export const defaultSettings: ExecutionSettings = {
+  concurrency: defaultConcurrency,
+  throttleBytesPerSecond: null,
+  pollMs: 1000,
+  strategies: [],
+  allowsReplicationFactorChange: false,
+  redirects: false,
+  stopMode: 'cancel',
+  graceMs: 300_000,
+}
+
+/** Throws `ExecutionError` for a limit with which the moves would never end. */
+export function withOptions(
+  settings: ExecutionSettings,
+  options: ExecutionOptions,
+): ExecutionSettings {
+  const concurrency = { ...settings.concurrency, ...withoutUndefined(options.concurrency ?? {}) }
+  const merged = { ...settings, ...withoutUndefined(options), concurrency }
+  const throttleBytesPerSecond = merged.throttleBytesPerSecond ?? 1
+  for (const [name, value] of Object.entries({ ...concurrency, throttleBytesPerSecond })) {
+    if (!(value >= 1)) throw new ExecutionError(`${name} must be at least 1, but is ${value}.`)
+  }
+  return merged
+}
+
+type Defined<Values> = { [Key in keyof Values]?: Exclude<Values[Key], undefined> }
+
+function withoutUndefined<Values extends object>(values: Values): Defined<Values> {
+  const entries = Object.entries(values).filter(([, value]) => value !== undefined)
+  return Object.fromEntries(entries) as Defined<Values>
+}

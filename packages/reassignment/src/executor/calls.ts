@@ -1,0 +1,30 @@
+import type { Clock } from '@samsa/base'
+import { type ClientError, isRetriable } from '@samsa/client'
+
+const ITEMS_PER_REQUEST_MAX = 500
+/** The client retries a request to a dead broker for a minute, which must not hold up the other brokers' moves. */
+const BROKER_MS_MAX = 10_000
+
+/** Sends the items in requests of limited size, one after the other, and joins the results. */
+export async function inChunks<Item, Value>(
+  items: readonly Item[],
+  send: (chunk: readonly Item[]) => Promise<readonly Value[]>,
+): Promise<readonly Value[]> {
+  const values: Value[] = []
+  for (let at = 0; at < items.length; at += ITEMS_PER_REQUEST_MAX) {
+    values.push(...(await send(items.slice(at, at + ITEMS_PER_REQUEST_MAX))))
+  }
+  return values
+}
+
+/** Awaits a call to one broker that the step can do without. Resolves with undefined if it takes too long. */
+export function within<Value>(clock: Clock, call: Promise<Value>): Promise<Value | undefined> {
+  const { promise, resolve } = Promise.withResolvers<undefined>()
+  const timer = clock.setTimer(BROKER_MS_MAX, () => resolve(undefined))
+  return Promise.race([call, promise]).finally(() => timer.cancel())
+}
+
+/** Whether a request would fail again in the same way. */
+export function isFinal(failure: ClientError): boolean {
+  return !isRetriable(failure)
+}

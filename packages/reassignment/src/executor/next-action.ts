@@ -1,0 +1,340 @@
+/**
+ * Decides what to do next for one move, from the cluster's state alone. A move changes its replicas first, then its log
+ * directories, and then its leader.
+ */
+import { type PartitionDescription, type Reassignment, type ReplicaMove } from '@samsa/client'
+import type { DirectoryMove } from '../model/index.ts'
+import { isFinal } from './calls.ts'
+import { locationOf, type Observation, partitionOf } from './observation.ts'
+import type { ExecutionSettings, StopMode } from './options.ts'
+import { type Ending, isSameOrder, isSameSet, targetOf, type Task, without } from './task.ts'
+
+/** How long a broker's metadata may contradict the controller before the executor believes it. */
+const METADATA_LAG_MS_MAX = 10_000
+
+export const STOPPED = 'The execution was stopped.'
+
+export type Action = (
+  | ({ readonly kind: 'end' } & Ending)
+  | { readonly kind: 'wait'; readonly reason: string }
+  /** The cluster is copying the move's data. */
+  | { readonly kind: 'watch'; readonly reason?: string }
+  | { readonly kind: 'reassign'; readonly leader: number }
+  | { readonly kind: 'redirect'; readonly cancelsFirst: boolean }
+  | { readonly kind: 'cancel'; readonly ending: Ending }
+  | { readonly kind: 'copy'; readonly copies: readonly ReplicaMove[] }
+  | { readonly kind: 'cancel-copy'; readonly copies: readonly ReplicaMove[] }
+  | {
+      readonly kind: 'elect'
+      readonly leader: number
+      readonly reorders: boolean
+      readonly elects: boolean
+    }
+) & {
+  /** The action to take instead once the same key has been returned for this long. */
+  readonly timeout?: { readonly key: string; readonly afterMs: number; readonly action: Action }
+}
+
+export interface Situation {
+  readonly observation: Observation
+  readonly settings: ExecutionSettings
+  /** Set once the execution is stopped. */
+  readonly stop: StopMode | undefined
+  /** The brokers that have been offline for the whole grace time. */
+  readonly lost: ReadonlySet<number>
+}
+
+export function nextAction(task: Task, situation: Situation): Action {
+  const action = chooseAction(task, situation)
+  if (situation.stop === undefined) return action
+  const isNew = action.kind === 'reassign' || action.kind === 'redirect'
+  const isIdle = task.state === 'pending' && (action.kind === 'wait' || action.kind === 'elect')
+  return isNew || isIdle ? stopped(task) : action
+}
+
+function chooseAction(task: Task, situation: Situation): Action {
+  const { move, name, topicId } = task
+  const { observation } = situation
+  const topic = observation.topics.get(move.topic)
+  if (topic?.ok === false && isFinal(topic.failure)) return giveUp(task, topic.failure.message)
+  if (topic?.ok && topicId !== undefined && topic.value.topicId !== topicId) {
+    return giveUp(task, 'The topic was deleted and created again.')
+  }
+  const partition = partitionOf(observation, move)
+  if (partition === undefined) {
+    const isDeleted = topicId !== undefined && topic?.ok !== true
+    const reason = isDeleted ? 'The topic was deleted.' : 'The partition does not exist.'
+    return awaitMetadata(giveUp(task, reason))
+  }
+  const listed = observation.reassignments.get(name)
+  if (listed !== undefined) {
+    return isOwn(task, listed)
+      ? watchReassignment(task, partition, listed, situation)
+      : yieldOrRedirect(task, partition, listed, situation)
+  }
+  if (!isSameSet(partition.replicas, move.replicas))
+    return changeReplicas(task, partition, situation)
+  return changeDirectories(task, situation) ?? changeLeader(task, partition, situation)
+}
+
+/** A reassignment with the move's target is adopted, because an earlier execution may have started it. */
+export function isOwn({ type, move }: Task, listed: Reassignment): boolean {
+  return type === 'replica' && isSameSet(targetOf(listed), move.replicas)
+}
+
+function changeReplicas(task: Task, partition: PartitionDescription, situation: Situation): Action {
+  const { move, adding, cancelled } = task
+  const showsAdding = adding.length > 0 && without(adding, partition.replicas).length === 0
+  if (cancelled !== undefined) {
+    const end = { kind: 'end', ...cancelled } as const
+    return showsAdding ? awaitMetadata(end) : end
+  }
+  // The controller stops listing a reassignment whether it completed or was cancelled.
+  if (task.isAccepted) {
+    const reason = `Another client cancelled or changed the reassignment. The replicas are ${partition.replicas.join(', ')}.`
+    return awaitMetadata(giveUp(task, reason))
+  }
+  if (!isSameSet(partition.replicas, move.from)) {
+    const reason = `The replicas are ${partition.replicas.join(', ')}, but the move was planned for ${move.from.join(', ')}.`
+    return awaitMetadata(giveUp(task, reason))
+  }
+  return (
+    findObstacle(task, partition, situation) ?? { kind: 'reassign', leader: partition.leaderId }
+  )
+}
+
+/**
+ * Checks whether a reassignment may start. The controller completes it once all new replicas are in the ISR, so the ISR
+ * can only shrink if the replication factor is lowered.
+ */
+function findObstacle(
+  task: Task,
+  partition: PartitionDescription,
+  situation: Situation,
+): Action | undefined {
+  const { from, replicas, topic } = task.move
+  const { settings, observation } = situation
+  if (replicas.length !== from.length && !settings.allowsReplicationFactorChange) {
+    const reason = `The move would change the replication factor from ${from.length} to ${replicas.length}.`
+    return giveUp(task, reason)
+  }
+  const isLowering = replicas.length < from.length
+  if (isLowering) {
+    const minIsr = observation.minIsr.get(topic)
+    if (minIsr === undefined) {
+      const reason = `Lowering the replication factor needs the permission to describe the topic's configs, to read min.insync.replicas.`
+      return giveUp(task, reason)
+    }
+    if (replicas.length < minIsr) {
+      const reason = `A replication factor of ${replicas.length} is below the topic's min.insync.replicas of ${minIsr}. Lower that first.`
+      return giveUp(task, reason)
+    }
+  }
+  const giveUpFor = (reason: string): Action => giveUp(task, reason)
+  const offline = awaitBrokers(task.adding, situation, giveUpFor)
+  if (offline !== undefined) return offline
+  // Without a leader, the reassignment would never finish, or finish by uncleanly electing an empty replica.
+  if (partition.leaderId < 0) return awaitGrace(NO_LEADER, situation, giveUpFor)
+  const [lagging] = without(without(replicas, task.adding), partition.inSyncReplicas)
+  if (!isLowering || lagging === undefined) return undefined
+  const reason = `The replica on broker ${lagging} would be kept, but is not in the ISR.`
+  return awaitGrace(reason, situation, giveUpFor)
+}
+
+const NO_LEADER = 'The partition has no leader.'
+
+function watchReassignment(
+  task: Task,
+  partition: PartitionDescription,
+  listed: Reassignment,
+  situation: Situation,
+): Action {
+  const isSafe = canCancel(partition, listed, situation.observation)
+  // Cancelling a redirected reassignment would leave the replicas of the one that it replaced.
+  if (situation.stop === 'cancel' && isSafe && !task.isRedirected) {
+    return { kind: 'cancel', ending: { state: 'cancelled', reason: STOPPED } }
+  }
+  const abort = (cause: string): Action =>
+    isSafe
+      ? { kind: 'cancel', ending: failed(`${cause} The reassignment was cancelled.`) }
+      : { kind: 'end', ...failed(`${cause} The reassignment stays in progress, because ${NEEDED}`) }
+  const { addingReplicas, removingReplicas } = listed
+  // If the number of replicas falls, the controller waits for all remaining ones.
+  const awaited =
+    addingReplicas.length < removingReplicas.length ? targetOf(listed) : addingReplicas
+  const missing = without(awaited, partition.inSyncReplicas)
+  const offline = awaitBrokers(missing, situation, abort)
+  if (offline !== undefined) return offline
+  if (partition.leaderId < 0) return awaitGrace(NO_LEADER, situation, abort)
+  const broken = missing.find((id) => partition.offlineReplicas.includes(id))
+  if (broken !== undefined) {
+    return awaitGrace(`The replica on broker ${broken} is offline.`, situation, abort)
+  }
+  if (situation.stop !== 'cancel' || isSafe) return { kind: 'watch' }
+  return { kind: 'watch', reason: `The reassignment must finish, because ${NEEDED}` }
+}
+
+const NEEDED = 'cancelling it would leave too few in-sync replicas.'
+
+/** Cancelling drops the new replicas, also from the ISR. If no other is in sync, the controller may elect uncleanly. */
+function canCancel(
+  { inSyncReplicas }: PartitionDescription,
+  { topic, replicas, addingReplicas }: Reassignment,
+  { minIsr, online }: Observation,
+): boolean {
+  const remaining = without(inSyncReplicas, addingReplicas)
+  if (remaining.length === inSyncReplicas.length) return remaining.length > 0
+  const needed = Math.min(minIsr.get(topic) ?? Infinity, replicas.length - addingReplicas.length)
+  return remaining.filter((id) => online.has(id)).length >= needed
+}
+
+function yieldOrRedirect(
+  task: Task,
+  partition: PartitionDescription,
+  listed: Reassignment,
+  situation: Situation,
+): Action {
+  const target = targetOf(listed)
+  const { move, type, isAccepted } = task
+  const mayRedirect = situation.settings.redirects && type === 'replica' && !isAccepted
+  if (!mayRedirect || !isSameSet(target, move.from)) {
+    return giveUp(task, `Another client is reassigning the partition to ${target.join(', ')}.`)
+  }
+  const obstacle = findObstacle(task, partition, situation)
+  if (obstacle !== undefined) return obstacle
+  // If the new target adds no broker, Apache Kafka keeps waiting for the replicas that the old one was adding.
+  const cancelsFirst = without(move.replicas, listed.replicas).length === 0
+  return cancelsFirst && !canCancel(partition, listed, situation.observation)
+    ? awaitGrace(`The reassignment in progress must finish, because ${NEEDED}`, situation, (why) =>
+        giveUp(task, why),
+      )
+    : { kind: 'redirect', cancelsFirst }
+}
+
+/** Returns undefined once every replica is in its log directory. */
+function changeDirectories(task: Task, situation: Situation): Action | undefined {
+  const actions = task.move.directories.flatMap((it) => changeDirectory(task, it, situation) ?? [])
+  for (const kind of ['cancel-copy', 'copy'] as const) {
+    const copies = actions.flatMap((action) => (action.kind === kind ? action.copies : []))
+    if (copies.length > 0) return { kind, copies }
+  }
+  // A copy stays throttled until it ends, even if the copy on another broker has failed.
+  return actions.find(({ kind }) => kind === 'watch') ?? actions[0]
+}
+
+function changeDirectory(
+  task: Task,
+  { brokerId, to }: DirectoryMove,
+  situation: Situation,
+): Action | undefined {
+  const { observation, settings, stop } = situation
+  const giveUpFor = (reason: string): Action => giveUp(task, reason)
+  const outcome = observation.directories.get(brokerId)
+  if (outcome?.ok === false && isFinal(outcome.failure)) return giveUpFor(outcome.failure.message)
+  if (outcome?.ok !== true) {
+    if (stop === 'cancel') return stopped(task)
+    const reason = `Broker ${brokerId} does not describe its log directories.`
+    return (
+      awaitBrokers([brokerId], situation, giveUpFor) ?? awaitGrace(reason, situation, giveUpFor)
+    )
+  }
+  const { paths } = outcome.value
+  if (!paths.has(to)) {
+    return giveUpFor(
+      `Broker ${brokerId} has no log directory ${to}. Its log directories: ${[...paths.keys()].join(', ')}.`,
+    )
+  }
+  if (!paths.get(to)) return giveUpFor(`Log directory ${to} of broker ${brokerId} is offline.`)
+  const { path, future } = locationOf(observation, brokerId, task.name) ?? {}
+  if (path === to && future === undefined) return undefined
+  const replica = { topic: task.move.topic, partition: task.move.partition, brokerId }
+  if (future?.path === to) {
+    // A move to the replica's current directory makes the broker delete the copy.
+    const cancels = stop === 'cancel' && path !== undefined
+    return cancels ? { kind: 'cancel-copy', copies: [{ ...replica, path }] } : { kind: 'watch' }
+  }
+  const isAccepted = task.copyingBrokers.includes(brokerId)
+  if (future !== undefined && (isAccepted || !settings.redirects)) {
+    return giveUpFor(
+      `Another client is moving the replica on broker ${brokerId} to ${future.path}.`,
+    )
+  }
+  if (path !== undefined && !isAccepted) {
+    return stop === undefined ? { kind: 'copy', copies: [{ ...replica, path: to }] } : stopped(task)
+  }
+  if (stop === 'cancel') return stopped(task)
+  // A replica may be invisible for a moment while the broker creates or renames its directory.
+  const reason = isAccepted
+    ? `Broker ${brokerId} did not finish the move to ${to}. See its log.`
+    : `Broker ${brokerId} has no online replica of the partition.`
+  return awaitMetadata(giveUpFor(reason))
+}
+
+function changeLeader(task: Task, partition: PartitionDescription, situation: Situation): Action {
+  const { move, type } = task
+  const { leaderId: leader, inSyncReplicas } = partition
+  const preferred = move.replicas[0]!
+  const done = { kind: 'end', state: 'done', reason: undefined } as const
+  if (type === 'directory' && isSameOrder(move.from, move.replicas)) return done
+  const reorders = !isSameOrder(partition.replicas, move.replicas)
+  if (!reorders && leader === preferred) return done
+  const elects = leader !== preferred && inSyncReplicas.includes(preferred)
+  if (reorders || elects) {
+    const reason = `Broker ${preferred} did not become the leader.`
+    const afterMs = Math.max(situation.settings.graceMs, METADATA_LAG_MS_MAX)
+    const timeout = { key: reason, afterMs, action: { kind: 'end', ...failed(reason) } } as const
+    return { kind: 'elect', leader, reorders, elects, timeout }
+  }
+  const reason = `The preferred leader, broker ${preferred}, is not in the ISR.`
+  // The data has moved, and the controller elects the preferred leader once it has caught up.
+  if (type !== 'leader') return { ...done, reason }
+  if (situation.stop !== undefined) return stopped(task)
+  const giveUpFor = (why: string): Action => giveUp(task, why)
+  return awaitBrokers([preferred], situation, giveUpFor) ?? awaitGrace(reason, situation, giveUpFor)
+}
+
+/** Returns undefined if all the brokers are online. */
+function awaitBrokers(
+  brokerIds: readonly number[],
+  { observation, lost, settings }: Situation,
+  giveUpFor: (reason: string) => Action,
+): Action | undefined {
+  const gone = brokerIds.find((id) => lost.has(id))
+  if (gone !== undefined) {
+    return giveUpFor(`Broker ${gone} has been offline for ${settings.graceMs / 1000} s.`)
+  }
+  const offline = brokerIds.find((id) => !observation.online.has(id))
+  return offline === undefined ? undefined : { kind: 'wait', reason: describeOffline(offline) }
+}
+
+export function describeOffline(brokerId: number): string {
+  return `Broker ${brokerId} is offline.`
+}
+
+function awaitGrace(
+  reason: string,
+  { settings }: Situation,
+  giveUpFor: (reason: string) => Action,
+): Action {
+  const timeout = { key: reason, afterMs: settings.graceMs, action: giveUpFor(reason) }
+  return { kind: 'wait', reason, timeout }
+}
+
+export const AWAITING_METADATA = 'The metadata does not show the expected replicas yet.'
+
+function awaitMetadata(action: Action): Action {
+  const timeout = { key: AWAITING_METADATA, afterMs: METADATA_LAG_MS_MAX, action }
+  return { kind: 'wait', reason: AWAITING_METADATA, timeout }
+}
+
+function giveUp({ state }: Task, reason: string): Action {
+  return { kind: 'end', state: state === 'pending' ? 'skipped' : 'failed', reason }
+}
+
+function stopped({ state }: Task): Action {
+  return { kind: 'end', state: state === 'pending' ? 'skipped' : 'cancelled', reason: STOPPED }
+}
+
+function failed(reason: string): Ending {
+  return { state: 'failed', reason }
+}

@@ -1,0 +1,47 @@
+import type { TopicPartition } from '@samsa/base'
+import type { Outcome, PartitionDescription, Reassignment, TopicDescription } from '@samsa/client'
+
+/** Where a broker stores a partition. */
+export interface ReplicaLocation extends TopicPartition {
+  readonly path?: string
+  readonly sizeBytes?: number
+  /** The copy that a move between log directories is writing. */
+  readonly future?: { readonly path: string; readonly sizeBytes: number }
+}
+
+export interface BrokerDirectories {
+  /** Whether each log directory is online, by path. */
+  readonly paths: ReadonlyMap<string, boolean>
+  /** By partition name. */
+  readonly replicas: ReadonlyMap<string, ReplicaLocation>
+}
+
+/** The part of the cluster's state that one step needs. */
+export interface Observation {
+  readonly online: ReadonlySet<number>
+  /** All reassignments in progress, by partition name. They come from the controller, so they are never stale. */
+  readonly reassignments: ReadonlyMap<string, Reassignment>
+  /** One broker's metadata, which may lag behind the controller's. */
+  readonly topics: Map<string, Outcome<TopicDescription>>
+  /** By topic. Read only if a decision depends on it, and undefined if the client may not read it. */
+  readonly minIsr: Map<string, number | undefined>
+  /** By broker ID. A broker that is offline or slow to respond is missing. */
+  readonly directories: Map<number, Outcome<BrokerDirectories>>
+}
+
+export function partitionOf(
+  { topics }: Pick<Observation, 'topics'>,
+  { topic, partition }: TopicPartition,
+): PartitionDescription | undefined {
+  const outcome = topics.get(topic)
+  return outcome?.ok ? outcome.value.partitions[partition] : undefined
+}
+
+export function locationOf(
+  { directories }: Pick<Observation, 'directories'>,
+  brokerId: number,
+  partitionName: string,
+): ReplicaLocation | undefined {
+  const outcome = directories.get(brokerId)
+  return outcome?.ok ? outcome.value.replicas.get(partitionName) : undefined
+}

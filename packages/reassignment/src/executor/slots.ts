@@ -1,0 +1,48 @@
+import type { Concurrency } from './options.ts'
+import type { MoveType } from './progress.ts'
+
+/** Counts the moves of one type that are in flight, against their limits. */
+export class Slots {
+  readonly #perBroker: number
+  readonly #used: Map<number, number>
+  #free: number
+
+  constructor(perBroker: number, perCluster: number, used?: ReadonlyMap<number, number>) {
+    this.#perBroker = perBroker
+    this.#used = new Map(used)
+    this.#free = perCluster
+  }
+
+  /** How many more moves that involve all these brokers may start. */
+  roomFor(brokerIds: readonly number[]): number {
+    let room = this.#free
+    for (const id of brokerIds) room = Math.min(room, this.#perBroker - (this.#used.get(id) ?? 0))
+    return room
+  }
+
+  /** Counts a move even if it exceeds a limit. */
+  add(brokerIds: readonly number[]): void {
+    this.#free--
+    for (const id of new Set(brokerIds)) this.#used.set(id, (this.#used.get(id) ?? 0) + 1)
+  }
+
+  tryAdd(brokerIds: readonly number[]): boolean {
+    if (this.roomFor(brokerIds) < 1) return false
+    this.add(brokerIds)
+    return true
+  }
+
+  copy(): Slots {
+    return new Slots(this.#perBroker, this.#free, this.#used)
+  }
+}
+
+export type SlotsByType = Readonly<Record<MoveType, Slots>>
+
+export function createSlots(limits: Concurrency): SlotsByType {
+  return {
+    replica: new Slots(limits.replicaMovesPerBroker, limits.replicaMovesPerCluster),
+    directory: new Slots(limits.directoryMovesPerBroker, limits.directoryMovesPerCluster),
+    leader: new Slots(limits.leaderMovesPerBroker, limits.leaderMovesPerCluster),
+  }
+}

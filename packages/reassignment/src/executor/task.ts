@@ -1,0 +1,81 @@
+import { partitionNameOf } from '@samsa/base'
+import type { Reassignment } from '@samsa/client'
+import type { Move } from '../model/index.ts'
+import type { MoveResult, MoveState, MoveType } from './progress.ts'
+
+export interface Ending {
+  readonly state: Exclude<MoveState, 'pending' | 'moving'>
+  readonly reason: string | undefined
+}
+
+/** A move with what the execution remembers about it. All of this can be lost in a crash. */
+export interface Task {
+  readonly move: Move
+  readonly name: string
+  readonly type: MoveType
+  /** The topic's ID at the start of the execution, which reveals a recreated topic. */
+  readonly topicId: string | undefined
+  /** The brokers that get a new replica. */
+  readonly adding: readonly number[]
+  state: MoveState
+  reason: string | undefined
+  /** Whether the task has left the queue. */
+  isAdmitted: boolean
+  /** Whether the controller has accepted or listed the reassignment. */
+  isAccepted: boolean
+  /** Whether the reassignment replaced another one. */
+  isRedirected: boolean
+  /** How the move ends once its requested cancellation shows in the metadata. */
+  cancelled: Ending | undefined
+  /** The brokers that have accepted their move between log directories. */
+  copyingBrokers: readonly number[]
+  timer: { readonly key: string; readonly sinceMs: number } | undefined
+  copiedBytes: number
+  copiedDirectoryBytes: number
+}
+
+export function createTask(move: Move, topicId: string | undefined): Task {
+  return {
+    move,
+    name: partitionNameOf(move),
+    type: typeOf(move),
+    topicId,
+    adding: without(move.replicas, move.from),
+    state: 'pending',
+    reason: undefined,
+    isAdmitted: false,
+    isAccepted: false,
+    isRedirected: false,
+    cancelled: undefined,
+    copyingBrokers: [],
+    timer: undefined,
+    copiedBytes: 0,
+    copiedDirectoryBytes: 0,
+  }
+}
+
+function typeOf({ from, replicas, directories }: Move): MoveType {
+  if (!isSameSet(from, replicas)) return 'replica'
+  return directories.length > 0 ? 'directory' : 'leader'
+}
+
+export function resultOf({ move, type, state, reason }: Task): MoveResult {
+  return { move, type, state, reason }
+}
+
+/** The replicas that a reassignment in progress will leave. */
+export function targetOf({ replicas, removingReplicas }: Reassignment): readonly number[] {
+  return without(replicas, removingReplicas)
+}
+
+export function without(ids: readonly number[], others: readonly number[]): readonly number[] {
+  return ids.filter((id) => !others.includes(id))
+}
+
+export function isSameSet(ids: readonly number[], others: readonly number[]): boolean {
+  return ids.length === others.length && ids.every((id) => others.includes(id))
+}
+
+export function isSameOrder(ids: readonly number[], others: readonly number[]): boolean {
+  return ids.length === others.length && ids.every((id, index) => others[index] === id)
+}

@@ -1,0 +1,264 @@
+/**
+ * Sets and clears replication throttles (KIP-73). The rates are cluster-wide defaults, not configs of each broker,
+ * because only the broker itself accepts a change of its own configs: they could not be cleared while it is offline.
+ */
+import { type ClientError, type ConfigEntry, type Outcome } from '@samsa/client'
+import { ErrorCode } from '@samsa/protocol'
+import { inChunks, isFinal, within } from './calls.ts'
+import type { ExecutionContext } from './options.ts'
+import type { Task } from './task.ts'
+
+const REPLICA_RATES = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
+const DIRECTORY_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second'
+const LEADERS = 'leader.replication.throttled.replicas'
+const FOLLOWERS = 'follower.replication.throttled.replicas'
+
+/** The name of the cluster-wide defaults. Every other resource name is a topic's. */
+export const CLUSTER = ''
+
+/** Config values by key; null for a key that is not set. */
+type Values = Readonly<Record<string, string | null>>
+
+/** The resources that may be throttled, each with the values that it had before. */
+export type HeldThrottles = readonly (readonly [name: string, before: Values])[]
+
+export class Throttles {
+  readonly #context: ExecutionContext
+  readonly #save: () => Promise<void>
+  readonly #tasksByTopic: ReadonlyMap<string, readonly Task[]>
+  readonly #rateKeys: readonly string[]
+  readonly #held: Set<string>
+  /** Kept after a resource is released, because a stale broker may then still report the execution's own values. */
+  readonly #before: Map<string, Values>
+  /** The wanted values of each resource's last successful write, as JSON. */
+  readonly #written = new Map<string, string>()
+  /** All entries that the execution may add to a topic's list, by key and topic. */
+  readonly #planned = new Map<string, ReadonlySet<string>>()
+  readonly #stuck = new Map<string, string>()
+  #overrides: readonly string[] | undefined
+
+  /** `save` must make `held` durable. */
+  constructor(
+    context: ExecutionContext,
+    tasks: readonly Task[],
+    held: HeldThrottles,
+    save: () => Promise<void>,
+  ) {
+    this.#context = context
+    this.#save = save
+    const copying = tasks.filter(({ adding }) => adding.length > 0)
+    this.#tasksByTopic = Map.groupBy(copying, ({ move }) => move.topic)
+    this.#rateKeys = [
+      ...(copying.length > 0 ? REPLICA_RATES : []),
+      ...(tasks.some(({ move }) => move.directories.length > 0) ? [DIRECTORY_RATE] : []),
+    ]
+    this.#before = new Map(held)
+    this.#held = new Set(this.#before.keys())
+  }
+
+  get held(): HeldThrottles {
+    return [...this.#held].map((name) => [name, this.#before.get(name)!])
+  }
+
+  /** Whether every throttle is cleared, or cannot be. */
+  get isSettled(): boolean {
+    return this.#held.size === this.#stuck.size
+  }
+
+  get warnings(): readonly string[] {
+    return [...(this.#overrides ?? []), ...this.#stuck.values()]
+  }
+
+  /**
+   * Throttles exactly the given tasks, and clears everything if the rate is null. Returns the resources that could not
+   * be throttled. Sends no request if there is nothing to change, so an unthrottled execution needs no config rights.
+   */
+  async apply(
+    bytesPerSecond: number | null,
+    tasks: readonly Task[],
+  ): Promise<ReadonlyMap<string, ClientError>> {
+    const wanted = this.#listWanted(bytesPerSecond, tasks)
+    const rejections = new Map<string, ClientError>()
+    const names = [...new Set([...this.#held, ...wanted.keys()])].filter(
+      (name) => !wanted.has(name) || this.#written.get(name) !== JSON.stringify(wanted.get(name)),
+    )
+    const current = await this.#read(names, wanted, rejections)
+    const added = [...current.keys()].filter((name) => !this.#held.has(name))
+    for (const name of added) {
+      if (!this.#before.has(name)) this.#before.set(name, current.get(name)!)
+      this.#held.add(name)
+    }
+    try {
+      if (added.length > 0) await this.#save()
+    } catch (error) {
+      for (const name of added) this.#held.delete(name)
+      throw error
+    }
+    await this.#write(current, wanted, rejections)
+    return rejections
+  }
+
+  /** Finds the brokers whose own rates take precedence over the execution's. Only the first call reads them. */
+  async checkOverrides(brokerIds: ReadonlySet<number>): Promise<void> {
+    if (this.#overrides !== undefined || !this.#held.has(CLUSTER)) return
+    const { admin, clock } = this.#context
+    const keys = this.#rateKeys
+    const queries = [...brokerIds].map((id) => ({ type: 'broker', name: `${id}`, keys }) as const)
+    const outcomes = (await within(clock, admin.describeConfigs(queries))) ?? []
+    this.#overrides = outcomes.flatMap((outcome, index) =>
+      (outcome.ok ? outcome.value : [])
+        .filter(({ name, source }) => keys.includes(name) && source === 'DYNAMIC_BROKER_CONFIG')
+        .map(
+          ({ name, value }) =>
+            `Broker ${queries[index]!.name} has its own ${name} of ${value}, which applies instead of the throttle.`,
+        ),
+    )
+  }
+
+  #listWanted(bytesPerSecond: number | null, tasks: readonly Task[]): Map<string, Values> {
+    const wanted = new Map<string, Values>()
+    if (bytesPerSecond === null || this.#rateKeys.length === 0) return wanted
+    const rate = `${Math.min(Math.floor(bytesPerSecond), Number.MAX_SAFE_INTEGER)}`
+    wanted.set(CLUSTER, Object.fromEntries(this.#rateKeys.map((key) => [key, rate])))
+    const copying = tasks.filter(({ adding }) => adding.length > 0)
+    for (const [topic, ofTopic] of Map.groupBy(copying, ({ move }) => move.topic)) {
+      const listOf = (key: string): string => listEntries(key, ofTopic).sort().join()
+      wanted.set(topic, { [LEADERS]: listOf(LEADERS), [FOLLOWERS]: listOf(FOLLOWERS) })
+    }
+    return wanted
+  }
+
+  async #read(
+    names: readonly string[],
+    wanted: ReadonlyMap<string, Values>,
+    rejections: Map<string, ClientError>,
+  ): Promise<ReadonlyMap<string, Values>> {
+    const outcomes = await inChunks(names, (chunk) =>
+      this.#context.admin.describeConfigs(
+        chunk.map((name) => ({ ...resourceOf(name), keys: this.#keysOf(name) })),
+      ),
+    )
+    const current = new Map<string, Values>()
+    for (const [index, name] of names.entries()) {
+      const outcome = outcomes[index]!
+      if (outcome.ok) current.set(name, valuesOf(this.#keysOf(name), outcome.value))
+      else this.#reject(name, outcome.failure, wanted.has(name) ? rejections : undefined)
+    }
+    return current
+  }
+
+  async #write(
+    current: ReadonlyMap<string, Values>,
+    wanted: ReadonlyMap<string, Values>,
+    rejections: Map<string, ClientError>,
+  ): Promise<void> {
+    const writes = [...current].flatMap(([name, values]) => {
+      const target = this.#merge(name, values, wanted.get(name))
+      const isShown = Object.keys(target).every((key) => target[key] === values[key])
+      const signature = JSON.stringify(wanted.get(name) ?? null)
+      // A resource is released only after a write and a read that confirms it. A read alone could be stale, and
+      // without the read the next execution could take these values for an administrator's.
+      if (isShown && !wanted.has(name) && this.#written.get(name) === signature) {
+        this.#release(name)
+        return []
+      }
+      this.#written.delete(name)
+      return { name, target, isShown, signature }
+    })
+    const outcomes: readonly Outcome<void>[] = await inChunks(writes, (chunk) =>
+      this.#context.admin.alterConfigs(
+        chunk.map(({ name, target }) => ({
+          ...resourceOf(name),
+          set: Object.fromEntries(
+            Object.entries(target).flatMap(([key, value]) =>
+              value === null ? [] : [[key, value]],
+            ),
+          ),
+          remove: Object.keys(target).filter((key) => target[key] === null),
+        })),
+      ),
+    )
+    for (const [index, { name, isShown, signature }] of writes.entries()) {
+      const outcome = outcomes[index]!
+      if (outcome.ok) {
+        this.#written.set(name, signature)
+        this.#stuck.delete(name)
+      } else if (wanted.has(name)) this.#reject(name, outcome.failure, rejections)
+      else if (isShown && isFinal(outcome.failure)) this.#release(name)
+      else this.#reject(name, outcome.failure, undefined)
+    }
+  }
+
+  /** Computes a resource's new values. List entries that the execution did not add are kept, and so is `*`. */
+  #merge(name: string, current: Values, wanted: Values | undefined): Values {
+    const before = this.#before.get(name)!
+    if (name === CLUSTER) return wanted ?? before
+    const merged = [LEADERS, FOLLOWERS].map((key) => {
+      const entries = splitList(current[key])
+      if (entries.includes('*')) return [key, current[key]!] as const
+      const planned = this.#plannedEntries(key, name)
+      const earlier = new Set(splitList(before[key]))
+      const kept = entries.filter((entry) => !planned.has(entry) || earlier.has(entry))
+      const list = [...new Set([...kept, ...splitList(wanted?.[key])])].join()
+      return [key, list === '' && before[key] !== '' ? null : list] as const
+    })
+    return Object.fromEntries(merged)
+  }
+
+  #plannedEntries(key: string, topic: string): ReadonlySet<string> {
+    const id = `${key} ${topic}`
+    const entries =
+      this.#planned.get(id) ?? new Set(listEntries(key, this.#tasksByTopic.get(topic) ?? []))
+    this.#planned.set(id, entries)
+    return entries
+  }
+
+  /** Handles a failed read or write. `rejections` is undefined if the resource was to be cleared. */
+  #reject(
+    name: string,
+    failure: ClientError,
+    rejections: Map<string, ClientError> | undefined,
+  ): void {
+    const isDeleted = failure.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    if (!isFinal(failure) && !isDeleted) throw failure
+    if (rejections !== undefined) rejections.set(name, failure)
+    else if (isDeleted) this.#release(name)
+    else {
+      const keys = this.#keysOf(name).join(' and ')
+      const where = name === CLUSTER ? 'the cluster-wide broker defaults' : `topic ${name}`
+      this.#stuck.set(name, `Could not restore ${keys} of ${where}: ${failure.message}`)
+    }
+  }
+
+  #release(name: string): void {
+    this.#held.delete(name)
+    this.#written.delete(name)
+    this.#stuck.delete(name)
+  }
+
+  #keysOf(name: string): readonly string[] {
+    return name === CLUSTER ? this.#rateKeys : [LEADERS, FOLLOWERS]
+  }
+}
+
+/** Existing replicas are throttled as leaders, because any of them may lead, and new replicas as followers. */
+function listEntries(key: string, tasks: readonly Task[]): string[] {
+  return tasks.flatMap(({ move, adding }) =>
+    (key === LEADERS ? move.from : adding).map((id) => `${move.partition}:${id}`),
+  )
+}
+
+function splitList(list: string | null | undefined): readonly string[] {
+  return list?.match(/[^,\s]+/g) ?? []
+}
+
+function resourceOf(name: string): { readonly type: 'broker' | 'topic'; readonly name: string } {
+  return { type: name === CLUSTER ? 'broker' : 'topic', name }
+}
+
+function valuesOf(keys: readonly string[], entries: readonly ConfigEntry[]): Values {
+  const own = entries.filter(({ source }) => source.startsWith('DYNAMIC_'))
+  return Object.fromEntries(
+    keys.map((key) => [key, own.find(({ name }) => name === key)?.value ?? null]),
+  )
+}
