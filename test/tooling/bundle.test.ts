@@ -214,6 +214,20 @@ runBundle(${JSON.stringify(files[0])}, [${JSON.stringify(path('node_modules/.cac
   expect(files.map((file) => existsSync(file))).toEqual([false, false])
 })
 
+test("a service's script that is compressed against the bridge's runs", () => {
+  const names = ['bridge', 'exporter']
+  const files = names.map((name) => path(`${name}.cjs`))
+  for (const [index, file] of files.entries())
+    writeFileSync(file, `console.log('this is the script of the ${names[index]}')`)
+  spawnSync('node', [path('scripts/bundle/compress.ts'), ...files])
+  expect(existsSync(`${files[1]}.delta`)).toBe(true)
+  const launcher = `import { runBundle } from './packages/cli/bin/run-bundle.mjs'
+runBundle(${JSON.stringify(files[1])}, [])`
+  writeFileSync(path('launcher.mjs'), launcher)
+  const { stdout } = spawnSync('node', [path('launcher.mjs')])
+  expect(stdout.toString()).toBe('this is the script of the exporter\n')
+})
+
 test('a killed run from the sources also keeps its code cache', async () => {
   writeFileSync(path('packages/cli/src/main.ts'), 'setInterval(() => {}, 1000)\n')
   const { NODE_COMPILE_CACHE: _, ...env } = process.env

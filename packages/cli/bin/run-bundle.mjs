@@ -103,9 +103,18 @@ function readCachedCode(codePaths, source) {
   return undefined
 }
 
-/** Reads a file, or its compressed form `PATH.zst`, which the container image has instead. */
+/**
+ * Reads a file, or the compressed form that the container image has instead: `PATH.zst`, or `PATH.delta`, which was
+ * compressed with the bridge's script as the dictionary.
+ */
 function readPlainOrCompressed(path) {
-  if (existsSync(path) || !existsSync(`${path}.zst`)) return readFileSync(path)
+  if (existsSync(path)) return readFileSync(path)
+  if (existsSync(`${path}.delta`)) {
+    const dictionary = readPlainOrCompressed(join(dirname(path), 'bridge.cjs'))
+    const options = { dictionary, chunkSize: 2 * dictionary.length }
+    return zlib.zstdDecompressSync(readFileSync(`${path}.delta`), options)
+  }
+  if (!existsSync(`${path}.zst`)) return readFileSync(path)
   const compressed = readFileSync(`${path}.zst`)
   const chunkSize = Math.max(compressed.length * compressionRatioMax, zlib.constants.Z_MIN_CHUNK)
   return zlib.zstdDecompressSync(compressed, { chunkSize })
