@@ -1,3 +1,4 @@
+import { compareBalancer } from './balancer/command.ts'
 import { compareBridge } from './bridge/command.ts'
 import { compareCluster } from './cluster/command.ts'
 import { cold } from './cold/command.ts'
@@ -55,7 +56,10 @@ Comparison with Strimzi's HTTP Bridge (set SAMSA_STRIMZI_BRIDGE):
 
 Comparison with Apache Kafka's Connect worker and Debezium (set SAMSA_ECOSYSTEM_KIT):
   compare-connect      snapshots, streaming, the SQL sink, startup time and idle memory
-  compare-mirror       mirroring throughput, CPU, delay and idle memory, against MirrorMaker 2`
+  compare-mirror       mirroring throughput, CPU, delay and idle memory, against MirrorMaker 2
+
+Comparison with Cruise Control (set SAMSA_CRUISE_CONTROL_CLASSPATH):
+  compare-balancer     CPU time, data moved and violated goals of a proposal for a large cluster`
 
 type Command = (args: readonly string[]) => Promise<void>
 
@@ -90,6 +94,7 @@ const commands: ReadonlyMap<string, Command> = new Map([
   ['compare-bridge', withProgramOptions(compareBridge)],
   ['compare-connect', withProgramOptions(compareConnect)],
   ['compare-mirror', withProgramOptions(compareMirror)],
+  ['compare-balancer', compareBalancer],
   ['starts', withProgramOptions(starts)],
   ['compaction', withProgramOptions(compareCompaction)],
   ['cleaning-latency', withProgramOptions(compareCleaningLatency)],
