@@ -3,7 +3,7 @@ import { BodyReader } from './body-reader.ts'
 import { applyCors } from './cors.ts'
 import { HttpError } from './http-error.ts'
 import { decodeBody, parseBody } from './json-body.ts'
-import { mediaTypeOf } from './media-types.ts'
+import { FORM_TYPE, mediaTypeOf } from './media-types.ts'
 import type { HttpServerOptions } from './options.ts'
 import type { HttpRequest, HttpResponse, ResponseSink, Route } from './route.ts'
 import { Validator } from './validation.ts'
@@ -38,6 +38,10 @@ class Call implements HttpRequest {
     const url = this.message.url ?? ''
     const end = url.indexOf('?')
     return end < 0 ? url : url.slice(0, end)
+  }
+
+  get query(): string {
+    return (this.message.url ?? '').slice(this.path.length + 1)
   }
 
   isAborted(): boolean {
@@ -153,6 +157,7 @@ export class Dispatcher {
       throw new HttpError('mediaType', 'send the body uncompressed, without Content-Encoding.')
     }
     call.bodyText = decodeBody(bytes, contentType)
+    if (call.mediaType === FORM_TYPE) return
     call.body = parseBody(call.bodyText, this.#options.limits.depthMax)
     this.#validator.validateBody(schema, call.body)
   }

@@ -1,3 +1,5 @@
+export const FORM_TYPE = 'application/x-www-form-urlencoded'
+
 /** Returns a Content-Type or an entry of Accept without its parameters, in lower case. */
 export function mediaTypeOf(header: string): string {
   const end = header.indexOf(';')

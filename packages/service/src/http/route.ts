@@ -44,7 +44,10 @@ export interface Operation {
   readonly parameters?: readonly Parameter[]
   /** Whether the route works without the server's `authenticate`. */
   readonly isPublic?: boolean
-  /** A JSON request body. If this is absent, a body is ignored. */
+  /**
+   * A JSON request body. If this is absent, a body is ignored. A form is passed on only as `bodyText`, and a route
+   * that accepts one needs a CORS policy, because any web page can post it.
+   */
   readonly body?: Content & { readonly isRequired: boolean }
   /** The responses by status code. */
   readonly responses: Readonly<
@@ -63,6 +66,8 @@ export interface Route extends Operation {
 export interface HttpRequest {
   /** The path as the client sent it: still percent-encoded, and without the query. */
   readonly path: string
+  /** The text after the `?`, still percent-encoded. */
+  readonly query: string
   /** The headers by their names in lower case. */
   readonly headers: Readonly<Record<string, string | string[] | undefined>>
   /** The route's parameters, converted to the types of their schemas. */
