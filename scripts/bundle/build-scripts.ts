@@ -15,6 +15,7 @@ const commandScripts: readonly string[] = [
   'bridge',
   'exporter',
   'connect',
+  'balancer',
 ]
 
 /** The entry points that contain no command: the launcher and the worker threads. */

@@ -70,6 +70,7 @@ const scripts = {
   bridge: { kibMax: 2250, marks: ['FST_ERR_', 'application/vnd.kafka.v2+json'] },
   exporter: { kibMax: 1100, marks: ['kafka_consumergroup_lag'] },
   connect: { kibMax: 2350, marks: ['YAMLParseError', 'FST_ERR_', 'tasks-fencing-'] },
+  balancer: { kibMax: 2250, marks: ['FST_ERR_', 'samsa-task-'] },
   connectors: { kibMax: 3500, marks: ['pg_replication_slots'] },
   schemas: { kibMax: 900, marks: [] },
   'connect-api': { kibMax: 24, marks: [] },
@@ -82,7 +83,7 @@ test.each(Object.entries(scripts))(
     const marks = [...new Set(Object.values(scripts).flatMap((script) => script.marks))]
     expect(marks.filter((mark) => text.includes(mark))).toEqual(own.marks)
     expect(text.includes('function createServiceContext')).toBe(
-      ['bridge', 'exporter', 'connect'].includes(name),
+      ['bridge', 'exporter', 'connect', 'balancer'].includes(name),
     )
     expect(statSync(installed(`${name}.cjs`)).size / 1024).toBeLessThan(own.kibMax)
   },

@@ -69,6 +69,7 @@ beforeEach(() => {
     'packages/cli/src/scripts/bridge.ts': '',
     'packages/cli/src/scripts/exporter.ts': '',
     'packages/cli/src/scripts/connect.ts': '',
+    'packages/cli/src/scripts/balancer.ts': '',
     'packages/cli/src/scripts/connectors.ts': '',
     'packages/serde/package.json': '{"type": "module"}',
     'packages/serde/src/text.ts': '',

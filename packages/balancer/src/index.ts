@@ -1,1 +1,2 @@
-export type {}
+export { balancer, createBalancer } from './balancer.ts'
+export { endpoints } from './rest/balancer-api.ts'

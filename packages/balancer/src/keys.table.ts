@@ -56,8 +56,15 @@ const httpKeys: readonly ServiceKey[] = [
     'webserver.session.maxExpiryTimeMs',
     'long',
     '60000',
-    'How long a session cookie finds its user task after the last request.',
-    range(1),
+    'How long the cookie of a 202 response lasts.',
+    range(1000),
+  ),
+  key(
+    'proposal.expiration.ms',
+    'long',
+    '900000',
+    'How long the result of a dry run waits for a client that got a 202 and repeats its request without an ID or cookie.',
+    range(0),
   ),
   key('webserver.security.enable', 'boolean', 'false', 'Requires Basic authentication.'),
   key(
@@ -346,7 +353,14 @@ const executionKeys: readonly ServiceKey[] = [
     'samsa.balancer.topic',
     'string',
     '__samsa_balancer',
-    'The compacted topic with the execution in progress, and the consumer group that elects the balancer which executes.',
+    'The compacted topic with the executions and their user tasks.',
+  ),
+  key(
+    'sample.store.topic.replication.factor',
+    'int',
+    '2',
+    'The replication factor of that topic, if the cluster has enough brokers when it is created.',
+    range(1),
   ),
   key(
     'samsa.balancer.session.timeout.ms',
@@ -561,7 +575,7 @@ const ignoredKeys = words(`
   cruise.control.metrics.topic cruise.control.metrics.topic.auto.create cruise.control.metrics.topic.num.partitions
   cruise.control.metrics.topic.replication.factor cruise.control.metrics.topic.min.insync.replicas cruise.control.metrics.topic.retention.ms
   metric.sampler.class metric.sampler.partition.assignor.class num.metric.fetchers fetch.metric.samples.max.retry.count
-  sample.store.class sample.store.topic.replication.factor sample.partition.metric.store.on.execution.class skip.loading.samples
+  sample.store.class sample.partition.metric.store.on.execution.class skip.loading.samples
   partition.metric.sample.store.topic broker.metric.sample.store.topic partition.sample.store.topic.partition.count
   broker.sample.store.topic.partition.count num.sample.loading.threads skip.sample.store.topic.rack.awareness.check
   broker.metrics.window.ms num.broker.metrics.windows min.samples.per.partition.metrics.window min.samples.per.broker.metrics.window
@@ -571,7 +585,7 @@ const ignoredKeys = words(`
   use.linear.regression.model linear.regression.model.cpu.util.bucket.size linear.regression.model.required.samples.per.bucket
   linear.regression.model.min.num.cpu.util.buckets sampling.allow.cpu.capacity.estimation monitor.state.update.interval.ms
   metadata.factor.exponent network.client.provider.class topic.config.provider.class cluster.configs.file
-  proposal.expiration.ms num.proposal.precompute.threads allow.capacity.estimation.on.proposal.precompute
+  num.proposal.precompute.threads allow.capacity.estimation.on.proposal.precompute
   optimization.options.generator.class fast.mode.per.broker.move.timeout.ms goal.balancedness.priority.weight goal.balancedness.strictness.weight
   overprovisioned.min.extra.racks overprovisioned.min.brokers overprovisioned.max.replicas.per.broker provisioner.class provisioner.enable
   broker.set.resolver.class broker.set.config.file broker.set.assignment.policy.class replica.to.broker.set.mapping.policy.class

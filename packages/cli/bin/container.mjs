@@ -34,7 +34,7 @@ function isWritable(directory) {
   }
 }
 
-const services = ['bridge', 'exporter', 'connect start']
+const services = ['bridge', 'exporter', 'connect start', 'balancer']
 const service = services
   .map((name) => name.split(' '))
   .find((words) => words.every((each, at) => process.argv[2 + at] === each))

@@ -59,7 +59,7 @@ export function command<
 }
 
 /** The bundles that hold commands. Each process loads one (docs/adr/0018-one-package.md). */
-export type Script = 'client' | 'node' | 'operator' | 'bridge' | 'exporter' | 'connect'
+export type Script = 'client' | 'node' | 'operator' | 'bridge' | 'exporter' | 'connect' | 'balancer'
 
 export interface CommandEntry {
   readonly words: readonly string[]

@@ -8,6 +8,7 @@ const scripts: Readonly<Record<Script, () => Promise<{ runCommandLine(): void }>
   node: () => import('./node.ts'),
   operator: () => import('./operator.ts'),
   bridge: () => import('./bridge.ts'),
+  balancer: () => import('./balancer.ts'),
   connect: () => import('./connect.ts'),
   exporter: () => import('./exporter.ts'),
 }

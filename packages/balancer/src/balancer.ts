@@ -1,0 +1,168 @@
+import { type Address, addressText, NetError } from '@samsa/base'
+import {
+  metricsResponse,
+  openMonitorPort,
+  renderProcess,
+  renderSections,
+  textResponse,
+} from '@samsa/monitor'
+import {
+  type RunningService,
+  type ServiceAddress,
+  type ServiceContext,
+  type ServiceDefinition,
+  SettingsError,
+} from '@samsa/service'
+import { type HttpLimits, type HttpServer, type Route, startHttpServer } from '@samsa/service/http'
+import { BalancerError } from './balancer-error.ts'
+import { readBalancerConfig } from './config/balancer-config.ts'
+import { type HttpConfig, readHttpConfig } from './config/http-config.ts'
+import { BalancerCore } from './core/balancer-core.ts'
+import { balancerKeys } from './keys.table.ts'
+import { balancerSection } from './metrics.ts'
+import { BalancerApi, errorResultOf, httpResponseOf } from './rest/balancer-api.ts'
+import { apiRoutes, authenticate, formatError } from './rest/routes.ts'
+
+const STOP_GRACE_MS = 5000
+const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/i
+
+const limits: HttpLimits = {
+  bodyBytesMax: 256 * 1024,
+  bodiesBytesMax: 16 * 1024 * 1024,
+  depthMax: 10,
+  connectionsMax: 1000,
+  requestsMax: 1000,
+  headersMsMax: 10_000,
+  transferMsMax: 60_000,
+  idleMsMax: 75_000,
+}
+
+/** Balances a cluster's replicas and leaders, with Cruise Control's REST API and config keys. */
+export const balancer: ServiceDefinition = {
+  name: 'balancer',
+  keys: balancerKeys,
+  passedPrefixes: [],
+  start,
+}
+
+/** Creates the balancer without its ports. Rejects with `SettingsError`. */
+export async function createBalancer(
+  context: ServiceContext,
+): Promise<{ readonly core: BalancerCore; readonly api: BalancerApi }> {
+  const core = new BalancerCore(context, await readBalancerConfig(context))
+  return { core, api: new BalancerApi(core) }
+}
+
+async function start(context: ServiceContext): Promise<RunningService> {
+  const {
+    doors: { clock, net },
+    logger,
+    processStats,
+  } = context
+  const http = await readHttpConfig(context)
+  if (!LOOPBACK.test(http.address.host) && (http.users === undefined || http.tls === undefined)) {
+    logger.log(
+      'warn',
+      http.users === undefined
+        ? 'the API has no login, so every client that reaches it can move replicas: set webserver.security.enable=true'
+        : 'login is on without TLS, so passwords cross the network unencrypted: set webserver.ssl.enable=true',
+    )
+  }
+  const { core, api } = await createBalancer(context)
+  const sections = [balancerSection()]
+  const metrics = async () => [
+    renderSections(sections, { core, api }),
+    await renderProcess(processStats),
+  ]
+  // The probes ignore the cluster, because a restart of the balancer would not help it.
+  const pages = {
+    '/healthy': () => textResponse(200, 'healthy'),
+    '/ready': () => textResponse(200, 'ready'),
+    '/metrics': async () => metricsResponse(...(await metrics())),
+  }
+  let server: HttpServer | undefined
+  try {
+    const running = (server = await startApi(http, api, async () =>
+      (await metrics()).flatMap((part) => [...part]).join(''),
+    ))
+    const management =
+      http.managementAddress &&
+      (await openMonitorPort({ net, clock, logger, at: http.managementAddress, pages }))
+    core.start()
+    const stop = async (): Promise<void> => {
+      await Promise.all([core.stop(), running.stop(clock, STOP_GRACE_MS)])
+      await management?.close()
+    }
+    let stopped: Promise<void> | undefined
+    return {
+      addresses: [
+        serviceAddress('http', http.tls === undefined ? 'http' : 'https', running.address),
+        ...(management === undefined
+          ? []
+          : [serviceAddress('management', 'http', management.address)]),
+      ],
+      failed: new Promise(() => {}),
+      stop: () => (stopped ??= stop()),
+    }
+  } catch (error) {
+    core.admin.close()
+    await server?.stop(clock, 0)
+    if (!(error instanceof NetError) || error.code !== 'NET_TLS') throw error
+    throw new SettingsError('webserver.ssl.enable', error.message, { cause: error })
+  }
+}
+
+function startApi(
+  http: HttpConfig,
+  api: BalancerApi,
+  metrics: () => Promise<string>,
+): Promise<HttpServer> {
+  const { address, origins, prefix, tls, users } = http
+  const page = (path: string, isPublic: boolean, text: () => Promise<string> | string): Route => ({
+    method: 'GET',
+    path,
+    isPublic,
+    operationId: path,
+    summary: path,
+    responses: {},
+    handle: async () => ({
+      status: 200,
+      contentType: 'text/plain; version=0.0.4; charset=utf-8',
+      body: await text(),
+    }),
+  })
+  const rejection = new BalancerError(
+    'forbidden',
+    'Requests from web pages need webserver.http.cors.enabled and webserver.http.cors.origin.',
+  )
+  return startHttpServer({
+    address,
+    tls,
+    limits,
+    // Browsers send `Origin` with every POST, so this also stops forms, and pages that point their name at this host.
+    cors: {
+      allowsOrigin: (origin) => origins.includes('*') || origins.includes(origin),
+      methods: http.corsMethods,
+      headers: ['content-type', 'user-task-id'],
+      headersOnRequest: ['authorization'],
+      rejection: httpResponseOf(errorResultOf(rejection, true)),
+    },
+    routes: [
+      ...apiRoutes(api, prefix),
+      page('/healthy', true, () => 'healthy\n'),
+      page('/ready', true, () => 'ready\n'),
+      page('/metrics', false, metrics),
+    ],
+    authenticate: users && ((request) => authenticate(users, request)),
+    formatError: (error) => formatError(api, prefix, error),
+  })
+}
+
+function serviceAddress(name: string, scheme: string, address: Address): ServiceAddress {
+  const isWildcard = ['', '0.0.0.0', '::'].includes(address.host)
+  return {
+    ...address,
+    name,
+    url: `${scheme}://${addressText(isWildcard ? { ...address, host: 'localhost' } : address)}`,
+  }
+}

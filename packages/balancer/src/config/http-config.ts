@@ -1,0 +1,107 @@
+import type { Address } from '@samsa/base'
+import { readTlsSettings, SecurityConfigError } from '@samsa/security'
+import { type ServiceContext, SettingsError } from '@samsa/service'
+import type { HttpTls } from '@samsa/service/http'
+import { balancerKeys } from '../keys.table.ts'
+import { readFileOf } from './read-file.ts'
+import { ApiUsers, CREDENTIALS_KEY } from './users.ts'
+
+export interface HttpConfig {
+  readonly address: Address
+  readonly managementAddress: Address | undefined
+  /** Starts and ends with a slash. */
+  readonly prefix: string
+  readonly tls: HttpTls | undefined
+  /** Undefined if the API needs no login. */
+  readonly users: ApiUsers | undefined
+  /** The origins of the web pages that may send requests. */
+  readonly origins: readonly string[]
+  readonly corsMethods: readonly string[]
+}
+
+/** Rejects with `SettingsError`. */
+export async function readHttpConfig(context: ServiceContext): Promise<HttpConfig> {
+  const { settings } = context
+  const host = settings.text('webserver.http.address') || '127.0.0.1'
+  const prefix = /^((?:\/[\w.-]+)*)\/?\*?$/.exec(
+    settings.text('webserver.api.urlprefix') ?? '',
+  )?.[1]
+  if (prefix === undefined) {
+    throw new SettingsError(
+      'webserver.api.urlprefix',
+      'expected a path such as /kafkacruisecontrol/*',
+    )
+  }
+  return {
+    address: { host, port: settings.number('webserver.http.port') },
+    managementAddress: settings.text('samsa.management.port')
+      ? {
+          host: settings.text('samsa.management.host') || host,
+          port: settings.number('samsa.management.port'),
+        }
+      : undefined,
+    prefix: `${prefix}/`,
+    tls: settings.boolean('webserver.ssl.enable') ? await readTls(context) : undefined,
+    users: await readUsers(context),
+    origins: settings.boolean('webserver.http.cors.enabled')
+      ? settings.list('webserver.http.cors.origin').map((origin) => origin.replace(/\/$/, ''))
+      : [],
+    corsMethods: settings.list('webserver.http.cors.allowmethods'),
+  }
+}
+
+async function readUsers(context: ServiceContext): Promise<ApiUsers | undefined> {
+  const { settings } = context
+  const key = 'webserver.security.enable'
+  if (settings.boolean(key)) {
+    const text = await readFileOf(context, CREDENTIALS_KEY)
+    if (text === undefined) throw new SettingsError(CREDENTIALS_KEY, `${key}=true needs this key`)
+    return new ApiUsers(text)
+  }
+  // A misspelled key is otherwise only a warning, and the balancer would serve everyone.
+  const unknown = [...settings.withPrefix('webserver.security').keys()]
+    .map((rest) => `webserver.security${rest}`)
+    .find((given) => !balancerKeys.some(({ name }) => name === given))
+  if (unknown !== undefined)
+    throw new SettingsError(unknown, `unknown key. To require a login, set ${key}`)
+  if (settings.isSet(key) || !settings.text(CREDENTIALS_KEY)) return undefined
+  throw new SettingsError(CREDENTIALS_KEY, `set ${key} to true to use this file, or to false`)
+}
+
+/** Cruise Control's key for each of Kafka's. */
+const tlsKeys: Readonly<Record<string, string>> = {
+  'ssl.keystore.location': 'webserver.ssl.keystore.location',
+  'ssl.keystore.type': 'webserver.ssl.keystore.type',
+  'ssl.keystore.password': 'webserver.ssl.keystore.password',
+  'ssl.key.password': 'webserver.ssl.key.password',
+  'ssl.keystore.certificate.chain': 'webserver.ssl.certificate',
+  'ssl.keystore.key': 'webserver.ssl.key',
+  'ssl.enabled.protocols': 'webserver.ssl.include.protocols',
+  'ssl.cipher.suites': 'webserver.ssl.include.ciphers',
+}
+
+async function readTls(context: ServiceContext): Promise<HttpTls> {
+  const { doors, settings } = context
+  const values = new Map(
+    Object.entries(tlsKeys).map(([kafkaKey, key]) => [kafkaKey, settings.text(key) || undefined]),
+  )
+  for (const kafkaKey of ['ssl.keystore.certificate.chain', 'ssl.keystore.key']) {
+    const pem = (await readFileOf(context, `${tlsKeys[kafkaKey]}.location`)) ?? values.get(kafkaKey)
+    if (pem !== undefined) values.set(kafkaKey, pem).set('ssl.keystore.type', 'PEM')
+  }
+  try {
+    const { identity, versions, cipherSuites } = await readTlsSettings(
+      { get: (key) => values.get(key), nameOf: (key) => tlsKeys[key] ?? key },
+      'server',
+      { readFile: (path) => context.readFile(path), nowMs: doors.clock.wallMs() },
+    )
+    if (identity === undefined)
+      throw new SettingsError('webserver.ssl.enable', 'TLS needs a keystore or PEM files')
+    return { versions, cipherSuites, key: identity.key, certificate: identity.chain.join('\n') }
+  } catch (error) {
+    if (!(error instanceof SecurityConfigError)) throw error
+    throw new SettingsError(error.key, error.message.slice(`${error.key}: `.length), {
+      cause: error,
+    })
+  }
+}

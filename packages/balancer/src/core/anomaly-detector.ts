@@ -1,0 +1,334 @@
+import type { Clock, Logger } from '@samsa/base'
+import {
+  balancedness,
+  checkGoals,
+  type ClusterModel,
+  type GoalName,
+  type Operation,
+  type Thresholds,
+} from '@samsa/reassignment'
+import type { AnomalyDetails } from '../api/index.ts'
+import { BalancerError, explainError } from '../balancer-error.ts'
+import type { AnomalyConfig, HealedType } from '../config/balancer-config.ts'
+import type { Planner, PlanOrder } from './planner.ts'
+
+export interface AnomalyDetectorOptions {
+  readonly config: AnomalyConfig
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly planner: Planner
+  readonly signal: AbortSignal
+  createId(): string
+  isBusy(): boolean
+  /** Resolves once the fix has started. */
+  fix(order: PlanOrder, reason: string): Promise<void>
+}
+
+/** One type of anomaly over time. */
+export class AnomalyTrack {
+  /** Oldest first. */
+  readonly recent: AnomalyDetails[] = []
+  count = 0
+  /** Identifies the anomaly that is present, which is the last of `recent`. */
+  key: string | undefined = undefined
+  /** The fixes that were tried since the cluster last had no such anomaly. */
+  attempts = 0
+  retryAtMs = 0
+}
+
+interface Finding {
+  readonly type: HealedType
+  readonly key: string
+  readonly problem: string
+  readonly details: Partial<AnomalyDetails>
+  readonly operation: Operation
+  /** Why no fix may start. */
+  readonly hold: readonly [AnomalyDetails['status'], string] | undefined
+}
+
+const RETRY_MS_MAX = 24 * 3_600_000
+const usualDetectionGoals: readonly GoalName[] = [
+  'RackAwareGoal',
+  'RackAwareDistributionGoal',
+  'MinTopicLeadersPerBrokerGoal',
+  'ReplicaCapacityGoal',
+  'DiskCapacityGoal',
+]
+
+/** Finds offline brokers, failed log directories and violated goals, and starts their fixes if self-healing is on. */
+export class AnomalyDetector {
+  readonly healed: Set<HealedType>
+  readonly tracks: Readonly<Record<HealedType, AnomalyTrack>> = {
+    BROKER_FAILURE: new AnomalyTrack(),
+    DISK_FAILURE: new AnomalyTrack(),
+    GOAL_VIOLATION: new AnomalyTrack(),
+  }
+  readonly fixes: { started: number; failed: number; delayMs: number } = {
+    started: 0,
+    failed: 0,
+    delayMs: 0,
+  }
+  balancedness = 100
+  readonly #options: AnomalyDetectorOptions
+  /** Both clocks at the time that each broker was first seen offline. A jump of the wall clock must not start a fix. */
+  #offlineSince = new Map<
+    number,
+    { readonly wallMs: number; readonly monotonicMs: number; isLogged: boolean }
+  >()
+  #goalsDueMs = 0
+
+  constructor(options: AnomalyDetectorOptions) {
+    this.#options = options
+    this.healed = new Set(options.config.healed)
+  }
+
+  async check(model: ClusterModel): Promise<void> {
+    const { clock, config } = this.#options
+    const brokers = this.#findFailedBrokers(model)
+    await this.#handle('BROKER_FAILURE', brokers)
+    const disks = this.#findFailedDisks(model, brokers !== undefined)
+    await this.#handle('DISK_FAILURE', disks)
+    // Goals say little about a cluster whose replicas are offline or moving.
+    const isUnsettled =
+      this.#options.isBusy() || model.partitions.some((it) => it.offlineReplicas.length > 0)
+    if (isUnsettled || clock.monotonicMs() < this.#goalsDueMs) return
+    this.#goalsDueMs = clock.monotonicMs() + config.goalIntervalMs
+    await this.#handle('GOAL_VIOLATION', await this.#findViolations(model))
+  }
+
+  /** Call this if the cluster cannot be observed, because a broker may be online meanwhile. */
+  forgetOfflineBrokers(): void {
+    this.#offlineSince.clear()
+  }
+
+  #findFailedBrokers(model: ClusterModel): Finding | undefined {
+    const { clock, config, logger } = this.#options
+    const hosting = new Set(model.partitions.flatMap(({ replicas }) => replicas))
+    const brokers = model.brokers.filter(({ id, isOnline }) => isOnline || hosting.has(id))
+    const failed = brokers.filter(({ isOnline }) => !isOnline).map(({ id }) => id)
+    const now = { wallMs: clock.wallMs(), monotonicMs: clock.monotonicMs(), isLogged: false }
+    this.#offlineSince = new Map(failed.map((id) => [id, this.#offlineSince.get(id) ?? { ...now }]))
+    if (failed.length === 0) return undefined
+    const overdue: number[] = []
+    for (const [id, since] of this.#offlineSince) {
+      const offlineMs = Math.round(now.monotonicMs - since.monotonicMs)
+      if (offlineMs >= config.healAfterMs) overdue.push(id)
+      if (offlineMs < config.alertAfterMs || since.isLogged) continue
+      since.isLogged = true
+      logger.log('warn', `broker ${id} has been offline for ${offlineMs} ms`)
+    }
+    let hold: Finding['hold']
+    if (
+      failed.length > config.failedBrokersMax ||
+      failed.length / brokers.length > config.failedShareMax
+    ) {
+      hold = [
+        'IGNORED',
+        `${failed.length} of ${brokers.length} brokers are too many for self-healing.`,
+      ]
+    } else if (overdue.length === 0) {
+      hold = [
+        'CHECK_WITH_DELAY',
+        `Self-healing waits until a broker has been offline for ${config.healAfterMs} ms.`,
+      ]
+    }
+    return {
+      type: 'BROKER_FAILURE',
+      key: failed.join(),
+      problem: `Offline brokers: ${failed.join(', ')}.`,
+      details: {
+        failedBrokersByTimeMs: Object.fromEntries(
+          this.#offlineSince.entries().map(([id, { wallMs }]) => [id, wallMs]),
+        ),
+      },
+      operation: { kind: 'remove-brokers', brokerIds: overdue },
+      hold,
+    }
+  }
+
+  #findFailedDisks(model: ClusterModel, hasFailedBrokers: boolean): Finding | undefined {
+    const { clock, config } = this.#options
+    const failed = model.brokers
+      .map(({ id, directories }) => ({
+        id,
+        paths: directories.filter((it) => !it.isOnline).map((it) => it.path),
+      }))
+      .filter(({ paths }) => paths.length > 0)
+    if (failed.length === 0) return undefined
+    const track = this.tracks.DISK_FAILURE
+    const known = track.key === undefined ? undefined : track.recent.at(-1)?.failedDisksByTimeMs
+    const times = failed.map(
+      ({ id, paths }) =>
+        [
+          id,
+          Object.fromEntries(paths.map((path) => [path, known?.[id]?.[path] ?? clock.wallMs()])),
+        ] as const,
+    )
+    const key = failed.map(({ id, paths }) => `${paths.join(', ')} on broker ${id}`).join('; ')
+    let hold: Finding['hold']
+    // The fix would also replace the replicas of an offline broker, without the wait that applies to it.
+    if (hasFailedBrokers) hold = ['CHECK_WITH_DELAY', 'Self-healing waits for the offline brokers.']
+    else if (model.partitions.every((it) => it.offlineReplicas.length === 0))
+      hold = ['IGNORED', 'No replica is offline.']
+    else if (
+      failed.length > config.failedBrokersMax ||
+      (failed.length > 1 && failed.length / model.brokers.length > config.failedShareMax)
+    ) {
+      hold = [
+        'IGNORED',
+        `Disks of ${failed.length} of ${model.brokers.length} brokers are too many for self-healing.`,
+      ]
+    }
+    return {
+      type: 'DISK_FAILURE',
+      key,
+      problem: `Failed log directories: ${key}.`,
+      details: { failedDisksByTimeMs: Object.fromEntries(times) },
+      operation: { kind: 'fix-offline-replicas' },
+      hold,
+    }
+  }
+
+  async #findViolations(model: ClusterModel): Promise<Finding | undefined> {
+    const { config, planner, signal } = this.#options
+    const operation = { kind: 'rebalance' } as const
+    const goals =
+      config.detectionGoals ??
+      planner.defaultGoals(model, operation).filter((goal) => usualDetectionGoals.includes(goal))
+    const results = checkGoals(
+      model,
+      goals,
+      widen(planner.thresholds(model), config.thresholdMultiplier),
+    )
+    this.balancedness = balancedness(results)
+    const violated = results.filter(({ violation }) => violation !== undefined)
+    if (violated.length === 0) return undefined
+    let met: readonly GoalName[] = []
+    let obstacle = 'No proposal meets these goals.'
+    try {
+      const { proposal } = await planner.plan(model, this.#orderFor(operation), signal)
+      met = proposal.goals
+        .filter(({ violation }) => violation === undefined)
+        .map(({ goal }) => goal)
+    } catch (error) {
+      const known = explainError(error)
+      if (known === undefined) throw error
+      obstacle = known.message
+    }
+    const names = violated.map(({ goal }) => goal)
+    const fixable = names.filter((goal) => met.includes(goal))
+    return {
+      type: 'GOAL_VIOLATION',
+      key: names.join(),
+      problem: violated.map(({ goal, violation }) => `${goal}: ${violation}`).join(' '),
+      details: {
+        fixableViolatedGoals: fixable,
+        unfixableViolatedGoals: names.filter((goal) => !met.includes(goal)),
+      },
+      operation,
+      hold: fixable.length === 0 ? ['IGNORED', obstacle] : undefined,
+    }
+  }
+
+  #orderFor(operation: Operation): PlanOrder {
+    const { excludesDemoted, excludesRemoved, healingGoals } = this.#options.config
+    return {
+      // The fix reads the cluster again, and a broker may have come back or failed by then.
+      operationFor({ brokers, partitions }) {
+        const offline = new Set(brokers.filter(({ isOnline }) => !isOnline).map(({ id }) => id))
+        const hasChanged =
+          operation.kind === 'remove-brokers'
+            ? operation.brokerIds.some((id) => !offline.has(id))
+            : partitions.some(({ replicas }) => replicas.some((id) => offline.has(id)))
+        if (hasChanged)
+          throw new BalancerError('busy', 'A broker has started or stopped meanwhile.')
+        return operation
+      },
+      goals: healingGoals,
+      skipsHardGoalCheck: true,
+      excludesDemoted,
+      excludesRemoved,
+    }
+  }
+
+  async #handle(type: HealedType, finding: Finding | undefined): Promise<void> {
+    const { clock, config, logger } = this.#options
+    const track = this.tracks[type]
+    if (finding === undefined) {
+      Object.assign(track, { key: undefined, attempts: 0, retryAtMs: 0 })
+      return
+    }
+    if (track.key !== finding.key) {
+      const nowMs = clock.wallMs()
+      track.key = finding.key
+      track.count++
+      const anomalyId = this.#options.createId()
+      track.recent.push({
+        anomalyId,
+        detectionMs: nowMs,
+        statusUpdateMs: nowMs,
+        status: 'DETECTED',
+        description: finding.problem,
+        ...finding.details,
+      })
+      if (track.recent.length > config.recentMax) track.recent.shift()
+      logger.log('info', `anomaly detected: ${finding.problem}`, { type })
+    }
+    const decision = await this.#heal(track, finding)
+    if (decision === undefined) return
+    const [status, sentence] = decision
+    const last = track.recent.pop()!
+    const statusUpdateMs = status === last.status ? last.statusUpdateMs : clock.wallMs()
+    track.recent.push({
+      ...last,
+      ...finding.details,
+      status,
+      statusUpdateMs,
+      description: `${finding.problem} ${sentence}`,
+    })
+  }
+
+  /** Resolves with the anomaly's new status, or undefined if the result of the last attempt still stands. */
+  async #heal(
+    track: AnomalyTrack,
+    { type, hold, operation, problem }: Finding,
+  ): Promise<Finding['hold']> {
+    const { clock, config, logger } = this.#options
+    const { detectionMs, status } = track.recent.at(-1)!
+    const isWaiting = this.#options.isBusy() || clock.monotonicMs() < track.retryAtMs
+    if (
+      status.startsWith('FIX_') &&
+      (isWaiting || (status === 'FIX_STARTED' && hold?.[0] === 'IGNORED'))
+    )
+      return undefined
+    if (!this.healed.has(type)) return ['IGNORED', 'Self-healing is off.']
+    if (hold !== undefined) return hold
+    if (isWaiting)
+      return ['CHECK_WITH_DELAY', 'Self-healing waits because of an earlier execution.']
+    let result: Finding['hold'] = ['FIX_STARTED', 'Self-healing has started.']
+    try {
+      await this.#options.fix(this.#orderFor(operation), `Self-healing for ${type}: ${problem}`)
+      this.fixes.started++
+      this.fixes.delayMs += clock.wallMs() - detectionMs
+    } catch (error) {
+      const known = explainError(error)
+      if (known === undefined) throw error
+      if (known.kind === 'busy') return ['CHECK_WITH_DELAY', known.message]
+      this.fixes.failed++
+      logger.log('warn', `self-healing cannot start: ${known.message}`, { type })
+      result = ['FIX_FAILED_TO_START', known.message]
+    }
+    // An anomaly that outlasts its fix is retried ever more rarely.
+    track.retryAtMs =
+      clock.monotonicMs() + Math.min(config.goalIntervalMs * 2 ** ++track.attempts, RETRY_MS_MAX)
+    return result
+  }
+}
+
+function widen(thresholds: Thresholds, multiplier: number): Thresholds {
+  const balance = Object.entries(thresholds.balance).map(([name, ratio]) => [
+    name,
+    ratio * multiplier,
+  ])
+  return { ...thresholds, balance: Object.fromEntries(balance) as Thresholds['balance'] }
+}

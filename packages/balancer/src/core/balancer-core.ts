@@ -1,0 +1,212 @@
+import { type Clock, isoTime, type Logger, type Random, sleep } from '@samsa/base'
+import { Admin } from '@samsa/client'
+import { LoadMonitor } from '@samsa/reassignment'
+import type { ServiceContext } from '@samsa/service'
+import { BalancerError, explainError } from '../balancer-error.ts'
+import type { BalancerConfig } from '../config/balancer-config.ts'
+import { AnomalyDetector } from './anomaly-detector.ts'
+import { Executor } from './executor.ts'
+import { History } from './history.ts'
+import { Planner, type PlanOrder } from './planner.ts'
+import { Sampler } from './sampler.ts'
+import { SharedState } from './shared-state.ts'
+
+/** The time between two checks for an execution to resume, and before a failed sample is retried. */
+const RETRY_MS = 1000
+/** A stop waits this long for the execution's current step. Kubernetes allows 30 seconds in all. */
+const STOP_MS_MAX = 10_000
+const STATE_MS_MAX = 3000
+const OPERATION_MS_MAX = 30_000
+
+/** The parts of the balancer and their periodic work, without HTTP. */
+export class BalancerCore {
+  readonly config: BalancerConfig
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly admin: Admin
+  readonly state: SharedState
+  readonly history: History
+  readonly sampler: Sampler
+  readonly planner: Planner
+  readonly executor: Executor
+  readonly detector: AnomalyDetector
+  readonly #random: Random
+  readonly #stopping = new AbortController()
+
+  constructor(context: ServiceContext, config: BalancerConfig) {
+    const {
+      doors: { clock, random },
+      logger,
+    } = context
+    const { signal } = this
+    const kafka = {
+      ...context.kafka.admin,
+      operationMsMax: context.kafka.admin.operationMsMax ?? OPERATION_MS_MAX,
+    }
+    this.config = config
+    this.clock = clock
+    this.logger = logger
+    this.#random = random
+    const admin = (this.admin = new Admin(kafka))
+    const state = (this.state = new SharedState(context, admin, config.executor))
+    const history = (this.history = new History(state, clock, config))
+    const { capacities, windowMs } = config
+    this.sampler = new Sampler(
+      new LoadMonitor({ admin, clock, capacities, windowMs }),
+      clock,
+      logger,
+    )
+    this.planner = new Planner(config.goals, history, clock)
+    const { leaseMs } = config.executor
+    this.executor = new Executor({
+      state,
+      history,
+      clock,
+      kafka,
+      logger,
+      signal,
+      leaseMs,
+      holderId: this.createId(),
+    })
+    this.detector = new AnomalyDetector({
+      config: config.anomalies,
+      clock,
+      logger,
+      signal,
+      planner: this.planner,
+      createId: () => this.createId(),
+      isBusy: () => this.executor.ongoing !== undefined,
+      fix: (order, reason) => this.#fix(order, reason),
+    })
+  }
+
+  /** Aborted once the balancer stops. */
+  get signal(): AbortSignal {
+    return this.#stopping.signal
+  }
+
+  start(): void {
+    void this.#repeat(async () => {
+      await this.sampler.sample(this.signal)
+      return this.sampler.problem === undefined ? this.config.sampleIntervalMs : RETRY_MS
+    })
+    void this.#repeat(() => this.#followState())
+    void this.#repeat(() => this.#detectAnomalies())
+  }
+
+  /** Gives the topic a moment to be read after the start. Dry runs work without it. */
+  async waitForState(): Promise<void> {
+    const untilMs = this.clock.monotonicMs() + STATE_MS_MAX
+    const { signal, state } = this
+    while (
+      !state.wasRead &&
+      state.problem === undefined &&
+      !signal.aborted &&
+      this.clock.monotonicMs() < untilMs
+    ) {
+      await sleep(this.clock, 20, signal)
+    }
+  }
+
+  /** Returns a random UUID in Java's text form, which Cruise Control's clients expect of a task's ID. */
+  createId(): string {
+    const hex = Array.from(this.#random.bytes(16), (byte) =>
+      byte.toString(16).padStart(2, '0'),
+    ).join('')
+    return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-a$4-')
+  }
+
+  /** Adds the client and the time. Strimzi's operator reads an execution's start from this text. */
+  stampReason(reason: string, client: string): string {
+    return `${reason} (Client: ${client}, Date: ${isoTime(this.clock.wallMs()).slice(0, 19)}Z)`
+  }
+
+  /** Leaves an execution in progress to the next balancer, and logs whether there is one. */
+  async stop(): Promise<void> {
+    this.#stopping.abort(new BalancerError('notReady', 'The balancer is stopping. Retry later.'))
+    const wasExecuting = this.executor.run?.execution !== undefined
+    this.admin.close()
+    const waited = new AbortController()
+    await Promise.race([this.executor.ended, sleep(this.clock, STOP_MS_MAX, waited.signal)])
+    waited.abort()
+    this.state.close()
+    const { unfinished } = this.history
+    if (unfinished === undefined || !wasExecuting)
+      return this.logger.log('info', 'no execution is in progress on this balancer')
+    this.logger.log(
+      'warn',
+      'the execution is unfinished: its moves in flight and its throttles stay until a balancer starts and resumes it',
+      { task: unfinished.id },
+    )
+  }
+
+  /** `work` resolves with the delay before its next run. */
+  async #repeat(work: () => Promise<number>): Promise<void> {
+    while (!this.signal.aborted) {
+      const delayMs = await work().catch((error: unknown) => {
+        if (!this.signal.aborted) this.logger.log('error', 'a periodic task failed', { error })
+        return this.config.sampleIntervalMs
+      })
+      await sleep(this.clock, delayMs, this.signal)
+    }
+  }
+
+  async #followState(): Promise<number> {
+    const hadProblem = this.state.problem !== undefined
+    try {
+      await this.state.open()
+    } catch (error) {
+      if (!(error instanceof BalancerError)) throw error
+      if (!hadProblem && !this.signal.aborted) this.logger.log('warn', error.message)
+      return 5 * RETRY_MS
+    }
+    if (!this.signal.aborted) this.executor.resume()
+    return RETRY_MS
+  }
+
+  async #detectAnomalies(): Promise<number> {
+    // The first sample is the sampler's, and a check right after it would only delay the first proposal.
+    if (this.sampler.state.samples === 0) return RETRY_MS
+    try {
+      await this.detector.check(await this.sampler.model())
+    } catch (error) {
+      // The sampler logs that the cluster is unreachable.
+      if (explainError(error) === undefined) throw error
+      this.detector.forgetOfflineBrokers()
+    }
+    return this.config.anomalies.checkIntervalMs
+  }
+
+  #fix(order: PlanOrder, reason: string): Promise<void> {
+    const client = 'self-healing'
+    return this.executor.execute({
+      origin: {
+        id: this.createId(),
+        endpoint: client,
+        requestKey: '',
+        url: reason,
+        client,
+        startMs: this.clock.wallMs(),
+      },
+      reason: this.stampReason(reason, client),
+      isSelfHealing: true,
+      stopsOngoing: false,
+      options: this.config.executor.options,
+      prepare: async (signal) => {
+        const {
+          proposal: { moves, cost },
+          request,
+          shortfall,
+        } = await this.planner.plan(await this.sampler.model(), order, signal)
+        if (moves.length === 0) throw new BalancerError('other', shortfall ?? 'No move helps.')
+        const body = `${moves.length} partitions move, with ${cost.bytes} bytes.`
+        return {
+          moves,
+          shortfall,
+          operation: request.operation,
+          response: { status: 200, isJson: false, body },
+        }
+      },
+    })
+  }
+}

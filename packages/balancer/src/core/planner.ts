@@ -1,0 +1,190 @@
+import { type Clock, partitionNameOf } from '@samsa/base'
+import {
+  applyMoves,
+  brokerLoads,
+  type ClusterModel,
+  type GoalName,
+  goalsFor,
+  isHardGoal,
+  type Operation,
+  type Proposal,
+  type ProposalRequest,
+  propose,
+  rackGoalFor,
+  type Thresholds,
+} from '@samsa/reassignment'
+import { BalancerError } from '../balancer-error.ts'
+import type { GoalConfig } from '../config/balancer-config.ts'
+import type { TopicFilter } from '../pattern.ts'
+import type { History } from './history.ts'
+import { Timings } from './timings.ts'
+
+/** What a request or a fix asks of the planner, before the cluster is known. */
+export interface PlanOrder {
+  operationFor(model: ClusterModel): Operation
+  readonly goals?: readonly GoalName[] | undefined
+  readonly skipsHardGoalCheck?: boolean
+  readonly skipsRackCheck?: boolean
+  readonly isExcludedTopic?: TopicFilter | undefined
+  readonly excludesRemoved?: boolean
+  readonly excludesDemoted?: boolean
+  /** If not empty, only these brokers get new replicas. */
+  readonly destinations?: readonly number[]
+  /** A demotion leaves under-replicated partitions alone. */
+  readonly skipsUnderReplicated?: boolean
+  /** A demotion leaves the order of followers alone. */
+  readonly keepsFollowers?: boolean
+}
+
+export interface Plan {
+  readonly model: ClusterModel
+  readonly request: ProposalRequest
+  readonly proposal: Proposal
+  /** A sentence about what the operation requires but the proposal cannot do. */
+  readonly shortfall: string | undefined
+  readonly durationMs: number
+}
+
+/** Planning lets the event loop serve requests after this time. */
+const SLICE_MS = 10
+const rackGoals: readonly GoalName[] = ['RackAwareGoal', 'RackAwareDistributionGoal']
+
+export function topicsOf(
+  model: ClusterModel,
+  filter: TopicFilter | undefined,
+): ReadonlySet<string> {
+  if (filter === undefined) return new Set()
+  return new Set(new Set(model.partitions.map(({ topic }) => topic)).values().filter(filter))
+}
+
+/** Computes proposals with the configured goals. */
+export class Planner {
+  readonly timings: Timings = new Timings()
+  readonly #config: GoalConfig
+  readonly #history: Pick<History, 'recentBrokers'>
+  readonly #clock: Clock
+
+  constructor(config: GoalConfig, history: Pick<History, 'recentBrokers'>, clock: Clock) {
+    this.#config = config
+    this.#history = history
+    this.#clock = clock
+  }
+
+  defaultGoals(model: ClusterModel, operation: Operation): readonly GoalName[] {
+    const { allowed, defaults, intraBroker } = this.#config
+    if (operation.kind === 'rebalance-disks') return intraBroker
+    const usual = goalsFor(model, operation)
+    if (operation.kind === 'remove-disks' || operation.kind === 'demote-brokers') return usual
+    return defaults ?? usual.filter((goal) => allowed.includes(goal))
+  }
+
+  thresholds(model: ClusterModel): Thresholds {
+    const { thresholds, needsMinLeaders } = this.#config
+    return { ...thresholds, topicsWithMinLeaders: topicsOf(model, needsMinLeaders) }
+  }
+
+  /** Rejects with `BalancerError`, `ProposalError` or the signal's reason. */
+  async plan(model: ClusterModel, order: PlanOrder, signal: AbortSignal): Promise<Plan> {
+    const clock = this.#clock
+    const request = this.#buildRequest(model, order)
+    const startMs = clock.monotonicMs()
+    const steps = propose(model, request)
+    let sliceMs = startMs
+    let step = steps.next()
+    while (step.done !== true) {
+      if (clock.monotonicMs() - sliceMs >= SLICE_MS) {
+        await new Promise<void>((resolve) => clock.afterIo(resolve))
+        signal.throwIfAborted()
+        sliceMs = clock.monotonicMs()
+      }
+      step = steps.next()
+    }
+    const durationMs = clock.monotonicMs() - startMs
+    this.timings.add(durationMs)
+    const proposal =
+      request.operation.kind === 'demote-brokers'
+        ? limitDemotion(model, step.value, order)
+        : step.value
+    const { leaderless } = proposal
+    const shortfall =
+      leaderless.length === 0
+        ? undefined
+        : `Partitions without a leader cannot move: ${leaderless.slice(0, 3).map(partitionNameOf).join(', ')} (${leaderless.length} in all).`
+    return { model, request, proposal, shortfall, durationMs }
+  }
+
+  #buildRequest(model: ClusterModel, order: PlanOrder): ProposalRequest {
+    const { destinations = [] } = order
+    const operation = order.operationFor(model)
+    const all = model.brokers.map(({ id }) => id)
+    const named = 'brokerIds' in operation ? operation.brokerIds : []
+    const withDisks = 'directories' in operation ? (operation.directories ?? []) : []
+    const unknown = [
+      ...named,
+      ...destinations,
+      ...withDisks.map(({ brokerId }) => brokerId),
+    ].filter((id) => !all.includes(id))
+    // Strimzi's operator searches for these words.
+    if (unknown.length > 0)
+      throw new BalancerError('invalid', `Broker [${unknown.join(', ')}] does not exist.`)
+    const wanted = operation.kind === 'add-brokers' ? named : destinations
+    const recent = (kind: 'removed' | 'demoted', applies = false): readonly number[] =>
+      applies
+        ? this.#history.recentBrokers(kind).filter((id) => all.includes(id) && !wanted.includes(id))
+        : []
+    const goals = order.goals ?? this.defaultGoals(model, operation)
+    if (order.goals !== undefined && order.skipsHardGoalCheck !== true)
+      this.#checkHardGoals(model, operation, goals)
+    const relaxed = goals.map((goal) =>
+      goal === 'RackAwareGoal' && order.skipsRackCheck ? rackGoalFor(model, operation) : goal,
+    )
+    return {
+      operation,
+      goals: [...new Set(relaxed)],
+      thresholds: this.thresholds(model),
+      excludedTopics: topicsOf(model, order.isExcludedTopic ?? this.#config.isExcludedTopic),
+      excludedForReplicas:
+        destinations.length > 0
+          ? all.filter((id) => !destinations.includes(id))
+          : recent('removed', order.excludesRemoved),
+      excludedForLeadership: recent('demoted', order.excludesDemoted),
+    }
+  }
+
+  #checkHardGoals(model: ClusterModel, operation: Operation, goals: readonly GoalName[]): void {
+    if (operation.kind === 'rebalance-disks' || goals.join() === 'PreferredLeaderElectionGoal')
+      return
+    const { hard, needsMinLeaders } = this.#config
+    const isImplied = (goal: GoalName): boolean =>
+      (goal === 'MinTopicLeadersPerBrokerGoal' && needsMinLeaders === undefined) ||
+      (rackGoals.includes(goal) && rackGoals.some((other) => goals.includes(other)))
+    const required =
+      hard ??
+      this.defaultGoals(model, operation).filter((goal) => isHardGoal(goal) && !isImplied(goal))
+    const missing = required.filter((goal) => !goals.includes(goal))
+    if (missing.length === 0) return
+    throw new BalancerError(
+      'invalid',
+      `Missing hard goals [${missing.join(', ')}]. Add them to goals, or set skip_hard_goal_check=true.`,
+    )
+  }
+}
+
+function limitDemotion(model: ClusterModel, proposal: Proposal, order: PlanOrder): Proposal {
+  const underReplicated = new Set(
+    model.partitions
+      .filter(({ isr, replicas }) => isr.length < replicas.length)
+      .map(partitionNameOf),
+  )
+  const moves = proposal.moves.filter(({ from, fromLeader, replicas: [leader], ...partition }) => {
+    if (order.keepsFollowers && leader === fromLeader && leader === from[0]) return false
+    return !(order.skipsUnderReplicated && underReplicated.has(partitionNameOf(partition)))
+  })
+  const leaderMoves = moves.filter(({ fromLeader, replicas }) => replicas[0] !== fromLeader).length
+  return {
+    ...proposal,
+    moves,
+    cost: { ...proposal.cost, leaderMoves },
+    after: brokerLoads(applyMoves(model, moves)),
+  }
+}

@@ -1,0 +1,142 @@
+import { type Admin, type ConsumedRecord, ensureCompactedTopic, TopicStore } from '@samsa/client'
+import type { ServiceContext } from '@samsa/service'
+import { BalancerError, messageOf } from '../balancer-error.ts'
+import type { ExecutorConfig } from '../config/balancer-config.ts'
+
+export interface StateEntry<Value> {
+  readonly value: Value
+  /** When this process read the entry, by the monotonic clock. */
+  readonly readAtMs: number
+}
+
+/** Small segments let compaction remove the records of finished executions. */
+const SEGMENT_BYTES = 16 * 1024 * 1024
+
+/** JSON values by key in a compacted topic of one partition, which all balancers of a cluster read. */
+export class SharedState {
+  /** Why the topic cannot be used at present. */
+  problem: string | undefined = undefined
+  readonly #context: Pick<ServiceContext, 'doors' | 'kafka'>
+  readonly #admin: Admin
+  readonly #config: ExecutorConfig
+  #entries = new Map<string, StateEntry<unknown>>()
+  #store: TopicStore | undefined
+  #opening: Promise<TopicStore> | undefined
+  #wasRead = false
+  #isClosed = false
+
+  constructor(
+    context: Pick<ServiceContext, 'doors' | 'kafka'>,
+    admin: Admin,
+    config: ExecutorConfig,
+  ) {
+    this.#context = context
+    this.#admin = admin
+    this.#config = config
+  }
+
+  /** False until the topic has been read once, when every key seems absent. */
+  get wasRead(): boolean {
+    return this.#wasRead
+  }
+
+  /** Returns the entries whose keys start with `prefix`, by the rest of the key. */
+  list<Value>(prefix: string): ReadonlyMap<string, StateEntry<Value>> {
+    return new Map(
+      this.#entries
+        .entries()
+        .filter(([key]) => key.startsWith(prefix))
+        .map(([key, entry]) => [key.slice(prefix.length), entry as StateEntry<Value>]),
+    )
+  }
+
+  /** Creates and reads the topic, unless that is done. Rejects with `BalancerError`, like the other methods. */
+  async open(): Promise<void> {
+    await this.#use(() => Promise.resolve())
+  }
+
+  async readToEnd(): Promise<void> {
+    await this.#use((store) => store.readToEnd())
+  }
+
+  /** Resolves once the values and all earlier ones are read back. Null deletes a key. */
+  async write(values: Iterable<readonly [key: string, value: unknown]>): Promise<void> {
+    const records = [...values].map(([key, value]) => ({
+      key,
+      value: value === null ? null : JSON.stringify(value),
+    }))
+    if (records.length > 0) await this.#use((store) => store.write(records))
+  }
+
+  /** Gives up the pending writes. The next use reads the topic again, and creates it if it was deleted. */
+  reset(): void {
+    this.#store?.close()
+    this.#store = undefined
+    this.#opening = undefined
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.reset()
+  }
+
+  async #use(action: (store: TopicStore) => Promise<void>): Promise<void> {
+    const opening = (this.#opening ??= this.#load())
+    try {
+      await action(await opening)
+      this.problem = undefined
+    } catch (error) {
+      if (opening === this.#opening) this.reset()
+      this.problem = `Executions need the topic ${this.#config.topic}: ${messageOf(error)}`
+      throw new BalancerError('other', this.problem)
+    }
+  }
+
+  async #load(): Promise<TopicStore> {
+    const { topic, replicationFactor } = this.#config
+    const { brokers } = await this.#admin.describeCluster({ includesFenced: true })
+    const factor = Math.min(replicationFactor, brokers.length)
+    const partitions = await ensureCompactedTopic(this.#admin, {
+      name: topic,
+      partitions: 1,
+      replicationFactor: factor,
+      // Self-healing must be able to write while a broker is down.
+      configs: {
+        'min.insync.replicas': String(Math.max(1, factor - 1)),
+        'segment.bytes': String(SEGMENT_BYTES),
+      },
+    })
+    if (partitions !== 1) throw new Error(`it has ${partitions} partitions, but must have one.`)
+    if (this.#isClosed) throw new Error('the balancer is stopping.')
+    const { admin, producer, consumer } = this.#context.kafka
+    const entries = new Map<string, StateEntry<unknown>>()
+    const store: TopicStore = new TopicStore({
+      topic,
+      admin,
+      consumer,
+      producer: { ...producer, allowsTopicCreation: false },
+      replay: (records) => records.forEach((record) => this.#replay(entries, record)),
+      onError: () => void (store === this.#store && this.reset()),
+    })
+    this.#store?.close()
+    this.#store = store
+    await store.start()
+    this.#entries = entries
+    this.#wasRead = true
+    return store
+  }
+
+  #replay(entries: Map<string, StateEntry<unknown>>, record: ConsumedRecord): void {
+    const decoder = new TextDecoder()
+    const key = decoder.decode(record.key ?? undefined)
+    if (record.value === null) return void entries.delete(key)
+    try {
+      const value: unknown = JSON.parse(decoder.decode(record.value))
+      if (value !== null)
+        entries.set(key, { value, readAtMs: this.#context.doors.clock.monotonicMs() })
+    } catch (error) {
+      // Another program's record is no part of the state.
+      if (!(error instanceof SyntaxError)) throw error
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** The entry point of `balancer.cjs`. */
+export { runCommandLine } from './commands.ts'
