@@ -6,14 +6,14 @@ import { silentLogger } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { Admin, RejectedError, valueOf } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
+import { readModel } from '@samsa/reassignment'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Failures } from '../src/admin/failures.ts'
 import { parseAddresses } from '../src/broker-options.ts'
 import { findCommand } from '../src/command-tree.ts'
 import { explainOldNode, planChanges } from '../src/commands/cluster-levels.ts'
 import { DevCluster } from '../src/dev-cluster.ts'
-import { waitForNewReplicas } from '../src/moves/wait-for-new-replicas.ts'
-import { planRound } from '../src/moves/plan-round.ts'
+import { planRound } from '../src/moves/change-brokers.ts'
 import { type CommandResult, run } from './support/run.ts'
 import { shapeFaults } from './support/shape-faults.ts'
 
@@ -137,12 +137,15 @@ test('partition reassign runs its own plan from a file, and changes the replicat
 })
 
 test('partition reassign lists and cancels only the selected reassignments', async () => {
-  // A throttle of 1 byte per second keeps the reassignment in progress.
-  const ctrlC = Promise.withResolvers<void>()
-  const words = 'partition reassign orders --replicas 1,3 --throttle 1'.split(' ')
+  // A rate of 0 keeps the reassignment in progress.
+  const rate = 'follower.replication.throttled.rate'
+  const replicas = 'follower.replication.throttled.replicas'
+  await admin.alterConfigs([
+    { type: 'broker', name: '3', set: { [rate]: '0' } },
+    { type: 'topic', name: 'orders', set: { [replicas]: '*' } },
+  ])
   await settled()
-  const running = run(words, environment, undefined, [], ctrlC.promise)
-  await expect.poll(() => admin.listPartitionReassignments()).toHaveLength(1)
+  await admin.alterPartitionReassignments([{ topic: 'orders', partition: 0, replicas: [1, 3] }])
   const moving = { partitions: [{ topic: 'orders', replicas: [1, 3], copiedBytes: 0 }] }
   expect(await json('partition reassign --list')).toMatchObject(moving)
   expect(await json('partition reassign --all -p 1 --cancel')).toMatchObject({ partitions: [] })
@@ -150,10 +153,11 @@ test('partition reassign lists and cancels only the selected reassignments', asy
   expect((await samsa('partition reassign orders --cancel')).stdout).toBe(
     'Cancelled 1 reassignment.\n',
   )
-  ctrlC.resolve()
-  expect((await running).code).toBe(1)
   await expect.poll(() => replicasOf('orders')).toEqual([[1, 2]])
-  await expect.poll(() => throttlesOf('topic', 'orders')).toEqual([])
+  await admin.alterConfigs([
+    { type: 'broker', name: '3', remove: [rate] },
+    { type: 'topic', name: 'orders', remove: [replicas] },
+  ])
 })
 
 test('partition elect makes the preferred replica the leader, and --dry-run shows each log end', async () => {
@@ -189,25 +193,35 @@ test('broker empty fails without reassigning anything if too few brokers would r
   expect([code, await admin.listPartitionReassignments()]).toEqual([1, []])
 })
 
-test('a reassignment that another client cancelled is a failure, unless its topic was deleted', async () => {
-  await admin.createTopic({ name: 'stays', assignment: [[1]] })
-  await settled()
-  const move = { topic: 'stays', partition: 0, from: [1], replicas: [2] }
-  await expect(waitForNewReplicas(admin, [move], 0)).rejects.toThrow(
-    'such as stays-0, was cancelled',
-  )
-  await waitForNewReplicas(admin, [{ ...move, topic: 'deleted' }], 0)
+test('an unregistered broker counts as empty, not unknown, once its replicas are reassigned', async () => {
+  const change = { kind: 'remove-brokers', brokerIds: [9] } as const
+  const model = await readModel(admin)
+  expect(planRound(model, [], change, new Set(['orders-0']), new Failures())).toEqual([])
 })
 
-test('an unregistered broker counts as empty, not unknown, once its replicas are reassigned', async () => {
-  const change = { leaving: [9], joining: [] }
-  expect((await planRound(admin, change, new Set(['orders-0']), new Failures())).moves).toEqual([])
+test('balance moves nothing without confirmation, and evens out the brokers with it', async () => {
+  await admin.createTopic({ name: 'lopsided', assignment: Array.from({ length: 6 }, () => [1]) })
+  const line = 'balance --goals ReplicaDistribution --exclude orders|wide'
+  const unconfirmed = await samsa(line)
+  expect(unconfirmed.stdout).toMatch(/^Now\n.*^After\n.*^Goals to be met: even replicas\.$/ms)
+  expect([unconfirmed.code, unconfirmed.stderr]).toEqual([1, expect.stringContaining('Use --yes')])
+  expect(await replicasOf('lopsided')).toEqual([[1], [1], [1], [1], [1], [1]])
+  const { moves } = (await json(`${line} --yes`)) as { moves: { topic: string; state: string }[] }
+  expect(new Set(moves.map(({ topic, state }) => `${topic} ${state}`))).toEqual(
+    new Set(['lopsided done']),
+  )
+  expect((await samsa(line)).stdout).toMatch(/^BROKER.*\n(\d.*\n){3}\nThe cluster is balanced\.\n$/)
+  await admin.deleteTopic('lopsided')
 })
 
 test.for([
   ['broker empty 9', 1, 'broker 9 does not exist. Online brokers: 1, 2, 3.'],
   ['broker fill 9', 1, 'broker 9 is offline.'],
   ['broker fill four', 2, '"four" is not a valid node ID'],
+  ['balance --goals RackAwereGoal', 2, 'Did you mean RackAwareGoal?'],
+  ['balance --disks --replace-offline', 2, '--disks cannot be used with --replace-offline'],
+  ['balance --empty-log-dir /mnt/disk2', 2, 'expects a broker ID and a path'],
+  ['partition reassign wide --replication-factor 4', 1, 'needs 4 online brokers'],
   ['broker unregister 1', 1, 'run "samsa broker empty 1" first.'],
   ['controller add 4 localhost:9093', 2, 'is not a valid listener'],
   ['controller remove 3', 1, 'samsa cluster upgrade --feature kraft.version=1'],

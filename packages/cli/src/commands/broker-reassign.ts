@@ -1,5 +1,3 @@
-import { partitionNameOf } from '@samsa/base'
-import type { Admin } from '@samsa/client'
 import { confirmationOptions } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
 import { parseNodeId } from '../admin/node-id.ts'
@@ -9,11 +7,14 @@ import { command, ExitCode, type Command, type CommandInput } from '../frame/com
 import { type ValuesOf, words } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { list, number, object, string } from '../frame/shape.ts'
-import type { Terminal } from '../frame/terminal.ts'
-import { amountText, planText, THROTTLE_NOTE, throttleOption } from '../moves/presentation.ts'
-import { waitForNewReplicas } from '../moves/wait-for-new-replicas.ts'
-import { Reassigner, type SizedReassignment } from '../moves/reassigner.ts'
-import { type BrokerChange, planRound } from '../moves/plan-round.ts'
+import type { BrokerChange } from '../moves/change-brokers.ts'
+import {
+  amountText,
+  planText,
+  THROTTLE_NOTE,
+  throttleOption,
+  toReassignment,
+} from '../moves/presentation.ts'
 
 const json = list(
   'partitions that were reassigned, or would be with --dry-run',
@@ -44,7 +45,7 @@ export const brokerFillCommand: Command = command({
   notes: NOTES,
   examples: [{ line: 'samsa broker fill 4 5 --throttle 50000000' }],
   json,
-  run: (given) => run(given, { leaving: [], joining: given.words.ids.map(parseNodeId) }),
+  run: (given) => run(given, { kind: 'add-brokers', brokerIds: given.words.ids.map(parseNodeId) }),
 })
 
 export const brokerEmptyCommand: Command = command({
@@ -55,7 +56,8 @@ export const brokerEmptyCommand: Command = command({
 Only topics that this user may describe are reassigned. New topics may be placed on the broker until it is stopped.`,
   examples: [{ line: 'samsa broker empty 3 --dry-run' }, { line: 'samsa broker empty 3' }],
   json,
-  run: (given) => run(given, { leaving: given.words.ids.map(parseNodeId), joining: [] }),
+  run: (given) =>
+    run(given, { kind: 'remove-brokers', brokerIds: given.words.ids.map(parseNodeId) }),
 })
 
 async function run(
@@ -65,12 +67,9 @@ async function run(
   const failures = new Failures()
   const isDryRun = options['dry-run']
   const moves = await withAdmin(terminal, options, async (admin) => {
-    if (isDryRun) return (await planRound(admin, change, new Set(), failures)).moves
-    const context = { terminal, failures, bytesPerSecond: options.throttle }
-    const ended = await reassign(admin, change, context)
-    if (ended.length > 0 && failures.count === 0)
-      await waitForNewReplicas(admin, ended, options.timeout)
-    return ended
+    const { changeBrokers } = await import('../moves/change-brokers.ts')
+    const limits = { isDryRun, throttle: options.throttle }
+    return (await changeBrokers({ admin, terminal, failures }, change, limits)).map(toReassignment)
   })
   await show(terminal, options.output, json, moves, () => {
     if (moves.length === 0) return failures.count === 0 ? 'Nothing to move.\n' : ''
@@ -80,34 +79,4 @@ async function run(
   })
   failures.throwAny()
   return ExitCode.done
-}
-
-interface ReassignmentContext {
-  readonly terminal: Terminal
-  readonly failures: Failures
-  readonly bytesPerSecond: number | undefined
-}
-
-/**
- * Plans and runs the reassignments. When emptying brokers, plans again after each round, because topics may have
- * been created in the meantime.
- */
-async function reassign(
-  admin: Admin,
-  change: BrokerChange,
-  context: ReassignmentContext,
-): Promise<SizedReassignment[]> {
-  const { terminal, failures } = context
-  const moved: SizedReassignment[] = []
-  const tried = new Set<string>()
-  do {
-    const { moves, brokerIds } = await planRound(admin, change, tried, failures)
-    if (moves.length === 0) break
-    terminal.printMessage(`Moving ${amountText(moves)}.`)
-    for (const planned of moves) tried.add(partitionNameOf(planned))
-    for (const ended of await new Reassigner({ admin, brokerIds, ...context }, moves).run()) {
-      moved.push(ended)
-    }
-  } while (change.leaving.length > 0 && failures.count === 0)
-  return moved
 }

@@ -1,5 +1,7 @@
+import { createHash } from 'node:crypto'
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
-import type { Admin, PartitionAssignment, ReplicaMove } from '@samsa/client'
+import type { Admin, ReplicaMove } from '@samsa/client'
+import type { Move } from '@samsa/reassignment'
 import { choosePartitions } from '../admin/choose-partitions.ts'
 import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
 import { failedWith, Failures } from '../admin/failures.ts'
@@ -15,18 +17,31 @@ import { table } from '../frame/table.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { formatCount, formatSize } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { planDirectoryMoves, runDirectoryMoves } from '../moves/directory-moves.ts'
+import { planDirectoryMoves, toDirectoryMoves } from '../moves/directory-moves.ts'
+import type { Job } from '../moves/file-store.ts'
 import {
   type MeasuredReassignment,
   measureReassignments,
   planTargets,
   requireOnline,
+  toMoves,
 } from '../moves/plan-targets.ts'
-import { amountText, planText, THROTTLE_NOTE, throttleOption } from '../moves/presentation.ts'
-import { type ClusterPlacement, onlineBrokerIds, readPlacement } from '../moves/read-placement.ts'
+import {
+  amountText,
+  bytesToCopy,
+  executionOptions,
+  planText,
+  THROTTLE_NOTE,
+  throttleOption,
+  toReassignment,
+} from '../moves/presentation.ts'
+import {
+  type ClusterPlacement,
+  onlineBrokerIds,
+  type PartitionAssignment,
+  readPlacement,
+} from '../moves/read-placement.ts'
 import { type PlanFile, readPlan } from '../moves/read-plan.ts'
-import { bytesToCopy, Reassigner } from '../moves/reassigner.ts'
-import { waitForNewReplicas } from '../moves/wait-for-new-replicas.ts'
 import { partitionList } from '../records/partition-list.ts'
 
 const json = object('', {
@@ -94,7 +109,11 @@ const declared = {
     about: 'select only these partitions, such as 0 or 0,2',
   }),
   'replication-factor': integer(
-    { value: 'N', about: 'with --brokers, the new number of replicas', without: 'unchanged' },
+    {
+      value: 'N',
+      about: 'the new number of replicas, on any brokers or on those of --brokers',
+      without: 'unchanged',
+    },
     1,
     32_767,
   ),
@@ -126,11 +145,10 @@ again to continue.
 
 ${THROTTLE_NOTE}
 
-Moves between log directories (log_dirs in the file) run last. --throttle, --list, --cancel and Ctrl-C do not affect
-them.`,
+Moves between log directories (log_dirs in the file) run last. --list and --cancel do not affect them.`,
   examples: [
     { line: 'samsa partition reassign orders --brokers 1,2,4 --dry-run' },
-    { line: 'samsa partition reassign orders --brokers 1,2,3 --replication-factor 3' },
+    { line: 'samsa partition reassign orders --replication-factor 3' },
     { line: 'samsa partition reassign orders --partition 0 --replicas 4,1' },
     { line: 'samsa partition reassign --from-file plan.json --throttle 50000000' },
     { line: 'samsa partition reassign --list' },
@@ -162,8 +180,12 @@ function parseBrokerIds(given: string, label: string): readonly number[] {
 
 function validateOptions(topics: readonly string[], options: Context['options']): void {
   const names = Object.keys(actions) as (keyof typeof actions)[]
-  if (names.filter((name) => options[name] !== undefined && options[name] !== false).length !== 1)
-    throw new UsageError(`specify exactly one of ${names.map((name) => `--${name}`).join(', ')}.`)
+  const factor = options['replication-factor']
+  const chosen = names.filter((name) => options[name] !== undefined && options[name] !== false)
+  if (chosen.length > 1 || (chosen.length === 0 && factor === undefined)) {
+    const listed = names.map((name) => `--${name}`).join(', ')
+    throw new UsageError(`specify exactly one of ${listed}, or only --replication-factor.`)
+  }
   const hasTopics = topics.length > 0
   if (options['from-file'] !== undefined) {
     if (hasTopics || options.all || options.partition.length > 0)
@@ -171,8 +193,7 @@ function validateOptions(topics: readonly string[], options: Context['options'])
   } else if (options.all === hasTopics && (hasTopics || !options.list)) {
     throw new UsageError('specify either topic names or --all.')
   }
-  const factor = options['replication-factor']
-  if (factor !== undefined && factor > (options.brokers?.length ?? 0))
+  if (factor !== undefined && chosen.length > 0 && factor > (options.brokers?.length ?? 0))
     throw new UsageError(`--replication-factor ${factor} needs --brokers with at least that many.`)
   if (options.throttle !== undefined && (options.list || options.cancel))
     throw new UsageError('--throttle cannot be used with --list or --cancel.')
@@ -193,18 +214,35 @@ async function chooseTargets(
   context: Context,
   placement: ClusterPlacement,
 ): Promise<readonly PartitionAssignment[]> {
-  const { replicas, brokers: ids = [], 'replication-factor': factor } = context.options
+  const { admin, options, failures } = context
+  const { replicas, brokers: ids, 'replication-factor': factor } = options
   const selected = placement.assignments.filter(await readSelection(context))
   if (replicas !== undefined) return selected.map((it) => ({ ...it, replicas }))
-  requireOnline(onlineBrokerIds(placement), ids, context.failures)
-  context.failures.throwAny()
-  const { spreadReplicas } = await import('../moves/spread-replicas.ts')
+  requireOnline(onlineBrokerIds(placement), ids ?? [], failures)
+  failures.throwAny()
+  const { resizeReplicas, spreadReplicas } = await import('../moves/spread-replicas.ts')
+  if (ids === undefined) return resizeReplicas(admin, selected, factor!)
   const brokers = placement.brokers.filter(({ nodeId }) => ids.includes(nodeId))
   return spreadReplicas(selected, brokers, factor)
 }
 
+function jobOf({ topics, options }: Context, file: PlanFile | undefined): Job {
+  const { all, regex, partition, brokers, replicas, 'replication-factor': factor } = options
+  const request = JSON.stringify([all, regex, partition, brokers, replicas, factor, file])
+  return {
+    command: ['samsa partition reassign', ...topics].join(' '),
+    digest: createHash('sha256').update(request).digest('hex'),
+  }
+}
+
 async function reassign(context: Context, file: PlanFile | undefined): Promise<Result> {
   const { admin, terminal, options, failures } = context
+  const { doneMoves, MoveRunner } = await import('../moves/move-runner.ts')
+  const runner = await MoveRunner.open(context)
+  const job = jobOf(context, file)
+  const limits = executionOptions(options.throttle)
+  const resumed = doneMoves(await runner.resumeSame(options['dry-run'] ? undefined : job, limits))
+  if (failures.count > 0) return toResult(resumed)
   const placement = await readPlacement(admin)
   const targets = file?.assignments ?? (await chooseTargets(context, placement))
   const moves = planTargets(placement, targets, failures)
@@ -215,22 +253,28 @@ async function reassign(context: Context, file: PlanFile | undefined): Promise<R
   if (options['dry-run']) return { partitions: planned, directoryMoves }
   await confirmFewerReplicas(context, planned)
   if (planned.length > 0) terminal.printMessage(`Moving ${amountText(planned)}.`)
-  const reassignerOptions = {
-    admin,
-    terminal,
-    failures,
-    brokerIds: onlineBrokerIds(placement),
-    bytesPerSecond: options.throttle,
-    allowsReplicationFactorChange:
-      options.brokers === undefined || options['replication-factor'] !== undefined,
-  }
-  const ended = await new Reassigner(reassignerOptions, planned).run()
-  const partitions = ended.map((move) => ({ ...move, copiedBytes: bytesToCopy([move]) }))
-  if (failures.count > 0) return { partitions, directoryMoves: [] }
-  if (ended.length > 0) await waitForNewReplicas(admin, ended, options.timeout)
-  if (directoryMoves.length === 0) return { partitions, directoryMoves }
+  const allowsReplicationFactorChange =
+    options.brokers === undefined || options['replication-factor'] !== undefined
+  const results = await runner.run(job, toMoves(placement, planned), {
+    ...limits,
+    allowsReplicationFactorChange,
+  })
+  const ended = [...resumed, ...doneMoves(results)]
+  if (failures.count > 0 || directoryMoves.length === 0) return toResult(ended)
   terminal.printMessage(`Moving ${directoryAmountText(directoryMoves)}.`)
-  return { partitions, directoryMoves: await runDirectoryMoves(admin, directoryMoves, failures) }
+  const between = await toDirectoryMoves(admin, directoryMoves, targets, failures)
+  return toResult([...ended, ...doneMoves(await runner.run(job, between, limits))])
+}
+
+function toResult(done: readonly Move[]): Result {
+  return {
+    partitions: done
+      .filter(({ directories }) => directories.length === 0)
+      .map((move) => ({ ...toReassignment(move), copiedBytes: bytesToCopy([move]) })),
+    directoryMoves: done.flatMap(({ topic, partition, directories }) =>
+      directories.map(({ brokerId, to }) => ({ topic, partition, brokerId, path: to })),
+    ),
+  }
 }
 
 async function confirmFewerReplicas(
@@ -249,6 +293,8 @@ async function confirmFewerReplicas(
 async function listOrCancel(context: Context): Promise<readonly MeasuredReassignment[]> {
   const { admin, terminal, options, failures } = context
   const isSelected = await readSelection(context)
+  const { MoveRunner } = await import('../moves/move-runner.ts')
+  await (await MoveRunner.open(context)).resumeSame(undefined, {})
   const placement = await readPlacement(admin)
   const moves = await measureReassignments(
     admin,

@@ -33,6 +33,7 @@ export async function runEntry(
  * messages. Bytes are data and pass through unchanged.
  */
 function escapingControls(terminal: Terminal): Terminal {
+  const { showStatus } = terminal
   return {
     environment: terminal.environment,
     isInteractive: terminal.isInteractive,
@@ -43,6 +44,7 @@ function escapingControls(terminal: Terminal): Terminal {
     onStop: (stop) => terminal.onStop(stop),
     print: (data) => terminal.print(typeof data === 'string' ? escapeControls(data) : data),
     printMessage: (text) => terminal.printMessage(escapeControls(text)),
+    showStatus: showStatus && ((text) => showStatus(escapeUnprintable(text))),
     prompt: (question) => terminal.prompt(escapeUnprintable(question)),
   }
 }

@@ -25,6 +25,11 @@ export interface Terminal {
   printConfirmed?(data: Uint8Array): Promise<boolean>
   /** Writes a message to stderr and appends a newline. */
   printMessage(text: string): void
+  /**
+   * Shows a line on stderr that the next status or message replaces. An empty text removes it. Absent if stderr is not
+   * a terminal.
+   */
+  readonly showStatus?: ((text: string) => void) | undefined
   /** Returns stdin. Destroy it when no more input is needed, or it keeps the process alive. */
   input(): Input
   /** The terminal's width; undefined if stdout is not a terminal. */
@@ -49,6 +54,13 @@ export function processTerminal(): Terminal {
   const output = new Output()
   // Ignore a failed write to stderr, because there is nowhere to report it.
   stderr.on('error', () => {})
+  let hasStatus = false
+  const showStatus = (text: string): void => {
+    // A line that wraps could not be cleared.
+    if (hasStatus || text !== '')
+      stderr.write(`\r\u001B[K${text.slice(0, (stderr.columns || 80) - 1)}`)
+    hasStatus = text !== ''
+  }
   return {
     environment: process.env,
     get columns() {
@@ -57,7 +69,11 @@ export function processTerminal(): Terminal {
     isInteractive: stdin.isTTY,
     print: (data) => output.print(data),
     printConfirmed: (data) => output.printConfirmed(data),
-    printMessage: (line) => void stderr.write(`${line}\n`),
+    printMessage(line) {
+      showStatus('')
+      stderr.write(`${line}\n`)
+    },
+    showStatus: stderr.isTTY && process.env['TERM'] !== 'dumb' ? showStatus : undefined,
     input: () => stdin,
     onStop(stop) {
       const onSignal = (): void => {

@@ -1,10 +1,8 @@
-import { setTimeout } from 'node:timers/promises'
 import { partitionNameOf } from '@samsa/base'
 import type { Admin, LogDirectory, ReplicaMove } from '@samsa/client'
+import type { Move } from '@samsa/reassignment'
 import type { Failures } from '../admin/failures.ts'
-import { METADATA_LAG_MS_MAX } from '../admin/poll-until.ts'
-
-const POLL_MS = 100
+import { type PartitionAssignment, readPlacement } from './read-placement.ts'
 
 /**
  * Returns the moves between log directories whose replica is not in its target directory yet, or is being copied
@@ -20,7 +18,7 @@ export async function planDirectoryMoves(
     const directories = byBroker.get(move.brokerId)
     if (directories === undefined) return false
     const paths = directories.map(({ path }) => path)
-    if (paths.includes(move.path)) return stateOf(move, directories) !== 'done'
+    if (paths.includes(move.path)) return !isDone(move, directories)
     failures.add(
       `cannot move ${replicaText(move)}: the broker has no log directory ${move.path}. Its log directories: ${paths.join(', ')}.`,
     )
@@ -28,35 +26,35 @@ export async function planDirectoryMoves(
   })
 }
 
-/** Moves replicas between log directories, and resolves with the moves that finished. */
-export async function runDirectoryMoves(
+/** Converts moves between log directories for the executor, once the partitions have their target replicas. */
+export async function toDirectoryMoves(
   admin: Admin,
-  moves: readonly ReplicaMove[],
+  wanted: readonly ReplicaMove[],
+  assignments: readonly PartitionAssignment[],
   failures: Failures,
-): Promise<readonly ReplicaMove[]> {
-  const outcomes = await admin.alterReplicaLogDirs(moves)
-  const begun = moves.filter(
-    (move, index) =>
-      failures.take(`cannot move ${replicaText(move)}`, outcomes[index]!) !== undefined,
-  )
-  const finished: ReplicaMove[] = []
-  const activeAtMs = new Map(begun.map((move) => [move, performance.now()]))
-  while (activeAtMs.size > 0) {
-    const byBroker = await describeDirectories(admin, [...activeAtMs.keys()], failures)
-    for (const [move, atMs] of activeAtMs) {
-      const directories = byBroker.get(move.brokerId)
-      const state = directories && stateOf(move, directories)
-      if (state === 'copying') activeAtMs.set(move, performance.now())
-      // A copy may be invisible for a moment while the broker creates or renames its directory.
-      else if (state !== 'elsewhere' || performance.now() - atMs > METADATA_LAG_MS_MAX) {
-        activeAtMs.delete(move)
-        if (state === 'done') finished.push(move)
-        else failures.add(`the move of ${replicaText(move)} to ${move.path} did not finish.`)
-      }
+): Promise<readonly Move[]> {
+  const byBroker = await describeDirectories(admin, wanted, failures)
+  const byPartition = Map.groupBy(wanted, partitionNameOf)
+  const { leaders } = await readPlacement(admin)
+  return assignments.flatMap(({ topic, partition, replicas }) => {
+    const name = partitionNameOf({ topic, partition })
+    const located = (byPartition.get(name) ?? []).map((move) => {
+      const current = findCopies(move, byBroker.get(move.brokerId) ?? []).find((it) => !it.isFuture)
+      const directory = { brokerId: move.brokerId, from: current?.path ?? '', to: move.path }
+      return { directory, sizeBytes: current?.sizeBytes ?? 0 }
+    })
+    if (located.length === 0) return []
+    return {
+      topic,
+      partition,
+      from: replicas,
+      fromLeader: leaders.get(name) ?? -1,
+      replicas,
+      directories: located.map(({ directory }) => directory),
+      sizeBytes: Math.max(...located.map(({ sizeBytes }) => sizeBytes)),
+      reasons: [],
     }
-    if (activeAtMs.size > 0) await setTimeout(POLL_MS)
-  }
-  return finished
+  })
 }
 
 async function describeDirectories(
@@ -74,18 +72,20 @@ async function describeDirectories(
   )
 }
 
-function stateOf(
+function findCopies(
   move: ReplicaMove,
   directories: readonly LogDirectory[],
-): 'done' | 'copying' | 'elsewhere' {
-  const copies = directories.flatMap(({ path, replicas }) =>
+): readonly { path: string; isFuture: boolean; sizeBytes: number }[] {
+  return directories.flatMap(({ path, replicas }) =>
     replicas
       .filter(({ topic, partition }) => topic === move.topic && partition === move.partition)
-      .map(({ isFuture }) => ({ path, isFuture })),
+      .map(({ isFuture, sizeBytes }) => ({ path, isFuture, sizeBytes })),
   )
-  const target = copies.find(({ path }) => path === move.path)
-  if (target?.isFuture === true) return 'copying'
-  return target !== undefined && copies.length === 1 ? 'done' : 'elsewhere'
+}
+
+function isDone(move: ReplicaMove, directories: readonly LogDirectory[]): boolean {
+  const [copy, ...others] = findCopies(move, directories)
+  return copy?.path === move.path && !copy.isFuture && others.length === 0
 }
 
 function replicaText(move: ReplicaMove): string {

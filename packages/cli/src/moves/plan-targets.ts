@@ -1,9 +1,16 @@
 import { partitionNameOf } from '@samsa/base'
-import type { Admin, PartitionAssignment, PlannedReassignment } from '@samsa/client'
+import type { Admin } from '@samsa/client'
+import type { Move } from '@samsa/reassignment'
 import type { Failures } from '../admin/failures.ts'
-import { type ClusterPlacement, fetchReplicaSizes, onlineBrokerIds } from './read-placement.ts'
-import type { SizedReassignment } from './reassigner.ts'
-import { newReplicas } from './throttle-changes.ts'
+import type { SizedReassignment } from './presentation.ts'
+import {
+  type ClusterPlacement,
+  fetchReplicaSizes,
+  newReplicas,
+  onlineBrokerIds,
+  type PartitionAssignment,
+  type PlannedReassignment,
+} from './read-placement.ts'
 
 /**
  * Returns the reassignments that give partitions their target replicas, including those already in progress.
@@ -26,7 +33,7 @@ export function planTargets(
     }
     if (!moving.has(name) && from.join() === replicas.join()) return []
     const move = { topic, partition, from, replicas }
-    if (placement.leaderless.has(name) && newReplicas(move).length > 0) {
+    if (placement.leaders.get(name) === -1 && newReplicas(move).length > 0) {
       failures.add(
         `cannot reassign partition ${name}: it has no leader to copy from; see "samsa status".`,
       )
@@ -65,5 +72,27 @@ export async function measureReassignments(
     const sizeBytes = Math.max(...move.from.map((id) => sizeOf(move, id)))
     const copied = newReplicas(move).map((id) => Math.min(sizeOf(move, id), sizeBytes))
     return { ...move, sizeBytes, copiedBytes: copied.reduce((sum, bytes) => sum + bytes, 0) }
+  })
+}
+
+/** Converts reassignments for the executor, which redirects one in progress only if `from` is its target. */
+export function toMoves(
+  placement: ClusterPlacement,
+  planned: readonly SizedReassignment[],
+): readonly Move[] {
+  const targets = new Map(placement.inProgress.map((it) => [partitionNameOf(it), it.replicas]))
+  return planned.map(({ topic, partition, from, replicas, sizeBytes }) => {
+    const name = partitionNameOf({ topic, partition })
+    const target = targets.get(name)
+    return {
+      topic,
+      partition,
+      from: target === undefined || target.join() === replicas.join() ? from : target,
+      fromLeader: placement.leaders.get(name) ?? -1,
+      replicas,
+      directories: [],
+      sizeBytes,
+      reasons: [],
+    }
   })
 }

@@ -1,10 +1,18 @@
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
-import type {
-  Admin,
-  PartitionAssignment,
-  BrokerDescription,
-  PlannedReassignment,
-} from '@samsa/client'
+import type { Admin, BrokerDescription } from '@samsa/client'
+
+export interface PartitionAssignment extends TopicPartition {
+  /** Broker IDs, with the preferred leader first. */
+  readonly replicas: readonly number[]
+}
+
+export interface PlannedReassignment extends PartitionAssignment {
+  /** The replicas before the reassignment. */
+  readonly from: readonly number[]
+}
+
+export const newReplicas = ({ replicas, from }: PlannedReassignment): readonly number[] =>
+  replicas.filter((id) => !from.includes(id))
 
 /** The cluster's replica assignments as they will be once the reassignments in progress have finished. */
 export interface ClusterPlacement {
@@ -12,18 +20,13 @@ export interface ClusterPlacement {
   readonly brokers: readonly BrokerDescription[]
   readonly assignments: readonly PartitionAssignment[]
   readonly inProgress: readonly PlannedReassignment[]
-  /** Names of the partitions that have no leader. */
-  readonly leaderless: ReadonlySet<string>
+  /** Leader IDs by partition name; -1 if a partition has no leader. */
+  readonly leaders: ReadonlyMap<string, number>
 }
 
 export async function readPlacement(admin: Admin): Promise<ClusterPlacement> {
   const { brokers } = await admin.describeCluster({ includesFenced: true })
-  const inProgress = (await admin.listPartitionReassignments()).map((move) => ({
-    topic: move.topic,
-    partition: move.partition,
-    from: move.replicas.filter((id) => !move.addingReplicas.includes(id)),
-    replicas: move.replicas.filter((id) => !move.removingReplicas.includes(id)),
-  }))
+  const inProgress = await listInProgress(admin)
   const moving = new Map(inProgress.map((move) => [partitionNameOf(move), move]))
   const partitions = (await admin.listTopics()).flatMap(({ name, partitions: ofTopic }) =>
     ofTopic.map((partition) => ({ topic: name, ...partition })),
@@ -32,8 +35,17 @@ export async function readPlacement(admin: Admin): Promise<ClusterPlacement> {
     const { topic, partition, replicas } = moving.get(partitionNameOf(known)) ?? known
     return { topic, partition, replicas }
   })
-  const leaderless = new Set(partitions.filter(({ leaderId }) => leaderId < 0).map(partitionNameOf))
-  return { brokers, assignments, inProgress, leaderless }
+  const leaders = new Map(partitions.map((it) => [partitionNameOf(it), it.leaderId]))
+  return { brokers, assignments, inProgress, leaders }
+}
+
+export async function listInProgress(admin: Admin): Promise<readonly PlannedReassignment[]> {
+  return (await admin.listPartitionReassignments()).map((move) => ({
+    topic: move.topic,
+    partition: move.partition,
+    from: move.replicas.filter((id) => !move.addingReplicas.includes(id)),
+    replicas: move.replicas.filter((id) => !move.removingReplicas.includes(id)),
+  }))
 }
 
 /**
