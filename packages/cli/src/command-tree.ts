@@ -74,6 +74,28 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/partition-elect.ts')).partitionElectCommand,
   },
   {
+    words: ['balance'],
+    summary: 'show the load of each broker, and move partitions to even it out',
+    elsewhere: [
+      'rebalance',
+      'cluster balance',
+      'cluster rebalance',
+      'broker balance',
+      'partition balance',
+    ],
+    load: async () => (await import('./commands/balance.ts')).balanceCommand,
+  },
+  {
+    words: ['balance', 'resume'],
+    summary: 'finish the moves of a command that was killed',
+    load: async () => (await import('./commands/balance-recover.ts')).balanceResumeCommand,
+  },
+  {
+    words: ['balance', 'cancel'],
+    summary: 'cancel the moves of a command that was killed, and clear its throttles',
+    load: async () => (await import('./commands/balance-recover.ts')).balanceCancelCommand,
+  },
+  {
     words: ['group', 'list'],
     summary: 'list consumer groups with their lag',
     elsewhere: ['get group'],
@@ -262,6 +284,11 @@ export const commands: readonly CommandEntry[] = [
     summary: 'reassign all partitions of a broker, to decommission it',
     elsewhere: ['broker drain', 'broker decommission'],
     load: async () => (await import('./commands/broker-reassign.ts')).brokerEmptyCommand,
+  },
+  {
+    words: ['broker', 'demote'],
+    summary: 'move all leadership off a broker, without copying data',
+    load: async () => (await import('./commands/balance.ts')).brokerDemoteCommand,
   },
   {
     words: ['broker', 'unregister'],
