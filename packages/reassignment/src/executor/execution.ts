@@ -138,9 +138,11 @@ export class Execution {
   /** Observes the cluster once, settles finished moves and starts the next ones. Rejects with `ClientError`. */
   async step(): Promise<Progress> {
     if (this.#hasEnded) return this.progress
+    // A stop that arrives later waits for the next step, so that it is saved before anything is cancelled.
+    const stop = this.#stop
     await this.#saveChanges()
     const { tally } = this.#schedule
-    if (tally.unfinished > 0) await this.#advance()
+    if (tally.unfinished > 0) await this.#advance(stop)
     if (tally.unfinished === 0) await this.#finish()
     this.#stepError = undefined
     const { progress } = this
@@ -195,11 +197,10 @@ export class Execution {
     this.#pause.abort()
   }
 
-  async #advance(): Promise<void> {
+  async #advance(stop: StopMode | undefined): Promise<void> {
     const schedule = this.#schedule
     const observation = await this.#observer.begin()
     schedule.adopt(observation)
-    const stop = this.#stop
     if (stop !== undefined) schedule.skipQueued()
     let tasks: readonly Task[] = [...schedule.window]
     await this.#observer.extend(observation, tasks)

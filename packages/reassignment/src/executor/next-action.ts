@@ -2,7 +2,7 @@
  * Decides what to do next for one move, from the cluster's state alone. A move changes its replicas first, then its log
  * directories, and then its leader.
  */
-import { type PartitionDescription, type Reassignment, type ReplicaMove } from '@samsa/client'
+import type { PartitionDescription, Reassignment, ReplicaMove } from '@samsa/client'
 import type { DirectoryMove } from '../model/index.ts'
 import { isFinal } from './calls.ts'
 import { locationOf, type Observation, partitionOf } from './observation.ts'
@@ -224,7 +224,7 @@ function changeDirectories(task: Task, situation: Situation): Action | undefined
 
 function changeDirectory(
   task: Task,
-  { brokerId, to }: DirectoryMove,
+  { brokerId, from, to }: DirectoryMove,
   situation: Situation,
 ): Action | undefined {
   const { observation, settings, stop } = situation
@@ -248,11 +248,13 @@ function changeDirectory(
   const { path, future } = locationOf(observation, brokerId, task.name) ?? {}
   if (path === to && future === undefined) return undefined
   const replica = { topic: task.move.topic, partition: task.move.partition, brokerId }
-  if (future?.path === to) {
-    // A move to the replica's current directory makes the broker delete the copy.
-    const cancels = stop === 'cancel' && path !== undefined
-    return cancels ? { kind: 'cancel-copy', copies: [{ ...replica, path }] } : { kind: 'watch' }
+  // A move to the replica's current directory makes the broker delete the copy. If the copy has just finished, that
+  // request starts a move back instead, which is cancelled in turn.
+  const isOwnCopy = future?.path === to || (path === to && future?.path === from)
+  if (stop === 'cancel' && isOwnCopy && path !== undefined) {
+    return { kind: 'cancel-copy', copies: [{ ...replica, path }] }
   }
+  if (future?.path === to) return { kind: 'watch' }
   const isAccepted = task.copyingBrokers.includes(brokerId)
   if (future !== undefined && (isAccepted || !settings.redirects)) {
     return giveUpFor(
