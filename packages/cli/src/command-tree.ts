@@ -323,6 +323,13 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/exporter.ts')).exporterCommand,
   },
   {
+    words: ['balancer'],
+    summary: "run the balancer, with Cruise Control's REST API and self-healing",
+    elsewhere: ['cruise-control'],
+    script: 'balancer',
+    load: async () => (await import('./commands/balancer.ts')).balancerCommand,
+  },
+  {
     words: ['connect', 'start'],
     summary: 'run a Kafka Connect worker',
     elsewhere: ['connect-distributed', 'connect-standalone'],
