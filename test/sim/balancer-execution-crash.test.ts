@@ -132,7 +132,7 @@ test.for(faults)("after a %s at any point, only the administrator's throttles re
     ])
     const set = { 'leader.replication.throttled.rate': '777777' }
     valueOf((await admin.alterConfigs([{ type: 'broker', name: '', set }]))[0]!)
-    await cluster.until('the rate is set', async () => (await cluster.listThrottles()).length === 3)
+    await cluster.until('the rate is set', async () => (await cluster.listLeftovers()).length === 3)
     let interruptions = 0
     for (let at = isThorough ? 0 : 5; ; at += isThorough ? 1 : 19) {
       const moves = await planMoves(cluster)

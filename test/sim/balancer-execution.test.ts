@@ -261,12 +261,13 @@ const others: readonly Scenario[] = [
 ]
 
 const cases = selectCases(representative, others).flatMap(([name, nodes, story]) =>
-  selectCases([1], [2, 3]).map((seed) => ({ name: `${name} (seed ${seed})`, nodes, story, seed })),
+  selectCases([1], [2, 3]).map((seed) => [name, seed, nodes, story] as const),
 )
 
-for (const { name, nodes, story, seed } of cases) {
-  test(name, () => {
-    const cluster = new ExecutionWorld(nodes, seed)
-    return cluster.play(() => story(cluster))
+test.for(cases)('%s (seed %i)', ([, seed, nodes, story]) => {
+  const cluster = new ExecutionWorld(nodes, seed)
+  return cluster.play(async () => {
+    await story(cluster)
+    expect([...cluster.stored.keys()]).toEqual([])
   })
-}
+})

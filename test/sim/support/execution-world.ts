@@ -1,5 +1,5 @@
 import type { TopicPartition } from '@samsa/base'
-import { type ConfigResource, type PartitionDescription, Producer, valueOf } from '@samsa/client'
+import { type PartitionDescription, Producer, valueOf } from '@samsa/client'
 import {
   Execution,
   type ExecutionContext,
@@ -8,6 +8,7 @@ import {
   type ExecutionStore,
   type Move,
 } from '@samsa/reassignment'
+import { listThrottles } from '../../support/list-throttles.ts'
 import { ClusterWorld } from '../cluster/cluster-world.ts'
 
 export const WAIT_MS_MAX = 120_000
@@ -113,27 +114,11 @@ export class ExecutionWorld {
     )
   }
 
-  /** The throttle configs of the cluster, of some brokers and of all topics, as `resource key=value`. */
-  async listThrottles(brokerIds: readonly number[] = []): Promise<readonly string[]> {
-    const { admin } = this.world
-    const resources: ConfigResource[] = [
-      ...['', ...brokerIds].map((id) => ({ type: 'broker', name: `${id}` }) as const),
-      ...(await admin.listTopics()).map(({ name }) => ({ type: 'topic', name }) as const),
-    ]
-    return (await admin.describeConfigs(resources)).flatMap((outcome, index) =>
-      valueOf(outcome)
-        .filter(
-          ({ name, source }) => /throttled|dirs\.io/.test(name) && source.startsWith('DYNAMIC'),
-        )
-        .map(({ name, value }) => `${resources[index]!.name || 'cluster'} ${name}=${value}`),
-    )
-  }
-
   /** Everything that an execution could leave behind: throttles, reassignments and stored values. */
   async listLeftovers(brokerIds: readonly number[] = []): Promise<readonly string[]> {
     const reassignments = await this.world.admin.listPartitionReassignments()
     return [
-      ...(await this.listThrottles(brokerIds)),
+      ...(await listThrottles(this.world.admin, brokerIds)),
       ...reassignments.map(({ topic, partition }) => `reassignment ${topic}-${partition}`),
       ...this.stored.keys(),
     ]
