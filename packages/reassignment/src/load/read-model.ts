@@ -9,6 +9,15 @@ import type {
 } from '@samsa/client'
 import type { ClusterModel, ModelBroker, ModelDirectory, ModelPartition } from '../model/index.ts'
 
+export type ModelAdmin = Pick<
+  Admin,
+  | 'describeCluster'
+  | 'describeConfigs'
+  | 'describeLogDirs'
+  | 'listPartitionReassignments'
+  | 'listTopics'
+>
+
 /** The capacities that an administrator gives for a broker. Brokers themselves report only their disks. */
 export interface BrokerCapacity {
   readonly cpuCores?: number | undefined
@@ -39,12 +48,15 @@ interface ReplicaOnDisk {
 type ReplicasOnDisk = ReadonlyMap<string, ReadonlyMap<number, ReplicaOnDisk>>
 
 /** Reads the assignments and sizes of all topics that the client may describe. All traffic in the model is zero. */
-export async function readModel(admin: Admin, options: ModelOptions = {}): Promise<ClusterModel> {
+export async function readModel(
+  admin: ModelAdmin,
+  options: ModelOptions = {},
+): Promise<ClusterModel> {
   return (await readCluster(admin, options)).model
 }
 
 export async function readCluster(
-  admin: Admin,
+  admin: ModelAdmin,
   { capacities }: ModelOptions,
 ): Promise<ClusterReading> {
   const { brokers } = await admin.describeCluster({ includesFenced: true })
@@ -88,7 +100,7 @@ export async function readCluster(
 
 /** Leaves out brokers that do not respond, since the other replicas of their partitions give the sizes. */
 async function readDirectories(
-  admin: Admin,
+  admin: ModelAdmin,
   brokers: readonly BrokerDescription[],
 ): Promise<ReadonlyMap<number, readonly LogDirectory[]>> {
   const brokerIds = brokers.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId)
@@ -98,7 +110,7 @@ async function readDirectories(
 
 /** Assumes Kafka's defaults for a topic whose configs the client may not describe. */
 async function readTopicConfigs(
-  admin: Admin,
+  admin: ModelAdmin,
   topics: readonly TopicDescription[],
 ): Promise<readonly { minIsr: number; isCompacted: boolean }[]> {
   const keys = ['min.insync.replicas', 'cleanup.policy']
