@@ -16,6 +16,7 @@ import { listThrottles } from '../support/list-throttles.ts'
 const kit = process.env['SAMSA_PEERS_KIT'] || undefined
 const PARTITION_BYTES = 5_000_000
 const SLOW = { throttleBytesPerSecond: 1000 }
+const { clock } = createNodeDoors()
 const resources = new AsyncDisposableStack()
 let directory: string
 let client: ClusterClient
@@ -74,14 +75,15 @@ async function directoryMoveOf(partition: number): Promise<Move> {
 }
 
 function start(moves: readonly Move[], options: ExecutionOptions): Promise<Execution> {
-  return Execution.start({ admin: client.admin, clock: createNodeDoors().clock }, moves, options)
+  return Execution.start({ admin: client.admin, clock }, moves, options)
 }
 
 /** Steps until some bytes are copied, and for three more seconds, in which an unthrottled move would finish. */
 async function expectThrottled(execution: Execution): Promise<void> {
   await eventually('data is copied', async () => (await execution.step()).copiedBytes || undefined)
-  const signal = AbortSignal.timeout(3000)
-  await expect(execution.run({ signal })).rejects.toThrow('timeout')
+  const paused = new AbortController()
+  clock.setTimer(3000, () => paused.abort(new Error('still running')))
+  await expect(execution.run({ signal: paused.signal })).rejects.toThrow('still running')
   expect(execution.progress.counts.all.done).toBe(0)
 }
 
