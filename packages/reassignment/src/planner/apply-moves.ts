@@ -21,19 +21,21 @@ function applyMove(
 ): ModelPartition {
   const { replicas } = move
   const isNew = (id: number): boolean => !partition.replicas.includes(id)
-  const isr = replicas.filter((id) => isNew(id) || partition.isr.includes(id))
+  // A move ends with the election of its first replica, which must be in sync by then.
+  const movesOnlyDirectories =
+    move.directories.length > 0 && replicas.every((id, index) => id === partition.replicas[index])
+  const leader = movesOnlyDirectories ? partition.leader : replicas[0]!
+  const isr = replicas.filter((id) => id === leader || isNew(id) || partition.isr.includes(id))
   const directories = replicas.map((id) => {
     if (isNew(id)) return soleDirectoryOf(brokers.get(id))
     const to = move.directories.find(({ brokerId }) => brokerId === id)?.to
     return to ?? partition.directories[partition.replicas.indexOf(id)]
   })
-  // Only an in-sync replica can be elected.
-  const successor = replicas.includes(partition.leader) ? partition.leader : (isr[0] ?? -1)
   return {
     ...partition,
     replicas,
     directories,
-    leader: isr.includes(replicas[0]!) ? replicas[0]! : successor,
+    leader,
     isr,
     offlineReplicas: partition.offlineReplicas.filter((id) => replicas.includes(id)),
   }

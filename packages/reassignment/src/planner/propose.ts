@@ -1,69 +1,155 @@
+import type { TopicPartition } from '@samsa/base'
 import type {
   ClusterModel,
   GoalName,
   GoalResult,
   Move,
+  Operation,
   Proposal,
+  ProposalCost,
   ProposalRequest,
   Thresholds,
 } from '../model/index.ts'
 import { applyMoves } from './apply-moves.ts'
 import { brokerLoads } from './broker-loads.ts'
-import { defaultGoals, goalsFor, isHardGoal } from './goal-names.ts'
+import { demote } from './demote.ts'
+import { judgeDirectories, optimizeDirectories } from './directories.ts'
+import { goalsFor, intraBrokerGoals, isHardGoal } from './goal-names.ts'
+import {
+  judge,
+  optimize,
+  type Plan,
+  type Task,
+  type TurnObserver,
+  type Violations,
+} from './optimize.ts'
+import { buildScope, type Scope, withoutOperation } from './state/scope.ts'
+import { validateRequest } from './validate-request.ts'
 
+/**
+ * Computes the moves for a request. The result depends only on the arguments. The generator yields often, so that the
+ * caller can serve others in between or give up.
+ *
+ * @throws ProposalError if the request is invalid or a hard goal cannot be met.
+ */
+export function* propose(
+  model: ClusterModel,
+  request: ProposalRequest,
+  observe?: TurnObserver,
+): Generator<void, Proposal> {
+  const { operation } = request
+  // As in Cruise Control, a demotion has its own goal.
+  const requested = operation.kind === 'demote-brokers' ? undefined : request.goals
+  const goals = [...new Set(requested ?? goalsFor(model, operation))]
+  validateRequest(model, operation, goals)
+  const scope = buildScope(model, request, goals)
+  const before = yield* judgeAll(model, withoutOperation(scope), goals)
+  const plan = yield* planOperation(model, operation, {
+    kind: operation.kind,
+    scope,
+    goals,
+    observe,
+  })
+  const loadsBefore = brokerLoads(model)
+  yield
+  const cluster = applyMoves(model, plan.moves)
+  yield
+  return {
+    moves: plan.moves,
+    cost: costOf(plan.moves),
+    before: loadsBefore,
+    after: brokerLoads(cluster),
+    goals: toResults(goals, before, plan.violations),
+    leaderless: plan.leaderless.map(toTopicPartition),
+    stranded: plan.stranded.map(toTopicPartition),
+  }
+}
+
+export function proposeNow(
+  model: ClusterModel,
+  request: ProposalRequest,
+  observe?: TurnObserver,
+): Proposal {
+  return runToEnd(propose(model, request, observe))
+}
+
+/** Checks the cluster with its current leaders. The goals default to those of a rebalance. */
 export function checkGoals(
-  _model: ClusterModel,
-  goals: readonly GoalName[] = defaultGoals,
-  _thresholds?: Thresholds,
+  model: ClusterModel,
+  goals: readonly GoalName[] = goalsFor(model, { kind: 'rebalance' }),
+  thresholds?: Thresholds,
+): GoalResult[] {
+  const scope = buildScope(model, { operation: { kind: 'rebalance' }, thresholds }, goals)
+  const violations = runToEnd(judgeAll(model, withoutOperation(scope), goals))
+  return toResults(goals, violations, violations)
+}
+
+function* planOperation(
+  model: ClusterModel,
+  operation: Operation,
+  task: Task,
+): Generator<void, Plan> {
+  if (operation.kind === 'rebalance-disks') {
+    return yield* optimizeDirectories(
+      model,
+      { ...task, scope: { ...task.scope, freeGoals: 'all' } },
+      [],
+    )
+  }
+  if (operation.kind === 'remove-disks') {
+    return yield* optimizeDirectories(model, task, operation.directories)
+  }
+  if (operation.kind !== 'demote-brokers') return yield* optimize(model, task)
+  const plan = demote(model, task.scope, operation)
+  const cluster = applyMoves(model, plan.moves)
+  return { ...plan, violations: yield* judge(cluster, withoutOperation(task.scope), task.goals) }
+}
+
+function* judgeAll(
+  model: ClusterModel,
+  scope: Scope,
+  goals: readonly GoalName[],
+): Generator<void, Violations> {
+  const within = goals.filter((goal) => intraBrokerGoals.includes(goal))
+  const between = goals.filter((goal) => !intraBrokerGoals.includes(goal))
+  return new Map([
+    ...(between.length > 0 ? yield* judge(model, scope, between) : []),
+    ...(within.length > 0 ? yield* judgeDirectories(model, scope, within) : []),
+  ])
+}
+
+function toResults(
+  goals: readonly GoalName[],
+  before: Violations,
+  after: Violations,
 ): GoalResult[] {
   return goals.map((goal) => ({
     goal,
     isHard: isHardGoal(goal),
-    wasViolated: false,
-    violation: undefined,
+    wasViolated: before.get(goal) !== undefined,
+    violation: after.get(goal),
   }))
 }
 
-/** Evens out the number of replicas. */
-export function* propose(model: ClusterModel, request: ProposalRequest): Generator<void, Proposal> {
-  const { operation } = request
-  const leaving = operation.kind === 'remove-brokers' ? operation.brokerIds : []
-  const before = brokerLoads(model)
-  const counts = new Map(before.map(({ id, replicas }) => [id, replicas]))
-  const staying = model.brokers.filter((b) => b.isOnline && !leaving.includes(b.id))
-  const moves: Move[] = []
-  for (const { topic, partition, replicas: from, leader, sizeBytes } of model.partitions) {
-    const replicas = [...from]
-    for (const [index, id] of from.entries()) {
-      const [to] = staying
-        .map((broker) => broker.id)
-        .filter((other) => !replicas.includes(other))
-        .toSorted((one, other) => counts.get(one)! - counts.get(other)!)
-      if (to === undefined || leader < 0) continue
-      const isUneven = leaving.length === 0 && counts.get(id)! - counts.get(to)! > 1
-      if (!leaving.includes(id) && !isUneven) continue
-      replicas[index] = to
-      counts.set(id, counts.get(id)! - 1).set(to, counts.get(to)! + 1)
-    }
-    if (replicas.every((id) => from.includes(id))) continue
-    const move = { topic, partition, from, fromLeader: leader, replicas, sizeBytes }
-    moves.push({ ...move, directories: [], reasons: ['ReplicaDistributionGoal'] })
+function costOf(moves: readonly Move[]): ProposalCost {
+  const cost = { replicaMoves: 0, bytes: 0, directoryMoves: 0, directoryBytes: 0, leaderMoves: 0 }
+  for (const { from, replicas, directories, sizeBytes } of moves) {
+    const added = replicas.filter((id) => !from.includes(id)).length
+    cost.replicaMoves += added
+    cost.bytes += added * sizeBytes
+    cost.directoryMoves += directories.length
+    cost.directoryBytes += directories.length * sizeBytes
+    if (added === 0 && directories.length === 0 && replicas.length === from.length)
+      cost.leaderMoves++
   }
-  yield
-  const bytes = moves.reduce((sum, move) => sum + move.sizeBytes, 0)
-  return {
-    moves,
-    cost: { replicaMoves: moves.length, bytes, directoryMoves: 0, directoryBytes: 0, leaderMoves: 0 },
-    before,
-    after: brokerLoads(applyMoves(model, moves)),
-    goals: checkGoals(model, request.goals ?? goalsFor(model, operation)),
-    leaderless: [],
-    stranded: [],
-  }
+  return cost
 }
 
-export function proposeNow(model: ClusterModel, request: ProposalRequest): Proposal {
-  const steps = propose(model, request)
+function toTopicPartition({ topic, partition }: TopicPartition): TopicPartition {
+  return { topic, partition }
+}
+
+function runToEnd<T>(steps: Generator<void, T>): T {
   for (;;) {
     const step = steps.next()
     if (step.done === true) return step.value

@@ -1,0 +1,90 @@
+/** Goals that keep every broker near the mean. */
+import type { GoalName, Resource } from '../../model/index.ts'
+import type { Placement } from '../state/placement.ts'
+import { capacityOf, measure } from './quantities.ts'
+import { type Range, RangeGoal } from './range-goal.ts'
+
+/** Cruise Control uses this share of the allowed distance from the mean, so that a result stays balanced a while. */
+const BALANCE_MARGIN = 0.9
+
+export function countSharingBrokers(placement: Placement): number {
+  return placement.brokers.filter(({ isSharing }) => isSharing).length
+}
+
+/** Cruise Control's range for a count, which is rounded away from the mean. */
+export function countRange(mean: number, threshold: number): Range {
+  const margin = (threshold - 1) * BALANCE_MARGIN
+  const lower = Math.floor(mean * Math.max(0, 1 - margin))
+  return { lower, upper: Math.ceil(mean * (1 + margin)), target: mean }
+}
+
+/** Rounded towards the mean. With a mean of 1, `countRange` would be content with an empty broker. */
+export function narrowCountRange(mean: number, threshold: number): Range {
+  const margin = (threshold - 1) * BALANCE_MARGIN
+  return {
+    lower: Math.min(Math.ceil(mean * Math.max(0, 1 - margin)), Math.floor(mean)),
+    upper: Math.max(Math.floor(mean * (1 + margin)), Math.ceil(mean)),
+    target: mean,
+  }
+}
+
+export function countGoal(
+  placement: Placement,
+  name: GoalName,
+  counts: 'replicas' | 'leaders',
+  rangeOf: typeof countRange = countRange,
+): RangeGoal | undefined {
+  const quantity = measure(placement, counts)
+  const sharing = countSharingBrokers(placement)
+  if (quantity.total === 0 || sharing === 0) return undefined
+  const range = rangeOf(quantity.total / sharing, placement.scope.thresholds.balance[counts])
+  const ranges = placement.brokers.map(() => range)
+  return new RangeGoal(placement, { name, quantity, ranges, evennessWeight: 1 })
+}
+
+/** Evens out the used share of the capacity. If any capacity is unknown, all brokers count as equally large. */
+export function usageGoal(
+  placement: Placement,
+  name: GoalName,
+  resource: Resource,
+): RangeGoal | undefined {
+  const { brokers, scope } = placement
+  const { balance, lowUtilization, negligible } = scope.thresholds
+  const quantity = measure(placement, resource)
+  const capacities = brokers.map(({ model, isStaying }) =>
+    isStaying ? capacityOf(model, resource) : 0,
+  )
+  const isKnown = capacities.every((capacity) => Number.isFinite(capacity))
+  const sizes = isKnown ? capacities : brokers.map(() => 1)
+  const totalSize = sizes.reduce(
+    (sum, size, index) => sum + (brokers[index]!.isSharing ? size : 0),
+    0,
+  )
+  if (quantity.total === 0 || totalSize === 0) return undefined
+  const utilization = quantity.total / totalSize
+  const isLow = isKnown && utilization <= lowUtilization[resource]
+  const margin = (balance[resource] - 1) * BALANCE_MARGIN
+  const ranges = sizes.map((size) => {
+    const target = utilization * size
+    const distance = Math.max(target * margin, negligible[resource])
+    if (!isLow) return { lower: Math.max(0, target - distance), upper: target + distance, target }
+    const upper = Math.max(target + distance, size * lowUtilization[resource] * BALANCE_MARGIN)
+    return { lower: 0, upper, target }
+  })
+  return new RangeGoal(placement, { name, quantity, ranges, evennessWeight: 1 })
+}
+
+/** As in Cruise Control, this goal has neither a lower limit nor a margin, and ignores the brokers' sizes. */
+export function leaderBytesInGoal(placement: Placement, name: GoalName): RangeGoal | undefined {
+  const { balance, lowUtilization, negligible } = placement.scope.thresholds
+  const quantity = measure(placement, 'leaderBytesIn')
+  const sharing = countSharingBrokers(placement)
+  if (quantity.total === 0 || sharing === 0) return undefined
+  const target = quantity.total / sharing
+  const ranges = placement.brokers.map(({ model: { bytesInPerSecondMax: capacity } }) => {
+    const low = Number.isFinite(capacity) ? capacity * lowUtilization.bytesIn : 0
+    const upper = Math.max(target * balance.bytesIn, target + negligible.bytesIn, low)
+    return { lower: 0, upper, target }
+  })
+  return new RangeGoal(placement, { name, quantity, ranges, evennessWeight: 1 })
+}

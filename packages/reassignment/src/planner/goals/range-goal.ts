@@ -1,0 +1,252 @@
+import type { GoalName } from '../../model/index.ts'
+import { isHardGoal } from '../goal-names.ts'
+import type { Change } from '../state/change.ts'
+import type { Placement } from '../state/placement.ts'
+import { capitalized } from '../words.ts'
+import type { Goal } from './goal.ts'
+import type { Quantity } from './quantities.ts'
+
+export interface Range {
+  readonly lower: number
+  readonly upper: number
+  /** The ideal amount: the mean, or the limit of a goal that has only one. */
+  readonly target: number
+}
+
+export const unlimited: Range = { lower: 0, upper: Infinity, target: 0 }
+
+export interface RangeGoalOptions {
+  readonly name: GoalName
+  readonly quantity: Quantity
+  /** One for each broker or, if `isPerTopic`, for each topic. */
+  readonly ranges: readonly Range[]
+  readonly isPerTopic?: boolean
+  /** How much evenness within the range counts when another goal chooses between changes. */
+  readonly evennessWeight?: number
+  /** The brokers to which lower limits apply. Defaults to those that share the load. */
+  readonly hasLowerLimit?: (broker: number) => boolean
+  readonly obstacle?: string | undefined
+}
+
+/**
+ * Keeps a quantity within a range on every broker. A group is the whole cluster (group 0), or each topic.
+ *
+ * The penalty is the amount outside the range, at a rate that rises with every tenth of the target. Brokers that
+ * cannot reach the range are therefore still evened out roughly, while small shifts between them cost nothing and
+ * remain open to later goals.
+ */
+export class RangeGoal implements Goal {
+  readonly name: GoalName
+  readonly isHard: boolean
+  readonly quantity: Quantity
+  readonly isPerTopic: boolean
+  readonly groupCount: number
+  readonly evennessWeight: number
+  readonly #placement: Placement
+  readonly #obstacle: string | undefined
+  readonly #stride: number
+  readonly #loads: Float64Array
+  // By broker, or by topic.
+  readonly #lower: Float64Array
+  readonly #upper: Float64Array
+  readonly #target: Float64Array
+  readonly #step: Float64Array
+  // By broker.
+  readonly #hasLower: Uint8Array
+  readonly #hasUpper: Uint8Array
+  // The net effect of the change that was gathered last.
+  readonly #groups = new Int32Array(4)
+  readonly #brokers = new Int32Array(4)
+  readonly #amounts = new Float64Array(4)
+  #count = 0
+
+  constructor(placement: Placement, options: RangeGoalOptions) {
+    const { name, quantity, isPerTopic = false } = options
+    const { brokers, brokerOf, partitionOf, isLoad, topicOf } = placement
+    const { hasLowerLimit = (broker) => brokers[broker]!.isSharing } = options
+    const { grain } = quantity
+    this.name = name
+    this.isHard = isHardGoal(name)
+    this.quantity = quantity
+    this.isPerTopic = isPerTopic
+    this.groupCount = isPerTopic ? placement.topics.length : 1
+    this.evennessWeight = options.evennessWeight ?? 0
+    this.#placement = placement
+    this.#obstacle = options.obstacle
+    this.#stride = placement.nowhere + 1
+    const ranges = [...options.ranges, unlimited]
+    const floor = (amount: number): number => Math.floor(amount / grain) * grain
+    this.#lower = Float64Array.from(ranges, ({ lower }) => Math.ceil(lower / grain) * grain)
+    this.#upper = Float64Array.from(ranges, ({ upper }) => floor(upper))
+    this.#target = Float64Array.from(ranges, ({ target }) => target)
+    this.#step = Float64Array.from(ranges, ({ target }) => Math.max(floor(target / 10), grain))
+    this.#hasLower = new Uint8Array(this.#stride)
+    this.#hasUpper = new Uint8Array(this.#stride)
+    for (const [broker, { isStaying }] of brokers.entries()) {
+      this.#hasLower[broker] = hasLowerLimit(broker) ? 1 : 0
+      this.#hasUpper[broker] = isStaying ? 1 : 0
+    }
+    this.#loads = new Float64Array(this.groupCount * this.#stride)
+    for (let slot = 0; slot < brokerOf.length; slot++) {
+      const group = isPerTopic ? topicOf[partitionOf[slot]!]! : 0
+      this.#loads[group * this.#stride + brokerOf[slot]!]! += isLoad[slot]! * this.amountOf(slot)
+    }
+  }
+
+  amountOf(slot: number): number {
+    const partition = this.#placement.partitionOf[slot]!
+    const isLeader = this.#placement.leaderSlot[partition] === slot
+    const { perReplica, perLeader } = this.quantity
+    return perReplica[partition]! + (isLeader ? perLeader[partition]! : 0)
+  }
+
+  /** The distance from the range: positive above it, negative below it. */
+  excess(group: number, broker: number): number {
+    return this.#excessAt(group, broker, this.#load(group, broker))
+  }
+
+  /** The distance from the target. */
+  surplus(group: number, broker: number): number {
+    return this.#load(group, broker) - this.#target[this.isPerTopic ? group : broker]!
+  }
+
+  /** The distance from the target as a share of the target. */
+  relativeSurplus(broker: number): number {
+    const target = this.#target[broker]!
+    return target > 0 ? this.surplus(0, broker) / target : 0
+  }
+
+  /** Whether shifting a small enough amount between the brokers would lower the penalty. */
+  gainsFromShift(group: number, from: number, to: number): boolean {
+    const { grain } = this.quantity
+    return this.#penaltyRise(group, from, -grain) + this.#penaltyRise(group, to, grain) < 0
+  }
+
+  delta(change: Change): number {
+    this.#gather(change)
+    let sum = 0
+    for (let index = 0; index < this.#count; index++) sum += this.#gatheredRise(index)
+    return sum
+  }
+
+  allows(change: Change): boolean {
+    if (!this.isHard) return this.delta(change) <= 0
+    this.#gather(change)
+    for (let index = 0; index < this.#count; index++) {
+      if (this.#gatheredRise(index) > 0) return false
+    }
+    return true
+  }
+
+  /** The rise in variance, scaled so that a typical replica moved to a 50 % fuller broker gives about 1. */
+  unevenness(change: Change): number {
+    this.#gather(change)
+    const { typical } = this.quantity
+    let sum = 0
+    for (let index = 0; index < this.#count; index++) {
+      const group = this.#groups[index]!
+      const broker = this.#brokers[index]!
+      if (broker === this.#placement.nowhere) continue
+      const amount = this.#amounts[index]!
+      const target = Math.max(this.#target[this.isPerTopic ? group : broker]!, typical)
+      sum += (amount * (2 * this.surplus(group, broker) + amount)) / target
+    }
+    return (this.evennessWeight * sum) / typical
+  }
+
+  apply(change: Change): void {
+    this.#gather(change)
+    for (let index = 0; index < this.#count; index++) {
+      const cell = this.#groups[index]! * this.#stride + this.#brokers[index]!
+      this.#loads[cell]! += this.#amounts[index]!
+    }
+  }
+
+  /** The brokers that are outside the range, by group. Within a group the fullest is first. */
+  findOutliers(): Map<number, number[]> {
+    const outliers = new Map<number, number[]>()
+    for (let group = 0; group < this.groupCount; group++) {
+      const brokers: number[] = []
+      for (let broker = 0; broker < this.#placement.nowhere; broker++) {
+        if (this.excess(group, broker) !== 0) brokers.push(broker)
+      }
+      brokers.sort((one, other) => this.excess(group, other) - this.excess(group, one))
+      if (brokers.length > 0) outliers.set(group, brokers)
+    }
+    return outliers
+  }
+
+  violation(): string | undefined {
+    const all = [...this.findOutliers()].flatMap(([group, brokers]) =>
+      brokers.map((broker) => ({ group, broker, excess: this.excess(group, broker) })),
+    )
+    if (all.length === 0) return undefined
+    const { group, broker, excess } = all.reduce((worst, one) =>
+      Math.abs(one.excess) > Math.abs(worst.excess) ? one : worst,
+    )
+    const { scope, brokers, topics } = this.#placement
+    const { text } = this.quantity
+    const load = this.#load(group, broker)
+    const subject = capitalized(scope.nameOf(brokers[broker]!.model.id))
+    const topic = this.isPerTopic ? ` of topic ${topics[group]}` : ''
+    const limit = `${excess > 0 ? 'at most' : 'at least'} ${text(load - excess).split(' of ')[0]}`
+    const others = all.length > 1 ? ` (the worst of ${all.length} violations)` : ''
+    return `${subject} has ${text(load)}${topic} and should have ${limit}${others}.`
+  }
+
+  obstacle(): string | undefined {
+    return this.#obstacle
+  }
+
+  #load(group: number, broker: number): number {
+    return this.#loads[group * this.#stride + broker]!
+  }
+
+  #excessAt(group: number, broker: number, load: number): number {
+    const range = this.isPerTopic ? group : broker
+    if (load > this.#upper[range]!) return this.#hasUpper[broker] ? load - this.#upper[range]! : 0
+    if (load < this.#lower[range]!) return this.#hasLower[broker] ? load - this.#lower[range]! : 0
+    return 0
+  }
+
+  #penalty(group: number, broker: number, load: number): number {
+    const excess = Math.abs(this.#excessAt(group, broker, load))
+    if (excess === 0) return 0
+    const step = this.#step[this.isPerTopic ? group : broker]!
+    const steps = Math.floor(excess / step)
+    return (steps + 1) * (excess - (step * steps) / 2)
+  }
+
+  #penaltyRise(group: number, broker: number, amount: number): number {
+    const load = this.#load(group, broker)
+    return this.#penalty(group, broker, load + amount) - this.#penalty(group, broker, load)
+  }
+
+  #gatheredRise(index: number): number {
+    return this.#penaltyRise(this.#groups[index]!, this.#brokers[index]!, this.#amounts[index]!)
+  }
+
+  #gather(change: Change): void {
+    const { perReplica, perLeader } = this.quantity
+    this.#count = 0
+    for (let index = 0; index < change.length; index++) {
+      const { partition, from, to, replicas, leaders } = change.transfers[index]!
+      const amount = replicas * perReplica[partition]! + leaders * perLeader[partition]!
+      if (amount === 0) continue
+      const group = this.isPerTopic ? this.#placement.topicOf[partition]! : 0
+      this.#gatherOne(group, from, -amount)
+      this.#gatherOne(group, to, amount)
+    }
+  }
+
+  #gatherOne(group: number, broker: number, amount: number): void {
+    for (let index = 0; index < this.#count; index++) {
+      if (this.#brokers[index] !== broker || this.#groups[index] !== group) continue
+      this.#amounts[index]! += amount
+      return
+    }
+    this.#groups[this.#count] = group
+    this.#brokers[this.#count] = broker
+    this.#amounts[this.#count++] = amount
+  }
+}

@@ -1,0 +1,99 @@
+import type { RangeGoal } from '../goals/range-goal.ts'
+import { offerElectionPairs, offerElections } from './move-leadership.ts'
+import { offerChains, offerMoves, offerSwaps } from './move-replicas.ts'
+import type { Outlier, Tactic } from './outlier.ts'
+import { scatter } from './sample.ts'
+import type { Search } from './search.ts'
+
+/**
+ * The trials in which a tactic must find the next change, shared by all outliers. In a small cluster they cover every
+ * possibility. In a large one they limit the time spent on a goal that cannot be met.
+ */
+const TRIALS = 400_000
+const HARD_GOAL_FACTOR = 8
+const OUTLIER_TRIALS_MIN = 400
+const OUTLIER_TRIALS_MAX = 40_000
+
+/** Brings brokers into the goal's range, with the cheapest tactics first, until none finds a change. */
+export function* evenOut(search: Search, goal: RangeGoal): Generator<void> {
+  const tactics: Tactic[] = [
+    ...(goal.quantity.dependsOnLeaders ? [offerElections, offerElectionPairs] : []),
+    offerMoves,
+    offerSwaps,
+    ...(goal.isHard ? [offerChains] : []),
+  ]
+  const rankings = new Map<number, Int32Array>()
+  let failures = 0
+  for (let index = 0; failures < tactics.length;) {
+    const before = search.commits
+    const outliers = goal.findOutliers()
+    if (outliers.size === 0) return
+    const count = [...outliers.values()].reduce((sum, brokers) => sum + brokers.length, 0)
+    const share = (TRIALS * (goal.isHard ? HARD_GOAL_FACTOR : 1)) / count
+    const trials = Math.max(OUTLIER_TRIALS_MIN, Math.min(share, OUTLIER_TRIALS_MAX))
+    for (const [group, brokers] of outliers) {
+      if (!rankings.has(group)) rankings.set(group, rankPartitions(search, goal, group))
+      const slots = listSlots(search, rankings.get(group)!)
+      for (const broker of brokers) {
+        const isAbove = goal.excess(group, broker) > 0
+        const exhausted = new Set<number>()
+        const outlier = { search, goal, group, broker, isAbove, slots, exhausted, trialsEnd: 0 }
+        yield* applyTactic(tactics[index]!, outlier, trials)
+      }
+    }
+    if (search.commits > before) failures = 0
+    else {
+      failures++
+      index = (index + 1) % tactics.length
+    }
+  }
+}
+
+function* applyTactic(tactic: Tactic, outlier: Outlier, trials: number): Generator<void> {
+  const { search, goal, group, broker, isAbove } = outlier
+  do {
+    if (search.isPauseDue()) yield
+    const excess = goal.excess(group, broker)
+    if (isAbove ? excess <= 0 : excess >= 0) return
+    outlier.trialsEnd = search.trials + trials
+    tactic(outlier, excess)
+  } while (search.commit())
+}
+
+/** The group's partitions, from the least to the most effect per byte copied. Ties mix the topics. */
+function rankPartitions(search: Search, goal: RangeGoal, group: number): Int32Array {
+  const { firstPartition, sizeBytes } = search.placement
+  const { perReplica, perLeader } = goal.quantity
+  const start = goal.isPerTopic ? firstPartition[group]! : 0
+  const end = goal.isPerTopic ? firstPartition[group + 1]! : sizeBytes.length
+  const sizes = sizeBytes.subarray(start, end)
+  const overhead = sizes.reduce((sum, size) => sum + size, 0) / sizes.length / 10 + 1
+  // The numeric sort of a typed array is many times faster than a comparator. The key is the effect as a 32-bit
+  // float, whose bits sort like the number if it is positive, followed by the partition.
+  const effect = new Float32Array(1)
+  const effectBits = new Uint32Array(effect.buffer)
+  const keys = new BigUint64Array(sizes.length)
+  for (let partition = start; partition < end; partition++) {
+    const amount = Math.max(perReplica[partition]! + perLeader[partition]!, 0)
+    effect[0] = (amount / (sizeBytes[partition]! + overhead)) * (1 + scatter(partition) / 100)
+    keys[partition - start] = (BigInt(effectBits[0]!) << 32n) | BigInt(partition)
+  }
+  search.trials += sizes.length
+  return Int32Array.from(keys.sort(), (key) => Number(key & 0xffff_ffffn))
+}
+
+/** The partitions' slots by broker, in the same order, but with replicas that have moved already at the end. */
+function listSlots(search: Search, partitions: Int32Array): number[][] {
+  const { firstSlot, brokerOf, isCopy, brokers } = search.placement
+  const lists = brokers.map((): number[] => [])
+  const copies: number[] = []
+  for (const partition of partitions) {
+    for (let slot = firstSlot[partition]!; slot < firstSlot[partition + 1]!; slot++) {
+      if (isCopy[slot] === 1) copies.push(slot)
+      else lists[brokerOf[slot]!]!.push(slot)
+    }
+  }
+  for (const slot of copies) lists[brokerOf[slot]!]!.push(slot)
+  search.trials += partitions.length >> 1
+  return lists
+}

@@ -1,0 +1,67 @@
+/** Tactics that copy no data. */
+import { offerFromList, type Outlier } from './outlier.ts'
+import { sample } from './sample.ts'
+import type { Search } from './search.ts'
+
+export function offerElections(outlier: Outlier, excess: number): void {
+  const { search, broker, isAbove } = outlier
+  const offer = (candidate: number): void => {
+    search.change.clear().elect(candidate)
+    search.offer(excess)
+  }
+  offerFromList(search, outlier.slots[broker]!, (slot) => {
+    const before = search.found
+    forEachElection(search, slot, isAbove, offer)
+    return search.found > before
+  })
+}
+
+/**
+ * For an election that would overload the new leader's broker or drain the old one's: adds a second election that
+ * makes up for it. The two may be a swap, or a chain over three brokers.
+ */
+export function offerElectionPairs(outlier: Outlier, excess: number): void {
+  const { search, goal, broker, isAbove, slots } = outlier
+  const { placement, change } = search
+  const { brokerOf, leaderSlot, partitionOf, slotsOf } = placement
+  const budget = outlier.trialsEnd - search.trials
+  const firsts: number[] = []
+  for (const slot of slots[broker]!)
+    forEachElection(search, slot, isAbove, (one) => firsts.push(one))
+  const chosen = sample(firsts.reverse(), Math.ceil(Math.sqrt(budget) / 4))
+  const secondsMax = Math.ceil(budget / chosen.length / 2)
+  for (const first of chosen) {
+    const from = brokerOf[leaderSlot[partitionOf[first]!]!]!
+    const to = brokerOf[first]!
+    const offer = (second: number): void => {
+      if (partitionOf[second] === partitionOf[first] || search.hasEnough) return
+      change.clear().elect(first).elect(second)
+      search.offer(excess)
+    }
+    // An election that does not help by itself can only be continued within its group.
+    const seconds = goal.delta(change.clear().elect(first)) < 0 ? slotsOf : slots
+    for (const slot of sample(seconds[to]!, secondsMax)) forEachElection(search, slot, true, offer)
+    for (const slot of sample(seconds[from]!, secondsMax))
+      forEachElection(search, slot, false, offer)
+    if (search.hasEnough) return
+  }
+}
+
+/** Visits the replicas whose election takes leadership from the slot's broker or, if not `isAway`, gives it. */
+function forEachElection(
+  search: Search,
+  slot: number,
+  isAway: boolean,
+  visit: (candidate: number) => void,
+): void {
+  const { placement } = search
+  if (!isAway) {
+    if (search.mayElect(slot)) visit(slot)
+  } else if (placement.isLeader(slot)) {
+    const partition = placement.partitionOf[slot]!
+    const end = placement.firstSlot[partition + 1]!
+    for (let follower = placement.firstSlot[partition]!; follower < end; follower++) {
+      if (search.mayElect(follower)) visit(follower)
+    }
+  }
+}

@@ -1,0 +1,131 @@
+/** Tactics that move replicas between an outlier and the brokers at the other end of the scale. */
+import { offerFromList, type Outlier } from './outlier.ts'
+import { sample } from './sample.ts'
+
+/** Of the trials for one outlier, each partner gets this share for swaps. */
+const SWAP_PARTNERS = 4
+
+export function offerMoves(outlier: Outlier, excess: number): void {
+  const { search, goal, slots } = outlier
+  const { brokerOf } = search.placement
+  tryPartners(outlier, false, (from, to) => {
+    offerFromList(
+      search,
+      slots[from]!,
+      (slot) =>
+        brokerOf[slot] === from &&
+        search.mayMove(slot) &&
+        goal.amountOf(slot) > 0 &&
+        search.offerMove(slot, to, excess),
+    )
+  })
+}
+
+/** For brokers between which no single replica fits: one goes each way. */
+export function offerSwaps(outlier: Outlier, excess: number): void {
+  const { search, goal, slots } = outlier
+  const { placement, change } = search
+  const side = Math.ceil(Math.sqrt((outlier.trialsEnd - search.trials) / SWAP_PARTNERS))
+  tryPartners(outlier, false, (from, to) => {
+    const going = pickMovable(outlier, slots[from]!, from, to, side).filter(
+      (slot) => goal.amountOf(slot) > 0,
+    )
+    if (going.length === 0) return
+    const count = Math.ceil(side ** 2 / going.length)
+    const coming = pickMovable(outlier, placement.slotsOf[to]!, to, from, count)
+    // Both lists advance in every trial, so that the first acceptable swaps are not all of the same replica.
+    for (let shift = 0; shift < coming.length && search.found < 4 * search.choices; shift++) {
+      for (let index = 0; index < going.length; index++) {
+        change.clear().move(going[index]!, to)
+        change.move(coming[(index + shift) % coming.length]!, from)
+        search.offer(excess)
+      }
+    }
+  })
+}
+
+/** The last resort of a hard goal: a replica goes to a broker that passes another one on to make room. */
+export function offerChains(outlier: Outlier, excess: number): void {
+  const { search, slots } = outlier
+  const { placement, change } = search
+  const budget = (outlier.trialsEnd - search.trials) / SWAP_PARTNERS
+  const side = Math.ceil(Math.sqrt(budget / placement.nowhere))
+  tryPartners(outlier, true, (from, to) => {
+    for (const first of pickMovable(outlier, slots[from]!, from, to, side)) {
+      for (let third = 0; third < placement.nowhere && !search.hasEnough; third++) {
+        const [source, destination] = outlier.isAbove ? [to, third] : [third, from]
+        const all = placement.slotsOf[source]!
+        for (const second of pickMovable(outlier, all, source, destination, side)) {
+          if (placement.partitionOf[second] === placement.partitionOf[first]) continue
+          change.clear().move(first, to).move(second, destination)
+          search.offer(excess)
+        }
+      }
+    }
+  })
+}
+
+/** Up to `count` slots that may move. Half are replicas that have moved already, since those move again for free. */
+function pickMovable(
+  { search }: Outlier,
+  slots: readonly number[],
+  from: number,
+  to: number,
+  count: number,
+): number[] {
+  const { brokerOf, isCopy } = search.placement
+  const copies: number[] = []
+  const others: number[] = []
+  const candidates = sample(slots, 16 * count)
+  for (const slot of candidates) {
+    if (brokerOf[slot] !== from || !search.mayMoveTo(slot, to)) continue
+    if (isCopy[slot] === 1) copies.push(slot)
+    else others.push(slot)
+  }
+  search.trials += candidates.length >> 2
+  const free = sample(copies.reverse(), Math.max(count >> 1, count - others.length))
+  return [...free, ...sample(others.reverse(), count - free.length)]
+}
+
+/** Calls `offer` for one partner after another, until it finds something or the trials are used up. */
+function tryPartners(
+  outlier: Outlier,
+  isAnyPartner: boolean,
+  offer: (from: number, to: number) => void,
+): void {
+  const { search, broker, isAbove, exhausted } = outlier
+  while (search.trials < outlier.trialsEnd) {
+    // With as many racks as replicas, only the brokers of the same rack can help, however they rank.
+    const isInRack = exhausted.size % 2 === 1
+    const partner =
+      findPartner(outlier, isAnyPartner, isInRack) ?? findPartner(outlier, isAnyPartner, false)
+    if (partner === undefined) return
+    if (isAbove) offer(broker, partner)
+    else offer(partner, broker)
+    if (search.found > 0) return
+    exhausted.add(partner)
+  }
+}
+
+/** The emptiest broker for an outlier above the range, and the fullest for one below it. */
+function findPartner(outlier: Outlier, isAny: boolean, isInRack: boolean): number | undefined {
+  const { search, goal, group, broker, isAbove, exhausted } = outlier
+  const { brokers } = search.placement
+  const own = brokers[broker]!
+  let best: number | undefined
+  let bestRank = Infinity
+  for (let partner = 0; partner < brokers.length; partner++) {
+    const rank = (isAbove ? 1 : -1) * goal.surplus(group, partner)
+    if (rank >= bestRank || partner === broker) continue
+    const { isStaying, isDestination, rack } = brokers[partner]!
+    // A replica can return to a broker that is no destination, but only from one that is.
+    if (!isStaying || !(isDestination || own.isDestination)) continue
+    if ((isInRack && rack !== own.rack) || exhausted.has(partner)) continue
+    const from = isAbove ? broker : partner
+    if (!isAny && !goal.gainsFromShift(group, from, isAbove ? partner : broker)) continue
+    best = partner
+    bestRank = rank
+  }
+  search.trials += brokers.length >> 3
+  return best
+}

@@ -1,0 +1,74 @@
+import type { GoalName } from '../../model/index.ts'
+import { countGoal, narrowCountRange } from '../goals/distribution.ts'
+import type { Goal } from '../goals/goal.ts'
+import { RackGoal } from '../goals/racks.ts'
+import { RangeGoal } from '../goals/range-goal.ts'
+import type { Placement } from '../state/placement.ts'
+import { evenOut } from './even-out.ts'
+import { placeRequired } from './place-required.ts'
+import { Search } from './search.ts'
+import { spreadOverRacks } from './spread-over-racks.ts'
+import { undoNeedless } from './undo-needless.ts'
+
+/** `start` follows the changes that the operation requires, and `undo` takes back what no goal needs. */
+export type Turn = 'start' | GoalName | 'undo'
+
+/**
+ * Gives the goals their turns in order, until none can improve. Every change lowers one goal's penalty and raises no
+ * earlier one's, so this ends. Returns the goals that changed each partition.
+ */
+export function* runGoals(
+  placement: Placement,
+  requested: readonly Goal[],
+  afterTurn: (turn: Turn) => void,
+): Generator<void, ReadonlyMap<number, readonly GoalName[]>> {
+  const goals = [...requested, ...narrowCountGoals(placement, requested)]
+  const search = new Search(placement, goals, findGuides(placement, requested))
+  yield* placeRequired(search)
+  afterTurn('start')
+  // A turn would find nothing if no other turn has changed anything since its last one.
+  const commitsAfterTurn = goals.map(() => -1)
+  let commitsBefore: number
+  do {
+    commitsBefore = search.commits
+    for (const [index, goal] of goals.entries()) {
+      const commits = search.commits
+      if (commitsAfterTurn[index] === commits) continue
+      search.focus(goal, goals.slice(0, index))
+      if (goal instanceof RangeGoal) yield* evenOut(search, goal)
+      if (goal instanceof RackGoal) yield* spreadOverRacks(search, goal)
+      if (goal instanceof RangeGoal) commitsAfterTurn[index] = search.commits
+      if (search.commits > commits) afterTurn(goal.name)
+    }
+    if (search.commits > commitsBefore) continue
+    yield* undoNeedless(search)
+    if (search.commits > commitsBefore) afterTurn('undo')
+  } while (search.commits > commitsBefore)
+  return search.reasons
+}
+
+/** When counts change anyway, they should end near the mean, which Cruise Control's rounding does not ensure. */
+function narrowCountGoals(placement: Placement, goals: readonly Goal[]): Goal[] {
+  const { joining } = placement.scope
+  const isResized = joining !== undefined || placement.required.replicas.size > 0
+  const counting = goals.filter(
+    ({ name }) => name === 'ReplicaDistributionGoal' || name === 'LeaderReplicaDistributionGoal',
+  )
+  if (!isResized && counting.every((goal) => goal.violation() === undefined)) return []
+  return counting.flatMap(({ name }) => {
+    const counts = name === 'ReplicaDistributionGoal' ? 'replicas' : 'leaders'
+    return countGoal(placement, name, counts, narrowCountRange) ?? []
+  })
+}
+
+/** Replica counts guide the choice of brokers even if no goal asks for them to be even. */
+function findGuides(placement: Placement, goals: readonly Goal[]): RangeGoal[] {
+  const guides = goals.filter((goal) => goal instanceof RangeGoal)
+  const name = 'ReplicaDistributionGoal'
+  const counts = goals.some((goal) => goal.name === name)
+    ? undefined
+    : countGoal(placement, name, 'replicas')
+  return [...guides, ...(counts === undefined ? [] : [counts])].filter(
+    ({ evennessWeight }) => evennessWeight > 0,
+  )
+}

@@ -1,0 +1,15 @@
+/** At most `count` items, at equal distances. */
+export function sample(items: readonly number[], count: number): readonly number[] {
+  if (items.length <= count) return items
+  const picked: number[] = []
+  for (let index = 0; index < count; index++) {
+    picked.push(items[Math.floor((index * items.length) / count)]!)
+  }
+  return picked
+}
+
+/** A fixed pseudo-random number from 0 to 1. */
+export function scatter(index: number): number {
+  const mixed = Math.imul(index + 1, 0x9e3779b1)
+  return (Math.imul(mixed ^ (mixed >>> 15), 0x85ebca6b) >>> 0) / 2 ** 32
+}

@@ -1,0 +1,214 @@
+import type { GoalName } from '../../model/index.ts'
+import type { Goal } from '../goals/goal.ts'
+import { RangeGoal } from '../goals/range-goal.ts'
+import { Change } from '../state/change.ts'
+import type { Placement } from '../state/placement.ts'
+
+/** A few milliseconds of work. */
+const TRIALS_PER_YIELD = 10_000
+
+/** The price of copying a replica of the mean size, and of a new replica as such, in the unit of unevenness. */
+const BYTES_PRICE = 0.5
+const REPLICA_PRICE = 0.05
+
+/**
+ * Tries changes for one goal at a time, and commits the best. A change is acceptable if it helps that goal and no
+ * earlier goal gets worse. Of several, the best leaves the cluster most even for the least copying, which spares
+ * later goals most of their moves.
+ */
+export class Search {
+  readonly placement: Placement
+  readonly goals: readonly Goal[]
+  /** The change to fill before `offer`. */
+  readonly change: Change
+  /** The goals that changed each partition. */
+  readonly reasons: Map<number, GoalName[]> = new Map()
+  /** How many acceptable changes to compare. Small clusters can afford more, and need more. */
+  readonly choices: number
+  /** The number of acceptable changes since the last commit. */
+  found = 0
+  trials = 0
+  commits = 0
+  readonly #guides: readonly RangeGoal[]
+  readonly #meanSizeBytes: number
+  readonly #best: Change
+  #bestScore = Infinity
+  #goal: Goal | undefined
+  #guards: Goal[] = []
+  #isFree = false
+  #trialsAtYield = 0
+
+  /** The evenness of `guides` counts in every choice. */
+  constructor(placement: Placement, goals: readonly Goal[], guides: readonly RangeGoal[]) {
+    const { sizeBytes, brokerOf } = placement
+    this.placement = placement
+    this.goals = goals
+    this.change = new Change(placement)
+    this.choices = Math.max(6, Math.min(64, Math.round(1_500_000 / brokerOf.length)))
+    this.#guides = guides
+    this.#meanSizeBytes = sizeBytes.reduce((sum, size) => sum + size, 0) / sizeBytes.length || 1
+    this.#best = new Change(placement)
+  }
+
+  /** Works for `goal` from now on. Without a goal, every change that the guards allow is acceptable. */
+  focus(goal: Goal | undefined, guards: readonly Goal[]): void {
+    const { freeGoals } = this.placement.scope
+    this.#goal = goal
+    this.#guards = goal?.isHard === true ? [...guards, goal] : [...guards]
+    this.#isFree = freeGoals === 'all' || (freeGoals === 'hard' && goal?.isHard === true)
+  }
+
+  get hasEnough(): boolean {
+    return this.found >= this.choices
+  }
+
+  /** True once in a while. The caller then yields. */
+  isPauseDue(): boolean {
+    if (this.trials - this.#trialsAtYield < TRIALS_PER_YIELD) return false
+    this.#trialsAtYield = this.trials
+    return true
+  }
+
+  mayMove(slot: number): boolean {
+    const { isCopy, isFrozen, partitionOf } = this.placement
+    return isCopy[slot] === 1 || (this.#isFree && isFrozen[partitionOf[slot]!] === 0)
+  }
+
+  /** Whether the replica may move there with its role as leader or follower. */
+  mayMoveTo(slot: number, to: number): boolean {
+    const { placement } = this
+    const partition = placement.partitionOf[slot]!
+    return (
+      this.mayMove(slot) &&
+      placement.canHost(partition, to) &&
+      (!placement.isLeader(slot) || placement.canLead(partition, to))
+    )
+  }
+
+  mayElect(slot: number): boolean {
+    const { placement } = this
+    const partition = placement.partitionOf[slot]!
+    return (
+      !placement.isLeader(slot) &&
+      (placement.isTouched[partition] === 1 ||
+        (this.#isFree && placement.isFrozen[partition] === 0)) &&
+      placement.canLead(partition, placement.brokerOf[slot]!)
+    )
+  }
+
+  /**
+   * Returns whether `change` is acceptable.
+   *
+   * @param excess How far the broker in question is outside the goal's range.
+   */
+  offer(excess = 0): boolean {
+    this.trials++
+    const goal = this.#goal
+    const gain = goal === undefined ? 0 : -goal.delta(this.change)
+    if (goal !== undefined && gain <= 0) return false
+    const isRange = goal instanceof RangeGoal
+    if (isRange && !goal.isHard && gain < this.#worthwhileGain(goal, excess)) return false
+    if (!this.#isAllowed()) return false
+    this.found++
+    this.trials += 4
+    const score = this.#score() - (isRange ? gain / goal.quantity.typical : gain)
+    if (this.found === 1 || score < this.#bestScore) {
+      this.#bestScore = score
+      this.#best.copyFrom(this.change)
+    }
+    return true
+  }
+
+  /** Offers the move and, if a leader cannot take its leadership along, the same with each follower as successor. */
+  offerMove(slot: number, to: number, excess = 0): boolean {
+    const { placement, change } = this
+    const partition = placement.partitionOf[slot]!
+    this.trials++
+    if (!placement.canHost(partition, to)) return false
+    const isLeader = placement.isLeader(slot)
+    if (!isLeader || placement.canLead(partition, to)) {
+      change.clear().move(slot, to)
+      if (this.offer(excess)) return true
+    }
+    if (!isLeader) return false
+    const before = this.found
+    const end = placement.firstSlot[partition + 1]!
+    for (let follower = placement.firstSlot[partition]!; follower < end; follower++) {
+      if (!this.mayElect(follower)) continue
+      change.clear().moveAndElect(slot, to, follower)
+      this.offer(excess)
+    }
+    return this.found > before
+  }
+
+  /** Commits the best change that was offered, if any. */
+  commit(): boolean {
+    if (this.found === 0) return false
+    const change = this.#best
+    for (const goal of this.goals) goal.apply(change)
+    for (const guide of this.#guides) if (!this.goals.includes(guide)) guide.apply(change)
+    for (let index = 0; index < change.length; index++) {
+      const { slot, partition, to, replicas } = change.transfers[index]!
+      if (replicas === 1) this.placement.move(slot, to)
+      else this.placement.leaderSlot[partition] = slot
+      if (this.#goal !== undefined) this.#addReason(partition, this.#goal.name)
+    }
+    this.found = 0
+    this.commits++
+    this.trials += 8
+    return true
+  }
+
+  /** The brokers from the least to the most loaded, by all quantities together. */
+  rankBrokers(): number[] {
+    const guides = this.#guides.filter(({ isPerTopic }) => !isPerTopic)
+    const loads = this.placement.brokers.map((_, broker) =>
+      guides.reduce((sum, guide) => sum + guide.relativeSurplus(broker), 0),
+    )
+    this.trials += loads.length
+    return [...loads.keys()].sort((one, other) => loads[one]! - loads[other]!)
+  }
+
+  #addReason(partition: number, name: GoalName): void {
+    const names = this.reasons.get(partition)
+    if (names === undefined) this.reasons.set(partition, [name])
+    else if (!names.includes(name)) names.push(name)
+  }
+
+  /** Rules out moving crumbs, and swapping two large replicas for a small difference. */
+  #worthwhileGain(goal: RangeGoal, excess: number): number {
+    let largest = goal.quantity.typical / 10
+    for (let index = 0; index < this.change.length; index++) {
+      const { slot, replicas } = this.change.transfers[index]!
+      if (replicas === 1) largest = Math.max(largest, goal.amountOf(slot))
+    }
+    return Math.min(largest, Math.abs(excess)) / 10
+  }
+
+  #isAllowed(): boolean {
+    const guards = this.#guards
+    for (let index = 0; index < guards.length; index++) {
+      const guard = guards[index]!
+      if (guard.allows(this.change)) continue
+      // The same goal is likely to reject the next change, so ask it first.
+      guards[index] = guards[0]!
+      guards[0] = guard
+      return false
+    }
+    return true
+  }
+
+  #score(): number {
+    const { placement, change } = this
+    let score = 0
+    for (const guide of this.#guides) score += guide.unevenness(change)
+    for (let index = 0; index < change.length; index++) {
+      const { slot, partition, to, replicas } = change.transfers[index]!
+      if (replicas === 0) continue
+      const copies = (placement.needsCopy(partition, to) ? 1 : 0) - placement.isCopy[slot]!
+      const size = placement.sizeBytes[partition]! / this.#meanSizeBytes
+      score += copies * (REPLICA_PRICE + BYTES_PRICE * size)
+    }
+    return score
+  }
+}

@@ -1,0 +1,50 @@
+import type { RackGoal } from '../goals/racks.ts'
+import { sample } from './sample.ts'
+import type { Search } from './search.ts'
+
+/** The brokers' order changes slowly, and sorting them costs more than a move. */
+const MOVES_PER_RANKING = 8
+const SWAP_TRIALS_MAX = 256
+
+/** Moves replicas out of racks that have too many of their partition's, to the least loaded brokers. */
+export function* spreadOverRacks(search: Search, goal: RackGoal): Generator<void> {
+  const { placement } = search
+  const { firstSlot, brokerOf } = placement
+  let ranking = search.rankBrokers()
+  for (let partition = 0; partition < placement.topicOf.length; partition++) {
+    search.trials++
+    while (goal.isViolatedBy(partition)) {
+      for (const offer of [offerMove, offerSwaps]) {
+        for (let slot = firstSlot[partition]!; slot < firstSlot[partition + 1]!; slot++) {
+          const mates = goal.countRackMates(slot, brokerOf[slot]!)
+          if (mates === 0 || !search.mayMove(slot)) continue
+          const enough = search.found + search.choices / 2
+          for (let index = 0; index < ranking.length && search.found < enough; index++) {
+            const to = ranking[index]!
+            if (goal.countRackMates(slot, to) < mates) offer(search, slot, to)
+          }
+        }
+        if (search.found > 0) break
+      }
+      if (!search.commit()) break
+      if (search.commits % MOVES_PER_RANKING === 0) ranking = search.rankBrokers()
+    }
+    if (search.isPauseDue()) yield
+  }
+}
+
+function offerMove(search: Search, slot: number, to: number): void {
+  search.offerMove(slot, to)
+}
+
+/** For a request that puts another goal first, which may leave no room for a single move. */
+function offerSwaps(search: Search, slot: number, to: number): void {
+  const { placement, change } = search
+  if (!search.mayMoveTo(slot, to)) return
+  const from = placement.brokerOf[slot]!
+  for (const other of sample(placement.slotsOf[to]!, SWAP_TRIALS_MAX)) {
+    if (!search.mayMoveTo(other, from)) continue
+    change.clear().move(slot, to).move(other, from)
+    search.offer()
+  }
+}

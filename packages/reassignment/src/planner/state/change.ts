@@ -1,0 +1,71 @@
+import type { Placement } from './placement.ts'
+
+/** A replica, a partition's leadership, or both, going from one broker to another. */
+export interface Transfer {
+  /** The replica that moves, or else the one that is elected. */
+  slot: number
+  partition: number
+  from: number
+  to: number
+  /** 1 or 0, as factors of the load. */
+  replicas: number
+  leaders: number
+}
+
+/**
+ * One or two transfers that goals accept or reject together. An optimization tries millions of changes, so it reuses
+ * one object for all of them.
+ */
+export class Change {
+  readonly transfers: readonly Transfer[] = [emptyTransfer(), emptyTransfer()]
+  length = 0
+  readonly #placement: Placement
+
+  constructor(placement: Placement) {
+    this.#placement = placement
+  }
+
+  clear(): this {
+    this.length = 0
+    return this
+  }
+
+  /** A leader remains the leader on its new broker. */
+  move(slot: number, to: number): this {
+    const { brokerOf } = this.#placement
+    return this.#add(slot, brokerOf[slot]!, to, 1, this.#placement.isLeader(slot) ? 1 : 0)
+  }
+
+  /** Moves a leader's replica, and leaves the leadership to a follower. */
+  moveAndElect(slot: number, to: number, follower: number): this {
+    return this.elect(follower).#add(slot, this.#placement.brokerOf[slot]!, to, 1, 0)
+  }
+
+  elect(slot: number): this {
+    const { brokerOf, leaderSlot, partitionOf } = this.#placement
+    return this.#add(slot, brokerOf[leaderSlot[partitionOf[slot]!]!]!, brokerOf[slot]!, 0, 1)
+  }
+
+  copyFrom(other: Change): void {
+    this.clear()
+    for (let index = 0; index < other.length; index++) {
+      const { slot, from, to, replicas, leaders } = other.transfers[index]!
+      this.#add(slot, from, to, replicas, leaders)
+    }
+  }
+
+  #add(slot: number, from: number, to: number, replicas: number, leaders: number): this {
+    const transfer = this.transfers[this.length++]!
+    transfer.slot = slot
+    transfer.partition = this.#placement.partitionOf[slot]!
+    transfer.from = from
+    transfer.to = to
+    transfer.replicas = replicas
+    transfer.leaders = leaders
+    return this
+  }
+}
+
+function emptyTransfer(): Transfer {
+  return { slot: 0, partition: 0, from: 0, to: 0, replicas: 0, leaders: 0 }
+}

@@ -1,0 +1,217 @@
+import type { ClusterModel, ModelPartition } from '../../model/index.ts'
+import { assignRoles, type BrokerRole } from './brokers.ts'
+import { findRequiredChanges, isOffline, type RequiredChanges } from './required-changes.ts'
+import type { Scope } from './scope.ts'
+
+/** The state of a replica in the model, or `ABSENT` for a broker that has none of the partition. */
+const ABSENT = 0
+const IN_SYNC = 1
+const OUT_OF_SYNC = 2
+/** Offline, or on a leaving broker. */
+const UNUSABLE = 3
+
+const PARTITIONS_PER_YIELD = 8192
+
+/**
+ * The optimizer's working state: the broker of every replica and the leader of every partition.
+ *
+ * Partitions, topics and brokers are indexes. Each replica has a slot, which it keeps when it moves, and the slots of
+ * a partition are adjacent. A replica that has no broker yet is on the extra broker index `nowhere`.
+ */
+export class Placement {
+  readonly model: ClusterModel
+  readonly scope: Scope
+  readonly brokers: readonly BrokerRole[]
+  readonly nowhere: number
+  readonly required: RequiredChanges
+  /** The slots on each broker, in no particular order. */
+  readonly slotsOf: readonly number[][]
+  readonly topics: string[] = []
+  /** By topic, with one more entry for the end. */
+  readonly firstPartition: number[] = []
+
+  // By partition.
+  readonly firstSlot: Int32Array
+  readonly topicOf: Int32Array
+  readonly sizeBytes: Float64Array
+  /** -1 if the partition has no leader. */
+  readonly leaderSlot: Int32Array
+  /** The broker that leads when the optimization starts. */
+  readonly startingLeader: Int32Array
+  /** Excluded, leaderless, or left with an unusable replica. It changes only as the operation requires. */
+  readonly isFrozen: Uint8Array
+  /** Its replicas have changed, so that every goal may choose its leader. */
+  readonly isTouched: Uint8Array
+
+  // By slot.
+  readonly partitionOf: Int32Array
+  readonly brokerOf: Int32Array
+  /** 0 for an unusable replica that stays. It occupies its rack, but is no load for goals. */
+  readonly isLoad: Uint8Array
+  /** 1 if the model has no replica of the partition on the slot's broker, so that data must be copied. */
+  readonly isCopy: Uint8Array
+
+  readonly #indexOf: ReadonlyMap<number, number>
+  readonly #positionInBroker: Int32Array
+  // The model's replicas, which a change of the replication factor makes differ in number from the slots.
+  readonly #firstOrigin: Int32Array
+  readonly #originBroker: Int32Array
+  readonly #originState: Uint8Array;
+
+  static *build(model: ClusterModel, scope: Scope): Generator<void, Placement> {
+    const placement = new Placement(model, scope)
+    for (let index = 0; index < model.partitions.length; index++) {
+      placement.#addPartition(index)
+      if ((index + 1) % PARTITIONS_PER_YIELD === 0) yield
+    }
+    placement.firstPartition.push(model.partitions.length)
+    return placement
+  }
+
+  private constructor(model: ClusterModel, scope: Scope) {
+    this.model = model
+    this.scope = scope
+    this.brokers = assignRoles(model, scope)
+    this.nowhere = this.brokers.length
+    this.required = findRequiredChanges(model, scope, this.brokers)
+    this.slotsOf = Array.from({ length: this.nowhere + 1 }, () => [])
+    this.#indexOf = new Map(model.brokers.map(({ id }, index) => [id, index]))
+    const count = model.partitions.length
+    this.firstSlot = new Int32Array(count + 1)
+    this.#firstOrigin = new Int32Array(count + 1)
+    for (let index = 0; index < count; index++) {
+      const { length } = model.partitions[index]!.replicas
+      const slots = this.required.replicas.get(index)?.length ?? length
+      this.firstSlot[index + 1] = this.firstSlot[index]! + slots
+      this.#firstOrigin[index + 1] = this.#firstOrigin[index]! + length
+    }
+    this.topicOf = new Int32Array(count)
+    this.sizeBytes = new Float64Array(count)
+    this.leaderSlot = new Int32Array(count).fill(-1)
+    this.startingLeader = new Int32Array(count).fill(-1)
+    this.isFrozen = new Uint8Array(count)
+    this.isTouched = new Uint8Array(count)
+    const slots = this.firstSlot[count]!
+    this.partitionOf = new Int32Array(slots)
+    this.brokerOf = new Int32Array(slots)
+    this.isLoad = new Uint8Array(slots)
+    this.isCopy = new Uint8Array(slots)
+    this.#positionInBroker = new Int32Array(slots)
+    this.#originBroker = new Int32Array(this.#firstOrigin[count]!)
+    this.#originState = new Uint8Array(this.#firstOrigin[count]!)
+  }
+
+  #addPartition(index: number): void {
+    const partition = this.model.partitions[index]!
+    if (this.topics.at(-1) !== partition.topic) {
+      this.topics.push(partition.topic)
+      this.firstPartition.push(index)
+    }
+    this.topicOf[index] = this.topics.length - 1
+    this.sizeBytes[index] = Math.round(partition.sizeBytes)
+    let origin = this.#firstOrigin[index]!
+    for (const id of partition.replicas) {
+      const broker = this.#indexOf.get(id)!
+      this.#originBroker[origin] = broker
+      this.#originState[origin++] = stateOf(partition, this.brokers[broker]!)
+    }
+    const required = this.required.replicas.get(index)
+    let isFrozen = partition.leader < 0 || this.scope.excludedTopics.has(partition.topic)
+    let slot = this.firstSlot[index]!
+    for (const id of required ?? partition.replicas) {
+      const broker = this.#indexOf.get(id) ?? this.nowhere
+      const isUnusable = this.#originOn(index, broker) === UNUSABLE
+      isFrozen ||= isUnusable
+      this.partitionOf[slot] = index
+      this.isLoad[slot] = isUnusable ? 0 : 1
+      this.#attach(slot++, broker)
+    }
+    this.isFrozen[index] = isFrozen ? 1 : 0
+    this.isTouched[index] = required === undefined ? 0 : 1
+    if (partition.leader < 0) return
+    const isPreferred =
+      (required !== undefined || (this.scope.assumesPreferredLeaders && !isFrozen)) &&
+      this.canElectPreferred(index)
+    const leader = this.#indexOf.get(isPreferred ? partition.replicas[0]! : partition.leader)!
+    const leaderSlot = this.slotOn(index, leader)
+    this.startingLeader[index] = leader
+    // The replica that replaces a leader inherits the leadership.
+    this.leaderSlot[index] = leaderSlot >= 0 ? leaderSlot : this.slotOn(index, this.nowhere)
+  }
+
+  /** Whether the model's first replica stays and could be elected now. */
+  canElectPreferred(partition: number): boolean {
+    const broker = this.#originBroker[this.#firstOrigin[partition]!]!
+    return this.slotOn(partition, broker) >= 0 && this.canLead(partition, broker)
+  }
+
+  /** The partition's slot on the broker, or -1. */
+  slotOn(partition: number, broker: number): number {
+    const end = this.firstSlot[partition + 1]!
+    for (let slot = this.firstSlot[partition]!; slot < end; slot++) {
+      if (this.brokerOf[slot] === broker) return slot
+    }
+    return -1
+  }
+
+  isLeader(slot: number): boolean {
+    return this.leaderSlot[this.partitionOf[slot]!] === slot
+  }
+
+  /** The brokers of the partition's replicas in the model. */
+  originsOf(partition: number): Int32Array {
+    const first = this.#firstOrigin
+    return this.#originBroker.subarray(first[partition], first[partition + 1])
+  }
+
+  /** Whether a replica on this broker would have to copy its data. */
+  needsCopy(partition: number, broker: number): boolean {
+    return this.#originOn(partition, broker) === ABSENT
+  }
+
+  /** Whether a goal may put one of the partition's replicas on the broker. */
+  canHost(partition: number, broker: number): boolean {
+    if (this.slotOn(partition, broker) >= 0) return false
+    const origin = this.#originOn(partition, broker)
+    return origin === ABSENT ? this.brokers[broker]!.isDestination : origin !== UNUSABLE
+  }
+
+  /** A new replica can lead, because a reassignment ends only when that replica is in sync. */
+  canLead(partition: number, broker: number): boolean {
+    if (broker === this.nowhere) return false
+    const origin = this.#originOn(partition, broker)
+    if (origin !== ABSENT && origin !== IN_SYNC) return false
+    const role = this.brokers[broker]!
+    return role.canLead || role.model.id === this.model.partitions[partition]!.leader
+  }
+
+  move(slot: number, to: number): void {
+    const slots = this.slotsOf[this.brokerOf[slot]!]!
+    const last = slots.pop()!
+    if (last !== slot) {
+      slots[this.#positionInBroker[slot]!] = last
+      this.#positionInBroker[last] = this.#positionInBroker[slot]!
+    }
+    this.#attach(slot, to)
+    this.isTouched[this.partitionOf[slot]!] = 1
+  }
+
+  #attach(slot: number, broker: number): void {
+    this.brokerOf[slot] = broker
+    this.isCopy[slot] = this.needsCopy(this.partitionOf[slot]!, broker) ? 1 : 0
+    this.#positionInBroker[slot] = this.slotsOf[broker]!.push(slot) - 1
+  }
+
+  #originOn(partition: number, broker: number): number {
+    const end = this.#firstOrigin[partition + 1]!
+    for (let origin = this.#firstOrigin[partition]!; origin < end; origin++) {
+      if (this.#originBroker[origin] === broker) return this.#originState[origin]!
+    }
+    return ABSENT
+  }
+}
+
+function stateOf(partition: ModelPartition, broker: BrokerRole): number {
+  if (!broker.isStaying || isOffline(partition, broker)) return UNUSABLE
+  return partition.isr.includes(broker.model.id) ? IN_SYNC : OUT_OF_SYNC
+}
