@@ -108,7 +108,11 @@ async function startFourthBroker(): Promise<void> {
 }
 
 function startBalancer(): void {
-  const overrides = [`webserver.http.port=${ports.api}`, 'samsa.balancer.session.timeout.ms=5000']
+  const overrides = [
+    `webserver.http.port=${ports.api}`,
+    'sample.store.topic.replication.factor=3',
+    'samsa.balancer.session.timeout.ms=5000',
+  ]
   const argv = ['balancer', '-b', cluster.bootstrap, ...overrides.flatMap((it) => ['-o', it])]
   const child = spawn(process.execPath, [programs.bundle, ...argv], {
     stdio: ['ignore', 'ignore', 'pipe'],
