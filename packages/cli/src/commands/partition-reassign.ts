@@ -240,7 +240,8 @@ async function reassign(context: Context, file: PlanFile | undefined): Promise<R
   const { doneMoves, MoveRunner } = await import('../moves/move-runner.ts')
   const runner = await MoveRunner.open(context)
   const job = jobOf(context, file)
-  const limits = executionOptions(options.throttle)
+  const isManual = (file ?? options.brokers ?? options.replicas) !== undefined
+  const limits = { ...executionOptions(options.throttle), isManual }
   const resumed = doneMoves(await runner.resumeSame(options['dry-run'] ? undefined : job, limits))
   if (failures.count > 0) return toResult(resumed)
   const placement = await readPlacement(admin)

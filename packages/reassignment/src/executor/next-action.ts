@@ -119,7 +119,7 @@ function findObstacle(
     return giveUp(task, reason)
   }
   const isLowering = replicas.length < from.length
-  if (isLowering) {
+  if (isLowering && !settings.isManual) {
     const minIsr = observation.minIsr.get(topic)
     if (minIsr === undefined) {
       const reason = `Lowering the replication factor needs the permission to describe the topic's configs, to read min.insync.replicas.`
@@ -289,7 +289,7 @@ function changeLeader(task: Task, partition: PartitionDescription, situation: Si
   }
   const reason = `The preferred leader, broker ${preferred}, is not in the ISR.`
   // The data has moved, and the controller elects the preferred leader once it has caught up.
-  if (type !== 'leader') return { ...done, reason }
+  if (type !== 'leader' || situation.settings.isManual) return { ...done, reason }
   if (situation.stop !== undefined) return stopped(task)
   const giveUpFor = (why: string): Action => giveUp(task, why)
   return awaitBrokers([preferred], situation, giveUpFor) ?? awaitGrace(reason, situation, giveUpFor)

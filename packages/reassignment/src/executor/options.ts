@@ -90,6 +90,11 @@ export interface ExecutionOptions extends ExecutionLimits {
   readonly strategies?: readonly MovementStrategy[] | undefined
   /** Set this only if the user chose the number of replicas. Defaults to false. */
   readonly allowsReplicationFactorChange?: boolean | undefined
+  /**
+   * Whether the user chose the brokers, as with kafka-reassign-partitions. The replication factor may then fall below
+   * `min.insync.replicas`, and a new order of replicas does not wait for its preferred leader. Defaults to false.
+   */
+  readonly isManual?: boolean | undefined
   /** Whether a move replaces a reassignment in progress whose target is the move's `from`. Defaults to false. */
   readonly redirects?: boolean | undefined
   /** Defaults to `cancel`. */
@@ -112,6 +117,7 @@ export interface ExecutionSettings {
   readonly pollMs: number
   readonly strategies: readonly MovementStrategy[]
   readonly allowsReplicationFactorChange: boolean
+  readonly isManual: boolean
   readonly redirects: boolean
   readonly stopMode: StopMode
   readonly graceMs: number
@@ -124,6 +130,7 @@ export const defaultSettings: ExecutionSettings = {
   pollMs: 1000,
   strategies: [],
   allowsReplicationFactorChange: false,
+  isManual: false,
   redirects: false,
   stopMode: 'cancel',
   graceMs: 300_000,
