@@ -5,6 +5,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { errorCodes } from '@samsa/base/error-codes'
+import { balancer } from '@samsa/balancer'
 import { bridge } from '@samsa/bridge'
 import { brokerHandlers, controllerHandlers, describedKeys, describedMetrics } from '@samsa/broker'
 import { describeCommands } from '@samsa/cli/commands'
@@ -118,6 +119,14 @@ const pages: readonly { readonly path: string; readonly text: string }[] = [
   {
     path: TRANSFORMS_PAGE,
     text: withCorePluginKeys(readText(TRANSFORMS_PAGE), ['transformation', 'predicate']),
+  },
+  {
+    path: 'docs/balancing/service.md',
+    // The page describes the many keys without effect by their subjects.
+    text: withKeyTable(readText('docs/balancing/service.md'), {
+      name: 'balancing/service',
+      keys: balancer.keys.filter(({ about }) => about !== null),
+    }),
   },
   ...[bridge, exporter].flatMap((service) => {
     const path = service === bridge ? 'docs/bridge/configuration.md' : `docs/${service.name}.md`

@@ -78,7 +78,7 @@ beforeAll(async () => {
   )
 })
 
-beforeEach(({ skip }) => void skip(kit === undefined, 'SAMSA_ECOSYSTEM_KIT is not set'))
+beforeEach(({ skip }) => skip(kit === undefined, 'SAMSA_ECOSYSTEM_KIT is not set'))
 
 afterAll(async () => {
   await balancer?.[Symbol.asyncDispose]()

@@ -73,7 +73,7 @@ async function startUneven(cluster: RoleCluster) {
       valueOf((await admin.describeTopics(['orders'])).get('orders')!).partitions.filter(
         ({ replicas }) => replicas.includes(id),
       ).length,
-    async throttles() {
+    throttles: async () => {
       const [outcome] = await admin.describeConfigs([{ type: 'topic', name: 'orders' }])
       return valueOf(outcome!).filter(({ name, value }) => name.includes('throttled') && value)
     },

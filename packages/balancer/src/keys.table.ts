@@ -487,15 +487,6 @@ const anomalyKeys: readonly ServiceKey[] = [
   ),
 ]
 
-/** The keys that take effect, by section of the reference. */
-export const keySections: Readonly<Record<string, readonly ServiceKey[]>> = {
-  HTTP: httpKeys,
-  Load: loadKeys,
-  Goals: goalKeys,
-  Execution: executionKeys,
-  'Anomalies and self-healing': anomalyKeys,
-}
-
 /** Features that the balancer lacks, by key: the values that are accepted all the same, and what to use instead. */
 export interface UnsupportedKey {
   readonly names: readonly string[]
@@ -608,7 +599,11 @@ const ignoredKeys = words(`
 
 /** Cruise Control's keys, and Samsa's own, which start with `samsa.`. */
 export const balancerKeys: readonly ServiceKey[] = [
-  ...Object.values(keySections).flat(),
+  ...httpKeys,
+  ...loadKeys,
+  ...goalKeys,
+  ...executionKeys,
+  ...anomalyKeys,
   ...[...unsupportedKeys.flatMap(({ names }) => names), ...ignoredKeys].map((name): ServiceKey => ({
     name,
     type: 'string',

@@ -26,7 +26,10 @@ export class BalancerProcess implements AsyncDisposable {
   }
 
   /** Resolves once the API listens. Each of `files` is written to a file, whose path becomes the key's value. */
-  static async start(properties: Properties, files: Properties = {}): Promise<BalancerProcess> {
+  static async start(
+    properties: Properties,
+    files: Readonly<Record<string, string | Uint8Array>> = {},
+  ): Promise<BalancerProcess> {
     const folder = await mkdtemp(join(tmpdir(), 'samsa-balancer-'))
     const balancer = new BalancerProcess(folder)
     const lines = Object.entries({ 'webserver.http.port': '0', ...properties }).map(

@@ -125,13 +125,17 @@ export class BalancerApi {
     const cookie = `samsa-task-${requestKey}`
     const session = new RegExp(`(?:^|; *)${cookie}=([\\w-]+)`).exec(request.cookies ?? '')?.[1]
     const givenId = request.taskId ?? session
-    const isExecution = !parameters.flag('dryrun', true)
+    // Strimzi's operator may take minutes to repeat its request for a proposal.
+    const mayBeOld =
+      moveEndpoints.includes(endpoint) &&
+      parameters.flag('dryrun', true) &&
+      !parameters.flag('ignore_proposal_cache')
     if (givenId !== undefined) await this.#core.waitForState()
     let id =
       givenId === undefined ? undefined : this.#findPolled(givenId, requestKey, call, endpoint)
     id ??= this.#tasks.findAwaited(
       requestKey,
-      isExecution ? config.tasks.sessionMs : config.tasks.proposalMsMax,
+      mayBeOld ? config.tasks.proposalMsMax : config.tasks.sessionMs,
     )
     if (id === undefined) {
       const work = prepare()

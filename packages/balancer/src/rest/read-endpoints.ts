@@ -1,6 +1,6 @@
 import { isoTime } from '@samsa/base'
 import { brokerLoads, type ClusterModel } from '@samsa/reassignment'
-import type { UserTaskInfo } from '../api/index.ts'
+import type { UserTaskInfo, UserTaskStatus } from '../api/index.ts'
 import { BalancerError } from '../balancer-error.ts'
 import { roles } from '../config/users.ts'
 import { topicsOf } from '../core/planner.ts'
@@ -101,13 +101,17 @@ function prepareClusterState(call: Call): TaskWork {
   })
 }
 
+const taskStatuses: readonly UserTaskStatus[] = [
+  'Active',
+  'InExecution',
+  'Completed',
+  'CompletedWithError',
+]
+
 async function respondUserTasks({ core, parameters, tasks }: Call): Promise<View> {
-  const statuses = parameters.choices('types', [
-    'Active',
-    'InExecution',
-    'Completed',
-    'CompletedWithError',
-  ])
+  const statuses = parameters.choices('types', taskStatuses, (text) =>
+    taskStatuses.find((status) => status.toLowerCase() === text.toLowerCase().replaceAll('_', '')),
+  )
   const ids = parameters.list('user_task_ids')
   const allows = (list: readonly string[], value: string): boolean =>
     list.length === 0 || list.some((it) => it.toLowerCase() === value.toLowerCase())
@@ -138,6 +142,10 @@ async function respondUserTasks({ core, parameters, tasks }: Call): Promise<View
       ...(it.outcome !== undefined && { Outcome: it.outcome }),
       ...(hasResponses && it.response !== undefined && { originalResponse: it.response.body }),
     }))
+  // A client that follows its task here does not repeat the request, so an equal request is a new one.
+  for (const { UserTaskId, Status } of ids.length === 0 ? [] : userTasks) {
+    if (Status !== 'Active') tasks.markDelivered(UserTaskId)
+  }
   const rows = userTasks.map((it) => [
     it.UserTaskId,
     it.ClientIdentity,
