@@ -24,6 +24,7 @@ const plurals = [
   'kafkaconnects',
   'kafkaconnectors',
   'kafkamirrormaker2s',
+  'kafkarebalances',
 ]
 
 interface Schema {

@@ -2,6 +2,7 @@
 import { secretText } from '../kube/secret-data.ts'
 import { componentName, type ComponentType } from '../model/metadata.ts'
 import {
+  balancerName,
   bootstrapServiceName,
   brokersServiceName,
   componentCommonName,
@@ -47,6 +48,7 @@ export function listLeafCertificates(
     ...(topicOperator ? [clientLeaf(plan, 'entity-topic-operator', 'entity-operator')] : []),
     ...(userOperator ? [clientLeaf(plan, 'entity-user-operator', 'entity-operator')] : []),
     ...(spec.kafkaExporter ? [clientLeaf(plan, 'kafka-exporter', 'kafka-exporter')] : []),
+    ...(spec.cruiseControl ? [balancerLeaf(plan)] : []),
     ...nodes.map((node): LeafCertificate => ({
       secretName: node.podName,
       file: node.podName,
@@ -75,25 +77,30 @@ function clientLeaf(
   }
 }
 
+/** The balancer uses one certificate both as a Kafka client and for its REST API. */
+function balancerLeaf(plan: ClusterPlan): LeafCertificate {
+  const hosts = ['localhost', ...serviceHostsOf(plan, balancerName(plan.name))]
+  return { ...clientLeaf(plan, 'cruise-control', 'cruise-control'), hosts }
+}
+
+function serviceHostsOf({ namespace, settings }: ClusterPlan, service: string): string[] {
+  const inNamespace = `${service}.${namespace}`
+  return [service, inNamespace, `${inNamespace}.svc`, `${inNamespace}.svc.${settings.dnsDomain}`]
+}
+
 function hostsOf(
   { plan, addresses }: CertificateInput,
   node: NodePlan,
   given: ReadonlyMap<KafkaListener, TlsIdentity>,
 ): string[] {
   const { name, namespace, settings } = plan
-  const suffixes = [
-    '',
-    `.${namespace}`,
-    `.${namespace}.svc`,
-    `.${namespace}.svc.${settings.dnsDomain}`,
-  ]
   const services = [bootstrapServiceName(name), brokersServiceName(name)]
   const own = podHost(name, namespace, node.podName)
   const served = plan.listeners.filter(
     (listener) => node.isBroker && listener.tls && !given.has(listener),
   )
   const hosts = [
-    ...services.flatMap((service) => suffixes.map((suffix) => `${service}${suffix}`)),
+    ...services.flatMap((service) => serviceHostsOf(plan, service)),
     own,
     `${own}.${settings.dnsDomain}`,
     ...served.flatMap((listener) => [

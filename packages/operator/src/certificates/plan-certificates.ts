@@ -137,7 +137,8 @@ function bundleOf(cluster: ClusterCa, clients: ClusterCa): Labels {
 
 function holderOf(plan: ClusterPlan, { metadata }: Pod): string {
   const type = metadata.labels?.[label.componentType]
-  const isDeployed = type === 'entity-operator' || type === 'kafka-exporter'
+  const isDeployed =
+    type === 'entity-operator' || type === 'kafka-exporter' || type === 'cruise-control'
   return isDeployed ? componentName(plan, type) : metadata.name
 }
 

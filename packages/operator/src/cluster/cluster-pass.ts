@@ -11,6 +11,7 @@ export type ClusterAdmin = AdminOf<
   | 'describeCluster'
   | 'describeQuorum'
   | 'listTopics'
+  | 'describeTopics'
   | 'describeLogDirs'
   | 'electPreferredLeaders'
   | 'unregisterBroker'

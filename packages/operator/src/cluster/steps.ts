@@ -14,6 +14,8 @@ import { podSetKind } from '../resources/kinds.ts'
 import { annotation } from '../resources/labels.ts'
 import { planClusterComponents } from '../services/cluster-components.ts'
 import { applyCertificates } from './apply-certificates.ts'
+import { rebalanceOnScaleUp, recordNewBrokers } from './auto-rebalance.ts'
+import { applyBalancerUsers } from './balancer-users-secret.ts'
 import { createClusterQuery } from './query-cluster.ts'
 import { ensureClusterId } from './cluster-id.ts'
 import { type ClusterPass, createStepRunner, type PassWait } from './cluster-pass.ts'
@@ -29,7 +31,7 @@ import { removeCrossNamespaceRbac } from './cross-namespace-rbac.ts'
 import { warnOfDeletedClaims } from './rolling/claim-loss.ts'
 import { brokersDiscardingLostVolumes } from './rolling/lost-volumes.ts'
 import { reconcileNodes } from './reconcile-nodes.ts'
-import { removeStrimziExporter } from './takeover.ts'
+import { removeStrimziComponents } from './takeover.ts'
 import { unregisterBrokers } from './unregister-brokers.ts'
 
 /**
@@ -55,7 +57,7 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
   const found = step('addresses', () => addressesOf(plan, ofKind(serviceKind, applied)))
   if (!found.ok) return { message: found.failure }
   const addresses = found.value
-  await step('takeover', () => removeStrimziExporter(pass, plan))
+  await step('takeover', () => removeStrimziComponents(pass, plan))
   const certificates = await step('certificates', () => applyCertificates(pass, plan, addresses))
   findings.warnings.push(...certificates.warnings)
   findings.listeners = await step('listeners', () =>
@@ -70,6 +72,7 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
   await step('config maps', () =>
     inventory.apply(configMapKind, nodeConfigMapsOf(plan, facts, givingUp)),
   )
+  await step('auto-rebalance', () => recordNewBrokers(pass, plan))
   const sets = await step('pod sets', () => inventory.apply(podSetKind, wantedSets))
   findings.kafkaVersion = sets[0]?.metadata.annotations?.[annotation.kafkaVersion]
   await step('claim records', () => recordClaims(pass, plan, clusterId))
@@ -83,9 +86,12 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
 
   // Update the components after the Kafka nodes. Keeping this order in each phase of a CA key replacement
   // ensures that they always trust each other's certificates.
-  const { objects, pending } = await step('components', () =>
-    applyComponents(inventory, plan, planClusterComponents(plan, facts)),
-  )
+  const { objects, pending } = await step('components', async () => {
+    const balancerUsersHash = await applyBalancerUsers(pass, plan)
+    const components = planClusterComponents(plan, { ...facts, balancerUsersHash })
+    return applyComponents(inventory, plan, components)
+  })
+  await step('auto-rebalance', () => rebalanceOnScaleUp(pass))
   await step('removal', () => removeCrossNamespaceRbac(pass.context, pass.options, plan, objects))
   const removalWait =
     (await step('removal', () => removeUnwanted(pass, plan))) ??

@@ -71,17 +71,23 @@ export async function takeOver(pass: ClusterPass): Promise<void> {
 }
 
 /**
- * Deletes Strimzi's Kafka Exporter before Samsa's is created. This is not part of `takeOver`, because earlier
- * versions of the operator took over clusters without deleting it.
+ * Deletes Strimzi's Kafka Exporter and Cruise Control before Samsa's are created. This is not part of `takeOver`,
+ * because earlier versions of the operator took over clusters without deleting them.
  */
-export async function removeStrimziExporter(
+export async function removeStrimziComponents(
   { context, inventory }: ClusterPass,
   plan: ClusterPlan,
 ): Promise<void> {
-  if (plan.spec.kafkaExporter === undefined) return
-  const name = componentSecretName(plan.name, 'kafka-exporter')
-  if (inventory.observed(secretKind).some(({ metadata }) => metadata.name === name)) return
-  await removeStrimziObjects(context.api, plan, 'kafka-exporter')
+  const { kafkaExporter, cruiseControl } = plan.spec
+  const types = [
+    kafkaExporter && ('kafka-exporter' as const),
+    cruiseControl && ('cruise-control' as const),
+  ]
+  for (const type of types.filter((one) => one !== undefined)) {
+    const name = componentSecretName(plan.name, type)
+    if (inventory.observed(secretKind).some(({ metadata }) => metadata.name === name)) continue
+    await removeStrimziObjects(context.api, plan, type)
+  }
 }
 
 function isPartOf(

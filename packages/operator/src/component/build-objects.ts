@@ -70,7 +70,7 @@ export function buildObjects(owner: Owner, component: Component): DesiredObject[
         spec: { type: 'ClusterIP', selector: selector.matchLabels, ports, ...spec },
       }),
     ),
-    ...(ingress ? networkPolicyOf(owner, type, name, ingress) : []),
+    ...(ingress ? networkPolicyOf(owner, type, component.networkPolicyName ?? name, ingress) : []),
     ...(owner.settings.generatesDisruptionBudgets ? [budget] : []),
     hasStablePods
       ? desired(podSetKind, metadataFor('podSet'), {

@@ -43,6 +43,8 @@ export interface Component {
   readonly rack?: (Omit<InitOptions, 'variables'> & { readonly topologyKey: string }) | undefined
   /** The ports that the component's NetworkPolicy opens to all sources. If absent, there is no NetworkPolicy. */
   readonly ingressPorts?: readonly number[] | undefined
+  /** Defaults to the component's name. */
+  readonly networkPolicyName?: string
   /** The ports that the NetworkPolicy opens only to the component's own pods and the Cluster Operator. */
   readonly privatePorts?: readonly number[]
   /** Whether the containers get the ServiceAccount's token. */

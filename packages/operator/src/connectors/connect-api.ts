@@ -1,13 +1,7 @@
 import type { Fields, Labels } from '../kube/objects.ts'
 import type { ConnectorStatus } from '../resources/connect.ts'
 import { messageOf } from '../runtime/message-of.ts'
-
-/** Sends a request with an optional JSON body. Rejects if there is no complete response in time. */
-export type SendHttp = (
-  method: string,
-  url: string,
-  body?: string,
-) => Promise<{ readonly status: number; readonly text: string }>
+import type { SendHttp } from '../runtime/send-http.ts'
 
 export type TargetState = 'RUNNING' | 'PAUSED' | 'STOPPED'
 

@@ -8,6 +8,7 @@ import {
   mirrorMakerKind,
   nodePoolKind,
   podSetKind,
+  rebalanceKind,
   topicKind,
   userKind,
 } from '../resources/kinds.ts'
@@ -63,6 +64,7 @@ export function unpackDefinitions(): CrdDefinition[] {
     connectKind,
     connectorKind,
     mirrorMakerKind,
+    rebalanceKind,
   ].map((kind) => {
     const { shape, ...rest } = resources.find(({ names }) => names['kind'] === kind.name)!
     return { ...rest, kind, schema: resolve(shape) }

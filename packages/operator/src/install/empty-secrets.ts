@@ -2,6 +2,7 @@ import { secretKind, typeOf } from '../kube/kinds.ts'
 import type { Secret } from '../kube/objects.ts'
 import { type ComponentType, metadataOf } from '../model/metadata.ts'
 import {
+  balancerApiSecretName,
   caCertSecretName,
   caKeySecretName,
   componentSecretName,
@@ -27,6 +28,12 @@ export function emptySecretsOf(plan: ClusterPlan): Secret[] {
     ...secrets(
       'kafka-exporter',
       spec.kafkaExporter ? [componentSecretName(name, 'kafka-exporter')] : [],
+    ),
+    ...secrets(
+      'cruise-control',
+      spec.cruiseControl
+        ? [componentSecretName(name, 'cruise-control'), balancerApiSecretName(name)]
+        : [],
     ),
     ...secrets(
       'kafka',

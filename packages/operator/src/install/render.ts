@@ -7,6 +7,7 @@ import { secretKind } from '../kube/kinds.ts'
 import { keyOf, type KubeObject } from '../kube/objects.ts'
 import { kafkaMirrorMaker } from '../mirrors/kafka-mirror-maker.ts'
 import { defaultModelSettings, type ModelSettings } from '../model/settings.ts'
+import { planRebalance, warnOfIgnoredFields } from '../rebalances/plan-rebalance.ts'
 import { usesConnectorResources } from '../resources/connect.ts'
 import type { Kafka } from '../resources/kafka.ts'
 import {
@@ -15,11 +16,13 @@ import {
   kafkaKind,
   nodePoolKind,
   podSetKind,
+  rebalanceKind,
   topicKind,
   userKind,
 } from '../resources/kinds.ts'
 import { annotation, label } from '../resources/labels.ts'
 import type { KafkaNodePool } from '../resources/node-pool.ts'
+import { isTemplate, type KafkaRebalance } from '../resources/rebalance.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { kafkaBridge } from '../services/kafka-bridge.ts'
 import { kafkaConnect } from '../services/kafka-connect.ts'
@@ -48,7 +51,7 @@ export interface Rendering {
 }
 
 /** Strimzi resource kinds that this operator does not support. */
-const OTHER_KINDS: readonly string[] = ['KafkaMirrorMaker', 'KafkaRebalance']
+const OTHER_KINDS: readonly string[] = ['KafkaMirrorMaker']
 
 const components: readonly ComponentDefinition<ComponentResource>[] = [
   kafkaBridge,
@@ -113,6 +116,8 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
     if (definition) add(title, object, () => renderComponent(definition, object, model))
     if (kind === connectorKind.name)
       add(title, object, () => checkConnector(resource, object, resources))
+    if (kind === rebalanceKind.name)
+      add(title, object, () => checkRebalance(resource, object, kafkas))
   }
   return rendering
 }
@@ -135,6 +140,26 @@ function checkConnector(
     warnings.push(
       `it does not run until its KafkaConnect has the annotation ${annotation.useConnectorResources}=true.`,
     )
+  }
+  return { objects: [], warnings }
+}
+
+/** A KafkaRebalance has no Kubernetes objects until it has a proposal. Its Kafka may be defined elsewhere. */
+function checkRebalance(
+  { cluster }: Resource,
+  rebalance: KafkaRebalance,
+  kafkas: readonly Resource[],
+): RenderedResource {
+  if (isTemplate(rebalance)) return { objects: [], warnings: [] }
+  planRebalance(rebalance)
+  const warnings = warnOfIgnoredFields(rebalance.spec).map(({ message }) => message)
+  const kafka = kafkas.find((one) => one.cluster === cluster)?.object as Kafka | undefined
+  if (!rebalance.metadata.labels?.[label.cluster]) {
+    warnings.push(
+      `it has no label ${label.cluster}, so it does not run. Set the label to the name of its Kafka.`,
+    )
+  } else if (kafka !== undefined && kafka.spec?.cruiseControl === undefined) {
+    warnings.push('it does not run until its Kafka has spec.cruiseControl.')
   }
   return { objects: [], warnings }
 }

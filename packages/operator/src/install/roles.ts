@@ -29,6 +29,7 @@ import {
   mirrorMakerKind,
   nodePoolKind,
   podSetKind,
+  rebalanceKind,
   topicKind,
   userKind,
 } from '../resources/kinds.ts'
@@ -60,11 +61,13 @@ function namespacedRules(): Fields[] {
     connectKind,
     connectorKind,
     mirrorMakerKind,
+    rebalanceKind,
     podSetKind,
   ]
   return [
     ...rules([...read, 'patch'], [kafkaKind, nodePoolKind, connectorKind, mirrorMakerKind]),
     ...rules(read, [bridgeKind, connectKind]),
+    ...rules(manage, [rebalanceKind]),
     ...rules([...manage, 'update'], [topicKind, userKind, secretKind]),
     ...rules(['get', 'patch', 'update'], withStatus, '/status'),
     ...rules(manage, [podSetKind, podKind, serviceKind, configMapKind, claimKind]),

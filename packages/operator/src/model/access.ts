@@ -85,6 +85,7 @@ function ingressOf(plan: ClusterPlan): Fields[] {
       operator,
       peer('entity-operator'),
       ...(plan.spec.kafkaExporter ? [peer('kafka-exporter')] : []),
+      ...(plan.spec.cruiseControl ? [peer('cruise-control')] : []),
     ]),
     ...plan.listeners.map(({ networkPolicyPeers, port }) => ingressRule(port, networkPolicyPeers)),
     ingressRule(ports.http),

@@ -36,6 +36,7 @@ export function checkLabels({ resource, pools, spec }: ClusterPlan): void {
     spec.kafka.template,
     spec.entityOperator?.template,
     spec.kafkaExporter?.template,
+    spec.cruiseControl?.template,
     ...pools.map((pool) => pool.spec.template),
   ]
   const ofServices = spec.kafka.listeners.flatMap(({ configuration = {} }) => [

@@ -2,6 +2,8 @@
  * The support table: whether the operator honors, ignores or rejects each field of `Kafka` and `KafkaNodePool`,
  * across all schema versions.
  */
+import { configText } from '../resources/config-text.ts'
+import { isBalancerKey } from '../services/balancer-config.ts'
 import { exporterLogLevels } from '../services/kafka-exporter.ts'
 import { OAUTH_ADVICE } from './custom-authentication.ts'
 import {
@@ -13,6 +15,7 @@ import {
   forType,
   honoured,
   listOf,
+  mapOf,
   refused,
   section,
   unless,
@@ -270,6 +273,54 @@ const kafkaExporter = section({
   }),
 })
 
+const capacity = all('cpu inboundNetwork outboundNetwork')
+
+const cruiseControl = section({
+  ...all('resources apiUsers autoRebalance'),
+  image,
+  ...all('livenessProbe readinessProbe', probe),
+  config: mapOf((key, config) => {
+    if (!isBalancerKey(key)) return warned('this key cannot be set')
+    const value = configText(config[key])
+    if (value === undefined)
+      return refused('must be a string, a number, a boolean, or a list of those')
+    return hasPlaceholder(value)
+      ? refused('must not contain a config provider placeholder: write the value itself')
+      : honoured
+  }),
+  brokerCapacity: section({
+    ...capacity,
+    overrides: listOf(section({ brokers: honoured, ...capacity })),
+    disk: warned('brokers report the sizes of their disks'),
+    cpuUtilization: warned('use cpu instead'),
+  }),
+  metricsConfig: section({
+    type: honoured,
+    ...all(
+      'valueFrom values',
+      warned('the balancer always serves all its metrics on the port tcp-prometheus'),
+    ),
+  }),
+  logging: logging(operatorLogLevels),
+  jvmOptions,
+  tlsSidecar: noZooKeeper,
+  template: section({
+    deployment: section({
+      metadata,
+      deploymentStrategy: exceptValues(
+        { Recreate: honoured },
+        warned('it is always Recreate, because the operator must reach one balancer'),
+      ),
+    }),
+    pod: section(podFields),
+    apiService: service,
+    cruiseControlContainer: section(all('env securityContext volumeMounts')),
+    serviceAccount: object,
+    podDisruptionBudget: budget,
+    tlsSidecarContainer: noZooKeeper,
+  }),
+})
+
 const ca = section(
   all(`generateCertificateAuthority generateSecretOwnerReference validityDays renewalDays
     certificateExpirationPolicy`),
@@ -282,9 +333,7 @@ export const kafkaFieldSupport: FieldSupport<ClusterPlan> = section({
   ...all('clusterCa clientsCa', ca),
   maintenanceTimeWindows: honoured,
   zookeeper: noZooKeeper,
-  cruiseControl: warned(
-    'Cruise Control is not deployed, so partitions are not rebalanced automatically',
-  ),
+  cruiseControl,
   kafkaExporter,
   jmxTrans: noJmx,
 })

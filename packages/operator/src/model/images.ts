@@ -37,6 +37,7 @@ export function checkImages({ spec, settings }: ClusterPlan, warn: Warn): void {
     'spec.entityOperator.topicOperator.image': spec.entityOperator?.topicOperator?.image,
     'spec.entityOperator.userOperator.image': spec.entityOperator?.userOperator?.image,
     'spec.kafkaExporter.image': spec.kafkaExporter?.image,
+    'spec.cruiseControl.image': spec.cruiseControl?.image,
   }
   warnOfUnknownImages(images, settings, warn)
 }

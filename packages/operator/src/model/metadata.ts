@@ -8,6 +8,7 @@ export type ComponentType =
   | 'kafka'
   | 'entity-operator'
   | 'kafka-exporter'
+  | 'cruise-control'
   | 'kafka-bridge'
   | 'kafka-connect'
   | 'kafka-mirror-maker-2'

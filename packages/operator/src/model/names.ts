@@ -2,7 +2,7 @@
 
 export type CaRole = 'cluster' | 'clients'
 
-export const ports = { controlPlane: 9090, replication: 9091, http: 9404 } as const
+export const ports = { controlPlane: 9090, replication: 9091, http: 9404, balancer: 9090 } as const
 
 /** The name of the nodes' ServiceAccount and PodDisruptionBudget, and the common name of their certificates. */
 export const kafkaName = (cluster: string): string => `${cluster}-kafka`
@@ -10,6 +10,8 @@ export const bootstrapServiceName = (cluster: string): string => `${cluster}-kaf
 export const brokersServiceName = (cluster: string): string => `${cluster}-kafka-brokers`
 export const podSetName = (cluster: string, pool: string): string => `${cluster}-${pool}`
 export const entityOperatorName = (cluster: string): string => `${cluster}-entity-operator`
+export const balancerName = (cluster: string): string => `${cluster}-cruise-control`
+export const balancerApiSecretName = (cluster: string): string => `${balancerName(cluster)}-api`
 export const entityBindingName = (cluster: string, entity: 'topic' | 'user'): string =>
   `${cluster}-entity-${entity}-operator-role`
 
@@ -69,13 +71,16 @@ export type InternalClient =
   | 'entity-topic-operator'
   | 'entity-user-operator'
   | 'kafka-exporter'
+  | 'cruise-control'
 
-/** The name of the Secret with the `.crt` and `.key` of `cluster-operator`, `entity-operator` or `kafka-exporter`. */
+/** The name of the Secret with the `.crt` and `.key` of an internal client. */
 export const componentSecretName = (cluster: string, component: InternalClient): string =>
   `${cluster}-${component}-certs`
 
+/** The balancer has the Cluster Operator's principal, because adding one to `super.users` would restart the nodes. */
 export function componentCommonName(cluster: string, component: InternalClient): string {
-  return component === 'cluster-operator' ? component : `${cluster}-${component}`
+  const isOperator = component === 'cluster-operator' || component === 'cruise-control'
+  return isOperator ? 'cluster-operator' : `${cluster}-${component}`
 }
 
 export const ORGANIZATION = 'io.strimzi'

@@ -106,6 +106,8 @@ export interface ClusterFacts {
    * the name of a component's Deployment.
    */
   readonly certificateAnnotations: ReadonlyMap<string, Labels>
+  /** A digest of the users of the balancer's API, so that it restarts when they change. */
+  readonly balancerUsersHash?: string | undefined
 }
 
 /** A desired object and its kind, for lists that mix kinds. */

@@ -9,7 +9,7 @@ export interface DataVolume {
   readonly spec: Volume
 }
 
-const mountPathOf = (name: string): string => `/var/lib/kafka/${name}`
+export const mountPathOf = (name: string): string => `/var/lib/kafka/${name}`
 
 /** Returns the volumes of a storage spec, sorted by ID. */
 export function dataVolumesOf(storage: Storage): DataVolume[] {

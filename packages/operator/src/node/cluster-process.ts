@@ -4,6 +4,7 @@ import { startComponentOperator } from '../component/component-operator.ts'
 import { startConnectOperators } from '../connectors/connect-operators.ts'
 import { startMirrorOperator } from '../mirrors/mirror-operator.ts'
 import { startPodSetController } from '../pod-sets/pod-set-controller.ts'
+import { startRebalanceOperator } from '../rebalances/rebalance-operator.ts'
 import type { ResourceController } from '../runtime/context.ts'
 import { readClusterSettings } from '../runtime/settings-cluster.ts'
 import { kafkaBridge } from '../services/kafka-bridge.ts'
@@ -52,6 +53,7 @@ export function startClusterProcess(
           startComponentOperator(context, shared, kafkaBridge),
           ...startConnectOperators(context, { ...shared, sendHttp }),
           startMirrorOperator(context, { ...shared, sendHttp }),
+          startRebalanceOperator(context, { ...shared, sendHttp }),
         ])
       },
     }

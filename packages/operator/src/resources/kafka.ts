@@ -1,6 +1,15 @@
 /** The `Kafka` resource, with the fields of both v1 and v1beta2. */
 import type { Condition, Fields, KubeObject, Labels, NodeAddressType } from '../kube/objects.ts'
-import type { JvmOptions, Logging, Probe, Quotas, Rack, Storage, Templates } from './shared.ts'
+import type {
+  JvmOptions,
+  KeySelector,
+  Logging,
+  Probe,
+  Quotas,
+  Rack,
+  Storage,
+  Templates,
+} from './shared.ts'
 
 export interface Kafka extends KubeObject {
   readonly spec?: KafkaSpec
@@ -11,6 +20,7 @@ export interface KafkaSpec extends Fields {
   readonly kafka: KafkaClusterSpec
   readonly entityOperator?: EntityOperatorSpec
   readonly kafkaExporter?: KafkaExporterSpec
+  readonly cruiseControl?: CruiseControlSpec
   readonly clusterCa?: CaSpec
   readonly clientsCa?: CaSpec
   /** The maintenance windows, as Quartz cron expressions in UTC. */
@@ -137,6 +147,46 @@ export interface KafkaExporterSpec extends Fields {
   readonly template?: Templates
 }
 
+export interface CruiseControlSpec extends Fields {
+  readonly image?: string
+  readonly config?: Fields
+  readonly brokerCapacity?: BrokerCapacity & {
+    readonly overrides?: readonly (BrokerCapacity & { readonly brokers: readonly number[] })[]
+  }
+  readonly apiUsers?: {
+    readonly type: string
+    readonly valueFrom?: { readonly secretKeyRef?: KeySelector }
+  }
+  readonly autoRebalance?: readonly {
+    readonly mode: AutoRebalanceMode
+    readonly template?: { readonly name?: string }
+  }[]
+  readonly livenessProbe?: Probe
+  readonly readinessProbe?: Probe
+  readonly resources?: Fields
+  readonly logging?: Logging
+  readonly jvmOptions?: JvmOptions
+  readonly template?: Templates
+}
+
+export interface BrokerCapacity {
+  readonly cpu?: string
+  /** A rate such as `10000KiB/s`. */
+  readonly inboundNetwork?: string
+  readonly outboundNetwork?: string
+}
+
+export type AutoRebalanceMode = 'add-brokers' | 'remove-brokers'
+
+export interface AutoRebalanceStatus {
+  readonly state?: 'Idle' | 'RebalanceOnScaleDown' | 'RebalanceOnScaleUp'
+  readonly lastTransitionTime?: string | undefined
+  /** The rebalances that are running or still to run. */
+  readonly modes?:
+    | readonly { readonly mode: AutoRebalanceMode; readonly brokers: readonly number[] }[]
+    | undefined
+}
+
 export interface CaSpec {
   readonly generateCertificateAuthority?: boolean
   readonly generateSecretOwnerReference?: boolean
@@ -154,6 +204,7 @@ export interface KafkaStatus {
   readonly operatorLastSuccessfulVersion?: string | undefined
   readonly kafkaVersion?: string | undefined
   readonly kafkaMetadataVersion?: string | undefined
+  readonly autoRebalance?: AutoRebalanceStatus | undefined
 }
 
 export interface ListenerStatus {

@@ -5,6 +5,7 @@ import type { Kafka } from './kafka.ts'
 import type { KafkaMirrorMaker2 } from './mirror-maker.ts'
 import type { KafkaNodePool } from './node-pool.ts'
 import type { StrimziPodSet } from './pod-set.ts'
+import type { KafkaRebalance } from './rebalance.ts'
 import type { KafkaTopic } from './topic.ts'
 import type { KafkaUser } from './user.ts'
 
@@ -39,6 +40,12 @@ export const mirrorMakerKind: Kind<KafkaMirrorMaker2> = defineKind(
   GROUP,
   'KafkaMirrorMaker2',
   'kafkamirrormaker2s',
+  both,
+)
+export const rebalanceKind: Kind<KafkaRebalance> = defineKind(
+  GROUP,
+  'KafkaRebalance',
+  'kafkarebalances',
   both,
 )
 export const podSetKind: Kind<StrimziPodSet> = defineKind(

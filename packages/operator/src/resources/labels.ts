@@ -36,6 +36,10 @@ export const annotation = {
   restartConnector: 'strimzi.io/restart-connector',
   restartConnectorTask: 'strimzi.io/restart-connector-task',
   mirrorMakerConnector: 'strimzi.io/mirrormaker-connector',
+  /** A request on a `KafkaRebalance`: `approve`, `stop` or `refresh`. The operator removes it after carrying it out. */
+  rebalance: 'strimzi.io/rebalance',
+  rebalanceAutoApproval: 'strimzi.io/rebalance-auto-approval',
+  rebalanceTemplate: 'strimzi.io/rebalance-template',
   forceRenew: 'strimzi.io/force-renew',
   forceReplace: 'strimzi.io/force-replace',
   /** Annotation on a pod: the digest of the StrimziPodSet's pod definition that it was created from. */

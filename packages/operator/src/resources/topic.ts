@@ -12,5 +12,14 @@ export interface KafkaTopic extends KubeObject {
     readonly observedGeneration?: number | undefined
     readonly topicName?: string | undefined
     readonly topicId?: string | undefined
+    readonly replicasChange?: ReplicasChange | undefined
   }
+}
+
+/** A change of the replication factor that has not finished. */
+export interface ReplicasChange {
+  readonly state: 'pending' | 'ongoing'
+  readonly targetReplicas: number
+  /** Why the change cannot proceed. */
+  readonly message?: string | undefined
 }

@@ -6,6 +6,7 @@ export interface TopicOperatorSettings {
   readonly resyncMs: number
   readonly usesFinalizers: boolean
   readonly alterableConfigs: 'all' | readonly string[]
+  readonly changesReplicas: boolean
 }
 
 /** Reads the settings from the environment variables of Strimzi's Topic Operator. Throws `SettingsError`. */
@@ -19,6 +20,7 @@ export function readTopicSettings(
     resyncMs: readResyncMs(variables),
     usesFinalizers: variables.flag('STRIMZI_USE_FINALIZERS', true),
     alterableConfigs: alterableOf(variables.list('STRIMZI_ALTERABLE_TOPIC_CONFIG')),
+    changesReplicas: variables.flag('STRIMZI_CRUISE_CONTROL_ENABLED', false),
   }
 }
 

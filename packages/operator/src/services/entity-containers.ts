@@ -78,6 +78,7 @@ export function entityContainerOf(
     SAMSA_TLS_TRUSTED_FILE: `${trust.mountPath}/cluster-ca.crt`,
     SAMSA_TLS_CERTIFICATE_FILE: `${certificates.mountPath}/entity-operator.crt`,
     SAMSA_TLS_KEY_FILE: `${certificates.mountPath}/entity-operator.key`,
+    STRIMZI_CRUISE_CONTROL_ENABLED: is === 'topic' && plan.spec.cruiseControl ? 'true' : undefined,
     ...(is === 'user' ? userVariablesOf(plan, annotations) : {}),
   }
   const parts = {

@@ -5,6 +5,7 @@ import type { AdminOf } from '../runtime/context.ts'
 import { claimedName } from './claims.ts'
 import { isKafkaError, UNKNOWN_TOPIC, resultOfError } from './kafka-failures.ts'
 import { type AlterableConfigs, changesOf, type LiveTopic, newTopicOf } from './plan-topic.ts'
+import type { ReplicaAdmin, ReplicaChanger } from './replica-changer.ts'
 import type { TopicResult } from './topic-status.ts'
 
 export type TopicAdmin = AdminOf<
@@ -14,7 +15,8 @@ export type TopicAdmin = AdminOf<
   | 'createPartitions'
   | 'alterConfigs'
   | 'deleteTopics'
->
+> &
+  ReplicaAdmin
 
 /** Reconciliation results by topic name. */
 export type TopicResults = ReadonlyMap<string, TopicResult>
@@ -26,8 +28,16 @@ export class KafkaTopics {
   readonly #admin: TopicAdmin
   readonly #alterable: AlterableConfigs
   readonly #logger: Logger
+  readonly #replicas: ReplicaChanger | undefined
 
-  constructor(admin: TopicAdmin, alterable: AlterableConfigs, logger: Logger) {
+  /** Without a `ReplicaChanger`, a change of the replication factor is rejected. */
+  constructor(
+    admin: TopicAdmin,
+    alterable: AlterableConfigs,
+    logger: Logger,
+    replicas?: ReplicaChanger,
+  ) {
+    this.#replicas = replicas
     this.#admin = admin
     this.#alterable = alterable
     this.#logger = logger
@@ -107,7 +117,7 @@ export class KafkaTopics {
     const plans = present.map(([owner, live]) => ({
       name: claimedName(owner),
       topicId: live.topicId,
-      ...changesOf(owner, live, this.#alterable),
+      ...changesOf(owner, live, this.#alterable, this.#replicas !== undefined),
     }))
     const configs = plans.flatMap((plan) => plan.configs ?? [])
     const partitions = plans.flatMap((plan) => plan.partitions ?? [])
@@ -115,15 +125,15 @@ export class KafkaTopics {
       this.#requestInOrder(namesOf(configs), () => this.#admin.alterConfigs(configs)),
       this.#request(namesOf(partitions), () => this.#admin.createPartitions(partitions)),
     ])
+    const changes = await this.#replicas?.advance(present)
     return new Map(
       plans.map(({ name, topicId, problems }) => {
         const outcomes = responses.flatMap((response) => response.get(name) ?? [])
         const failed = outcomes.flatMap((one) => (one.ok ? [] : resultOfError(one.failure)))
         const all = [...problems, ...failed.flatMap((result) => result.problems)]
-        return [
-          name,
-          { topicId, problems: all, shouldRetry: failed.some(({ shouldRetry }) => shouldRetry) },
-        ]
+        const { change, isPolled = false } = changes?.get(name) ?? {}
+        const shouldRetry = isPolled || failed.some((result) => result.shouldRetry)
+        return [name, { topicId, problems: all, shouldRetry, replicasChange: change }]
       }),
     )
   }

@@ -87,6 +87,7 @@ export function changesOf(
   resource: KafkaTopic,
   live: LiveTopic,
   alterable: AlterableConfigs,
+  changesReplicas = false,
 ): TopicChanges {
   const { name, partitions, configs } = newTopicOf(resource, alterable)
   const set = Object.entries(configs).filter(([key, value]) => {
@@ -100,11 +101,18 @@ export function changesOf(
   return {
     partitions: partitions > live.replicaCounts.length ? { name, partitions } : undefined,
     configs: set.length + remove.length > 0 ? change : undefined,
-    problems: unsupportedOf(resource, live).map((message) => ({ reason: 'NotSupported', message })),
+    problems: unsupportedOf(resource, live, changesReplicas).map((message) => ({
+      reason: 'NotSupported',
+      message,
+    })),
   }
 }
 
-function unsupportedOf({ spec = {} }: KafkaTopic, live: LiveTopic): string[] {
+function unsupportedOf(
+  { spec = {} }: KafkaTopic,
+  live: LiveTopic,
+  changesReplicas: boolean,
+): string[] {
   const { replicaCounts, mayAllBeMoving = false } = live
   const messages: string[] = []
   const count = replicaCounts.length
@@ -117,12 +125,13 @@ function unsupportedOf({ spec = {} }: KafkaTopic, live: LiveTopic): string[] {
   // Use the smallest replica count, because a partition temporarily has extra replicas during a reassignment.
   const factor = replicaCounts.reduce((least, one) => Math.min(least, one), Infinity)
   if (
+    !changesReplicas &&
     spec.replicas !== undefined &&
     (spec.replicas > factor || (spec.replicas < factor && !mayAllBeMoving))
   ) {
     messages.push(
       `Changing the replication factor is not supported: spec.replicas is ${spec.replicas}, but the topic ` +
-        `has ${factor}. Set it to ${factor}, or reassign the partitions.`,
+        `has ${factor}. Set it to ${factor}, reassign the partitions, or add spec.cruiseControl to the Kafka.`,
     )
   }
   return messages

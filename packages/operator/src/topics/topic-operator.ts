@@ -10,6 +10,7 @@ import { claimedName, takesTopic } from './claims.ts'
 import { KafkaTopics, type TopicAdmin } from './kafka-topics.ts'
 import type { AlterableConfigs } from './plan-topic.ts'
 import { reconcileTopics, type TopicWork } from './reconcile-topics.ts'
+import { ReplicaChanger } from './replica-changer.ts'
 import { TopicResources } from './topic-resources.ts'
 
 export type { TopicAdmin }
@@ -25,6 +26,8 @@ export interface TopicOperatorOptions {
   /** Whether to use finalizers. Without them, a topic is kept if its resource is deleted while the operator is down. */
   readonly usesFinalizers: boolean
   readonly alterableConfigs: AlterableConfigs
+  /** Whether a change of `spec.replicas` reassigns the topic's partitions, instead of being rejected. */
+  readonly changesReplicas?: boolean
 }
 
 /** Starts the Topic Operator, which syncs one way from KafkaTopics to Kafka. Its queue is keyed by topic name. */
@@ -39,7 +42,10 @@ export function startTopicOperator(
     reconcile: (topics) => measuredBatch(work, topics),
   })
   const resources = new TopicResources(labels, usesFinalizers, (topic) => queue.add(topic))
-  const kafka = new KafkaTopics(options.admin, alterableConfigs, context.logger)
+  const replicas = options.changesReplicas
+    ? new ReplicaChanger(options.admin, context.clock)
+    : undefined
+  const kafka = new KafkaTopics(options.admin, alterableConfigs, context.logger, replicas)
   const work: TopicWork = {
     context,
     namespace,

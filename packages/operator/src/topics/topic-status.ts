@@ -1,5 +1,5 @@
 /** Builds the status of a KafkaTopic. No I/O. */
-import type { KafkaTopic } from '../resources/topic.ts'
+import type { KafkaTopic, ReplicasChange } from '../resources/topic.ts'
 import { paused, ready, type Warning, warningCondition } from '../runtime/conditions.ts'
 import type { Condition } from '../kube/objects.ts'
 import { type TopicClaim, CONFLICT } from './claims.ts'
@@ -17,6 +17,7 @@ export interface TopicResult {
    * not known yet.
    */
   readonly shouldRetry: boolean
+  readonly replicasChange?: ReplicasChange | undefined
 }
 
 function unready(reason: string, message: string): Condition {
@@ -46,16 +47,17 @@ export function bystanderStatus({ topic, resource, role }: TopicClaim): TopicSta
 
 export function ownerStatus(
   { topic, resource }: TopicClaim,
-  { topicId, problems, shouldRetry }: TopicResult,
+  { topicId, problems, shouldRetry, replicasChange }: TopicResult,
   warnings: readonly Warning[],
 ): TopicStatus | undefined {
   const [first] = problems
-  if (first === undefined && shouldRetry) return undefined
+  if (first === undefined && shouldRetry && replicasChange === undefined) return undefined
   const message = [...new Set(problems.map((problem) => problem.message))].join(' ')
   return {
     observedGeneration: resource.metadata.generation,
     topicName: topicId === undefined ? resource.status?.topicName : topic,
     topicId: topicId ?? resource.status?.topicId,
+    replicasChange: topicId === undefined ? resource.status?.replicasChange : replicasChange,
     conditions: [
       first === undefined ? ready : unready(first.reason, message),
       ...warnings.map(warningCondition),

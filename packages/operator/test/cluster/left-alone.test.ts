@@ -11,7 +11,7 @@ const pause = (value: string | null) => ({
 test('a paused cluster reports the pause and is not changed until the annotation is removed', async () => {
   const story = await readyStory()
   const before = story.status()
-  await story.change(kafkaKind, cluster.name, { ...pause('true'), spec: { cruiseControl: {} } })
+  await story.change(kafkaKind, cluster.name, { ...pause('true'), spec: { jmxTrans: {} } })
   const writes = await story.writesOf(() => story.remove(serviceKind, 'my-kafka-bootstrap'))
   expect(writes).toEqual(['delete Service kafka/my-kafka-bootstrap'])
   expect(story.status()).toMatchObject({

@@ -134,8 +134,8 @@ test('an invalid spec changes only the status of a running cluster', async () =>
 
 test('an ignored field gives a Warning, and the cluster is still Ready', async () => {
   const story = new Story()
-  await story.apply(pool('dual'), kafka({ cruiseControl: {} }))
-  const warning = { type: 'Warning', message: expect.stringContaining('cruiseControl') }
+  await story.apply(pool('dual'), kafka({ jmxTrans: {} }))
+  const warning = { type: 'Warning', message: expect.stringContaining('jmxTrans') }
   expect(story.status()?.conditions).toContainEqual(expect.objectContaining(warning))
   expect(story.condition()?.type).toBe('Ready')
 })

@@ -1,5 +1,5 @@
 import { onTestFinished } from 'vitest'
-import type { SendHttp } from '../../src/connectors/connect-api.ts'
+import type { SendHttp } from '../../src/runtime/send-http.ts'
 import { startConnectOperators } from '../../src/connectors/connect-operators.ts'
 import { typeOf } from '../../src/kube/kinds.ts'
 import type { Fields, Labels } from '../../src/kube/objects.ts'

@@ -63,6 +63,7 @@ test('all kinds are served as v1 and v1beta2, topics and users in older versions
     ['KafkaConnect', 'v1', 'v1beta2'],
     ['KafkaConnector', 'v1', 'v1beta2'],
     ['KafkaMirrorMaker2', 'v1', 'v1beta2'],
+    ['KafkaRebalance', 'v1', 'v1beta2'],
   ])
 })
 

@@ -62,9 +62,11 @@ test('values that only a live cluster knows are rendered as placeholders', () =>
 
 test('an ignored field gives a warning, and the rest is rendered', () => {
   const { objects, remarks } = rendered(
-    kafka.replace('  entityO', '  cruiseControl: {}\n  entityO'),
+    kafka.replace('  entityO', '  cruiseControl: {brokerCapacity: {disk: 1Gi}}\n  entityO'),
   )
-  expect(remarks).toEqual([expect.stringMatching(/^f:1: Kafka shop: warning: .*cruiseControl/)])
+  expect(remarks).toEqual([
+    expect.stringMatching(/^f:1: Kafka shop: warning: .*brokerCapacity.disk/),
+  ])
   expect(objects).not.toEqual([])
 })
 
@@ -94,10 +96,10 @@ test.for([
 )
 
 test('other kinds, and a pool without its Kafka, are named and skipped', () => {
-  const { remarks, errors } = rendered(kafka.replace('kind: Kafka\n', 'kind: KafkaRebalance\n'))
+  const { remarks, errors } = rendered(kafka.replace('kind: Kafka\n', 'kind: KafkaMirrorMaker\n'))
   expect(errors).toEqual([])
   expect(remarks).toEqual([
-    expect.stringContaining('f:1: KafkaRebalance shop: skipped'),
+    expect.stringContaining('f:1: KafkaMirrorMaker shop: skipped'),
     expect.stringContaining('f:15: KafkaNodePool main: skipped'),
   ])
 })
@@ -121,7 +123,7 @@ test("Strimzi's examples render, except those with OAuth or Keycloak", ({ skip }
 test("a mistyped kind is rejected, and Strimzi's other kinds are skipped", () => {
   const as = (kind: string) => rendered(kafka.replace('kind: KafkaNodePool', `kind: ${kind}`))
   expect(as('KafkaNodepool').errors[0]).toMatch(/unknown kind. Did you mean KafkaNodePool\?$/)
-  expect(as('KafkaRebalance').remarks).toEqual([expect.stringContaining('main: skipped')])
+  expect(as('KafkaMirrorMaker').remarks).toEqual([expect.stringContaining('main: skipped')])
 })
 
 const withKafkaFields = (fields: string): Rendering =>

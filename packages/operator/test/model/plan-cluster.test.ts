@@ -201,7 +201,7 @@ test.for<[string, string, Partial<ClusterInput>]>([
   ['UnsupportedListener', 'route', withListener({ type: 'route', tls: true })],
   ['ForbiddenConfiguration', 'log.dirs', withKafka({ config: { 'log.dirs': '/x' } })],
   ['IgnoredConfiguration', 'no.such.key', withKafka({ config: { 'no.such.key': 1 } })],
-  ['IgnoredFields', 'spec.cruiseControl', { kafka: kafkaOf({ cruiseControl: {} }) }],
+  ['IgnoredFields', 'spec.jmxTrans', { kafka: kafkaOf({ jmxTrans: {} }) }],
   ['IgnoredFields', 'spec.kafka.image', withKafka({ image: 'example.com/strimzi/kafka:1' })],
   [
     'InvalidNodeIds',

@@ -1,10 +1,7 @@
-import type { LogDirectory } from '@samsa/client'
+import { brokerLoads, type ClusterModel, type Move } from '@samsa/reassignment'
 import { describe, expect, test } from 'vitest'
-import { COPIES_MAX, nextCopies } from '../../src/cluster/draining/next-copies.ts'
-import {
-  REASSIGNMENTS_MAX,
-  nextReassignments,
-} from '../../src/cluster/draining/next-reassignments.ts'
+import { selectFittingMoves } from '../../src/cluster/draining/drain-volumes.ts'
+import { COPIES_MAX, REASSIGNMENTS_MAX } from '../../src/cluster/draining/draining.ts'
 import { podKind } from '../../src/kube/kinds.ts'
 import { kafkaKind, nodePoolKind } from '../../src/resources/kinds.ts'
 import { annotation } from '../../src/resources/labels.ts'
@@ -131,15 +128,11 @@ describe('a broker that is being removed', () => {
     expect(memory.topics.get('late')!.replicas).toEqual([[2]])
   })
 
-  test('is removed from the target of a reassignment that the operator did not start', () => {
-    const orders = { topic: 'orders', partition: 0 }
-    const moving = [{ ...orders, replicas: [2, 0], addingReplicas: [2], removingReplicas: [0] }]
-    const unfenced = [{ nodeId: 1 }]
-    const view = { assignments: moving, moving, unfenced, staying: [1], leaving: [0, 2] }
-    expect(nextReassignments({ ...view, leaderless: new Set() })).toMatchObject({
-      moves: [{ replicas: [1] }],
-      left: 1,
-    })
+  test('is removed from the target of a reassignment that the operator did not start', async () => {
+    const { story, memory } = await withTopic([[0]])
+    memory.moves.set('orders-0', { topic: 'orders', partition: 0, from: [0], to: [2], endMs: 0 })
+    await story.change(nodePoolKind, 'b', { spec: { replicas: 1 } })
+    expect(memory.moves.get('orders-0')?.to ?? [0]).not.toContain(2)
   })
 })
 
@@ -151,6 +144,7 @@ describe('a volume that is being removed', () => {
     const story = new Story()
     const storage = { type: 'jbod', volumes: volumes.slice(0, 2) } as const
     await story.apply(pool('a', { storage }), kafka())
+    story.kafka.setTopic(cluster, 'orders', [[0], [0]])
     const memory = story.kafka.memoryOf(cluster)
     memory.stored.push({ brokerId: 0, topic: 'orders', partition: 0, path: pathOf(1) })
     memory.isCopyingStalled = true
@@ -224,18 +218,31 @@ describe('a volume that is being removed', () => {
     expect((await restartsOf(story, end)).toSorted()).toEqual(['my-b-1', 'my-b-2'])
   })
 
-  const directory = (path: string, usableBytes: number, sizes: number[]): LogDirectory => ({
-    ...{ path, errorCode: 0, totalBytes: -1, usableBytes },
-    replicas: sizes.map((sizeBytes, partition) => {
-      return { topic: path, partition, sizeBytes, offsetLag: 0, isFuture: false }
-    }),
+  test('is drained a few replicas at a time', async () => {
+    const { story, memory, keep } = await withReplica()
+    story.kafka.setTopic(
+      cluster,
+      'orders',
+      Array.from({ length: 15 }, () => [0]),
+    )
+    for (let partition = 1; partition < 15; partition++) {
+      memory.stored.push({ brokerId: 0, topic: 'orders', partition, path: pathOf(1) })
+    }
+    await keep(0)
+    await story.pass(5000)
+    expect(memory.stored.filter(({ copy }) => copy !== undefined)).toHaveLength(COPIES_MAX)
   })
 
-  test('moves a few replicas at a time to the volumes with the most space, and names one that does not fit', () => {
-    const sizes = [500, ...Array.from({ length: 20 }, () => 10)]
-    const all = [directory('old', 900, sizes), directory('a', 100, []), directory('b', 160, [])]
-    const { copies, left, unplaceable } = nextCopies(all, ['old'])
-    expect([copies.length, left, unplaceable]).toEqual([COPIES_MAX, 21, 'old-0'])
-    expect(copies.filter(({ path }) => path === 'b')).toHaveLength(8)
+  test('keeps a replica that would fill the remaining volume, and names it', () => {
+    const directories = [{ path: 'new', capacityBytes: 100, isOnline: true, isCordoned: false }]
+    const model = { brokers: [{ id: 0, directories }], partitions: [] } as unknown as ClusterModel
+    const moves = [60, 60, 30].map((sizeBytes, partition): Move => ({
+      ...{ topic: 'orders', partition, from: [0], fromLeader: 0, replicas: [0], sizeBytes },
+      directories: [{ brokerId: 0, from: 'old', to: 'new' }],
+      reasons: [],
+    }))
+    const selected = selectFittingMoves(model, { before: brokerLoads(model), moves, stranded: [] })
+    expect(selected.moves.map(({ partition }) => partition)).toEqual([0, 2])
+    expect(selected.problem).toContain('on broker 0 has enough space for partition orders-1')
   })
 })

@@ -31,9 +31,9 @@ export async function loadInPod(
   pod: PodView,
 ): Promise<{ readonly settings: LoadedSettings; readonly context: ServiceContext }> {
   const [container] = pod.deployment.spec.template.spec.containers
-  const [command, option, path = ''] = container!['args'] as string[]
-  if (command !== service.name || option !== '--config-file')
-    throw new Error(`the pod runs ${command} ${option}`)
+  const args = container!['args'] as string[]
+  const [command, path = ''] = args.filter((arg) => arg !== '--config-file')
+  if (command !== service.name) throw new Error(`the pod runs ${args.join(' ')}`)
   const files = mountedFiles(pod)
   const readFile = (name: string): Buffer => {
     if (!files.has(name)) throw new Error(`the pod has no file ${name}`)

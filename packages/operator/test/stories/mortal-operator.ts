@@ -8,6 +8,8 @@ import { httpStatus, KubeError } from '../../src/kube/kube-error.ts'
 import type { ObjectName } from '../../src/kube/objects.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
 import { startPodSetController } from '../../src/pod-sets/pod-set-controller.ts'
+import { startRebalanceOperator } from '../../src/rebalances/rebalance-operator.ts'
+import type { SendHttp } from '../../src/runtime/send-http.ts'
 import type { ResourceController, OperatorContext } from '../../src/runtime/context.ts'
 import { type Call, type KillPolicy, neverDies } from './kill-policies.ts'
 
@@ -26,10 +28,18 @@ export class MortalOperator {
   lastCallMs = 0
   readonly #context: OperatorContext
   readonly #options: ClusterOperatorOptions
+  readonly #sendHttp: SendHttp | undefined
   #controllers: readonly ResourceController[] = []
   #restart: Promise<void> = Promise.resolve()
 
-  constructor(context: OperatorContext, namespace: string | readonly string[], connect: Connect) {
+  /** With `sendHttp`, it also runs the controller for `KafkaRebalance`. */
+  constructor(
+    context: OperatorContext,
+    namespace: string | readonly string[],
+    connect: Connect,
+    sendHttp?: SendHttp,
+  ) {
+    this.#sendHttp = sendHttp
     this.#context = context
     this.#options = {
       namespaces: [namespace].flat(),
@@ -69,7 +79,12 @@ export class MortalOperator {
     })
     const context = { ...this.#context, api: mortalApi(this.#context.api, incarnation) }
     const options = { ...this.#options, connect: mortalConnect(this.#options.connect, incarnation) }
+    const sendHttp: SendHttp = (method, url, ...rest) => {
+      const call = { text: `${method} ${url.split('?')[0]}`, isWrite: method === 'POST' }
+      return incarnation.send(call, () => this.#sendHttp!(method, url, ...rest))
+    }
     this.#controllers = [
+      ...(this.#sendHttp ? [startRebalanceOperator(context, { ...options, sendHttp })] : []),
       startClusterOperator(context, options),
       startPodSetController(context, options),
     ]

@@ -15,6 +15,7 @@ import { movesAdminOf, replicasDuring } from './simulated-moves.ts'
 
 const HIGH_WATERMARK = 100
 const LAG_MS = 60_000
+const UNKNOWN_TOPIC = 3
 const INVALID_CONFIG = 40
 const INVALID_UPDATE_VERSION = 95
 const IN_SYNC_MIN = 'min.insync.replicas'
@@ -117,6 +118,16 @@ function questionsOf(reach: () => Promise<View>): Pick<ClusterAdmin, Question> {
     async listTopics() {
       const view = await reach()
       return topicsOf(view, view.memory.lagging.has(view.handler.id))
+    },
+    async describeTopics(names) {
+      const topics = topicsOf(await reach())
+      const unknown = failure(new RejectedError('Metadata', UNKNOWN_TOPIC, 'No such topic.'))
+      return new Map(
+        names.map((name) => {
+          const topic = topics.find((it) => it.name === name)
+          return [name, topic === undefined ? unknown : success(topic)]
+        }),
+      )
     },
     async describeCluster({ includesFenced = false } = {}) {
       const view = await reach()

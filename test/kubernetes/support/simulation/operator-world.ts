@@ -1,5 +1,5 @@
 import { type Address, assert, createMetrics, silentLogger } from '@samsa/base'
-import { Admin } from '@samsa/client'
+import { Admin, Producer } from '@samsa/client'
 import {
   CLUSTER,
   diesByChance,
@@ -19,7 +19,9 @@ import {
   TOPIC,
 } from '../../../sim/cluster/producing.ts'
 import { auditWorkload, tailingWorkload } from '../../../sim/cluster/reading.ts'
+import { simulatedTools } from '../../../sim/support/simulated-node.ts'
 import { SimulationBridge } from './simulation-bridge.ts'
+import { PodBalancer } from './pod-balancer.ts'
 import { PodNodes } from './pod-nodes.ts'
 
 const NAMESPACE = 'kafka'
@@ -37,6 +39,7 @@ const LIMITS = { connectMsMax: 2000, requestMsMax: 5000, operationMsMax: 5000 } 
 export class OperatorWorld {
   readonly stage: Stage
   readonly nodes: PodNodes
+  readonly balancer: PodBalancer
   readonly operator: MortalOperator
   readonly #simulation: Simulation
   readonly #bridge: SimulationBridge
@@ -57,8 +60,15 @@ export class OperatorWorld {
     this.#bridge = bridge
     this.#api = api
     this.nodes = new PodNodes(simulation, bridge, api)
-    this.operator = new MortalOperator(context, NAMESPACE, (bootstrap) =>
-      bridge.client(new Admin({ clock, net, random, ...LIMITS, bootstrap, clientId: 'operator' })),
+    this.balancer = new PodBalancer(simulation, bridge, api, () => this.#bootstrap())
+    this.operator = new MortalOperator(
+      context,
+      NAMESPACE,
+      (bootstrap) =>
+        bridge.client(
+          new Admin({ clock, net, random, ...LIMITS, bootstrap, clientId: 'operator' }),
+        ),
+      this.balancer.send,
     )
     this.operator.killPolicy = diesByChance(simulation.seed)
     const until: Stage['until'] = (what, holds) => this.until(what, holds)
@@ -82,6 +92,7 @@ export class OperatorWorld {
     do {
       if (simulation.nowMs > endMs) throw simulation.error(`timed out waiting until ${what}`)
       await this.nodes.step()
+      await this.balancer.step()
       await new Promise<void>((resolve) => void this.#bridge.clock.setTimer(PROBE_MS, resolve))
     } while (!(await holds()))
   }
@@ -91,6 +102,17 @@ export class OperatorWorld {
     const { clock, net, random } = this.#simulation.host('admin').doors
     const admin = new Admin({ clock, net, random, bootstrap: this.#bootstrap(), clientId: 'test' })
     return this.#bridge.out(request(admin).finally(() => admin.close()))
+  }
+
+  /** Creates a topic with these replicas, and writes one record of the given size to each partition. */
+  async fillTopic(topic: string, assignment: number[][], sizeBytes: number): Promise<void> {
+    await this.withAdmin((admin) => admin.createTopic({ name: topic, assignment }))
+    const { doors } = this.#simulation.host('admin')
+    const options = { ...doors, bootstrap: this.#bootstrap(), clientId: 'test' }
+    const producer = new Producer({ ...options, tools: simulatedTools() })
+    const value = new Uint8Array(sizeBytes)
+    const sent = producer.sendAll(assignment.map((_, partition) => ({ topic, partition, value })))
+    await this.#bridge.out(sent.finally(() => producer.abort()))
   }
 
   /**

@@ -1,52 +1,83 @@
 import { partitionNameOf } from '@samsa/base'
+import { type ClusterModel, readModel } from '@samsa/reassignment'
+import type { Warning } from '../../runtime/conditions.ts'
+import { proposeRequiredMoves } from '../../runtime/propose-moves.ts'
 import { setCordons, WHOLE_BROKER } from './cordons.ts'
-import { type DrainContext, MOVING, REFUSED, reportProgress } from './draining.ts'
-import { nextReassignments } from './next-reassignments.ts'
+import { type DrainContext, MOVING, REFUSED, startMoves } from './draining.ts'
 
 /**
  * Starts the next reassignments that move replicas off the brokers being removed. No broker is cordoned and nothing
  * is reassigned unless every partition has a broker to move to.
  */
 export async function drainBrokers(
-  { admin, record, findings, running }: DrainContext,
+  context: DrainContext,
   staying: readonly number[],
   leaving: readonly number[],
 ): Promise<void> {
-  // List reassignments before topics. A reassignment that finishes between the two requests then counts as in
-  // progress, not as a partition with extra replicas.
-  const moving = await admin.listPartitionReassignments()
-  const assignments = (await admin.listTopics()).flatMap(({ name: topic, partitions }) =>
-    partitions.map(({ partition, replicas, leaderId }) => ({
-      topic,
-      partition,
-      replicas,
-      leaderId,
-    })),
-  )
-  const leaderless = new Set(
-    assignments.flatMap((it) => (it.leaderId < 0 ? partitionNameOf(it) : [])),
-  )
-  const { brokers: unfenced } = await admin.describeCluster()
-  const next = nextReassignments({ assignments, moving, leaderless, unfenced, staying, leaving })
-  if (next.kind !== 'move') {
-    findings.warnings.push({
-      reason: next.kind === 'wait' ? MOVING : REFUSED,
-      message: next.message,
-    })
-    return
-  }
+  const { attempt, clock, findings, record, running } = context
+  const found = await attempt(async (admin) => ({
+    moving: await admin.listPartitionReassignments(),
+    model: await readModel(admin),
+  }))
+  if (found === undefined) return
+  const { model, moving } = found
+  const obstacle = findObstacle(model, staying, leaving)
+  if (obstacle !== undefined) return void findings.warnings.push(obstacle)
+
+  const isLeaving = (id: number): boolean => leaving.includes(id)
+  const online = model.brokers.filter(({ isOnline }) => isOnline).map(({ id }) => id)
   await record.add('emptied', leaving)
-  const reached = leaving.filter((id) => running.has(id) && unfenced.some((it) => it.nodeId === id))
-  await setCordons(admin, record, new Map(reached.map((id) => [id, WHOLE_BROKER])))
-  // Have the controller reject reassignments that change the replication factor. They could be planned by mistake,
-  // because the queried broker may still list the extra replicas of a finished reassignment.
-  const options = { allowsReplicationFactorChange: false }
-  const outcomes =
-    next.moves.length === 0 ? [] : await admin.alterPartitionReassignments(next.moves, options)
-  const progress =
-    `Partitions still to be reassigned from brokers ${leaving.join(', ')}: ${next.left}.` +
-    (next.offline === undefined ? '' : ` Partition ${next.offline} has no leader to copy from.`)
-  reportProgress(findings, progress, outcomes)
+  await cordonBrokers(
+    context,
+    leaving.filter((id) => running.has(id) && online.includes(id)),
+  )
+  const ids = model.brokers.map(({ id }) => id)
+  const operation = { kind: 'remove-brokers', brokerIds: ids.filter(isLeaving) } as const
+  const others = ids.filter((id) => !staying.includes(id) && !isLeaving(id))
+  const { moves, leaderless, stranded } = await proposeRequiredMoves(
+    clock,
+    model,
+    operation,
+    others,
+  )
+  const held = [...model.partitions, ...moving].filter(({ replicas }) => replicas.some(isLeaving))
+  const sentences = [
+    `Partitions still to be reassigned from brokers ${leaving.join(', ')}: ${new Set(held.map(partitionNameOf)).size}.`,
+    leaderless[0] && `Partition ${partitionNameOf(leaderless[0])} has no leader to copy from.`,
+    stranded[0] && `No remaining broker can take partition ${partitionNameOf(stranded[0])}.`,
+  ]
+  const required = moves.filter(({ from }) => from.some(isLeaving))
+  await startMoves(context, required, sentences.filter(Boolean).join(' '))
+}
+
+export async function cordonBrokers(
+  { attempt, record }: DrainContext,
+  ids: readonly number[],
+): Promise<void> {
+  if (ids.length === 0) return
+  await attempt((admin) => setCordons(admin, record, new Map(ids.map((id) => [id, WHOLE_BROKER]))))
+}
+
+function findObstacle(
+  { brokers, partitions }: ClusterModel,
+  staying: readonly number[],
+  leaving: readonly number[],
+): Warning | undefined {
+  const wide = partitions.find(
+    ({ replicas }) =>
+      replicas.length > staying.length && replicas.some((id) => leaving.includes(id)),
+  )
+  if (wide !== undefined) {
+    const message =
+      `Partition ${partitionNameOf(wide)} has ${wide.replicas.length} replicas, but only ` +
+      `${staying.length} broker(s) would remain. Keep more brokers, or lower its replication factor.`
+    return { reason: REFUSED, message }
+  }
+  // Wait until no target broker is fenced. Otherwise the unfenced brokers would get too many replicas.
+  const fenced = staying.filter((id) => !brokers.some((it) => it.id === id && it.isOnline))
+  if (fenced.length === 0) return undefined
+  const message = `Partition reassignment is waiting for these brokers to come online: ${fenced.join(', ')}.`
+  return { reason: MOVING, message }
 }
 
 /**
@@ -54,12 +85,14 @@ export async function drainBrokers(
  * cancelled runs to completion.
  */
 export async function cancelReassignments(
-  { admin, record }: DrainContext,
+  { attempt, record }: DrainContext,
   returned: readonly number[],
 ): Promise<void> {
-  const cancels = (await admin.listPartitionReassignments())
-    .filter(({ removingReplicas }) => removingReplicas.some((id) => returned.includes(id)))
-    .map(({ topic, partition }) => ({ topic, partition, replicas: null }))
-  if (cancels.length > 0) await admin.alterPartitionReassignments(cancels)
-  await record.remove('emptied', returned)
+  await attempt(async (admin) => {
+    const cancels = (await admin.listPartitionReassignments())
+      .filter(({ removingReplicas }) => removingReplicas.some((id) => returned.includes(id)))
+      .map(({ topic, partition }) => ({ topic, partition, replicas: null }))
+    if (cancels.length > 0) await admin.alterPartitionReassignments(cancels)
+    await record.remove('emptied', returned)
+  })
 }

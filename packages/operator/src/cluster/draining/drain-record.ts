@@ -12,7 +12,11 @@ export interface Drains {
    * that remains after the broker is removed, so the operator clears it when a new broker reuses the ID.
    */
   readonly cordoned: readonly number[]
+  /** True while the operator moves replicas in a cluster with a balancer, which must then start no execution. */
+  readonly isMoving?: true | undefined
 }
+
+type BrokerList = 'emptied' | 'cordoned'
 
 export const noDrains: Drains = { emptied: [], cordoned: [] }
 
@@ -25,20 +29,25 @@ export class DrainRecord {
     this.#drains = note.found
   }
 
-  of(list: keyof Drains): readonly number[] {
+  of(list: BrokerList): readonly number[] {
     return this.#drains[list]
   }
 
-  add(list: keyof Drains, ids: readonly number[]): Promise<void> {
+  add(list: BrokerList, ids: readonly number[]): Promise<void> {
     return this.#set(list, [...new Set([...this.of(list), ...ids])])
   }
 
-  remove(list: keyof Drains, ids: readonly number[]): Promise<void> {
+  remove(list: BrokerList, ids: readonly number[]): Promise<void> {
     const kept = this.of(list).filter((id) => !ids.includes(id))
     return this.#set(list, kept)
   }
 
-  #set(list: keyof Drains, ids: readonly number[]): Promise<void> {
+  setMoving(isMoving: boolean): Promise<void> {
+    this.#drains = { ...this.#drains, isMoving: isMoving || undefined }
+    return this.#note.write(this.#drains)
+  }
+
+  #set(list: BrokerList, ids: readonly number[]): Promise<void> {
     this.#drains = { ...this.#drains, [list]: ids.toSorted((one, other) => one - other) }
     return this.#note.write(this.#drains)
   }

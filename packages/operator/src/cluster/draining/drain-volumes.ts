@@ -1,10 +1,19 @@
+import { partitionNameOf } from '@samsa/base'
+import {
+  type ClusterModel,
+  type ModelDirectory,
+  type Move,
+  type Proposal,
+  ProposalError,
+  readModel,
+} from '@samsa/reassignment'
 import { podKind } from '../../kube/kinds.ts'
 import type { ClusterPlan } from '../../model/plan.ts'
 import { logDirectoriesIn, logDirectoriesOf } from '../../model/volumes.ts'
+import { proposeRequiredMoves } from '../../runtime/propose-moves.ts'
 import type { ClusterPass } from '../cluster-pass.ts'
 import { setCordons } from './cordons.ts'
-import { type DrainContext, REFUSED, reportProgress } from './draining.ts'
-import { nextCopies } from './next-copies.ts'
+import { type DrainContext, REFUSED, startMoves } from './draining.ts'
 
 /** A broker whose pod still has volumes that were removed from its KafkaNodePool. */
 export interface VolumeDrain {
@@ -35,36 +44,81 @@ export function findVolumeDrains({ inventory }: ClusterPass, wanted: ClusterPlan
 
 /**
  * Starts the next moves between log directories. Returns the brokers that still have replicas to move or did not
- * respond.
+ * respond, and undefined if the cluster did not respond.
  */
 export async function drainVolumes(
-  { admin, record, findings, running }: DrainContext,
+  context: DrainContext,
   all: readonly VolumeDrain[],
-): Promise<VolumeDrain[]> {
+): Promise<VolumeDrain[] | undefined> {
+  const { attempt, clock, findings, record, running } = context
   const able = all.filter(({ id, hasTargets }) => running.has(id) && hasTargets)
   if (able.length === 0) return []
-  await setCordons(admin, record, new Map(able.map(({ id, paths }) => [id, paths.join(',')])))
-  const logDirs = await admin.describeLogDirs({ brokerIds: able.map(({ id }) => id) })
+  const logDirs = await attempt(async (admin) => {
+    await setCordons(admin, record, new Map(able.map(({ id, paths }) => [id, paths.join(',')])))
+    return admin.describeLogDirs({ brokerIds: able.map(({ id }) => id) })
+  })
+  if (logDirs === undefined) return undefined
   const unresponsive = able.filter(({ id }) => logDirs.get(id)?.ok !== true)
-  const busy = able
-    .flatMap((broker) => {
-      const directories = logDirs.get(broker.id)
-      return directories?.ok ? { ...broker, ...nextCopies(directories.value, broker.paths) } : []
-    })
-    .filter(({ left }) => left > 0)
+  const held = able.flatMap(({ id: brokerId, paths }) => {
+    const outcome = logDirs.get(brokerId)
+    return (outcome?.ok ? outcome.value : [])
+      .filter(({ path }) => paths.includes(path))
+      .map(({ path, replicas }) => ({ brokerId, path, count: replicas.length }))
+  })
+  const busy = able.filter(({ id }) => held.some((it) => it.brokerId === id && it.count > 0))
   if (busy.length === 0) return unresponsive
-  const full = busy.find(({ unplaceable }) => unplaceable !== undefined)
-  if (full !== undefined) {
-    const message = `No remaining volume on broker ${full.id} has enough space for partition ${full.unplaceable}. Add a volume, or enlarge one.`
-    findings.warnings.push({ reason: REFUSED, message })
-  }
-  const moves = busy.flatMap(({ id, copies }) => copies.map((copy) => ({ ...copy, brokerId: id })))
-  const outcomes = moves.length === 0 ? [] : await admin.alterReplicaLogDirs(moves)
-  const count = busy.reduce((sum, { left }) => sum + left, 0)
-  reportProgress(
-    findings,
-    `Replicas still to be moved off the removed volumes: ${count}.`,
-    outcomes,
+  const model = await attempt((admin) => readModel(admin))
+  if (model === undefined) return undefined
+  const directories = held.filter(({ brokerId, path }) =>
+    directoriesOf(model, brokerId).some((it) => it.path === path),
   )
+  try {
+    const proposal = await proposeRequiredMoves(clock, model, { kind: 'remove-disks', directories })
+    const { moves, problem } = selectFittingMoves(model, proposal)
+    if (problem !== undefined) findings.warnings.push({ reason: REFUSED, message: problem })
+    const count = held.reduce((sum, it) => sum + it.count, 0)
+    await startMoves(
+      context,
+      moves,
+      `Replicas still to be moved off the removed volumes: ${count}.`,
+    )
+  } catch (error) {
+    if (!(error instanceof ProposalError)) throw error
+    findings.warnings.push({ reason: REFUSED, message: error.message })
+  }
   return [...busy, ...unresponsive]
+}
+
+function directoriesOf({ brokers }: ClusterModel, brokerId: number): readonly ModelDirectory[] {
+  return brokers.find(({ id }) => id === brokerId)?.directories ?? []
+}
+
+/** Leaves out the moves that would fill a volume, which a proposal contains if there is no other way. */
+export function selectFittingMoves(
+  model: ClusterModel,
+  { before, moves, stranded }: Pick<Proposal, 'before' | 'moves' | 'stranded'>,
+): { readonly moves: readonly Move[]; readonly problem: string | undefined } {
+  const roomBytes = new Map(
+    before.flatMap(({ id, directories }) =>
+      directories.map(({ path, diskBytes }) => {
+        const { capacityBytes = 0 } = directoriesOf(model, id).find((it) => it.path === path) ?? {}
+        return [`${id} ${path}`, capacityBytes - diskBytes] as const
+      }),
+    ),
+  )
+  const unplaced = stranded.map((it) => `has enough space for partition ${partitionNameOf(it)}`)
+  const fitting = moves.flatMap((move) => {
+    const directories = move.directories.filter(({ brokerId, to }) => {
+      const leftBytes = (roomBytes.get(`${brokerId} ${to}`) ?? 0) - move.sizeBytes
+      if (leftBytes > 0) roomBytes.set(`${brokerId} ${to}`, leftBytes)
+      else
+        unplaced.push(
+          `on broker ${brokerId} has enough space for partition ${partitionNameOf(move)}`,
+        )
+      return leftBytes > 0
+    })
+    return directories.length === 0 ? [] : { ...move, directories }
+  })
+  const problem = unplaced[0] && `No remaining volume ${unplaced[0]}. Add a volume, or enlarge one.`
+  return { moves: fitting, problem }
 }

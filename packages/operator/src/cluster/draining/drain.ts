@@ -4,16 +4,19 @@
  */
 import type { ClusterPlan } from '../../model/plan.ts'
 import { logDirectoriesOf } from '../../model/volumes.ts'
+import { hasFinalizer } from '../../rebalances/rebalance-state.ts'
 import { annotation } from '../../resources/labels.ts'
 import type { StrimziPodSet } from '../../resources/pod-set.ts'
+import { EXECUTION_FINALIZER } from '../../resources/rebalance.ts'
+import { listRebalances, rebalanceOnScaleDown } from '../auto-rebalance.ts'
 import { type QueryCluster, type BrokerPod, brokersOf, readyNodesOf } from '../query-cluster.ts'
 import { loadStoredState } from '../stored-state.ts'
 import type { ClusterPass, Plans, PassWait } from '../cluster-pass.ts'
 import { fetchHealth, brokersWithReplicas } from '../health.ts'
-import { liftCordons, setCordons, WHOLE_BROKER } from './cordons.ts'
+import { liftCordons } from './cordons.ts'
 import { DrainRecord, noDrains } from './drain-record.ts'
 import { type DrainContext, MOVING } from './draining.ts'
-import { cancelReassignments, drainBrokers } from './drain-brokers.ts'
+import { cancelReassignments, cordonBrokers, drainBrokers } from './drain-brokers.ts'
 import { drainVolumes, type VolumeDrain, findVolumeDrains } from './drain-volumes.ts'
 
 /**
@@ -26,24 +29,12 @@ export async function drain(
   sets: readonly StrimziPodSet[],
   queryCluster: QueryCluster,
 ): Promise<PassWait | undefined> {
-  const { findings } = pass
   const record = new DrainRecord(
     await loadStoredState(pass, plan, sets, annotation.drains, noDrains),
   )
   const brokers = readyNodesOf(pass, 'brokerRole')
-  const running = new Set(brokers.map(({ id }) => id))
-  // Run each draining task as a separate admin query, so that one unresponsive broker does not block the other
-  // tasks.
-  const attempt = async <Value>(part: (draining: DrainContext) => Promise<Value>) => {
-    const response = await queryCluster(brokers, (admin) =>
-      part({ admin, record, findings, running }),
-    )
-    if (response.ok) return response.value
-    findings.warnings.push({ reason: MOVING, message: response.failure.message })
-    findings.isHeldBack = true
-    return undefined
-  }
-
+  const { context, finish } = openDrain(pass, record, brokers, queryCluster)
+  const { attempt, running } = context
   const staying = brokersOf(wanted).map(({ id }) => id)
   const volumeDrains = skipsScaleDownCheck ? [] : findVolumeDrains(pass, wanted)
   // Find the Kafka nodes that are losing the broker role. Their replicas have been moved away, but they still run
@@ -53,29 +44,75 @@ export async function drain(
   const gone = record.of('emptied').filter((id) => !present.includes(id))
   await record.remove('emptied', gone)
   const returned = record.of('emptied').filter((id) => staying.includes(id))
-  if (returned.length > 0) await attempt((draining) => cancelReassignments(draining, returned))
+  if (returned.length > 0) await cancelReassignments(context, returned)
   const freed = record
     .of('cordoned')
     .filter((id) => staying.includes(id) && running.has(id))
     .filter((id) => volumeDrains.every((volumeDrain) => volumeDrain.id !== id))
-  if (freed.length > 0) await attempt(({ admin }) => liftCordons(admin, record, freed))
+  if (freed.length > 0) await attempt((admin) => liftCordons(admin, record, freed))
 
-  if (retiring.length > 0) {
-    const cordons = new Map(retiring.map(({ id }) => [id, WHOLE_BROKER]))
-    await attempt(({ admin }) => setCordons(admin, record, cordons))
-  }
+  await cordonBrokers(
+    context,
+    retiring.map(({ id }) => id),
+  )
   const refilled = skipsScaleDownCheck ? [] : await refilledOf(retiring, queryCluster, brokers)
-  if (occupiedBrokers.size + refilled.length > 0) {
-    const leaving = [...wanted.leavingBrokers, ...refilled.map(({ id }) => id)]
-    await attempt((draining) => drainBrokers(draining, staying, leaving))
-  }
+  const leaving =
+    occupiedBrokers.size + refilled.length === 0
+      ? []
+      : [...wanted.leavingBrokers, ...refilled.map(({ id }) => id)]
+  if (await rebalanceOnScaleDown(pass, staying, leaving)) {
+    await cordonBrokers(
+      context,
+      leaving.filter((id) => running.has(id)),
+    )
+  } else if (leaving.length > 0) await drainBrokers(context, staying, leaving)
+  const busy = refilled.length > 0 ? [] : await drainVolumes(context, volumeDrains)
+  await finish()
   if (refilled.length > 0)
     return waitOf(refilled[0]!, 'it is losing the broker role, and has received replicas')
-  if (volumeDrains.length === 0) return undefined
-  const busy = await attempt((draining) => drainVolumes(draining, volumeDrains))
   const doubtful = busy ?? volumeDrains.filter(({ id }) => running.has(id))
   const late = doubtful.find((volumeDrain) => !isKept(volumeDrain, plan))
   return late && waitOf(late, 'a volume that is being removed may have received replicas')
+}
+
+/** `finish` lets KafkaRebalances start again, unless this reconciliation has moved replicas or cannot tell. */
+function openDrain(
+  pass: ClusterPass,
+  record: DrainRecord,
+  brokers: readonly BrokerPod[],
+  queryCluster: QueryCluster,
+): { readonly context: DrainContext; readonly finish: () => Promise<void> } {
+  const { findings } = pass
+  let mayBeMoving = false
+  const context: DrainContext = {
+    clock: pass.context.clock,
+    record,
+    findings,
+    running: new Set(brokers.map(({ id }) => id)),
+    // Each draining task is a separate admin query, so that one unresponsive broker does not block the other tasks.
+    async attempt(query) {
+      const response = await queryCluster(brokers, query)
+      if (response.ok) return response.value
+      findings.warnings.push({ reason: MOVING, message: response.failure.message })
+      findings.isHeldBack = true
+      mayBeMoving = true
+      return undefined
+    },
+    async claimMoves() {
+      if (pass.kafka.spec?.cruiseControl === undefined) return true
+      // A KafkaRebalance adds its finalizer before it checks this record, so the two never both proceed.
+      mayBeMoving = true
+      await record.setMoving(true)
+      const other = (await listRebalances(pass))?.find((it) =>
+        hasFinalizer(it, EXECUTION_FINALIZER),
+      )
+      if (other === undefined) return true
+      const message = `Removed brokers and volumes are emptied when KafkaRebalance ${other.metadata.name} has ended.`
+      findings.warnings.push({ reason: MOVING, message })
+      return false
+    },
+  }
+  return { context, finish: async () => (mayBeMoving ? undefined : record.setMoving(false)) }
 }
 
 /**

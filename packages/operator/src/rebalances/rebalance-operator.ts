@@ -1,0 +1,106 @@
+import { hasStatus, httpStatus } from '../kube/kube-error.ts'
+import { nameOfKey } from '../kube/objects.ts'
+import { controllerOf, isWatched, startEventSources } from '../pod-sets/event-sources.ts'
+import { kafkaKind, rebalanceKind } from '../resources/kinds.ts'
+import { label } from '../resources/labels.ts'
+import type { KafkaRebalance } from '../resources/rebalance.ts'
+import type { OperatorContext, ResourceController } from '../runtime/context.ts'
+import { countResources, measured } from '../runtime/metrics.ts'
+import type { SendHttp } from '../runtime/send-http.ts'
+import { type PassResult, WorkQueue } from '../runtime/work-queue.ts'
+import { connectToBalancer, isManaged } from './balanced-cluster.ts'
+import { reconcileRebalance } from './reconcile-rebalance.ts'
+import { TrackedRebalance } from './tracked-rebalance.ts'
+
+export interface RebalanceOperatorOptions {
+  readonly namespaces: readonly (string | undefined)[]
+  /** As in Strimzi, the selector applies to a rebalance's `Kafka`, not to the rebalance. */
+  readonly resourceSelector: string | undefined
+  readonly resyncMs: number
+  readonly sendHttp: SendHttp
+}
+
+type ClusterName = ReturnType<typeof nameOfKey>
+
+const PASSES_AT_ONCE_MAX = 5
+const RETRY_MS = 100
+
+const clusterOf = ({ metadata }: Pick<KafkaRebalance, 'metadata'>): string =>
+  metadata.labels?.[label.cluster] ?? ''
+
+/** Starts the controller for `KafkaRebalance`. The queue's keys name clusters, so one rebalance starts at a time. */
+export function startRebalanceOperator(
+  context: OperatorContext,
+  options: RebalanceOperatorOptions,
+): ResourceController {
+  const { namespaces, resourceSelector } = options
+  const queue: WorkQueue = new WorkQueue({
+    ...context,
+    concurrency: PASSES_AT_ONCE_MAX,
+    reconcile: async (key) => {
+      const summaries = rebalances.flatMap((source) => [...source.values()])
+      if (summaries.every(({ wakes }) => wakes !== key)) return {}
+      const cluster = nameOfKey(key)
+      return reconcileRebalances(context, options, cluster, isWatched(kafkas, cluster))
+    },
+  })
+  const rebalances = startEventSources(context, queue, namespaces, {
+    kind: rebalanceKind,
+    labels: undefined,
+    resourceOf: clusterOf,
+    ignoresStatus: true,
+  })
+  const kafkas = startEventSources(context, queue, namespaces, {
+    kind: kafkaKind,
+    labels: resourceSelector,
+    resourceOf: ({ metadata }) => metadata.name,
+  })
+  countResources(
+    context,
+    rebalanceKind.name,
+    () => rebalances.flatMap((one) => [...one.values()]).length,
+  )
+  const sources = [...rebalances, ...kafkas]
+  // The CRD and RBAC rules are missing if only the operator's image was upgraded, which must not make it unready.
+  return {
+    ...controllerOf(queue, sources),
+    synced: Promise.all(sources.map(({ attempted }) => attempted)).then(() => {}),
+  }
+}
+
+async function reconcileRebalances(
+  context: OperatorContext,
+  { sendHttp, resyncMs }: RebalanceOperatorOptions,
+  name: ClusterName,
+  isSelected: boolean,
+): Promise<PassResult> {
+  const { api } = context
+  const kafka = name.name === '' ? undefined : await api.get(kafkaKind, name)
+  // Leave the rebalances of a cluster that another operator manages to that operator.
+  if (kafka !== undefined && !(isSelected && (await isManaged(api, kafka)))) return {}
+  const cluster = await connectToBalancer(api, sendHttp, name, kafka)
+  const { items } = await api.list(rebalanceKind, { namespace: name.namespace })
+  const all = items
+    .filter((rebalance) => clusterOf(rebalance) === name.name)
+    .map((rebalance) => new TrackedRebalance(context, rebalance))
+  const delaysMs = [resyncMs]
+  const errors: unknown[] = []
+  for (const tracked of all) {
+    const work = { context, cluster, tracked, others: all.filter((other) => other !== tracked) }
+    try {
+      const { againMs = resyncMs } = await measured(
+        context,
+        rebalanceKind.name,
+        name.namespace,
+        () => reconcileRebalance(work),
+      )
+      delaysMs.push(againMs)
+    } catch (error) {
+      const isRace = hasStatus(error, httpStatus.conflict) || hasStatus(error, httpStatus.notFound)
+      if (isRace) delaysMs.push(RETRY_MS)
+      else errors.push(error)
+    }
+  }
+  if (errors.length > 0) throw errors[0]
+  return { againMs: Math.min(...delaysMs) }
+}

@@ -1,0 +1,130 @@
+import { expect, test } from 'vitest'
+import { configMapKind, podKind, typeOf } from '../../src/kube/kinds.ts'
+import { kafkaKind, nodePoolKind, rebalanceKind } from '../../src/resources/kinds.ts'
+import { annotation, label } from '../../src/resources/labels.ts'
+import type { CruiseControlSpec } from '../../src/resources/kafka.ts'
+import { cluster, kafka, named, pool } from '../cluster/fixture.ts'
+import { until, warningOf } from '../rolling/fixture.ts'
+import { RebalanceStory } from './rebalance-story.ts'
+
+const approve = { [annotation.rebalance]: 'approve' }
+const automatic = { [annotation.rebalanceAutoApproval]: 'true' }
+
+async function start(cruiseControl: CruiseControlSpec = {}, brokers = 0): Promise<RebalanceStory> {
+  const story = new RebalanceStory()
+  await story.apply(
+    pool('a'),
+    pool('b', { roles: ['broker'], replicas: brokers }),
+    kafka({ cruiseControl }),
+  )
+  return story
+}
+
+test('a missing label, cluster or cruiseControl and an invalid spec are NotReady until they are corrected', async () => {
+  const story = new RebalanceStory()
+  await story.create('r', { mode: 'add-brokers' })
+  expect(story.stateOf('r')).toContain("NotReady: Kafka resource 'my' identified by label")
+  await story.apply(pool('a'), kafka())
+  expect(story.stateOf('r')).toContain("NotReady: Kafka resource lacks 'cruiseControl'")
+  await story.change(kafkaKind, cluster.name, { spec: { cruiseControl: {} } })
+  expect(story.stateOf('r')).toContain('NotReady: The mode add-brokers needs spec.brokers')
+  await story.api.create(configMapKind, { ...typeOf(configMapKind), metadata: named('r') })
+  await story.change(rebalanceKind, 'r', { spec: { mode: 'full' } })
+  expect(story.rebalance('r')?.status?.conditions).toMatchObject([
+    { type: 'ProposalReady' },
+    { reason: 'ForeignObjects' },
+  ])
+  await story.change(rebalanceKind, 'r', { metadata: { labels: { [label.cluster]: null } } })
+  expect(story.stateOf('r')).toContain('NotReady: Resource lacks label')
+})
+
+test('an approval executes once, even if the request or its response is lost, and never covers another spec', async () => {
+  const story = await start()
+  await story.create('r', { excludedTopics: 'a|b', replicationThrottle: 0 })
+  await story.change(rebalanceKind, 'r', {
+    metadata: { annotations: approve },
+    spec: { goals: ['A'] },
+  })
+  expect([story.stateOf('r'), story.executions]).toEqual(['ProposalReady', []])
+  for (const [count, loss] of (['request', 'response'] as const).entries()) {
+    story.loss = loss
+    await story.annotate('r', approve)
+    await story.endExecution()
+    expect([story.stateOf('r'), story.executions.length]).toEqual(['Ready', count + 1])
+    await story.annotate('r', { [annotation.rebalance]: 'refresh' })
+  }
+  expect(story.executions[0]).toContain('&goals=A&excluded_topics=a%7Cb&dryrun=false')
+
+  // A balancer that has lost the execution cannot prove that it never ran.
+  await story.annotate('r', approve)
+  story.tasks = []
+  await story.pass(2000)
+  expect([story.stateOf('r'), story.executions.length]).toEqual(['ProposalReady', 3])
+})
+
+test('approved rebalances execute one after the other, and a pause repeats none', async () => {
+  const story = await start()
+  await story.create('template', {}, { ...automatic, [annotation.rebalanceTemplate]: 'true' })
+  await story.create('one', {}, automatic)
+  await story.create('two', {}, approve)
+  expect(story.stateOf('two')).toContain(
+    'ProposalReady: The execution starts when KafkaRebalance one',
+  )
+  await story.endExecution('CompletedWithError', 'Broker 1 is offline.')
+  await story.endExecution()
+  for (const value of ['true', 'false']) {
+    for (const name of ['one', 'two'])
+      await story.annotate(name, { [annotation.pauseReconciliation]: value })
+  }
+  expect(['template', 'one', 'two'].map((name) => story.stateOf(name))).toEqual([
+    '',
+    'NotReady: Broker 1 is offline.',
+    'Ready',
+  ])
+  expect(story.executions).toHaveLength(2)
+})
+
+test('no rebalance starts while the operator drains a broker', async () => {
+  const story = await start({}, 1)
+  story.kafka.setTopic(cluster, 'orders', [[1]])
+  const memory = story.kafka.memoryOf(cluster)
+  memory.isCopyingStalled = true
+  await story.change(nodePoolKind, 'b', { spec: { replicas: 0 } })
+  await story.create('r', {}, automatic)
+  expect([memory.moves.size, story.executions]).toEqual([1, []])
+  memory.isCopyingStalled = false
+  await until(story, () => story.executions.length === 1)
+})
+
+test('an automatic removal uses its template, stops if it is reverted, and keeps a broker that is not empty', async () => {
+  const story = await start(
+    { autoRebalance: [{ mode: 'remove-brokers', template: { name: 't' } }] },
+    1,
+  )
+  const name = 'my-auto-rebalancing-remove-brokers'
+  const scale = (replicas: number) => story.change(nodePoolKind, 'b', { spec: { replicas } })
+  story.kafka.setTopic(cluster, 'orders', [[1]])
+  const memory = story.kafka.memoryOf(cluster)
+  await scale(0)
+  expect(warningOf(story, 'AutoRebalance')).toContain('waiting for its template')
+  await story.create('t', { replicationThrottle: 5 }, { [annotation.rebalanceTemplate]: 'true' })
+  await until(story, () => story.executions.length === 1)
+  expect(story.executions[0]).toMatch(/remove_broker.*brokerid=1&replication_throttle=5&/)
+  expect(story.rebalance(name)?.metadata.finalizers).toContain('strimzi.io/auto-rebalancing')
+  expect(story.status()?.autoRebalance).toMatchObject({
+    state: 'RebalanceOnScaleDown',
+    modes: [{ mode: 'remove-brokers', brokers: [1] }],
+  })
+  expect([memory.moves.size, [...memory.cordons]]).toEqual([0, [[1, '*']]])
+
+  await scale(1)
+  await until(story, () => story.rebalance(name) === undefined)
+  expect([story.tasks.at(-1)?.Status, memory.cordons.size]).toEqual(['Completed', 0])
+  await scale(0)
+  await until(story, () => story.executions.length === 2)
+  await story.endExecution()
+  expect(story.names(podKind)).toContain('my-b-1')
+  story.kafka.setTopic(cluster, 'orders', [[0]])
+  await until(story, () => !memory.registered.has(1) && story.rebalance(name) === undefined)
+  expect(story.status()?.autoRebalance?.state).toBe('Idle')
+})
