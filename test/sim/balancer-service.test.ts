@@ -156,9 +156,13 @@ test(
     ])
 
     const body = { replication_factor: { topic_by_replication_factor: { 3: 'orders|other' } } }
-    expect((await two.send('POST topic_configuration?dryrun=false', { body })).body).toContain(
-      '6 replica moves',
-    )
+    expect(
+      (await two.send('POST topic_configuration?dryrun=false&replication_throttle=1000', { body }))
+        .body,
+    ).toContain('6 replica moves')
+    // A task whose record is lost must not look completed.
+    await admin.deleteTopic('__samsa_balancer')
+    await waitUntil(cluster, async () => (await two.tasks()).length === 0)
     await Promise.all([one.core.stop(), two.core.stop()])
   }),
 )

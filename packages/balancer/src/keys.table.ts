@@ -420,6 +420,12 @@ const anomalyKeys: readonly ServiceKey[] = [
     'How many anomalies of each type `state` lists.',
     range(1, 100),
   ),
+  key(
+    'anomaly.notifier.class',
+    'string',
+    null,
+    '`NoopNotifier` turns self-healing off, and `SelfHealingNotifier` changes nothing.',
+  ),
   key('self.healing.enabled', 'boolean', 'false', 'The default of the next three keys.'),
   key(
     'self.healing.broker.failure.enabled',
@@ -604,10 +610,12 @@ export const balancerKeys: readonly ServiceKey[] = [
   ...goalKeys,
   ...executionKeys,
   ...anomalyKeys,
-  ...[...unsupportedKeys.flatMap(({ names }) => names), ...ignoredKeys].map((name): ServiceKey => ({
-    name,
-    type: 'string',
-    defaultText: null,
-    about: null,
-  })),
+  ...[...unsupportedKeys.flatMap(({ names }) => names), ...ignoredKeys]
+    .filter((name) => !anomalyKeys.some((own) => own.name === name))
+    .map((name): ServiceKey => ({
+      name,
+      type: 'string',
+      defaultText: null,
+      about: null,
+    })),
 ]

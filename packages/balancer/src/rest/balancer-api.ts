@@ -140,10 +140,11 @@ export class BalancerApi {
     if (id === undefined) {
       const work = prepare()
       id = this.#core.createId()
-      const url = `${endpoint.method} /${endpoint.name}?${request.forms.join('&')}`.slice(
-        0,
-        URL_LENGTH_MAX,
-      )
+      const url =
+        `${endpoint.method} /${endpoint.name}?${request.forms.filter(Boolean).join('&')}`.slice(
+          0,
+          URL_LENGTH_MAX,
+        )
       this.#tasks.start(
         { id, endpoint: endpoint.name, requestKey, url, client, startMs: clock.wallMs() },
         (task) =>

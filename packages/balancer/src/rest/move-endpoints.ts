@@ -180,6 +180,7 @@ function prepareMoves(
         }
       },
     })
+    task.markStored()
     return view
   }
 }

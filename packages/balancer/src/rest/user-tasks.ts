@@ -8,6 +8,8 @@ export interface RunningTask {
   readonly origin: TaskOrigin
   /** Names the step that the task has reached, for the response with status 202. */
   beginStep(step: string, description: string): void
+  /** From now on, only the stored task says whether the execution has ended. */
+  markStored(): void
 }
 
 export interface UserTask extends TaskOrigin {
@@ -30,6 +32,7 @@ interface LocalTask {
   result?: TaskResult
   endMs?: number
   isDelivered: boolean
+  isStored?: boolean
 }
 
 /** The limit for all kept responses together. A verbose proposal for a large cluster has over 10 MB. */
@@ -53,8 +56,9 @@ export class UserTasks {
   list(): readonly UserTask[] {
     this.#evict()
     const tasks = new Map<string, UserTask>(this.#history.tasks.map((task) => [task.id, task]))
-    for (const [id, { origin, result }] of this.#local) {
+    for (const [id, { origin, result, isStored }] of this.#local) {
       const stored = tasks.get(id)
+      if (isStored && stored === undefined) continue
       const ended = result?.status === 200 ? 'Completed' : 'CompletedWithError'
       if (stored === undefined)
         tasks.set(id, {
@@ -103,14 +107,16 @@ export class UserTasks {
     this.#local.set(origin.id, task)
     const beginStep = (step: string, description: string): void =>
       void task.steps.push({ step, description, startMs: this.#clock.wallMs() })
-    void work({ origin, beginStep }).then((result) => {
-      task.result = result
-      task.endMs = this.#clock.wallMs()
-      this.#local.delete(origin.id)
-      this.#local.set(origin.id, task)
-      this.#evict()
-      task.finished.abort()
-    })
+    void work({ origin, beginStep, markStored: () => void (task.isStored = true) }).then(
+      (result) => {
+        task.result = result
+        task.endMs = this.#clock.wallMs()
+        this.#local.delete(origin.id)
+        this.#local.set(origin.id, task)
+        this.#evict()
+        task.finished.abort()
+      },
+    )
   }
 
   /** Waits for a task's response, and resolves with undefined if it takes too long. */
