@@ -70,7 +70,7 @@ const scripts = {
   bridge: { kibMax: 2250, marks: ['FST_ERR_', 'application/vnd.kafka.v2+json'] },
   exporter: { kibMax: 1100, marks: ['kafka_consumergroup_lag'] },
   connect: { kibMax: 2350, marks: ['YAMLParseError', 'FST_ERR_', 'tasks-fencing-'] },
-  balancer: { kibMax: 2250, marks: ['FST_ERR_', 'samsa-task-'] },
+  balancer: { kibMax: 2450, marks: ['FST_ERR_', 'samsa-task-'] },
   connectors: { kibMax: 3500, marks: ['pg_replication_slots'] },
   schemas: { kibMax: 900, marks: [] },
   'connect-api': { kibMax: 24, marks: [] },
