@@ -199,8 +199,12 @@ test.for(
 test('the examples with goals, brokers and disks are each executed once, after their approval', () =>
   OperatorWorld.run(SEED, async (world) => {
     const user = await startUneven(world)
-    const volumes = [0, 1].map((id) => ({ id, type: 'persistent-claim', size: '1Gi' }))
-    const storage = { volumes: [{ id: 0, type: 'ephemeral', kraftMetadata: 'shared' }, volumes[1]] }
+    const storage = {
+      volumes: [
+        { id: 0, type: 'ephemeral', kraftMetadata: 'shared' },
+        { id: 1, type: 'ephemeral' },
+      ],
+    }
     const countOnDisk = async (): Promise<number | undefined> => {
       const all = await world.withAdmin((admin) => admin.describeLogDirs({ brokerIds: [0] }))
       const outcome = all.get(0)!

@@ -87,7 +87,7 @@ test('a new broker gets replicas automatically', async () => {
 
 test('a full rebalance waits for its approval', async () => {
   await onBroker(
-    'kafka-topics.sh --bootstrap-server localhost:9092 --create --topic skewed --replica-assignment 0,0,0,0,0,0,0,0,0,0,0,0',
+    'samsa kafka-topics --bootstrap-server localhost:9092 --create --topic skewed --replica-assignment 0,0,0,0,0,0,0,0,0,0,0,0',
   )
   const before = (await countOnSecond('orders')) + (await countOnSecond('skewed'))
   await apply(manifestWith('name: spread'))
