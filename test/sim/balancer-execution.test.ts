@@ -45,7 +45,43 @@ const representative: readonly Scenario[] = [
   ],
 ]
 
+/** Starts two throttled executions, and ends one after the other. */
+function overlap(firstToEnd: 0 | 1): Scenario[2] {
+  return async (cluster) => {
+    const { admin, clock } = cluster.context
+    // Without its own rate, broker 3 would finish both moves in the moment between two cluster-wide rates.
+    const set = { 'follower.replication.throttled.rate': '1' }
+    valueOf((await admin.alterConfigs([{ type: 'broker', name: '3', set }]))[0]!)
+    const rates = [1, 2]
+    const executions: Execution[] = []
+    for (const rate of rates) {
+      await cluster.create(`t${rate}`, [ON_1_AND_2])
+      const moves = [await cluster.move(`t${rate}`, 0, [3, 2])]
+      executions.push(
+        await Execution.start({ admin, clock }, moves, { throttleBytesPerSecond: rate }),
+      )
+      await executions.at(-1)!.step()
+      await waitForRate(cluster, rate)
+    }
+    const runs = executions.map((execution) => execution.run())
+    executions[firstToEnd]!.stop()
+    await runs[firstToEnd]
+    await waitForRate(cluster, rates[1 - firstToEnd]!)
+    executions[1 - firstToEnd]!.stop()
+    await Promise.all(runs)
+    expect(await cluster.listLeftovers()).toEqual([])
+  }
+}
+
+function waitForRate(cluster: ExecutionWorld, rate: number): Promise<void> {
+  return cluster.until(`the rate is ${rate}`, async () =>
+    (await cluster.listLeftovers()).includes(`cluster leader.replication.throttled.rate=${rate}`),
+  )
+}
+
 const others: readonly Scenario[] = [
+  ['two throttled executions leave no throttle if the earlier one ends first', 3, overlap(0)],
+  ['two throttled executions leave no throttle if the later one ends first', 3, overlap(1)],
   [
     'moves stay within the throttle and the limits, and the progress estimates the end',
     3,

@@ -5,12 +5,9 @@
 import type { PartitionDescription, Reassignment, ReplicaMove } from '@samsa/client'
 import type { DirectoryMove } from '../model/index.ts'
 import { isFinal } from './calls.ts'
-import { locationOf, type Observation, partitionOf } from './observation.ts'
+import { locationOf, METADATA_LAG_MS_MAX, type Observation, partitionOf } from './observation.ts'
 import type { ExecutionSettings, StopMode } from './options.ts'
 import { type Ending, isSameOrder, isSameSet, targetOf, type Task, without } from './task.ts'
-
-/** How long a broker's metadata may contradict the controller before the executor believes it. */
-const METADATA_LAG_MS_MAX = 10_000
 
 export const STOPPED = 'The execution was stopped.'
 
@@ -149,15 +146,17 @@ function watchReassignment(
   listed: Reassignment,
   situation: Situation,
 ): Action {
-  const isSafe = canCancel(partition, listed, situation.observation)
-  // Cancelling a redirected reassignment would leave the replicas of the one that it replaced.
-  if (situation.stop === 'cancel' && isSafe && !task.isRedirected) {
+  const objection = objectToCancelling(task, partition, listed, situation.observation)
+  if (situation.stop === 'cancel' && objection === undefined) {
     return { kind: 'cancel', ending: { state: 'cancelled', reason: STOPPED } }
   }
   const abort = (cause: string): Action =>
-    isSafe
+    objection === undefined
       ? { kind: 'cancel', ending: failed(`${cause} The reassignment was cancelled.`) }
-      : { kind: 'end', ...failed(`${cause} The reassignment stays in progress, because ${NEEDED}`) }
+      : {
+          kind: 'end',
+          ...failed(`${cause} The reassignment stays in progress, because ${objection}`),
+        }
   const { addingReplicas, removingReplicas } = listed
   // If the number of replicas falls, the controller waits for all remaining ones.
   const awaited =
@@ -170,11 +169,26 @@ function watchReassignment(
   if (broken !== undefined) {
     return awaitGrace(`The replica on broker ${broken} is offline.`, situation, abort)
   }
-  if (situation.stop !== 'cancel' || isSafe) return { kind: 'watch' }
-  return { kind: 'watch', reason: `The reassignment must finish, because ${NEEDED}` }
+  if (situation.stop !== 'cancel') return { kind: 'watch' }
+  return { kind: 'watch', reason: `The reassignment must finish, because ${objection}` }
 }
 
-const NEEDED = 'cancelling it would leave too few in-sync replicas.'
+const TOO_FEW_IN_SYNC = 'cancelling it would leave too few in-sync replicas.'
+
+/** Returns why the move's reassignment must not be cancelled, if there is a reason. */
+function objectToCancelling(
+  { move }: Task,
+  partition: PartitionDescription,
+  listed: Reassignment,
+  observation: Observation,
+): string | undefined {
+  // After a redirection, the controller counts the replicas that the earlier reassignment was adding as original ones.
+  const left = listed.replicas.length - listed.addingReplicas.length
+  if (left > Math.max(move.from.length, move.replicas.length)) {
+    return `cancelling it would raise the replication factor to ${left}.`
+  }
+  return canCancel(partition, listed, observation) ? undefined : TOO_FEW_IN_SYNC
+}
 
 /** Cancelling drops the new replicas, also from the ISR. If no other is in sync, the controller may elect uncleanly. */
 function canCancel(
@@ -205,8 +219,10 @@ function yieldOrRedirect(
   // If the new target adds no broker, Apache Kafka keeps waiting for the replicas that the old one was adding.
   const cancelsFirst = without(move.replicas, listed.replicas).length === 0
   return cancelsFirst && !canCancel(partition, listed, situation.observation)
-    ? awaitGrace(`The reassignment in progress must finish, because ${NEEDED}`, situation, (why) =>
-        giveUp(task, why),
+    ? awaitGrace(
+        `The reassignment in progress must finish, because ${TOO_FEW_IN_SYNC}`,
+        situation,
+        (why) => giveUp(task, why),
       )
     : { kind: 'redirect', cancelsFirst }
 }

@@ -1,6 +1,9 @@
 import type { TopicPartition } from '@samsa/base'
 import type { Outcome, PartitionDescription, Reassignment, TopicDescription } from '@samsa/client'
 
+/** How long a broker's metadata may contradict the controller before the executor believes it. */
+export const METADATA_LAG_MS_MAX = 10_000
+
 /** Where a broker stores a partition. */
 export interface ReplicaLocation extends TopicPartition {
   readonly path?: string

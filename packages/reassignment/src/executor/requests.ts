@@ -49,9 +49,8 @@ export class Requests {
       starts.map(({ task }) => toReassignment(task, task.move.replicas)),
       settings.allowsReplicationFactorChange,
     )
-    for (const [index, { task, action }] of starts.entries()) {
+    for (const [index, { task }] of starts.entries()) {
       task.isAccepted = this.#check(task, outcomes[index]!)
-      task.isRedirected = action.kind === 'redirect' && !action.cancelsFirst
     }
     await this.#copy(decisions, 'copy')
     await this.#elect(decisions)

@@ -41,6 +41,8 @@ export class Schedule {
   readonly #offlineSinceMs = new Map<number, number>()
   /** An offline broker that queued moves wait for. */
   #awaitedBroker: number | undefined
+  /** Whether reassignments in progress took slots in the last round. */
+  #areSlotsTaken = false
 
   /** The tasks are in order of priority. */
   constructor(tasks: readonly Task[]) {
@@ -55,7 +57,9 @@ export class Schedule {
     for (const { name, reason } of this.window) {
       if (reason !== undefined && reason !== AWAITING_METADATA) return `${name}: ${reason}`
     }
-    return this.#awaitedBroker === undefined ? undefined : describeOffline(this.#awaitedBroker)
+    if (this.#awaitedBroker !== undefined) return describeOffline(this.#awaitedBroker)
+    const isBlocked = this.#areSlotsTaken && !this.window.values().some(isUnderWay)
+    return isBlocked ? 'Other reassignments in progress use up the concurrency limits.' : undefined
   }
 
   admit(task: Task): void {
@@ -91,12 +95,14 @@ export class Schedule {
       if (nowMs - (this.#offlineSinceMs.get(id) ?? Infinity) >= settings.graceMs) lost.add(id)
     }
     const slots = createSlots(settings.concurrency)
+    this.#areSlotsTaken = false
     for (const listed of observation.reassignments.values()) {
       const leader = partitionOf(observation, listed)?.leaderId
       const targets = listed.addingReplicas.filter((id) => observation.online.has(id))
       // A reassignment that cannot copy anything must not keep the others from starting.
       if (leader === -1 || targets.length === 0) continue
       slots.replica.add(leader === undefined ? targets : [...targets, leader])
+      this.#areSlotsTaken = true
     }
     for (const [id, outcome] of observation.directories) {
       if (!outcome.ok) continue
@@ -189,6 +195,10 @@ export class Schedule {
     if (task.timer?.key !== timeout.key) task.timer = { key: timeout.key, sinceMs: round.nowMs }
     return round.nowMs - task.timer.sinceMs >= timeout.afterMs ? timeout.action : action
   }
+}
+
+function isUnderWay({ state, reason }: Task): boolean {
+  return state === 'moving' || reason === AWAITING_METADATA
 }
 
 /** Returns the part of an action that fits into the free slots, if any. */

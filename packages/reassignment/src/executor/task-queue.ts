@@ -37,7 +37,7 @@ export class TaskQueue {
    */
   peek(
     slots: SlotsByType,
-    { observation, lost }: Situation,
+    { observation, lost, settings }: Situation,
     countMax: number,
   ): { readonly tasks: readonly Task[]; readonly offline: number | undefined } {
     const doomed: Task[] = []
@@ -45,11 +45,12 @@ export class TaskQueue {
     let offline: number | undefined
     for (const [key, { type, source, target, entries }] of this.#lanes) {
       while (entries.at(-1)?.task.isAdmitted) entries.pop()
+      const needsTarget = type !== 'leader' || !settings.isManual
       if (entries.length === 0) this.#lanes.delete(key)
-      else if (lost.has(target)) {
+      else if (needsTarget && lost.has(target)) {
         // These moves need no slot, because they will be skipped.
         doomed.push(...lastOf(entries, countMax - doomed.length).map(({ task }) => task))
-      } else if (!observation.online.has(target)) offline = target
+      } else if (needsTarget && !observation.online.has(target)) offline = target
       else
         candidates.push(
           ...lastOf(entries, Math.min(slots[type].roomFor([source, target]), countMax)),

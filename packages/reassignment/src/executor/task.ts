@@ -23,8 +23,6 @@ export interface Task {
   isAdmitted: boolean
   /** Whether the controller has accepted or listed the reassignment. */
   isAccepted: boolean
-  /** Whether the reassignment replaced another one. */
-  isRedirected: boolean
   /** How the move ends once its requested cancellation shows in the metadata. */
   cancelled: Ending | undefined
   /** The brokers that have accepted their move between log directories. */
@@ -45,7 +43,6 @@ export function createTask(move: Move, topicId: string | undefined): Task {
     reason: undefined,
     isAdmitted: false,
     isAccepted: false,
-    isRedirected: false,
     cancelled: undefined,
     copyingBrokers: [],
     timer: undefined,

@@ -5,6 +5,7 @@
 import { type ClientError, type ConfigEntry, type Outcome } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import { inChunks, isFinal, within } from './calls.ts'
+import { METADATA_LAG_MS_MAX } from './observation.ts'
 import type { ExecutionContext } from './options.ts'
 import type { Task } from './task.ts'
 
@@ -36,6 +37,8 @@ export class Throttles {
   readonly #planned = new Map<string, ReadonlySet<string>>()
   readonly #stuck = new Map<string, string>()
   #overrides: readonly string[] | undefined
+  /** When the rates were first restored. */
+  #restoredAtMs: number | undefined
 
   /** `save` must make `held` durable. */
   constructor(
@@ -79,10 +82,18 @@ export class Throttles {
   ): Promise<ReadonlyMap<string, ClientError>> {
     const wanted = this.#listWanted(bytesPerSecond, tasks)
     const rejections = new Map<string, ClientError>()
+    const isWritten = (name: string): boolean =>
+      wanted.has(name) && this.#written.get(name) === JSON.stringify(wanted.get(name))
+    if (wanted.has(CLUSTER)) this.#restoredAtMs = undefined
     const names = [...new Set([...this.#held, ...wanted.keys()])].filter(
-      (name) => !wanted.has(name) || this.#written.get(name) !== JSON.stringify(wanted.get(name)),
+      (name) => name === CLUSTER || !isWritten(name),
     )
     const current = await this.#read(names, wanted, rejections)
+    const rates = current.get(CLUSTER) ?? {}
+    const removed = Object.keys(rates).filter((key) => rates[key] === null)
+    await this.#forget(removed)
+    // Rates that another client has changed are not set again, or two executions would take turns for ever.
+    if (isWritten(CLUSTER) && removed.length === 0) current.delete(CLUSTER)
     const added = [...current.keys()].filter((name) => !this.#held.has(name))
     for (const name of added) {
       if (!this.#before.has(name)) this.#before.set(name, current.get(name)!)
@@ -115,6 +126,22 @@ export class Throttles {
     )
   }
 
+  /**
+   * Gives up restoring the rates that another client has removed. They may have been those of an overlapping execution
+   * that has ended, and nobody would remove them again.
+   */
+  async #forget(keys: readonly string[]): Promise<void> {
+    const before = this.#before.get(CLUSTER)
+    if (before === undefined || keys.every((key) => before[key] === null)) return
+    this.#before.set(CLUSTER, { ...before, ...Object.fromEntries(keys.map((key) => [key, null])) })
+    try {
+      await this.#save()
+    } catch (error) {
+      this.#before.set(CLUSTER, before)
+      throw error
+    }
+  }
+
   #listWanted(bytesPerSecond: number | null, tasks: readonly Task[]): Map<string, Values> {
     const wanted = new Map<string, Values>()
     if (bytesPerSecond === null || this.#rateKeys.length === 0) return wanted
@@ -132,7 +159,7 @@ export class Throttles {
     names: readonly string[],
     wanted: ReadonlyMap<string, Values>,
     rejections: Map<string, ClientError>,
-  ): Promise<ReadonlyMap<string, Values>> {
+  ): Promise<Map<string, Values>> {
     const outcomes = await inChunks(names, (chunk) =>
       this.#context.admin.describeConfigs(
         chunk.map((name) => ({ ...resourceOf(name), keys: this.#keysOf(name) })),
@@ -152,13 +179,17 @@ export class Throttles {
     wanted: ReadonlyMap<string, Values>,
     rejections: Map<string, ClientError>,
   ): Promise<void> {
+    const nowMs = this.#context.clock.monotonicMs()
+    // An overlapping execution sets its rates again, so the confirming read may never come.
+    const isOverdue = nowMs - (this.#restoredAtMs ?? Infinity) >= METADATA_LAG_MS_MAX
     const writes = [...current].flatMap(([name, values]) => {
       const target = this.#merge(name, values, wanted.get(name))
       const isShown = Object.keys(target).every((key) => target[key] === values[key])
       const signature = JSON.stringify(wanted.get(name) ?? null)
       // A resource is released only after a write and a read that confirms it. A read alone could be stale, and
       // without the read the next execution could take these values for an administrator's.
-      if (isShown && !wanted.has(name) && this.#written.get(name) === signature) {
+      const isConfirmed = isShown || (name === CLUSTER && isOverdue)
+      if (isConfirmed && !wanted.has(name) && this.#written.get(name) === signature) {
         this.#release(name)
         return []
       }
@@ -183,6 +214,7 @@ export class Throttles {
       if (outcome.ok) {
         this.#written.set(name, signature)
         this.#stuck.delete(name)
+        if (name === CLUSTER && !wanted.has(name)) this.#restoredAtMs ??= nowMs
       } else if (wanted.has(name)) this.#reject(name, outcome.failure, rejections)
       else if (isShown && isFinal(outcome.failure)) this.#release(name)
       else this.#reject(name, outcome.failure, undefined)

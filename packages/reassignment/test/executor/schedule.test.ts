@@ -73,6 +73,11 @@ test.for([
   const observation = observe([ON_1_2, { replicas: [3, 4], leaderId: row.leaderId }], [listed])
   const schedule = new Schedule([taskOf(0, [1, 2], [3, 2])])
   expect(step(schedule, observation, ONE_PER_BROKER)).toEqual(row.started)
+  expect(schedule.waitingFor).toBe(
+    row.started.length > 0
+      ? undefined
+      : 'Other reassignments in progress use up the concurrency limits.',
+  )
 })
 
 test('a partition without a leader waits without a slot, and is skipped after the grace time', () => {
@@ -129,6 +134,30 @@ test.for([
   const situation = { observation, settings: defaultSettings, lost: new Set<number>() }
   const action = nextAction(taskOf(0, [1, 2, 3], [4, 5, 3]), { ...situation, stop: 'cancel' })
   expect(action.kind).toBe(row.kind)
+})
+
+test('a redirected reassignment is not cancelled, because the partition would keep both sets of replicas', () => {
+  // The replicas were 1 and 2, then moving to 4 and 2, and are now moving to 7 and 2.
+  const replicas = [7, 2, 1, 4]
+  const listed = { partition: 0, replicas, addingReplicas: [7], removingReplicas: [1, 4] }
+  const observation = observe([{ replicas, inSyncReplicas: [1, 2] }], [listed])
+  const task: Task = { ...taskOf(0, [4, 2], [7, 2]), state: 'moving' }
+  const decide = (stop: 'cancel' | undefined, lost: readonly number[]) =>
+    nextAction(task, { observation, settings: defaultSettings, stop, lost: new Set(lost) })
+  expect(decide('cancel', []).kind).toBe('wait')
+  expect(decide(undefined, [7])).toEqual({
+    kind: 'end',
+    state: 'failed',
+    reason:
+      'Broker 7 has been offline for 300 s. The reassignment stays in progress, because cancelling it would raise the replication factor to 3.',
+  })
+})
+
+test('an order of replicas that the user chose does not wait for its offline preferred leader', () => {
+  const create = () => new Schedule([taskOf(0, [1, 7], [7, 1])])
+  const observation = observe([{ replicas: [1, 7], inSyncReplicas: [1] }])
+  expect(step(create(), observation)).toEqual([])
+  expect(step(create(), observation, { isManual: true })).toEqual([0])
 })
 
 test.for<[MovementStrategy[], number[]]>([
