@@ -74,6 +74,17 @@ test(
 )
 
 test(
+  'deleted records that are still on disk do not inflate the traffic',
+  withMonitor(async (world, monitor) => {
+    await produceFor(world, 10, [10])
+    await monitor.sample()
+    await produceFor(world, 10, [10])
+    valueOf((await world.admin.deleteRecords([{ topic: 'orders', partition: 0, offset: 198 }]))[0]!)
+    expectAbout((await ordersOf(monitor))[0]!.bytesInPerSecond, 10 * RECORD_BYTES)
+  }),
+)
+
+test(
   'only groups whose offsets advance count as readers',
   withMonitor(async (world, monitor) => {
     const commit = async (groupId: string, offset: number): Promise<void> => {

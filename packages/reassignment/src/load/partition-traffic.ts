@@ -15,6 +15,11 @@ export interface RecentRecord {
 /** Records that arrived just now are averaged over at least this time, so that one burst is not taken for a rate. */
 const AVERAGE_MS_MIN = 10_000
 
+/** How many intervals' record sizes are kept. An interval in which a segment was deleted shows too small a size. */
+const RECORD_SIZES_MAX = 3
+/** Sizes and offsets are not read at the same moment, so the growth of a log gives only a rough record size. */
+const RECORD_SIZE_ERROR_MAX = 4
+
 /** Estimates one partition's traffic from samples of its offsets and size, and of its groups' committed offsets. */
 export class PartitionTraffic {
   readonly #windowMs: number
@@ -22,7 +27,8 @@ export class PartitionTraffic {
   #recordsPerSecond = 0
   /** The time that `#recordsPerSecond` is an average of. */
   #averagedMs = 0
-  #appendedBytesPerRecord = 0
+  /** The bytes per appended record in the last intervals in which the log grew. */
+  #recordSizes: readonly number[] = []
   /** By group ID. */
   readonly #commits = new Map<string, { offset: number; advancedAtMs: number }>()
 
@@ -50,15 +56,24 @@ export class PartitionTraffic {
     const keptMs = Math.min(this.#averagedMs, this.#windowMs)
     this.#averagedMs = keptMs + elapsedMs
     this.#recordsPerSecond = (this.#recordsPerSecond * keptMs + records * 1000) / this.#averagedMs
-    if (records > 0 && bytes > 0) this.#appendedBytesPerRecord = bytes / records
+    if (records > 0 && bytes > 0)
+      this.#recordSizes = [...this.#recordSizes, bytes / records].slice(-RECORD_SIZES_MAX)
   }
 
   bytesPerSecond(isCompacted: boolean): number {
+    return this.#recordsPerSecond * this.#bytesPerRecord(isCompacted)
+  }
+
+  #bytesPerRecord(isCompacted: boolean): number {
     const { startOffset, endOffset, sizeBytes } = this.#last
     const stored = endOffset > startOffset ? sizeBytes / (endOffset - startOffset) : 0
+    const appended = Math.max(0, ...this.#recordSizes)
     // Most offsets of a compacted log have no record, so only its growth shows the size of a record.
-    const bytesPerRecord = isCompacted ? Math.max(stored, this.#appendedBytesPerRecord) : stored
-    return this.#recordsPerSecond * bytesPerRecord
+    if (isCompacted) return Math.max(stored, appended)
+    // Records that DeleteRecords removed count in the size until their whole segment is deleted. Kafka Streams
+    // keeps its repartition topics in that state.
+    const isPurged = startOffset > 0 && (stored === 0 || stored > appended * RECORD_SIZE_ERROR_MAX)
+    return isPurged && appended > 0 ? appended : stored
   }
 
   /** A group with members counts as a reader at first sight. After that, only advancing offsets count. */
