@@ -107,8 +107,9 @@ async function startFourthBroker(): Promise<void> {
   })
 }
 
-function startBalancer(): void {
+function startBalancer(...properties: readonly string[]): void {
   const overrides = [
+    ...properties,
     `webserver.http.port=${ports.api}`,
     'sample.store.topic.replication.factor=3',
     'samsa.balancer.session.timeout.ms=5000',
@@ -152,14 +153,18 @@ async function startSlowly(path: string): Promise<string> {
   return id
 }
 
-/** Waits for an execution to complete, and checks that it has left nothing behind. */
-async function expectCompleted(id: string): Promise<void> {
+function waitForEnd(id: string): Promise<UserTaskInfo> {
   const findEnded = async (): Promise<UserTaskInfo | undefined> => {
     await setTimeout(ROUND_MS)
     const { body } = await call<UserTaskState>('GET', `user_tasks?user_task_ids=${id}`)
     return body.userTasks.find(({ Status }) => Status.startsWith('Completed'))
   }
-  const { Status, Outcome } = await eventually('the execution ends', findEnded, WAIT_MS_MAX)
+  return eventually('the execution ends', findEnded, WAIT_MS_MAX)
+}
+
+/** Waits for an execution to complete, and checks that it has left nothing behind. */
+async function expectCompleted(id: string): Promise<void> {
+  const { Status, Outcome } = await waitForEnd(id)
   expect(Status, Outcome).toBe('Completed')
   expect(await client.admin.listPartitionReassignments()).toEqual([])
   await expect.poll(() => listThrottles(client.admin, [1, 2, 3, 4])).toEqual([])
@@ -248,6 +253,22 @@ test('a balancer that is killed while it removes a broker resumes after its rest
   await call('POST', `admin?${FAST}`)
   await expectCompleted(id)
   expect(await countReplicasOn(4)).toBe(0)
+})
+
+test('the moves to a broker that stays dead are given up, and nothing is left behind', async () => {
+  await endProcess(balancer, 'SIGTERM')
+  startBalancer('samsa.balancer.move.grace.ms=5000')
+  const id = await startSlowly('add_broker?brokerid=4')
+  await fourth.kill()
+  const { Status, Outcome } = await waitForEnd(id)
+  expect(Status).toBe('CompletedWithError')
+  expect(Outcome).toContain('Broker 4 has been offline for 5 s.')
+  expect(await client.admin.listPartitionReassignments()).toEqual([])
+  await load.progress()
+  await startFourthBroker()
+  await expect.poll(() => listThrottles(client.admin, [1, 2, 3, 4])).toEqual([])
+  await endProcess(balancer, 'SIGTERM')
+  startBalancer()
 })
 
 test('a rebalance survives the deaths of a broker that it copies to and of one that it copies from', async () => {

@@ -369,6 +369,13 @@ const executionKeys: readonly ServiceKey[] = [
     'How long after a crash another balancer takes over.',
     range(100),
   ),
+  key(
+    'samsa.balancer.move.grace.ms',
+    'int',
+    '300000',
+    'How long a move waits for an offline broker, a leader or a lagging replica before it is given up.',
+    range(1000),
+  ),
 ]
 
 const anomalyKeys: readonly ServiceKey[] = [

@@ -207,6 +207,7 @@ function readExecutorConfig(settings: ServiceSettings): ExecutorConfig {
       },
       throttleBytesPerSecond: settings.number('default.replication.throttle') || null,
       pollMs: settings.number('execution.progress.check.interval.ms'),
+      graceMs: settings.number('samsa.balancer.move.grace.ms'),
       strategies,
     },
     concurrencyMax,

@@ -76,6 +76,7 @@ function readExecutionOptions(call: Call): ExecutionOptions {
     parseMovementStrategy,
   )
   return {
+    ...defaults,
     concurrency: {
       ...defaults.concurrency,
       ...Object.fromEntries(Object.entries(concurrency).filter(([, limit]) => limit !== undefined)),
