@@ -80,7 +80,9 @@ test(
     await monitor.sample()
     await produceFor(world, 10, [10])
     valueOf((await world.admin.deleteRecords([{ topic: 'orders', partition: 0, offset: 198 }]))[0]!)
-    expectAbout((await ordersOf(monitor))[0]!.bytesInPerSecond, 10 * RECORD_BYTES)
+    const [purged] = await ordersOf(monitor)
+    expect(purged!.sizeBytes).toBeGreaterThan(200 * RECORD_BYTES)
+    expectAbout(purged!.bytesInPerSecond, 10 * RECORD_BYTES)
   }),
 )
 
