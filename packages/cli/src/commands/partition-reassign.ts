@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
-import type { Admin, ReplicaMove } from '@samsa/client'
+import type { Admin, ReplicaMove, PartitionAssignment } from '@samsa/client'
 import type { Move } from '@samsa/reassignment'
 import { choosePartitions } from '../admin/choose-partitions.ts'
 import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
@@ -35,12 +35,7 @@ import {
   throttleOption,
   toReassignment,
 } from '../moves/presentation.ts'
-import {
-  type ClusterPlacement,
-  onlineBrokerIds,
-  type PartitionAssignment,
-  readPlacement,
-} from '../moves/read-placement.ts'
+import { type ClusterPlacement, onlineBrokerIds, readPlacement } from '../moves/read-placement.ts'
 import { type PlanFile, readPlan } from '../moves/read-plan.ts'
 import { partitionList } from '../records/partition-list.ts'
 

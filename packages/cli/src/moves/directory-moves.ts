@@ -1,8 +1,8 @@
 import { partitionNameOf } from '@samsa/base'
-import type { Admin, LogDirectory, ReplicaMove } from '@samsa/client'
+import type { Admin, LogDirectory, ReplicaMove, PartitionAssignment } from '@samsa/client'
 import type { Move } from '@samsa/reassignment'
 import type { Failures } from '../admin/failures.ts'
-import { type PartitionAssignment, readPlacement } from './read-placement.ts'
+import { readPlacement } from './read-placement.ts'
 
 /**
  * Returns the moves between log directories whose replica is not in its target directory yet, or is being copied

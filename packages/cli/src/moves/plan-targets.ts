@@ -1,5 +1,5 @@
 import { partitionNameOf } from '@samsa/base'
-import type { Admin } from '@samsa/client'
+import type { Admin, PartitionAssignment } from '@samsa/client'
 import type { Move } from '@samsa/reassignment'
 import type { Failures } from '../admin/failures.ts'
 import type { SizedReassignment } from './presentation.ts'
@@ -8,7 +8,6 @@ import {
   fetchReplicaSizes,
   newReplicas,
   onlineBrokerIds,
-  type PartitionAssignment,
   type PlannedReassignment,
 } from './read-placement.ts'
 

@@ -1,10 +1,5 @@
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
-import type { Admin, BrokerDescription } from '@samsa/client'
-
-export interface PartitionAssignment extends TopicPartition {
-  /** Broker IDs, with the preferred leader first. */
-  readonly replicas: readonly number[]
-}
+import type { Admin, BrokerDescription, PartitionAssignment } from '@samsa/client'
 
 export interface PlannedReassignment extends PartitionAssignment {
   /** The replicas before the reassignment. */

@@ -1,9 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { partitionNameOf } from '@samsa/base'
-import type { ReplicaMove } from '@samsa/client'
+import type { ReplicaMove, PartitionAssignment } from '@samsa/client'
 import { UsageError } from '../frame/usage-error.ts'
 import { describeSystemError } from '../system-error.ts'
-import type { PartitionAssignment } from './read-placement.ts'
 
 export interface PlanFile {
   readonly assignments: readonly PartitionAssignment[]

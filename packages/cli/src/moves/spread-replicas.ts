@@ -1,6 +1,6 @@
 /** Chooses replicas for `samsa partition reassign`. */
 import { partitionNameOf } from '@samsa/base'
-import type { Admin, BrokerDescription } from '@samsa/client'
+import type { Admin, BrokerDescription, PartitionAssignment } from '@samsa/client'
 import {
   applyMoves,
   type ClusterModel,
@@ -12,7 +12,6 @@ import {
 import { CommandError } from '../command-error.ts'
 import { formatCount } from '../frame/text.ts'
 import { proposeOrThrow } from './propose.ts'
-import type { PartitionAssignment } from './read-placement.ts'
 
 type PlacedBroker = Pick<BrokerDescription, 'nodeId' | 'rack'>
 

@@ -1,7 +1,6 @@
 export { mostCompleteReplicas, type ReplicaLogEnd } from '@samsa/protocol'
 export type { Acl, AclFilter } from './acls.ts'
 export { Admin } from './admin.ts'
-export type { PlacedBroker } from './broker-loads.ts'
 export type { ElectionResult, ElectionType, FeatureUpdate } from './cluster-changes.ts'
 export type {
   BrokerDescription,
@@ -33,16 +32,14 @@ export type { PartitionLag } from './lag.ts'
 export type { LogDirectory, LogDirsQuery, ReplicaMove, ReplicaSize } from './log-dirs.ts'
 export type { FoundOffset, OffsetAt, OffsetQuery, Replica } from './offsets.ts'
 export { allOf, type Outcome, type Outcomes, valueOf } from './outcome.ts'
-export {
-  type PartitionAssignment,
-  type ReassignmentPlan,
-  type Placement,
-  planReassignments,
-  type PlannedReassignment,
-} from './plan-reassignments.ts'
 export type { ActiveProducer, TransactionToAbort } from './producers.ts'
 export type { EntityQuotas, QuotaChange, QuotaEntity, QuotaFilter } from './quotas.ts'
-export type { NewReassignment, Reassignment, ReassignmentOptions } from './reassignments.ts'
+export type {
+  PartitionAssignment,
+  NewReassignment,
+  Reassignment,
+  ReassignmentOptions,
+} from './reassignments.ts'
 export { RejectedError } from './rejected-error.ts'
 export type { OffsetChange, PartitionReset, ResetTarget } from './reset-offsets.ts'
 export type { ScramChange, ScramCredentialInfo } from './scram-users.ts'

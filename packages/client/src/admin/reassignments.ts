@@ -10,6 +10,11 @@ import { withRetries } from '../cluster/retry.ts'
 import { toOutcome, matchByPartition, byPartition, byTopic } from './response-parts.ts'
 import { type Outcome, valueOf } from './outcome.ts'
 
+export interface PartitionAssignment extends TopicPartition {
+  /** Broker IDs, with the preferred leader first. */
+  readonly replicas: readonly number[]
+}
+
 /** A partition's target replicas (KIP-455). */
 export interface NewReassignment extends TopicPartition {
   /** Broker IDs, with the preferred leader first. Null cancels the reassignment in progress. */
