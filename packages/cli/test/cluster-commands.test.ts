@@ -203,7 +203,7 @@ test('balance moves nothing without confirmation, and evens out the brokers with
   await admin.createTopic({ name: 'lopsided', assignment: Array.from({ length: 6 }, () => [1]) })
   const line = 'balance --goals ReplicaDistribution --exclude orders|wide'
   const unconfirmed = await samsa(line)
-  expect(unconfirmed.stdout).toMatch(/^Now\n.*^After\n.*^Goals to be met: even replicas\.$/ms)
+  expect(unconfirmed.stdout).toMatch(/^Now\n.*^After\n.*^The moves achieve: even replicas\.$/ms)
   expect([unconfirmed.code, unconfirmed.stderr]).toEqual([1, expect.stringContaining('Use --yes')])
   expect(await replicasOf('lopsided')).toEqual([[1], [1], [1], [1], [1], [1]])
   const { moves } = (await json(`${line} --yes`)) as { moves: { topic: string; state: string }[] }

@@ -41,25 +41,30 @@ export function formatProposal(
   options: TextOptions,
 ): string {
   const { moves, goals } = proposal
-  const wrap = (text: string, indent = ''): string =>
-    wrapText(text, options.lineWidth - indent.length - 2)
-      .map((line, index) => `${indent}${index === 0 ? '' : '  '}${line}\n`)
+  const wrap = (text: string): string =>
+    wrapText(text, options.lineWidth - 2)
+      .map((line, index) => `${index === 0 ? '' : '  '}${line}\n`)
       .join('')
   const isOfDisks = kind === 'rebalance-disks' || kind === 'remove-disks'
   const bars = isOfDisks
     ? formatDirectoryTable(proposal, options)
     : formatBrokerTables(model, proposal, options)
   const fixed = goals.filter((it) => it.wasViolated && it.violation === undefined)
-  const unmet = goals.filter((it) => it.violation !== undefined)
+  // An operation that finds nothing to do has not tried to meet the goals.
+  const hasTried = moves.length > 0 || kind === 'rebalance' || kind === 'rebalance-disks'
+  const unmet = goals.filter((it) => hasTried && it.violation !== undefined)
   const lines = [
     fixed.length === 0
       ? ''
-      : wrap(`Goals to be met: ${fixed.map(({ goal }) => describeGoal(goal)).join(', ')}.`),
+      : wrap(`The moves achieve: ${fixed.map(({ goal }) => describeGoal(goal)).join(', ')}.`),
     unmet.length === 0 ? '' : `Goals that ${moves.length === 0 ? 'are' : 'remain'} unmet:\n`,
-    ...unmet.map(({ goal, violation }) => wrap(`- ${describeGoal(goal)}: ${violation}`, '')),
+    ...unmet.map(({ goal, violation }) => wrap(`- ${describeGoal(goal)}: ${violation}`)),
   ]
   if (moves.length > 0) lines.push(wrap(`Cost: ${formatCost(proposal, options.throttle)}.`))
   else lines.push(unmet.length === 0 ? `${operationWords[kind][1]}\n` : 'No move would help.\n')
+  const isStuck = proposal.after.some((it, at) => it.replicas > 0 && !model.brokers[at]!.isOnline)
+  if (isStuck && kind === 'rebalance')
+    lines.push('Replicas on offline brokers stay there. --replace-offline moves them.\n')
   const listed = options.showsMoves && moves.length > 0 ? `${formatMoves(moves, isOfDisks)}\n` : ''
   return `${bars}\n${listed}${lines.join('')}`
 }

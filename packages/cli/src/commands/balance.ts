@@ -15,7 +15,7 @@ const operations = {
   'empty-log-dir': texts({
     section,
     value: 'ID:PATH',
-    about: "move a log directory's replicas to the broker's other directories; repeatable",
+    about: "move a log directory's replicas to the broker's other directories",
   }),
   'replace-offline': flag({
     section,
@@ -43,8 +43,7 @@ export const balanceCommand: Command = command({
     }),
     exclude: texts({
       value: 'TOPIC',
-      about:
-        'leave the replicas of these topics in place: a name or a regular expression; repeatable',
+      about: 'leave the replicas of these topics in place: a name or a regular expression',
       completes: 'topic',
     }),
     throttle: throttleOption,
