@@ -27,10 +27,10 @@ Only some destructive \`samsa\` commands ask for confirmation, and only on a ter
 | --- | --- | --- |
 | \`topic delete\`, \`group delete\`, \`transaction abort\`, \`user delete\`, \`token expire\`, \`cluster upgrade\`, \`cluster downgrade\`, \`partition elect --unclean\`, \`partition reassign\` to fewer replicas | They ask on a terminal, unless you pass \`--yes\`. Without a terminal they proceed. | yes |
 | \`group reset\` | It asks on a terminal, unless you pass \`--execute\`. Without a terminal it changes nothing unless you pass \`--execute\`. | yes |
-| \`topic trim\` | It asks on a terminal, unless you pass \`--yes\`. Without a terminal it fails unless you pass \`--yes\`. | yes |
+| \`topic trim\`, \`balance\`, \`broker demote\` | They ask on a terminal, unless you pass \`--yes\`. Without a terminal they fail unless you pass \`--yes\`. | yes |
 | \`log repair\` | It never asks, and changes nothing unless you pass \`--yes\`. | the default |
 | \`broker fill\`, \`broker empty\`, any other \`partition reassign\`, \`topic alter\`, \`config alter\`, \`quota set\`, \`quota delete\`, \`partition elect\` without \`--unclean\` | None: they take effect immediately. | yes |
-| \`acl delete\`, \`user set\`, \`broker unregister\`, \`controller remove\` | None: they take effect immediately. | no |
+| \`acl delete\`, \`user set\`, \`broker unregister\`, \`controller remove\`, \`balance resume\`, \`balance cancel\` | None: they take effect immediately. | no |
 
 ## Connecting to a secured cluster
 
