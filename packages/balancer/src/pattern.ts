@@ -5,17 +5,33 @@ export type TopicFilter = (topic: string) => boolean
 
 /** Strimzi's Topic Operator joins the names of a batch of topics with `|`. */
 const PATTERN_LENGTH_MAX = 32_000
-/** Matching runs on the event loop, and takes up to one step per instruction for each character. */
-const INSTRUCTIONS_MAX = 50_000
+/** Compiling and matching run on the event loop, and a count such as `{100}` copies what it repeats. */
+const EXPANDED_LENGTH_MAX = 200_000
+const COPIED_INSTRUCTIONS_MAX = 500
+/** Each `*`, `+` and `?` can add a step for every character of a name. */
+const OPERATORS_MAX = 200
+
+/** The most copies that counts can make of one character. RE2 refuses nested counts whose product exceeds 1000. */
+function countCopies(pattern: string): number {
+  const counts = pattern.matchAll(/\{(\d+)(?:,(\d*))?\}/g)
+  return counts.reduce(
+    (product, [, min, max]) => Math.min(1000, product * (Number(max || min) || 1)),
+    1,
+  )
+}
 
 /** Compiles a regular expression in RE2 syntax that matches whole names. Throws `BalancerError`. */
 export function compilePattern(pattern: string, name: string): TopicFilter {
   const invalid = (reason: string): BalancerError =>
     new BalancerError('badRequest', `${name} is not a usable regular expression: ${reason}`)
   if (pattern.length > PATTERN_LENGTH_MAX) throw invalid('it is too long')
+  const operators = pattern.match(/[*+?]/g)?.length ?? 0
+  if (operators > OPERATORS_MAX || pattern.length * countCopies(pattern) > EXPANDED_LENGTH_MAX)
+    throw invalid('it repeats too much')
   try {
     const regex = RE2JS.compile(pattern)
-    if (regex.programSize() > INSTRUCTIONS_MAX) throw invalid('it repeats too much')
+    if (regex.programSize() > 2 * pattern.length + COPIED_INSTRUCTIONS_MAX)
+      throw invalid('it repeats too much')
     return (topic) => regex.testExact(topic)
   } catch (error) {
     throw error instanceof RE2JSException ? invalid(error.message) : error
