@@ -103,6 +103,16 @@ test('a broker is replaced only after it has been offline for the whole threshol
   expect(fixes).toEqual([{ minute: 60, operation: { kind: 'remove-brokers', brokerIds: [1] } }])
 })
 
+test('a new failure does not wait for the retry of an earlier one', async () => {
+  const { fixes, observe } = await createDetector([ON])
+  await observe(modelOf({ offline: [1] }), 700)
+  await observe(modelOf({ offline: [1, 3] }), 31)
+  expect(fixes.at(-1)).toEqual({
+    minute: 730,
+    operation: { kind: 'remove-brokers', brokerIds: [1, 3] },
+  })
+})
+
 test('nothing is fixed while much of the cluster is offline', async () => {
   const { fixes, observe, tracks } = await createDetector([ON])
   await observe(modelOf({ offline: [0, 2, 4], failedDisk: 1 }), 60)

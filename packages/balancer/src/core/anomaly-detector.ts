@@ -31,7 +31,7 @@ export class AnomalyTrack {
   count = 0
   /** Identifies the anomaly that is present, which is the last of `recent`. */
   key: string | undefined = undefined
-  /** The fixes that were tried since the cluster last had no such anomaly. */
+  /** The fixes that were tried for this failure, or since no goal was last violated. */
   attempts = 0
   retryAtMs = 0
 }
@@ -262,6 +262,8 @@ export class AnomalyDetector {
       const nowMs = clock.wallMs()
       track.key = finding.key
       track.count++
+      // A new failure must not wait for up to a day because an earlier one could not be fixed.
+      if (type !== 'GOAL_VIOLATION') Object.assign(track, { attempts: 0, retryAtMs: 0 })
       const anomalyId = this.#options.createId()
       track.recent.push({
         anomalyId,
