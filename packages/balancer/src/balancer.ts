@@ -142,9 +142,11 @@ function startApi(
     // Browsers send `Origin` with every POST, so this also stops forms, and pages that point their name at this host.
     cors: {
       allowsOrigin: (origin) => origins.includes('*') || origins.includes(origin),
+      allowsCredentials: (origin) => origins.includes(origin),
       methods: http.corsMethods,
       headers: ['content-type', 'user-task-id'],
-      headersOnRequest: ['authorization'],
+      // The Cruise Control UI sets the last two.
+      headersOnRequest: ['authorization', 'cache-control', 'cache-buster'],
       rejection: httpResponseOf(errorResultOf(rejection, true)),
     },
     routes: [

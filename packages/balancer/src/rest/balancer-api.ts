@@ -5,6 +5,7 @@ import { BalancerError, explainError } from '../balancer-error.ts'
 import { type ApiUser, roles } from '../config/users.ts'
 import type { BalancerCore } from '../core/balancer-core.ts'
 import type { TaskResponse } from '../core/history.ts'
+import { isRecord } from '../is-record.ts'
 import { outlineText } from '../views/text.ts'
 import { controlEndpoints } from './control-endpoints.ts'
 import { type Call, type Endpoint, render, type TaskWork } from './endpoint.ts'
@@ -116,7 +117,8 @@ export class BalancerApi {
   }
 
   async #runTask(request: ApiRequest, call: Call, prepare: () => TaskWork): Promise<HttpResponse> {
-    const { endpoint, client, user, body } = request
+    const { endpoint, client, user } = request
+    const body = endpoint.name === 'topic_configuration' ? request.body : undefined
     const { parameters } = call
     const { clock, config } = this.#core
     const identity = JSON.stringify([endpoint.name, parameters.canonicalText, body, user?.name])
@@ -139,6 +141,7 @@ export class BalancerApi {
     )
     if (id === undefined) {
       const work = prepare()
+      const hint = hintFor(endpoint, parameters)
       id = this.#core.createId()
       const url =
         `${endpoint.method} /${endpoint.name}?${request.forms.filter(Boolean).join('&')}`.slice(
@@ -149,7 +152,9 @@ export class BalancerApi {
         { id, endpoint: endpoint.name, requestKey, url, client, startMs: clock.wallMs() },
         (task) =>
           work(task)
-            .then((view) => render(view, parameters.wantsJson))
+            .then((view) =>
+              render({ ...view, text: () => view.text() + hint }, parameters.wantsJson),
+            )
             .catch((error: unknown) => errorResultOf(this.explain(error), parameters.wantsJson)),
       )
     }
@@ -199,6 +204,14 @@ export class BalancerApi {
   }
 }
 
+/** The end of a text response, which is otherwise the same for a dry run and an execution. */
+function hintFor(endpoint: Endpoint, parameters: Parameters): string {
+  if (endpoint.method !== 'POST') return ''
+  return parameters.flag('dryrun', true)
+    ? '\nThis was a dry run. To execute, repeat the request with dryrun=false.\n'
+    : '\nThe execution has started. state shows its progress, and user_tasks its outcome.\n'
+}
+
 function validate({ endpoint, user, body }: ApiRequest, parameters: Parameters): void {
   const { name, role } = endpoint
   if (user !== undefined && !user.roles.some((own) => roles.indexOf(own) >= roles.indexOf(role))) {
@@ -214,7 +227,10 @@ function validate({ endpoint, user, body }: ApiRequest, parameters: Parameters):
     const value = parameters.text(parameter)?.toLowerCase() ?? accepted
     if (value !== accepted) throw badRequest(`${parameter} is not supported: ${reason}.`)
   }
-  if (body !== undefined && name !== 'topic_configuration' && JSON.stringify(body) !== '{}') {
+  // The Cruise Control UI posts the options of its HTTP library as the body.
+  const isEmpty =
+    isRecord(body) && Object.keys(body).every((key) => ['withCredentials', 'headers'].includes(key))
+  if (body !== undefined && name !== 'topic_configuration' && !isEmpty) {
     throw badRequest(`${name} takes no JSON body. Send the parameters in the query or as a form.`)
   }
 }

@@ -3,6 +3,8 @@ import type { HttpResponse } from './route.ts'
 
 export interface CorsPolicy {
   allowsOrigin(origin: string): boolean
+  /** Whether a page of an allowed origin may use the browser's cookies and saved login. By default none may. */
+  allowsCredentials?(origin: string): boolean
   readonly methods: readonly string[]
   /** The request headers that a page may set. */
   readonly headers: readonly string[]
@@ -23,6 +25,8 @@ export function applyCors(
   if (origin === undefined) return undefined
   if (!policy.allowsOrigin(origin)) return policy.rejection
   response.setHeader('access-control-allow-origin', origin)
+  if (policy.allowsCredentials?.(origin))
+    response.setHeader('access-control-allow-credentials', 'true')
   if (method !== 'OPTIONS' || !('access-control-request-method' in headers)) return undefined
   const requested = (headers['access-control-request-headers'] ?? '')
     .toLowerCase()
