@@ -160,9 +160,18 @@ test(
       (await two.send('POST topic_configuration?dryrun=false&replication_throttle=1000', { body }))
         .body,
     ).toContain('6 replica moves')
-    // A task whose record is lost must not look completed.
+    // The execution outlives its topic, and still clears its throttles.
+    await waitUntil(cluster, async () => (await throttles()).length > 0)
     await admin.deleteTopic('__samsa_balancer')
-    await waitUntil(cluster, async () => (await two.tasks()).length === 0)
+    await waitUntil(cluster, async () => {
+      const tasks = await two.tasks()
+      return tasks.length === 1 && tasks[0]!.Status === 'InExecution'
+    })
+    // This is the body that the Cruise Control UI sends.
+    const stop = await two.send('POST stop_proposal_execution', { body: { withCredentials: true } })
+    expect(stop.status).toBe(200)
+    await waitUntil(cluster, async () => (await two.tasks())[0]?.Status === 'Completed')
+    expect([await throttles(), await admin.listPartitionReassignments()]).toEqual([[], []])
     await Promise.all([one.core.stop(), two.core.stop()])
   }),
 )
@@ -222,6 +231,7 @@ test(
         200,
         'REASON',
       ],
+      ['POST demote_broker?brokerid=6', 200, 'This was a dry run.'],
       ['POST rebalance?dryrun=no', 400, 'dryrun must be true or false'],
       ['POST rebalance?dry_run=true', 400, 'Did you mean dryrun?'],
       ['POST rebalance?dryrun=true&dryRun=false', 400, 'given twice'],

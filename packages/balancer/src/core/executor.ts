@@ -60,6 +60,8 @@ export class Executor {
   readonly #options: ExecutorOptions
   readonly #clock: Clock
   #run: LocalRun | undefined
+  /** The stored execution that this balancer ran last, in case the topic is deleted before it ends. */
+  #copy: { readonly task: StoredTask; readonly values: Map<string, unknown> } | undefined
   #resumeAtMs = 0
   #ended: Promise<void> = Promise.resolve()
 
@@ -74,7 +76,12 @@ export class Executor {
 
   /** The execution that is being prepared here, or that is unfinished anywhere. */
   get ongoing(): LocalRun['task'] | undefined {
-    return this.#run?.task ?? this.#options.history.unfinished
+    return this.#run?.task ?? this.#unfinished
+  }
+
+  get #unfinished(): StoredTask | undefined {
+    const { history } = this.#options
+    return history.isEmpty ? this.#copy?.task : history.unfinished
   }
 
   /** Resolves once this balancer no longer executes and has released its lease. */
@@ -111,14 +118,17 @@ export class Executor {
   /** Resumes the unfinished execution if no balancer is running it. Never rejects. */
   resume(): void {
     const { history, logger } = this.#options
-    const { unfinished } = history
-    if (this.#run !== undefined || unfinished === undefined) return
+    if (this.#run !== undefined) return
+    const unfinished = this.#unfinished
+    if (unfinished?.id !== this.#copy?.task.id) this.#copy = undefined
+    if (unfinished === undefined) return
     if (this.#clock.monotonicMs() < this.#resumeAtMs) return
     const run: LocalRun = { task: unfinished, stopped: new AbortController() }
     const work = async (): Promise<void> => {
       const lease = await Lease.acquire(this.#options)
       if (lease === undefined) return
       await this.#withLease(run, lease, async (context) => {
+        await this.#restoreCopy()
         if (history.unfinished?.id !== unfinished.id) return
         const execution = await this.#load(context)
         if (execution === undefined) {
@@ -143,7 +153,7 @@ export class Executor {
     this.#run?.execution?.stop()
     const local = this.#run?.task.id
     if (local === undefined) await state.readToEnd()
-    const { unfinished } = history
+    const unfinished = this.#unfinished
     if (unfinished !== undefined) await history.requestStop(unfinished.id)
     return local ?? unfinished?.id
   }
@@ -236,22 +246,15 @@ export class Executor {
           listPartitionReassignments: admin.listPartitionReassignments.bind(admin),
         },
         store: {
-          load: () =>
-            Promise.resolve(
-              new Map(
-                state
-                  .list(PREFIX)
-                  .entries()
-                  .map(([key, { value }]) => [key, value]),
-              ),
-            ),
-          save: guard((key: string, value: unknown) =>
+          load: () => Promise.resolve(this.#readValues()),
+          save: guard((key: string, value: unknown) => {
+            this.#copy?.values.set(key, value)
             // Without its lease the execution is resumed later, whereas any other error would cancel it.
-            state.write([[PREFIX + key, value]]).catch((error: unknown) => {
+            return state.write([[PREFIX + key, value]]).catch((error: unknown) => {
               lease.lose()
               throw error
-            }),
-          ),
+            })
+          }),
           // The moves are deleted only after the task has its outcome, so that a crash cannot lose both.
           clear: () => {
             run.isClean = true
@@ -262,6 +265,23 @@ export class Executor {
     } finally {
       await lease.release()
     }
+  }
+
+  #readValues(): Map<string, unknown> {
+    const entries = this.#options.state.list(PREFIX).entries()
+    return new Map(entries.map(([key, { value }]) => [key, value]))
+  }
+
+  /** Writes the execution to a topic that was created again, because only the execution can clear its throttles. */
+  async #restoreCopy(): Promise<void> {
+    const { history, logger, state } = this.#options
+    if (this.#copy === undefined || !history.isEmpty) return
+    const { task, values } = this.#copy
+    logger.log('warn', "the balancer's topic was deleted: storing the execution again", {
+      task: task.id,
+    })
+    await state.write(values.entries().map(([key, value]) => [PREFIX + key, value]))
+    await history.restore(task)
   }
 
   #deleteMoves(): Promise<void> {
@@ -347,7 +367,9 @@ export class Executor {
     const { history, logger } = this.#options
     const execution = run.execution!
     const signal = AbortSignal.any([this.#options.signal, lease.signal])
+    this.#copy = { task, values: this.#readValues() }
     const onProgress = (): void => {
+      if (history.unfinished?.id !== task.id) lease.lose()
       if (run.stopped.signal.aborted || history.isStopRequested(task.id)) execution.stop()
     }
     onProgress()
@@ -361,14 +383,15 @@ export class Executor {
     const isSuccess = isComplete && run.isClean === true
     lease.check()
     await history.finish(task, isSuccess ? 'Completed' : 'CompletedWithError', outcome)
+    this.#copy = undefined
     logger.log(isSuccess ? 'info' : 'warn', 'execution ended', { task: task.id, outcome })
     lease.check()
     if (run.isClean === true) await this.#deleteMoves()
   }
 
   #onInterrupted(error: unknown): void {
-    const { history, leaseMs, logger, signal } = this.#options
-    if (signal.aborted || history.unfinished === undefined) return
+    const { leaseMs, logger, signal } = this.#options
+    if (signal.aborted || this.#unfinished === undefined) return
     this.#resumeAtMs = this.#clock.monotonicMs() + leaseMs / 2
     logger.log('warn', `the execution is interrupted, and will be resumed: ${messageOf(error)}`)
   }

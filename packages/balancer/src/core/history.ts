@@ -61,6 +61,11 @@ export class History {
     return this.#allTasks().find(({ status }) => status === 'InExecution')
   }
 
+  /** Whether the topic is new, because the latest task is never deleted. */
+  get isEmpty(): boolean {
+    return this.#state.list(TASK).size === 0
+  }
+
   recentBrokers(kind: RecentKind): readonly number[] {
     const { removedMsMax, demotedMsMax } = this.#config.executor
     const sinceMs = this.#clock.wallMs() - (kind === 'removed' ? removedMsMax : demotedMsMax)
@@ -97,6 +102,10 @@ export class History {
       ...(marks[operation.kind] ?? []),
       [TASK + task.id, task],
     ])
+  }
+
+  restore(task: StoredTask): Promise<void> {
+    return this.#state.write([[TASK + task.id, task]])
   }
 
   finish(task: StoredTask, status: UserTaskStatus, outcome: string): Promise<void> {

@@ -12,6 +12,12 @@ export interface LeaseOptions {
 
 const PREFIX = 'lease/'
 
+const listOthers = ({ state, holderId }: LeaseOptions) =>
+  [...state.list<number>(PREFIX)].filter(([id]) => id !== holderId)
+
+const isTaken = (options: LeaseOptions, atMs: number): boolean =>
+  listOthers(options).some(([, { value, readAtMs }]) => readAtMs + value > atMs)
+
 /**
  * The right to execute, which one balancer of a cluster has at a time. Each balancer writes a key of its own, so that
  * compaction cannot replace the winner's record with a loser's. The holder counts its lease from before it writes, and
@@ -21,6 +27,8 @@ export class Lease {
   readonly #options: LeaseOptions
   readonly #ended = new AbortController()
   #untilMs = 0
+  /** The monotonic clock may stand still while a machine is suspended. */
+  #untilWallMs = 0
   #expiry: Timer | undefined
 
   private constructor(options: LeaseOptions, sinceMs: number) {
@@ -33,13 +41,10 @@ export class Lease {
   static async acquire(options: LeaseOptions): Promise<Lease | undefined> {
     const { state, clock, holderId, leaseMs } = options
     const sinceMs = clock.monotonicMs()
-    const others = () => [...state.list<number>(PREFIX)].filter(([id]) => id !== holderId)
-    const isTaken = (): boolean =>
-      others().some(([, { value, readAtMs }]) => readAtMs + value > sinceMs)
-    if (isTaken()) return undefined
-    const expired = others().map(([id]) => [PREFIX + id, null] as const)
+    if (isTaken(options, sinceMs)) return undefined
+    const expired = listOthers(options).map(([id]) => [PREFIX + id, null] as const)
     await state.write([[PREFIX + holderId, leaseMs]])
-    if (isTaken() || clock.monotonicMs() >= sinceMs + leaseMs) {
+    if (isTaken(options, sinceMs) || clock.monotonicMs() >= sinceMs + leaseMs) {
       await state.write([[PREFIX + holderId, null]])
       return undefined
     }
@@ -56,7 +61,8 @@ export class Lease {
 
   /** Throws if the lease has ended, even if a paused process has not run its timers yet. */
   check(): void {
-    if (this.#options.clock.monotonicMs() >= this.#untilMs) this.lose()
+    const { clock } = this.#options
+    if (clock.monotonicMs() >= this.#untilMs || clock.wallMs() >= this.#untilWallMs) this.lose()
     this.signal.throwIfAborted()
   }
 
@@ -76,6 +82,8 @@ export class Lease {
         this.check()
         const sinceMs = clock.monotonicMs()
         await state.write([[PREFIX + holderId, leaseMs]])
+        // Another balancer finds no lease if the topic was deleted meanwhile.
+        if (isTaken(this.#options, sinceMs)) this.lose()
         this.check()
         this.#extend(sinceMs)
       }
@@ -87,18 +95,19 @@ export class Lease {
   #extend(sinceMs: number): void {
     const { clock, leaseMs } = this.#options
     this.#untilMs = sinceMs + leaseMs
+    this.#untilWallMs = clock.wallMs() + this.#untilMs - clock.monotonicMs()
     this.#expiry?.cancel()
     this.#expiry = clock.setTimer(Math.max(0, Math.ceil(this.#untilMs - clock.monotonicMs())), () =>
       this.lose(),
     )
   }
 
-  /** Ends the lease without a write, after one has failed. */
+  /** Ends the lease without a write, after one has failed or the topic has changed unexpectedly. */
   lose(): void {
     if (this.signal.aborted) return
     this.#expiry?.cancel()
     this.#ended.abort(
-      new BalancerError('other', 'The balancer could not write to its topic in time.'),
+      new BalancerError('other', 'The balancer could not renew the lease in its topic.'),
     )
     // A write that is still being retried must not overwrite the next holder's.
     this.#options.state.reset()

@@ -110,12 +110,20 @@ export class SharedState {
     if (this.#isClosed) throw new Error('the balancer is stopping.')
     const { admin, producer, consumer } = this.#context.kafka
     const entries = new Map<string, StateEntry<unknown>>()
+    let lastOffset = -1
     const store: TopicStore = new TopicStore({
       topic,
       admin,
       consumer,
       producer: { ...producer, allowsTopicCreation: false },
-      replay: (records) => records.forEach((record) => this.#replay(entries, record)),
+      replay: (records) => {
+        for (const record of records) {
+          // The consumer starts over without an error if another balancer has created the topic again.
+          if (record.offset <= lastOffset) entries.clear()
+          lastOffset = record.offset
+          this.#replay(entries, record)
+        }
+      },
       onError: () => void (store === this.#store && this.reset()),
     })
     this.#store?.close()
