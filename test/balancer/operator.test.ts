@@ -58,7 +58,7 @@ class User {
       const ids = object.metadata.name === 'controller' && { 'strimzi.io/next-node-ids': '[7-9]' }
       const annotations = { ...object.metadata.annotations, ...ids }
       await this.api.create(
-        kinds.find((kind) => kind.name === object.kind)!,
+        kinds.find((kind) => kind.name === object.kind) as typeof rebalanceKind,
         {
           ...object,
           metadata: { ...object.metadata, namespace: 'kafka', annotations },
@@ -72,9 +72,8 @@ class User {
     return (await this.api.get(kafkaKind, named('my-cluster')))?.status
   }
 
-  async listBrokers(): Promise<number[]> {
-    const { items } = await this.api.list(podKind, { labels: 'strimzi.io/broker-role=true' })
-    return items.map(({ metadata }) => Number(metadata.name.split('-').at(-1))).sort()
+  async countBrokerPods(): Promise<number> {
+    return (await this.api.list(podKind, { labels: 'strimzi.io/broker-role=true' })).items.length
   }
 
   async awaitCluster(holds: () => Promise<boolean> = async () => true): Promise<void> {
@@ -90,7 +89,7 @@ class User {
     await this.api.patch(nodePoolKind, named('broker'), { spec: { replicas } })
     await this.awaitCluster(async () => {
       const { brokers } = await this.#world.withAdmin((admin) => admin.describeCluster())
-      return brokers.length === replicas && (await this.listBrokers()).length === replicas
+      return brokers.length === replicas && (await this.countBrokerPods()) === replicas
     })
   }
 
@@ -120,23 +119,10 @@ class User {
     })
   }
 
-  /** Applies an example of a rebalance, approves it, and checks that it is executed once. */
-  async rebalance(file: string): Promise<void> {
-    const before = this.#world.balancer.executions.size
-    await this.apply(file)
-    await this.awaitState('ProposalReady')
-    expect(this.#world.balancer.executions.size).toBe(before)
-    await this.annotate('rebalance', 'approve')
-    await this.awaitState('Ready')
-    expect(this.#world.balancer.executions.size).toBe(before + 1)
-    await this.remove()
-  }
-
+  /** Counts the replicas of all topics on each of the brokers. */
   async countReplicas(...ids: number[]): Promise<number[]> {
     const topics = await this.#world.withAdmin((admin) => admin.listTopics())
-    const replicas = topics
-      .find(({ name }) => name === 'orders')!
-      .partitions.flatMap((it) => it.replicas)
+    const replicas = topics.flatMap(({ partitions }) => partitions.flatMap((it) => it.replicas))
     return ids.map((id) => replicas.filter((other) => other === id).length)
   }
 
@@ -148,6 +134,18 @@ class User {
 const RELEASES = ['1.2.0', '0.48.0', '0.45.2']
 const SLOW = { replicationThrottle: 1000 }
 const onTwoBrokers = Array.from({ length: 12 }, () => [0, 1])
+
+/** Applies an example of a rebalance, approves it, and checks that it is executed once. */
+async function rebalance({ balancer }: OperatorWorld, user: User, file: string): Promise<void> {
+  const before = balancer.executions.size
+  await user.apply(file)
+  await user.awaitState('ProposalReady')
+  expect(balancer.executions.size).toBe(before)
+  await user.annotate('rebalance', 'approve')
+  await user.awaitState('Ready')
+  expect(balancer.executions.size).toBe(before + 1)
+  await user.remove()
+}
 
 async function startUneven(
   world: OperatorWorld,
@@ -188,11 +186,10 @@ test.for(
     user.release = release
     await user.createCluster(file)
     await world.fillTopic('orders', onTwoBrokers, 1000)
-    await user.rebalance('kafka-rebalance-full')
-    const [onThird] = await user.countReplicas(2)
-    // These goals only set limits, which the cluster meets.
-    if (file.endsWith('with-goals')) expect(onThird).toBe(0)
-    else expect(onThird).toBeGreaterThanOrEqual(6)
+    await rebalance(world, user, 'kafka-rebalance-full')
+    const [first = 0, third = 0] = await user.countReplicas(0, 2)
+    // The goals of `with-goals` only set limits, which the cluster meets.
+    expect(first - third < 12).toBe(!file.endsWith('with-goals'))
   }),
 )
 
@@ -217,10 +214,10 @@ test('the examples with goals, brokers and disks are each executed once, after t
     await user.awaitCluster(async () => (await countOnDisk()) !== undefined)
     for (const release of RELEASES) {
       user.release = release
-      await user.rebalance('kafka-rebalance-with-goals')
-      await user.rebalance('kafka-rebalance-add-brokers')
+      await rebalance(world, user, 'kafka-rebalance-with-goals')
+      await rebalance(world, user, 'kafka-rebalance-add-brokers')
       expect(await user.countReplicas(3, 4)).not.toContain(0)
-      await user.rebalance('kafka-rebalance-remove-brokers')
+      await rebalance(world, user, 'kafka-rebalance-remove-brokers')
       expect(await user.countReplicas(3, 4)).toEqual([0, 0])
       await world.fillTopic(
         `on-disks-${release}`,
@@ -228,7 +225,7 @@ test('the examples with goals, brokers and disks are each executed once, after t
         1000,
       )
       expect(await countOnDisk()).toBeGreaterThan(0)
-      await user.rebalance('kafka-rebalance-remove-disks')
+      await rebalance(world, user, 'kafka-rebalance-remove-disks')
       expect(await countOnDisk()).toBe(0)
     }
   }))

@@ -47,16 +47,18 @@ spec: { partitions: 12, replicas: 1 }
 
 const onBroker = (script: string): Promise<string> => kubectl('exec shop-main-0 -- sh -c', script)
 
-/** Returns the replicas of each partition. */
-async function listReplicas(topic: string): Promise<number[][]> {
-  const text = await onBroker(`samsa topic describe ${topic} --json`)
-  return [...text.matchAll(/"replicas":\s*(\[[^\]]*\])/g)].map(
-    ([, ids]) => JSON.parse(ids!) as number[],
+const TOPICS = 'samsa kafka-topics --bootstrap-server localhost:9092'
+
+/** Returns the replicas of each partition of one topic, or of all topics. */
+async function listReplicas(topic?: string): Promise<number[][]> {
+  const text = await onBroker(`${TOPICS} --describe ${topic ? `--topic ${topic}` : ''}`)
+  return [...text.matchAll(/\sReplicas: ([\d,]+)\s+Isr/g)].map(([, ids]) =>
+    ids!.split(',').map(Number),
   )
 }
 
-const countOnSecond = async (topic: string): Promise<number> =>
-  (await listReplicas(topic)).filter((replicas) => replicas.includes(1)).length
+const countOnSecond = async (): Promise<number> =>
+  (await listReplicas()).filter((replicas) => replicas.includes(1)).length
 
 const statusOf = async (resource: string): Promise<string> =>
   JSON.stringify((await get(resource)).status)
@@ -67,6 +69,7 @@ test('adding the balancer restarts no broker', async () => {
   await apply(CLUSTER)
   await awaitReady('kafka/shop')
   await awaitReady('kafkatopic/orders')
+  expect(await listReplicas('orders')).toEqual(Array(12).fill([0]))
   await onBroker('seq 1 1000 | samsa produce orders')
   const uid = await kubectl('get pod shop-main-0 -o jsonpath={.metadata.uid}')
   await kubectl('patch kafka/shop --type merge --patch', manifestWith('autoRebalance:'))
@@ -78,7 +81,7 @@ test('adding the balancer restarts no broker', async () => {
 
 test('a new broker gets replicas automatically', async () => {
   await kubectl('scale kafkanodepool/more --replicas 1')
-  await expect.poll(() => countOnSecond('orders'), POLL).toBeGreaterThanOrEqual(4)
+  await expect.poll(countOnSecond, POLL).toBeGreaterThanOrEqual(4)
   await expect.poll(() => statusOf('kafka/shop'), POLL).toContain('"Idle"')
   await expect
     .poll(() => kubectl('get kafkarebalances -o name'), POLL)
@@ -87,16 +90,16 @@ test('a new broker gets replicas automatically', async () => {
 
 test('a full rebalance waits for its approval', async () => {
   await onBroker(
-    'samsa kafka-topics --bootstrap-server localhost:9092 --create --topic skewed --replica-assignment 0,0,0,0,0,0,0,0,0,0,0,0',
+    `${TOPICS} --create --topic skewed --replica-assignment ${Array(30).fill(0).join()}`,
   )
-  const before = (await countOnSecond('orders')) + (await countOnSecond('skewed'))
+  const before = await countOnSecond()
   await apply(manifestWith('name: spread'))
   await expect.poll(() => statusOf('kafkarebalance/spread'), POLL).toContain('ProposalReady')
   expect(await kubectl('get configmap spread -o jsonpath={.data}')).toContain('brokerLoad.json')
-  expect(await countOnSecond('skewed')).toBe(0)
+  expect(await countOnSecond()).toBe(before)
   await request('kafkarebalance/spread', 'strimzi.io/rebalance', 'approve')
   await awaitReady('kafkarebalance/spread')
-  expect((await countOnSecond('orders')) + (await countOnSecond('skewed'))).toBeGreaterThan(before)
+  expect(await countOnSecond()).toBeGreaterThan(before)
 })
 
 test('the replication factor of a KafkaTopic goes up and down', async () => {

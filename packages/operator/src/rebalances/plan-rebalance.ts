@@ -11,6 +11,7 @@ import type { BalancerRequest } from './balancer-api.ts'
 import { hasFinalizer } from './rebalance-state.ts'
 
 type Mode = NonNullable<RebalanceSpec['mode']>
+type FieldValue = string | number | boolean | readonly (string | number)[] | undefined
 
 const endpoints = {
   full: 'rebalance',
@@ -88,7 +89,7 @@ function listGivenFields(spec: RebalanceSpec): (readonly [name: string, text: st
       (id) => `${brokerId}-${logDirectory({ mountPath: mountPathOf(`data-${id}`) }, brokerId)}`,
     ),
   )
-  const values: Readonly<Record<string, unknown>> = { ...spec, moveReplicasOffVolumes: directories }
+  const values = { ...spec, moveReplicasOffVolumes: directories } as Record<string, FieldValue>
   return Object.keys(fields)
     .map((name) => [name, values[name] ? [values[name]].flat().join(',') : ''] as const)
     .filter(([, text]) => text !== '')
