@@ -1,4 +1,5 @@
 import type { ClusterModel, ModelPartition, Move, Operation } from '../model/index.ts'
+import { applyMoves } from './apply-moves.ts'
 import type { Plan } from './optimize.ts'
 import type { Scope } from './state/scope.ts'
 
@@ -12,7 +13,8 @@ export function demote(
   operation: Extract<Operation, { kind: 'demote-brokers' }>,
 ): Omit<Plan, 'violations'> {
   const leaders = new Map(model.brokers.map(({ id }) => [id, 0]))
-  const count = (id: number, change: number): unknown => leaders.set(id, leaders.get(id)! + change)
+  const count = (id: number, change: number): void =>
+    void leaders.set(id, leaders.get(id)! + change)
   for (const { leader } of model.partitions) if (leader >= 0) count(leader, 1)
   const moves: Move[] = []
   const leaderless: ModelPartition[] = []
@@ -55,5 +57,5 @@ export function demote(
       reasons,
     })
   }
-  return { moves, leaderless, stranded: [] }
+  return { moves, cluster: applyMoves(model, moves), leaderless, stranded: [] }
 }

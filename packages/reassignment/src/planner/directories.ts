@@ -11,6 +11,7 @@ import {
   type Move,
   ProposalError,
 } from '../model/index.ts'
+import { applyMoves } from './apply-moves.ts'
 import { judge, optimize, type Plan, type Task, type Violations } from './optimize.ts'
 import type { Scope } from './state/scope.ts'
 
@@ -53,7 +54,13 @@ export function* optimizeDirectories(
     }
   }
   const sorted = [...originals.keys()].flatMap((key) => moves.get(key) ?? [])
-  return { moves: sorted, violations, leaderless: [], stranded: [] }
+  return {
+    moves: sorted,
+    cluster: applyMoves(model, sorted),
+    violations,
+    leaderless: [],
+    stranded: [],
+  }
 }
 
 export function* judgeDirectories(

@@ -23,7 +23,10 @@ export type Violations = ReadonlyMap<GoalName, string | undefined>
 
 export interface Plan {
   readonly moves: readonly Move[]
+  /** Before the moves, if planning has checked that anyway. */
+  readonly violationsBefore?: Violations | undefined
   /** After the moves. */
+  readonly cluster: ClusterModel
   readonly violations: Violations
   readonly leaderless: readonly ModelPartition[]
   readonly stranded: readonly ModelPartition[]
@@ -64,16 +67,18 @@ export function* optimize(model: ClusterModel, task: Task): Generator<void, Plan
   const targets = new Map<number, Target>()
   let moves: Move[] = []
   let cluster = model
+  let violationsBefore: Violations | undefined
   for (let round = 0; ; round++) {
     const placement = yield* Placement.build(cluster, task.scope)
     const goals = yield* createGoals(placement, task.goals)
     requireHardGoals(task, goals, (goal) => goal.obstacle())
+    if (round === 0 && placement.equalsModel()) violationsBefore = yield* findViolations(goals)
     const changes = round < ROUNDS_MAX ? yield* runRound(placement, goals, task) : undefined
     if (changes === undefined || changes.size === 0) {
       const violations = yield* findViolations(goals)
       requireHardGoals(task, goals, (goal) => violations.get(goal.name))
       const { leaderless, stranded } = placement.required
-      return { moves, violations, leaderless, stranded }
+      return { moves, violationsBefore, cluster, violations, leaderless, stranded }
     }
     for (const [index, { replicas, reasons }] of changes) {
       targets.set(index, {

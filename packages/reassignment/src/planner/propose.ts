@@ -10,7 +10,6 @@ import type {
   ProposalRequest,
   Thresholds,
 } from '../model/index.ts'
-import { applyMoves } from './apply-moves.ts'
 import { brokerLoads } from './broker-loads.ts'
 import { demote } from './demote.ts'
 import { judgeDirectories, optimizeDirectories } from './directories.ts'
@@ -43,22 +42,20 @@ export function* propose(
   const goals = [...new Set(requested ?? goalsFor(model, operation))]
   validateRequest(model, operation, goals)
   const scope = buildScope(model, request, goals)
-  const before = yield* judgeAll(model, withoutOperation(scope), goals)
   const plan = yield* planOperation(model, operation, {
     kind: operation.kind,
     scope,
     goals,
     observe,
   })
+  const before = plan.violationsBefore ?? (yield* judgeAll(model, withoutOperation(scope), goals))
   const loadsBefore = brokerLoads(model)
-  yield
-  const cluster = applyMoves(model, plan.moves)
   yield
   return {
     moves: plan.moves,
     cost: costOf(plan.moves),
     before: loadsBefore,
-    after: brokerLoads(cluster),
+    after: brokerLoads(plan.cluster),
     goals: toResults(goals, before, plan.violations),
     leaderless: plan.leaderless.map(toTopicPartition),
     stranded: plan.stranded.map(toTopicPartition),
@@ -101,8 +98,10 @@ function* planOperation(
   }
   if (operation.kind !== 'demote-brokers') return yield* optimize(model, task)
   const plan = demote(model, task.scope, operation)
-  const cluster = applyMoves(model, plan.moves)
-  return { ...plan, violations: yield* judge(cluster, withoutOperation(task.scope), task.goals) }
+  return {
+    ...plan,
+    violations: yield* judge(plan.cluster, withoutOperation(task.scope), task.goals),
+  }
 }
 
 function* judgeAll(

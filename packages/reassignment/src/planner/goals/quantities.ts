@@ -1,5 +1,5 @@
-import type { ModelBroker, ModelPartition, Resource } from '../../model/index.ts'
-import { leaderBytesOut } from '../broker-loads.ts'
+import type { ModelBroker, Resource } from '../../model/index.ts'
+import { CPU_GRAIN, TRAFFIC_GRAIN } from '../state/partition-loads.ts'
 import type { Placement } from '../state/placement.ts'
 import { bytesText, counted } from '../words.ts'
 
@@ -10,9 +10,10 @@ export interface Quantity {
   /** By partition: what every replica adds, and what the leader adds to that. */
   readonly perReplica: Float64Array
   readonly perLeader: Float64Array
-  /** All amounts are multiples of this power of two, so that sums are exact and do not depend on their order. */
+  /** All amounts are multiples of this. */
   readonly grain: number
-  /** Of all replicas that are a load, including those that have no broker yet. */
+  /** By broker index when the quantity was measured, including `nowhere`. */
+  readonly byBroker: Float64Array
   readonly total: number
   /** The mean amount of the replicas that have one. */
   readonly typical: number
@@ -21,77 +22,59 @@ export interface Quantity {
   readonly text: (amount: number) => string
 }
 
-interface Definition {
-  readonly follower: (partition: ModelPartition, replicationFactor: number) => number
-  /** Absent if it equals the follower's. */
-  readonly leader?: (partition: ModelPartition, replicationFactor: number) => number
-  readonly grain: number
-  readonly text: (amount: number) => string
-}
+type Definition = Pick<Quantity, 'perReplica' | 'perLeader' | 'grain' | 'text'>
 
-function traffic(what: string): Pick<Definition, 'grain' | 'text'> {
-  return { grain: 2 ** -10, text: (amount) => `${bytesText(amount)}/s of ${what}` }
-}
-
-const definitions: Readonly<Record<QuantityName, Definition>> = {
-  replicas: { follower: () => 1, grain: 1, text: (count) => counted(count, 'replica') },
-  leaders: {
-    follower: () => 0,
-    leader: () => 1,
-    grain: 1,
-    text: (count) => counted(count, 'leader'),
-  },
-  disk: {
-    follower: (one) => one.sizeBytes,
-    grain: 1,
-    text: (size) => `${bytesText(size)} of data`,
-  },
-  bytesIn: { follower: (one) => one.bytesInPerSecond, ...traffic('inbound traffic') },
-  bytesOut: { follower: () => 0, leader: leaderBytesOut, ...traffic('outbound traffic') },
-  potentialBytesOut: { follower: leaderBytesOut, ...traffic('potential outbound traffic') },
-  leaderBytesIn: {
-    follower: () => 0,
-    leader: (one) => one.bytesInPerSecond,
-    ...traffic('producer traffic'),
-  },
-  cpu: {
-    follower: (one) => one.followerCpu,
-    leader: (one) => one.leaderCpu,
-    grain: 2 ** -32,
-    text: (cores) => `${Number(cores.toPrecision(3))} cores of CPU load`,
-  },
+function define({ loads }: Placement, name: QuantityName): Definition {
+  const { zeros, ones, sizeBytes, bytesIn, bytesOut, followerCpu, leadershipCpu } = loads
+  const count = (noun: string) => ({ grain: 1, text: (amount: number) => counted(amount, noun) })
+  const traffic = (what: string) => ({
+    grain: TRAFFIC_GRAIN,
+    text: (amount: number) => `${bytesText(amount)}/s of ${what} traffic`,
+  })
+  const data = { grain: 1, text: (amount: number) => `${bytesText(amount)} of data` }
+  const cores = {
+    grain: CPU_GRAIN,
+    text: (amount: number) => `${Number(amount.toPrecision(3))} cores of CPU load`,
+  }
+  return {
+    replicas: { perReplica: ones, perLeader: zeros, ...count('replica') },
+    leaders: { perReplica: zeros, perLeader: ones, ...count('leader') },
+    disk: { perReplica: sizeBytes, perLeader: zeros, ...data },
+    bytesIn: { perReplica: bytesIn, perLeader: zeros, ...traffic('inbound') },
+    bytesOut: { perReplica: zeros, perLeader: bytesOut, ...traffic('outbound') },
+    potentialBytesOut: { perReplica: bytesOut, perLeader: zeros, ...traffic('potential outbound') },
+    leaderBytesIn: { perReplica: zeros, perLeader: bytesIn, ...traffic('producer') },
+    cpu: { perReplica: followerCpu, perLeader: leadershipCpu, ...cores },
+  }[name]
 }
 
 export function measure(placement: Placement, name: QuantityName): Quantity {
-  const { follower, leader, grain, text } = definitions[name]
-  const { model, firstSlot, leaderSlot, isLoad } = placement
-  const perReplica = new Float64Array(model.partitions.length)
-  const perLeader = new Float64Array(model.partitions.length)
-  let total = 0
-  let carriers = 0
-  for (let index = 0; index < perReplica.length; index++) {
-    const partition = model.partitions[index]!
-    const factor = firstSlot[index + 1]! - firstSlot[index]!
-    const base = Math.round(follower(partition, factor) / grain) * grain
-    const full = leader === undefined ? base : Math.round(leader(partition, factor) / grain) * grain
-    perReplica[index] = base
-    perLeader[index] = full - base
-    for (let slot = firstSlot[index]!; slot < firstSlot[index + 1]!; slot++) {
-      const amount = isLoad[slot]! * (slot === leaderSlot[index] ? full : base)
-      total += amount
-      if (amount > 0) carriers++
-    }
-  }
+  const { perReplica, perLeader, grain, text } = define(placement, name)
+  const byBroker = new Float64Array(placement.nowhere + 1)
+  const carriers = addUp(placement, perReplica, perLeader, byBroker)
+  const total = byBroker.reduce((sum, amount) => sum + amount, 0)
   const typical = total / Math.max(carriers, 1)
-  return {
-    perReplica,
-    perLeader,
-    grain,
-    total,
-    typical,
-    dependsOnLeaders: leader !== undefined,
-    text,
+  const dependsOnLeaders = perLeader !== placement.loads.zeros
+  return { perReplica, perLeader, grain, byBroker, total, typical, dependsOnLeaders, text }
+}
+
+/** Returns the number of replicas that have some of the quantity. */
+function addUp(
+  { partitionOf, brokerOf, leaderSlot, isLoad }: Placement,
+  perReplica: Float64Array,
+  perLeader: Float64Array,
+  byBroker: Float64Array,
+): number {
+  let carriers = 0
+  for (let slot = 0; slot < brokerOf.length; slot++) {
+    const partition = partitionOf[slot]!
+    const amount =
+      perReplica[partition]! + (slot === leaderSlot[partition] ? perLeader[partition]! : 0)
+    if (amount === 0 || isLoad[slot] === 0) continue
+    byBroker[brokerOf[slot]!]! += amount
+    carriers++
   }
+  return carriers
 }
 
 /** `Infinity` if unknown. */

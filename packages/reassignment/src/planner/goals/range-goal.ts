@@ -15,6 +15,9 @@ export interface Range {
 
 export const unlimited: Range = { lower: 0, upper: Infinity, target: 0 }
 
+/** Low enough that no data is copied for the sake of brokers that are within the range already. */
+const VARIANCE_WEIGHT = 0.25
+
 export interface RangeGoalOptions {
   readonly name: GoalName
   readonly quantity: Quantity
@@ -62,7 +65,7 @@ export class RangeGoal implements Goal {
 
   constructor(placement: Placement, options: RangeGoalOptions) {
     const { name, quantity, isPerTopic = false } = options
-    const { brokers, brokerOf, partitionOf, isLoad, topicOf } = placement
+    const { brokers } = placement
     const { hasLowerLimit = (broker) => brokers[broker]!.isSharing } = options
     const { grain } = quantity
     this.name = name
@@ -86,11 +89,17 @@ export class RangeGoal implements Goal {
       this.#hasLower[broker] = hasLowerLimit(broker) ? 1 : 0
       this.#hasUpper[broker] = isStaying ? 1 : 0
     }
-    this.#loads = new Float64Array(this.groupCount * this.#stride)
+    this.#loads = isPerTopic ? this.#addUpByTopic() : quantity.byBroker.slice()
+  }
+
+  #addUpByTopic(): Float64Array {
+    const { brokerOf, partitionOf, isLoad, topicOf } = this.#placement
+    const loads = new Float64Array(this.groupCount * this.#stride)
     for (let slot = 0; slot < brokerOf.length; slot++) {
-      const group = isPerTopic ? topicOf[partitionOf[slot]!]! : 0
-      this.#loads[group * this.#stride + brokerOf[slot]!]! += isLoad[slot]! * this.amountOf(slot)
+      const cell = topicOf[partitionOf[slot]!]! * this.#stride + brokerOf[slot]!
+      loads[cell]! += isLoad[slot]! * this.amountOf(slot)
     }
+    return loads
   }
 
   amountOf(slot: number): number {
@@ -138,7 +147,7 @@ export class RangeGoal implements Goal {
     return true
   }
 
-  /** The rise in variance, scaled so that a typical replica moved to a 50 % fuller broker gives about 1. */
+  /** How much further the change takes brokers from the range and, less so, from the target, in typical replicas. */
   unevenness(change: Change): number {
     this.#gather(change)
     const { typical } = this.quantity
@@ -148,8 +157,13 @@ export class RangeGoal implements Goal {
       const broker = this.#brokers[index]!
       if (broker === this.#placement.nowhere) continue
       const amount = this.#amounts[index]!
-      const target = Math.max(this.#target[this.isPerTopic ? group : broker]!, typical)
-      sum += (amount * (2 * this.surplus(group, broker) + amount)) / target
+      const load = this.#load(group, broker)
+      const target = this.#target[this.isPerTopic ? group : broker]!
+      const variance = (amount * (2 * (load - target) + amount)) / Math.max(target, typical)
+      sum +=
+        VARIANCE_WEIGHT * variance +
+        Math.abs(this.#excessAt(group, broker, load + amount)) -
+        Math.abs(this.#excessAt(group, broker, load))
     }
     return (this.evennessWeight * sum) / typical
   }

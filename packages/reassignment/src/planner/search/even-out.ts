@@ -13,6 +13,7 @@ const TRIALS = 400_000
 const HARD_GOAL_FACTOR = 8
 const OUTLIER_TRIALS_MIN = 400
 const OUTLIER_TRIALS_MAX = 40_000
+const STAGES = 16
 
 /** Brings brokers into the goal's range, with the cheapest tactics first, until none finds a change. */
 export function* evenOut(search: Search, goal: RangeGoal): Generator<void> {
@@ -34,12 +35,20 @@ export function* evenOut(search: Search, goal: RangeGoal): Generator<void> {
     for (const [group, brokers] of outliers) {
       if (!rankings.has(group)) rankings.set(group, rankPartitions(search, goal, group))
       const slots = listSlots(search, rankings.get(group)!)
-      for (const broker of brokers) {
+      const members = brokers.map((broker) => {
         const isAbove = goal.excess(group, broker) > 0
-        const exhausted = new Set<number>()
-        const outlier = { search, goal, group, broker, isAbove, slots, exhausted, trialsEnd: 0 }
-        yield* applyTactic(tactics[index]!, outlier, trials)
-      }
+        return {
+          search,
+          goal,
+          group,
+          broker,
+          isAbove,
+          slots,
+          exhausted: new Set<number>(),
+          trialsEnd: 0,
+        }
+      })
+      yield* applyTactic(tactics[index]!, members, trials)
     }
     if (search.commits > before) failures = 0
     else {
@@ -49,15 +58,30 @@ export function* evenOut(search: Search, goal: RangeGoal): Generator<void> {
   }
 }
 
-function* applyTactic(tactic: Tactic, outlier: Outlier, trials: number): Generator<void> {
-  const { search, goal, group, broker, isAbove } = outlier
-  do {
-    if (search.isPauseDue()) yield
-    const excess = goal.excess(group, broker)
-    if (isAbove ? excess <= 0 : excess >= 0) return
-    outlier.trialsEnd = search.trials + trials
-    tactic(outlier, excess)
-  } while (search.commit())
+/**
+ * Narrows the distance from the range in stages. An outlier that went all the way at once would give away its
+ * largest replicas while the others still had too much, and some would have to move again.
+ */
+function* applyTactic(
+  tactic: Tactic,
+  outliers: readonly Outlier[],
+  trials: number,
+): Generator<void> {
+  const distanceOf = ({ goal, group, broker, isAbove }: Outlier): number =>
+    (isAbove ? 1 : -1) * goal.excess(group, broker)
+  const farthest = Math.max(...outliers.map(distanceOf))
+  const active = new Set(outliers)
+  for (let stage = STAGES - 1; stage >= 0; stage--) {
+    for (const outlier of active) {
+      const { search } = outlier
+      while (distanceOf(outlier) > (farthest * stage) / STAGES && active.has(outlier)) {
+        outlier.trialsEnd = search.trials + trials
+        tactic(outlier, distanceOf(outlier))
+        if (!search.commit()) active.delete(outlier)
+        if (search.isPauseDue()) yield
+      }
+    }
+  }
 }
 
 /** The group's partitions, from the least to the most effect per byte copied. Ties mix the topics. */

@@ -1,6 +1,6 @@
 /** Tactics that move replicas between an outlier and the brokers at the other end of the scale. */
 import { offerFromList, type Outlier } from './outlier.ts'
-import { sample } from './sample.ts'
+import { sample, scatter } from './sample.ts'
 
 /** Of the trials for one outlier, each partner gets this share for swaps. */
 const SWAP_PARTNERS = 4
@@ -23,25 +23,38 @@ export function offerMoves(outlier: Outlier, excess: number): void {
 
 /** For brokers between which no single replica fits: one goes each way. */
 export function offerSwaps(outlier: Outlier, excess: number): void {
-  const { search, goal, slots } = outlier
-  const { placement, change } = search
+  const { search } = outlier
   const side = Math.ceil(Math.sqrt((outlier.trialsEnd - search.trials) / SWAP_PARTNERS))
   tryPartners(outlier, false, (from, to) => {
-    const going = pickMovable(outlier, slots[from]!, from, to, side).filter(
-      (slot) => goal.amountOf(slot) > 0,
-    )
-    if (going.length === 0) return
-    const count = Math.ceil(side ** 2 / going.length)
-    const coming = pickMovable(outlier, placement.slotsOf[to]!, to, from, count)
-    // Both lists advance in every trial, so that the first acceptable swaps are not all of the same replica.
-    for (let shift = 0; shift < coming.length && search.found < 4 * search.choices; shift++) {
-      for (let index = 0; index < going.length; index++) {
-        change.clear().move(going[index]!, to)
-        change.move(coming[(index + shift) % coming.length]!, from)
-        search.offer(excess)
-      }
-    }
+    // A small sample mostly suffices, and drawing a large one takes longer than trying the small one.
+    if (search.choices < side / 2) offerSampleOfSwaps(outlier, excess, from, to, search.choices)
+    if (search.found === 0) offerSampleOfSwaps(outlier, excess, from, to, side)
   })
+}
+
+function offerSampleOfSwaps(
+  outlier: Outlier,
+  excess: number,
+  from: number,
+  to: number,
+  side: number,
+): void {
+  const { search, goal, slots } = outlier
+  const { placement, change } = search
+  const going = pickMovable(outlier, slots[from]!, from, to, side).filter(
+    (slot) => goal.amountOf(slot) > 0,
+  )
+  if (going.length === 0) return
+  const count = Math.ceil(side ** 2 / going.length)
+  const coming = pickMovable(outlier, placement.slotsOf[to]!, to, from, count)
+  // Both lists advance in every trial, so that the first acceptable swaps are not all of the same replica.
+  for (let shift = 0; shift < coming.length && search.found < 4 * search.choices; shift++) {
+    for (let index = 0; index < going.length; index++) {
+      change.clear().move(going[index]!, to)
+      change.move(coming[(index + shift) % coming.length]!, from)
+      search.offer(excess)
+    }
+  }
 }
 
 /** The last resort of a hard goal: a replica goes to a broker that passes another one on to make room. */
@@ -76,7 +89,7 @@ function pickMovable(
   const { brokerOf, isCopy } = search.placement
   const copies: number[] = []
   const others: number[] = []
-  const candidates = sample(slots, 16 * count)
+  const candidates = sample(slots, 8 * count, scatter(search.commits))
   for (const slot of candidates) {
     if (brokerOf[slot] !== from || !search.mayMoveTo(slot, to)) continue
     if (isCopy[slot] === 1) copies.push(slot)

@@ -22,7 +22,7 @@ export function* runGoals(
   requested: readonly Goal[],
   afterTurn: (turn: Turn) => void,
 ): Generator<void, ReadonlyMap<number, readonly GoalName[]>> {
-  const goals = [...requested, ...narrowCountGoals(placement, requested)]
+  const goals = addNarrowCountGoals(placement, requested)
   const search = new Search(placement, goals, findGuides(placement, requested))
   yield* placeRequired(search)
   afterTurn('start')
@@ -47,18 +47,21 @@ export function* runGoals(
   return search.reasons
 }
 
-/** When counts change anyway, they should end near the mean, which Cruise Control's rounding does not ensure. */
-function narrowCountGoals(placement: Placement, goals: readonly Goal[]): Goal[] {
-  const { joining } = placement.scope
-  const isResized = joining !== undefined || placement.required.replicas.size > 0
-  const counting = goals.filter(
-    ({ name }) => name === 'ReplicaDistributionGoal' || name === 'LeaderReplicaDistributionGoal',
-  )
-  if (!isResized && counting.every((goal) => goal.violation() === undefined)) return []
-  return counting.flatMap(({ name }) => {
-    const counts = name === 'ReplicaDistributionGoal' ? 'replicas' : 'leaders'
-    return countGoal(placement, name, counts, narrowCountRange) ?? []
-  })
+/**
+ * When counts change anyway, they should end near the mean, which Cruise Control's rounding does not ensure. The
+ * narrow range for replicas comes last, because the goals for disk and traffic need the room.
+ */
+function addNarrowCountGoals(placement: Placement, goals: readonly Goal[]): readonly Goal[] {
+  const replicas = goals.find(({ name }) => name === 'ReplicaDistributionGoal')
+  const leaders = goals.find(({ name }) => name === 'LeaderReplicaDistributionGoal')
+  const isResized = placement.scope.joining !== undefined || placement.required.replicas.size > 0
+  if (!isResized && (replicas?.violation() ?? leaders?.violation()) === undefined) return goals
+  const narrow = (goal: Goal | undefined, counts: 'replicas' | 'leaders'): Goal[] =>
+    goal === undefined ? [] : [countGoal(placement, goal.name, counts, narrowCountRange)!]
+  return [
+    ...goals.flatMap((goal) => (goal === leaders ? [goal, ...narrow(goal, 'leaders')] : goal)),
+    ...narrow(replicas, 'replicas'),
+  ]
 }
 
 /** Replica counts guide the choice of brokers even if no goal asks for them to be even. */

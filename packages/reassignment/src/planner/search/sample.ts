@@ -1,9 +1,9 @@
-/** At most `count` items, at equal distances. */
-export function sample(items: readonly number[], count: number): readonly number[] {
+/** At most `count` items, at equal distances. `phase`, from 0 to 1, shifts them by a part of that distance. */
+export function sample(items: readonly number[], count: number, phase = 0): readonly number[] {
   if (items.length <= count) return items
   const picked: number[] = []
   for (let index = 0; index < count; index++) {
-    picked.push(items[Math.floor((index * items.length) / count)]!)
+    picked.push(items[Math.floor(((index + phase) * items.length) / count)]!)
   }
   return picked
 }

@@ -182,7 +182,7 @@ export class Search {
       const { slot, replicas } = this.change.transfers[index]!
       if (replicas === 1) largest = Math.max(largest, goal.amountOf(slot))
     }
-    return Math.min(largest, Math.abs(excess)) / 10
+    return Math.min(largest, excess) / 10
   }
 
   #isAllowed(): boolean {

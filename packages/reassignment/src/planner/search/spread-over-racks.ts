@@ -2,8 +2,6 @@ import type { RackGoal } from '../goals/racks.ts'
 import { sample } from './sample.ts'
 import type { Search } from './search.ts'
 
-/** The brokers' order changes slowly, and sorting them costs more than a move. */
-const MOVES_PER_RANKING = 8
 const SWAP_TRIALS_MAX = 256
 
 /** Moves replicas out of racks that have too many of their partition's, to the least loaded brokers. */
@@ -18,7 +16,7 @@ export function* spreadOverRacks(search: Search, goal: RackGoal): Generator<void
         for (let slot = firstSlot[partition]!; slot < firstSlot[partition + 1]!; slot++) {
           const mates = goal.countRackMates(slot, brokerOf[slot]!)
           if (mates === 0 || !search.mayMove(slot)) continue
-          const enough = search.found + search.choices / 2
+          const enough = search.found + search.choices / 3
           for (let index = 0; index < ranking.length && search.found < enough; index++) {
             const to = ranking[index]!
             if (goal.countRackMates(slot, to) < mates) offer(search, slot, to)
@@ -27,7 +25,8 @@ export function* spreadOverRacks(search: Search, goal: RackGoal): Generator<void
         if (search.found > 0) break
       }
       if (!search.commit()) break
-      if (search.commits % MOVES_PER_RANKING === 0) ranking = search.rankBrokers()
+      // Sorting many brokers costs more than a move, and their order changes slowly.
+      if (search.commits % Math.ceil(ranking.length / 4) === 0) ranking = search.rankBrokers()
     }
     if (search.isPauseDue()) yield
   }

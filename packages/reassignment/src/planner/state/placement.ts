@@ -1,5 +1,6 @@
 import type { ClusterModel, ModelPartition } from '../../model/index.ts'
 import { assignRoles, type BrokerRole } from './brokers.ts'
+import { PartitionLoads } from './partition-loads.ts'
 import { findRequiredChanges, isOffline, type RequiredChanges } from './required-changes.ts'
 import type { Scope } from './scope.ts'
 
@@ -33,6 +34,7 @@ export class Placement {
   // By partition.
   readonly firstSlot: Int32Array
   readonly topicOf: Int32Array
+  readonly loads: PartitionLoads
   readonly sizeBytes: Float64Array
   /** -1 if the partition has no leader. */
   readonly leaderSlot: Int32Array
@@ -86,7 +88,8 @@ export class Placement {
       this.#firstOrigin[index + 1] = this.#firstOrigin[index]! + length
     }
     this.topicOf = new Int32Array(count)
-    this.sizeBytes = new Float64Array(count)
+    this.loads = new PartitionLoads(count)
+    this.sizeBytes = this.loads.sizeBytes
     this.leaderSlot = new Int32Array(count).fill(-1)
     this.startingLeader = new Int32Array(count).fill(-1)
     this.isFrozen = new Uint8Array(count)
@@ -108,7 +111,7 @@ export class Placement {
       this.firstPartition.push(index)
     }
     this.topicOf[index] = this.topics.length - 1
-    this.sizeBytes[index] = Math.round(partition.sizeBytes)
+    this.loads.set(index, partition, this.firstSlot[index + 1]! - this.firstSlot[index]!)
     let origin = this.#firstOrigin[index]!
     for (const id of partition.replicas) {
       const broker = this.#indexOf.get(id)!
@@ -137,6 +140,18 @@ export class Placement {
     this.startingLeader[index] = leader
     // The replica that replaces a leader inherits the leadership.
     this.leaderSlot[index] = leaderSlot >= 0 ? leaderSlot : this.slotOn(index, this.nowhere)
+  }
+
+  /** Whether goals see the model as it is, without any effect of the operation. Call it before the first move. */
+  equalsModel(): boolean {
+    return (
+      this.scope.leaving.size === 0 &&
+      this.required.replicas.size === 0 &&
+      this.model.partitions.every(
+        ({ leader }, index) =>
+          leader < 0 || leader === this.model.brokers[this.startingLeader[index]!]!.id,
+      )
+    )
   }
 
   /** Whether the model's first replica stays and could be elected now. */
