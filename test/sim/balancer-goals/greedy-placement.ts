@@ -4,7 +4,7 @@ import type { Case } from './random-case.ts'
 import { capacityOf, hasRoom, loads, type Rules } from './rules.ts'
 
 /**
- * Places every replica that may move anew: the largest first, in an unused rack, on the emptiest broker. If that meets
+ * Places all replicas from scratch: the largest first, in an unused rack, on the emptiest broker. If that meets
  * the hard goals, a solution plainly exists. Returns `undefined` for requests that restrict moves further.
  */
 export function placeGreedily(one: Case, rules: Rules): ClusterModel | undefined {

@@ -20,7 +20,9 @@ type Load = (partition: ModelPartition, isLeader: boolean) => number
 const sent = (one: ModelPartition): number =>
   one.bytesOutPerSecond + (one.replicas.length - 1) * one.bytesInPerSecond
 
-export const loads = {
+type LoadName = Resource | 'replicas' | 'leaders' | 'potential' | 'produced'
+
+export const loads: Readonly<Record<LoadName, Load>> = {
   replicas: () => 1,
   leaders: (_, isLeader) => (isLeader ? 1 : 0),
   disk: (one) => one.sizeBytes,
@@ -29,7 +31,7 @@ export const loads = {
   cpu: (one, isLeader) => (isLeader ? one.leaderCpu : one.followerCpu),
   potential: sent,
   produced: (one, isLeader) => (isLeader ? one.bytesInPerSecond : 0),
-} satisfies Record<string, Load>
+}
 
 export function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, number) => total + number, 0)
