@@ -79,7 +79,9 @@ test(
     await produceFor(world, 10, [10])
     await monitor.sample()
     await produceFor(world, 10, [10])
-    valueOf((await world.admin.deleteRecords([{ topic: 'orders', partition: 0, offset: 198 }]))[0]!)
+    valueOf(
+      (await world.admin.deleteRecords([{ topic: 'orders', partition: 0, beforeOffset: 198 }]))[0]!,
+    )
     const [purged] = await ordersOf(monitor)
     expect(purged!.sizeBytes).toBeGreaterThan(200 * RECORD_BYTES)
     expectAbout(purged!.bytesInPerSecond, 10 * RECORD_BYTES)
@@ -91,7 +93,7 @@ test(
   withMonitor(async (world, monitor) => {
     const commit = async (groupId: string, offset: number): Promise<void> => {
       const commits = [{ topic: 'orders', partition: 0, offset }]
-      valueOf((await world.admin.alterGroupOffsets(groupId, commits))[0]!)
+      for (const outcome of await world.admin.alterGroupOffsets(groupId, commits)) valueOf(outcome)
     }
     const readersAfter = async (seconds: number): Promise<number> => {
       await produceFor(world, seconds, [10])
