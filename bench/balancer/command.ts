@@ -133,13 +133,13 @@ async function compare(shape: ModelShape, classpath: string): Promise<readonly R
 }
 
 function violationRow(judge: string, samsa: number, cruiseControl: number): Row {
-  const verdict = `no more: ${samsa <= cruiseControl ? 'met' : 'missed'}`
+  const target = `no more: ${samsa <= cruiseControl ? 'met' : 'missed'}`
   return [
     `Soft goals left violated, as judged by ${judge}`,
     `${samsa}`,
     `${cruiseControl}`,
     '',
-    verdict,
+    target,
   ]
 }
 
