@@ -72,6 +72,18 @@ export interface MonitorState {
 export interface AnalyzerState {
   readonly isProposalReady: boolean
   readonly readyGoals: readonly string[]
+  /** Only with `verbose=true`. */
+  readonly goalReadiness?: readonly GoalReadiness[]
+}
+
+export interface GoalReadiness {
+  readonly name: string
+  readonly status: 'ready' | 'notReady'
+  readonly modelCompleteRequirement: {
+    readonly requiredNumSnapshots: number
+    readonly minMonitoredPartitionsPercentage: number
+    readonly includeAllTopics: boolean
+  }
 }
 
 export type AnomalyType =

@@ -44,7 +44,7 @@ function respondState({ core, parameters }: Call): View {
   return outlineView({
     ...(has('monitor') && { MonitorState: monitorStateOf(core) }),
     ...(has('executor') && { ExecutorState: executorStateOf(core, isVerbose) }),
-    ...(has('analyzer') && { AnalyzerState: analyzerStateOf(core) }),
+    ...(has('analyzer') && { AnalyzerState: analyzerStateOf(core, isVerbose) }),
     ...(has('anomaly_detector') && { AnomalyDetectorState: anomalyDetectorStateOf(core) }),
   })
 }

@@ -45,10 +45,26 @@ export function monitorStateOf({ sampler }: BalancerCore): MonitorState {
   }
 }
 
-export function analyzerStateOf({ config: { goals }, sampler }: BalancerCore): AnalyzerState {
+export function analyzerStateOf(
+  { config: { goals }, sampler }: BalancerCore,
+  isVerbose: boolean,
+): AnalyzerState {
   const isProposalReady = sampler.state.samples > 0
   const readyGoals = goals.defaults ?? defaultGoals.filter((goal) => goals.allowed.includes(goal))
-  return { isProposalReady, readyGoals: isProposalReady ? readyGoals : [] }
+  const status = isProposalReady ? 'ready' : 'notReady'
+  // One sample is enough for every goal.
+  const modelCompleteRequirement = {
+    requiredNumSnapshots: 1,
+    minMonitoredPartitionsPercentage: 0,
+    includeAllTopics: true,
+  }
+  return {
+    isProposalReady,
+    readyGoals: isProposalReady ? readyGoals : [],
+    ...(isVerbose && {
+      goalReadiness: readyGoals.map((name) => ({ name, status, modelCompleteRequirement })),
+    }),
+  }
 }
 
 export function executorStateOf(
