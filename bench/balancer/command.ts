@@ -86,7 +86,8 @@ export async function compareBalancer(args: readonly string[]): Promise<void> {
   const size = `${shape.brokers} brokers and ${shape.replicas.toLocaleString('en-US')} replicas`
   const text = `${table}\n\n${size}, ${placement} placement; ${describeMachine()}.`
   process.stdout.write(`${text}\n`)
-  if (values.markdown !== undefined) writeSection(values.markdown, 'compare-balancer', text)
+  if (values.markdown !== undefined)
+    writeSection(values.markdown, `compare-balancer ${placement}`, text)
 }
 
 async function compare(shape: ModelShape, classpath: string): Promise<readonly Row[]> {
