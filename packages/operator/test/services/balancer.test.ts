@@ -72,5 +72,6 @@ test('the balancer is added and removed without restarting a node, and accepts i
   expect(listNames().join(' ').replaceAll('cruise-control', 'cc')).toBe(
     'my-cc my-cc my-cc-config my-cc-api my-cc-certs my-network-policy-cc',
   )
-  expect([await set(null), listNames()]).toEqual([[], []])
+  expect(await set(null)).toEqual([expect.stringMatching(/^my-cruise-control-/)])
+  expect(listNames()).toEqual([])
 })
