@@ -122,6 +122,34 @@ test('with fewer racks than replicas RackAwareGoal is refused, and the default s
   expect(applyMoves(model, moves).partitions[0]!.replicas).toContain(4)
 })
 
+test('no soft goal takes a replica from the rack of an excluded broker to a shared rack', () => {
+  const partitions = topic(
+    't',
+    Array.from({ length: 12 }, () => [1, 2]),
+  )
+  const { moves } = proposeNow(
+    { brokers: brokersIn('aba'), partitions },
+    {
+      operation: { kind: 'rebalance' },
+      goals: ['RackAwareDistributionGoal', 'ReplicaDistributionGoal'],
+      excludedForReplicas: [2],
+    },
+  )
+  expect(moves.length).toBeGreaterThan(0)
+  expect(moves.filter(({ replicas }) => !replicas.includes(2))).toEqual([])
+})
+
+test('quiet partitions are not moved out of the way of one that no broker can carry evenly', () => {
+  const partitions = topic('t', roundRobin(96, 3, 6), (index) => ({
+    sizeBytes: 1e9,
+    bytesInPerSecond: index === 0 ? 10e6 : 2000,
+  }))
+  const { moves, goals } = rebalance({ brokers: brokers(6), partitions })
+  expect(moves).toEqual([])
+  const inbound = goals.find(({ goal }) => goal === 'NetworkInboundUsageDistributionGoal')
+  expect(inbound!.violation).toContain('of inbound traffic')
+})
+
 test('goal names are parsed with or without their package, and earlier goals weigh more', () => {
   expect(parseGoalName('com.linkedin.kafka.cruisecontrol.analyzer.goals.RackAwareGoal')).toBe(
     'RackAwareGoal',

@@ -17,6 +17,8 @@ export interface Quantity {
   readonly total: number
   /** The mean amount of the replicas that have one. */
   readonly typical: number
+  /** The most that one replica has. */
+  readonly largest: number
   readonly dependsOnLeaders: boolean
   /** Such as "3 leaders". */
   readonly text: (amount: number) => string
@@ -51,21 +53,22 @@ function define({ loads }: Placement, name: QuantityName): Definition {
 export function measure(placement: Placement, name: QuantityName): Quantity {
   const { perReplica, perLeader, grain, text } = define(placement, name)
   const byBroker = new Float64Array(placement.nowhere + 1)
-  const carriers = addUp(placement, perReplica, perLeader, byBroker)
+  const { carriers, largest } = addUp(placement, perReplica, perLeader, byBroker)
   const total = byBroker.reduce((sum, amount) => sum + amount, 0)
   const typical = total / Math.max(carriers, 1)
   const dependsOnLeaders = perLeader !== placement.loads.zeros
-  return { perReplica, perLeader, grain, byBroker, total, typical, dependsOnLeaders, text }
+  return { perReplica, perLeader, grain, byBroker, total, typical, largest, dependsOnLeaders, text }
 }
 
-/** Returns the number of replicas that have some of the quantity. */
+/** `carriers` is the number of replicas that have some of the quantity. */
 function addUp(
   { partitionOf, brokerOf, leaderSlot, isLoad }: Placement,
   perReplica: Float64Array,
   perLeader: Float64Array,
   byBroker: Float64Array,
-): number {
+): { carriers: number; largest: number } {
   let carriers = 0
+  let largest = 0
   for (let slot = 0; slot < brokerOf.length; slot++) {
     const partition = partitionOf[slot]!
     const amount =
@@ -73,8 +76,9 @@ function addUp(
     if (amount === 0 || isLoad[slot] === 0) continue
     byBroker[brokerOf[slot]!]! += amount
     carriers++
+    if (amount > largest) largest = amount
   }
-  return carriers
+  return { carriers, largest }
 }
 
 /** `Infinity` if unknown. */

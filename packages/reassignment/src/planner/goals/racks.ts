@@ -50,7 +50,7 @@ export class RackGoal implements Goal {
 
   allows(change: Change): boolean {
     for (let index = 0; index < change.length; index++) {
-      if (this.#rise(change, index) > 0) return false
+      if (this.#rise(change, index) > 0 || this.#crowds(change, index)) return false
     }
     return true
   }
@@ -81,6 +81,16 @@ export class RackGoal implements Goal {
       return `Topic ${topic} needs ${factor} racks for its replicas, but the brokers are in ${counted(racks, 'rack')}.`
     }
     return undefined
+  }
+
+  /**
+   * A rack whose brokers get no new replicas is not required, so the laxer goal would still be met if a replica left
+   * it for a shared rack. The partition would survive fewer failures, though.
+   */
+  #crowds(change: Change, index: number): boolean {
+    if (this.name === 'RackAwareGoal') return false
+    const { slot, from, to, replicas } = change.transfers[index]!
+    return replicas === 1 && this.countRackMates(slot, to) > this.countRackMates(slot, from)
   }
 
   #rise(change: Change, index: number): number {

@@ -47,6 +47,8 @@ export class RangeGoal implements Goal {
   readonly evennessWeight: number
   readonly #placement: Placement
   readonly #obstacle: string | undefined
+  /** One replica alone exceeds every broker's limit, so the goal cannot be met. */
+  readonly #isOutOfReach: boolean
   readonly #stride: number
   readonly #loads: Float64Array
   // By broker, or by topic.
@@ -76,6 +78,7 @@ export class RangeGoal implements Goal {
     this.evennessWeight = options.evennessWeight ?? 0
     this.#placement = placement
     this.#obstacle = options.obstacle
+    this.#isOutOfReach = options.ranges.every(({ upper }) => quantity.largest > upper)
     this.#stride = placement.nowhere + 1
     const ranges = [...options.ranges, unlimited]
     const floor = (amount: number): number => Math.floor(amount / grain) * grain
@@ -129,6 +132,19 @@ export class RangeGoal implements Goal {
   gainsFromShift(group: number, from: number, to: number): boolean {
     const { grain } = this.quantity
     return this.#penaltyRise(group, from, -grain) + this.#penaltyRise(group, to, grain) < 0
+  }
+
+  /**
+   * Whether the change only clears small replicas or leaders out of the way of a hot partition. That would move much
+   * of the cluster, and leave the hot partition's brokers almost as loaded as before.
+   */
+  isFutile(change: Change): boolean {
+    if (!this.#isOutOfReach) return false
+    this.#gather(change)
+    for (let index = 0; index < this.#count; index++) {
+      if (Math.abs(this.#amounts[index]!) >= this.quantity.typical / 10) return false
+    }
+    return true
   }
 
   delta(change: Change): number {

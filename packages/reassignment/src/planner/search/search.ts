@@ -107,7 +107,9 @@ export class Search {
     const gain = goal === undefined ? 0 : -goal.delta(this.change)
     if (goal !== undefined && gain <= 0) return false
     const isRange = goal instanceof RangeGoal
-    if (isRange && !goal.isHard && gain < this.#worthwhileGain(goal, excess)) return false
+    if (isRange && !goal.isHard) {
+      if (gain < this.#worthwhileGain(goal, excess) || goal.isFutile(this.change)) return false
+    }
     if (!this.#isAllowed()) return false
     this.found++
     this.trials += 4
