@@ -3,14 +3,13 @@ import {
   applyMoves,
   type ClusterModel,
   type GoalName,
-  goalsFor,
   isHardGoal,
   type Proposal,
   ProposalError,
   proposeNow,
   type TurnObserver,
 } from '@samsa/reassignment'
-import { checkMoves } from './check-moves.ts'
+import { checkMoves, goalsOf } from './check-moves.ts'
 import { placeGreedily } from './greedy-placement.ts'
 import { type Case, randomCase } from './random-case.ts'
 import { Rules, sum } from './rules.ts'
@@ -26,10 +25,15 @@ export type Outcome =
 export function runSeed(seed: number): Outcome {
   const one = randomCase(seed)
   const { model, request } = one
-  const goals = request.goals ?? goalsFor(model, request.operation)
+  const goals = goalsOf(one)
+  const watch = watchTurns(one, goals)
+  let lastSeen: ClusterModel | undefined
   let proposal: Proposal
   try {
-    proposal = proposeNow(model, request, watchTurns(one, goals))
+    proposal = proposeNow(model, request, (turn, cluster) => {
+      watch(turn, cluster)
+      lastSeen = cluster
+    })
   } catch (error) {
     if (!(error instanceof ProposalError)) throw error
     assert(!request.isBestEffort || error.goal === undefined, 'a best effort is refused')
@@ -37,11 +41,17 @@ export function runSeed(seed: number): Outcome {
     return { kind: 'refused', cause, isAvoidable: hasPlainSolution(one, goals) }
   }
   const after = applyMoves(model, proposal.moves)
+  if (lastSeen !== undefined)
+    assert.deepEqual(layoutOf(lastSeen), layoutOf(after), 'the turns do not end in the proposal')
   checkMoves(one, proposal, after)
   checkResults(one, proposal, after)
   if (seed % 5 === 0) assert.deepEqual(proposeNow(model, request), proposal, 'not deterministic')
   assert.deepEqual(proposeNow(after, request).moves, [], 'a second run proposes moves')
   return { kind: 'proposed', moves: proposal.moves.length }
+}
+
+function layoutOf({ partitions }: ClusterModel): string[] {
+  return partitions.map(({ leader, replicas }) => `${leader} of ${replicas.join()}`)
 }
 
 function watchTurns({ request }: Case, goals: readonly GoalName[]): TurnObserver {

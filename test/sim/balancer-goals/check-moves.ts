@@ -1,8 +1,10 @@
 /** What every proposal must respect, whatever its goals are. */
 import assert from 'node:assert/strict'
 import {
+  goalsFor,
   isHardGoal,
   type ClusterModel,
+  type GoalName,
   type ModelPartition,
   type Move,
   type Proposal,
@@ -79,10 +81,17 @@ function checkReplicaMove(one: Case, partition: ModelPartition, move: Move): voi
       assert(operation.brokerIds.includes(id), 'an old broker gains')
   }
   if (operation.kind === 'demote-brokers') assert.deepEqual(added, [], 'a demotion copies data')
+  checkSync(partition, move)
+  checkRacks(one, partition, move)
+  const isExcluded = (id: number): boolean => request.excludedForLeadership?.includes(id) === true
+  assert(
+    !isExcluded(first) ||
+      first === partition.leader ||
+      (wasRequired && !replicas.some((id) => !isExcluded(id) && willBeInSync(partition, id))),
+    `broker ${first} is excluded for leadership`,
+  )
   if (wasRequired) return
   assert.equal(replicas.length, from.length, 'the replication factor changes')
-  const isExcluded = request.excludedForLeadership?.includes(first) === true
-  assert(!isExcluded || first === partition.leader, `broker ${first} is excluded for leadership`)
   if (operation.kind === 'demote-brokers') return
   assert(!request.excludedTopics?.has(partition.topic), 'an excluded topic moves')
   if (operation.kind === 'rebalance' || operation.kind === 'add-brokers') return
@@ -91,10 +100,55 @@ function checkReplicaMove(one: Case, partition: ModelPartition, move: Move): voi
     reasons.some(
       (reason) =>
         reason === 'PreferredLeaderElectionGoal' ||
-        request.goals?.some((goal) => goal === reason && isHardGoal(goal)) !== false,
+        goalsOf(one).some((goal) => goal === reason && isHardGoal(goal)),
     ),
     'a soft goal moves a partition that may stay',
   )
+}
+
+export function goalsOf({ model, request }: Case): readonly GoalName[] {
+  return request.goals ?? goalsFor(model, request.operation)
+}
+
+/** A reassignment ends only when its new replicas are in the ISR. */
+function willBeInSync({ replicas, isr }: ModelPartition, id: number): boolean {
+  return isr.includes(id) || !replicas.includes(id)
+}
+
+function checkSync(partition: ModelPartition, { replicas, from, reasons }: Move): void {
+  assert(willBeInSync(partition, replicas[0]!), 'an out-of-sync replica leads')
+  const inSync = replicas.filter((id) => willBeInSync(partition, id)).length
+  // The executor then waits until the lagging replica has caught up.
+  const mayKeepLagging =
+    replicas.length < from.length &&
+    reasons.some((reason) => reason !== 'change-replication-factor')
+  assert(
+    mayKeepLagging || inSync >= Math.min(partition.isr.length, replicas.length),
+    'the ISR shrinks',
+  )
+}
+
+/** Unlike the rack goals, this also covers excluded topics and partitions with offline replicas. */
+function checkRacks(one: Case, partition: ModelPartition, { replicas, from }: Move): void {
+  const { model, request } = one
+  const [firstGoal] = goalsOf(one)
+  if (firstGoal?.startsWith('RackAware') !== true || replicas.length < from.length) return
+  const racksOf = (ids: readonly number[]): number =>
+    new Set(ids.map((id) => model.brokers.find((it) => it.id === id)!.rack ?? id)).size
+  const { operation } = request
+  const mustGo =
+    operation.kind === 'remove-brokers'
+      ? operation.brokerIds
+      : operation.kind === 'fix-offline-replicas'
+        ? partition.offlineReplicas
+        : []
+  const mayStay = from.filter((id) => !mustGo.includes(id))
+  const free = model.brokers
+    .filter(({ id }) => !from.includes(id) && !mustGo.includes(id))
+    .filter((it) => it.isOnline && hasRoom(it) && !request.excludedForReplicas?.includes(it.id))
+    .map(({ id }) => id)
+  const reachable = racksOf([...mayStay, ...free])
+  assert(racksOf(replicas) >= Math.min(racksOf(from), reachable), 'a partition loses a rack')
 }
 
 function checkDirectoryMove(one: Case, partition: ModelPartition, move: Move): void {

@@ -89,6 +89,7 @@ function randomBrokers(dice: Dice, kind: Operation['kind']): ModelBroker[] {
   const fewest = kind === 'rebalance' ? 1 : 3
   const count = dice.chance(0.05) ? dice.between(10, 24) : dice.between(fewest, 9)
   const racks = dice.pick([0, 0, 1, 2, 3, 3, 4, count])
+  const lacksRack = (index: number): boolean => racks === 0 || (count === 7 && index >= 5)
   const isFaulty = kind === 'fix-offline-replicas' || dice.chance(0.2)
   const isJbod = kind.endsWith('disks') || dice.chance(0.3)
   return Array.from({ length: count }, (_, index) => {
@@ -103,7 +104,7 @@ function randomBrokers(dice: Dice, kind: Operation['kind']): ModelBroker[] {
     return {
       id: 3 * index + 1,
       host: `broker-${index}`,
-      rack: racks === 0 ? undefined : `rack-${index % racks}`,
+      rack: lacksRack(index) ? undefined : `rack-${index % racks}`,
       isOnline,
       directories: isOnline ? directories : [],
       cpuCores: Infinity,
