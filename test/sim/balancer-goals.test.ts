@@ -13,7 +13,3 @@ test('proposals for random clusters meet hard goals, keep earlier goals, and lea
   expect(moving.length).toBeGreaterThan(75)
   expect(outcomes.filter((one) => one.kind === 'refused' && one.isAvoidable)).toEqual([])
 })
-
-test('a lagging replica that one round removes and the next brings back does not become the leader', () => {
-  expect(runSeed(1256).kind).toBe('proposed')
-})

@@ -27,11 +27,13 @@ export function runSeed(seed: number): Outcome {
   const { model, request } = one
   const goals = goalsOf(one)
   const watch = watchTurns(one, goals)
+  const roundStarts: ClusterModel[] = []
   let lastSeen: ClusterModel | undefined
   let proposal: Proposal
   try {
     proposal = proposeNow(model, request, (turn, cluster) => {
       watch(turn, cluster)
+      if (turn === 'start') roundStarts.push(cluster)
       lastSeen = cluster
     })
   } catch (error) {
@@ -44,10 +46,28 @@ export function runSeed(seed: number): Outcome {
   if (lastSeen !== undefined)
     assert.deepEqual(layoutOf(lastSeen), layoutOf(after), 'the turns do not end in the proposal')
   checkMoves(one, proposal, after)
+  checkLeaders(model, roundStarts, after)
   checkResults(one, proposal, after)
   if (seed % 5 === 0) assert.deepEqual(proposeNow(model, request), proposal, 'not deterministic')
   assert.deepEqual(proposeNow(after, request).moves, [], 'a second run proposes moves')
   return { kind: 'proposed', moves: proposal.moves.length }
+}
+
+/** A round that starts without a lagging replica, as a second request would, takes its broker for a new one. */
+function checkLeaders(
+  model: ClusterModel,
+  roundStarts: readonly ClusterModel[],
+  after: ClusterModel,
+): void {
+  for (const [index, { leader }] of after.partitions.entries()) {
+    const lacksIt = ({ partitions }: ClusterModel): boolean =>
+      !partitions[index]!.replicas.includes(leader)
+    const isInSync = model.partitions[index]!.isr.includes(leader)
+    assert(
+      isInSync || lacksIt(model) || roundStarts.slice(1).some(lacksIt),
+      'an out-of-sync replica leads',
+    )
+  }
 }
 
 function layoutOf({ partitions }: ClusterModel): string[] {

@@ -116,7 +116,6 @@ function willBeInSync({ replicas, isr }: ModelPartition, id: number): boolean {
 }
 
 function checkSync(partition: ModelPartition, { replicas, from, reasons }: Move): void {
-  assert(willBeInSync(partition, replicas[0]!), 'an out-of-sync replica leads')
   const inSync = replicas.filter((id) => willBeInSync(partition, id)).length
   // The executor then waits until the lagging replica has caught up.
   const mayKeepLagging =

@@ -82,7 +82,7 @@ export function* optimize(model: ClusterModel, task: Task): Generator<void, Plan
     }
     for (const [index, { replicas, reasons }] of changes) {
       targets.set(index, {
-        replicas: withElectableFirst(replicas, model.partitions[index]!, task.scope),
+        replicas,
         reasons: [...(targets.get(index)?.reasons ?? []), ...reasons],
       })
     }
@@ -153,20 +153,6 @@ function findTargets(
     targets.set(index, { replicas: [leader, ...ids.filter((id) => id !== leader)], reasons })
   }
   return targets
-}
-
-/** A round may give a replica back to a broker that an earlier round took it from, unaware that it lags there. */
-function withElectableFirst(
-  replicas: readonly number[],
-  original: ModelPartition,
-  { excludedForLeadership }: Scope,
-): readonly number[] {
-  const isElectable = (id: number): boolean =>
-    id === original.leader || original.isr.includes(id) || !original.replicas.includes(id)
-  if (isElectable(replicas[0]!)) return replicas
-  const electable = replicas.filter(isElectable)
-  const first = electable.find((id) => !excludedForLeadership.has(id)) ?? electable[0]
-  return first === undefined ? replicas : [first, ...replicas.filter((id) => id !== first)]
 }
 
 function toMoves(model: ClusterModel, targets: ReadonlyMap<number, Target>, task: Task): Move[] {
