@@ -142,7 +142,16 @@ async function runGenerated(
       : `KafkaRebalance ${name} was stopped. Annotate it with ${annotation.rebalance}=refresh to continue.`
     findings.warnings.push({ reason: 'AutoRebalance', message: text })
     findings.isHeldBack = true
-  } else findings.isInProgress = true
+    return
+  }
+  findings.isInProgress = true
+  if (type !== 'NotReady') return
+  const advice =
+    mode === REMOVE
+      ? ` To have the operator empty the brokers itself, remove ${REMOVE} from spec.cruiseControl.autoRebalance.`
+      : ''
+  const text = `KafkaRebalance ${name} is waiting. ${message}${advice}`
+  findings.warnings.push({ reason: 'AutoRebalance', message: text })
 }
 
 async function generate(

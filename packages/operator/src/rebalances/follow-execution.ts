@@ -5,6 +5,7 @@
  */
 import type { UserTaskInfo } from '@samsa/balancer/api'
 import { keyOf } from '../kube/objects.ts'
+import { type BalancedCluster, describeUnreadiness } from './balanced-cluster.ts'
 import { type BalancerApi, BalancerApiError, errorOfTask } from './balancer-api.ts'
 import { planRebalance } from './plan-rebalance.ts'
 import { CLUSTER_NOT_READY, isOutdated, REJECTED } from './rebalance-state.ts'
@@ -35,7 +36,8 @@ export async function requestExecution(
   }
 }
 
-export async function followExecution({ cluster, tracked }: RebalanceWork): Promise<StepResult> {
+export async function followExecution(work: RebalanceWork): Promise<StepResult> {
+  const { cluster, tracked } = work
   // An approval is valid for one execution.
   await tracked.clearRequest('approve')
   if (!cluster.ok) {
@@ -61,7 +63,7 @@ export async function followExecution({ cluster, tracked }: RebalanceWork): Prom
   }
   // A balancer that has just started may not have loaded the execution yet.
   if (!hasEnded && executor.error !== undefined) throw new BalancerApiError(executor.error, true)
-  if (isWithdrawn(tracked) || task?.Outcome?.startsWith('Stopped')) return endStopped(tracked)
+  if (isWithdrawn(tracked) || task?.Outcome?.startsWith('Stopped')) return endStopped(tracked, task)
   if (task?.Status === 'Completed') {
     await tracked.saveProgress(finishedProgress)
     await tracked.setState('Ready', { sessionId: undefined })
@@ -69,13 +71,21 @@ export async function followExecution({ cluster, tracked }: RebalanceWork): Prom
   }
   if (task !== undefined) return fail(tracked, task.Outcome ?? 'The execution failed.')
   // A balancer that still knows the proposal would also know its execution.
-  if (isProposal(tasks, sessionId)) {
-    return requestExecution(balancer, tracked)
-  }
+  if (isProposal(tasks, sessionId)) return repeatRequest(work, cluster.value)
   return startOver(
     tracked,
     'The balancer no longer knows the execution, so it needs a new proposal.',
   )
+}
+
+/** Does not wait for a ready cluster, because the state Rebalancing blocks drains that the cluster may be waiting for. */
+async function repeatRequest(
+  { context, tracked }: RebalanceWork,
+  { kafka, balancer }: BalancedCluster,
+): Promise<StepResult> {
+  const unreadiness = await describeUnreadiness(context.api, kafka, tracked.resource.spec)
+  if (unreadiness === undefined) return requestExecution(balancer, tracked)
+  return startOver(tracked, 'The cluster stopped being ready before the execution began.')
 }
 
 function isProposal(tasks: readonly UserTaskInfo[], taskId: string): boolean {
@@ -100,9 +110,13 @@ async function findExecution(
   return fetched && errorOfTask(fetched).isRetriable ? undefined : task
 }
 
-async function endStopped(tracked: TrackedRebalance): Promise<'next'> {
+async function endStopped(
+  tracked: TrackedRebalance,
+  task: UserTaskInfo | undefined,
+): Promise<'next'> {
+  const message = task?.Status === 'CompletedWithError' ? task.Outcome : undefined
   await tracked.saveProgress(interruptedProgress)
-  await tracked.setState('Stopped', { sessionId: undefined })
+  await tracked.setState('Stopped', { sessionId: undefined, ...(message && { message }) })
   await tracked.clearRequest('stop')
   return 'next'
 }

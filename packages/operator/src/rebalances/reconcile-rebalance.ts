@@ -1,6 +1,7 @@
 /** The state machine of a KafkaRebalance. Each step decides from the stored resource, so a crash loses nothing. */
 import type { OptimizationResult } from '@samsa/balancer/api'
 import { isoTime } from '@samsa/base'
+import { keyOf } from '../kube/objects.ts'
 import { annotation } from '../resources/labels.ts'
 import {
   AUTO_REBALANCE_FINALIZER,
@@ -9,6 +10,7 @@ import {
 } from '../resources/rebalance.ts'
 import { isPaused } from '../runtime/conditions.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
+import { messageOf } from '../runtime/message-of.ts'
 import type { PassResult } from '../runtime/work-queue.ts'
 import { type BalancedCluster, describeUnreadiness, isDraining } from './balanced-cluster.ts'
 import {
@@ -84,7 +86,14 @@ async function release(work: RebalanceWork, mayBeExecuting: boolean): Promise<St
   const { deletionTimestamp = '' } = tracked.resource.metadata
   const isOverdue = deletionTimestamp <= isoTime(context.clock.wallMs() - DELETION_MS_MAX)
   const isHeld = hasFinalizer(tracked.resource, EXECUTION_FINALIZER)
-  if (isHeld && mayBeExecuting && cluster.ok && !isOverdue) return followExecution(work)
+  if (isHeld && mayBeExecuting && cluster.ok) {
+    if (!isOverdue) return followExecution(work)
+    // Try once more, because the operator may have been down since the deletion.
+    await followExecution(work).catch((error: unknown) => {
+      const logged = { resource: keyOf(tracked.resource.metadata), error: messageOf(error) }
+      context.logger.log('warn', 'a deleted rebalance may still be executing', logged)
+    })
+  }
   await tracked.setFinalizer(EXECUTION_FINALIZER, false)
   if (!cluster.ok) await tracked.setFinalizer(AUTO_REBALANCE_FINALIZER, false)
   return {}

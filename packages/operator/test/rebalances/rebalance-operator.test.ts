@@ -128,3 +128,72 @@ test('an automatic removal uses its template, stops if it is reverted, and keeps
   await until(story, () => !memory.registered.has(1) && story.rebalance(name) === undefined)
   expect(story.status()?.autoRebalance?.state).toBe('Idle')
 })
+
+test('an automatic removal says what it waits for', async () => {
+  const story = await start({ autoRebalance: [{ mode: 'remove-brokers' }] }, 2)
+  story.kafka.setTopic(cluster, 'orders', [[2]])
+  story.kubelet.hold('my-b-1')
+  await story.settle()
+  await story.change(nodePoolKind, 'b', { spec: { replicas: 1 } })
+  await story.pass(10_000)
+  expect(warningOf(story, 'AutoRebalance')).toContain('is waiting. Kafka cluster is not Ready')
+})
+
+test('a node that gets a partition just before it loses the broker role is drained despite autoRebalance', async () => {
+  const story = await start({ autoRebalance: [{ mode: 'remove-brokers' }] }, 2)
+  const memory = story.kafka.memoryOf(cluster)
+  story.kubelet.hold('my-b-2')
+  await story.settle()
+  await story.change(nodePoolKind, 'a', { spec: { roles: ['controller'] } })
+  story.kafka.setTopic(cluster, 'late', [[0]])
+  story.kubelet.release('my-b-2')
+  await until(story, () => !memory.registered.has(0))
+  expect(memory.topics.get('late')!.replicas.flat()).not.toContain(0)
+})
+
+test('a volume that cannot be drained for lack of space does not block a rebalance', async () => {
+  const story = new RebalanceStory()
+  const volumes = [0, 1].map((id) => ({ id, type: 'persistent-claim', size: '1Gi' }) as const)
+  await story.apply(pool('a', { storage: { type: 'jbod', volumes } }), kafka({ cruiseControl: {} }))
+  story.kafka.setTopic(cluster, 'orders', [[0]])
+  const memory = story.kafka.memoryOf(cluster)
+  const path = '/var/lib/kafka/data-1/kafka-log0'
+  memory.stored.push({ brokerId: 0, topic: 'orders', partition: 0, path })
+  memory.usableBytes = 0
+  await story.change(nodePoolKind, 'a', { spec: { storage: { volumes: [volumes[0]] } } })
+  expect(warningOf(story, 'ScaleDownRefused')).toContain('enough space for partition orders-0')
+  await story.create('r', {}, automatic)
+  expect(story.stateOf('r')).toBe('Rebalancing')
+})
+
+test('a deletion that the operator notices late still stops the execution', async () => {
+  const story = await start()
+  await story.create('r', {}, automatic)
+  await story.rebalanceOperator.stop()
+  await story.api.delete(rebalanceKind, named('r'))
+  await story.pass(180_000)
+  story.startRebalanceOperator()
+  await until(story, () => story.rebalance('r') === undefined)
+  expect(story.tasks.at(-1)?.Outcome).toContain('Stopped')
+})
+
+test('a stop reports what the balancer could not clean up', async () => {
+  const story = await start()
+  await story.create('r', {}, automatic)
+  await story.endExecution('CompletedWithError', 'Stopped after 0 of 1 moves. A throttle remains.')
+  expect(story.stateOf('r')).toBe('Stopped: Stopped after 0 of 1 moves. A throttle remains.')
+})
+
+test('a lost request to execute is not repeated while a broker is down', async () => {
+  const story = await start({}, 1)
+  await story.create('r')
+  story.losesAllRequests = true
+  await story.annotate('r', approve)
+  expect(story.stateOf('r')).toContain('Rebalancing: The operator cannot reach the balancer')
+  story.kubelet.hold('my-b-1')
+  await story.settle()
+  story.losesAllRequests = false
+  await story.pass(2000)
+  expect(story.executions).toEqual([])
+  expect(story.stateOf('r')).toContain('NotReady: Kafka cluster is not Ready')
+})

@@ -7,6 +7,7 @@ import { stateConditionOf } from '../../src/rebalances/rebalance-state.ts'
 import { rebalanceKind } from '../../src/resources/kinds.ts'
 import { label } from '../../src/resources/labels.ts'
 import type { KafkaRebalance, RebalanceSpec } from '../../src/resources/rebalance.ts'
+import type { ResourceController } from '../../src/runtime/context.ts'
 import type { SendHttp } from '../../src/runtime/send-http.ts'
 import { cluster, named, Story } from '../cluster/fixture.ts'
 
@@ -19,14 +20,21 @@ export class RebalanceStory extends Story {
   readonly executions: string[] = []
   /** Makes the next request to execute get lost, or its response. */
   loss: 'request' | 'response' | undefined
+  /** Makes every request to execute get lost. */
+  losesAllRequests = false
+  rebalanceOperator!: ResourceController
   #taskCount = 0
 
   constructor() {
     super()
+    this.startRebalanceOperator()
+    onTestFinished(() => this.rebalanceOperator.stop())
+  }
+
+  startRebalanceOperator(): void {
     const options = { namespaces: [undefined], resourceSelector: undefined, resyncMs: 120_000 }
     const context = { ...this.context, api: this.faultyApi }
-    const operator = startRebalanceOperator(context, { ...options, sendHttp: this.#send })
-    onTestFinished(() => operator.stop())
+    this.rebalanceOperator = startRebalanceOperator(context, { ...options, sendHttp: this.#send })
   }
 
   async create(name: string, spec: RebalanceSpec = {}, annotations: Labels = {}): Promise<void> {
@@ -81,7 +89,8 @@ export class RebalanceStory extends Story {
     const isExecution = url.includes('dryrun=false')
     const loss = isExecution ? this.loss : undefined
     if (isExecution) this.loss = undefined
-    if (loss === 'request') throw new Error('connection refused')
+    if (loss === 'request' || (isExecution && this.losesAllRequests))
+      throw new Error('connection refused')
     const UserTaskId = `task-${++this.#taskCount}-id`
     const Status = isExecution ? 'InExecution' : 'Completed'
     this.tasks.push({ UserTaskId, RequestURL: url, ClientIdentity: '', StartMs: '0', Status })

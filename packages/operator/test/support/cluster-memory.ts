@@ -72,6 +72,8 @@ export class ClusterMemory {
   readonly stored: StoredReplica[] = []
   /** If true, reassignments and moves between log directories never finish. */
   isCopyingStalled = false
+  /** The free space of every log directory, or -1 if it is unknown. */
+  usableBytes = -1
   /** `cordoned.log.dirs`, by broker ID. */
   readonly cordons: Map<number, string> = new Map()
   /** The voters' directory IDs, by node ID; undefined while `kraft.version` is 0. */

@@ -66,8 +66,9 @@ export function replicasDuring({ from, to }: SimulatedMove): number[] {
   return [...new Set([...to, ...from])]
 }
 
-function directoryOf({ failedDirectories, stored }: ClusterMemory, path: string): LogDirectory {
-  const room = { totalBytes: -1, usableBytes: -1 }
+function directoryOf(memory: ClusterMemory, path: string): LogDirectory {
+  const { failedDirectories, stored, usableBytes } = memory
+  const room = { totalBytes: -1, usableBytes }
   if (failedDirectories.has(path)) return { path, errorCode: STORAGE_ERROR, ...room, replicas: [] }
   const describeReplica = (isFuture: boolean) => {
     return ({ topic, partition }: TopicPartition) =>

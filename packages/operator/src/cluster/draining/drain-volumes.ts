@@ -1,4 +1,5 @@
 import { partitionNameOf } from '@samsa/base'
+import type { LogDirectory, Outcome } from '@samsa/client'
 import {
   type ClusterModel,
   type ModelDirectory,
@@ -76,6 +77,9 @@ export async function drainVolumes(
     const proposal = await proposeRequiredMoves(clock, model, { kind: 'remove-disks', directories })
     const { moves, problem } = selectFittingMoves(model, proposal)
     if (problem !== undefined) findings.warnings.push({ reason: REFUSED, message: problem })
+    // A drain that cannot move anything must not block the KafkaRebalance that would make room for it.
+    const isStuck = problem !== undefined && moves.length === 0 && !hasCopies(logDirs)
+    if (isStuck) return [...busy, ...unresponsive]
     const count = held.reduce((sum, it) => sum + it.count, 0)
     await startMoves(
       context,
@@ -87,6 +91,13 @@ export async function drainVolumes(
     findings.warnings.push({ reason: REFUSED, message: error.message })
   }
   return [...busy, ...unresponsive]
+}
+
+function hasCopies(logDirs: ReadonlyMap<number, Outcome<readonly LogDirectory[]>>): boolean {
+  return logDirs
+    .values()
+    .flatMap((outcome) => (outcome.ok ? outcome.value : []))
+    .some(({ replicas }) => replicas.some(({ isFuture }) => isFuture))
 }
 
 function directoriesOf({ brokers }: ClusterModel, brokerId: number): readonly ModelDirectory[] {

@@ -60,7 +60,9 @@ export async function drain(
     occupiedBrokers.size + refilled.length === 0
       ? []
       : [...wanted.leavingBrokers, ...refilled.map(({ id }) => id)]
-  if (await rebalanceOnScaleDown(pass, staying, leaving)) {
+  // A KafkaRebalance waits for a ready cluster, which it is not until the refilled nodes are empty.
+  const canDelegate = refilled.length === 0
+  if ((await rebalanceOnScaleDown(pass, staying, canDelegate ? leaving : [])) && canDelegate) {
     await cordonBrokers(
       context,
       leaving.filter((id) => running.has(id)),
