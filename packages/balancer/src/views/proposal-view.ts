@@ -77,11 +77,13 @@ function statusOf({ violation, wasViolated }: GoalResult): GoalStatus['status'] 
 }
 
 function summaryOf(
-  { proposal: { cost, goals }, request, shortfall }: Plan,
+  { proposal: { cost, goals, moves }, request, shortfall }: Plan,
   monitoredShare: number,
 ): OptimizerResult {
+  // Cruise Control also counts a move that only removes a replica.
+  const removed = sumOf(moves, ({ from, replicas }) => Math.max(from.length - replicas.length, 0))
   return {
-    numReplicaMovements: cost.replicaMoves,
+    numReplicaMovements: cost.replicaMoves + removed,
     dataToMoveMB: Math.ceil(cost.bytes / MIB),
     numIntraBrokerReplicaMovements: cost.directoryMoves,
     intraBrokerDataToMoveMB: Math.ceil(cost.directoryBytes / MIB),
