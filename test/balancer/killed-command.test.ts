@@ -31,6 +31,9 @@ test('a killed command is reported, and its moves are cancelled or resumed witho
   await startSlowly('balance --yes')
   await kill('KILL')
   expect(await type('samsa balance')).toMatch(/was killed.*samsa balance cancel.*exit 1/s)
+  // --yes does not approve the moves of another command.
+  for (const line of ['samsa broker demote 1 --yes', 'samsa balance --exclude orders --yes'])
+    expect(await type(line)).toMatch(/was killed or failed\.\n.*nothing was changed\.\nexit 1/s)
   expect(await type('samsa config describe --broker-defaults')).toContain('throttled')
   expect(await type('samsa balance cancel')).toMatch(/^Cancelled "samsa balance": .* moved\.\n$/)
   await expectAtRest()
@@ -43,11 +46,14 @@ test('a killed command is reported, and its moves are cancelled or resumed witho
   await expectAtRest()
 
   await startSlowly('broker empty 3')
-  expect(await type('samsa partition reassign orders --replicas 1,2,3 --throttle 5')).toContain(
-    'only one command at a time can use --throttle',
-  )
+  await shell.type(`samsa topic create late --partitions 1 --replication-factor 1
+    seq -f %0500g 5000 | samsa produce late
+    samsa partition reassign late --replicas 1,2 --throttle 2 > second.log 2>&1 &
+    second=$!; until samsa partition reassign --list | grep late-0; do sleep 0.1; done`)
+  expect(await type('cat second.log')).toMatch(/^warning: "samsa broker empty 3" .* throttled too/m)
   await type('samsa partition reassign --all --cancel')
   expect(await type('wait $slow')).toBe('exit 1\n')
+  expect(await type('wait $second')).toBe('exit 1\n')
   expect(await type('cat slow.log')).toMatch(/cannot reassign partition .*Another client cancelled/)
   await expectAtRest()
 
@@ -57,4 +63,20 @@ test('a killed command is reported, and its moves are cancelled or resumed witho
   // A topic that is deleted during its reassignment is not a failure.
   await startSlowly('partition reassign orders --replication-factor 3')
   expect(await type('samsa topic delete orders > /dev/null; wait $slow')).toBe('')
+})
+
+test('broker empty replaces the replicas of an offline broker, and of an unregistered one', async () => {
+  await using shell = await PageShell.open(setup)
+  await shell.type(`export XDG_STATE_HOME=$PWD/state\n${setup}`)
+  const type = async (line: string): Promise<string> =>
+    (await shell.type(`${line} 2>&1 || echo "exit $?"`)).stdout
+  const movedAll = /^Moved 24 partitions.*\.\n$/m
+
+  await shell.type('stop 2')
+  expect(await type('samsa broker empty 2 --throttle 100000000')).toMatch(movedAll)
+  expect(await type('samsa broker empty 2')).toBe('Nothing to move.\n')
+
+  await shell.type('rm -f 2.json; start 2; stop 3; samsa broker unregister 3 --force')
+  expect(await type('samsa broker empty 3')).toMatch(movedAll)
+  expect(await type('samsa broker empty 3')).toMatch(/broker 3 does not exist.*\nexit 1/)
 })

@@ -87,6 +87,15 @@ test('bars are proportional to the load', () => {
   expect(firstBars).toEqual([10, 5, 0])
 })
 
+test('a demoted broker that keeps leadership is named', () => {
+  const model = modelOf(2, [0, 0, 1])
+  const demote = { kind: 'demote-brokers', brokerIds: [0] } as const
+  const text = formatProposal(model, demote, proposeNow(model, { operation: demote }), options)
+  expect(text.match(/Broker \d stays the leader of \d/g)).toEqual([
+    'Broker 0 stays the leader of 2',
+  ])
+})
+
 test('a hard goal that cannot be met is named with the reason', () => {
   expect(() => proposeOrThrow(modelOf(2, [0, 1], 2 ** 40), { operation })).toThrow(
     /^the hard goal "disk capacity" cannot be met, so nothing was moved\.\n.*DiskCapacityGoal/,

@@ -131,7 +131,8 @@ test('partition reassign runs its own plan from a file, and changes the replicat
     [2, 3],
     [2, 3],
   ])
-  await run([...lower, '--yes'], environment, ['n'])
+  const lowered = await run([...lower, '--yes'], environment, ['n'])
+  expect(lowered.stdout).toBe('Moved 1 partition, 0 B.\nRemoved 1 replica.\n')
   await expect.poll(() => replicasOf('placed')).toEqual([[2, 3], [2]])
   await admin.deleteTopic('placed')
 })

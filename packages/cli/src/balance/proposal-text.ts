@@ -27,7 +27,7 @@ const operationWords: Readonly<Record<Operation['kind'], readonly [string, strin
   rebalance: ['balance', 'The cluster is balanced.'],
   'add-brokers': ['new broker', 'Nothing to move.'],
   'remove-brokers': ['emptied broker', 'Nothing to move.'],
-  'demote-brokers': ['demoted broker', 'No leadership to move.'],
+  'demote-brokers': ['demoted broker', 'Nothing to move.'],
   'fix-offline-replicas': ['offline replica', 'No offline replica to replace.'],
   'rebalance-disks': ['even log directories', 'The log directories are balanced.'],
   'remove-disks': ['emptied log directory', 'Nothing to move.'],
@@ -36,10 +36,11 @@ const operationWords: Readonly<Record<Operation['kind'], readonly [string, strin
 
 export function formatProposal(
   model: ClusterModel,
-  { kind }: Operation,
+  operation: Operation,
   proposal: Proposal,
   options: TextOptions,
 ): string {
+  const { kind } = operation
   const { moves, goals } = proposal
   const wrap = (text: string): string =>
     wrapText(text, options.lineWidth - 2)
@@ -65,6 +66,15 @@ export function formatProposal(
   const isStuck = proposal.after.some((it, at) => it.replicas > 0 && !model.brokers[at]!.isOnline)
   if (isStuck && kind === 'rebalance')
     lines.push('Replicas on offline brokers stay there. --replace-offline moves them.\n')
+  const demoted = operation.kind === 'demote-brokers' ? operation.brokerIds : []
+  for (const { id, leaders } of proposal.after) {
+    if (leaders > 0 && demoted.includes(id))
+      lines.push(
+        wrap(
+          `Broker ${id} stays the leader of ${formatCount(leaders, 'partition')}, because no other in-sync replica can take over.`,
+        ),
+      )
+  }
   const listed = options.showsMoves && moves.length > 0 ? `${formatMoves(moves, isOfDisks)}\n` : ''
   return `${bars}\n${listed}${lines.join('')}`
 }

@@ -99,7 +99,10 @@ export const balanceShape: JsonShape<BalanceResult> = object('', {
       ),
       state: string('planned (with --dry-run), done, skipped, cancelled or failed', 'done'),
       problem: nullable(
-        string('why the move is not done; null if it is done or planned', 'Broker 4 is offline.'),
+        string(
+          'why the move is not done, or its leader has not changed; otherwise null',
+          'Broker 4 is offline.',
+        ),
       ),
     }),
   ),

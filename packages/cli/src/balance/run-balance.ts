@@ -23,6 +23,7 @@ import { show } from '../frame/output.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
+import { createJob, isSameJob, type Job } from '../moves/file-store.ts'
 import {
   describeKilled,
   describeRunning,
@@ -57,12 +58,13 @@ export async function runBalance(
 ): Promise<void> {
   const goals = args.goals?.split(',').map(parseGoal)
   const patterns = (args.exclude ?? []).map(parseTopicPattern)
+  const job = createJob(command, [operation, goals, args.exclude])
   const failures = new Failures()
   const isText = args.output === 'text'
   await withAdmin(terminal, args, async (admin) => {
     const context = { admin, terminal, failures }
     const runner = await MoveRunner.open(context)
-    await recover(context, runner, args)
+    await recover(context, runner, job, args)
     const model = await new LoadMonitor({ admin, clock: runner.clock }).model()
     const excludedTopics = findExcluded(terminal, model, patterns)
     const proposal = proposeOrThrow(model, { operation, goals, excludedTopics })
@@ -79,7 +81,7 @@ export async function runBalance(
       if (!isText && !args.yes) terminal.printMessage(text.trimEnd())
       await confirm(terminal, `Move ${formatCount(moves.length, 'partition')}?`, args.yes)
       const startedAtMs = performance.now()
-      results = await runner.run({ command }, moves, limitsOf(args))
+      results = await runner.run(job, moves, limitsOf(args))
       const elapsed = formatDuration(performance.now() - startedAtMs)
       if (isText) await terminal.print(`${formatMoved(results)} in ${elapsed}.\n`)
     }
@@ -126,10 +128,14 @@ function findExcluded(
   return new Set(excluded.flat())
 }
 
-/** Ends the moves of killed commands first, because a proposal must start from a cluster at rest. */
+/**
+ * Ends the moves of killed commands first, because a proposal must start from a cluster at rest. `--yes` approves only
+ * the same job: another one may move excluded topics, or delete replicas.
+ */
 async function recover(
   { terminal, failures }: RunnerContext,
   runner: MoveRunner,
+  job: Job,
   args: BalanceArgs,
 ): Promise<void> {
   for (const found of await runner.findOthers()) {
@@ -138,10 +144,10 @@ async function recover(
       terminal.printMessage(describeRunning(found))
       continue
     }
-    terminal.printMessage(
-      `${describeKilled(found)}${args.yes && !args['dry-run'] ? ' Resuming it.' : ''}`,
-    )
-    if (!args['dry-run'] && (args.yes || isYes(await terminal.prompt('Resume it? [y/N] ')))) {
+    const isApproved = args.yes && !args['dry-run'] && isSameJob(found.job, job)
+    const asks = !args.yes && !args['dry-run']
+    terminal.printMessage(`${describeKilled(found)}${isApproved ? ' Resuming it.' : ''}`)
+    if (isApproved || (asks && isYes(await terminal.prompt('Resume it? [y/N] ')))) {
       terminal.printMessage(`${formatMoved(await runner.resume(found, limitsOf(args)))}.`)
       failures.throwAny()
       continue

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { Admin, ReplicaMove, PartitionAssignment } from '@samsa/client'
 import type { Move } from '@samsa/reassignment'
@@ -18,7 +17,7 @@ import type { Terminal } from '../frame/terminal.ts'
 import { formatCount, formatSize } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { planDirectoryMoves, toDirectoryMoves } from '../moves/directory-moves.ts'
-import type { Job } from '../moves/file-store.ts'
+import { createJob, type Job } from '../moves/file-store.ts'
 import {
   type MeasuredReassignment,
   measureReassignments,
@@ -223,11 +222,8 @@ async function chooseTargets(
 
 function jobOf({ topics, options }: Context, file: PlanFile | undefined): Job {
   const { all, regex, partition, brokers, replicas, 'replication-factor': factor } = options
-  const request = JSON.stringify([all, regex, partition, brokers, replicas, factor, file])
-  return {
-    command: ['samsa partition reassign', ...topics].join(' '),
-    digest: createHash('sha256').update(request).digest('hex'),
-  }
+  const request = [all, regex, partition, brokers, replicas, factor, file]
+  return createJob(['samsa partition reassign', ...topics].join(' '), request)
 }
 
 async function reassign(context: Context, file: PlanFile | undefined): Promise<Result> {
@@ -331,6 +327,12 @@ function resultText(
   const parts: string[] = []
   if (partitions.length > 0)
     parts.push(isDryRun ? planText(partitions) : '', `${verb} ${amountText(partitions)}.\n`)
+  const removed = partitions.reduce(
+    (sum, { from, replicas }) => sum + Math.max(from.length - replicas.length, 0),
+    0,
+  )
+  if (removed > 0)
+    parts.push(`${isDryRun ? 'Would remove' : 'Removed'} ${formatCount(removed, 'replica')}.\n`)
   if (directoryMoves.length > 0) {
     const rows = directoryMoves.map((it) => [partitionNameOf(it), it.brokerId, it.path])
     if (isDryRun) parts.push(table(['PARTITION', 'BROKER', 'DIRECTORY'], rows))

@@ -3,7 +3,7 @@
  * is killed. Each process has its own directory. The directory's name identifies the process, so one rename takes it
  * over, and only one of several commands succeeds.
  */
-import { randomUUID } from 'node:crypto'
+import { createHash, randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { mkdir, readdir, readFile, rename, rm, rmdir, writeFile } from 'node:fs/promises'
 import { hostname } from 'node:os'
@@ -26,6 +26,15 @@ export interface Job {
   readonly digest?: string
   /** In bytes per second. */
   readonly throttle?: number | undefined
+}
+
+/** `request` holds the options that decide what the command moves. */
+export function createJob(command: string, request: unknown): Job {
+  return { command, digest: createHash('sha256').update(JSON.stringify(request)).digest('hex') }
+}
+
+export function isSameJob(one: Job, other: Job): boolean {
+  return one.command === other.command && one.digest === other.digest
 }
 
 export interface FoundStore {

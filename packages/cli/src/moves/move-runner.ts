@@ -13,7 +13,14 @@ import { failedWith, type Failures } from '../admin/failures.ts'
 import { CommandError } from '../command-error.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { formatCount, formatSize } from '../frame/text.ts'
-import { FileStore, findStores, type FoundStore, type Job, stateDirectoryOf } from './file-store.ts'
+import {
+  FileStore,
+  findStores,
+  type FoundStore,
+  isSameJob,
+  type Job,
+  stateDirectoryOf,
+} from './file-store.ts'
 import { ProgressView } from './progress-view.ts'
 
 const POLL_MS = 500
@@ -59,7 +66,7 @@ export class MoveRunner {
     const { admin, terminal } = this.#context
     const directory = this.#directory
     const throttle = options.throttleBytesPerSecond ?? undefined
-    if (throttle !== undefined) await this.#checkThrottleIsFree()
+    if (throttle !== undefined) await this.#warnOfSharedThrottle()
     const store =
       directory === undefined ? undefined : new FileStore(directory, { ...job, throttle }, terminal)
     const context = { admin, clock: this.clock, store }
@@ -69,15 +76,16 @@ export class MoveRunner {
     )
   }
 
-  /** The cluster has one throttle rate. Two commands would each take the other's for the value to restore. */
-  async #checkThrottleIsFree(): Promise<void> {
+  /** A cluster has one set of default rates, and the later command takes the earlier one's for those to restore. */
+  async #warnOfSharedThrottle(): Promise<void> {
     const holder = (await this.findOthers()).find(
       ({ job, owner }) => owner === 'running' && job.throttle !== undefined,
     )
-    if (holder !== undefined)
-      throw new CommandError(
-        `only one command at a time can use --throttle. ${describeRunning(holder)}`,
-      )
+    if (holder === undefined) return
+    this.#context.terminal.printMessage(
+      `warning: "${holder.job.command}" (process ${holder.pid}) is throttled too, and now shares this command's rate. ` +
+        'If you had set cluster-wide rates yourself, check them afterwards with "samsa config describe --broker-defaults".',
+    )
   }
 
   /** Continues the moves of a killed command, with its limits unless others are given. */
@@ -96,7 +104,7 @@ export class MoveRunner {
     let results: readonly MoveResult[] = []
     for (const found of await this.findOthers()) {
       if (found.owner !== 'ended' || failures.count > 0) continue
-      const isSame = found.job.command === job?.command && found.job.digest === job.digest
+      const isSame = job !== undefined && isSameJob(found.job, job)
       terminal.printMessage(`${describeKilled(found)}${isSame ? ' Resuming it.' : `\n${RECOVERY}`}`)
       if (isSame) results = results.concat(await this.resume(found, limits))
     }

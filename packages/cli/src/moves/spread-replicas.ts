@@ -29,7 +29,7 @@ export async function resizeReplicas(
     )
   }
   const topics = new Map(current.map(({ topic }) => [topic, factor]))
-  const { moves, leaderless } = proposeOrThrow(model, {
+  const { moves, leaderless, stranded } = proposeOrThrow(model, {
     operation: { kind: 'change-replication-factor', topics },
     isBestEffort: true,
     movesOnlyRequired: true,
@@ -39,6 +39,11 @@ export async function resizeReplicas(
   if (stuck !== undefined)
     throw new CommandError(
       `cannot reassign partition ${stuck}: it has no leader to copy from; see "samsa status".`,
+    )
+  const short = stranded.map(partitionNameOf).find((name) => selected.has(name))
+  if (short !== undefined)
+    throw new CommandError(
+      `too few brokers can take a new replica of partition ${short}. Check for log directories that are offline or in cordoned.log.dirs.`,
     )
   const moved = new Map(moves.map((move) => [partitionNameOf(move), move.replicas]))
   return current.map((it) => ({ ...it, replicas: moved.get(partitionNameOf(it)) ?? it.replicas }))
