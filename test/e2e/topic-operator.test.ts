@@ -144,7 +144,7 @@ test("a Kafka error appears in the resource's status and does not affect other t
 
 test.each([
   [{ partitions: 1 }, 'Set it to 2 or more', { 'flush.ms': '4' }],
-  [{ replicas: 2 }, 'Set it to 1, or reassign', { 'flush.ms': '4' }],
+  [{ replicas: 2 }, 'Set it to 1, reassign', { 'flush.ms': '4' }],
   [{ topicName: 'b' }, 'cannot rename a to b', {}],
 ])(
   'a change to %o is not supported, and reverting it makes the resource ready again',
