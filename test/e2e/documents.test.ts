@@ -8,7 +8,9 @@ const root = new URL('../../', import.meta.url)
 /** The docs pages whose commands this file runs. Pages that form a single script have their own tests. */
 const pages = ['README.md', ...globSync('docs/*.md', { cwd: fileURLToPath(root) })].filter(
   (page) =>
-    !/^docs\/(security|operator|operations|bridge|connect|schemas|mirroring)\.md$/.test(page),
+    !/^docs\/(security|operator|operations|bridge|connect|schemas|mirroring|balancing)\.md$/.test(
+      page,
+    ),
 )
 const commandsByPage = pages.map((page) => {
   const fences = fencesOf(new URL(page, root)).filter(({ language }) => language === 'sh')
