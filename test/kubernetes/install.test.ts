@@ -61,7 +61,7 @@ async function installStrimzi(release: string): Promise<void> {
     )
     .flatMap((name) => ['-f', join(directory, name)])
   await cluster().kubectl(['create', ...files])
-  await expect.poll(establishedCount).toBe(9)
+  await expect.poll(establishedCount).toBe(10)
 }
 
 /** `kubectl wait` fails on a CRD that has no conditions yet. */
@@ -125,7 +125,7 @@ test('the operator’s RBAC permissions allow it to create every rendered object
 test('the printed manifests work with client-side kubectl apply', async () => {
   const printed = await runSamsa(['operator', 'install', '--namespace', NAMESPACE])
   await cluster().kubectl(['apply', '-f', '-'], printed)
-  await expect.poll(establishedCount).toBe(9)
+  await expect.poll(establishedCount).toBe(10)
 })
 
 test.for([
