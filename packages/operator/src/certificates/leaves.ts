@@ -108,6 +108,7 @@ function hostsOf(
       ...(addresses.get(listener.name)?.bootstrapAliases ?? []),
       ...(listener.configuration?.bootstrap?.alternativeNames ?? []),
       addresses.get(listener.name)?.brokers.get(node.id)?.host ?? own,
+      addresses.get(listener.name)?.brokers.get(node.id)?.routeHost ?? own,
     ]),
   ]
   return [...new Set(hosts)].sort()

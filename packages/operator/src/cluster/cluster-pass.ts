@@ -1,5 +1,5 @@
 import type { Address } from '@samsa/base'
-import type { ClusterPlan } from '../model/plan.ts'
+import type { ClusterPlan, UnavailableTypes } from '../model/plan.ts'
 import type { ReconcileOptions } from '../component/reconcile-component.ts'
 import type { Kafka, KafkaStatus } from '../resources/kafka.ts'
 import type { KafkaNodePool } from '../resources/node-pool.ts'
@@ -44,6 +44,7 @@ export interface ClusterPass {
   readonly kafka: Kafka
   readonly pools: readonly KafkaNodePool[]
   readonly inventory: Inventory
+  readonly unavailableTypes: UnavailableTypes
   readonly findings: PassFindings
   readonly schedule: CheckSchedule
 }

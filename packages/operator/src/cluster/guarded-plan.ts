@@ -83,9 +83,17 @@ function inputOf(pass: ClusterPass): ClusterInput {
     pools,
     inventory,
     options: { settings },
+    unavailableTypes,
   } = pass
   const podSets = inventory.observed(podSetKind)
-  const input = { kafka, pools, podSets, occupiedBrokers: new Set<number>(), settings }
+  const input = {
+    kafka,
+    pools,
+    podSets,
+    occupiedBrokers: new Set<number>(),
+    settings,
+    unavailableTypes,
+  }
   const claims = inventory.observed(claimKind)
   const id = knownClusterId(pass) ?? keptClusterId(planCluster(input), claims)
   const records = claims.flatMap((claim) => recordIn(claim) ?? [])

@@ -19,7 +19,12 @@ export async function reportPause(context: OperatorContext, kafka: Kafka): Promi
  * values.
  */
 export async function reportKafka(
-  { context, options, kafka, findings }: Omit<ClusterPass, 'pools' | 'inventory' | 'schedule'>,
+  {
+    context,
+    options,
+    kafka,
+    findings,
+  }: Pick<ClusterPass, 'context' | 'options' | 'kafka' | 'findings'>,
   condition: Condition,
 ): Promise<void> {
   const { status: previous = {}, plan, listeners, warnings } = findings

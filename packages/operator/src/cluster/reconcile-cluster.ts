@@ -22,6 +22,7 @@ import { clusterKinds, type ClusterName, clusterOwner, listPools } from './obser
 import { findOperatorConflict } from './other-operator.ts'
 import { reportPools } from './pool-status.ts'
 import { isAnnotated } from './rolling/roll-nodes.ts'
+import { listRoutes } from './routes.ts'
 import { runSteps } from './steps.ts'
 import { takeOver } from './takeover.ts'
 
@@ -51,7 +52,9 @@ export async function reconcileCluster(
       listObjects(api, clusterKinds, cluster.namespace, ownLabels(owner)),
     ])
     const obstacle = await findOperatorConflict(api, options, cluster, kafka, own.length > 0)
-    const pass = { ...start, pools, schedule, inventory: new Inventory(api, owner, own) }
+    const { routes, unavailableTypes } = await listRoutes(api, kafka, ownLabels(owner), own)
+    const inventory = new Inventory(api, owner, [...own, ...routes])
+    const pass = { ...start, pools, schedule, inventory, unavailableTypes }
     if (obstacle?.canTakeOver === true && isAnnotated(kafka.metadata, annotation.takeOver)) {
       findings.step = 'takeover'
       await takeOver(pass)

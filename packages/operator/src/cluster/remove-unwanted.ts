@@ -1,5 +1,5 @@
 import { givenSecretNames } from '../certificates/plan-certificates.ts'
-import { claimKind, configMapKind, podKind, secretKind } from '../kube/kinds.ts'
+import { claimKind, configMapKind, podKind, secretKind, serviceKind } from '../kube/kinds.ts'
 import type { PersistentVolumeClaim, Pod } from '../kube/objects.ts'
 import { needsInitBinding } from '../model/init-container.ts'
 import type { ClusterPlan, DesiredObject } from '../model/plan.ts'
@@ -26,7 +26,11 @@ export async function removeUnwanted(
   const listed = inventory.observed(podSetKind).flatMap(({ spec }) => spec.pods)
   const pods = [...inventory.observed(podKind), ...listed]
   const free = unwanted.filter((one) => !pods.some((pod) => isUsedBy(pod, one)))
-  await awaitAll(free.map(({ kind, object }) => context.api.delete(kind, object.metadata)))
+  // Delete Services last: the operator looks for leftover routes only while their Services exist.
+  for (const isService of [false, true]) {
+    const wave = free.filter(({ kind }) => (kind === serviceKind) === isService)
+    await awaitAll(wave.map(({ kind, object }) => context.api.delete(kind, object.metadata)))
+  }
   if (!needsInitBinding(plan)) await removeInitBinding(context.api, plan, 'kafka')
   const user = pods.find((pod) => unwanted.some((one) => isUsedBy(pod, one)))
   return user && { message: `Pod ${user.metadata.name} is being removed.` }

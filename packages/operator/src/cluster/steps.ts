@@ -1,7 +1,7 @@
 import type { CertificatePlan } from '../certificates/certificate-plan.ts'
 import { applyComponents } from '../component/apply-components.ts'
 import { ofKind, objectRefOf } from '../component/inventory.ts'
-import { claimKind, configMapKind, serviceKind } from '../kube/kinds.ts'
+import { claimKind, configMapKind, routeKind, serviceKind } from '../kube/kinds.ts'
 import type { PersistentVolumeClaim } from '../kube/objects.ts'
 import { accessOf } from '../model/access.ts'
 import { addressesOf } from '../model/addresses.ts'
@@ -9,6 +9,7 @@ import { claimsOf } from '../model/claims.ts'
 import { nodeConfigMapsOf } from '../model/node-config.ts'
 import type { ClusterPlan, DesiredObject } from '../model/plan.ts'
 import { podSetsOf } from '../model/pod-sets.ts'
+import { routesOf } from '../model/routes.ts'
 import { servicesOf } from '../model/services.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { annotation } from '../resources/labels.ts'
@@ -30,6 +31,7 @@ import { resizeClaims } from './resize-claims.ts'
 import { removeCrossNamespaceRbac } from './cross-namespace-rbac.ts'
 import { warnOfDeletedClaims } from './rolling/claim-loss.ts'
 import { brokersDiscardingLostVolumes } from './rolling/lost-volumes.ts'
+import { warnOfUnacceptedRoutes } from './routes.ts'
 import { reconcileNodes } from './reconcile-nodes.ts'
 import { removeStrimziComponents } from './takeover.ts'
 import { unregisterBrokers } from './unregister-brokers.ts'
@@ -48,14 +50,19 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
   findings.warnings.push(...plan.warnings)
   const claims = await step('claim sizes', () => resizeClaims(pass, claimsOf(plan)))
   const baseObjects = step('plan', () => buildBaseObjects(plan, claims))
-  const refs = [...listPlannedObjects(plan), ...baseObjects.map(objectRefOf)]
+  const wantedRoutes = routesOf(plan)
+  const refs = [...listPlannedObjects(plan), ...[...baseObjects, ...wantedRoutes].map(objectRefOf)]
   await step('names', () => inventory.rejectForeignObjects(refs))
   const clusterId = await step('cluster id', () => ensureClusterId(pass, plan))
   findings.plan = plan
 
   const applied = await step('access, claims, services', () => inventory.applyAll(baseObjects))
-  const found = step('addresses', () => addressesOf(plan, ofKind(serviceKind, applied)))
-  if (!found.ok) return { message: found.failure }
+  const routes = await step('routes', () => inventory.applyAll(wantedRoutes))
+  const found = step('addresses', () =>
+    addressesOf(plan, ofKind(serviceKind, applied), ofKind(routeKind, routes)),
+  )
+  if (!found.ok) return { message: found.failure, isPolled: routes.length > 0 }
+  warnOfUnacceptedRoutes(pass, routes)
   const addresses = found.value
   await step('takeover', () => removeStrimziComponents(pass, plan))
   const certificates = await step('certificates', () => applyCertificates(pass, plan, addresses))

@@ -9,6 +9,7 @@ import { operatorTlsOf } from '../certificates/operator-tls.ts'
 import { identityOf, parseCertificates } from '../certificates/pem.ts'
 import { secretKind } from '../kube/kinds.ts'
 import { secretText } from '../kube/secret-data.ts'
+import { LEFT_OUT } from '../model/left-out-listeners.ts'
 import { bootstrapServiceName, caCertSecretName, componentSecretName } from '../model/names.ts'
 import type { ClusterPlan, NodePlan } from '../model/plan.ts'
 import { rememberedVoters } from '../model/remembered-pools.ts'
@@ -50,13 +51,9 @@ export async function checkTakeover(
   )
 }
 
-function checkSpec({ listeners, spec }: ClusterPlan): void {
-  const lost = spec.kafka.listeners.find(({ name }) => !listeners.some((it) => it.name === name))
-  if (lost !== undefined) {
-    throw blocked(
-      `Samsa does not support listener ${lost.name} of type ${lost.type}. Move its clients to another listener, and remove it.`,
-    )
-  }
+function checkSpec({ spec, warnings }: ClusterPlan): void {
+  const lost = warnings.find(({ reason }) => reason === LEFT_OUT)
+  if (lost !== undefined) throw blocked(lost.message)
   if ('tieredStorage' in spec.kafka) {
     throw blocked(
       'Samsa cannot read records in tiered storage. Disable it for all topics, and remove spec.kafka.tieredStorage.',

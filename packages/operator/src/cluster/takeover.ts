@@ -27,6 +27,7 @@ import { awaitAll } from '../runtime/await-all.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 import { generatedCaSecretNames } from './needed-names.ts'
 import { clusterKinds, clusterOwner } from './observe.ts'
+import { listRoutes } from './routes.ts'
 import { checkTakeover } from './takeover-checks.ts'
 
 /** Matches the Kubernetes field manager names that Strimzi's operator uses. */
@@ -42,10 +43,19 @@ export async function takeOver(pass: ClusterPass): Promise<void> {
   const { name, namespace = '' } = kafka.metadata
   const owner = clusterOwner({ name, namespace })
   const labels = { [label.cluster]: name, [label.kind]: owner.kind }
-  const all = await listObjects(api, clusterKinds, namespace, labels)
+  const listed = await listObjects(api, clusterKinds, namespace, labels)
+  const { routes, unavailableTypes } = await listRoutes(api, kafka, labels, listed)
+  const all = [...listed, ...routes]
   const podSets = ofKind(podSetKind, all).filter((set) => isPartOf(owner, 'kafka', set))
   const { settings } = options
-  const plan = planCluster({ kafka, pools, podSets, occupiedBrokers: new Set(), settings })
+  const plan = planCluster({
+    kafka,
+    pools,
+    podSets,
+    occupiedBrokers: new Set(),
+    settings,
+    unavailableTypes,
+  })
   await checkTakeover(pass, plan, podSets)
 
   const binding = needsInitBinding(plan)

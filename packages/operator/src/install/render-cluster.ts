@@ -7,6 +7,7 @@ import { nodeConfigMapsOf } from '../model/node-config.ts'
 import { planCluster } from '../model/plan-cluster.ts'
 import type { ClusterFacts } from '../model/plan.ts'
 import { podSetsOf } from '../model/pod-sets.ts'
+import { routesOf } from '../model/routes.ts'
 import { servicesOf } from '../model/services.ts'
 import type { ModelSettings } from '../model/settings.ts'
 import type { Kafka } from '../resources/kafka.ts'
@@ -38,6 +39,7 @@ export function renderCluster(
     ...accessOf(plan).map(({ object }) => object),
     ...claimsOf(plan),
     ...services,
+    ...routesOf(plan).map(({ object }) => object),
     ...emptySecretsOf(plan),
     ...nodeConfigMapsOf(plan, facts),
     ...podSetsOf(plan, facts),

@@ -6,6 +6,7 @@ import {
   deploymentKind,
   disruptionBudgetKind,
   eventKind,
+  ingressKind,
   type Kind,
   kubeNodeKind,
   leaseKind,
@@ -13,10 +14,12 @@ import {
   podKind,
   roleBindingKind,
   roleKind,
+  routeKind,
   secretKind,
   serviceAccountKind,
   serviceKind,
   storageClassKind,
+  tlsRouteKind,
 } from '../kube/kinds.ts'
 import type { Fields, ObjectName } from '../kube/objects.ts'
 import { INIT_ROLE } from '../model/names.ts'
@@ -73,6 +76,9 @@ function namespacedRules(): Fields[] {
     ...rules(manage, [podSetKind, podKind, serviceKind, configMapKind, claimKind]),
     ...rules(manage, [deploymentKind, networkPolicyKind, disruptionBudgetKind]),
     ...rules(manage, [serviceAccountKind, roleKind, roleBindingKind]),
+    ...rules(manage, [ingressKind, routeKind, tlsRouteKind]),
+    // OpenShift requires these to set and to change a Route's host.
+    ...rules(['create', 'update'], [routeKind], '/custom-host'),
     ...rules(['create'], [eventKind]),
   ]
 }

@@ -6,6 +6,7 @@ import type {
   KubeLease,
   PersistentVolumeClaim,
   Pod,
+  Route,
   Secret,
   Service,
   StorageClass,
@@ -66,6 +67,14 @@ export const networkPolicyKind: Kind = defineKind(
   'networking.k8s.io',
   'NetworkPolicy',
   'networkpolicies',
+)
+export const ingressKind: Kind<Route> = defineKind('networking.k8s.io', 'Ingress', 'ingresses')
+export const routeKind: Kind<Route> = defineKind('route.openshift.io', 'Route', 'routes')
+export const tlsRouteKind: Kind<Route> = defineKind(
+  'gateway.networking.k8s.io',
+  'TLSRoute',
+  'tlsroutes',
+  { versions: ['v1', 'v1alpha3', 'v1alpha2'] },
 )
 export const disruptionBudgetKind: Kind = defineKind(
   'policy',

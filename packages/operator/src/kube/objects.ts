@@ -100,6 +100,18 @@ export interface Service extends KubeObject {
   }
 }
 
+/** An OpenShift Route, an Ingress or a TLSRoute. Each has one of the status fields. */
+export interface Route extends KubeObject {
+  readonly spec: Fields & { readonly host?: string | undefined }
+  readonly status?: Service['status'] & {
+    readonly ingress?: readonly {
+      readonly host?: string
+      readonly conditions?: readonly Condition[]
+    }[]
+    readonly parents?: readonly { readonly conditions?: readonly Condition[] }[]
+  }
+}
+
 export interface Secret extends KubeObject {
   readonly type?: string
   /** The Secret's values, base64-encoded. */

@@ -1,8 +1,9 @@
 import { failure, type Result, success } from '@samsa/base'
-import type { Service } from '../kube/objects.ts'
+import type { Route, Service } from '../kube/objects.ts'
 import type { KafkaListener } from '../resources/kafka.ts'
 import { hasBootstrapService, overrideOf } from './broker-services.ts'
 import {
+  bootstrapRouteName,
   bootstrapServiceName,
   brokerServiceName,
   forNode,
@@ -11,16 +12,19 @@ import {
 } from './names.ts'
 import type { BrokerAddress, ClusterPlan, ListenerAddresses, NodePlan } from './plan.ts'
 import { portOfTemplate } from './port-template.ts'
+import { brokerHostOf, ROUTE_PORT, routeKinds } from './routes.ts'
 
 type Addresses = ReadonlyMap<string, ListenerAddresses>
 
-/** Looks up the load balancer address or node port that Kubernetes allocated to a Service, by its name. */
+/** Looks up what Kubernetes allocated to a Service or an OpenShift Route, by its name. */
 interface Allocations {
   readonly balancerOf: (service: string) => string
   readonly nodePortOf: (service: string) => number | string
+  readonly routeHostOf: (route: string) => string
 }
 
 const NAMED_SERVICES_MAX = 10
+const ROUTE_HOST = 'host of the Route'
 
 /**
  * Returns each listener's addresses, keyed by listener name. Fails with a message if Kubernetes has not allocated
@@ -29,14 +33,17 @@ const NAMED_SERVICES_MAX = 10
 export function addressesOf(
   plan: ClusterPlan,
   services: readonly Service[],
+  routes: readonly Route[] = [],
 ): Result<Addresses, string> {
-  const { addresses, missing } = addressesSoFar(plan, services)
+  const { addresses, missing } = addressesSoFar(plan, services, routes)
   if (missing.length === 0) return success(addresses)
   const named = missing.slice(0, NAMED_SERVICES_MAX)
   const more = missing.length > named.length ? ` and ${missing.length - named.length} more` : ''
+  const advice = missing.every((what) => what.includes(ROUTE_HOST))
+    ? "check that OpenShift's router is running, or set the hosts in the listener's configuration."
+    : 'check the events of these Services. If the cluster has no load balancer provider, use the listener type nodeport.'
   return failure(
-    `Waiting for Kubernetes to allocate ${named.join(', ')}${more}. If this persists, check the events of ` +
-      'these Services. If the cluster has no load balancer provider, use the listener type nodeport.',
+    `Waiting for Kubernetes to allocate ${named.join(', ')}${more}. If this persists, ${advice}`,
   )
 }
 
@@ -47,6 +54,7 @@ export function addressesOf(
 export function addressesSoFar(
   plan: ClusterPlan,
   services: readonly Service[],
+  routes: readonly Route[] = [],
 ): { readonly addresses: Addresses; readonly missing: readonly string[] } {
   const byName = new Map(services.map((service) => [service.metadata.name, service]))
   const missing: string[] = []
@@ -61,6 +69,11 @@ export function addressesSoFar(
     },
     nodePortOf: (name) =>
       byName.get(name)?.spec.ports[0]?.nodePort || placeholder(`node port of ${name}`),
+    routeHostOf(name) {
+      const route = routes.find(({ metadata }) => metadata.name === name)
+      const admitted = route?.status?.ingress?.[0]?.host
+      return admitted || route?.spec.host || placeholder(`${ROUTE_HOST} ${name}`)
+    },
   }
   const brokers = plan.nodes.filter(({ isBroker }) => isBroker)
   const entries = plan.listeners.map((listener): [string, ListenerAddresses] => [
@@ -81,7 +94,7 @@ export function addressesSoFar(
 function bootstrapOf(
   plan: ClusterPlan,
   listener: KafkaListener,
-  { balancerOf, nodePortOf }: Allocations,
+  { balancerOf, nodePortOf, routeHostOf }: Allocations,
 ): Omit<ListenerAddresses, 'brokers'> {
   const { name, namespace, settings } = plan
   const { port, type } = listener
@@ -90,6 +103,11 @@ function bootstrapOf(
   if (type === 'nodeport') return { bootstrap: [], bootstrapNodePort: nodePortOf(service) }
   if (type === 'loadbalancer') {
     return { bootstrap: hasBootstrapService(listener) ? [{ host: balancerOf(service), port }] : [] }
+  }
+  if (routeKinds.has(type)) {
+    const given = listener.configuration?.bootstrap?.host
+    const host = given || routeHostOf(bootstrapRouteName(name, listener))
+    return { bootstrap: [{ host, port: ROUTE_PORT }] }
   }
   const host = `${service}.${namespace}.svc`
   return {
@@ -102,13 +120,17 @@ function usualAddressOf(
   plan: ClusterPlan,
   listener: KafkaListener,
   node: NodePlan,
-  { balancerOf, nodePortOf }: Allocations,
+  { balancerOf, nodePortOf, routeHostOf }: Allocations,
 ): BrokerAddress {
   const { name, namespace } = plan
   const { port, type } = listener
   const service = brokerServiceName(name, listener, node)
   if (type === 'nodeport') return { host: undefined, port: nodePortOf(service) }
   if (type === 'loadbalancer') return { host: balancerOf(service), port }
+  if (routeKinds.has(type)) {
+    const routeHost = brokerHostOf(listener, node) ?? routeHostOf(service)
+    return { host: routeHost, port: ROUTE_PORT, routeHost }
+  }
   const host =
     type === 'internal' ? podHost(name, namespace, node.podName) : `${service}.${namespace}.svc`
   return { host: host + domainOf(plan, listener), port }

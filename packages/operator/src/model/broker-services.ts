@@ -3,13 +3,13 @@ import { serviceKind, typeOf } from '../kube/kinds.ts'
 import type { Fields, Labels, ObjectMeta, Service } from '../kube/objects.ts'
 import type { BrokerOverride, KafkaListener, ServiceOverride } from '../resources/kafka.ts'
 import { label } from '../resources/labels.ts'
+import type { MetadataTemplate } from '../resources/shared.ts'
 import { metadataOf, poolMetadataOf, selectorLabels } from './metadata.ts'
 import { brokerServiceName, forNode, listenerBootstrapName } from './names.ts'
 import type { ClusterPlan, NodePlan } from './plan.ts'
 import { listenerPort, servicePort } from './ports.ts'
 
 const SERVICE_TYPES: Partial<Record<KafkaListener['type'], string>> = {
-  'cluster-ip': 'ClusterIP',
   loadbalancer: 'LoadBalancer',
   nodeport: 'NodePort',
 }
@@ -39,25 +39,36 @@ function bootstrapService(plan: ClusterPlan, listener: KafkaListener): Service {
   return serviceOf(listener, metadata, selector, override)
 }
 
-function brokerService(plan: ClusterPlan, listener: KafkaListener, node: NodePlan): Service {
+/** Builds the metadata of a broker's Service or route, from the pool's template with the given name. */
+export function brokerMetadataOf(
+  plan: ClusterPlan,
+  listener: KafkaListener,
+  node: NodePlan,
+  template: string,
+  defaults?: MetadataTemplate,
+): ObjectMeta {
   const { perBrokerAnnotationsTemplate, perBrokerLabelsTemplate } = listener.configuration ?? {}
   const filled = (values: Labels = {}): Labels =>
     Object.fromEntries(Object.entries(values).map(([key, value]) => [key, forNode(value, node)]))
-  const override = overrideOf(listener, node)
-  const metadata = poolMetadataOf(
+  return poolMetadataOf(
     plan,
     node.pool,
     brokerServiceName(plan.name, listener, node),
-    node.pool.spec.template?.['perPodService']?.metadata,
+    defaults,
+    node.pool.spec.template?.[template]?.metadata,
     { labels: filled(perBrokerLabelsTemplate), annotations: filled(perBrokerAnnotationsTemplate) },
-    override,
+    overrideOf(listener, node),
   )
+}
+
+function brokerService(plan: ClusterPlan, listener: KafkaListener, node: NodePlan): Service {
+  const metadata = brokerMetadataOf(plan, listener, node, 'perPodService')
   const selector = {
     ...selectorLabels(plan, 'kafka'),
     [label.poolName]: node.pool.name,
     'statefulset.kubernetes.io/pod-name': node.podName,
   }
-  return serviceOf(listener, metadata, selector, override)
+  return serviceOf(listener, metadata, selector, overrideOf(listener, node))
 }
 
 /**
@@ -81,7 +92,7 @@ function serviceOf(
     ...typeOf(serviceKind),
     metadata: { ...metadata, finalizers: options.finalizers },
     spec: {
-      type: SERVICE_TYPES[type]!,
+      type: SERVICE_TYPES[type] ?? 'ClusterIP',
       selector,
       ports: [{ ...servicePort(listenerPort(listener)), nodePort }],
       externalIPs,

@@ -4,15 +4,21 @@ import { advertisedOf } from './addresses.ts'
 import { brokerServiceName, listenerBootstrapName } from './names.ts'
 import type { ClusterPlan, Warn } from './plan.ts'
 import { PORT_MAX } from './ports.ts'
+import { brokerHostOf, routeKinds } from './routes.ts'
 
 const SERVICE_NAME_LENGTH_MAX = 63
+const DNS_NAME =
+  /^(?![\d.]+$)(?=.{1,253}$)[a-z\d]([a-z\d-]*[a-z\d])?(\.[a-z\d]([a-z\d-]*[a-z\d])?)*$/
 
 /** Runs the listener checks that depend on the brokers or on other listeners. */
 export function checkListenerAddresses(plan: ClusterPlan, warn: Warn): void {
   for (const listener of plan.listeners) {
     warnOfUnknownBrokers(plan, listener, warn)
     const fault =
-      nameFaultOf(plan, listener) ?? portFaultOf(plan, listener) ?? nodePortFaultOf(plan, listener)
+      nameFaultOf(plan, listener) ??
+      portFaultOf(plan, listener) ??
+      nodePortFaultOf(plan, listener) ??
+      routeFaultOf(plan, listener, warn)
     if (fault === undefined) continue
     throw new InvalidResourceError(`Listener ${listener.name} in spec.kafka.listeners ${fault}.`)
   }
@@ -55,6 +61,39 @@ function portFaultOf({ nodes }: ClusterPlan, listener: KafkaListener): string | 
       ? 'has an invalid advertisedPortTemplate: use integers and {nodeId} with +, - and *, such as 9000 + {nodeId}'
       : `advertises port ${port} for broker ${node.id}: use a port from 1 to ${PORT_MAX}`
   }
+  return undefined
+}
+
+function routeFaultOf(
+  { nodes }: ClusterPlan,
+  listener: KafkaListener,
+  warn: Warn,
+): string | undefined {
+  const { configuration: { bootstrap, parentRefs = [] } = {}, name, type } = listener
+  if (!routeKinds.has(type)) return undefined
+  const brokers = nodes.filter(({ isBroker }) => isBroker)
+  if (type === 'tlsroute' && parentRefs.length === 0) {
+    return 'needs configuration.parentRefs for type tlsroute: name the Gateway there'
+  }
+  // Only OpenShift generates hosts.
+  if (type !== 'route') {
+    if (!bootstrap?.host) return `needs configuration.bootstrap.host for type ${type}`
+    const bare = brokers.find((node) => brokerHostOf(listener, node) === undefined)
+    if (bare !== undefined) {
+      return `needs a host for broker ${bare.id} as long as that broker runs: set configuration.hostTemplate, or host in configuration.brokers`
+    }
+  }
+  const hosts = [bootstrap?.host, ...brokers.map((node) => brokerHostOf(listener, node))].flatMap(
+    (host) => host || [],
+  )
+  const invalid = hosts.find((host) => !DNS_NAME.test(host))
+  if (invalid !== undefined) return `has the invalid host "${invalid}": use a lowercase DNS name`
+  const shared = hosts.find((host, at) => hosts.indexOf(host) !== at)
+  if (shared === undefined) return undefined
+  warn({
+    reason: 'DuplicateHost',
+    message: `Listener ${name} uses the host ${shared} twice, so a proxy cannot tell the brokers apart. Give the bootstrap address and each broker their own host.`,
+  })
   return undefined
 }
 

@@ -40,7 +40,6 @@ import {
 import { hasPlaceholder } from './user-config.ts'
 
 const noZooKeeper = warned('Samsa does not use ZooKeeper')
-const noRoutes = warned('routes and ingresses are not supported yet')
 const noJmx = warned('JMX is not supported: metrics are on the port tcp-prometheus')
 
 function container(name: string): FieldSupport<ClusterPlan> {
@@ -80,10 +79,9 @@ const authentication = section({
   ),
 })
 
-const serviceOverrides: FieldSupportMap = {
-  ...all('nodePort loadBalancerIP annotations labels externalIPs'),
-  host: noRoutes,
-}
+const serviceOverrides: FieldSupportMap = all(
+  'host nodePort loadBalancerIP annotations labels externalIPs',
+)
 
 const supportedListener = section({
   ...all('name port type tls networkPolicyPeers'),
@@ -97,13 +95,12 @@ const supportedListener = section({
     ...all(`class externalTrafficPolicy loadBalancerSourceRanges ipFamilyPolicy ipFamilies createBootstrapService
       finalizers useServiceDnsDomain maxConnections maxConnectionCreationRate preferredNodePortAddressType
       publishNotReadyAddresses perBrokerAnnotationsTemplate perBrokerLabelsTemplate advertisedHostTemplate
-      advertisedPortTemplate allocateLoadBalancerNodePorts`),
-    ...all('hostTemplate parentRefs', noRoutes),
+      advertisedPortTemplate allocateLoadBalancerNodePorts hostTemplate parentRefs`),
   }),
 })
 
 /**
- * Do not check the fields of a listener whose type is unsupported, because there is already a warning about the
+ * Do not check the fields of a listener that is left out, because there is already a warning about the
  * whole listener.
  */
 const listener = unless<ClusterPlan>(({ value, plan }) => {
@@ -160,7 +157,7 @@ const poolTemplates: FieldSupportMap<ClusterPlan> = {
   pod: section({ ...podFields, templatedVolumes: honoured }),
   kafkaContainer: container('kafka'),
   initContainer: container('kafka-init'),
-  ...all('perPodRoute perPodIngress', noRoutes),
+  ...all('perPodRoute perPodIngress', object),
 }
 
 /**
@@ -194,7 +191,7 @@ const kafka = section({
     ...all('bootstrapService brokersService', service),
     ...all('externalBootstrapService clusterCaCert serviceAccount clusterRoleBinding', object),
     podDisruptionBudget: budget,
-    ...all('externalBootstrapRoute externalBootstrapIngress', noRoutes),
+    ...all('externalBootstrapRoute externalBootstrapIngress', object),
     jmxSecret: noJmx,
     statefulset: warned('pods belong to a StrimziPodSet: use podSet'),
   }),

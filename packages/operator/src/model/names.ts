@@ -35,17 +35,22 @@ export function listenerBootstrapName(cluster: string, listener: ListenerName): 
   return `${cluster}-kafka-${listener.name}-bootstrap`
 }
 
-/**
- * The name of a per-broker Service. The listener `external` on port 9094 keeps Strimzi's legacy names, without the
- * listener name.
- */
+/** The listener `external` on port 9094 keeps Strimzi's legacy names, without the listener name. */
+const infixOf = ({ name, port }: ListenerName): string =>
+  name === 'external' && port === 9094 ? '' : `-${name}`
+
+/** The name of a listener's bootstrap Route, Ingress or TLSRoute. */
+export function bootstrapRouteName(cluster: string, listener: ListenerName): string {
+  return `${cluster}-kafka${infixOf(listener)}-bootstrap`
+}
+
+/** The name of a per-broker Service, and of its Route, Ingress or TLSRoute. */
 export function brokerServiceName(
   cluster: string,
-  { name, port }: ListenerName,
+  listener: ListenerName,
   node: { readonly id: number; readonly pool: { readonly name: string } },
 ): string {
-  const infix = name === 'external' && port === 9094 ? '' : `-${name}`
-  return `${podSetName(cluster, node.pool.name)}${infix}-${node.id}`
+  return `${podSetName(cluster, node.pool.name)}${infixOf(listener)}-${node.id}`
 }
 
 /** The ClusterRole that allows reading Kubernetes Nodes. */

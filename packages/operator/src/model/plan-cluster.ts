@@ -7,6 +7,7 @@ import { checkQuorum, checkReplication } from './check-nodes.ts'
 import { entitiesOf } from '../services/entity-containers.ts'
 import { checkFields } from './ignored-fields.ts'
 import { checkImages } from './images.ts'
+import { type LeftOut, planWithUsableListeners } from './left-out-listeners.ts'
 import { podName } from './names.ts'
 import { planListeners } from './plan-listeners.ts'
 import { planPools } from './plan-pools.ts'
@@ -18,6 +19,10 @@ import { planMetadataVersion } from './versions.ts'
 
 /** Plans the nodes and listeners of a cluster. Throws `InvalidResourceError`. */
 export function planCluster(input: ClusterInput): ClusterPlan {
+  return planWithUsableListeners(input, (leftOut) => planWithout(input, leftOut))
+}
+
+function planWithout(input: ClusterInput, leftOut: LeftOut): ClusterPlan {
   const { kafka, podSets, records, settings, isQuorumFixed = false } = input
   const { name, namespace = 'default' } = kafka.metadata
   const { spec } = kafka
@@ -43,7 +48,7 @@ export function planCluster(input: ClusterInput): ClusterPlan {
       .flatMap(({ brokerIds }) => brokerIds)
       .filter((id) => !nodes.some((node) => node.id === id && node.isBroker))
       .sort((one, other) => one - other),
-    listeners: planListeners(spec.kafka.listeners, warn),
+    listeners: planListeners(spec.kafka.listeners, leftOut, warn),
     metadataVersion: planMetadataVersion(spec.kafka, warn),
     warnings,
   }

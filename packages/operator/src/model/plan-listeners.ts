@@ -1,13 +1,13 @@
 import type { KafkaListener } from '../resources/kafka.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { customFaultOf, OAUTH_ADVICE } from './custom-authentication.ts'
+import { LEFT_OUT, type LeftOut } from './left-out-listeners.ts'
 import { ports } from './names.ts'
 import type { Warn } from './plan.ts'
 import { controlPlanePort, httpPort, listenerPort, PORT_MAX, replicationPort } from './ports.ts'
 
 type Type = KafkaListener['type']
 
-const SUPPORTED_TYPES: readonly Type[] = ['internal', 'nodeport', 'loadbalancer', 'cluster-ip']
 const ROUTED: readonly Type[] = ['route', 'tlsroute', 'ingress']
 const EXTERNAL: readonly Type[] = ['nodeport', 'loadbalancer', 'cluster-ip', ...ROUTED]
 const PORT_MIN = 9092
@@ -41,30 +41,31 @@ const TYPES_OF_OPTIONS: Readonly<Record<string, readonly Type[]>> = {
   parentRefs: ['tlsroute'],
 }
 
-/** Validates the listeners and returns those of a supported type. */
+/** Validates the listeners and returns those that are not left out. */
 export function planListeners(
   given: readonly KafkaListener[] | undefined,
+  leftOut: LeftOut,
   warn: Warn,
 ): KafkaListener[] {
   if (given === undefined || given.length === 0) {
     throw new InvalidResourceError('spec.kafka.listeners is empty. Add a listener.')
   }
   for (const listener of given) {
+    const message = leftOut.get(listener.name)
+    if (message !== undefined) {
+      warn({ reason: LEFT_OUT, message })
+      continue
+    }
     const fault =
       identityFaultOf(listener, given) ??
       securityFaultOf(listener) ??
       optionFaultOf(listener) ??
-      (SUPPORTED_TYPES.includes(listener.type) ? customFaultOf(listener, warn) : undefined)
+      customFaultOf(listener, warn)
     if (fault !== undefined) {
       throw new InvalidResourceError(`Listener ${listener.name} in spec.kafka.listeners ${fault}.`)
     }
-    if (SUPPORTED_TYPES.includes(listener.type)) continue
-    warn({
-      reason: 'UnsupportedListener',
-      message: `Listener ${listener.name} is ignored because its type ${listener.type} is not supported. Use one of ${SUPPORTED_TYPES.join(', ')}.`,
-    })
   }
-  return given.filter(({ type }) => SUPPORTED_TYPES.includes(type))
+  return given.filter(({ name }) => !leftOut.has(name))
 }
 
 function identityFaultOf(
@@ -91,7 +92,7 @@ function securityFaultOf({
   type,
 }: KafkaListener): string | undefined {
   const login = authentication?.type
-  if (SUPPORTED_TYPES.includes(type) && login === 'oauth') {
+  if (login === 'oauth') {
     return `has authentication of type oauth, which needs Strimzi's Java classes: ${OAUTH_ADVICE}`
   }
   if (tls) return undefined

@@ -37,8 +37,12 @@ export interface ClusterInput {
   readonly heldVoters?: ReadonlySet<number>
   /** True if the KRaft quorum is or may be static, in which case no controller may be added. */
   readonly isQuorumFixed?: boolean
+  readonly unavailableTypes?: UnavailableTypes
   readonly settings: ModelSettings
 }
+
+/** The listener types whose objects the operator cannot create, each with sentences that say why and what to do. */
+export type UnavailableTypes = ReadonlyMap<KafkaListener['type'], string>
 
 export interface ClusterPlan extends Owner<Kafka> {
   readonly spec: KafkaSpec
@@ -47,7 +51,7 @@ export interface ClusterPlan extends Owner<Kafka> {
   readonly nodes: readonly NodePlan[]
   /** Current brokers that are to be removed or to lose the broker role. */
   readonly leavingBrokers: readonly number[]
-  /** The cluster's listeners. Those of unsupported types are omitted and reported in `warnings`. */
+  /** The cluster's listeners. Those that are left out are reported in `warnings`. */
   readonly listeners: readonly KafkaListener[]
   /** The target `metadata.version`, such as `4.3-IV0`. */
   readonly metadataVersion: string
@@ -95,6 +99,8 @@ export interface BrokerAddress {
   /** The broker's host; undefined if the pod looks up its Kubernetes node's address itself. */
   readonly host: string | undefined
   readonly port: number | string
+  /** The host of the broker's route, which its certificate needs even if it advertises another. */
+  readonly routeHost?: string
 }
 
 export interface ClusterFacts {

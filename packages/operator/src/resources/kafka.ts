@@ -86,6 +86,10 @@ export interface ListenerConfiguration extends Fields {
   readonly useServiceDnsDomain?: boolean
   /** A host name template, which may contain `{nodeId}` and `{nodePodName}`. */
   readonly advertisedHostTemplate?: string
+  /** The same, for the host of each broker's Route, Ingress or TLSRoute. */
+  readonly hostTemplate?: string
+  /** The Gateways that TLSRoutes attach to. */
+  readonly parentRefs?: readonly Fields[]
   /** An arithmetic expression for each broker's advertised port, which may contain `{nodeId}`. */
   readonly advertisedPortTemplate?: string
   readonly perBrokerLabelsTemplate?: Labels

@@ -6,8 +6,10 @@ import {
   deploymentKind,
   podKind,
   roleKind,
+  routeKind,
   secretKind,
   serviceKind,
+  typeOf,
 } from '../../src/kube/kinds.ts'
 import { secretText } from '../../src/kube/secret-data.ts'
 import { kafkaKind, nodePoolKind, podSetKind } from '../../src/resources/kinds.ts'
@@ -137,10 +139,29 @@ test('unsupported feature levels block the takeover, and the status names the co
 const route = { name: 'out', port: 9094, type: 'route', tls: true } as const
 const plain = { name: 'plain', port: 9092, type: 'internal', tls: false } as const
 
+test("a takeover keeps Strimzi's Routes and their hosts", async () => {
+  const story = new Story()
+  await createStrimziCluster(story, kafka({ kafka: { listeners: [plain, route] } }))
+  const { labels, ownerReferences } = story.api.all(serviceKind)[0]!.metadata
+  const { metadata } = await story.api.create(routeKind, {
+    ...typeOf(routeKind),
+    metadata: { ...named('my-dual-out-4'), labels, ownerReferences },
+    spec: { host: 'old.example.com' },
+  })
+  await requestTakeover(story)
+  expect(story.condition()?.type).toBe('Ready')
+  expect((await story.api.get(routeKind, metadata))?.metadata.uid).toBe(metadata.uid)
+  const { data } = (await story.api.get(configMapKind, named('my-dual-4')))!
+  expect(data?.['server.config']).toContain('OUT-9094://old.example.com:443')
+})
+
 test.for<[string, (story: Story) => unknown]>([
   [
-    'listener out of type route',
-    ({ api }) => api.patch(kafkaKind, cluster, { spec: { kafka: { listeners: [plain, route] } } }),
+    'needs configuration.bootstrap.host',
+    ({ api }) =>
+      api.patch(kafkaKind, cluster, {
+        spec: { kafka: { listeners: [plain, { ...route, type: 'ingress' }] } },
+      }),
   ],
   [
     'tiered storage',

@@ -191,7 +191,10 @@ test('a load balancer gets the node ports that its listener names', () => {
 })
 
 test.for([
-  ['type: tlsroute', 'is ignored'],
+  [
+    'type: tlsroute, configuration: {parentRefs: [{name: g}], bootstrap: {host: a}, hostTemplate: a}',
+    'uses the host a twice',
+  ],
   ['type: nodeport, configuration: {brokers: [{broker: 1}]}', 'has an entry for 1, which is not'],
 ])('a listener with %j gives a warning', ([fields, warning]) => {
   const { remarks } = withKafkaFields(`  - {name: out, port: 9094, tls: false, ${fields}}`)

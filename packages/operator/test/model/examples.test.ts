@@ -22,6 +22,8 @@ import { planOf } from '../support/resources.ts'
 
 const reference = process.env['SAMSA_REFERENCE']
 const settings = defaultModelSettings('samsa:test')
+/** The table is also checked against a real API server, which is not OpenShift's. */
+const unavailableTypes = new Map([['route', 'There are no Routes.']] as const)
 /** Maximum total length of the warnings that the operator may report for one example cluster. */
 const WARNINGS_LENGTH_MAX = 1200
 
@@ -32,7 +34,7 @@ function outcomeOf(manifest: Kafka, { name, objects }: Example): string {
       kind === 'KafkaNodePool' && metadata.labels?.[label.cluster] === kafka.metadata.name,
   )
   try {
-    const { warnings } = planOf({ kafka, pools })
+    const { warnings } = planOf({ kafka, pools, unavailableTypes })
     const made = renderCluster(kafka, pools, settings).objects
     const maps = made.filter(
       ({ kind, metadata }) => kind === 'ConfigMap' && metadata.labels?.[label.poolName],
@@ -49,11 +51,14 @@ function outcomeOf(manifest: Kafka, { name, objects }: Example): string {
 }
 
 /**
- * Returns the errors from loading a node's config. Config provider placeholders are replaced, because only the pod
+ * Returns the errors from loading a node's config. Placeholders are replaced, because only the pod or Kubernetes
  * can resolve them.
  */
 function faultsOf({ data }: ConfigMap): string[] {
-  const propertiesText = data![configFiles.server]!.replaceAll(/\$\{[^}]*\}/g, 'given')
+  const propertiesText = data![configFiles.server]!.replaceAll(
+    /\$\{[^}]*\}|<host of [^>]*>/g,
+    'given',
+  )
   const loaded = loadStaticConfig({ propertiesText })
   return loaded.ok ? [] : loaded.failure.map(({ message }) => message)
 }

@@ -95,6 +95,7 @@ const LISTENER = 'Kafka.kafka.listeners.0'
 const claim = { type: 'persistent-claim', size: '1Gi' }
 const jbod = { type: 'jbod', volumes: [1, 0].map((id) => ({ ...claim, id })) }
 const volumes = [{ name: 'mine', emptyDir: {} }]
+const hosts = { bootstrap: { host: 'kafka' }, hostTemplate: 'kafka-{nodeId}' }
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
 /**
@@ -111,6 +112,15 @@ const BESIDE: readonly (readonly [RegExp, Readonly<Record<string, unknown>>])[] 
   [/\.configuration\.|Service\./, { [`${LISTENER}.type`]: 'loadbalancer' }],
   [/\.(nodePort|externalIPs|preferredNodePortAddressType)$/, { [`${LISTENER}.type`]: 'nodeport' }],
   [/\.useServiceDnsDomain$/, { [`${LISTENER}.type`]: 'internal' }],
+  [/\.(host|hostTemplate)$|Route\./, { [`${LISTENER}.type`]: 'route' }],
+  [/Ingress\./, { [`${LISTENER}.type`]: 'ingress', [`${LISTENER}.configuration`]: hosts }],
+  [
+    /\.parentRefs/,
+    {
+      [`${LISTENER}.type`]: 'tlsroute',
+      [`${LISTENER}.configuration`]: { ...hosts, parentRefs: [{ name: 'gateway' }] },
+    },
+  ],
   [/\.brokers\[0\]/, { '$.broker': 0 }],
   [/\.brokers\[0\]\.broker$/, { '$.advertisedPort': 1234 }],
   [/\.(sasl|listenerConfig)$/, { '$.type': 'custom' }],

@@ -198,7 +198,14 @@ test.for<[string, string, Partial<ClusterInput>]>([
   ['KafkaMinInsyncReplicas', 'min.insync.replicas', withKafka({ config: {} })],
   ['KafkaKRaftControllerNodeCount', '2 controllers', withPool({ replicas: 2 })],
   ['KafkaStorage', 'ephemeral', withPool({ replicas: 1, storage: { type: 'ephemeral' } })],
-  ['UnsupportedListener', 'route', withListener({ type: 'route', tls: true })],
+  [
+    'UnsupportedListener',
+    'No Routes',
+    {
+      ...withListener({ type: 'route', tls: true }),
+      unavailableTypes: new Map([['route', 'No Routes.']]),
+    },
+  ],
   ['ForbiddenConfiguration', 'log.dirs', withKafka({ config: { 'log.dirs': '/x' } })],
   ['IgnoredConfiguration', 'no.such.key', withKafka({ config: { 'no.such.key': 1 } })],
   ['IgnoredFields', 'spec.jmxTrans', { kafka: kafkaOf({ jmxTrans: {} }) }],

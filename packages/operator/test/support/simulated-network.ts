@@ -1,13 +1,21 @@
 import type { KubeApi } from '../../src/kube/api.ts'
-import { kubeNodeKind, podKind, serviceKind, typeOf } from '../../src/kube/kinds.ts'
+import {
+  ingressKind,
+  kubeNodeKind,
+  podKind,
+  routeKind,
+  serviceKind,
+  tlsRouteKind,
+  typeOf,
+} from '../../src/kube/kinds.ts'
 import { hasStatus, httpStatus } from '../../src/kube/kube-error.ts'
 import type { Service } from '../../src/kube/objects.ts'
 
 const NODE_PORT_FIRST = 31_000
 
-/** Allocates node ports and load balancer addresses to Services. */
+/** Allocates node ports and load balancer addresses to Services, and accepts routes. */
 export class SimulatedNetwork {
-  /** Names of the Services that get no load balancer address. */
+  /** Names of the Services that get no load balancer address, and of the routes that get no status. */
   readonly withheld: Set<string> = new Set()
   readonly #api: KubeApi
   /**
@@ -26,6 +34,7 @@ export class SimulatedNetwork {
         if (!hasStatus(error, httpStatus.notFound)) throw error
       })
     }
+    await this.#acceptRoutes()
   }
 
   /** Schedules a pod on a Kubernetes Node, creating the Node if needed. */
@@ -40,6 +49,22 @@ export class SimulatedNetwork {
       addresses,
     })
     await this.#api.patch(podKind, pod, { spec: { nodeName: name } })
+  }
+
+  async #acceptRoutes(): Promise<void> {
+    for (const kind of [routeKind, ingressKind, tlsRouteKind]) {
+      for (const route of (await this.#api.list(kind, {})).items) {
+        const { metadata, spec, status } = route
+        if (status !== undefined || this.withheld.has(metadata.name)) continue
+        const host = spec.host ?? `${metadata.name}-${metadata.namespace}.apps.example.com`
+        const statuses: Record<string, object> = {
+          Route: { ingress: [{ host }] },
+          Ingress: { loadBalancer: { ingress: [{ ip: '192.0.2.200' }] } },
+          TLSRoute: { parents: [{ conditions: [{ type: 'Accepted', status: 'True' }] }] },
+        }
+        await this.#api.setStatus(kind, route, statuses[kind.name]!)
+      }
+    }
   }
 
   async #serve(service: Service): Promise<void> {
