@@ -1,4 +1,4 @@
-import type { Address, TopicPartition } from '@samsa/base'
+import type { Address, TopicPartition, Uuid } from '@samsa/base'
 import type { ReplicaLogEnd } from '@samsa/protocol'
 import type { KnownTopic } from '../cluster/cluster-metadata.ts'
 import { Cluster } from '../cluster/cluster.ts'
@@ -121,6 +121,7 @@ import {
   createTopics,
   deleteRecords,
   deleteTopics,
+  deleteTopicsById,
   type MorePartitions,
   type NewTopic,
   type RecordsToDelete,
@@ -223,6 +224,11 @@ export class Admin {
 
   deleteTopics(names: readonly string[]): Promise<Outcomes<void>> {
     return deleteTopics(this.#cluster, names)
+  }
+
+  /** Deletes topics by ID, which spares a newer topic of the same name. Outcomes are in input order. */
+  deleteTopicsById(topicIds: readonly Uuid[]): Promise<readonly Outcome<void>[]> {
+    return deleteTopicsById(this.#cluster, topicIds)
   }
 
   /** Deletes records and returns the partitions' new log start offsets, in input order. */

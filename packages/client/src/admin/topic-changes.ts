@@ -191,6 +191,37 @@ export async function deleteTopics(
   return outcomesByName(names, outcomes)
 }
 
+export function deleteTopicsById(
+  cluster: Cluster,
+  topicIds: readonly Uuid[],
+): Promise<readonly Outcome<void>[]> {
+  const timeoutMs = cluster.settings.operationMsMax
+  return sendToBrokers<Uuid, void>(
+    cluster,
+    {
+      what: 'DeleteTopics',
+      locate: atController(cluster),
+      finalCodes: [ErrorCode.UNKNOWN_TOPIC_ID],
+      send: async (connection, requested) => {
+        const topics = requested.map((topicId) => deleteTopicsRequestTopic({ name: null, topicId }))
+        const { responses } = await connection.send(
+          deleteTopicsApi,
+          connection.versionOf({ ...deleteTopicsApi, versionMin: 6 }),
+          deleteTopicsRequest({ topics, timeoutMs }),
+        )
+        return matchByName(
+          'DeleteTopics',
+          requested,
+          responses,
+          ({ topicId }) => topicId,
+          ({ name }) => void (name !== null && cluster.forget(name)),
+        )
+      },
+    },
+    topicIds,
+  )
+}
+
 /** Selects a partition's records before `beforeOffset` for deletion; -1 means up to the high watermark. */
 export interface RecordsToDelete extends TopicPartition {
   readonly beforeOffset: number
