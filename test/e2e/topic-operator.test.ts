@@ -390,3 +390,51 @@ test('the operator reaches the same final state if it is killed at any call', as
     }
   }
 })
+
+const bidirectional = { importLabels: { 'strimzi.io/cluster': 'c' } }
+const MARKER = '__samsa_topic_operator'
+const specs = () => Object.fromEntries(bench.all().map((it) => [it.metadata.name, it.spec]))
+const setConfigs = (name: string, set: Record<string, string>) =>
+  admin.alterConfigs([{ type: 'topic', name, set }])
+
+test('bidirectional mode copies creations, changes and deletions in both directions', async () => {
+  await admin.createTopics([{ name: 'From_Kafka', partitions: 1 }, { name: '__internal' }])
+  await bench.start(bidirectional)
+  const imported = bench.all()[0]!.metadata.name
+  expect(imported).toMatch(/^from-kafka---[\da-f]{16}$/)
+  await bench.create('own', { config: { 'retention.ms': 1000 } })
+  await admin.createPartitions([{ name: 'From_Kafka', partitions: 3 }])
+  const throttle = { 'leader.replication.throttled.replicas': '*' }
+  await setConfigs('own', { 'retention.ms': '2000', 'segment.ms': '70000', ...throttle })
+  await bench.patch('own', { spec: { config: { 'retention.ms': 3000 } } })
+  await bench.resync()
+  const config = { 'retention.ms': 3000, 'segment.ms': '70000' }
+  expect(specs()).toEqual({
+    [imported]: { topicName: 'From_Kafka', partitions: 3, replicas: 1, config: {} },
+    own: { partitions: 2, replicas: 1, config },
+  })
+  expect((await topic('own')).configs).toEqual({ ...config, 'retention.ms': '3000', ...throttle })
+  expect(bench.api.writes.filter((it) => it.startsWith('create Event'))).toHaveLength(1)
+
+  await admin.deleteTopic('own')
+  await bench.delete(imported)
+  await bench.resync()
+  expect([specs(), await names()]).toEqual([{}, ['__internal', MARKER]])
+})
+
+test('bidirectional mode spares a topic that was created again, and restores lost topics', async () => {
+  await bench.start(bidirectional)
+  await bench.create('a')
+  await bench.kill()
+  await bench.delete('a')
+  await admin.deleteTopic('a')
+  await admin.createTopics([{ name: 'a', partitions: 5 }])
+  const { topicId } = await topic('a')
+  await bench.start(bidirectional)
+  await bench.resync()
+  expect(bench.get('a')).toMatchObject({ spec: { partitions: 5 }, status: { topicId } })
+
+  await admin.deleteTopics(await names())
+  await bench.resync()
+  expect((await topic('a')).partitions).toBe(5)
+})

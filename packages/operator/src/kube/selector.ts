@@ -20,3 +20,10 @@ export function selects(selector: string, labels: Labels = {}): boolean {
     return isMet !== (not === '!' || equality === '!=' || membership === 'notin')
   })
 }
+
+/** Returns labels that match a selector, or undefined if its `key=value` terms are not enough for that. */
+export function labelsFor(selector: string): Labels | undefined {
+  const terms = selector.matchAll(/(?:^|,)\s*([\w./-]+)\s*==?\s*([\w.-]*)/g)
+  const labels = Object.fromEntries(terms.map(([, key, value]) => [key!, value!]))
+  return selects(selector, labels) ? labels : undefined
+}

@@ -78,6 +78,10 @@ export const annotation = {
   featureLevels: 'samsa/feature-levels',
   /** Annotation that the user sets on a resource such as a `Kafka`, to let the operator take it over from Strimzi. */
   takeOver: 'samsa/take-over',
+  /** Annotation that the user sets on a `Kafka`, to run its Topic Operator in bidirectional mode. */
+  bidirectionalTopics: 'samsa/bidirectional-topics',
+  /** Annotation on a KafkaTopic in bidirectional mode, as JSON: the topic as the operator last saw it. */
+  syncedTopic: 'samsa/synced-topic',
   /** Annotation on a PVC, as JSON: the cluster and the nodes that the volume belongs to. */
   claimRecord: 'samsa/claim-record',
   /** Annotation that the user sets on a pod, to restart it and discard its lost log directories. */

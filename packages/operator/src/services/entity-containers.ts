@@ -41,6 +41,10 @@ export function entitiesOf({ spec, namespace }: ClusterPlan): Entity[] {
   })
 }
 
+export function hasBidirectionalTopics({ resource }: ClusterPlan): boolean {
+  return resource.metadata.annotations?.[annotation.bidirectionalTopics]?.toLowerCase() === 'true'
+}
+
 const certificatesName = ({ is }: Entity): string => `e${is[0]}o-certs`
 
 export function entityVolumesOf(plan: ClusterPlan): Named[] {
@@ -79,6 +83,7 @@ export function entityContainerOf(
     SAMSA_TLS_CERTIFICATE_FILE: `${certificates.mountPath}/entity-operator.crt`,
     SAMSA_TLS_KEY_FILE: `${certificates.mountPath}/entity-operator.key`,
     STRIMZI_CRUISE_CONTROL_ENABLED: is === 'topic' && plan.spec.cruiseControl ? 'true' : undefined,
+    SAMSA_BIDIRECTIONAL_TOPICS: is === 'topic' && hasBidirectionalTopics(plan) ? 'true' : undefined,
     ...(is === 'user' ? userVariablesOf(plan, annotations) : {}),
   }
   const parts = {

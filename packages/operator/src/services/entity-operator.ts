@@ -1,5 +1,5 @@
 import type { Component, Grant } from '../component/component.ts'
-import { type Kind, secretKind } from '../kube/kinds.ts'
+import { eventKind, type Kind, secretKind } from '../kube/kinds.ts'
 import type { Fields } from '../kube/objects.ts'
 import {
   caCertSecretName,
@@ -9,7 +9,13 @@ import {
 } from '../model/names.ts'
 import type { ClusterFacts, ClusterPlan } from '../model/plan.ts'
 import { topicKind, userKind } from '../resources/kinds.ts'
-import { entitiesOf, type Entity, entityContainerOf, entityVolumesOf } from './entity-containers.ts'
+import {
+  entitiesOf,
+  type Entity,
+  entityContainerOf,
+  entityVolumesOf,
+  hasBidirectionalTopics,
+} from './entity-containers.ts'
 
 /** Returns undefined if the `Kafka` enables neither the Topic Operator nor the User Operator. */
 export function planEntityOperator(plan: ClusterPlan, facts: ClusterFacts): Component | undefined {
@@ -45,7 +51,8 @@ function grantsOf(plan: ClusterPlan, { is, namespace }: Entity): Grant[] {
   const status = rule(is === 'topic' ? topicKind : userKind, ['get', 'patch', 'update'], '/status')
   if (is === 'topic') {
     const topics = rule(topicKind, [...read, 'create', 'patch', 'update', 'delete'])
-    return [{ ...names, namespace, rules: [topics, status] }]
+    const events = hasBidirectionalTopics(plan) ? [rule(eventKind, ['create'])] : []
+    return [{ ...names, namespace, rules: [topics, status, ...events] }]
   }
   const secrets = rule(secretKind, [...read, 'create', 'patch', 'delete'])
   const watched = { ...names, namespace, rules: [rule(userKind, read), status, secrets] }

@@ -1,5 +1,11 @@
-import { failure, type Logger, success } from '@samsa/base'
-import { ClientError, type Outcome, type Outcomes, RejectedError } from '@samsa/client'
+import { failure, type Logger, success, uuid } from '@samsa/base'
+import {
+  ClientError,
+  type CreatedTopic,
+  type Outcome,
+  type Outcomes,
+  RejectedError,
+} from '@samsa/client'
 import type { KafkaTopic } from '../resources/topic.ts'
 import type { AdminOf } from '../runtime/context.ts'
 import { claimedName } from './claims.ts'
@@ -15,12 +21,26 @@ export type TopicAdmin = AdminOf<
   | 'createPartitions'
   | 'alterConfigs'
   | 'deleteTopics'
+  | 'deleteTopicsById'
 > &
   ReplicaAdmin
 
 /** Reconciliation results by topic name. */
 export type TopicResults = ReadonlyMap<string, TopicResult>
 
+export interface Observation {
+  readonly markerId: string
+  /** Has no entry for a topic on whose existence the controller and the queried broker disagree. */
+  readonly topics: Outcomes<LiveTopic | 'absent'>
+}
+
+/**
+ * An empty topic whose ID identifies a cluster's data in bidirectional mode. The cluster ID cannot do that, because
+ * the Cluster Operator formats empty volumes with the ID that the cluster had before.
+ */
+export const MARKER_TOPIC = '__samsa_topic_operator'
+
+const TOPIC_ID = /^[\w-]{22}$/
 const DONE: TopicResult = { problems: [], shouldRetry: false }
 
 /** Applies a batch of topic changes to Kafka, with one request for each kind of change. */
@@ -54,18 +74,88 @@ export class KafkaTopics {
     return results
   }
 
+  /** Deletes topics, given their IDs by name. A topic without an ID is left alone. */
+  async deleteById(ids: ReadonlyMap<string, string | undefined>): Promise<TopicResults> {
+    const names = [...ids.keys()].filter((name) => TOPIC_ID.test(ids.get(name) ?? ''))
+    const outcomes = await this.#requestInOrder(names, () =>
+      this.#admin.deleteTopicsById(names.map((name) => uuid(ids.get(name)!))),
+    )
+    const results = new Map([...ids.keys()].map((name) => [name, DONE]))
+    for (const [name, outcome] of outcomes) {
+      if (outcome.ok) this.#logger.log('info', 'deleted a topic', { topic: name })
+      else if (!isKafkaError(outcome.failure, 'UNKNOWN_TOPIC_ID'))
+        results.set(name, resultOfError(outcome.failure))
+    }
+    return results
+  }
+
+  async list(): Promise<string[]> {
+    return namesOf(await this.#admin.listTopics())
+  }
+
+  /**
+   * Describes topics for bidirectional mode. Only the controller's word makes a topic absent, and it is also asked
+   * about the `doubted` topics that a broker describes.
+   */
+  async observe(
+    names: readonly string[],
+    doubted: ReadonlySet<string>,
+  ): Promise<Outcome<Observation>> {
+    const before = await this.#markerId()
+    if (!before.ok) return before
+    const described = await this.describe(names)
+    const isUnknown = (outcome: Outcome<unknown>): boolean =>
+      !outcome.ok && isKafkaError(outcome.failure, UNKNOWN_TOPIC)
+    const asked = names.filter((name) => doubted.has(name) || isUnknown(described.get(name)!))
+    // Brokers answer all reads themselves. This request reaches the controller, and is invalid for any topic that
+    // exists.
+    const probes = asked.map((name) => ({ name, partitions: 1 }))
+    const answers = await this.#request(asked, () =>
+      this.#admin.createPartitions(probes, { validateOnly: true }),
+    )
+    const topics = new Map<string, Outcome<LiveTopic | 'absent'>>()
+    for (const [name, live] of described) {
+      const answer = answers.get(name) ?? success(undefined)
+      if (isUnknown(answer)) topics.set(name, success('absent'))
+      else if (!answer.ok && !isKafkaError(answer.failure, 'INVALID_PARTITIONS'))
+        topics.set(name, answer)
+      else if (!isUnknown(live)) topics.set(name, live)
+    }
+    // If the cluster lost its data between the two reads of the marker, nothing that was read in between counts.
+    const after = await this.#markerId()
+    if (!after.ok) return after
+    return success({
+      markerId: after.value,
+      topics: before.value === after.value ? topics : new Map(),
+    })
+  }
+
+  async #markerId(): Promise<Outcome<string>> {
+    const name = MARKER_TOPIC
+    const ask = async (request: () => Promise<Outcomes<{ readonly topicId: string }>>) =>
+      (await this.#request([name], request)).get(name)!
+    let marker = await ask(() => this.#admin.describeTopics([name]))
+    if (!marker.ok && isKafkaError(marker.failure, UNKNOWN_TOPIC))
+      marker = await ask(() => this.#admin.createTopics([{ name, partitions: 1 }]))
+    if (marker.ok) return success(marker.value.topicId)
+    if (!(marker.failure instanceof RejectedError)) return marker
+    const { errorCode, reason } = marker.failure
+    const message = `Bidirectional mode must describe and create topic ${name}: ${reason}`
+    return failure(new RejectedError('Metadata', errorCode, message))
+  }
+
   /**
    * Creates or alters topics to match their KafkaTopics. For a new KafkaTopic, CreateTopics is tried first, because
    * the controller's response is authoritative and a broker may still describe a topic that was just deleted.
    */
   async converge(owners: readonly KafkaTopic[]): Promise<TopicResults> {
     const results = new Map<string, TopicResult>()
-    const created = await this.#create(owners.filter((one) => one.status?.topicId === undefined))
+    const created = await this.create(owners.filter((one) => one.status?.topicId === undefined))
     const toDescribe = owners.map(claimedName).filter((name) => {
       const outcome = created.get(name)
       return outcome === undefined || (!outcome.ok && outcome.failure instanceof RejectedError)
     })
-    const described = await this.#describe(toDescribe)
+    const described = await this.describe(toDescribe)
     const [lost, present]: [KafkaTopic[], [KafkaTopic, LiveTopic][]] = [[], []]
     for (const owner of owners) {
       const name = claimedName(owner)
@@ -76,21 +166,21 @@ export class KafkaTopics {
       else if (isKafkaError(outcome.failure, UNKNOWN_TOPIC)) lost.push(owner)
       else results.set(name, resultOfError(outcome.failure))
     }
-    for (const [name, outcome] of [...created, ...(await this.#create(lost))]) {
+    for (const [name, outcome] of [...created, ...(await this.create(lost))]) {
       results.set(
         name,
         outcome.ok ? { ...DONE, topicId: outcome.value.topicId } : resultOfError(outcome.failure),
       )
     }
-    return new Map([...results, ...(await this.#alter(present))])
+    return new Map([...results, ...(await this.alter(present))])
   }
 
-  #create(owners: readonly KafkaTopic[]): Promise<Outcomes<{ readonly topicId: string }>> {
+  create(owners: readonly KafkaTopic[]): Promise<Outcomes<CreatedTopic>> {
     const topics = owners.map((owner) => newTopicOf(owner, this.#alterable))
     return this.#request(namesOf(topics), () => this.#admin.createTopics(topics))
   }
 
-  async #describe(names: readonly string[]): Promise<Outcomes<LiveTopic>> {
+  async describe(names: readonly string[]): Promise<Outcomes<LiveTopic>> {
     const topics = await this.#request(names, () => this.#admin.describeTopics(names))
     const known = names.filter((name) => topics.get(name)?.ok)
     const queries = known.map((name) => ({ type: 'topic', name }) as const)
@@ -113,7 +203,7 @@ export class KafkaTopics {
     return new Map(names.map((name) => [name, liveOf(name)]))
   }
 
-  async #alter(present: readonly (readonly [KafkaTopic, LiveTopic])[]): Promise<TopicResults> {
+  async alter(present: readonly (readonly [KafkaTopic, LiveTopic])[]): Promise<TopicResults> {
     const plans = present.map(([owner, live]) => ({
       name: claimedName(owner),
       topicId: live.topicId,

@@ -32,7 +32,7 @@ export interface TopicChanges {
   readonly problems: readonly TopicProblem[]
 }
 
-const isAlterable = (alterable: AlterableConfigs, key: string): boolean =>
+export const isAlterable = (alterable: AlterableConfigs, key: string): boolean =>
   alterable === 'all' || alterable.includes(key)
 
 function alterableEntries({ spec }: KafkaTopic, alterable: AlterableConfigs): [string, unknown][] {

@@ -1,20 +1,19 @@
+import type { Labels } from '../kube/objects.ts'
 import { topicKind } from '../resources/kinds.ts'
-import type { OperatorContext } from '../runtime/context.ts'
-import { type TopicClaim, claimedName, claimsOn, isDeleted } from './claims.ts'
-import type { KafkaTopics, TopicResults } from './kafka-topics.ts'
-import { type AlterableConfigs, specProblem, warningsOf } from './plan-topic.ts'
-import type { TopicResources } from './topic-resources.ts'
+import { annotation } from '../resources/labels.ts'
+import { type TopicClaim, claimedName, claimsOn } from './claims.ts'
+import type { TopicResults } from './kafka-topics.ts'
+import { specProblem, warningsOf } from './plan-topic.ts'
+import { hasRecord, ownRecordOf } from './sync-record.ts'
+import { deleteRecorded, importTopics, syncOwners, type SyncWork } from './sync-topics.ts'
 import { bystanderStatus, ownerStatus, type TopicResult } from './topic-status.ts'
 import { TopicWrites } from './topic-writes.ts'
 
 /** State shared by all reconciliations of one Topic Operator. */
-export interface TopicWork {
-  readonly context: OperatorContext
-  readonly namespace: string
+export interface TopicWork extends SyncWork {
   readonly usesFinalizers: boolean
-  readonly alterableConfigs: AlterableConfigs
-  readonly kafka: KafkaTopics
-  readonly resources: TopicResources
+  /** Set in bidirectional mode: the labels of the KafkaTopics that the operator creates. */
+  readonly importLabels: Labels | undefined
   /**
    * Topics that still have to be deleted because their KafkaTopics were deleted. Used only if finalizers are
    * disabled, and kept only in memory.
@@ -42,39 +41,58 @@ export async function reconcileTopics(
   const claims = topics.flatMap((topic) =>
     claimsOn(topic, resources.claiming(topic), usesFinalizers),
   )
+  const unclaimed = topics.filter((topic) => resources.claiming(topic).length === 0)
   const results = new Map(await deleteAbandoned(work, abandoned))
 
   // Add finalizers before calling Kafka, so that no topic is created that could outlive its KafkaTopic.
-  await writes.forEach(claims, async ({ resource, role }) => {
-    if (!usesFinalizers || role.is === 'leaver') await writes.setFinalizer(resource, false)
-    else if (role.is === 'owner') await writes.setFinalizer(resource, true)
-  })
+  await writes.forEach(claims, (claim) => prepare(work, writes, claim))
   const due = claims.filter(({ topic }) => !writes.failedTopics.has(topic) && !results.has(topic))
   const owners = due.filter(({ role }) => role.is === 'owner')
   const deleters = due.filter(({ role }) => role.is === 'deleter')
   for (const entry of await deleteOwned(work, deleters)) results.set(...entry)
-  for (const entry of await converge(work, owners)) results.set(...entry)
+  for (const entry of await converge(work, writes, owners)) results.set(...entry)
 
-  await writes.forEach(claims, (claim) => {
-    const { topic, resource, role } = claim
+  await writes.forEach(claims, ({ topic, role, resource: cached }) => {
+    const resource = writes.latest(cached)
+    const claim = { topic, resource, role }
     if (role.is !== 'owner' && role.is !== 'deleter')
       return writes.setStatus(resource, bystanderStatus(claim))
     const result = results.get(topic)!
-    if (isDeleted(resource) && isDone(result)) return writes.setFinalizer(resource, false)
+    if (role.is === 'deleter' && isDone(result)) return writes.setFinalizer(resource, false)
     return writes.setStatus(
       resource,
       ownerStatus(claim, result, warningsOf(resource, alterableConfigs)),
     )
   })
+  const notImported = work.importLabels && (await importTopics(work, work.importLabels, unclaimed))
   const topicsWhere = (holds: (result: TopicResult) => boolean): Set<string> =>
     new Set([
       ...writes.failedTopics,
+      ...(notImported ?? []),
       ...results.keys().filter((topic) => holds(results.get(topic)!)),
     ])
   return {
-    open: topicsWhere(({ shouldRetry }) => shouldRetry),
+    open: topicsWhere(({ shouldRetry, isUnrecorded = false }) => shouldRetry || isUnrecorded),
     failed: topicsWhere(({ problems }) => problems.length > 0),
   }
+}
+
+/** Sets a KafkaTopic's finalizer, and removes a record of bidirectional mode that would become outdated. */
+async function prepare(
+  { usesFinalizers, importLabels }: TopicWork,
+  writes: TopicWrites,
+  { resource, role }: TopicClaim,
+): Promise<void> {
+  const isRecorded = importLabels !== undefined && role.is !== 'rival' && role.is !== 'unmanaged'
+  if (!isRecorded && role.is !== 'leaver' && hasRecord(resource)) {
+    const { resourceVersion } = resource.metadata
+    const annotations = { [annotation.syncedTopic]: null }
+    await writes.patch(resource, { metadata: { resourceVersion, annotations } })
+  }
+  const latest = writes.latest(resource)
+  if (!usesFinalizers || role.is === 'leaver') await writes.setFinalizer(latest, false)
+  else if (role.is === 'owner' && ownRecordOf(latest)?.isGone !== true)
+    await writes.setFinalizer(latest, true)
 }
 
 function isDone({ problems, shouldRetry }: TopicResult): boolean {
@@ -118,18 +136,31 @@ async function deleteOwned(
       ({ resource, role }) => role.is === 'deleter' && resource.metadata.uid === metadata.uid,
     ),
   )
-  const results = await work.kafka.delete(confirmed.map(({ topic }) => topic))
+  const results = await (work.importLabels === undefined
+    ? work.kafka.delete(confirmed.map(({ topic }) => topic))
+    : deleteRecorded(
+        work,
+        confirmed.map(({ resource }) => resource),
+      ))
   return new Map(
     deleters.map(({ topic }) => [topic, results.get(topic) ?? { problems: [], shouldRetry: true }]),
   )
 }
 
-async function converge(work: TopicWork, owners: readonly TopicClaim[]): Promise<TopicResults> {
+async function converge(
+  work: TopicWork,
+  writes: TopicWrites,
+  owners: readonly TopicClaim[],
+): Promise<TopicResults> {
   const rejected = new Map<string, TopicResult>()
   for (const { topic, resource } of owners) {
     const problem = specProblem(resource, work.alterableConfigs)
     if (problem !== undefined) rejected.set(topic, { problems: [problem], shouldRetry: false })
   }
-  const sound = owners.filter(({ topic }) => !rejected.has(topic)).map(({ resource }) => resource)
-  return new Map([...rejected, ...(await work.kafka.converge(sound))])
+  const sound = owners.filter(({ topic }) => !rejected.has(topic))
+  if (sound.length === 0) return rejected
+  const results = await (work.importLabels === undefined
+    ? work.kafka.converge(sound.map(({ resource }) => resource))
+    : syncOwners(work, writes, sound))
+  return new Map([...rejected, ...results])
 }

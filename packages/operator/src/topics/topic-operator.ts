@@ -1,4 +1,5 @@
 import type { Timer } from '@samsa/base'
+import type { Labels } from '../kube/objects.ts'
 import { topicKind } from '../resources/kinds.ts'
 import type { KafkaTopic } from '../resources/topic.ts'
 import { BATCHING, BatchQueue } from '../runtime/batch-queue.ts'
@@ -6,7 +7,9 @@ import type { ResourceController, OperatorContext } from '../runtime/context.ts'
 import { Informer } from '../runtime/informer.ts'
 import { countResources, measured } from '../runtime/metrics.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
+import { messageOf } from '../runtime/message-of.ts'
 import { claimedName, takesTopic } from './claims.ts'
+import { isImported } from './import-topic.ts'
 import { KafkaTopics, type TopicAdmin } from './kafka-topics.ts'
 import type { AlterableConfigs } from './plan-topic.ts'
 import { reconcileTopics, type TopicWork } from './reconcile-topics.ts'
@@ -21,25 +24,38 @@ export interface TopicOperatorOptions {
   readonly labels: string | undefined
   /** The admin client. The caller closes it, which also aborts requests that `stop` would wait for. */
   readonly admin: TopicAdmin
-  /** Interval at which every topic is compared with its resource, reverting changes made directly in Kafka. */
+  /** Interval at which every topic is compared with its resource, to find changes made directly in Kafka. */
   readonly resyncMs: number
   /** Whether to use finalizers. Without them, a topic is kept if its resource is deleted while the operator is down. */
   readonly usesFinalizers: boolean
   readonly alterableConfigs: AlterableConfigs
   /** Whether a change of `spec.replicas` reassigns the topic's partitions, instead of being rejected. */
   readonly changesReplicas?: boolean
+  /**
+   * Turns on bidirectional mode, which needs finalizers. The KafkaTopics that the operator creates get these labels,
+   * which must match the selector.
+   */
+  readonly importLabels?: Labels | undefined
 }
 
-/** Starts the Topic Operator, which syncs one way from KafkaTopics to Kafka. Its queue is keyed by topic name. */
+/** The queue's key for listing the topics in Kafka. No topic can have this name. */
+const LISTING = '*'
+
+/** Starts the Topic Operator. Its queue is keyed by topic name. */
 export function startTopicOperator(
   context: OperatorContext,
   options: TopicOperatorOptions,
 ): ResourceController {
-  const { namespace, labels = '', usesFinalizers, alterableConfigs } = options
-  const queue = new BatchQueue({
+  const { namespace, labels = '', usesFinalizers, alterableConfigs, importLabels } = options
+  const queue: BatchQueue = new BatchQueue({
     ...context,
     ...BATCHING,
-    reconcile: (topics) => measuredBatch(work, topics),
+    reconcile: async (keys) => {
+      const isListing = importLabels !== undefined && keys.includes(LISTING)
+      const topics = keys.filter((key) => !isListing || key !== LISTING)
+      const open = [...(await measuredBatch(work, topics))]
+      return isListing && !(await queueUnclaimed(work, queue)) ? [...open, LISTING] : open
+    },
   })
   const resources = new TopicResources(labels, usesFinalizers, (topic) => queue.add(topic))
   const replicas = options.changesReplicas
@@ -53,6 +69,7 @@ export function startTopicOperator(
     alterableConfigs,
     kafka,
     resources,
+    importLabels,
     abandoned: new Set(),
   }
   countResources(context, topicKind.name, () => resources.count)
@@ -75,9 +92,14 @@ export function startTopicOperator(
     },
   })
 
+  const listLater = (): void => {
+    if (importLabels !== undefined) void informer.synced.then(() => queue.add(LISTING))
+  }
+  listLater()
   const resyncLater = (): Timer =>
     context.clock.setTimer(options.resyncMs, () => {
       for (const topic of resources.topics()) queue.add(topic)
+      listLater()
       resync = resyncLater()
     })
   let resync = resyncLater()
@@ -89,6 +111,21 @@ export function startTopicOperator(
       resync.cancel()
       return queue.stop()
     },
+  }
+}
+
+/** Queues the topics in Kafka that have no KafkaTopic. Returns false if Kafka cannot list them. */
+async function queueUnclaimed(
+  { context, kafka, resources }: TopicWork,
+  queue: BatchQueue,
+): Promise<boolean> {
+  try {
+    for (const topic of await kafka.list())
+      if (isImported(topic) && resources.claiming(topic).length === 0) queue.add(topic)
+    return true
+  } catch (error) {
+    context.logger.log('warn', 'cannot list topics', { reason: messageOf(error) })
+    return false
   }
 }
 

@@ -18,6 +18,8 @@ export interface TopicResult {
    */
   readonly shouldRetry: boolean
   readonly replicasChange?: ReplicasChange | undefined
+  /** In bidirectional mode: the topic was changed, and must be read again to record the result. */
+  readonly isUnrecorded?: boolean
 }
 
 function unready(reason: string, message: string): Condition {

@@ -1,5 +1,5 @@
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
-import { keyOf } from '../kube/objects.ts'
+import { type Fields, keyOf } from '../kube/objects.ts'
 import { topicKind } from '../resources/kinds.ts'
 import type { KafkaTopic } from '../resources/topic.ts'
 import type { OperatorContext } from '../runtime/context.ts'
@@ -14,6 +14,7 @@ export class TopicWrites {
   readonly failedTopics: Set<string> = new Set()
   readonly #context: OperatorContext
   readonly #onWritten: (resource: KafkaTopic) => void
+  readonly #patched = new Map<string, KafkaTopic>()
 
   constructor(context: OperatorContext, onWritten: (resource: KafkaTopic) => void) {
     this.#context = context
@@ -41,8 +42,18 @@ export class TopicWrites {
     const finalizers = isWanted
       ? [...present, FINALIZER]
       : present.filter((one) => one !== FINALIZER)
-    const patch = { metadata: { resourceVersion, finalizers } }
-    this.#onWritten(await this.#context.api.patch(topicKind, resource.metadata, patch))
+    await this.patch(resource, { metadata: { resourceVersion, finalizers } })
+  }
+
+  async patch({ metadata }: KafkaTopic, patch: Fields): Promise<void> {
+    const patched = await this.#context.api.patch(topicKind, metadata, patch)
+    this.#patched.set(metadata.name, patched)
+    this.#onWritten(patched)
+  }
+
+  /** Returns a KafkaTopic with the patches of this batch. */
+  latest(resource: KafkaTopic): KafkaTopic {
+    return this.#patched.get(resource.metadata.name) ?? resource
   }
 
   async setStatus(resource: KafkaTopic, status: TopicStatus | undefined): Promise<void> {
