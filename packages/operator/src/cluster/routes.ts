@@ -83,12 +83,12 @@ export function warnOfUnacceptedRoutes(
 function problemOf({ kind, object }: DesiredObject): string | undefined {
   const { ingress = [], loadBalancer, parents = [] } = (object as Route).status ?? {}
   if (kind === ingressKind) return loadBalancer?.ingress?.length ? undefined : 'has no address'
-  const verdicts = (kind === routeKind ? ingress : parents).map(({ conditions }) =>
+  const rejections = (kind === routeKind ? ingress : parents).map(({ conditions }) =>
     conditions?.find((condition) => isRejection(condition)),
   )
-  if (verdicts.length === 0) return `has no ${kind === tlsRouteKind ? 'Gateway' : 'router'}`
-  if (verdicts.includes(undefined)) return undefined
-  return `was rejected (${verdicts[0]!.reason ?? 'no reason given'})`
+  if (rejections.length === 0) return `has no ${kind === tlsRouteKind ? 'Gateway' : 'router'}`
+  if (rejections.includes(undefined)) return undefined
+  return `was rejected (${rejections[0]!.reason ?? 'no reason given'})`
 }
 
 function isRejection({ status, type }: Condition): boolean {

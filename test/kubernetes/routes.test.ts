@@ -1,0 +1,183 @@
+/** Tests listeners behind a proxy against a real API server. The operator runs in this process, with its own roles. */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { assert, createMetrics, type Net, silentLogger, type TlsSettings } from '@samsa/base'
+import { createNodeDoors } from '@samsa/base/node'
+import { Admin } from '@samsa/client'
+import { manifestsText } from '@samsa/operator/install'
+import { openKubeApi } from '@samsa/operator/node'
+import {
+  kafkaKind,
+  kafkaOf,
+  MortalOperator,
+  poolOf,
+  reportedOutcomes,
+  SimulatedKafka,
+  supplyVolumes,
+} from '@samsa/operator/test-support'
+import { expect, onTestFinished, test } from 'vitest'
+import { CheckedLoad } from './support/checked-load.ts'
+import { hasHaproxy, startLoopbackIngress } from './support/loopback-ingress.ts'
+import { namespaceTools, POLL } from './support/namespace-tools.ts'
+import { useCluster } from './support/use-cluster.ts'
+
+const cluster = useCluster({ nodes: 'simulated' })
+const reference = process.env['SAMSA_REFERENCE']
+const hosts = { bootstrap: { host: 'kafka.example.com' }, hostTemplate: 'b{nodeId}.example.com' }
+
+/** Writes a kubeconfig with a token of the operator's service account. */
+async function operatorKubeconfig(namespace: string): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'samsa-routes-'))
+  onTestFinished(() => rm(folder, { recursive: true }))
+  const token = await cluster().kubectl([
+    'create',
+    'token',
+    'samsa-cluster-operator',
+    '-n',
+    namespace,
+  ])
+  const text = await cluster().kubectl(['config', 'view', '--flatten', '--output', 'json'])
+  const config = JSON.parse(text) as { users: { name: string }[] }
+  const users = config.users.map(({ name }) => ({ name, user: { token } }))
+  await writeFile(join(folder, 'kubeconfig'), JSON.stringify({ ...config, users }))
+  return join(folder, 'kubeconfig')
+}
+
+async function startOperator() {
+  const namespace = await cluster().newNamespace('routes')
+  await cluster().install('--namespace', namespace)
+  const { api, close } = await openKubeApi({ kubeconfig: cluster().kubeconfig })
+  const own = await openKubeApi({ kubeconfig: await operatorKubeconfig(namespace) })
+  const { clock, random } = createNodeDoors()
+  const operator = new MortalOperator(
+    { api: own.api, clock, random, logger: silentLogger, metrics: createMetrics() },
+    namespace,
+    new SimulatedKafka(api, clock).connect,
+  )
+  onTestFinished(async () => {
+    await operator.stop()
+    own.close()
+    close()
+  })
+  const outcome = async (): Promise<string | undefined> => {
+    await supplyVolumes(api, namespace)
+    return (await reportedOutcomes(api, namespace)).get('my-cluster')
+  }
+  const status = async () => (await api.get(kafkaKind, { name: 'my-cluster', namespace }))!.status!
+  return { ...namespaceTools(cluster, () => namespace), namespace, outcome, status }
+}
+
+test('clients reach every broker through a TLS-passthrough proxy that is configured from the Ingresses', async ({
+  skip,
+}) => {
+  skip(!hasHaproxy(), 'haproxy is not installed')
+  const { apply, namespace, outcome, status } = await startOperator()
+  const listener = { name: 'external', port: 9094, type: 'ingress', tls: true } as const
+  const resources = [
+    poolOf('dual', {}, { namespace }),
+    kafkaOf(
+      { kafka: { listeners: [{ ...listener, configuration: hosts }] } },
+      { namespace, uid: undefined },
+    ),
+  ]
+  await apply(manifestsText(resources))
+  await expect.poll(outcome, POLL).toBe('made: ListenerNotRouted')
+  const proxy = { host: '127.0.0.1', port: await startLoopbackIngress(cluster(), namespace) }
+
+  const [{ addresses, certificates } = {}] = (await status()).listeners!
+  const tls: TlsSettings = {
+    identity: undefined,
+    trusted: certificates!,
+    versions: ['TLSv1.3'],
+    cipherSuites: [],
+    clientAuth: 'none',
+    checksHostName: true,
+  }
+  const doors = createNodeDoors()
+  const reached = new Set<string>()
+  // Stand in for DNS records that point at the proxy.
+  const net: Net = {
+    listen: (...args) => doors.net.listen(...args),
+    connect({ host, port }, settings) {
+      assert(settings !== undefined, 'the client uses TLS')
+      reached.add(`${host}:${port}`)
+      return doors.net.connect(proxy, { ...settings, serverName: host })
+    },
+  }
+  const options = {
+    ...doors,
+    net,
+    bootstrap: addresses!,
+    clientId: 'test',
+    security: { tls: () => tls },
+  }
+  const admin = new Admin(options)
+  onTestFinished(() => admin.close())
+  await admin.createTopic({ name: 'orders', assignment: [[0], [1], [2]] })
+  const load = new CheckedLoad(options, 'orders', 3)
+  await load.progress()
+  const { errors, figures } = await load.finish()
+  expect(errors).toEqual([])
+  expect(figures.keptRecords).toBeGreaterThanOrEqual(6)
+  expect([...reached].sort()).toEqual(
+    ['b0', 'b1', 'b2', 'kafka'].map((name) => `${name}.example.com:443`),
+  )
+})
+
+test("Routes and TLSRoutes are left out until their CRDs exist, and then pass those CRDs' validation", async ({
+  skip,
+}) => {
+  skip(reference === undefined, 'SAMSA_REFERENCE is not set')
+  const { apply, kubectl, namespace, outcome, status } = await startOperator()
+  const listeners = [
+    { name: 'plain', port: 9092, type: 'internal', tls: false },
+    { name: 'external1', port: 9094, type: 'route', tls: true },
+  ] as const
+  const kafka = kafkaOf({ kafka: { listeners } }, { namespace, uid: undefined })
+  await apply(manifestsText([poolOf('dual', { replicas: 1 }, { namespace }), kafka]))
+  await expect.poll(outcome, POLL).toMatch(/^made.*UnsupportedListener/)
+  expect(JSON.stringify(await status())).toContain('does not serve routes.route.openshift.io')
+
+  await kubectl('apply --server-side --filename', join(reference!, 'routes'))
+  await kubectl('wait --for condition=Established --filename', join(reference!, 'routes'))
+  const configuration = { ...hosts, parentRefs: [{ name: 'gateway' }] }
+  const value = { name: 'gateway', port: 9095, type: 'tlsroute', tls: true, configuration }
+  const added = [{ op: 'add', path: '/spec/kafka/listeners/-', value }]
+  await kubectl('patch kafka my-cluster --type json --patch', JSON.stringify(added))
+  await expect.poll(outcome, POLL).toContain('allocate the host of the Route')
+
+  // Play the router and the Gateway.
+  for (const object of (await kubectl('get routes,tlsroutes --output name')).split('\n')) {
+    const accepted = { type: 'Accepted', status: 'True', reason: 'Accepted', message: '' }
+    const conditions = [{ ...accepted, lastTransitionTime: '2026-01-01T00:00:00Z' }]
+    const parent = { parentRef: { name: 'gateway' }, controllerName: 'example.com/it', conditions }
+    const given = object.startsWith('route')
+      ? { ingress: [{ host: `${object.split('/')[1]}.apps.example.com` }] }
+      : { parents: [parent] }
+    const patch = JSON.stringify({ status: given })
+    await kubectl(`patch ${object} --subresource status --type merge --patch`, patch)
+  }
+  await expect.poll(outcome, POLL).toMatch(/^made(?!.*Listener)/)
+  expect((await status()).listeners!.slice(1).map((it) => it.bootstrapServers)).toEqual([
+    'my-cluster-kafka-external1-bootstrap.apps.example.com:443',
+    'kafka.example.com:443',
+  ])
+  // The API server silently drops fields that a CRD does not know.
+  const specOf = async (object: string): Promise<unknown> =>
+    JSON.parse(await kubectl(`get ${object} --output jsonpath={.spec}`))
+  expect(await specOf('route/my-cluster-kafka-external1-bootstrap')).toMatchObject({
+    to: { kind: 'Service', name: 'my-cluster-kafka-external1-bootstrap' },
+    port: { targetPort: 9094 },
+    tls: { termination: 'passthrough' },
+  })
+  expect(await specOf('tlsroute/my-cluster-kafka-gateway-bootstrap')).toMatchObject({
+    parentRefs: [{ name: 'gateway' }],
+    hostnames: ['kafka.example.com'],
+    rules: [{ backendRefs: [{ name: 'my-cluster-kafka-gateway-bootstrap', port: 9095 }] }],
+  })
+
+  const removed = [2, 1].map((at) => ({ op: 'remove', path: `/spec/kafka/listeners/${at}` }))
+  await kubectl('patch kafka my-cluster --type json --patch', JSON.stringify(removed))
+  await expect.poll(() => kubectl('get routes,tlsroutes --output name'), POLL).toBe('')
+})
