@@ -2,7 +2,9 @@
  * Tests deleted namespaces and PVCs on a real API server. The operator runs in this process, with a simulated
  * Kafka.
  */
-import { writeFile } from 'node:fs/promises'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { createMetrics, silentLogger } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { openKubeApi } from '@samsa/operator/node'
@@ -161,4 +163,32 @@ test('a deleted PVC causes a Warning condition and an Event, and the documented 
   await expect.poll(volumeOf, POLL).toBe(volume)
   await awaitReady(1)
   expect(await conditions()).not.toContain('PvcDeleted')
+})
+
+test('the documented backup restores a deleted cluster with its ID, CAs and volume', async () => {
+  const namespace = await cluster().newNamespace('restored')
+  const { api, awaitReady } = await createCluster(namespace)
+  const directory = await mkdtemp(join(tmpdir(), 'samsa-backup-'))
+  onTestFinished(() => rm(directory, { recursive: true }))
+  const run = (marker: string, ...variables: string[]) =>
+    runDocumentedCommands('backup.md', marker, namespace, `BACKUP=${directory}`, ...variables)
+  const kubectl = (line: string) => cluster().kubectl(['-n', namespace, ...line.split(' ')])
+  const identity = async () => ({
+    clusterId: (await api.get(kafkaKind, { name: 'shop', namespace }))?.status?.clusterId,
+    keys: await kubectl('get secret shop-cluster-ca shop-clients-ca -o jsonpath={..data}'),
+    volume: await kubectl('get pvc data-shop-a-0 -o jsonpath={.spec.volumeName}'),
+  })
+  const before = await identity()
+  await run('save()')
+  await run('ReclaimPolicy')
+
+  await run('delete kafka shop')
+  await expect.poll(() => kubectl('get secrets -o name'), POLL).toBe('')
+  await run('delete pvc')
+  await kubectl(`wait pv ${before.volume} --for jsonpath={.status.phase}=Released`)
+
+  await run('claimRef')
+  await run('create -f')
+  await awaitReady(1)
+  expect(await identity()).toEqual(before)
 })

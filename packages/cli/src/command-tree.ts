@@ -374,6 +374,12 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/operator-install.ts')).operatorInstallCommand,
   },
   {
+    words: ['operator', 'chart'],
+    summary: 'write a Helm chart that installs the Kubernetes operator',
+    script: 'operator',
+    load: async () => (await import('./commands/operator-chart.ts')).operatorChartCommand,
+  },
+  {
     words: ['operator', 'render'],
     summary: 'print the Kubernetes objects for Strimzi manifests, offline',
     script: 'operator',

@@ -1,5 +1,5 @@
 import { definitionKind, type Kind, typeOf } from '../kube/kinds.ts'
-import type { Fields, KubeObject } from '../kube/objects.ts'
+import type { Fields, KubeObject, Labels } from '../kube/objects.ts'
 import {
   bridgeKind,
   connectKind,
@@ -75,6 +75,13 @@ export function definitionNameOf({ plural, group }: Kind): string {
   return `${plural}.${group}`
 }
 
+/** Annotations that stop Helm, Argo CD and Flux from deleting an object. */
+export const keepAnnotations: Labels = {
+  'helm.sh/resource-policy': 'keep',
+  'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+  'kustomize.toolkit.fluxcd.io/prune': 'disabled',
+}
+
 /** Builds the CustomResourceDefinition object. */
 export function definitionObjectOf(definition: CrdDefinition, storedVersion = 'v1'): KubeObject {
   const { kind, names, versions, subresources, columns, schema } = definition
@@ -83,6 +90,8 @@ export function definitionObjectOf(definition: CrdDefinition, storedVersion = 'v
     metadata: {
       name: definitionNameOf(kind),
       labels: { app: 'strimzi', 'strimzi.io/crd-install': 'true', [label.managed]: 'true' },
+      // Deleting a CRD deletes every resource of its kind, and with them the clusters.
+      annotations: keepAnnotations,
     },
     spec: {
       group: kind.group,

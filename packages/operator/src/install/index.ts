@@ -1,4 +1,5 @@
 export { applyInstallation } from './apply-installation.ts'
+export { chartOf } from './chart.ts'
 export { OPERATOR_NAME } from './install-settings.ts'
 export { installationOf } from './installation.ts'
 export { manifestsText } from './manifests-text.ts'

@@ -14,13 +14,13 @@ export function operatorDeploymentOf(settings: InstallSettings): DesiredObject {
     selector: { matchLabels: labels },
     template: {
       metadata: { labels: { ...labels, [label.managed]: 'true' } },
-      spec: { serviceAccountName: OPERATOR_NAME, containers: [containerOf(settings)] },
+      spec: { serviceAccountName: OPERATOR_NAME, containers: [operatorContainerOf(settings)] },
     },
   }
   return installed(deploymentKind, { name: OPERATOR_NAME, namespace: settings.namespace }, { spec })
 }
 
-function containerOf(settings: InstallSettings): Container {
+export function operatorContainerOf(settings: InstallSettings): Container {
   const probe = (path: string): Fields => ({ httpGet: { path, port: 'http' }, timeoutSeconds: 5 })
   return {
     name: OPERATOR_NAME,

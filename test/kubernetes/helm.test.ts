@@ -1,0 +1,240 @@
+/** Tests the Helm chart with the `helm` on the PATH and a real API server. The operator itself does not run. */
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { installationOf, readManifests } from '@samsa/operator/install'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { image } from './support/kube-cluster.ts'
+import { runProgram, runSamsa } from './support/run-program.ts'
+import { useCluster } from './support/use-cluster.ts'
+
+const helmVersion = await runProgram('helm', ['version', '--short']).catch(() => undefined)
+const force = helmVersion?.startsWith('v3') === true ? [] : ['--force-conflicts']
+const reference = process.env['SAMSA_REFERENCE']
+const DEFINITIONS = 'strimzi.io/crd-install=true'
+const SECRET_BYTES_MAX = 1024 * 1024
+let directory: string
+let chart: string
+
+type Manifest = ReturnType<typeof readManifests>[number]
+
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'samsa-helm-'))
+  chart = join(directory, 'chart')
+  await runSamsa(['operator', 'chart', chart, '--image', image])
+})
+afterAll(() => rm(directory, { recursive: true }))
+beforeEach(({ skip }) => skip(helmVersion === undefined, 'helm is not installed'))
+
+async function template(values: object, from = chart): Promise<Manifest[]> {
+  const args = ['template', 'samsa', from, '--namespace', 'ops', '--values', '-']
+  return readManifests(await runProgram('helm', args, JSON.stringify(values)), 'helm')
+}
+
+function templateWithoutCrds(values: object, from = chart): Promise<Manifest[]> {
+  return template({ crds: { install: false }, ...values }, from)
+}
+
+function idOf({ kind, metadata }: Manifest): string {
+  return `${kind} ${metadata.namespace ?? ''}/${metadata.name}`
+}
+
+function byId(objects: readonly Manifest[]): Record<string, Manifest> {
+  return Object.fromEntries(objects.map((one) => [idOf(one), one]))
+}
+
+describe('helm template', () => {
+  test.for([
+    [{}, undefined],
+    [{ watchNamespaces: ['b', 'a'], crds: { install: false } }, ['a', 'b', 'ops']],
+    [{ watchAnyNamespace: true, crds: { install: false } }, '*'],
+  ] as const)('%j gives the objects of samsa operator install', async ([values, watch]) => {
+    const omitted = ['Namespace', ...('crds' in values ? ['CustomResourceDefinition'] : [])]
+    const expected = installationOf({ namespace: 'ops', watch, image })
+      .map(({ object }) => object)
+      .filter(({ kind }) => !omitted.includes(kind))
+    const rendered = await template(values)
+    expect(rendered).toHaveLength(expected.length)
+    const { 'ClusterRole /strimzi-kafka-broker': initRole, ...others } = byId(rendered)
+    const { annotations, ...metadata } = initRole!.metadata
+    expect(annotations).toMatchObject({ 'helm.sh/resource-policy': 'keep' })
+    expect({ ...others, [idOf(initRole!)]: { ...initRole, metadata } }).toEqual(byId(expected))
+  })
+
+  test('values reach the Deployment, and extraEnvs override the chart’s variables', async () => {
+    const scheduling = { nodeSelector: { disk: 'ssd' }, tolerations: [{ operator: 'Exists' }] }
+    const imagePullSecrets = [{ name: 'one' }, { name: 'two' }]
+    const objects = await templateWithoutCrds({
+      ...scheduling,
+      image: { registry: 'r.example', repository: 'team', tag: '2', imagePullSecrets },
+      replicas: 2,
+      serviceAccount: 'mine',
+      labels: { team: 'blue', name: 'not-the-selector' },
+      logLevel: 'DEBUG',
+      operationTimeoutMs: 9_000_000,
+      generateNetworkPolicy: false,
+      resources: { limits: { memory: '1Gi' } },
+      extraEnvs: [{ name: 'STRIMZI_NAMESPACE', value: 'other' }],
+    })
+    const variables = Object.entries({
+      SAMSA_IMAGE: 'r.example/team/samsa:2',
+      STRIMZI_NAMESPACE: 'other',
+      STRIMZI_LOG_LEVEL: 'DEBUG',
+      STRIMZI_OPERATION_TIMEOUT_MS: '9000000',
+      STRIMZI_IMAGE_PULL_SECRETS: 'one,two',
+      STRIMZI_NETWORK_POLICY_GENERATION: 'false',
+    }).map(([name, value]) => ({ name, value }))
+    const container = {
+      image: 'r.example/team/samsa:2',
+      env: expect.arrayContaining(variables),
+      resources: { limits: { memory: '1Gi' }, requests: { cpu: '50m' } },
+    }
+    const pod = {
+      metadata: { labels: { team: 'blue', name: 'samsa-cluster-operator' } },
+      spec: {
+        ...scheduling,
+        imagePullSecrets,
+        serviceAccountName: 'mine',
+        containers: [container],
+      },
+    }
+    expect(byId(objects)).toMatchObject({
+      'Deployment ops/samsa-cluster-operator': { spec: { replicas: 2, template: pod } },
+      'ServiceAccount ops/mine': {},
+      'RoleBinding ops/samsa-cluster-operator-namespaced': { subjects: [{ name: 'mine' }] },
+    })
+    expect(JSON.stringify(objects).match(/STRIMZI_NAMESPACE/g)).toHaveLength(1)
+  })
+
+  test('the image of the chart can have a registry port and a digest', async () => {
+    const pinned = `localhost:5000/a/b/samsa@sha256:${'0'.repeat(64)}`
+    const other = join(directory, 'pinned')
+    await runSamsa(['operator', 'chart', other, '--image', pinned])
+    expect(JSON.stringify(await templateWithoutCrds({}, other))).toContain(`"image":"${pinned}"`)
+  })
+
+  test('createGlobalResources and rbac.create omit their objects', async () => {
+    const local = await template({ createGlobalResources: false })
+    expect(new Set(local.map(({ metadata }) => metadata.namespace))).toEqual(new Set(['ops']))
+    const bare = await templateWithoutCrds({ rbac: { create: false }, serviceAccountCreate: false })
+    expect(bare.map(({ kind }) => kind)).toEqual(['Deployment'])
+  })
+
+  test.for([
+    [{ image: { registry: 'quay.io', repository: 'strimzi', name: 'operator' } }, "Strimzi's"],
+    [{ image: { tag: 1.1 } }, 'Put it in quotes'],
+    [{ kafka: { image: { registry: 'r.example' } } }, 'kafka.image is not supported'],
+    [{ logConfiguration: 'rootLogger.level=INFO' }, 'Set logLevel instead'],
+    [{ logLevel: 'loud' }, 'logLevel must be'],
+    [{ dashboards: { enabled: true } }, 'dashboards.enabled is not supported'],
+    [{ featureGates: '-UseKRaft' }, 'featureGates cannot disable'],
+    [{ replicas: 2, leaderElection: { enable: false } }, 'need leaderElection.enable'],
+    [{ watchNamespaces: 'a,b' }, 'must be a list'],
+    [{ watchNamespaces: ['*'] }, 'Set watchAnyNamespace'],
+  ] as const)('%j fails with an explanation', async ([values, message]) => {
+    await expect(templateWithoutCrds(values)).rejects.toThrow(message)
+  })
+
+  test('the chart is not written over other files', async () => {
+    await expect(runSamsa(['operator', 'chart', directory])).rejects.toThrow('is not empty')
+  })
+})
+
+describe('on an API server', () => {
+  const cluster = useCluster({ nodes: 'simulated', count: 1 })
+  const kubectl = (line: string) => cluster().kubectl(['--namespace', 'ops', ...line.split(' ')])
+  const helm = (...args: string[]) =>
+    runProgram('helm', ['--kubeconfig', cluster().kubeconfig, '--namespace', 'ops', ...args])
+  // Name the version that every CRD serves, because kubectl caches the preferred version of an earlier test.
+  const shop = () =>
+    kubectl('get kafkas.v1beta2.kafka.strimzi.io shop -o jsonpath={.metadata.uid}{.spec}')
+  const kafkaDefinition = (path: string) =>
+    kubectl(`get crd kafkas.kafka.strimzi.io -o jsonpath=${path}`)
+
+  async function createShop(version: string): Promise<string> {
+    const listeners = [{ name: 'plain', port: 9092, type: 'internal', tls: false }]
+    const kafka = {
+      apiVersion: `kafka.strimzi.io/${version}`,
+      kind: 'Kafka',
+      metadata: { name: 'shop', namespace: 'ops' },
+      spec: { kafka: { listeners } },
+    }
+    await expect.poll(() => cluster().apply(kafka), { timeout: 30_000 }).toBeUndefined()
+    return shop()
+  }
+
+  beforeEach(async () => {
+    await helm('uninstall', 'samsa', '--ignore-not-found')
+    await kubectl(`delete crd --selector ${DEFINITIONS}`)
+    await cluster().apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'ops' } })
+  })
+
+  test('upgrade changes the CRDs, and uninstall keeps them and the clusters', async () => {
+    const older = join(directory, 'older')
+    await runSamsa(['operator', 'chart', older, '--image', 'samsa:older'])
+    const file = join(older, 'files/crds.json')
+    await writeFile(file, (await readFile(file, 'utf8')).replaceAll('"kafkaExporter"', '"former"'))
+    const optional = ['createAggregateRoles', 'podDisruptionBudget.enabled']
+    const enabled = [...optional, 'operatorNetworkPolicy.enabled'].map((key) => `--set=${key}=true`)
+    await helm('install', 'samsa', older, '--wait', ...enabled)
+    const before = await createShop('v1')
+    expect(await kafkaDefinition('{.spec}')).not.toContain('"kafkaExporter"')
+
+    await helm('upgrade', 'samsa', chart, '--reset-then-reuse-values', '--wait')
+    expect(await kafkaDefinition('{.spec}')).toContain('"kafkaExporter"')
+    expect(await kubectl('get deployments -o jsonpath={..image}')).toBe(image)
+    expect(await kubectl('get pdb,networkpolicies -o name')).toMatch(/^poddis.*\nnetworkpolicy/)
+    const release = await kubectl(
+      'get secret sh.helm.release.v1.samsa.v2 -o jsonpath={.data.release}',
+    )
+    expect(Buffer.from(release, 'base64').length).toBeLessThan(SECRET_BYTES_MAX / 2)
+
+    await helm('uninstall', 'samsa', '--wait')
+    expect(await kubectl('get deployments,rolebindings -o name')).toBe('')
+    expect(await kubectl('get clusterrole strimzi-kafka-broker -o name')).not.toBe('')
+    expect(await shop()).toBe(before)
+
+    await helm('install', 'samsa', chart)
+    await helm('upgrade', 'samsa', chart, '--set', 'crds.install=false')
+    expect(await shop()).toBe(before)
+  })
+
+  async function adopt(): Promise<void> {
+    await expect(helm('install', 'samsa', chart)).rejects.toThrow('cannot be imported')
+    await helm('install', 'samsa', chart, '--take-ownership', ...force, '--wait')
+  }
+
+  test('the objects of samsa operator install can be adopted', async () => {
+    await cluster().install('--namespace', 'ops')
+    const before = await createShop('v1')
+    await adopt()
+    await helm('upgrade', 'samsa', chart, ...force, '--set', 'image.tag=newer')
+    expect(await kubectl('get deployments -o jsonpath={..image}')).toMatch(/:newer$/)
+    await helm('uninstall', 'samsa', '--wait')
+    expect(await kubectl('get deployments -o name')).toBe('')
+    expect(await shop()).toBe(before)
+  })
+
+  test('Strimzi’s CRDs can be adopted, and keep their storage version', async ({ skip }) => {
+    skip(reference === undefined, 'SAMSA_REFERENCE is not set')
+    const source = join(reference!, 'strimzi/0.45.2/install/cluster-operator')
+    const names = (await readdir(source)).filter((name) => /-Crd-kafka(topic)?\.yaml$/.test(name))
+    await cluster().kubectl(['create', ...names.flatMap((name) => ['-f', join(source, name)])])
+    const before = await createShop('v1beta2')
+    await adopt()
+    expect(await kafkaDefinition('{.spec.versions[*].name}')).toBe('v1 v1beta2')
+    await helm('upgrade', 'samsa', chart, ...force)
+    expect(await kafkaDefinition('{.status.storedVersions}')).toBe('["v1beta2"]')
+    await helm('uninstall', 'samsa', '--wait')
+    expect(await shop()).toBe(before)
+  })
+
+  test('the documented uninstall without Helm keeps the CRDs, the namespace and the clusters', async () => {
+    await cluster().install('--namespace', 'ops')
+    const before = await createShop('v1')
+    const printed = await runSamsa(['operator', 'install', '--namespace', 'ops'])
+    await cluster().kubectl(['delete', '--selector', 'app=samsa', '-f', '-'], printed)
+    expect(await kubectl('get deployments,rolebindings -o name')).toBe('')
+    expect(await shop()).toBe(before)
+  })
+})
