@@ -9,6 +9,7 @@ import { httpStatus, KubeError } from '../../src/kube/kube-error.ts'
 import type { Fields } from '../../src/kube/objects.ts'
 import { topicKind } from '../../src/resources/kinds.ts'
 import type { KafkaTopic } from '../../src/resources/topic.ts'
+import { canonicalJson } from '../../src/runtime/digest.ts'
 import { claimedName, isDeleted } from '../../src/topics/claims.ts'
 import { MARKER_TOPIC } from '../../src/topics/kafka-topics.ts'
 import { LaggingKafka } from './lagging-kafka.ts'
@@ -61,7 +62,8 @@ class Simulation {
     }
   }
 
-  async run(rounds: number, kill: Kill, label: string): Promise<void> {
+  /** Returns the rules that the operator broke. */
+  async run(rounds: number, kill: Kill): Promise<string[]> {
     const bench = this.#bench
     this.#kafka.put(STABLE)
     await bench.start(options)
@@ -82,29 +84,31 @@ class Simulation {
     const writes = bench.api.writes.length
     await bench.pass(RESYNC_MS)
     await bench.kill()
-    expect(this.#violations, label).toEqual([])
-    expect(bench.api.writes.slice(writes), label).toEqual([])
-    this.#expectAgreement(label)
+    const idleWrites = bench.api.writes.slice(writes).map((it) => `${it} without any change`)
+    return [...this.#violations, ...idleWrites, ...this.#disagreements()]
   }
 
-  #expectAgreement(label: string): void {
+  #disagreements(): string[] {
+    const found: string[] = []
+    const compare = (what: string, actual: unknown, expected: unknown): void => {
+      const [one, other] = [canonicalJson(actual), canonicalJson(expected)]
+      if (one !== other) found.push(`${what}: ${one} instead of ${other}`)
+    }
     const topics = [...this.#kafka.topics].filter(([name]) => name !== MARKER_TOPIC)
-    const resources = this.#bench.all()
-    const owners = resources.filter((it) => it.status?.conditions?.[0]?.status === 'True')
-    const stateOf = ({ spec = {}, status }: KafkaTopic) => {
-      const { partitions, replicas, config: configs = {} } = spec
-      return { topicId: status?.topicId, partitions, replicas, configs }
+    const owners = this.#bench
+      .all()
+      .filter((it) => isDeleted(it) || it.status?.conditions?.[0]?.reason !== 'ResourceConflict')
+    compare('owners', owners.map(claimedName).sort(), topics.map(([name]) => name).sort())
+    for (const owner of owners) {
+      const { partitions, replicas, config: configs = {} } = owner.spec ?? {}
+      const { topicId, conditions } = owner.status ?? {}
+      const name = claimedName(owner)
+      compare(name, { topicId, partitions, replicas, configs }, this.#kafka.topics.get(name))
+      compare(`${name} is ready`, !isDeleted(owner) && conditions?.[0]?.status === 'True', true)
     }
-    expect(new Map(owners.map((it) => [claimedName(it), stateOf(it)])), label).toEqual(
-      new Map(topics),
-    )
-    expect(owners.length, label).toBe(topics.length)
-    for (const other of resources.filter((it) => !owners.includes(it))) {
-      expect(other.status?.conditions?.[0]?.reason, label).toBe('ResourceConflict')
-    }
-    expect(resources.filter(isDeleted), label).toEqual([])
     if (!this.#wipes)
-      expect(this.#kafka.topics.get(STABLE)!.configs, label).toEqual(this.#lastWritten)
+      compare('last writes', this.#kafka.topics.get(STABLE)?.configs, this.#lastWritten)
+    return found
   }
 
   async #intercept(method: string, call: () => Promise<unknown>, kill: Kill): Promise<unknown> {
@@ -147,7 +151,8 @@ class Simulation {
       this.#kafka.put(STABLE, { configs: { ...configs, 'retention.ms': value } })
       this.#lastWritten['retention.ms'] = value
     } else if (choice < 40) {
-      await this.#patch(this.#claiming(STABLE)[0]!, { config: { 'segment.ms': value } })
+      for (const stable of this.#claiming(STABLE))
+        await this.#patch(stable, { config: { 'segment.ms': value } })
       this.#lastWritten['segment.ms'] = value
     } else if (this.#wipes) this.#kafka.wipe()
   }
@@ -194,19 +199,20 @@ const seeds = (count: number): number[] => Array.from({ length: count }, (_, at)
 test('both sides converge, and only what somebody deleted is deleted, under random kills', async () => {
   const kill: Kill = (_, random) => (['before', 'after'] as const)[random.integer(60)]
   for (const seed of seeds(isThorough ? 150 : 3))
-    await new Simulation(seed).run(30, kill, `seed ${seed}`)
+    expect(await new Simulation(seed).run(30, kill), `seed ${seed}`).toEqual([])
 }, 600_000)
 
 test('the same holds if the operator is killed before or after any one call', async () => {
   const rounds = isThorough ? 6 : 3
   for (const seed of seeds(isThorough ? 4 : 1)) {
     const unharmed = new Simulation(seed)
-    await unharmed.run(rounds, () => undefined, `seed ${seed}`)
+    expect(await unharmed.run(rounds, () => undefined), `seed ${seed}`).toEqual([])
     expect(unharmed.calls).toBeGreaterThan(10)
     for (const at of seeds(unharmed.calls)) {
       for (const moment of ['before', 'after'] as const) {
         const kill: Kill = (call) => (call === at ? moment : undefined)
-        await new Simulation(seed).run(rounds, kill, `seed ${seed}, killed ${moment} call ${at}`)
+        const label = `seed ${seed}, killed ${moment} call ${at}`
+        expect(await new Simulation(seed).run(rounds, kill), label).toEqual([])
       }
     }
   }
