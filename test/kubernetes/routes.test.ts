@@ -23,7 +23,7 @@ import { namespaceTools, POLL } from './support/namespace-tools.ts'
 import { useCluster } from './support/use-cluster.ts'
 
 const cluster = useCluster({ nodes: 'simulated' })
-const reference = process.env['SAMSA_REFERENCE']
+const routeCrds = process.env['SAMSA_ROUTE_CRDS']
 const hosts = { bootstrap: { host: 'kafka.example.com' }, hostTemplate: 'b{nodeId}.example.com' }
 
 /** Writes a kubeconfig with a token of the operator's service account. */
@@ -128,7 +128,7 @@ test('clients reach every broker through a TLS-passthrough proxy that is configu
 test("Routes and TLSRoutes are left out until their CRDs exist, and then pass those CRDs' validation", async ({
   skip,
 }) => {
-  skip(reference === undefined, 'SAMSA_REFERENCE is not set')
+  skip(routeCrds === undefined, 'SAMSA_ROUTE_CRDS is not set')
   const { apply, kubectl, namespace, outcome, status } = await startOperator()
   const listeners = [
     { name: 'plain', port: 9092, type: 'internal', tls: false },
@@ -139,8 +139,8 @@ test("Routes and TLSRoutes are left out until their CRDs exist, and then pass th
   await expect.poll(outcome, POLL).toMatch(/^made.*UnsupportedListener/)
   expect(JSON.stringify(await status())).toContain('does not serve routes.route.openshift.io')
 
-  await kubectl('apply --server-side --filename', join(reference!, 'routes'))
-  await kubectl('wait --for condition=Established --filename', join(reference!, 'routes'))
+  await kubectl('apply --server-side --filename', routeCrds!)
+  await kubectl('wait --for condition=Established --filename', routeCrds!)
   const configuration = { ...hosts, parentRefs: [{ name: 'gateway' }] }
   const value = { name: 'gateway', port: 9095, type: 'tlsroute', tls: true, configuration }
   const added = [{ op: 'add', path: '/spec/kafka/listeners/-', value }]
