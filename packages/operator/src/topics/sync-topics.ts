@@ -151,8 +151,9 @@ export async function deleteRecorded(
   { context, kafka }: SyncWork,
   deleted: readonly KafkaTopic[],
 ): Promise<TopicResults> {
+  // The record of a copied resource may hold the ID of the original's topic, even after its names were replaced.
   const ids = new Map(
-    deleted.map((one) => [claimedName(one), recordOf(one)?.topicId ?? one.status?.topicId]),
+    deleted.map((one) => [claimedName(one), ownRecordOf(one)?.topicId ?? one.status?.topicId]),
   )
   const results = await kafka.deleteById(ids)
   const left = await kafka.describe([...ids.keys()])

@@ -101,6 +101,17 @@ test('a KafkaTopic from a backup takes newer changes, and creates its topic if t
   expect(kafka.topics.get('a')?.configs).toEqual({ [KEY]: '1' })
 })
 
+test('deleting a renamed copy of a KafkaTopic spares the topic of the original', async () => {
+  const { kafka, bench } = await synced()
+  const { annotations, finalizers } = bench.get('a')!.metadata
+  const record = annotations!['samsa/synced-topic']!.replace('"a"', '"b"')
+  await bench.kill()
+  await bench.add('b', {}, { annotations: { 'samsa/synced-topic': record }, finalizers })
+  await bench.delete('b')
+  await bench.start(options)
+  expect([kafka.topics.has('a'), bench.get('b')]).toEqual([true, undefined])
+})
+
 test.each([
   ['strimzi.io/managed', 'false'],
   ['strimzi.io/pause-reconciliation', 'true'],
