@@ -82,6 +82,15 @@ export function mergeTopic(
   }
 }
 
+/** Returns a base in which the spec has no changes, so that a merge takes all of Kafka's values. */
+export function baseOfSpec({ partitions = 0, replicas, config = {} }: Spec): TopicState {
+  const texts = Object.entries(config).flatMap(([key, value]) => {
+    const text = configText(value)
+    return text === undefined ? [] : [[key, text] as const]
+  })
+  return { partitions, replicas, configs: Object.fromEntries(texts) }
+}
+
 function mergeConfigs(
   base: Base | undefined,
   spec: Spec,
@@ -94,13 +103,18 @@ function mergeConfigs(
   const wasSent = new Map(Object.entries(base?.sent ?? {}))
   const inSpec = new Map(Object.entries(spec.config ?? {}))
   const inKafka = new Map(Object.entries(live.configs))
-  for (const key of new Set([...inSpec.keys(), ...inKafka.keys()])) {
+  for (const key of new Set([...inSpec.keys(), ...inKafka.keys(), ...wasSent.keys()])) {
     const isSame = (one: Value, other: Value): boolean =>
       one === undefined || other === undefined ? one === other : isSameValue(key, one, other)
     const [ours, theirs] = [configText(inSpec.get(key)), inKafka.get(key)]
-    if (!isMerged(alterable, key) || isSame(ours, theirs)) continue
+    if (!isMerged(alterable, key)) continue
     // The operator's own change is not a change in Kafka, even if the operator was killed right after sending it.
     const isOwn = wasSent.has(key) && isSame(wasSent.get(key) ?? undefined, theirs)
+    if (isSame(ours, theirs)) {
+      // If an edit was undone before the broker showed it, it must not come back later as a change in Kafka.
+      if (wasSent.has(key) && !isOwn) sent.set(key, wasSent.get(key) ?? null)
+      continue
+    }
     const before = isOwn ? theirs : inBase.get(key)
     if (isSame(ours, before)) {
       pulled.set(key, theirs ?? null)

@@ -13,7 +13,7 @@ import { claimedName, FINALIZER, type TopicClaim } from './claims.ts'
 import { derivedName, importedResource, isImported } from './import-topic.ts'
 import { resultOfError } from './kafka-failures.ts'
 import type { KafkaTopics, TopicResults } from './kafka-topics.ts'
-import { mergeTopic, stateOf, withoutThrottles } from './merge-topic.ts'
+import { baseOfSpec, mergeTopic, stateOf, withoutThrottles } from './merge-topic.ts'
 import { type AlterableConfigs, changesOf, type LiveTopic, newTopicOf } from './plan-topic.ts'
 import { annotationsOf, ownRecordOf, recordOf, type SyncRecord } from './sync-record.ts'
 import type { TopicResources } from './topic-resources.ts'
@@ -79,9 +79,13 @@ async function pull(
   markerId: string,
 ): Promise<[KafkaTopic, LiveTopic]> {
   const before = recordOf(resource)
+  const { spec = {} } = resource
+  const known = before?.markerId === markerId ? before : undefined
+  // Edits that were meant for a deleted topic, such as a short retention, must not reach its successor.
+  const isRecreated = known?.uid === resource.metadata.uid && known?.topicId !== live.topicId
   const { pulled, base, conflicts } = mergeTopic(
-    before?.markerId === markerId ? before : undefined,
-    resource.spec ?? {},
+    known !== undefined && isRecreated ? baseOfSpec(spec) : known,
+    spec,
     stateOf(live, alterableConfigs),
     alterableConfigs,
   )

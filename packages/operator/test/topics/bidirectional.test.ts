@@ -64,6 +64,24 @@ test('an edit that is undone before the operator has read it back is undone in K
   expect([kafka.topics.get('a')?.configs, bench.api.all(eventKind)]).toEqual([{ [KEY]: '1' }, []])
 })
 
+test('an edit that a lagging broker shows only after its undo is not taken for a change in Kafka', () => {
+  const state = (value: string) => ({ partitions: 1, configs: { [KEY]: value } })
+  const spec = (value: string) => ({ config: { [KEY]: value } })
+  const edited = mergeTopic(state('1'), spec('2'), state('1'), 'all')
+  const undone = mergeTopic(edited.base, spec('1'), state('1'), 'all')
+  const shown = mergeTopic(undone.base, spec('1'), state('2'), 'all')
+  expect([shown.pulled.config, shown.base.sent]).toEqual([undefined, { [KEY]: '1' }])
+})
+
+test('an edit for a deleted topic does not reach a new topic of that name', async () => {
+  const { kafka, bench } = await synced()
+  kafka.remove('a')
+  kafka.put('a', { configs: { [KEY]: '999' } })
+  await bench.patch('a', { spec: { config: { [KEY]: '2' } } })
+  const kept = { [KEY]: '999' }
+  expect([kafka.topics.get('a')?.configs, bench.get('a')?.spec?.config]).toEqual([kept, kept])
+})
+
 test('a deletion in Kafka wins over an edit, with an Event', async () => {
   const { kafka, bench } = await synced()
   kafka.remove('a')
