@@ -5,7 +5,7 @@
 import { configText } from '../resources/config-text.ts'
 import { isBalancerKey } from '../services/balancer-config.ts'
 import { exporterLogLevels } from '../services/kafka-exporter.ts'
-import { OAUTH_ADVICE } from './custom-authentication.ts'
+import { authentication } from './authentication-fields.table.ts'
 import {
   all,
   exceptTypes,
@@ -59,24 +59,6 @@ const storage = section({
   kraftMetadata: forType('ephemeral persistent-claim'),
   id: warned('only jbod volumes have an id'),
   volumes: forType('jbod', listOf(section({ ...volumeFields, ...all('id kraftMetadata') }))),
-})
-
-const oauth = refused(`needs Strimzi's Java classes: ${OAUTH_ADVICE}`)
-
-const authentication = section({
-  type: exceptValues({ oauth }),
-  ...all('sasl listenerConfig', forType('custom')),
-  secrets: warned('mount them with template.pod.volumes'),
-  ...all(
-    `accessTokenIsJwt checkAccessTokenType checkAudience checkIssuer clientAudience clientGrantType clientId
-    clientScope clientSecret connectTimeoutSeconds customClaimCheck disableTlsHostnameVerification enableECDSA
-    enableMetrics enableOauthBearer enablePlain failFast fallbackUserNameClaim fallbackUserNamePrefix groupsClaim
-    groupsClaimDelimiter httpRetries httpRetryPauseMs includeAcceptHeader introspectionEndpointUri jwksEndpointUri
-    jwksExpirySeconds jwksIgnoreKeyUse jwksMinRefreshPauseSeconds jwksRefreshSeconds
-    maxSecondsWithoutReauthentication readTimeoutSeconds serverBearerTokenLocation tlsTrustedCertificates
-    tokenEndpointUri userInfoEndpointUri userNameClaim userNamePrefix validIssuerUri validTokenType`,
-    forType('oauth', oauth),
-  ),
 })
 
 const serviceOverrides: FieldSupportMap = all(
