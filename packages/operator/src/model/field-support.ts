@@ -12,10 +12,10 @@ export interface GivenField<Plan extends Owner = Owner> {
 
 /** How the operator supports a field. Applies to all nested fields too, unless `fields` or `items` is set. */
 export interface FieldSupport<Plan extends Owner = Owner> {
-  readonly outcome: 'honoured' | 'warned' | 'refused'
+  readonly outcome: 'honoured' | 'noted' | 'warned' | 'refused'
   /**
-   * Why the field is unsupported. For a warning, a short phrase; for an error, the rest of a sentence that starts
-   * with the field's path.
+   * Why the field is unsupported. For a note or a warning, a short phrase; for an error, the rest of a sentence
+   * that starts with the field's path.
    */
   readonly why?: string
   readonly fields?: FieldSupportMap<Plan>
@@ -29,6 +29,9 @@ export type FieldSupportMap<Plan extends Owner = Owner> = Readonly<
 >
 
 export const honoured: FieldSupport = { outcome: 'honoured' }
+/** The field has no effect, and the user loses nothing by that, as with JVM tuning. */
+export const noted = (why: string): FieldSupport => ({ outcome: 'noted', why })
+/** The field has no effect, and that changes the outcome: data, durability, access, availability or a feature. */
 export const warned = (why: string): FieldSupport => ({ outcome: 'warned', why })
 export const refused = (why: string): FieldSupport => ({ outcome: 'refused', why })
 export const section = <Plan extends Owner = Owner>(

@@ -58,14 +58,20 @@ function reportFindings(findings: readonly Finding[], warn: Warn): void {
   if (rejected !== undefined)
     throw new InvalidResourceError(`${rejected.path} ${rejected.support?.why}.`)
 
-  const byCause = Map.groupBy(findings, ({ support }) => support?.why)
-  const unknown = byCause.get(undefined)
-  byCause.delete(undefined)
-  if (byCause.size > 0) {
-    const descriptions = [...byCause].map(([why, group]) => `${pathsText(group)} (${why})`)
+  const { warned, noted, unknown } = Object.groupBy(
+    findings,
+    ({ support }) => support?.outcome ?? 'unknown',
+  )
+  if (warned !== undefined)
     warn({
       reason: 'IgnoredFields',
-      message: `These fields have no effect: ${descriptions.join('; ')}.`,
+      message: `These fields have no effect: ${causesText(warned)}.`,
+    })
+  if (noted !== undefined) {
+    warn({
+      reason: 'UnneededFields',
+      message: `Samsa does not need these fields: ${causesText(noted)}.`,
+      isNote: true,
     })
   }
   if (unknown === undefined) return
@@ -98,6 +104,11 @@ function findingsOf<Plan extends Owner>(
     .flatMap((name) =>
       findingsOf(`${path}.${name}`, supportIn(fields, name), { value: owner[name], owner, plan }),
     )
+}
+
+function causesText(findings: readonly Finding[]): string {
+  const byCause = Map.groupBy(findings, ({ support }) => support?.why)
+  return [...byCause].map(([why, group]) => `${pathsText(group)} (${why})`).join('; ')
 }
 
 function pathsText(findings: readonly Finding[]): string {

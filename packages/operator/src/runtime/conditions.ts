@@ -11,6 +11,8 @@ export interface Warning {
   readonly reason: string
   /** The condition message, which names the field and says what to do. */
   readonly message: string
+  /** Set if the outcome for the user is the same as with Strimzi. The condition's type is then `Note`. */
+  readonly isNote?: true
 }
 
 export interface Status {
@@ -59,8 +61,8 @@ export function failureCondition(step: string, error: unknown): Condition {
   return notReady(reason, `The step "${step}" failed: ${messageOf(error)}`)
 }
 
-export function warningCondition({ reason, message }: Warning): Condition {
-  return { type: 'Warning', status: 'True', reason, message }
+export function warningCondition({ reason, message, isNote }: Warning): Condition {
+  return { type: isNote ? 'Note' : 'Warning', status: 'True', reason, message }
 }
 
 /**
