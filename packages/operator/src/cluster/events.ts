@@ -22,7 +22,6 @@ export interface ClusterEvent {
  * one byte.
  */
 const NOTE_BYTES_MAX = 1024
-const LIST_CHARACTERS_MAX = 150
 
 /** Creates an Event on the `Kafka`. A failure is only logged. */
 export async function recordEvent(
@@ -60,18 +59,6 @@ export async function warnWithEvent(pass: ClusterPass, warning: Warning): Promis
   if (status?.conditions?.some((it) => it.reason === reason && it.message === message)) return
   const name = `${metadata.name}.${digestOf([metadata.uid, metadata.resourceVersion, message])}`
   await recordEvent(pass, { name, type: 'Warning', action: 'Reconcile', reason, note: message })
-}
-
-/** Formats a list as `a, b and 7 more`, short enough for an Event's note. The first item is always included. */
-export function boundedList<Item>(items: readonly Item[], nameOf: (item: Item) => string): string {
-  let text = ''
-  for (const [at, item] of items.entries()) {
-    const longer = at === 0 ? nameOf(item) : `${text}, ${nameOf(item)}`
-    if (at > 0 && longer.length > LIST_CHARACTERS_MAX)
-      return `${text} and ${items.length - at} more`
-    text = longer
-  }
-  return text
 }
 
 function referenceTo({ apiVersion, kind, metadata: { name, namespace, uid } }: KubeObject): object {

@@ -5,7 +5,9 @@
 import { failure } from '@samsa/base'
 import { operatorTlsOf } from '../certificates/operator-tls.ts'
 import { parseCertificates, identityOf } from '../certificates/pem.ts'
-import { claimKind, secretKind } from '../kube/kinds.ts'
+import { fetchLogging } from '../component/fetch-logging.ts'
+import { claimKind, deploymentKind, podKind, secretKind } from '../kube/kinds.ts'
+import type { KubeObject } from '../kube/objects.ts'
 import { secretText } from '../kube/secret-data.ts'
 import { keptClusterId, recordIn } from '../model/claim-record.ts'
 import { componentSecretName, trustBundleName } from '../model/names.ts'
@@ -28,7 +30,13 @@ import { metadataObstaclesOf, quorumHoldOf } from './quorum/quorum-hold.ts'
 import { isAnnotated } from './rolling/roll-nodes.ts'
 
 export async function buildGuardedPlan(pass: ClusterPass): Promise<Plans> {
-  const input = inputOf(pass)
+  const { context, inventory, findings } = pass
+  const workloads = [podSetKind, deploymentKind, podKind].flatMap((kind) =>
+    inventory.observed<KubeObject>(kind),
+  )
+  const logging = await fetchLogging(context.api, pass.kafka, workloads)
+  findings.warnings.push(...logging.warnings)
+  const input = { ...inputOf(pass), kafka: logging.resource }
   const wanted = planCluster(input)
   const queryCluster = createQueryWithStoredCertificate(pass, wanted)
   const skipsScaleDownCheck = isAnnotated(pass.kafka.metadata, annotation.skipScaleDownCheck)
@@ -46,7 +54,7 @@ export async function buildGuardedPlan(pass: ClusterPass): Promise<Plans> {
   }
   const held = { ...input, ...holds }
   const isHeldBack = Object.keys(holds).length > 0
-  if (isHeldBack) pass.findings.isHeldBack = true
+  if (isHeldBack) findings.isHeldBack = true
   const plan = isHeldBack ? planCluster(held) : wanted
   return { plan, wanted, occupiedBrokers: held.occupiedBrokers, skipsScaleDownCheck }
 }

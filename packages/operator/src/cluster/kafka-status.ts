@@ -1,7 +1,7 @@
 import { type Condition, keyOf } from '../kube/objects.ts'
 import type { Kafka, KafkaStatus } from '../resources/kafka.ts'
 import { kafkaKind } from '../resources/kinds.ts'
-import { paused, warningCondition } from '../runtime/conditions.ts'
+import { listConditions, paused } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import type { ClusterPass } from './cluster-pass.ts'
@@ -37,7 +37,7 @@ export async function reportKafka(
     ...previous,
     ...(condition.type === 'Ready' ? versions : {}),
     kafkaMetadataVersion: findings.metadataVersion ?? previous.kafkaMetadataVersion,
-    conditions: [...warnings.map(warningCondition), condition],
+    conditions: listConditions(warnings, condition),
     observedGeneration: kafka.metadata.generation,
     listeners: listeners ?? previous.listeners,
     kafkaNodePools: pools?.map(({ name }) => ({ name })) ?? previous.kafkaNodePools,

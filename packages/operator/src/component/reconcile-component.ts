@@ -11,11 +11,11 @@ import {
   CREATING,
   failureCondition,
   isPaused,
+  listConditions,
   paused,
   ready,
   RECONCILING,
   waitingCondition,
-  warningCondition,
 } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import { messageOf } from '../runtime/message-of.ts'
@@ -30,6 +30,7 @@ import type {
   ComponentPlan,
   ComponentResource,
 } from './component-resource.ts'
+import { fetchLogging } from './fetch-logging.ts'
 import { removeInitBinding } from './init-binding.ts'
 import { Inventory, listObjects, type ObjectRef, objectRefOf, ofKind } from './inventory.ts'
 import {
@@ -118,10 +119,12 @@ async function runPass(pass: ComponentPass): Promise<number | undefined> {
   }
   const names = definition.listSecretNames(resource)
   const secrets = await awaitAll(names.map((name) => api.get(secretKind, { name, namespace })))
-  const plan = definition.plan(
-    owner,
+  const logging = await fetchLogging(api, resource, isRunByUs ? [workload] : [])
+  const planned = definition.plan(
+    { ...owner, resource: logging.resource },
     secrets.filter((secret) => secret !== undefined),
   )
+  const plan = { ...planned, warnings: [...planned.warnings, ...logging.warnings] }
   const takeoverWait = mayTakeOver && !isRunByUs ? await takeOver(pass, plan.component) : undefined
   const pending = takeoverWait ?? (await rollOut(pass, plan.component))
   if (pending === undefined) return reportRunning(pass, plan)
@@ -248,7 +251,7 @@ async function report(
       replicas: plan.component.replicas,
       labelSelector: selectorOf(selectorLabels(owner, definition.type)),
     }),
-    conditions: [...warnings.map(warningCondition), condition],
+    conditions: listConditions(warnings, condition),
     observedGeneration: metadata.generation,
   }
   await writeStatus(context, definition.kind, owner.resource, status)

@@ -2,7 +2,7 @@ import { type Condition, keyOf } from '../kube/objects.ts'
 import type { KafkaConnector, KafkaConnectorStatus } from '../resources/connect.ts'
 import { connectorKind } from '../resources/kinds.ts'
 import { annotation } from '../resources/labels.ts'
-import { type Warning, warningCondition } from '../runtime/conditions.ts'
+import { listConditions, type Warning } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import type { AnnotationRequest } from './annotation-requests.ts'
@@ -91,7 +91,7 @@ export async function reportConnector(
     autoRestart: previous?.autoRestart,
     tasksMax: spec?.tasksMax ?? fields.connectorStatus?.tasks.length,
     ...fields,
-    conditions: [...warnings.map(warningCondition), condition],
+    conditions: listConditions(warnings, condition),
     observedGeneration: metadata.generation,
   })
   const { type, reason, message } = condition

@@ -12,14 +12,17 @@ import { servicesOf } from '../model/services.ts'
 import type { ModelSettings } from '../model/settings.ts'
 import type { Kafka } from '../resources/kafka.ts'
 import type { KafkaNodePool } from '../resources/node-pool.ts'
+import type { Warning } from '../runtime/conditions.ts'
 import { planClusterComponents } from '../services/cluster-components.ts'
 import { emptySecretsOf } from './empty-secrets.ts'
 
 const CLUSTER_ID = '<cluster id>'
 
+export type Remark = Pick<Warning, 'message' | 'isNote'>
+
 export interface RenderedResource {
   readonly objects: readonly KubeObject[]
-  readonly warnings: readonly string[]
+  readonly warnings: readonly Remark[]
 }
 
 /** Renders the objects of a new cluster. Throws `InvalidResourceError`. */
@@ -47,5 +50,5 @@ export function renderCluster(
       .flatMap((component) => buildObjects(plan, component))
       .map(({ object }) => object),
   ]
-  return { objects, warnings: plan.warnings.map(({ message }) => message) }
+  return { objects, warnings: plan.warnings }
 }

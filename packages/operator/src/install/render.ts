@@ -3,9 +3,10 @@ import { buildObjects } from '../component/build-objects.ts'
 import type { ComponentDefinition, ComponentResource } from '../component/component-resource.ts'
 import { ownerOf } from '../component/owner.ts'
 import { defineConnector, planConnector } from '../connectors/plan-connector.ts'
-import { secretKind } from '../kube/kinds.ts'
-import { keyOf, type KubeObject } from '../kube/objects.ts'
+import { configMapKind, secretKind } from '../kube/kinds.ts'
+import { type ConfigMap, keyOf, type KubeObject } from '../kube/objects.ts'
 import { kafkaMirrorMaker } from '../mirrors/kafka-mirror-maker.ts'
+import { listLoggingConfigMaps, resolveLogging } from '../model/external-logging.ts'
 import { defaultModelSettings, type ModelSettings } from '../model/settings.ts'
 import { planRebalance, warnOfIgnoredFields } from '../rebalances/plan-rebalance.ts'
 import { usesConnectorResources } from '../resources/connect.ts'
@@ -30,7 +31,7 @@ import { checkManifest } from './check-manifest.ts'
 import { type CrdDefinition, unpackDefinitions } from './definitions.ts'
 import { pathText } from './field-path.ts'
 import { type Manifest, readLocatedManifests } from './read-manifests.ts'
-import { renderCluster, type RenderedResource } from './render-cluster.ts'
+import { type Remark, renderCluster, type RenderedResource } from './render-cluster.ts'
 
 export interface Source {
   readonly name: string
@@ -45,7 +46,7 @@ export interface RenderSettings {
 
 export interface Rendering {
   readonly objects: KubeObject[]
-  /** Warnings and notices about skipped resources, one line each. */
+  /** Warnings, notes and skipped resources, one line each. */
   readonly remarks: string[]
   readonly errors: string[]
 }
@@ -78,7 +79,10 @@ interface Resource {
  */
 export function render(sources: readonly Source[], settings: RenderSettings): Rendering {
   const rendering: Rendering = { objects: [], remarks: [], errors: [] }
-  const resources = resourcesOf(sources, settings.namespace, rendering)
+  const manifests = readSources(sources, rendering)
+  const configMaps = loggingConfigMapsIn(manifests, settings.namespace)
+  const others = manifests.filter((manifest) => !configMaps.has(manifest))
+  const resources = resourcesOf(others, settings.namespace, rendering)
   const kafkas = resources.filter(({ kind }) => kind === kafkaKind.name)
   const pools = resources.filter(({ kind }) => kind === nodePoolKind.name)
   for (const { title, cluster } of pools) {
@@ -93,12 +97,23 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
   }
   const owners = new Map<string, string>()
   const model = defaultModelSettings(settings.image)
-  const add = (title: string, object: KubeObject, build: () => RenderedResource): void => {
+  const add = (
+    title: string,
+    object: KubeObject,
+    build: (resolved: KubeObject) => RenderedResource,
+  ): void => {
     try {
-      const { objects, warnings } = build()
+      const logging = resolveLogging(object, {
+        configMaps: [...configMaps.values()].filter(
+          ({ metadata }) => metadata.namespace === object.metadata.namespace,
+        ),
+        containers: [],
+      })
+      const { objects, warnings } = build(logging.resource)
       reserveNames(owners, `${object.kind} ${keyOf(object.metadata)}`, objects)
       rendering.objects.push(...objects)
-      rendering.remarks.push(...warnings.map((warning) => `${title}: warning: ${warning}`))
+      for (const { message, isNote } of [...logging.warnings, ...warnings])
+        rendering.remarks.push(`${title}: ${isNote ? 'note' : 'warning'}: ${message}`)
     } catch (error) {
       if (!(error instanceof InvalidResourceError)) throw error
       rendering.errors.push(`${title}: ${error.message}`)
@@ -107,13 +122,15 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
   for (const { title, cluster, object } of kafkas) {
     const own = pools.filter((pool) => pool.cluster === cluster).map((pool) => pool.object)
     if (object === undefined || own.includes(undefined)) continue
-    add(title, object, () => renderCluster(object as Kafka, own as KafkaNodePool[], model))
+    add(title, object, (resolved) =>
+      renderCluster(resolved as Kafka, own as KafkaNodePool[], model),
+    )
   }
   for (const resource of resources) {
     const { title, kind, object } = resource
     if (object === undefined) continue
     const definition = components.find((one) => one.kind.name === kind)
-    if (definition) add(title, object, () => renderComponent(definition, object, model))
+    if (definition) add(title, object, (resolved) => renderComponent(definition, resolved, model))
     if (kind === connectorKind.name)
       add(title, object, () => checkConnector(resource, object, resources))
     if (kind === rebalanceKind.name)
@@ -128,18 +145,18 @@ function checkConnector(
   connector: KubeObject,
   resources: readonly Resource[],
 ): RenderedResource {
-  const warnings = planConnector(defineConnector(connector)).warnings.map(({ message }) => message)
+  const warnings: Remark[] = [...planConnector(defineConnector(connector)).warnings]
   const connect = resources.find(
     ({ kind, object }) => kind === connectKind.name && object && keyOf(object.metadata) === cluster,
   )?.object
   if (!connector.metadata.labels?.[label.cluster]) {
-    warnings.push(
-      `it has no label ${label.cluster}, so it does not run. Set the label to the name of its KafkaConnect.`,
-    )
+    warnings.push({
+      message: `it has no label ${label.cluster}, so it does not run. Set the label to the name of its KafkaConnect.`,
+    })
   } else if (connect !== undefined && !usesConnectorResources(connect)) {
-    warnings.push(
-      `it does not run until its KafkaConnect has the annotation ${annotation.useConnectorResources}=true.`,
-    )
+    warnings.push({
+      message: `it does not run until its KafkaConnect has the annotation ${annotation.useConnectorResources}=true.`,
+    })
   }
   return { objects: [], warnings }
 }
@@ -152,14 +169,14 @@ function checkRebalance(
 ): RenderedResource {
   if (isTemplate(rebalance)) return { objects: [], warnings: [] }
   planRebalance(rebalance)
-  const warnings = warnOfIgnoredFields(rebalance.spec).map(({ message }) => message)
+  const warnings: Remark[] = warnOfIgnoredFields(rebalance.spec)
   const kafka = kafkas.find((one) => one.cluster === cluster)?.object as Kafka | undefined
   if (!rebalance.metadata.labels?.[label.cluster]) {
-    warnings.push(
-      `it has no label ${label.cluster}, so it does not run. Set the label to the name of its Kafka.`,
-    )
+    warnings.push({
+      message: `it has no label ${label.cluster}, so it does not run. Set the label to the name of its Kafka.`,
+    })
   } else if (kafka !== undefined && kafka.spec?.cruiseControl === undefined) {
-    warnings.push('it does not run until its Kafka has spec.cruiseControl.')
+    warnings.push({ message: 'it does not run until its Kafka has spec.cruiseControl.' })
   }
   return { objects: [], warnings }
 }
@@ -176,7 +193,7 @@ function renderComponent(
     objects: buildObjects(owner, component).map(({ kind, object }) =>
       kind === secretKind ? { ...object, data: undefined } : object,
     ),
-    warnings: warnings.map(({ message }) => message),
+    warnings,
   }
 }
 
@@ -239,10 +256,38 @@ function readSources(sources: readonly Source[], into: Rendering): Manifest[] {
   return manifests
 }
 
-function resourcesOf(sources: readonly Source[], namespace: string, into: Rendering): Resource[] {
+/** Finds the ConfigMaps that `logging` sections name, and gives each its namespace. */
+function loggingConfigMapsIn(
+  manifests: readonly Manifest[],
+  namespace: string,
+): Map<Manifest, ConfigMap> {
+  const names = manifests.flatMap(({ object }) => listLoggingConfigMaps(object))
+  const found = manifests.filter(
+    ({ object }) => object.kind === configMapKind.name && names.includes(object.metadata.name),
+  )
+  // As with kubectl, the last of several with one name applies.
+  return new Map(
+    found.toReversed().map((manifest) => {
+      const { metadata } = manifest.object
+      return [
+        manifest,
+        {
+          ...manifest.object,
+          metadata: { ...metadata, namespace: metadata.namespace || namespace },
+        },
+      ]
+    }),
+  )
+}
+
+function resourcesOf(
+  manifests: readonly Manifest[],
+  namespace: string,
+  into: Rendering,
+): Resource[] {
   const definitions = unpackDefinitions().filter(({ kind }) => kind !== podSetKind)
   const resources = new Map<string, Resource>()
-  for (const manifest of readSources(sources, into)) {
+  for (const manifest of manifests) {
     const { kind, metadata } = manifest.object
     const title = `${manifest.locationOf([])}: ${kind} ${metadata.name}`
     const definition = definitions.find((one) => one.kind.name === kind)

@@ -16,6 +16,7 @@ import {
   honoured,
   listOf,
   mapOf,
+  noted,
   refused,
   section,
   unless,
@@ -31,6 +32,7 @@ import {
   jvmOptions,
   logging,
   metadata,
+  noJmx,
   object,
   podFields,
   probe,
@@ -39,8 +41,7 @@ import {
 } from './shared-fields.table.ts'
 import { hasPlaceholder } from './user-config.ts'
 
-const noZooKeeper = warned('Samsa does not use ZooKeeper')
-const noJmx = warned('JMX is not supported: metrics are on the port tcp-prometheus')
+const noZooKeeper = noted('Samsa does not use ZooKeeper')
 
 function container(name: string): FieldSupport<ClusterPlan> {
   return containerWith((plan: ClusterPlan, variable) => isOwnVariable(plan, name, variable))
@@ -57,7 +58,7 @@ const storage = section({
   ...volumeFields,
   // Non-JBOD storage has a single volume, which always holds the metadata log and needs no ID.
   kraftMetadata: forType('ephemeral persistent-claim'),
-  id: warned('only jbod volumes have an id'),
+  id: noted('only jbod volumes have an id'),
   volumes: forType('jbod', listOf(section({ ...volumeFields, ...all('id kraftMetadata') }))),
 })
 
@@ -129,7 +130,7 @@ const metricsConfig = exceptTypes(
       "the port tcp-prometheus always serves all metrics, with the names from Strimzi's JMX exporter rules, not those of its metrics reporter",
     ),
   },
-  warned(
+  noted(
     "custom rules are not supported: the port tcp-prometheus always serves the metrics, with the names from Strimzi's example rules",
   ),
 )
@@ -149,7 +150,7 @@ const poolTemplates: FieldSupportMap<ClusterPlan> = {
 function withoutPools(support: FieldSupport): FieldSupport<ClusterPlan> {
   return unless<ClusterPlan>(({ plan }) => {
     const isUsed = plan.pools.some(({ name, resource }) => name === 'kafka' && !resource)
-    return isUsed ? undefined : warned('the node pools define their own')
+    return isUsed ? undefined : noted('the node pools define their own')
   }, support)
 }
 
@@ -183,7 +184,7 @@ const operatorFields: FieldSupportMap = {
   ...all('watchedNamespace reconciliationIntervalMs resources'),
   reconciliationIntervalSeconds: unless(({ owner }) =>
     'reconciliationIntervalMs' in owner
-      ? warned('reconciliationIntervalMs takes precedence')
+      ? noted('reconciliationIntervalMs takes precedence')
       : undefined,
   ),
   image,
@@ -197,7 +198,7 @@ const entityOperator = section({
   topicOperator: section({
     ...operatorFields,
     startupProbe: probe,
-    topicMetadataMaxAttempts: warned('the operator retries until it succeeds'),
+    topicMetadataMaxAttempts: noted('the operator retries until it succeeds'),
   }),
   userOperator: section({ ...operatorFields, secretPrefix: honoured }),
   tlsSidecar: noZooKeeper,
@@ -206,7 +207,7 @@ const entityOperator = section({
       metadata,
       deploymentStrategy: exceptValues(
         { Recreate: honoured },
-        warned('it is always Recreate, because two running operators would conflict'),
+        noted('it is always Recreate, because two running operators would conflict'),
       ),
     }),
     pod: section(podFields),
@@ -240,7 +241,7 @@ const kafkaExporter = section({
   ),
   enableSaramaLogging: exceptValues(
     { false: honoured },
-    warned('Samsa does not use the Sarama library: set logging to debug'),
+    noted('Samsa does not use the Sarama library: set logging to debug'),
   ),
   template: section({
     deployment: section({ metadata, deploymentStrategy: honoured }),
@@ -270,14 +271,14 @@ const cruiseControl = section({
   brokerCapacity: section({
     ...capacity,
     overrides: listOf(section({ brokers: honoured, ...capacity })),
-    disk: warned('brokers report the sizes of their disks'),
+    disk: noted('brokers report the sizes of their disks'),
     cpuUtilization: warned('use cpu instead'),
   }),
   metricsConfig: section({
     type: honoured,
     ...all(
       'valueFrom values',
-      warned('the balancer always serves all its metrics on the port tcp-prometheus'),
+      noted('the balancer always serves all its metrics on the port tcp-prometheus'),
     ),
   }),
   logging: logging(operatorLogLevels),
@@ -288,7 +289,7 @@ const cruiseControl = section({
       metadata,
       deploymentStrategy: exceptValues(
         { Recreate: honoured },
-        warned('it is always Recreate, because the operator must reach one balancer'),
+        noted('it is always Recreate, because the operator must reach one balancer'),
       ),
     }),
     pod: section(podFields),

@@ -22,6 +22,12 @@ export function isSamsaImage(image: string, settings: ModelSettings): boolean {
   return repository === parseImage(settings.image).repository || /samsa[^/]*$/.test(repository)
 }
 
+/** Whether an image is in one of Strimzi's repositories or a mirror of one, as opposed to derived from such an image. */
+export function isStockStrimziImage(image: string): boolean {
+  const { repository } = parseImage(image)
+  return STRIMZI_REPOSITORY.test(repository) || FLATTENED_REPOSITORY.test(repository)
+}
+
 export function isStrimziImage(image: string, settings: ModelSettings): boolean {
   const { repository, tag } = parseImage(image)
   if (STRIMZI_REPOSITORY.test(repository)) return true

@@ -1,7 +1,7 @@
 /** Reads log levels from a `logging` section of type `inline`, whose keys are log4j 1 or log4j 2 properties. */
 import { type LogLevel, logLevels, ROOT_LOGGER } from '@samsa/base'
 import { loggerNames, loggerRelations } from '@samsa/config'
-import type { Labels } from '../kube/objects.ts'
+import type { Container, Labels } from '../kube/objects.ts'
 import type { Logging } from '../resources/shared.ts'
 
 export interface LogLevels {
@@ -11,7 +11,8 @@ export interface LogLevels {
   readonly unused: ReadonlyMap<string, string>
 }
 
-const VALID_LEVELS = `valid levels are ${logLevels.join(', ')}`
+/** The reason for ignoring a key whose value is not a level. */
+export const INVALID_LEVEL: string = `valid levels are ${logLevels.join(', ')}`
 const ROOT_KEY = /^(kafka\.root\.logger\.level|log4j\.rootLogger|rootLogger(\.level)?)$/
 
 /**
@@ -41,28 +42,37 @@ export function connectLogLevels(loggers: Labels): LogLevels {
   const level = levelOf(root)
   if (level !== undefined)
     return { ...found, levels: new Map([[ROOT_LOGGER, level], ...found.levels]) }
-  return { ...found, unused: new Map(found.unused).set('connect.root.logger.level', VALID_LEVELS) }
+  return { ...found, unused: new Map(found.unused).set('connect.root.logger.level', INVALID_LEVEL) }
 }
 
 export function connectLogArguments(logging: Logging | undefined): string[] {
-  return argumentsOf(connectLogLevels(inlineLoggersOf(logging)))
+  return argumentsOf(logging, connectLogLevels)
 }
 
 /** Builds the logging arguments of `samsa operator start-node`. */
 export function nodeLogArguments(logging: Logging | undefined): string[] {
-  return argumentsOf(nodeLogLevels(inlineLoggersOf(logging)))
+  return argumentsOf(logging, nodeLogLevels)
 }
 
 /** Builds the logging arguments of the Topic Operator and the User Operator. */
 export function operatorLogArguments(logging: Logging | undefined): string[] {
-  return argumentsOf(operatorLogLevels(inlineLoggersOf(logging)))
+  return argumentsOf(logging, operatorLogLevels)
 }
 
-function inlineLoggersOf(logging: Logging | undefined): Labels {
-  return (logging?.type === 'inline' && logging.loggers) || {}
+function argumentsOf(logging: Logging | undefined, read: (loggers: Labels) => LogLevels): string[] {
+  if (logging?.type === 'external') return [...(logging.resolvedArguments ?? [])]
+  return logArgumentsOf(read(logging?.loggers ?? {}).levels)
 }
 
-function argumentsOf({ levels }: LogLevels): string[] {
+/** Returns the logging arguments that a container has. */
+export function logArgumentsIn(container: Container | undefined): string[] {
+  const all = (container?.['args'] ?? []) as readonly string[]
+  return all.flatMap((one, at) =>
+    one === '--log-level' || one === '--logger' ? all.slice(at, at + 2) : [],
+  )
+}
+
+export function logArgumentsOf(levels: LogLevels['levels']): string[] {
   return [...levels].flatMap(([name, level]) =>
     name === ROOT_LOGGER ? ['--log-level', level] : ['--logger', `${name}=${level}`],
   )
@@ -77,7 +87,7 @@ function levelsOf(loggers: Labels, known: readonly string[]): LogLevels {
     if (name === undefined) unused.set(key, 'only log levels can be set')
     else if (!known.includes(name)) unused.set(key, `valid loggers are ${known.join(', ')}`)
     else if (key.startsWith('logger.') && key.endsWith('.name')) continue
-    else if (level === undefined) unused.set(key, VALID_LEVELS)
+    else if (level === undefined) unused.set(key, INVALID_LEVEL)
     // As on a running node, the most verbose level applies if several keys name the same logger.
     else if (
       name === ROOT_LOGGER ||

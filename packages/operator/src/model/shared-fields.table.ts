@@ -8,17 +8,19 @@ import {
   exceptValues,
   type FieldSupport,
   type FieldSupportMap,
+  forType,
   honoured,
   listOf,
   mapOf,
+  noted,
   section,
   unless,
   warned,
 } from './field-support.ts'
-import { isStrimziImage } from './images.ts'
-import type { LogLevels } from './logging.ts'
+import { isStockStrimziImage, isStrimziImage } from './images.ts'
+import { INVALID_LEVEL, type LogLevels } from './logging.ts'
 
-const noJava = warned('Samsa does not use a JVM')
+const noJava = noted('Samsa does not use a JVM')
 
 export const metadata: FieldSupport = section(all('labels annotations'))
 export const object: FieldSupport = section({ metadata })
@@ -26,25 +28,55 @@ export const service: FieldSupport = section({ metadata, ...all('ipFamilyPolicy 
 export const budget: FieldSupport = section({ metadata, maxUnavailable: honoured })
 export const probe: FieldSupport = section(all(PROBE_FIELDS.join(' ')))
 
+export const noJmx: FieldSupport = noted(
+  'there is no JMX: metrics are served in the Prometheus format',
+)
+
+/** An image that Samsa's replaces. Unless it is one that Strimzi publishes, it may have had plug-ins. */
+export function replacedImage(name: string): FieldSupport {
+  return isStockStrimziImage(name)
+    ? noted("Samsa's image is used instead of Strimzi's")
+    : warned("Samsa's image is used instead, without anything that was added to this one")
+}
+
 export const image: FieldSupport = unless(({ value, plan }) =>
-  isStrimziImage(String(value), plan.settings)
-    ? warned("Samsa's image is used instead of Strimzi's")
-    : undefined,
+  isStrimziImage(String(value), plan.settings) ? replacedImage(String(value)) : undefined,
+)
+
+/** System properties that decide who is trusted or how other hosts are reached. */
+const ACCESS_PROPERTY =
+  /^(javax\.net\.ssl\.|java\.security\.|jdk\.tls\.|oauth\.|org\.apache\.kafka\.|com\.redhat\.fips)|proxy/i
+
+const systemProperty = unless(
+  ({ value }) =>
+    ACCESS_PROPERTY.test((value as { name?: string }).name ?? '')
+      ? warned('Samsa does not use a JVM, so its security and proxy settings do not apply')
+      : undefined,
+  noJava,
 )
 
 export const jvmOptions: FieldSupport = section({
   '-Xmx': honoured,
-  ...all('-Xms -XX javaSystemProperties', noJava),
+  ...all('-Xms -XX', noJava),
+  javaSystemProperties: listOf(systemProperty),
   gcLoggingEnabled: exceptValues({ false: honoured }, noJava),
 })
 
 export function logging(levelsOf: (loggers: Labels) => LogLevels): FieldSupport {
   const loggers = mapOf((key, given) => {
     const why = levelsOf(given as Labels).unused.get(key)
-    return why === undefined ? honoured : warned(why)
+    if (why === undefined) return honoured
+    return why === INVALID_LEVEL ? warned(why) : noted(why)
   })
-  const external = warned('log4j files are not supported: set levels with type inline')
-  return exceptTypes({ external }, section({ type: honoured, loggers, valueFrom: external }))
+  // `resolveLogging` reports on the ConfigMap.
+  const external = section({
+    ...all('type valueFrom resolvedArguments'),
+    loggers: warned('applies only to type inline'),
+  })
+  return exceptTypes(
+    { external },
+    section({ type: honoured, loggers, valueFrom: forType('external') }),
+  )
 }
 
 export const podFields: FieldSupportMap = {

@@ -5,16 +5,27 @@ import type { KafkaClusterSpec } from '../resources/kafka.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { Warn } from './plan.ts'
 import { propertiesText, type Property } from './properties.ts'
+import { isUnneededKey } from './unneeded-config.table.ts'
 
 /**
  * Warns about `spec.kafka.config` keys that have no effect. Does not suggest removing them, because a later version
  * may use them.
  */
 function warnOfUnusedKeys(keys: readonly string[], warn: Warn): void {
-  if (keys.length === 0) return
+  const { unneeded, ignored } = Object.groupBy(keys, (key) =>
+    isUnneededKey(key) ? 'unneeded' : 'ignored',
+  )
+  if (ignored !== undefined) {
+    warn({
+      reason: 'IgnoredConfiguration',
+      message: `These keys of spec.kafka.config have no effect in this version of Samsa: ${ignored.join(', ')}.`,
+    })
+  }
+  if (unneeded === undefined) return
   warn({
-    reason: 'IgnoredConfiguration',
-    message: `These keys of spec.kafka.config have no effect in this version of Samsa: ${keys.join(', ')}.`,
+    reason: 'UnneededConfiguration',
+    message: `Samsa does not need these keys of spec.kafka.config: ${unneeded.join(', ')}.`,
+    isNote: true,
   })
 }
 

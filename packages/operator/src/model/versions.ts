@@ -24,21 +24,26 @@ export function metadataVersionOf(featureLevel: number): string {
   return LEVELS[featureLevel - OLDEST_FEATURE_LEVEL] ?? `level ${featureLevel}`
 }
 
+/** Whether a `version` is the one that Samsa implements, or an older one. */
+export function isImplementedVersion(version: string): boolean {
+  return /^\d+\.\d+(\.\d+)?$/.test(version) && compare(version, KAFKA_VERSION) <= 0
+}
+
 /** Returns the target `metadata.version`, and validates `spec.kafka.version`. */
 export function planMetadataVersion(spec: KafkaClusterSpec, warn: Warn): string {
   const { version = KAFKA_VERSION, metadataVersion = NEWEST } = spec
-  const age = compare(version, KAFKA_VERSION)
-  if (!/^\d+\.\d+(\.\d+)?$/.test(version) || age > 0) {
+  if (!isImplementedVersion(version)) {
     throw new InvalidResourceError(
       `spec.kafka.version is ${version}, but this Samsa release implements Kafka ${KAFKA_VERSION}. Use ` +
         'that version, or remove the field.',
       'UnsupportedKafkaVersionException',
     )
   }
-  if (age < 0) {
+  if (compare(version, KAFKA_VERSION) < 0) {
     warn({
       reason: 'KafkaVersion',
-      message: `spec.kafka.version is ${version}, but the nodes implement Kafka ${KAFKA_VERSION}. Use that version, or remove the field.`,
+      message: `spec.kafka.version is ${version}, but the nodes implement Kafka ${KAFKA_VERSION}, for clients of Kafka 2.1 and later.`,
+      isNote: true,
     })
   }
   const level = levelOf(metadataVersion)
@@ -48,6 +53,8 @@ export function planMetadataVersion(spec: KafkaClusterSpec, warn: Warn): string 
       message:
         `spec.kafka.metadataVersion is ${metadataVersion}, which keeps the cluster at metadata.version ` +
         `${level}. To upgrade, set it to ${NEWEST} or remove the field.`,
+      // A version that is too old is raised, which the user did not ask for.
+      ...(compare(metadataVersion, OLDEST) >= 0 && { isNote: true }),
     })
   }
   return level

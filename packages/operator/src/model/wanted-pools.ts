@@ -3,6 +3,7 @@ import { annotation, label } from '../resources/labels.ts'
 import type { KafkaNodePool, NodePoolSpec } from '../resources/node-pool.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { ClusterInput, PoolPlan, Warn } from './plan.ts'
+import { keepsMetadata } from './volumes.ts'
 
 export type WantedPool = Omit<PoolPlan, 'nodeIds'>
 
@@ -31,14 +32,39 @@ export function wantedPools(
     )
   }
   const { replicas, roles, storage } = implicit.spec
+  const loss = lossOf(spec, implicit, given)
   warn({
     reason: 'KafkaNodePoolFilledIn',
     message:
       `No KafkaNodePool has the controller role, so the operator uses an implicit pool ${implicit.name}: ` +
-      `replicas ${replicas}, roles ${roles.join(' and ')}, storage ${storage.type}. Create a KafkaNodePool ` +
-      'with that name to take over its nodes.',
+      `replicas ${replicas}, roles ${roles.join(' and ')}, storage ${storage.type}. ${loss ?? ''}Create a ` +
+      'KafkaNodePool with that name to take over its nodes.',
+    ...(loss === undefined && { isNote: true }),
   })
   return [...given, implicit]
+}
+
+/** Describes how the implicit pool is less durable or available than what the manifest asks for, if it is. */
+function lossOf(
+  spec: KafkaSpec,
+  { name, spec: pool }: WantedPool,
+  given: readonly WantedPool[],
+): string | undefined {
+  const zookeeper = spec['zookeeper'] as Partial<NodePoolSpec> | undefined
+  if ((name === 'kafka' ? spec.kafka : zookeeper)?.storage === undefined)
+    return 'The manifest specifies no storage, so a node loses its data with its pod. '
+  if (
+    zookeeper?.storage !== undefined &&
+    keepsMetadata(zookeeper.storage) &&
+    !keepsMetadata(pool.storage)
+  )
+    return 'Topics, users and ACLs are stored there, not on the persistent storage of spec.zookeeper. '
+  const tolerated = (voters: number): number => Math.floor((voters - 1) / 2)
+  const brokers = given.reduce((sum, one) => sum + one.spec.replicas, pool.replicas)
+  // A quorum gains nothing from outliving the last broker.
+  const wanted = Math.min(tolerated(zookeeper?.replicas ?? 1), brokers - 1)
+  if (tolerated(pool.replicas) >= wanted) return undefined
+  return 'Its quorum tolerates fewer failures than that of spec.zookeeper would. '
 }
 
 function givenPool(resource: KafkaNodePool): WantedPool {

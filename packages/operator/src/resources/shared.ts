@@ -32,6 +32,8 @@ export interface Logging {
   readonly type: 'inline' | 'external'
   readonly loggers?: Labels
   readonly valueFrom?: { readonly configMapKeyRef?: KeySelector }
+  /** Not in the CRDs: the container's arguments for type `external`, which `resolveLogging` adds to a copy. */
+  readonly resolvedArguments?: readonly string[]
 }
 
 export interface Rack {

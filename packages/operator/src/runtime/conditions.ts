@@ -65,6 +65,15 @@ export function warningCondition({ reason, message, isNote }: Warning): Conditio
   return { type: isNote ? 'Note' : 'Warning', status: 'True', reason, message }
 }
 
+/** Lists a resource's conditions. Notes come last, so that the others have the same positions as in Strimzi. */
+export function listConditions(warnings: readonly Warning[], condition: Condition): Condition[] {
+  const { Warning = [], Note = [] } = Object.groupBy(
+    warnings.map(warningCondition),
+    ({ type }) => type,
+  )
+  return [...Warning, condition, ...Note]
+}
+
 /**
  * Sets `lastTransitionTime` on each condition. An unchanged condition keeps its time, so that an unchanged status
  * is not rewritten.

@@ -5,6 +5,7 @@ import {
   all,
   type FieldSupport,
   honoured,
+  noted,
   section,
   unless,
   warned,
@@ -35,7 +36,7 @@ import {
 } from './client-fields.table.ts'
 
 const clientConfig = config(isClientKey, SET_BY_OPERATOR)
-const allMetrics = warned('the bridge serves a fixed set of metrics')
+const allMetrics = noted('the bridge serves a fixed set of metrics')
 
 export const bridgeFieldSupport: FieldSupport<Owner<KafkaBridge>> = section({
   ...all('replicas bootstrapServers resources'),
@@ -58,7 +59,7 @@ export const bridgeFieldSupport: FieldSupport<Owner<KafkaBridge>> = section({
   consumer: section({ ...all('enabled timeoutSeconds'), config: clientConfig }),
   config: config(isBridgeKey, SET_BY_OPERATOR),
   enableMetrics: unless(({ owner }) =>
-    'metricsConfig' in owner ? warned('metricsConfig takes precedence') : undefined,
+    'metricsConfig' in owner ? noted('metricsConfig takes precedence') : undefined,
   ),
   metricsConfig: section({ type: honoured, ...all('valueFrom values', allMetrics) }),
   tracing: warned('tracing is not supported'),

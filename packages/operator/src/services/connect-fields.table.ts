@@ -4,18 +4,18 @@ import type { Fields, KubeObject } from '../kube/objects.ts'
 import { HEAP_VARIABLE } from '../model/containers.ts'
 import {
   all,
-  exceptValues,
   type FieldSupport,
   type FieldSupportMap,
   type GivenField,
   honoured,
   listOf,
+  noted,
   refused,
   section,
   unless,
   warned,
 } from '../model/field-support.ts'
-import { isSamsaImage } from '../model/images.ts'
+import { isSamsaImage, isStockStrimziImage } from '../model/images.ts'
 import { RACK_VARIABLE } from '../model/init-container.ts'
 import { connectLogLevels } from '../model/logging.ts'
 import {
@@ -23,13 +23,15 @@ import {
   containerWith,
   jvmOptions,
   logging,
+  noJmx,
   object,
   podFields,
   probe,
   rack,
+  replacedImage,
   service,
 } from '../model/shared-fields.table.ts'
-import { KAFKA_VERSION } from '../model/versions.ts'
+import { isImplementedVersion, KAFKA_VERSION } from '../model/versions.ts'
 import { usesConnectorResources, type WorkerPodsSpec } from '../resources/connect.ts'
 import { authentication, config, SET_BY_OPERATOR, tls } from './client-fields.table.ts'
 import {
@@ -76,11 +78,10 @@ function isOwnVariable(
 }
 
 const container = containerWith(isOwnVariable)
-const noBuild = warned('nothing is built')
-const noJmx = warned('JMX is not supported')
+const noBuild = noted('nothing is built')
 
 export const samsaImageOnly: FieldSupport = unless(({ value, plan }) =>
-  isSamsaImage(String(value), plan.settings) ? undefined : warned("Samsa's image is used instead"),
+  isSamsaImage(String(value), plan.settings) ? undefined : replacedImage(String(value)),
 )
 
 export const workerClusterFields: FieldSupportMap = {
@@ -92,17 +93,18 @@ export const workerClusterFields: FieldSupportMap = {
 export const workerPodsFields: FieldSupportMap = {
   ...all('replicas resources'),
   clientRackInitImage: samsaImageOnly,
-  version: exceptValues(
-    { [KAFKA_VERSION]: honoured },
-    warned(`the workers implement Kafka ${KAFKA_VERSION}`),
-  ),
+  version: unless(({ value }) => {
+    if (value === KAFKA_VERSION) return undefined
+    const why = `the workers implement Kafka ${KAFKA_VERSION}`
+    return isImplementedVersion(String(value)) ? noted(why) : warned(why)
+  }),
   externalConfiguration: section({
     env: container.fields!['env']!,
     volumes: listOf(section(all('name secret configMap'))),
   }),
   metricsConfig: section({
     type: honoured,
-    ...all('valueFrom values', warned('the workers serve a fixed set of metrics')),
+    ...all('valueFrom values', noted('the workers serve a fixed set of metrics')),
   }),
   jmxOptions: noJmx,
   tracing: warned('tracing is not supported'),
@@ -129,7 +131,10 @@ export const connectFieldSupport: FieldSupport = section({
   ...workerClusterFields,
   ...workerPodsFields,
   // These fields have a warning of their own, `NothingBuilt`.
-  ...all('image build plugins'),
+  ...all('build plugins'),
+  image: unless((given) =>
+    isStockStrimziImage(String(given.value)) ? samsaImageOnly.instead?.(given) : undefined,
+  ),
   config: unless((given) =>
     workerConfig(
       given,

@@ -3,6 +3,7 @@ import type { Owner } from '../component/owner.ts'
 import type { Secret } from '../kube/objects.ts'
 import type { Named } from '../model/containers.ts'
 import { checkSpecFields } from '../model/ignored-fields.ts'
+import { isStockStrimziImage } from '../model/images.ts'
 import {
   type KafkaConnect,
   type KafkaConnectSpec,
@@ -56,7 +57,10 @@ function warnOfJavaPlugins(owner: Owner, { build, image, plugins }: KafkaConnect
   const fields = [
     build && `spec.build (${namesOf(build.plugins)})`,
     plugins?.length && `spec.plugins (${namesOf(plugins)})`,
-    image && keepSamsaImage(owner, image) === undefined && `spec.image (${image})`,
+    image &&
+      keepSamsaImage(owner, image) === undefined &&
+      !isStockStrimziImage(image) &&
+      `spec.image (${image})`,
   ].filter(Boolean)
   if (fields.length === 0) return []
   const message =

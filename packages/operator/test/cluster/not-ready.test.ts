@@ -132,10 +132,15 @@ test('an invalid spec changes only the status of a running cluster', async () =>
   expect(story.status()).toMatchObject({ clusterId, listeners, observedGeneration: 2 })
 })
 
-test('an ignored field gives a Warning, and the cluster is still Ready', async () => {
+test('an ignored field gives a Warning or a Note, and the cluster is still Ready', async () => {
   const story = new Story()
-  await story.apply(pool('dual'), kafka({ jmxTrans: {} }))
-  const warning = { type: 'Warning', message: expect.stringContaining('jmxTrans') }
-  expect(story.status()?.conditions).toContainEqual(expect.objectContaining(warning))
-  expect(story.condition()?.type).toBe('Ready')
+  await story.apply(
+    pool('dual'),
+    kafka({ jmxTrans: {}, kafka: { tieredStorage: { type: 'custom' } } }),
+  )
+  expect(story.status()?.conditions).toMatchObject([
+    { type: 'Warning', message: expect.stringContaining('tieredStorage') },
+    { type: 'Ready' },
+    { type: 'Note', message: expect.stringContaining('jmxTrans') },
+  ])
 })

@@ -60,14 +60,27 @@ test('values that only a live cluster knows are rendered as placeholders', () =>
   expect(text).toContain('<cluster id>')
 })
 
-test('an ignored field gives a warning, and the rest is rendered', () => {
+test('an unneeded field gives a note, and the rest is rendered', () => {
   const { objects, remarks } = rendered(
     kafka.replace('  entityO', '  cruiseControl: {brokerCapacity: {disk: 1Gi}}\n  entityO'),
   )
-  expect(remarks).toEqual([
-    expect.stringMatching(/^f:1: Kafka shop: warning: .*brokerCapacity.disk/),
-  ])
+  expect(remarks).toEqual([expect.stringMatching(/^f:1: Kafka shop: note: .*brokerCapacity.disk/)])
   expect(objects).not.toEqual([])
+})
+
+test('external logging is read from a ConfigMap of the same namespace in the files', () => {
+  const logging = 'logging: {type: external, valueFrom: {configMapKeyRef: {name: logs, key: k}}}'
+  const withMap = (namespace: string): Rendering =>
+    rendered(
+      `${kafka.replace('    listeners:', `    ${logging}\n    listeners:`)}---\n` +
+        `{apiVersion: v1, kind: ConfigMap, metadata: {name: logs, namespace: ${namespace}}, data: {k: rootLogger=WARN}}`,
+    )
+  const { objects, remarks } = withMap('kafka')
+  expect(JSON.stringify(objects)).toContain('"start-node","--log-level","warn"]')
+  expect(remarks).toEqual([expect.stringContaining('note: spec.kafka.logging: only the')])
+  expect(withMap('other').remarks).toEqual([
+    expect.stringMatching(/warning: .* logs was not found/),
+  ])
 })
 
 test.for([
@@ -221,7 +234,11 @@ test("Strimzi's exceptions to the forbidden keys are set, or named as having no 
   ]) {
     expect(withKafkaFields(`config: {${key}: 1}`)).toMatchObject({
       objects: rendered(kafka).objects,
-      remarks: [expect.stringContaining(`have no effect in this version of Samsa: ${key}.`)],
+      remarks: [
+        expect.stringContaining(
+          `note: Samsa does not need these keys of spec.kafka.config: ${key}.`,
+        ),
+      ],
     })
   }
 })

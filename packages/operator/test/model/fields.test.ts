@@ -16,10 +16,10 @@ function warningsOf(spec: KafkaOverrides, pool: object = {}): string[] {
   return warnings.map(({ reason, message }) => `${reason}: ${message}`)
 }
 
-test('ignored fields share one warning, which lists each cause once', () => {
+test('ignored fields share one condition, which lists each cause once', () => {
   const spec = { kafka: { jvmOptions: { '-Xms': '1g', '-Xmx': '1g' } }, zookeeper: {} }
   expect(warningsOf(spec, { jvmOptions: { gcLoggingEnabled: true } })).toEqual([
-    'IgnoredFields: These fields have no effect: spec.kafka.jvmOptions.-Xms, spec.jvmOptions.gcLoggingEnabled of ' +
+    'UnneededFields: Samsa does not need these fields: spec.kafka.jvmOptions.-Xms, spec.jvmOptions.gcLoggingEnabled of ' +
       'pool mixed (Samsa does not use a JVM); spec.zookeeper (Samsa does not use ZooKeeper).',
   ])
 })
@@ -42,7 +42,10 @@ const variable = (name: string) => ({ env: [{ name, value: 'x' }] })
 
 test.for<[string, KafkaOverrides]>([
   ['spec.kafka.replicas (the node pools', ofKafka({ replicas: 3 })],
-  ['spec.kafka.logging (log4j files', ofKafka({ logging: { type: 'external' } })],
+  [
+    'logging.loggers (applies only to type inline',
+    ofKafka({ logging: { type: 'external', loggers: {} } }),
+  ],
   [
     'logger.io.x (valid loggers are root, kafka,',
     ofKafka({ logging: inline({ 'log4j.logger.io.x': 'INFO' }) }),
@@ -87,7 +90,7 @@ test.for<[string, KafkaOverrides]>([
       },
     },
   ],
-])('a warning says "%s"', ([words, spec]) => {
+])('a warning or note says "%s"', ([words, spec]) => {
   expect(warningsOf(spec)).toEqual([expect.stringContaining(words)])
 })
 

@@ -208,14 +208,14 @@ test.for<[string, string, Partial<ClusterInput>]>([
   ],
   ['ForbiddenConfiguration', 'log.dirs', withKafka({ config: { 'log.dirs': '/x' } })],
   ['IgnoredConfiguration', 'no.such.key', withKafka({ config: { 'no.such.key': 1 } })],
-  ['IgnoredFields', 'spec.jmxTrans', { kafka: kafkaOf({ jmxTrans: {} }) }],
-  ['IgnoredFields', 'spec.kafka.image', withKafka({ image: 'example.com/strimzi/kafka:1' })],
+  ['UnneededFields', 'spec.jmxTrans', { kafka: kafkaOf({ jmxTrans: {} }) }],
+  ['UnneededFields', 'spec.kafka.image', withKafka({ image: 'example.com/strimzi/kafka:1' })],
   [
     'InvalidNodeIds',
     'next-node-ids',
     { pools: [controllers, brokers(1, { 'strimzi.io/next-node-ids': 'ten' })] },
   ],
-])('the warning %s names %s', ([reason, words, input]) => {
+])('the warning or note %s names %s', ([reason, words, input]) => {
   expect(warningOf(planOf(input), reason)).toContain(words)
 })
 

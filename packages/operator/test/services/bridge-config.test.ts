@@ -269,8 +269,8 @@ test('fields without effect are named in a warning and do not change the objects
     'spec.config.samsa.bridge.peers',
     'spec.consumer.config.group.id',
     'spec.consumer.config.sasl.jaas.config',
-    'spec.image',
     'spec.tracing',
+    'spec.image',
   ])
 })
 

@@ -56,6 +56,23 @@ const conditionsOf = (story: Story) => statusOf(story)?.conditions
 const change = (story: Story, patch: Fields) =>
   story.writesOf(() => story.change(bridgeKind, 'my', patch))
 
+test('a bridge takes its level from a ConfigMap, and keeps it when that is deleted', async () => {
+  const valueFrom = { configMapKeyRef: { name: 'logs', key: 'k' } }
+  const story = await bridgeStory({ logging: { type: 'external', valueFrom } })
+  const unavailable = [{ type: 'Warning', reason: 'LoggingUnavailable' }, ready]
+  expect(conditionsOf(story)).toMatchObject(unavailable)
+  const data = { k: 'rootLogger.level = DEBUG' }
+  await story.api.apply(configMapKind, { ...typeOf(configMapKind), metadata: named('logs'), data })
+  await story.pass(120_000)
+  expect(conditionsOf(story)).toMatchObject([ready, { type: 'Note' }])
+  const deployments = JSON.stringify(story.api.all(deploymentKind))
+  expect(deployments).toContain('"--log-level","debug"')
+  await story.remove(configMapKind, 'logs')
+  await story.pass(120_000)
+  expect(conditionsOf(story)).toMatchObject(unavailable)
+  expect(JSON.stringify(story.api.all(deploymentKind))).toBe(deployments)
+})
+
 test('a bridge becomes Ready beside a Kafka of the same name, and then nothing is written', async () => {
   const story = await bridgeStory()
   await story.apply(pool('dual'), kafka())

@@ -52,8 +52,12 @@ function objectsIn(path: string, kinds: RegExp = KINDS): KubeObject[] {
  * Formats the test outcome for an accepted cluster: `made`, followed by its warning reasons, as in `made:
  * IgnoredFields KafkaVersion`.
  */
-export function madeOutcome(warnings: readonly { readonly reason?: string | undefined }[]): string {
-  const reasons = [...new Set(warnings.map(({ reason }) => reason ?? ''))].sort()
+export function madeOutcome(
+  warnings: readonly { readonly reason?: string | undefined; readonly isNote?: true }[],
+): string {
+  const reasons = [
+    ...new Set(warnings.filter(({ isNote }) => !isNote).map(({ reason }) => reason ?? '')),
+  ].sort()
   return reasons.length === 0 ? 'made' : `made: ${reasons.join(' ')}`
 }
 

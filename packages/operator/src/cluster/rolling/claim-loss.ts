@@ -3,7 +3,8 @@ import type { PersistentVolumeClaim, Pod } from '../../kube/objects.ts'
 import { dataClaimNamesIn } from '../../model/volumes.ts'
 import { annotation } from '../../resources/labels.ts'
 import type { ClusterPass } from '../cluster-pass.ts'
-import { boundedList, warnWithEvent } from '../events.ts'
+import { boundedList } from '../../runtime/bounded-list.ts'
+import { warnWithEvent } from '../events.ts'
 import { claimsOfPod, isAnnotated, type RestartReason } from './roll-nodes.ts'
 
 /**
