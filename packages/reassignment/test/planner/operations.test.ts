@@ -54,6 +54,19 @@ describe('add-brokers', () => {
     },
   )
 
+  test('gives the broker its share of the leaders if the busiest ones have used up its traffic', () => {
+    const load = (rate: number) => ({ sizeBytes: 17 * rate, bytesInPerSecond: rate })
+    const rates = [1500, 2800, 4100]
+    const partitions = [
+      ...topic('a', [[1, 2, 3]]),
+      ...topic('busy', roundRobin(48, 3, 3), (index) => load(rates[Math.floor(index / 3) % 3]!)),
+      ...topic('quiet', roundRobin(12, 3, 3), () => load(1500)),
+    ]
+    const { after, goals } = proposeNow({ brokers: brokers(4), partitions }, { operation: add(4) })
+    expect(after.at(-1)!.leaders).toBeGreaterThanOrEqual(14)
+    expect(goals.filter(({ violation }) => violation !== undefined)).toEqual([])
+  })
+
   test('gives the broker a fair share of every empty topic and of the leaders', () => {
     const partitions = ['a', 'b', 'c'].flatMap((name) => topic(name, roundRobin(12, 3, 3)))
     const model = { brokers: brokers(4), partitions }

@@ -1,6 +1,6 @@
 import type { GoalName } from '../../model/index.ts'
 import { isHardGoal } from '../goal-names.ts'
-import type { Change } from '../state/change.ts'
+import { type Change, TRANSFERS_MAX } from '../state/change.ts'
 import type { Placement } from '../state/placement.ts'
 import { capitalized } from '../words.ts'
 import type { Goal } from './goal.ts'
@@ -60,9 +60,9 @@ export class RangeGoal implements Goal {
   readonly #hasLower: Uint8Array
   readonly #hasUpper: Uint8Array
   // The net effect of the change that was gathered last.
-  readonly #groups = new Int32Array(4)
-  readonly #brokers = new Int32Array(4)
-  readonly #amounts = new Float64Array(4)
+  readonly #groups = new Int32Array(2 * TRANSFERS_MAX)
+  readonly #brokers = new Int32Array(2 * TRANSFERS_MAX)
+  readonly #amounts = new Float64Array(2 * TRANSFERS_MAX)
   #count = 0
 
   constructor(placement: Placement, options: RangeGoalOptions) {

@@ -1,5 +1,5 @@
 import type { RangeGoal } from '../goals/range-goal.ts'
-import { offerElectionPairs, offerElections } from './move-leadership.ts'
+import { offerElectionPairs, offerElections, offerElectionTrades } from './move-leadership.ts'
 import { offerChains, offerMoves, offerSwaps } from './move-replicas.ts'
 import type { Outlier, Tactic } from './outlier.ts'
 import { scatter } from './sample.ts'
@@ -19,6 +19,7 @@ const STAGES = 16
 export function* evenOut(search: Search, goal: RangeGoal): Generator<void> {
   const tactics: Tactic[] = [
     ...(goal.quantity.dependsOnLeaders ? [offerElections, offerElectionPairs] : []),
+    ...(goal.quantity.perLeader === search.placement.loads.ones ? [offerElectionTrades] : []),
     offerMoves,
     offerSwaps,
     ...(goal.isHard ? [offerChains] : []),

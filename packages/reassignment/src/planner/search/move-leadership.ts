@@ -25,9 +25,7 @@ export function offerElectionPairs(outlier: Outlier, excess: number): void {
   const { placement, change } = search
   const { brokerOf, leaderSlot, partitionOf, slotsOf } = placement
   const budget = outlier.trialsEnd - search.trials
-  const firsts: number[] = []
-  for (const slot of slots[broker]!)
-    forEachElection(search, slot, isAbove, (one) => firsts.push(one))
+  const firsts = listElections(search, slots[broker]!, isAbove)
   const chosen = sample(firsts.reverse(), Math.ceil(Math.sqrt(budget) / 4))
   const secondsMax = Math.ceil(budget / chosen.length / 2)
   for (const first of chosen) {
@@ -45,6 +43,37 @@ export function offerElectionPairs(outlier: Outlier, excess: number): void {
       forEachElection(search, slot, false, offer)
     if (search.hasEnough) return
   }
+}
+
+/**
+ * For a broker that has the wrong number of leaders but is at its limit for traffic: trades one busy leader for two
+ * quiet ones, or the other way round.
+ */
+export function offerElectionTrades(outlier: Outlier, excess: number): void {
+  const { search, broker, isAbove, slots } = outlier
+  const { placement, change } = search
+  const { partitionOf, slotsOf } = placement
+  const side = Math.ceil(Math.cbrt(2 * (outlier.trialsEnd - search.trials)))
+  const pick = (candidates: readonly number[], isAway: boolean): readonly number[] =>
+    sample(listElections(search, sample(candidates, 4 * side), isAway), side)
+  const helpful = pick(slots[broker]!, isAbove)
+  const opposite = pick(slotsOf[broker]!, !isAbove)
+  for (const [index, first] of helpful.entries()) {
+    for (const second of helpful.slice(index + 1)) {
+      if (partitionOf[second] === partitionOf[first]) continue
+      for (const third of opposite) {
+        change.clear().elect(first).elect(second).elect(third)
+        search.offer(excess)
+      }
+      if (search.hasEnough) return
+    }
+  }
+}
+
+function listElections(search: Search, slots: readonly number[], isAway: boolean): number[] {
+  const candidates: number[] = []
+  for (const slot of slots) forEachElection(search, slot, isAway, (one) => candidates.push(one))
+  return candidates
 }
 
 /** Visits the replicas whose election takes leadership from the slot's broker or, if not `isAway`, gives it. */

@@ -1,5 +1,7 @@
 import type { Placement } from './placement.ts'
 
+export const TRANSFERS_MAX = 3
+
 /** A replica, a partition's leadership, or both, going from one broker to another. */
 export interface Transfer {
   /** The replica that moves, or else the one that is elected. */
@@ -13,11 +15,11 @@ export interface Transfer {
 }
 
 /**
- * One or two transfers that goals accept or reject together. An optimization tries millions of changes, so it reuses
- * one object for all of them.
+ * Up to three transfers that goals accept or reject together. An optimization tries millions of changes, so it
+ * reuses one object for all of them.
  */
 export class Change {
-  readonly transfers: readonly Transfer[] = [emptyTransfer(), emptyTransfer()]
+  readonly transfers: readonly Transfer[] = Array.from({ length: TRANSFERS_MAX }, emptyTransfer)
   length = 0
   readonly #placement: Placement
 
