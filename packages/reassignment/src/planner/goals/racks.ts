@@ -39,7 +39,8 @@ export class RackGoal implements Goal {
   }
 
   isViolatedBy(partition: number): boolean {
-    return this.#placement.isFrozen[partition] === 0 && this.#penalty(partition, -1, 0) > 0
+    if (this.#placement.isFrozen[partition] === 1 || !this.#sharesRack(partition)) return false
+    return this.#penalty(partition, -1, 0) > 0
   }
 
   delta(change: Change): number {
@@ -59,7 +60,10 @@ export class RackGoal implements Goal {
 
   violation(): string | undefined {
     const { model, brokers, brokerOf, firstSlot } = this.#placement
-    const violating = [...model.partitions.keys()].filter((index) => this.isViolatedBy(index))
+    const violating: number[] = []
+    for (let index = 0; index < model.partitions.length; index++) {
+      if (this.isViolatedBy(index)) violating.push(index)
+    }
     const [first] = violating
     if (first === undefined) return undefined
     const racks = [...brokerOf.subarray(firstSlot[first], firstSlot[first + 1])].map(
@@ -100,6 +104,19 @@ export class RackGoal implements Goal {
       return this.countRackMates(slot, to) - this.countRackMates(slot, from)
     }
     return this.#penalty(partition, slot, to) - this.#penalty(partition, -1, 0)
+  }
+
+  /** A quick check that spares most partitions the computation of their penalty. */
+  #sharesRack(partition: number): boolean {
+    const { firstSlot, brokerOf } = this.#placement
+    const end = firstSlot[partition + 1]!
+    for (let slot = firstSlot[partition]!; slot < end; slot++) {
+      const rack = this.#rackOf[brokerOf[slot]!]
+      for (let other = slot + 1; other < end; other++) {
+        if (this.#rackOf[brokerOf[other]!] === rack) return true
+      }
+    }
+    return false
   }
 
   /** The partition's penalty if the slot `moved` were on the broker `to`. */

@@ -1,3 +1,4 @@
+import type { Quantity } from '../goals/quantities.ts'
 import type { RangeGoal } from '../goals/range-goal.ts'
 import { offerElectionPairs, offerElections, offerElectionTrades } from './move-leadership.ts'
 import { offerChains, offerMoves, offerSwaps } from './move-replicas.ts'
@@ -88,23 +89,30 @@ function* applyTactic(
 /** The group's partitions, from the least to the most effect per byte copied. Ties mix the topics. */
 function rankPartitions(search: Search, goal: RangeGoal, group: number): Int32Array {
   const { firstPartition, sizeBytes } = search.placement
-  const { perReplica, perLeader } = goal.quantity
   const start = goal.isPerTopic ? firstPartition[group]! : 0
   const end = goal.isPerTopic ? firstPartition[group + 1]! : sizeBytes.length
-  const sizes = sizeBytes.subarray(start, end)
+  search.trials += end - start
+  const keys = sortKeys(goal.quantity, sizeBytes.subarray(start, end), start)
+  return Int32Array.from(keys.sort(), (key) => Number(key & 0xffff_ffffn))
+}
+
+/**
+ * The numeric sort of a typed array is many times faster than a comparator. A key is the effect as a 32-bit float,
+ * whose bits sort like the number if it is positive, followed by the partition.
+ */
+function sortKeys(quantity: Quantity, sizes: Float64Array, start: number): BigUint64Array {
+  const { perReplica, perLeader } = quantity
   const overhead = sizes.reduce((sum, size) => sum + size, 0) / sizes.length / 10 + 1
-  // The numeric sort of a typed array is many times faster than a comparator. The key is the effect as a 32-bit
-  // float, whose bits sort like the number if it is positive, followed by the partition.
   const effect = new Float32Array(1)
   const effectBits = new Uint32Array(effect.buffer)
   const keys = new BigUint64Array(sizes.length)
-  for (let partition = start; partition < end; partition++) {
+  for (let index = 0; index < sizes.length; index++) {
+    const partition = start + index
     const amount = Math.max(perReplica[partition]! + perLeader[partition]!, 0)
-    effect[0] = (amount / (sizeBytes[partition]! + overhead)) * (1 + scatter(partition) / 100)
-    keys[partition - start] = (BigInt(effectBits[0]!) << 32n) | BigInt(partition)
+    effect[0] = (amount / (sizes[index]! + overhead)) * (1 + scatter(partition) / 100)
+    keys[index] = (BigInt(effectBits[0]!) << 32n) | BigInt(partition)
   }
-  search.trials += sizes.length
-  return Int32Array.from(keys.sort(), (key) => Number(key & 0xffff_ffffn))
+  return keys
 }
 
 /** The partitions' slots by broker, in the same order, but with replicas that have moved already at the end. */
@@ -112,13 +120,14 @@ function listSlots(search: Search, partitions: Int32Array): number[][] {
   const { firstSlot, brokerOf, isCopy, brokers } = search.placement
   const lists = brokers.map((): number[] => [])
   const copies: number[] = []
-  for (const partition of partitions) {
+  search.trials += partitions.length >> 1
+  for (let index = 0; index < partitions.length; index++) {
+    const partition = partitions[index]!
     for (let slot = firstSlot[partition]!; slot < firstSlot[partition + 1]!; slot++) {
       if (isCopy[slot] === 1) copies.push(slot)
       else lists[brokerOf[slot]!]!.push(slot)
     }
   }
   for (const slot of copies) lists[brokerOf[slot]!]!.push(slot)
-  search.trials += partitions.length >> 1
   return lists
 }
