@@ -45,7 +45,3 @@ export function explainError(error: unknown): BalancerError | undefined {
     ? new BalancerError('other', error.message)
     : new BalancerError('notReady', `The cluster does not respond: ${error.message}`)
 }
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
-}

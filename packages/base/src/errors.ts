@@ -22,3 +22,11 @@ export function assert(condition: unknown, message: string): asserts condition {
 export function unreachable(value: never, what: string): never {
   throw new AssertionError(`${what}: unexpected ${JSON.stringify(value)}`)
 }
+
+/** Returns the message of any thrown value. */
+export function messageOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error)
+  // Node.js reports a failed connection to a host with several addresses without a message.
+  const first: unknown = error instanceof AggregateError ? error.errors[0] : undefined
+  return error.message || (first instanceof Error ? first.message : error.name)
+}

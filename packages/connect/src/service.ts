@@ -1,4 +1,4 @@
-import type { FetchHttps } from '@samsa/base'
+import { type FetchHttps, messageOf } from '@samsa/base'
 import {
   type RunningService,
   type ServiceContext,
@@ -24,7 +24,6 @@ import { type NewConnector, putConnector } from './rest/put-connector.ts'
 import { readRestConfig } from './rest/rest-config.ts'
 import { adminEndpoints, KAFKA_VERSION, workerEndpoints } from './rest/worker-endpoints.ts'
 import { passedPrefixes, workerKeys } from './settings/keys.table.ts'
-import { messageOf } from './storage/log.ts'
 import type { OffsetFiles } from './storage/offsets-file.ts'
 
 export interface ConnectOptions extends PortOptions {

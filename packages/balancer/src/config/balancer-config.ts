@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/base'
 import {
   type BrokerCapacity,
   defaultConcurrency,
@@ -14,7 +15,6 @@ import {
   type Thresholds,
 } from '@samsa/reassignment'
 import { type ServiceContext, type ServiceSettings, SettingsError } from '@samsa/service'
-import { messageOf } from '../balancer-error.ts'
 import { unsupportedKeys } from '../keys.table.ts'
 import { compilePattern, type TopicFilter } from '../pattern.ts'
 import { CAPACITY_KEY, parseCapacities } from './capacities.ts'

@@ -1,6 +1,6 @@
+import { messageOf } from '@samsa/base'
 import type { BrokerCapacity } from '@samsa/reassignment'
 import { SettingsError } from '@samsa/service'
-import { messageOf } from '../balancer-error.ts'
 import { isRecord } from '../is-record.ts'
 import { KIB, MIB } from '../units.ts'
 

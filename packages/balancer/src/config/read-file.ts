@@ -1,5 +1,5 @@
+import { messageOf } from '@samsa/base'
 import { type ServiceContext, SettingsError } from '@samsa/service'
-import { messageOf } from '../balancer-error.ts'
 
 /** Reads the file that a key names; undefined if the key is not set. Rejects with `SettingsError`. */
 export async function readFileOf(

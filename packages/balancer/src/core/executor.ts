@@ -1,4 +1,4 @@
-import { type Clock, type Logger, partitionNameOf, sleep } from '@samsa/base'
+import { type Clock, type Logger, messageOf, partitionNameOf, sleep } from '@samsa/base'
 import { Admin, type ClusterOptions } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import {
@@ -10,7 +10,7 @@ import {
   type Move,
   type Operation,
 } from '@samsa/reassignment'
-import { BalancerError, messageOf } from '../balancer-error.ts'
+import { BalancerError } from '../balancer-error.ts'
 import type { History, StoredTask, TaskOrigin, TaskResponse } from './history.ts'
 import { Lease, type LeaseOptions } from './lease.ts'
 import type { SharedState } from './shared-state.ts'

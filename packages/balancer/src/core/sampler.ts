@@ -1,6 +1,5 @@
-import type { Clock, Logger } from '@samsa/base'
+import { type Clock, type Logger, messageOf } from '@samsa/base'
 import type { ClusterModel, LoadMonitor, LoadMonitorState } from '@samsa/reassignment'
-import { messageOf } from '../balancer-error.ts'
 import { Timings } from './timings.ts'
 
 /** The cluster's load, with the state of its sampling. */

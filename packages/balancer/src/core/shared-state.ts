@@ -1,6 +1,7 @@
+import { messageOf } from '@samsa/base'
 import { type Admin, type ConsumedRecord, ensureCompactedTopic, TopicStore } from '@samsa/client'
 import type { ServiceContext } from '@samsa/service'
-import { BalancerError, messageOf } from '../balancer-error.ts'
+import { BalancerError } from '../balancer-error.ts'
 import type { ExecutorConfig } from '../config/balancer-config.ts'
 
 export interface StateEntry<Value> {

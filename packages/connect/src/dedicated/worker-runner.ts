@@ -1,4 +1,4 @@
-import type { Logger, Timer } from '@samsa/base'
+import { type Logger, messageOf, type Timer } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import { ClientPropertyError } from '@samsa/client/properties'
 import { readSettings, type ServiceContext, SettingsError } from '@samsa/service'
@@ -9,7 +9,6 @@ import { validate } from '../rest/plugin-endpoints.ts'
 import { passedPrefixes, workerKeys } from '../settings/keys.table.ts'
 import { configEntries, isSameConfig } from '../storage/config-state.ts'
 import { CONNECTOR } from '../storage/job.ts'
-import { messageOf } from '../storage/log.ts'
 
 /** A distributed worker that exists for one flow of MirrorMaker. */
 export interface DedicatedWorker {

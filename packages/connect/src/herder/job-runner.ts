@@ -1,10 +1,9 @@
-import type { Logger, Timer } from '@samsa/base'
+import { type Logger, messageOf, type Timer } from '@samsa/base'
 import type { ServiceContext } from '@samsa/service'
 import type { PluginMetrics, Progress } from '../api/index.ts'
 import type { Running, TaskCounts } from '../host/plugin-host.ts'
 import type { TargetState } from '../storage/config-state.ts'
 import { CONNECTOR, type Job } from '../storage/job.ts'
-import { messageOf } from '../storage/log.ts'
 import type { JobState } from '../storage/status-store.ts'
 
 export interface Goal {

@@ -1,10 +1,10 @@
-import type { Logger, Timer } from '@samsa/base'
+import { type Logger, messageOf, type Timer } from '@samsa/base'
 import { type GroupAssignor, ProtocolMember } from '@samsa/client'
 import type { ServiceContext } from '@samsa/service'
 import type { ClusterConfig } from '../settings/worker-config.ts'
 import type { ConfigState } from '../storage/config-state.ts'
 import { type Job, jobKey, jobsOf, without } from '../storage/job.ts'
-import { type Log, messageOf } from '../storage/log.ts'
+import type { Log } from '../storage/log.ts'
 import { assignWithPinned, type AssignorState } from './assign-jobs.ts'
 import {
   decodeAssignment,

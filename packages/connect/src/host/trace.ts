@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/base'
 import type { ConfigKeys, Properties } from '../api/index.ts'
 import { findEmbeddedSecrets, isSecretKey } from '../common/index.ts'
 
@@ -5,13 +6,6 @@ const TRACE_CHARS_MAX = 16_384
 const CAUSES_MAX = 8
 /** Hiding a shorter value would garble ordinary words. */
 const SECRET_CHARS_MIN = 4
-
-export function messageOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error)
-  // Node.js reports a failed connection to a host with several addresses without a message.
-  const first: unknown = error instanceof AggregateError ? error.errors[0] : undefined
-  return error.message || (first instanceof Error ? first.message : error.name)
-}
 
 /** Returns an error's message, followed by its stack and those of its causes. */
 export function traceOf(error: unknown): string {

@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/base'
 import {
   ConfigError,
   type ConfigKey,
@@ -36,7 +37,7 @@ import {
 } from './stages.ts'
 import { readSubscription } from './subscription.ts'
 import { readTopicRules } from './topic-rules.ts'
-import { createRedactor, messageOf } from './trace.ts'
+import { createRedactor } from './trace.ts'
 import { untilAborted } from './waiting.ts'
 
 /** Well below the 90 seconds after which REST clients of Apache Kafka's worker expect a timeout. */

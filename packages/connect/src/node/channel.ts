@@ -1,6 +1,6 @@
 import type { MessagePort, Worker } from 'node:worker_threads'
+import { messageOf } from '@samsa/base'
 import { DataError } from '../api/index.ts'
-import { messageOf } from '../host/trace.ts'
 
 type Port = MessagePort | Worker
 

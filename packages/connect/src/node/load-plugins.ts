@@ -3,9 +3,9 @@ import { readdir, readFile, stat } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { messageOf } from '@samsa/base'
 import type { Plugin, Properties } from '../api/index.ts'
 import { splitList } from '../common/index.ts'
-import { messageOf } from '../host/trace.ts'
 
 export interface LoadedPlugins {
   readonly plugins: readonly Plugin[]

@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads'
-import { entryLogger, type LogEntry } from '@samsa/base'
+import { entryLogger, type LogEntry, messageOf } from '@samsa/base'
 import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators, nodeCredentialAccess } from '@samsa/client/node'
 import type { Plugin, Properties } from '../api/index.ts'
@@ -13,7 +13,6 @@ import type {
   TaskListener,
 } from '../host/plugin-host.ts'
 import { converterSourceOf } from '../host/stages.ts'
-import { messageOf } from '../host/trace.ts'
 import { createLocalHost } from '../local/local-host.ts'
 import { Channel } from './channel.ts'
 import { type ImportModule, loadPlugins } from './load-plugins.ts'

@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/base'
 import { DataError, type Properties, type SourceOffset } from '../api/index.ts'
 import { connectorKeys } from '../common/index.ts'
 import { gracefulTimeoutMsOf } from '../host/environment.ts'
@@ -11,7 +12,7 @@ import type {
   TaskStart,
   Validation,
 } from '../host/plugin-host.ts'
-import { createRedactor, messageOf } from '../host/trace.ts'
+import { createRedactor } from '../host/trace.ts'
 import type { ListenerMethod, ThreadCall } from './messages.ts'
 import { Thread, type ThreadHostOptions } from './thread.ts'
 

@@ -1,9 +1,9 @@
+import { messageOf } from '@samsa/base'
 import { ClientError } from '@samsa/client'
 import { HttpError, type HttpResponse, type Route } from '@samsa/service/http'
 import { ALGORITHM_HEADER, type SendToPeer, SIGNATURE_HEADER } from '../herder/peers.ts'
 import type { Herder } from '../herder/herder.ts'
 import { RequestError, WrongWorkerError } from '../herder/request-error.ts'
-import { messageOf } from '../storage/log.ts'
 
 export interface Call {
   readonly herder: Herder

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer'
 import { createHash, timingSafeEqual } from 'node:crypto'
-import { type Address, parseProperties } from '@samsa/base'
+import { type Address, messageOf, parseProperties } from '@samsa/base'
 import {
   JAAS_FILE_PROPERTY,
   javaSystemProperties,
@@ -11,7 +11,6 @@ import {
 import { type ServiceContext, SettingsError } from '@samsa/service'
 import type { CorsPolicy, HttpRequest, HttpTls } from '@samsa/service/http'
 import { RequestError } from '../herder/request-error.ts'
-import { messageOf } from '../storage/log.ts'
 import { formatError } from './endpoint.ts'
 
 export interface Listener extends Address {

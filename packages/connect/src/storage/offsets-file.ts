@@ -1,7 +1,8 @@
 /** The offsets file of Apache's standalone worker: a `HashMap<byte[], byte[]>` in Java's serialization format. */
 import { Buffer } from 'node:buffer'
+import { messageOf } from '@samsa/base'
 import { SettingsError } from '@samsa/service'
-import { type Log, messageOf, type Replay } from './log.ts'
+import type { Log, Replay } from './log.ts'
 
 export interface OffsetFiles {
   /** Resolves with undefined if the file does not exist. */

@@ -1,7 +1,7 @@
-import type { Clock, Logger, Timer } from '@samsa/base'
+import { type Clock, type Logger, messageOf, type Timer } from '@samsa/base'
 import type { Progress } from '../api/index.ts'
 import { CONNECTOR, type Job, jobKey } from './job.ts'
-import { entryOf, type Log, type LogEntry, messageOf, type OpenLog, parseObject } from './log.ts'
+import { entryOf, type Log, type LogEntry, type OpenLog, parseObject } from './log.ts'
 
 export type JobState = 'UNASSIGNED' | 'RUNNING' | 'PAUSED' | 'FAILED' | 'RESTARTING' | 'STOPPED'
 

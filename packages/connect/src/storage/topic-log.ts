@@ -1,8 +1,8 @@
 import { Buffer } from 'node:buffer'
-import type { Logger } from '@samsa/base'
+import { type Logger, messageOf } from '@samsa/base'
 import { Admin, ClientError, ensureCompactedTopic, type NewTopic, TopicStore } from '@samsa/client'
 import type { KafkaClientOptions } from '@samsa/service'
-import { type Log, messageOf, type Replay } from './log.ts'
+import type { Log, Replay } from './log.ts'
 
 export interface TopicLogOptions {
   readonly topic: NewTopic

@@ -1,6 +1,6 @@
+import { messageOf } from '@samsa/base'
 import { Producer, type ProducerOptions } from '@samsa/client'
 import type { SourceBatch, TrackedCheckpoint } from '../api/index.ts'
-import { messageOf } from '../host/trace.ts'
 import { BatchSender, isTolerated, isTracked } from './batch-sender.ts'
 import type { ErrorPolicy } from './error-policy.ts'
 import type { EncodedBatch } from './record-encoder.ts'

@@ -1,10 +1,10 @@
-import { sleep } from '@samsa/base'
+import { messageOf, sleep } from '@samsa/base'
 import { type Properties, RetriableError, type TaskPlan } from '../api/index.ts'
 import { connectorKeys, findPlugin } from '../common/index.ts'
 import { createBuiltInContext, type HostEnvironment } from '../host/environment.ts'
 import type { ConnectorListener } from '../host/plugin-host.ts'
 import { requireConfig, requireConnector } from '../host/registry.ts'
-import { createRedactor, messageOf } from '../host/trace.ts'
+import { createRedactor } from '../host/trace.ts'
 import { backoffMsOf } from '../host/waiting.ts'
 import { Lifetime } from './lifetime.ts'
 

@@ -1,6 +1,6 @@
+import { messageOf } from '@samsa/base'
 import { type ConfigOf, RetriableError } from '../api/index.ts'
 import type { connectorKeys } from '../common/index.ts'
-import { messageOf } from '../host/trace.ts'
 import type { TaskScope } from './task-scope.ts'
 
 const CONTENT_CHARS_MAX = 4096

@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/base'
 import { Producer, type ProducerOptions } from '@samsa/client'
 import type { SourceBatch, TrackedCheckpoint } from '../api/index.ts'
 import {
@@ -9,7 +10,6 @@ import {
   taskTransactionalIdOf,
 } from '../common/index.ts'
 import { requireConfig } from '../host/registry.ts'
-import { messageOf } from '../host/trace.ts'
 import { untilAborted } from '../host/waiting.ts'
 import { BatchSender, isTracked } from './batch-sender.ts'
 import type { EncodedBatch } from './record-encoder.ts'

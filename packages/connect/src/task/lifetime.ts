@@ -1,6 +1,6 @@
-import type { Clock, Logger, Timer } from '@samsa/base'
+import { type Clock, type Logger, messageOf, type Timer } from '@samsa/base'
 import { gracefulTimeoutMsOf, type HostEnvironment } from '../host/environment.ts'
-import { messageOf, traceOf } from '../host/trace.ts'
+import { traceOf } from '../host/trace.ts'
 
 /** The end of a connector or task: first a request to stop, then a cut-off after the graceful timeout. */
 export class Lifetime {

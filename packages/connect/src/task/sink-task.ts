@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/base'
 import { type ConsumedRecord, Consumer, isRetriable } from '@samsa/client'
 import type { ClientOptionsByKind } from '@samsa/client/properties'
 import {
@@ -9,7 +10,6 @@ import {
 } from '../api/index.ts'
 import { sinkGroupIdOf } from '../common/index.ts'
 import { readSubscription } from '../host/subscription.ts'
-import { messageOf } from '../host/trace.ts'
 import { DeadLetters } from './dead-letters.ts'
 import { ErrorPolicy } from './error-policy.ts'
 import { RecordDecoder } from './record-decoder.ts'

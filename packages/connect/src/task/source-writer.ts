@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/base'
 import {
   DataError,
   type RecordPosition,
@@ -6,7 +7,6 @@ import {
   type TrackedCheckpoint,
 } from '../api/index.ts'
 import { isOffsetFields, partitionIdOf } from '../common/index.ts'
-import { messageOf } from '../host/trace.ts'
 import type { SentPositions } from './batch-sender.ts'
 import type { EncodedBatch } from './record-encoder.ts'
 import type { TaskScope } from './task-scope.ts'

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, LogThrottle, sleep } from '@samsa/base'
+import { type Clock, type Logger, LogThrottle, messageOf, sleep } from '@samsa/base'
 import type { Stall } from '@samsa/client'
 import type { ClientOptionsByKind } from '@samsa/client/properties'
 import type { ConfigKeys, ConfigOf, PluginMetrics, Properties, TaskContext } from '../api/index.ts'
@@ -11,7 +11,7 @@ import {
 } from '../host/environment.ts'
 import type { TaskCounts, TaskId, TaskListener, TaskStart } from '../host/plugin-host.ts'
 import { type ConnectorPlugin, requireConfig } from '../host/registry.ts'
-import { createRedactor, messageOf } from '../host/trace.ts'
+import { createRedactor } from '../host/trace.ts'
 import { backoffMsOf, untilAborted } from '../host/waiting.ts'
 import { Lifetime } from './lifetime.ts'
 

@@ -1,4 +1,4 @@
-import { partitionNameOf, sleep } from '@samsa/base'
+import { messageOf, partitionNameOf, sleep } from '@samsa/base'
 import { ClientError, isRetriable } from '@samsa/client'
 import type { Move } from '../model/index.ts'
 import { locationOf, type Observation, partitionOf } from './observation.ts'
@@ -361,8 +361,4 @@ function validateMoves(moves: readonly Move[]): void {
       )
     }
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
 }
