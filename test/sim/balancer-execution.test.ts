@@ -187,8 +187,10 @@ const others: readonly Scenario[] = [
       ]
       const options = { ...SLOW, concurrency: { replicaMovesPerCluster: 1 } }
       const result = await cluster.execute(moves, options, async (execution) => {
-        await cluster.world.operator.sleep(5000)
-        expect(await cluster.pathsOf(moves[2]!, 2)).toHaveLength(2)
+        await cluster.until('both kinds of copy have begun', async () => {
+          const { replicas } = await cluster.describe(T0)
+          return replicas.includes(3) && (await cluster.pathsOf(moves[2]!, 2)).length === 2
+        })
         execution.stop()
       })
       expect(result.moves.map(({ state }) => state)).toEqual(['cancelled', 'skipped', 'cancelled'])

@@ -1,14 +1,9 @@
 /** Tests how clients behave, and what they report, while brokers are down, slow or returning errors. */
+import { sleep } from '@samsa/base'
 import { Consumer, DeliveryError, Producer, type Stall } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import {
-  type ClientWorld,
-  readAllRecords,
-  inClientWorld,
-  sleep,
-  textOf,
-} from './support/client-world.ts'
+import { type ClientWorld, readAllRecords, inClientWorld, textOf } from './support/client-world.ts'
 import { TamperingNet } from './support/tampering-net.ts'
 
 const TOPIC = 'story'

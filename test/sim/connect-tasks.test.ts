@@ -1,5 +1,5 @@
 /** Tests source and sink tasks against a simulated node. */
-import { type Clock, silentLogger } from '@samsa/base'
+import { type Clock, silentLogger, sleep } from '@samsa/base'
 import { type ConsumedRecord, Consumer, Producer } from '@samsa/client'
 import {
   defineConverter,
@@ -15,7 +15,7 @@ import {
 import { createLocalHost, type RunningTask, type TaskListener } from '@samsa/connect/host'
 import { corePlugins } from '@samsa/connect/plugins'
 import { describe, expect, test } from 'vitest'
-import { type ClientWorld, inClientWorld, sleep, textOf } from './support/client-world.ts'
+import { type ClientWorld, inClientWorld, textOf } from './support/client-world.ts'
 import { startSimulatedNode } from './support/simulated-node.ts'
 
 const EXACTLY_ONCE = {

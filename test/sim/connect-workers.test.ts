@@ -1,6 +1,7 @@
+import { sleep } from '@samsa/base'
 import { allOf, Consumer, Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
-import { type ClientWorld, inClientWorld, sleep } from './support/client-world.ts'
+import { type ClientWorld, inClientWorld } from './support/client-world.ts'
 import { ConnectWorld } from './support/connect-world.ts'
 import { formatHost, startSimulatedNode } from './support/simulated-node.ts'
 

@@ -1,4 +1,5 @@
 /** Tests Samsa's consumer with the consumer group protocol (KIP-848). */
+import { sleep } from '@samsa/base'
 import {
   Admin,
   Consumer,
@@ -18,7 +19,7 @@ import {
   type OffsetFetchResponse,
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { type ClientWorld, inClientWorld, sleep } from './support/client-world.ts'
+import { type ClientWorld, inClientWorld } from './support/client-world.ts'
 import { GroupReader, until } from './support/group-reader.ts'
 import { inCluster } from './support/role-cluster.ts'
 import { simulatedTools } from './support/simulated-node.ts'

@@ -2,10 +2,11 @@
  * Tests pausing partitions, subscribing by pattern, and starting to consume while a transaction has uncommitted
  * offsets.
  */
+import { sleep } from '@samsa/base'
 import { Consumer, type ConsumerOptions, Producer } from '@samsa/client'
 import { fetchApi, metadataApi } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { type ClientWorld, inClientWorld, sleep, textOf } from './support/client-world.ts'
+import { type ClientWorld, inClientWorld, textOf } from './support/client-world.ts'
 import { TamperingNet } from './support/tampering-net.ts'
 
 const first = { topic: 'work', partition: 0 }

@@ -1,8 +1,8 @@
 /** Tests a transaction coordinator whose epoch is lower than one that a partition has seen. */
-import { entryLogger } from '@samsa/base'
+import { entryLogger, sleep } from '@samsa/base'
 import { Producer, valueOf } from '@samsa/client'
 import { expect, test } from 'vitest'
-import { inClientWorld, sleep } from './support/client-world.ts'
+import { inClientWorld } from './support/client-world.ts'
 import { startSimulatedNode } from './support/simulated-node.ts'
 
 const orders = { topic: 'orders', partition: 0 }

@@ -1,7 +1,8 @@
 /** Tests that a group keeps consuming when its members' requests are lost or delayed. */
+import { sleep } from '@samsa/base'
 import { Consumer, Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
-import { type ClientWorld, inClientWorld, sleep, textOf } from './support/client-world.ts'
+import { type ClientWorld, inClientWorld, textOf } from './support/client-world.ts'
 import { type Tampering, TamperingNet } from './support/tampering-net.ts'
 
 const TOPIC = 'work'

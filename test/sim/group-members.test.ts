@@ -1,4 +1,5 @@
 /** Tests the guarantees for group members while others join and leave and partitions are added. */
+import { sleep } from '@samsa/base'
 import type { ClientConnection, ConsumerOptions } from '@samsa/client'
 import { Consumer, Producer } from '@samsa/client'
 import {
@@ -13,7 +14,7 @@ import {
   syncGroupApi,
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { type ClientWorld, inClientWorld, sleep, textOf } from './support/client-world.ts'
+import { type ClientWorld, inClientWorld, textOf } from './support/client-world.ts'
 import { connectFrom } from './support/simulated-node.ts'
 import { TamperingNet } from './support/tampering-net.ts'
 

@@ -1,7 +1,8 @@
+import { sleep } from '@samsa/base'
 import { Producer, valueOf } from '@samsa/client'
 import { LoadMonitor, type ModelPartition, readModel } from '@samsa/reassignment'
 import { expect, test } from 'vitest'
-import { type ClientWorld, inClientWorld, sleep } from './support/client-world.ts'
+import { type ClientWorld, inClientWorld } from './support/client-world.ts'
 
 const RECORD_BYTES = 1000
 const WINDOW_MS = 20_000

@@ -1,14 +1,9 @@
 /** Tests that a producer's acknowledgements are accurate when its requests are lost, delayed or fail. */
+import { sleep } from '@samsa/base'
 import { ClientError, Producer, type RecordPosition } from '@samsa/client'
 import { ErrorCode, produceApi, type ProduceResponse } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import {
-  type ClientWorld,
-  readAllRecords,
-  inClientWorld,
-  sleep,
-  textOf,
-} from './support/client-world.ts'
+import { type ClientWorld, readAllRecords, inClientWorld, textOf } from './support/client-world.ts'
 import { type Tampering, TamperingNet } from './support/tampering-net.ts'
 
 const TOPIC = 'story'

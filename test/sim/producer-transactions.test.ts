@@ -1,9 +1,10 @@
 /** Tests the transactional producer against simulated nodes, with both transaction protocols. */
+import { sleep } from '@samsa/base'
 import { type Admin, Consumer, Producer, type ProducerOptions } from '@samsa/client'
 import { type EndTxnResponse, ErrorCode } from '@samsa/protocol'
 import { describe, expect, test } from 'vitest'
 import { ClusterWorld } from './cluster/cluster-world.ts'
-import { type ClientWorld, inClientWorld, sleep, textOf } from './support/client-world.ts'
+import { type ClientWorld, inClientWorld, textOf } from './support/client-world.ts'
 import { type Exchange, TamperingNet, type TamperingRules } from './support/tampering-net.ts'
 
 const TOPIC = 'story'

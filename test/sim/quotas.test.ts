@@ -1,4 +1,4 @@
-import { type Clock, silentLogger } from '@samsa/base'
+import { type Clock, silentLogger, sleep } from '@samsa/base'
 import { startNode } from '@samsa/broker'
 import {
   Admin,
@@ -41,7 +41,7 @@ import {
 import type { Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { getPage } from '../support/http-page.ts'
-import { type ClientWorld, inClientWorld, sleep } from './support/client-world.ts'
+import { type ClientWorld, inClientWorld } from './support/client-world.ts'
 import { inCluster, type RoleCluster } from './support/role-cluster.ts'
 import { simulatedConfig, simulatedTools, startSimulatedNode } from './support/simulated-node.ts'
 

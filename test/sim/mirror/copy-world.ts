@@ -1,5 +1,5 @@
 /** Two simulated clusters of one node each, and a host that runs one mirror source task between them. */
-import { type Clock, type Net, silentLogger } from '@samsa/base'
+import { type Clock, type Net, silentLogger, sleep } from '@samsa/base'
 import {
   Admin,
   type ConsumedRecord,
@@ -13,7 +13,7 @@ import { createLocalHost, type RunningTask } from '@samsa/connect/host'
 import { corePlugins } from '@samsa/connect/plugins'
 import { mirrorConnectors } from '@samsa/mirror'
 import { type SimHost, Simulation, type SimulationSettings } from '@samsa/testkit'
-import { sleep, textOf } from '../support/client-world.ts'
+import { textOf } from '../support/client-world.ts'
 import { formatHost, simulatedTools, startSimulatedNode } from '../support/simulated-node.ts'
 
 const MAP_TOPIC = 'mm2-offset-map.a.internal'

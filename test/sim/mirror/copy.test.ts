@@ -1,5 +1,5 @@
 /** Tests a mirror source task between two simulated clusters. */
-import { offset } from '@samsa/base'
+import { offset, sleep } from '@samsa/base'
 import { BatchReader, type ConsumedRecord, Producer } from '@samsa/client'
 import type { Properties } from '@samsa/connect/api'
 import {
@@ -10,7 +10,6 @@ import {
   produceApi,
 } from '@samsa/protocol'
 import { describe, expect, test } from 'vitest'
-import { sleep } from '../support/client-world.ts'
 import { TamperingNet } from '../support/tampering-net.ts'
 import {
   type CopyWorld,

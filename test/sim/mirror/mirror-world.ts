@@ -1,4 +1,4 @@
-import type { Logger } from '@samsa/base'
+import { type Logger, sleep } from '@samsa/base'
 import { formatNode } from '@samsa/broker'
 import { Admin, type ConsumedRecord, Consumer, type ProducerOptions } from '@samsa/client'
 import { parseConfig, type Properties } from '@samsa/connect/api'
@@ -18,7 +18,6 @@ import {
   clusterNodeConfig,
   CONTROLLER_PORT,
 } from '../cluster/cluster-node.ts'
-import { sleep } from '../support/client-world.ts'
 import { ConnectWorld } from '../support/connect-world.ts'
 import { simulatedTools } from '../support/simulated-node.ts'
 

@@ -42,10 +42,6 @@ export function inClientWorld<Value>(
   })
 }
 
-export function sleep(clock: Clock, ms: number): Promise<void> {
-  return new Promise((resolve) => clock.setTimer(ms, resolve))
-}
-
 export const textOf = ({ value }: ConsumedRecord): string => Buffer.from(value ?? []).toString()
 
 /** Reads every record of the topic with a new consumer. */

@@ -1,8 +1,8 @@
-import { type Logger, silentLogger } from '@samsa/base'
+import { type Logger, silentLogger, sleep } from '@samsa/base'
 import { type ConnectOptions, createConnectService, type CreateHost } from '@samsa/connect'
 import { createServiceContext, readSettings, type RunningService } from '@samsa/service'
 import type { HttpRequest, startHttpServer } from '@samsa/service/http'
-import { type ClientWorld, sleep } from './client-world.ts'
+import type { ClientWorld } from './client-world.ts'
 import { simulatedTools } from './simulated-node.ts'
 
 type Server = Parameters<typeof startHttpServer>[0]

@@ -1,6 +1,6 @@
-import { type Clock, partitionName, type TopicPartition } from '@samsa/base'
+import { type Clock, partitionName, sleep, type TopicPartition } from '@samsa/base'
 import { Consumer, type ConsumerOptions } from '@samsa/client'
-import { sleep, textOf } from './client-world.ts'
+import { textOf } from './client-world.ts'
 
 const POLL_MS = 200
 const UNTIL_MS_MAX = 120_000

@@ -1,8 +1,7 @@
-import type { Clock } from '@samsa/base'
+import { type Clock, sleep } from '@samsa/base'
 import type { ClientConnection } from '@samsa/client'
 import * as protocol from '@samsa/protocol'
 import { ErrorCode, errorName } from '@samsa/protocol'
-import { sleep } from './client-world.ts'
 import { simulatedTools } from './simulated-node.ts'
 
 const TRANSACTION_KEY = 1
