@@ -77,7 +77,8 @@ class User {
   }
 
   async awaitCluster(holds: () => Promise<boolean> = async () => true): Promise<void> {
-    const isReady = async () => (await this.status())?.conditions?.at(-1)?.type === 'Ready'
+    const isReady = async () =>
+      (await this.status())?.conditions?.some(({ type }) => type === 'Ready') === true
     await this.#world
       .until('the cluster is ready', async () => (await holds()) && isReady())
       .catch(async (cause: unknown) => {

@@ -107,8 +107,8 @@ test("a user's v1beta2 manifest becomes Ready with three workers, once its reque
     replicas: 3,
     url: `http://my-cluster-connect-api.${namespace}.svc:8083`,
     conditions: [
-      { reason: 'IgnoredFields', message: expect.stringContaining('-Xms') as string },
       { type: 'Ready' },
+      { type: 'Note', message: expect.stringContaining('-Xms') as string },
     ],
     connectorPlugins: expect.arrayContaining([
       expect.objectContaining({

@@ -9,8 +9,9 @@ export interface Log4jFile {
   readonly variables: readonly string[]
 }
 
-const LOGGER_KEY =
-  /^(log4j\.(rootLogger|logger\..+)|rootLogger(\.level)?|logger\.[^.]+\.(level|name))$/
+const ROOT_KEY = /^(log4j\.rootLogger|rootLogger(\.level)?)$/
+const ROOT_VARIABLE = /^(kafka|connect)\.root\.logger\.level$/
+const LOGGER_KEY = /^(log4j\.logger\..+|logger\.[^.]+\.(level|name))$/
 const VARIABLE = /\$\{([^${}]*)\}/g
 /** These limits end the substitution of variables that refer to themselves. */
 const DEPTH_MAX = 10
@@ -20,9 +21,14 @@ export function readLog4jFile(text: string): Result<Log4jFile, string> {
   const parsed = parseProperties(text)
   if (!parsed.ok) return parsed
   const variables = new Set<string>()
+  // Strimzi's documentation has files with only the variable that its default files use for the root level.
+  const hasRoot = parsed.value.keys().some((key) => ROOT_KEY.test(usualKeyOf(key)))
   const entries = [...parsed.value]
-    .map(([key, value]) => [usualKeyOf(key), value] as const)
-    .filter(([key]) => LOGGER_KEY.test(key))
+    .map(
+      ([key, value]) =>
+        [!hasRoot && ROOT_VARIABLE.test(key) ? 'rootLogger' : usualKeyOf(key), value] as const,
+    )
+    .filter(([key]) => ROOT_KEY.test(key) || LOGGER_KEY.test(key))
     .map(([key, value]) => [key, substitute(value, parsed.value, variables)] as const)
     // A log4j 1 logger with only appenders, as in `, FILE`, inherits its level.
     .filter(([, value]) => !/^(,|$|(inherited|null)\b)/i.test(value))
@@ -54,5 +60,5 @@ function substitute(
   let text = value
   for (let depth = 0; depth < DEPTH_MAX; depth++)
     text = text.slice(0, VALUE_LENGTH_MAX).replaceAll(VARIABLE, resolve)
-  return text.slice(0, VALUE_LENGTH_MAX).trim()
+  return text.slice(0, VALUE_LENGTH_MAX).replaceAll('"', '').trim()
 }

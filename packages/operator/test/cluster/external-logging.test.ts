@@ -34,6 +34,7 @@ test.for([
     'kafka.root.logger.level=WARN\nlog4j.rootLogger=${kafka.root.logger.level}, CONSOLE',
     '--log-level warn',
   ],
+  ['kafka.root.logger.level="WARN"', '--log-level warn'],
   ['kafka.root.logger.level=WARN\nlog4j.rootCategory=DEBUG', '--log-level debug'],
   ['log4j.logger.kafka.log=TRACE, FILE\nlog4j.logger.kafka=, FILE', '--logger kafka.log=trace'],
   ['property.a = ${b}\nproperty.b = ERROR \nrootLogger.level = ${a}', '--log-level error'],

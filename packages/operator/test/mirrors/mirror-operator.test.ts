@@ -226,7 +226,7 @@ test("every KafkaMirrorMaker2 in Strimzi's examples becomes Ready with its conne
     await story.start({ ...resource!, metadata: { ...resource!.metadata, namespace: 'kafka' } })
     const { conditions = [], connectors } = story.mirrorMaker.status!
     expect(
-      conditions.filter(({ reason }) => reason !== 'IgnoredFields'),
+      conditions.filter(({ type }) => type !== 'Note'),
       name,
     ).toMatchObject([ready])
     expect(connectors, name).toHaveLength(JSON.stringify(resource).match(/Connector":/g)!.length)
