@@ -20,7 +20,7 @@ export { readProtocols } from './tls/protocols.ts'
 export { readTlsSettings } from './tls/read-tls-settings.ts'
 export { STORE_BYTES_MAX, type TlsSources } from './tls/stores/open-store.ts'
 export { whyUntrusted } from './tls/trust.ts'
-export { type JaasFile, parseJaasFile, parseJaasValue } from './sasl/jaas/parse-jaas.ts'
+export { type JaasEntry, type JaasFile, parseJaasFile, parseJaasValue } from './sasl/jaas/parse-jaas.ts'
 export {
   checkLoginModule,
   loginModules,
@@ -28,6 +28,13 @@ export {
   mechanismNamed,
 } from './sasl/kafka-classes.ts'
 export { bearerLogin, passwordLogin } from './sasl/given-login.ts'
+export {
+  CLAIM_CHECK_FORM,
+  CLAIM_PATH_FORM,
+  parseClaimCheck,
+  parseClaimPath,
+} from './sasl/oauth/claim-query.ts'
+export { writeOwnOptions } from './sasl/oauth/own-options.ts'
 export { jwtPart } from './sasl/oauth/jwt.ts'
 export { SaslLoginError } from './sasl/login-error.ts'
 export {

@@ -122,6 +122,38 @@ describe('a listener', () => {
     expect(await listener()(await sign(claims))).toContain(reason)
   })
 
+  const withOptions = (options: string): Record<string, string> => ({
+    'sasl.jaas.config': `${loginModules.OAUTHBEARER} required ssl.truststore.type=PEM ssl.truststore.location="/ca.pem" ${options};`,
+  })
+
+  test.for([
+    ['samsa.token.typ=Bearer', 'unknown option'],
+    ['samsa.strict.tokens=yes', 'true or false'],
+    ['samsa.claim.check="!@.a"', 'may use only'],
+    ['samsa.username.claim="[0]"', "claim's name"],
+  ] as const)('cannot have the option %s', ([option, problem]) => {
+    expect(() => listener('kafka', withOptions(option))).toThrow(problem)
+  })
+
+  test('uses plain HTTP only if its login module allows it', () => {
+    const more = { 'sasl.oauthbearer.jwks.endpoint.url': url.replace('https', 'http') }
+    expect(() => listener('kafka', more)).toThrow('must be an https:// URL')
+  })
+
+  test('rejects all tokens once its keys have expired, until the provider is back', async () => {
+    const logIn = listener('kafka', {
+      ...withOptions('samsa.jwks.expiry.ms=2000'),
+      'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': '0',
+    })
+    const token = await sign()
+    expect(await logIn(token)).toBe('alice')
+    respondWith(503)
+    nowMs += 2000
+    expect(await logIn(token)).toContain('not signed by any')
+    publish('old')
+    expect(await logIn(token)).toBe('alice')
+  })
+
   test('that expects no audience rejects tokens that name one', async () => {
     expect(await listener('')(await sign())).toContain('audience')
   })

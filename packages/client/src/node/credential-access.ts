@@ -1,8 +1,8 @@
-import { fetchHttps, readSmallFile } from '@samsa/base/node'
+import { fetchHttp, fetchHttps, readSmallFile } from '@samsa/base/node'
 import type { CredentialAccess } from '../properties/client-options.ts'
 
 /** Reads key stores and token files from the real disk, and OAuth tokens from the real network. */
 export const nodeCredentialAccess: CredentialAccess = {
   readFile: readSmallFile,
-  oauth: { fetchHttps, readFile: readSmallFile },
+  oauth: { fetchHttp, fetchHttps, readFile: readSmallFile },
 }

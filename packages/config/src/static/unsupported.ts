@@ -13,6 +13,8 @@ export function unsupportedTiering(parsed: ReadonlyMap<string, ConfigValue>): Co
 }
 
 const KAFKA_OWN = 'org.apache.kafka.'
+/** Builds the same principals as Kafka's default, and attaches the token for Java authorizers. */
+const STRIMZI_PRINCIPAL_BUILDER = 'io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuilder'
 
 /**
  * Rejects custom Java classes, such as policies and principal builders, which would be silently bypassed. Apache
@@ -21,6 +23,7 @@ const KAFKA_OWN = 'org.apache.kafka.'
 export function unsupportedClasses(parsed: ReadonlyMap<string, ConfigValue>): ConfigError[] {
   return [...parsed].flatMap(([key, { text }]) => {
     if (findBrokerKey(key)?.type !== 'class' || text === '' || text.startsWith(KAFKA_OWN)) return []
+    if (key.endsWith('principal.builder.class') && text === STRIMZI_PRINCIPAL_BUILDER) return []
     const message =
       `${key}=${text}: Samsa does not load Java classes, so this class would have no effect: remove the ` +
       'key to start without it.'

@@ -1,4 +1,4 @@
-import type { Clock, FetchHttps, Random } from '@samsa/base'
+import type { Clock, FetchHttps, HttpsRequest, HttpsResponse, Random } from '@samsa/base'
 
 /** The external dependencies of the SASL mechanisms. */
 export interface SaslEnvironment {
@@ -9,6 +9,10 @@ export interface SaslEnvironment {
   /** HTTPS and file access, needed for OAUTHBEARER with an OAuth provider or a token file. */
   readonly oauth?: {
     readonly fetchHttps: FetchHttps
+    /** Unlike `fetchHttps`, can use plain HTTP and skip host name verification. For `samsa.insecure.provider`. */
+    readonly fetchHttp?: (
+      request: Omit<HttpsRequest, 'tls'> & { readonly tls: HttpsRequest['tls'] | undefined },
+    ) => Promise<HttpsResponse>
     readonly readFile: (path: string) => Promise<Uint8Array>
   }
 }

@@ -11,6 +11,11 @@ export function jsonObjectOf(text: string): JsonObject {
   }
 }
 
+/** Whether the text has the form of a JSON Web Token. */
+export function isJwt(text: string): boolean {
+  return /^[\w-]+\.[\w-]+\.[\w-]*$/.test(text)
+}
+
 /** Decodes the header or claims of a JSON Web Token (RFC 7519) without verifying it. */
 export function jwtPart(token: string, part: 'header' | 'claims'): JsonObject {
   const encoded = token.split('.', 2)[part === 'header' ? 0 : 1] ?? ''

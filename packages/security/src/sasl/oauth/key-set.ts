@@ -33,6 +33,13 @@ export function isSignatureAlgorithm(name: unknown): boolean {
   return typeof name === 'string' && SIGNATURE_ALGORITHM.test(name)
 }
 
+/** The one RSA or EC key with the header's key id. A token without an id matches only a key without one. */
+export function findNamedKey(keys: readonly SigningKey[], header: JsonObject): SigningKey[] {
+  const isNamed = ({ members }: SigningKey): boolean =>
+    members.get('kid') === header.get('kid') && members.get('kty') !== 'OKP'
+  return keys.filter(isNamed).slice(-1)
+}
+
 /** Whether the token is signed by one of the keys that match its header. */
 export async function isSignedByAny(
   keys: readonly SigningKey[],

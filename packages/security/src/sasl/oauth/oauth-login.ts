@@ -2,6 +2,7 @@ import type { SaslLogin } from '../../client-security.ts'
 import { SaslLoginError } from '../login-error.ts'
 import { type MechanismConfig, optionsBelow } from '../mechanism-config.ts'
 import type { SaslEnvironment } from '../sasl-environment.ts'
+import { isJwt } from './jwt.ts'
 import { SEPARATOR } from './oauth-server.ts'
 import { readTokenSource } from './token-sources.ts'
 
@@ -15,8 +16,7 @@ export function oauthLogin(config: MechanismConfig, environment: SaslEnvironment
     const token = await nextToken()
     // Check that the token looks like a JWT. If the wrong token file was configured, its content must not be sent
     // to the broker.
-    if (!/^[\w-]+\.[\w-]+\.[\w-]*$/.test(token))
-      throw new SaslLoginError('the OAuth token is not a JWT')
+    if (!isJwt(token)) throw new SaslLoginError('the OAuth token is not a JWT')
     return Buffer.from(['n,,', `auth=Bearer ${token}`, ...extensions, SEPARATOR].join(SEPARATOR))
   }
   return tokenLogin(firstMessage)

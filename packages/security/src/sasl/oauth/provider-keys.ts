@@ -1,16 +1,28 @@
 import type { Clock, Logger } from '@samsa/base'
-import { jwtPart } from './jwt.ts'
-import { isSignatureAlgorithm, isSignedByAny, readSigningKeys, type SigningKey } from './key-set.ts'
-import type { CallProvider } from './provider.ts'
+import { type JsonObject, jwtPart } from './jwt.ts'
+import {
+  findNamedKey,
+  isSignatureAlgorithm,
+  isSignedByAny,
+  readSigningKeys,
+  type SigningKey,
+} from './key-set.ts'
 
 export interface ProviderKeysOptions {
-  readonly callProvider: CallProvider
+  /** Requests the JSON Web Key Set. */
+  readonly fetchKeySet: () => Promise<JsonObject>
   readonly clock: Clock
   readonly logger: Pick<Logger, 'log'>
   /** Aborts all fetching of the OAuth provider's keys. */
   readonly signal: AbortSignal | undefined
   /** Maximum age of the cached signing keys before they are fetched again. */
   readonly ageMsMax: number
+  /** Age at which cached keys stop being used, if they cannot be fetched again. */
+  readonly expiryMs: number
+  /** Whether to skip keys that lack `"use": "sig"`. */
+  readonly requiresKeyUse: boolean
+  /** Whether a token must name its key. Otherwise a token without a key id may have any. */
+  readonly requiresKeyId: boolean
   /**
    * Minimum delay between fetches of the OAuth provider's keys. Doubles with each fetch that fails or returns no
    * new keys.
@@ -24,6 +36,7 @@ export interface ProviderKeysOptions {
  * unknown key is probably invalid.
  */
 const UNKNOWN_KEY_WAIT_MS = 1000
+const NO_KEYS: readonly SigningKey[] = []
 
 /**
  * Caches an OAuth provider's public keys (JWKS), also while the provider is down. Clients treat a rejected login as
@@ -59,7 +72,7 @@ export class ProviderKeys {
 
   /** Whether the token is signed by one of the OAuth provider's keys. */
   async haveSigned(token: string): Promise<boolean> {
-    const { ageMsMax, clock } = this.#options
+    const { ageMsMax, clock, requiresKeyId } = this.#options
     const header = jwtPart(token, 'header')
     if (!isSignatureAlgorithm(header.get('alg'))) return false
     if (clock.monotonicMs() >= Math.max(this.#fetchedMs + ageMsMax, this.#nextMs)) {
@@ -68,10 +81,17 @@ export class ProviderKeys {
       // refresh.
       if (!this.#hasFailed) await refreshed
     }
-    const tried = this.#keys
-    if (await isSignedByAny(tried, token, header)) return true
-    if (this.#keys === tried) await this.#refreshWithRetries()
-    return this.#keys !== tried && isSignedByAny(this.#keys, token, header)
+    const isSigned = (keys: readonly SigningKey[]): Promise<boolean> =>
+      isSignedByAny(requiresKeyId ? findNamedKey(keys, header) : keys, token, header)
+    const tried = this.#unexpiredKeys()
+    if (await isSigned(tried)) return true
+    if (this.#unexpiredKeys() === tried) await this.#refreshWithRetries()
+    return this.#unexpiredKeys() !== tried && isSigned(this.#unexpiredKeys())
+  }
+
+  #unexpiredKeys(): readonly SigningKey[] {
+    const { clock, expiryMs } = this.#options
+    return clock.monotonicMs() - this.#fetchedMs < expiryMs ? this.#keys : NO_KEYS
   }
 
   async #refreshWithRetries(): Promise<void> {
@@ -106,10 +126,10 @@ export class ProviderKeys {
   }
 
   async #fetch(): Promise<void> {
-    const { callProvider, backoffMs, backoffMsMax, clock, logger } = this.#options
+    const { fetchKeySet, backoffMs, backoffMsMax, clock, logger } = this.#options
     if (clock.monotonicMs() > this.#nextMs + backoffMsMax) this.#backoffMs = 0
     try {
-      const keys = (await callProvider({ headers: { accept: 'application/json' } })).get('keys')
+      const keys = (await fetchKeySet()).get('keys')
       if (!Array.isArray(keys)) throw new Error('the response is not a JSON Web Key Set')
       this.#update(keys)
       this.#hasFailed = false
@@ -135,7 +155,13 @@ export class ProviderKeys {
       .join()
     if (published === this.#published) return
     this.#published = published
-    this.#keys = readSigningKeys(keys)
+    const usable = readSigningKeys(keys)
+    this.#keys = usable.filter(({ members }) => members.has('use') || !this.#options.requiresKeyUse)
+    if (this.#keys.length === 0 && usable.length > 0)
+      this.#options.logger.log(
+        'warn',
+        `none of the OAuth provider's keys has "use": "sig", which is required`,
+      )
     this.#backoffMs = 0
   }
 }

@@ -6,6 +6,7 @@ import { SaslLoginError } from '../login-error.ts'
 import { type MechanismConfig, numberOf, optionProperties } from '../mechanism-config.ts'
 import type { SaslEnvironment } from '../sasl-environment.ts'
 import { type JsonObject, jsonObjectOf } from './jwt.ts'
+import { readOwnOptions } from './own-options.ts'
 
 export const JWKS_URL_KEY = 'sasl.oauthbearer.jwks.endpoint.url'
 export const TOKEN_URL_KEY = 'sasl.oauthbearer.token.endpoint.url'
@@ -18,13 +19,19 @@ const TIMEOUT_MS = 5000
 /** Sends one request to an OAuth provider. Rejects with `SaslLoginError`. */
 export type CallProvider = (request: Pick<HttpsRequest, 'body' | 'headers'>) => Promise<JsonObject>
 
-function httpsUrlOf(properties: SecurityProperties, key: string): string {
+function urlOf(properties: SecurityProperties, key: string, allowsHttp: boolean): string {
   const url = properties.get(key)?.trim() ?? ''
-  if (/^https:\/\/[^\s/@]+(\/\S*)?$/.test(url)) return url
+  if (/^https?:\/\/[^\s/@]+(\/\S*)?$/.test(url) && (allowsHttp || url.startsWith('https:')))
+    return url
   throw new SecurityConfigError(
     properties.nameOf(key),
     'the value must be an https:// URL without a user name or password.',
   )
+}
+
+/** Returns the OAuth provider's URL in the given config key. Throws `SecurityConfigError`. */
+export function readProviderUrl(key: string, { jaas, properties }: MechanismConfig): string {
+  return urlOf(properties, key, readOwnOptions(jaas)['insecure.provider'] === true)
 }
 
 /**
@@ -36,7 +43,10 @@ export function checkProviderUrls(
   allowed: readonly string[],
 ): void {
   for (const key of [JWKS_URL_KEY, TOKEN_URL_KEY]) {
-    if (!properties.get(key) || allowed.includes(httpsUrlOf(properties, key))) continue
+    const given = properties.get(key)?.trim()
+    if (!given) continue
+    // The login module decides whether a listed URL may use plain HTTP.
+    if (allowed.includes(urlOf(properties, key, allowed.includes(given)))) continue
     throw new SecurityConfigError(
       properties.nameOf(key),
       `the URL is not allowed; add it to ${ALLOWED_URLS_KEY}.`,
@@ -53,16 +63,18 @@ export function oauthAccess(
 }
 
 /**
- * Creates an HTTPS client for the OAuth URL in the given config key. As in Kafka, the client's `ssl.*` settings
+ * Creates a client for the OAuth URL in the given config key. As in Kafka, the client's `ssl.*` settings
  * come from the JAAS login module's options.
  */
 export function providerAt(
   key: string,
-  { jaas, properties }: MechanismConfig,
+  config: MechanismConfig,
   environment: SaslEnvironment,
 ): CallProvider {
-  const url = httpsUrlOf(properties, key)
-  const { fetchHttps, readFile } = oauthAccess(environment, key)
+  const { jaas, properties } = config
+  const url = readProviderUrl(key, config)
+  const { fetchHttp, fetchHttps, readFile } = oauthAccess(environment, key)
+  const fetchInsecure = readOwnOptions(jaas)['insecure.provider'] ? fetchHttp : undefined
   const timeMsMax =
     numberOf(properties, 'sasl.login.connect.timeout.ms', TIMEOUT_MS) +
     numberOf(properties, 'sasl.login.read.timeout.ms', TIMEOUT_MS)
@@ -73,9 +85,13 @@ export function providerAt(
       readFile,
       nowMs,
     })
-      .then((tls) =>
-        fetchHttps({ ...request, url, tls, timeMsMax, responseBytesMax: RESPONSE_BYTES_MAX }),
-      )
+      .then((tls) => {
+        const whole = { ...request, url, tls, timeMsMax, responseBytesMax: RESPONSE_BYTES_MAX }
+        return (
+          fetchInsecure?.(url.startsWith('http:') ? { ...whole, tls: undefined } : whole) ??
+          fetchHttps(whole)
+        )
+      })
       .catch((error: Error) => {
         const reason = error.message || 'the server is unreachable'
         throw new SaslLoginError(`${name}: ${reason}`, !(error instanceof SecurityConfigError))

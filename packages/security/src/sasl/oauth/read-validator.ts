@@ -7,11 +7,19 @@ import {
   optionsBelow,
 } from '../mechanism-config.ts'
 import type { SaslEnvironment } from '../sasl-environment.ts'
-import { jwtPart } from './jwt.ts'
+import { textOf } from '../sasl-text.ts'
+import {
+  CLAIM_CHECK_FORM,
+  CLAIM_PATH_FORM,
+  parseClaimCheck,
+  parseClaimPath,
+} from './claim-query.ts'
+import { isJwt, type JsonObject, jwtPart } from './jwt.ts'
 import type { TokenValidator } from './oauth-server.ts'
+import { invalidOption, readOwnOptions } from './own-options.ts'
 import { ProviderKeys } from './provider-keys.ts'
-import { JWKS_URL_KEY, providerAt } from './provider.ts'
-import { type ClaimRules, validateClaims } from './token-claims.ts'
+import { JWKS_URL_KEY, oauthAccess, providerAt, readProviderUrl } from './provider.ts'
+import { type ClaimRules, type NameClaim, validateClaims } from './token-claims.ts'
 
 type CreateValidator = (environment: SaslEnvironment, logger: Pick<Logger, 'log'>) => TokenValidator
 
@@ -43,7 +51,7 @@ export function readValidator(config: MechanismConfig): CreateValidator {
 function rulesOf({ jaas, properties }: MechanismConfig): ClaimRules {
   const text = (key: string): string | undefined => properties.get(key)?.trim() || undefined
   return {
-    subjectClaim: text('sasl.oauthbearer.sub.claim.name') ?? 'sub',
+    nameClaims: [{ path: [text('sasl.oauthbearer.sub.claim.name') ?? 'sub'], prefix: '' }],
     skewMs: numberOf(properties, 'sasl.oauthbearer.clock.skew.seconds', 30) * 1000,
     issuer: text(ISSUER_KEY),
     audiences: text('sasl.oauthbearer.expected.audience')?.split(/\s*,\s*/),
@@ -52,10 +60,62 @@ function rulesOf({ jaas, properties }: MechanismConfig): ClaimRules {
   }
 }
 
+function readSignedTokenRules(config: MechanismConfig): ClaimRules {
+  const { jaas } = config
+  const [given, own] = [rulesOf(config), readOwnOptions(jaas)]
+  const nameClaims = (
+    name: 'username' | 'fallback.username',
+    otherwise: readonly NameClaim[],
+  ): NameClaim[] => {
+    const [text, prefix = ''] = [own[`${name}.claim`], own[`${name}.prefix`]]
+    if (text === undefined) return otherwise.map((claim) => ({ ...claim, prefix }))
+    const path = parseClaimPath(text)
+    if (path === undefined)
+      throw invalidOption(jaas, `${name}.claim`, `the value ${CLAIM_PATH_FORM}`)
+    return [{ path, isQuery: text.startsWith('['), prefix }]
+  }
+  const check = own['claim.check'] === undefined ? () => true : parseClaimCheck(own['claim.check'])
+  if (check === undefined) throw invalidOption(jaas, 'claim.check', `the value ${CLAIM_CHECK_FORM}`)
+  return {
+    ...given,
+    nameClaims: [
+      ...nameClaims('username', given.nameClaims),
+      ...nameClaims('fallback.username', []),
+    ],
+    audiences: given.audiences ?? (own['any.audience'] ? undefined : []),
+    hasExactExpiry: own['strict.tokens'],
+    tokenType: own['token.type'],
+    check,
+  }
+}
+
+function createKeySetFetcher(
+  config: MechanismConfig,
+  environment: SaslEnvironment,
+): () => Promise<JsonObject> {
+  const own = readOwnOptions(config.jaas)
+  const tokenFile = own['jwks.bearer.token.location']
+  const callProvider = providerAt(JWKS_URL_KEY, config, environment)
+  const { readFile } = oauthAccess(environment, JWKS_URL_KEY)
+  return async () => {
+    const headers: Record<string, string> = own['jwks.omit.accept.header']
+      ? {}
+      : { accept: 'application/json' }
+    if (tokenFile === undefined) return callProvider({ headers })
+    // Read the file for every request, because Kubernetes replaces it.
+    const token = textOf(await readFile(tokenFile)).trim()
+    // Admin clients can alter JAAS options, and must not be able to send the provider any file.
+    if (!isJwt(token)) throw new Error(`${tokenFile} does not contain a JWT`)
+    return callProvider({ headers: { ...headers, authorization: `Bearer ${token}` } })
+  }
+}
+
 function signedTokens(config: MechanismConfig): CreateValidator {
-  const { properties } = config
-  const given = rulesOf(config)
-  const rules = { ...given, audiences: given.audiences ?? [] }
+  const { jaas, properties } = config
+  readProviderUrl(JWKS_URL_KEY, config)
+  const rules = readSignedTokenRules(config)
+  const own = readOwnOptions(jaas)
+  const expiryMs = numberOf(optionProperties(jaas), 'samsa.jwks.expiry.ms', Number.MAX_VALUE)
   const ageMsMax = numberOf(properties, 'sasl.oauthbearer.jwks.endpoint.refresh.ms', 3_600_000)
   const backoffMs = numberOf(properties, 'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms', 100)
   const backoffMsMax = numberOf(
@@ -74,13 +134,15 @@ function signedTokens(config: MechanismConfig): CreateValidator {
         `OAUTHBEARER accepts tokens from any issuer that uses these keys: set ${key}`,
       )
     }
-    const callProvider = providerAt(JWKS_URL_KEY, config, environment)
     const keys = new ProviderKeys({
-      callProvider,
+      fetchKeySet: createKeySetFetcher(config, environment),
       clock,
       logger,
       signal,
       ageMsMax,
+      expiryMs,
+      requiresKeyUse: own['jwks.require.key.use'] === true,
+      requiresKeyId: own['strict.tokens'] === true,
       backoffMs,
       backoffMsMax,
     })
@@ -95,7 +157,9 @@ function unsecuredTokens(config: MechanismConfig): CreateValidator {
   const { jaas } = config
   const rules = {
     ...rulesOf(config),
-    subjectClaim: jaas.options.get('unsecuredValidatorPrincipalClaimName') ?? 'sub',
+    nameClaims: [
+      { path: [jaas.options.get('unsecuredValidatorPrincipalClaimName') ?? 'sub'], prefix: '' },
+    ],
     skewMs: numberOf(optionProperties(jaas), 'unsecuredValidatorAllowableClockSkewMs', 0),
   }
   return ({ clock }, logger) => {

@@ -1,5 +1,6 @@
 import { failure, type Result, success } from '@samsa/base'
 import type { SaslIdentity } from '../sasl-server.ts'
+import { claimAt, type ClaimCheck } from './claim-query.ts'
 import { type JsonObject, timeClaim } from './jwt.ts'
 
 /**
@@ -8,9 +9,23 @@ import { type JsonObject, timeClaim } from './jwt.ts'
  */
 export type OAuthTokenResult = Result<SaslIdentity, string>
 
+/** A claim that holds the user name, and the text to put before its value. */
+export interface NameClaim {
+  readonly path: readonly string[]
+  /** True if the claim was given as a JSONPath, whose result other implementations trim. */
+  readonly isQuery?: boolean
+  readonly prefix: string
+}
+
 export interface ClaimRules {
-  readonly subjectClaim: string
+  /** The first of these claims that the token has gives the user name. */
+  readonly nameClaims: readonly NameClaim[]
   readonly skewMs: number
+  /** If true, the clock skew does not extend a token's lifetime. */
+  readonly hasExactExpiry?: boolean | undefined
+  /** The required value of the claim `typ` or, if there is none, `token_type`. */
+  readonly tokenType?: string | undefined
+  readonly check?: ClaimCheck | undefined
   readonly issuer: string | undefined
   /**
    * The accepted token audiences. If the list is empty, a token must have no audience (RFC 7519, section 4.1.3). If
@@ -26,14 +41,17 @@ export function validateClaims(
   rules: ClaimRules,
   nowMs: number,
 ): OAuthTokenResult {
-  const { audiences, issuer, skewMs, subjectClaim } = rules
+  const { audiences, issuer, skewMs, tokenType } = rules
   const listed = (claim: string): unknown[] => [claims.get(claim) ?? []].flat()
-  const name = claims.get(subjectClaim)
-  if (typeof name !== 'string' || name.trim() === '')
-    return failure(`the token has no ${subjectClaim} claim`)
+  const name = findUserName(claims, rules.nameClaims)
+  if (name === undefined) {
+    const names = rules.nameClaims.map(({ path }) => path.join('.'))
+    return failure(`the token has no ${names.join(' or ')} claim`)
+  }
   const endMs = timeClaim(claims, 'exp')
   if (endMs === undefined) return failure('the token has no exp claim')
-  if (nowMs >= endMs + skewMs) return failure('the token has expired')
+  const limitMs = rules.hasExactExpiry ? endMs - (endMs % 1000) : endMs + skewMs
+  if (nowMs >= limitMs) return failure('the token has expired')
   if (typeof (claims.get('nbf') ?? 0) !== 'number')
     return failure("the token's nbf claim is not a number")
   if (nowMs + skewMs < (timeClaim(claims, 'nbf') ?? 0)) return failure('the token is not valid yet')
@@ -48,8 +66,25 @@ export function validateClaims(
   ) {
     return failure("the token's audience is not in sasl.oauthbearer.expected.audience")
   }
+  if (tokenType !== undefined && claims.get(claims.has('typ') ? 'typ' : 'token_type') !== tokenType)
+    return failure(`the token's typ or token_type claim is not ${tokenType}`)
+  if (rules.check?.(claims) === false) return failure('the token fails the claim check')
   const scopes = listed(rules.scopeClaim)
   if (!rules.requiredScopes.every((scope) => scopes.includes(scope)))
     return failure('the token lacks a required scope')
   return success({ name, expiresAtMs: endMs > nowMs ? endMs : endMs + skewMs })
+}
+
+/**
+ * Only a missing or empty claim falls back to the next. A claim that is not plain text gives no name, because
+ * implementations disagree on how to convert it, and the same token must not become another user.
+ */
+function findUserName(claims: JsonObject, nameClaims: readonly NameClaim[]): string | undefined {
+  for (const { isQuery = false, path, prefix } of nameClaims) {
+    const value = claimAt(claims, path)
+    if (value === undefined || value === '') continue
+    if (typeof value !== 'string' || value.trim() === '') return undefined
+    return isQuery && /^[^!-\uffff]|[^!-\uffff]$/.test(value) ? undefined : prefix + value
+  }
+  return undefined
 }
