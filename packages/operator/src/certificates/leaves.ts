@@ -1,4 +1,5 @@
 /** A certificate that the cluster CA issues: its subject, its host names and its Secret. */
+import type { Labels } from '../kube/objects.ts'
 import { secretText } from '../kube/secret-data.ts'
 import { componentName, type ComponentType } from '../model/metadata.ts'
 import {
@@ -10,11 +11,14 @@ import {
   type InternalClient,
   kafkaName,
   listenerCertificateKey,
+  oauthTrustFile,
   podHost,
 } from '../model/names.ts'
 import type { ClusterPlan, NodePlan } from '../model/plan.ts'
+import type { CertificateSource } from '../resources/kafka-client.ts'
 import type { KafkaListener } from '../resources/kafka.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
+import { GivenSecrets } from '../services/given-secrets.ts'
 import type { CertificateInput } from './certificate-plan.ts'
 import { parseCertificates, identityOf } from './pem.ts'
 import type { TlsIdentity } from '@samsa/base'
@@ -30,6 +34,8 @@ export interface LeafCertificate {
   readonly holder: string | undefined
   /** User-provided listener certificates, by file name. */
   readonly given: ReadonlyMap<string, TlsIdentity>
+  /** More entries for the Secret, which the pod rereads without a restart. */
+  readonly liveFiles?: Labels
 }
 
 /** Lists all certificates that the cluster needs, the Cluster Operator's first. */
@@ -43,6 +49,7 @@ export function listLeafCertificates(
   const files = new Map(
     [...given].map(([listener, identity]) => [listenerCertificateKey(listener), identity]),
   )
+  const oauthTrust = readOauthTrust(input)
   return [
     clientLeaf(plan, 'cluster-operator'),
     ...(topicOperator ? [clientLeaf(plan, 'entity-topic-operator', 'entity-operator')] : []),
@@ -57,8 +64,26 @@ export function listLeafCertificates(
       hosts: hostsOf(input, node, given),
       holder: node.podName,
       given: node.isBroker ? files : new Map(),
+      liveFiles: node.isBroker ? oauthTrust : {},
     })),
   ]
+}
+
+/** Reads the certificates that listeners trust for their OAuth providers, by file name. */
+function readOauthTrust({ plan, secrets }: CertificateInput): Labels {
+  const given = new GivenSecrets([...secrets.values()])
+  const files = plan.listeners.flatMap((listener): [string, string][] => {
+    const path = `tlsTrustedCertificates of listener ${listener.name}`
+    const trusted = given.readTrusted(path, oauthTrustSourcesOf(listener))
+    return trusted === '' ? [] : [[oauthTrustFile(listener), trusted]]
+  })
+  return Object.fromEntries(files)
+}
+
+export function oauthTrustSourcesOf({
+  authentication,
+}: KafkaListener): readonly CertificateSource[] {
+  return (authentication?.type === 'oauth' && authentication.tlsTrustedCertificates) || []
 }
 
 function clientLeaf(

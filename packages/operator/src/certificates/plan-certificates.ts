@@ -28,7 +28,12 @@ import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { type ClusterCa, trustedOf } from './ca.ts'
 import type { CertificateInput, CertificatePlan } from './certificate-plan.ts'
 import { buildCaSecrets, generateCa } from './generated-ca.ts'
-import { readListenerCertificates, type LeafCertificate, listLeafCertificates } from './leaves.ts'
+import {
+  readListenerCertificates,
+  type LeafCertificate,
+  listLeafCertificates,
+  oauthTrustSourcesOf,
+} from './leaves.ts'
 import { isInWindow } from './maintenance-window.ts'
 import { operatorTlsOf } from './operator-tls.ts'
 import { expiryWarnings, readUserProvidedCa } from './user-provided-ca.ts'
@@ -54,6 +59,7 @@ export function givenSecretNames({ name, listeners }: ClusterPlan): string[] {
     ...listeners.flatMap(
       ({ configuration }) => configuration?.brokerCertChainAndKey?.secretName ?? [],
     ),
+    ...listeners.flatMap(oauthTrustSourcesOf).map(({ secretName }) => secretName),
   ]
   return [...new Set(names)]
 }
@@ -208,7 +214,7 @@ function leafSecret(plan: ClusterPlan, { leaf, identity, hostsHash }: Issued): S
   const metadata = metadataOf(plan, leaf.component, leaf.secretName, {
     annotations: { [HOSTS_HASH]: hostsHash },
   })
-  return secretOf(metadata, Object.fromEntries(files))
+  return secretOf(metadata, { ...Object.fromEntries(files), ...leaf.liveFiles })
 }
 
 function secretOf(metadata: Secret['metadata'], files: Labels): Secret {

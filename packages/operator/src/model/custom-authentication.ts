@@ -2,16 +2,25 @@
 import { loadStaticConfig } from '@samsa/config'
 import { ALLOWED_URLS_KEY } from '@samsa/security'
 import type { KafkaListener } from '../resources/kafka.ts'
+import { HANDLER_KEY, JAAS_KEY, NO_PLAIN, oauthOf } from './oauth-listener.ts'
+import { buildOauthProperties } from './oauth-properties.ts'
 import type { Warn } from './plan.ts'
 import { propertiesText, type Property } from './properties.ts'
+import { LOGIN_HANDLER, PRINCIPAL_BUILDER, VALIDATOR_HANDLER } from './strimzi-oauth.ts'
 
 const JWKS_URL_KEY = 'sasl.oauthbearer.jwks.endpoint.url'
 const PLACEHOLDER = /\$\{[^{}]*:[^{}]*\}/g
 const TRIAL_PREFIX = 'listener.name.trial.'
 
-export const OAUTH_ADVICE: string =
-  'for OAuth, set type: custom and sasl: true, and in listenerConfig set sasl.enabled.mechanisms: ' +
-  `OAUTHBEARER, ${JWKS_URL_KEY}, sasl.oauthbearer.expected.issuer and sasl.oauthbearer.expected.audience`
+/** Strimzi's classes that add nothing to what the brokers do anyway, by `listenerConfig` key. */
+const NEEDLESS_CLASSES: ReadonlyMap<string, string> = new Map([
+  ['principal.builder.class', PRINCIPAL_BUILDER],
+  ['oauthbearer.sasl.login.callback.handler.class', LOGIN_HANDLER],
+  [HANDLER_KEY, VALIDATOR_HANDLER],
+])
+
+const isNeedlessClass = (key: string, value: unknown): boolean =>
+  typeof value === 'string' && NEEDLESS_CLASSES.get(key) === value.trim()
 
 export function protocolOf(listener: KafkaListener): string {
   return `${usesSasl(listener) ? 'SASL_' : ''}${listener.tls ? 'SSL' : 'PLAINTEXT'}`
@@ -19,16 +28,26 @@ export function protocolOf(listener: KafkaListener): string {
 
 function usesSasl({ authentication }: KafkaListener): boolean {
   const { sasl = false, type } = authentication ?? {}
-  return type === 'scram-sha-512' || (type === 'custom' && sasl)
+  return type === 'scram-sha-512' || type === 'oauth' || (type === 'custom' && sasl)
+}
+
+/** Returns the settings for authentication of type `custom` or `oauth`, without the listener prefix. */
+export function customProperties(listener: KafkaListener): Property[] {
+  const oauth = oauthOf(listener)
+  const mechanisms: Property[] =
+    listener.authentication?.type === 'oauth' ? [['sasl.enabled.mechanisms', 'OAUTHBEARER']] : []
+  return [...mechanisms, ...keptProperties(listener), ...(oauth ? buildOauthProperties(oauth) : [])]
 }
 
 /**
- * Returns the `listenerConfig` entries, sorted and without the listener prefix. Keystore settings are dropped,
- * because the operator sets the certificate.
+ * Returns the `listenerConfig` entries that the brokers get unchanged, sorted. Keystore settings are dropped, because
+ * the operator sets the certificate. Strimzi's OAuth handler does not read Kafka's own OAuth settings.
  */
-export function customProperties(listener: KafkaListener): Property[] {
+function keptProperties(listener: KafkaListener): Property[] {
+  const isTranslated = oauthOf(listener) !== undefined
   return Object.entries(listenerConfigOf(listener))
-    .filter(([key]) => !key.startsWith('ssl.keystore.'))
+    .filter(([key, value]) => !key.startsWith('ssl.keystore.') && !isNeedlessClass(key, value))
+    .filter(([key]) => !isTranslated || !(key === JAAS_KEY || key.includes('sasl.oauthbearer.')))
     .map(([key, value]): Property => [key, [value].flat().join(',')])
     .sort(([one], [other]) => (one < other ? -1 : 1))
 }
@@ -62,18 +81,29 @@ export function customFaultOf(listener: KafkaListener, warn: Warn): string | und
   const foreign = properties.find(
     ([key, value]) => key.endsWith('.class') && !/^\s*(org\.apache\.kafka\.|$)/.test(value),
   )
+  if (foreign?.[1].includes('OauthOverPlain')) return `sets ${foreign[0]}, but ${NO_PLAIN}`
   if (foreign !== undefined) {
     return (
       `sets ${foreign[0]} to a class that is not built into Kafka, but Samsa cannot load Java classes: use ` +
-      `PLAIN or SCRAM without it; ${OAUTH_ADVICE}`
+      `PLAIN or SCRAM without it; for OAuth, set ${HANDLER_KEY} to ${VALIDATOR_HANDLER}`
     )
   }
+  const jaas = properties.find(([key]) => key === JAAS_KEY)?.[1] ?? ''
+  const hasKeys = properties.some(([key]) => key.endsWith(JWKS_URL_KEY))
+  // Without Strimzi's handler these options would be ignored, and the listener could accept unsigned tokens.
+  if (
+    !hasKeys &&
+    /\soauth\.(jwks|introspection)\.endpoint\.uri\s*=/.test(jaas)
+  )
+    return `has oauth.* options in ${JAAS_KEY}, so it needs ${HANDLER_KEY}: ${VALIDATOR_HANDLER}`
   const { faults, idle } = tryOnNode(listener, properties)
   if (faults.length > 0) {
     return `has an invalid listenerConfig. ${faults.join(' ').replace(/\.$/, '')}`
   }
-  const kept = new Map(properties)
-  const ignored = Object.keys(given).filter((key) => !kept.has(key) || idle.includes(key))
+  const kept = new Map(keptProperties(listener))
+  const ignored = Object.keys(given).filter((key) =>
+    kept.has(key) ? idle.includes(key) : key !== JAAS_KEY && !isNeedlessClass(key, given[key]),
+  )
   if (ignored.length > 0) {
     warn({
       reason: 'IgnoredListenerConfiguration',
@@ -82,7 +112,7 @@ export function customFaultOf(listener: KafkaListener, warn: Warn): string | und
   }
   const hasOauth =
     usesSasl(listener) && kept.get('sasl.enabled.mechanisms')?.includes('OAUTHBEARER')
-  if (hasOauth && !properties.some(([key]) => key.endsWith(JWKS_URL_KEY))) {
+  if (hasOauth && !hasKeys) {
     warn({
       reason: 'UnsignedTokens',
       message:

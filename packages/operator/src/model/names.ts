@@ -98,6 +98,11 @@ export function listenerCertificateKey(listener: ListenerName): string {
   return `${listener.name}-${listener.port}`
 }
 
+/** The entry in a node's Secret with the certificates that a listener trusts for its OAuth provider. */
+export function oauthTrustFile(listener: ListenerName): string {
+  return `${listenerCertificateKey(listener)}.oauth-ca.crt`
+}
+
 /** Mount paths in a node's pod: its ConfigMap, its Secret, the trust bundle and the init container's output. */
 export const mountPaths = {
   config: '/opt/kafka/custom-config',

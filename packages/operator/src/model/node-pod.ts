@@ -24,6 +24,7 @@ import {
   trustBundleName,
 } from './names.ts'
 import { restartConfigOf } from './node-config.ts'
+import { needsApiToken } from './oauth-properties.ts'
 import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
 import { controlPlanePort, httpPort, listenerPort, replicationPort } from './ports.ts'
 import { affinityOf } from './rack.ts'
@@ -60,7 +61,7 @@ export function nodePodOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts
     hostname: podName,
     subdomain: brokersServiceName(plan.name),
     serviceAccountName: kafkaName(plan.name),
-    automountServiceAccountToken: false,
+    automountServiceAccountToken: node.isBroker && plan.listeners.some(needsApiToken),
     affinity: affinityOf(plan, node),
     initContainers: init.containers,
     containers: [kafkaContainerOf(plan, node, init.mounts)],

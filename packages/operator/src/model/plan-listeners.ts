@@ -1,8 +1,9 @@
 import type { KafkaListener } from '../resources/kafka.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
-import { customFaultOf, OAUTH_ADVICE } from './custom-authentication.ts'
+import { customFaultOf } from './custom-authentication.ts'
 import { LEFT_OUT, type LeftOut } from './left-out-listeners.ts'
 import { ports } from './names.ts'
+import { readListenerOauth } from './oauth-listener.ts'
 import type { Warn } from './plan.ts'
 import { controlPlanePort, httpPort, listenerPort, PORT_MAX, replicationPort } from './ports.ts'
 
@@ -60,6 +61,7 @@ export function planListeners(
       identityFaultOf(listener, given) ??
       securityFaultOf(listener) ??
       optionFaultOf(listener) ??
+      oauthFaultOf(listener) ??
       customFaultOf(listener, warn)
     if (fault !== undefined) {
       throw new InvalidResourceError(`Listener ${listener.name} in spec.kafka.listeners ${fault}.`)
@@ -92,13 +94,15 @@ function securityFaultOf({
   type,
 }: KafkaListener): string | undefined {
   const login = authentication?.type
-  if (login === 'oauth') {
-    return `has authentication of type oauth, which needs Strimzi's Java classes: ${OAUTH_ADVICE}`
-  }
   if (tls) return undefined
   if (type === 'route' || type === 'ingress') return `needs tls: true for type ${type}`
   if (login === 'tls') return 'needs tls: true for authentication of type tls'
   return configuration?.brokerCertChainAndKey && 'needs tls: true for brokerCertChainAndKey'
+}
+
+function oauthFaultOf(listener: KafkaListener): string | undefined {
+  const read = readListenerOauth(listener)
+  return read?.ok === false ? read.failure : undefined
 }
 
 /**

@@ -1,4 +1,5 @@
 /** The `Kafka` resource, with the fields of both v1 and v1beta2. */
+import type { CertificateSource } from './kafka-client.ts'
 import type { Condition, Fields, KubeObject, Labels, NodeAddressType } from '../kube/objects.ts'
 import type {
   JvmOptions,
@@ -70,6 +71,8 @@ export interface KafkaListener {
     readonly type: 'tls' | 'scram-sha-512' | 'custom' | 'oauth'
     readonly sasl?: boolean
     readonly listenerConfig?: Fields
+    /** For type `oauth`, whose other fields are in `ListenerOauth`. */
+    readonly tlsTrustedCertificates?: readonly CertificateSource[]
   }
   readonly networkPolicyPeers?: readonly Fields[]
   readonly configuration?: ListenerConfiguration

@@ -1,21 +1,23 @@
 /** The support of the fields with which a resource such as `KafkaBridge` connects to a cluster. */
 import { loginModules } from '@samsa/security'
 import type { Fields } from '../kube/objects.ts'
+import { LIBRARY_TUNING, trustedCertificates } from '../model/authentication-fields.table.ts'
 import {
   all,
   exceptValues,
   type FieldSupport,
   forType,
   honoured,
-  listOf,
   mapOf,
   refused,
   section,
   unless,
   warned,
 } from '../model/field-support.ts'
+import { LOGIN_HANDLER } from '../model/strimzi-oauth.ts'
 import { configText } from '../resources/config-text.ts'
 import { isCustomKey } from './kafka-connection.ts'
+import { LOGIN_HANDLER_KEY } from './oauth-client.ts'
 
 /** A `config` map. `check` can reject the value of an allowed key. */
 export function config(
@@ -41,6 +43,7 @@ function checkCustomValue(key: string, value: string, { sasl }: Fields): FieldSu
   if (key === 'sasl.mechanism' && !Object.hasOwn(loginModules, value.trim())) {
     return refused(`must be one of ${Object.keys(loginModules).join(', ')}`)
   }
+  if (key === LOGIN_HANDLER_KEY && value.trim() === LOGIN_HANDLER) return honoured
   const namesClass = key.endsWith('.class') || key === 'sasl.jaas.config'
   return namesClass && !/^\s*(org\.apache\.kafka\.|\$|$)/.test(value)
     ? refused('names a class that is not built into Kafka, but Samsa cannot load Java classes')
@@ -50,16 +53,6 @@ function checkCustomValue(key: string, value: string, { sasl }: Fields): FieldSu
 export const SET_BY_OPERATOR = 'the operator sets these keys from other fields'
 export const certificateAndKey: FieldSupport = section(all('secretName certificate key'))
 const secretKey = section(all('secretName key'))
-const certificates = listOf(
-  section({
-    ...all('secretName certificate'),
-    pattern: unless(({ value }) =>
-      /[[{\\]/.test(String(value))
-        ? refused('may use only the wildcards * and ?: list one entry for each alternative')
-        : undefined,
-    ),
-  }),
-)
 
 const oauth = (support: FieldSupport = honoured): FieldSupport => forType('oauth', support)
 const otherGrant = refused(
@@ -71,7 +64,7 @@ const withPassword = (support: FieldSupport): FieldSupport =>
     forType('plain scram-sha-256 scram-sha-512', support),
   )
 
-export const tls: FieldSupport = section({ trustedCertificates: certificates })
+export const tls: FieldSupport = section({ trustedCertificates })
 
 export const authentication: FieldSupport = section({
   type: honoured,
@@ -94,7 +87,9 @@ export const authentication: FieldSupport = section({
   ...all('accessToken clientSecret', oauth(secretKey)),
   tokenEndpointUri: oauth(
     unless(({ value }) =>
-      String(value).startsWith('https://') ? undefined : refused('must be an https:// URL'),
+      /^https?:\/\//.test(String(value))
+        ? undefined
+        : refused('must be an https:// or http:// URL'),
     ),
   ),
   saslExtensions: oauth(
@@ -102,7 +97,7 @@ export const authentication: FieldSupport = section({
       /^[a-z]+$/i.test(name) ? honoured : refused('must have a name of letters only'),
     ),
   ),
-  tlsTrustedCertificates: oauth(certificates),
+  tlsTrustedCertificates: oauth(trustedCertificates),
   grantType: oauth(exceptValues({ client_credentials: honoured }, otherGrant)),
   accessTokenIsJwt: oauth(
     exceptValues({ true: honoured }, refused('must be true: only JWTs are supported')),
@@ -114,6 +109,6 @@ export const authentication: FieldSupport = section({
   audience: oauth(refused('is not supported: request the audience through scope')),
   ...all(
     'enableMetrics httpRetries httpRetryPauseMs includeAcceptHeader maxTokenExpirySeconds',
-    oauth(warned("Samsa does not use Strimzi's OAuth library")),
+    oauth(LIBRARY_TUNING),
   ),
 })

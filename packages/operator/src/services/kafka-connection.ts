@@ -1,17 +1,15 @@
 /** Translates a resource's `bootstrapServers`, `tls` and `authentication` into `kafka.*` client properties. */
-import type { Labels } from '../kube/objects.ts'
 import type { ClientAuthentication, KafkaClientSpec } from '../resources/kafka-client.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
-import { buildJaasConfig, jaasOf } from '../users/jaas.ts'
+import { jaasOf } from '../users/jaas.ts'
 import type { GivenSecrets } from './given-secrets.ts'
+import { configureCustom, configureOauth } from './oauth-client.ts'
 import { listProperties, type ServiceConfig } from './service-config.ts'
 
-/** A config that names a file in this directory needs the ServiceAccount's token, as for an OAuth login. */
-export const API_TOKEN_DIRECTORY = '/run/secrets/kubernetes.io/serviceaccount'
+export { API_TOKEN_DIRECTORY } from '../model/strimzi-oauth.ts'
 
 const MECHANISM_KEY = 'kafka.sasl.mechanism'
 const JAAS_KEY = 'kafka.sasl.jaas.config'
-const TOKEN_URL_KEY = 'kafka.sasl.oauthbearer.token.endpoint.url'
 const mechanisms = {
   plain: 'PLAIN',
   'scram-sha-256': 'SCRAM-SHA-256',
@@ -77,7 +75,7 @@ export function configureConnection(
     config.setSecret('kafka.ssl.keystore.certificate.chain', chain.join(''))
     config.setSecret('kafka.ssl.keystore.key', key)
   } else if (type === 'custom') {
-    config.setGiven('kafka.', listProperties(authentication.config, isCustomKey))
+    configureCustom(config, listProperties(authentication.config, isCustomKey), path)
   } else if (type === 'oauth') {
     configureOauth(config, secrets, authentication, path)
   } else {
@@ -86,59 +84,6 @@ export function configureConnection(
     const password = secrets.readText(`${path}.passwordSecret`, { secretName, key })
     config.set(MECHANISM_KEY, mechanisms[type])
     config.setSecret(JAAS_KEY, jaasOf(mechanisms[type], username, password))
-  }
-}
-
-/** Maps the options of Strimzi's OAuth library to those of Kafka's own OAUTHBEARER login. */
-function configureOauth(
-  config: ServiceConfig,
-  secrets: GivenSecrets,
-  oauth: ClientAuthentication,
-  path: string,
-): void {
-  const { accessToken, accessTokenLocation, saslExtensions = {} } = oauth
-  const tokenFile = accessToken
-    ? config.addSecretFile('oauth-token', secrets.readText(`${path}.accessToken`, accessToken))
-    : accessTokenLocation
-  config.set(MECHANISM_KEY, 'OAUTHBEARER')
-  config.set(
-    TOKEN_URL_KEY,
-    tokenFile ? `file:${encodeURI(tokenFile)}` : required(path, oauth, 'tokenEndpointUri'),
-  )
-  const timeouts = { connect: oauth.connectTimeoutSeconds, read: oauth.readTimeoutSeconds }
-  for (const [name, seconds] of Object.entries(timeouts)) {
-    config.set(`kafka.sasl.login.${name}.timeout.ms`, seconds && seconds * 1000)
-  }
-  const extensions = Object.entries(saslExtensions).map(
-    ([name, value]) => [`extension_${name}`, value] as const,
-  )
-  const options = {
-    ...(tokenFile ? {} : buildClientCredentials(config, secrets, oauth, path)),
-    ...Object.fromEntries(extensions),
-  }
-  config.setSecret(JAAS_KEY, buildJaasConfig('OAUTHBEARER', options))
-}
-
-/** Returns the JAAS options for the client credentials grant. */
-function buildClientCredentials(
-  config: ServiceConfig,
-  secrets: GivenSecrets,
-  oauth: ClientAuthentication,
-  path: string,
-): Labels {
-  const { scope, tlsTrustedCertificates: sources = [] } = oauth
-  const trusted = secrets.readTrusted(`${path}.tlsTrustedCertificates`, sources)
-  return {
-    clientId: required(path, oauth, 'clientId'),
-    clientSecret: secrets.readText(`${path}.clientSecret`, required(path, oauth, 'clientSecret')),
-    ...(scope && { scope }),
-    ...(sources.length > 0 && {
-      'ssl.truststore.type': 'PEM',
-      'ssl.truststore.location': config.addSecretFile('oauth-ca.crt', trusted),
-    }),
-    ...(oauth.disableTlsHostnameVerification === true && {
-      'ssl.endpoint.identification.algorithm': '',
-    }),
   }
 }
 

@@ -6,7 +6,7 @@ import { FrozenClock } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
 import type { CertificatePlan } from '../../src/certificates/certificate-plan.ts'
 import { parseCertificates, DAY_MS } from '../../src/certificates/pem.ts'
-import { planCertificates } from '../../src/certificates/plan-certificates.ts'
+import { givenSecretNames, planCertificates } from '../../src/certificates/plan-certificates.ts'
 import { podKind, secretKind, typeOf } from '../../src/kube/kinds.ts'
 import type { Labels, Pod, Secret } from '../../src/kube/objects.ts'
 import { secretData, secretText } from '../../src/kube/secret-data.ts'
@@ -318,6 +318,26 @@ test('a user-provided listener certificate is copied to the brokers, which resta
       restarts,
     ])
     expect(cluster.decide().listenerCertificates.get('tls')).toEqual([chain.join('')])
+  }
+})
+
+test("an OAuth provider's CA reaches the brokers' Secrets, and a new one restarts no node", async () => {
+  const tlsTrustedCertificates = [{ secretName: 'sso', pattern: '*.crt' }]
+  const cluster = new Cluster({}, [
+    { ...tls, authentication: { type: 'oauth', tlsTrustedCertificates } },
+  ])
+  expect(givenSecretNames(cluster.plan)).toContain('sso')
+  expect(() => cluster.decide()).toThrow(
+    'Secret sso, referenced in tlsTrustedCertificates of listener tls, does not exist',
+  )
+  for (const CN of ['old', 'new']) {
+    const { chain } = createCa({ subject: { CN }, nowMs: cluster.clock.nowMs })
+    await cluster.put('sso', { 'ca.crt': chain.join('') })
+    await cluster.settle()
+    expect([cluster.certificates('c-p-1', 'tls-9093.oauth-ca.crt'), cluster.restarts]).toEqual([
+      chain,
+      0,
+    ])
   }
 })
 

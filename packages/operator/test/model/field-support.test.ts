@@ -82,6 +82,9 @@ test('only OAuth, Keycloak and OPA fields are rejected', () => {
 const ELSEWHERE: readonly (readonly [RegExp, where: string])[] = [
   [/^Kafka\.(clusterCa|clientsCa|maintenanceTimeWindows)/, 'certificates/'],
   [/\.(clusterCaCert|brokerCertChainAndKey|alternativeNames)\b/, 'certificates/'],
+  [/\.authentication\.tlsTrustedCertificates\b/, 'certificates/'],
+  [/\.(accessTokenIsJwt|enablePlain|enableOauthBearer)$/, 'only the default is accepted'],
+  [/\.checkIssuer$/, 'it allows omitting validIssuerUri'],
   [/\.quotas\./, 'the pass sets them in the running cluster'],
   [/^Kafka\.kafka\.version$/, 'it is checked, and all versions run on one image'],
   [/\.authorization\.(type|authorizerClass)$/, 'there is one authorizer'],
@@ -96,6 +99,14 @@ const claim = { type: 'persistent-claim', size: '1Gi' }
 const jbod = { type: 'jbod', volumes: [1, 0].map((id) => ({ ...claim, id })) }
 const volumes = [{ name: 'mine', emptyDir: {} }]
 const hosts = { bootstrap: { host: 'kafka' }, hostTemplate: 'kafka-{nodeId}' }
+const oauth = {
+  type: 'oauth',
+  jwksEndpointUri: 'https://login/keys',
+  validIssuerUri: 'login',
+  clientId: 'kafka',
+  userNameClaim: 'name',
+  fallbackUserNameClaim: 'id',
+}
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
 /**
@@ -123,6 +134,8 @@ const BESIDE: readonly (readonly [RegExp, Readonly<Record<string, unknown>>])[] 
   ],
   [/\.brokers\[0\]/, { '$.broker': 0 }],
   [/\.brokers\[0\]\.broker$/, { '$.advertisedPort': 1234 }],
+  [/\.authentication\.(?!type|sasl|listenerConfig)/, { [`${LISTENER}.authentication`]: oauth }],
+  [/\.clientId$/, { '$.checkAudience': true }],
   [/\.(sasl|listenerConfig)$/, { '$.type': 'custom' }],
   [/\.sasl$/, { '$.listenerConfig': { 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' } }],
   [/\.authorization\./, { '$.type': 'custom', '$.authorizerClass': STANDARD_AUTHORIZER }],
@@ -144,6 +157,9 @@ const SAMPLES: Readonly<Record<string, readonly unknown[]>> = {
   metadataVersion: ['4.1'],
   config: [{ 'num.partitions': 2 }],
   port: [9095],
+  jwksEndpointUri: ['https://other/keys'],
+  jwksExpirySeconds: [600],
+  customClaimCheck: ['@.team'],
   cpu: ['2'],
   inboundNetwork: ['1MB/s'],
   outboundNetwork: ['1MB/s'],

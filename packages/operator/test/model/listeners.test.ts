@@ -160,7 +160,7 @@ test.for<[string, Partial<KafkaListener>]>([
   ['nodePort 30000', { type: 'nodeport', configuration: twice }],
   ['invalid advertisedPortTemplate', { configuration: { advertisedPortTemplate: '1 / 2' } }],
   ['65536 for broker 1', { configuration: { advertisedPortTemplate: '65535 + {nodeId}' } }],
-  ['jwks.endpoint.url', { authentication: { type: 'oauth' } }],
+  ['jwksEndpointUri', { authentication: { type: 'oauth' } }],
   [
     'not built into Kafka',
     oauth({ 'oauthbearer.sasl.server.callback.handler.class': 'io.strimzi.A' }),

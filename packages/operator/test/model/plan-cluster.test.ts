@@ -245,7 +245,7 @@ test.for<[string, Partial<ClusterInput>]>([
   ['port name tcp-replication', withListener({ name: 'replication' })],
   ['other than 9404', withListener({ port: 9404 })],
   ['needs tls: true', withListener({ authentication: { type: 'tls' } })],
-  ['type oauth', withListener({ authentication: { type: 'oauth' } })],
+  ['jwksEndpointUri', withListener({ authentication: { type: 'oauth' } })],
   ['sets nodePort', withListener({ configuration: { bootstrap: { nodePort: 30_000 } } })],
   ['use a host name', withListener({ configuration: { advertisedHostTemplate: 'a,b' } })],
   ['Keycloak or OPA', withKafka({ authorization: { type: 'opa' } })],

@@ -161,6 +161,63 @@ test('OAuth sends a token from a Secret or from the ServiceAccount’s file, whi
   expect(mounts).toEqual([false, undefined])
 })
 
+const strimziLogin = (options: string): Fields => ({
+  type: 'custom',
+  sasl: true,
+  config: {
+    'sasl.mechanism': 'OAUTHBEARER',
+    'sasl.login.callback.handler.class':
+      'io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler',
+    'sasl.jaas.config': `org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required ${options};`,
+  },
+})
+
+test.for(['hunter2', '${strimzidir:/mnt/login:secret}'])(
+  "Strimzi's login handler requests a token with the client secret %s",
+  async (secret) => {
+    const authentication = strimziLogin(
+      `oauth.token.endpoint.uri="https://login.example/token" oauth.client.id=shop oauth.client.secret="${secret}"
+      oauth.scope=kafka oauth.ssl.truststore.type=PEM oauth.ssl.truststore.location="/mnt/ca.crt"
+      oauth.sasl.extension.team=a oauth.http.retries=2`,
+    )
+    const message = await firstSaslMessage(authentication, {
+      '/mnt/login/secret': 'hunter2',
+      '/mnt/ca.crt': pems.ca,
+    })
+    const request = Buffer.from(
+      /e30\.e30\.([\w-]+).team=a/.exec(message)![1]!,
+      'base64url',
+    ).toString()
+    expect(JSON.parse(request)).toEqual({
+      url: 'https://login.example/token',
+      headers: expect.objectContaining({
+        authorization: `Basic ${btoa('shop:hunter2')}`,
+      }) as object,
+      body: 'grant_type=client_credentials&scope=kafka',
+      trusted: [pems.ca],
+    })
+  },
+)
+
+test.for(['oauth.access.token.location="/mnt/token"', `oauth.access.token="${TOKEN}"`])(
+  "Strimzi's login handler sends the token of %s",
+  async (option) => {
+    expect(await firstSaslMessage(strimziLogin(option), { '/mnt/token': TOKEN })).toContain(TOKEN)
+  },
+)
+
+test.for([
+  ['oauth.refresh.token=a', 'unsupported option oauth.refresh.token'],
+  ['oauth.audience=a', 'unsupported option oauth.audience'],
+  ['oauth.access.token.is.jwt=false', 'only JWTs'],
+  ['oauth.client.credentials.grant.type=a', 'needs client_credentials'],
+  ['oauth.token.endpoint.uri="file:/a"', 'needs an https:// or http:// URL'],
+  ['oauth.access.token="${strimzienv:A}"', 'has a placeholder'],
+  ['oauth.token.endpoint.uri="http://a"', 'needs the option oauth.client.id'],
+] as const)("Strimzi's login handler is rejected with %s", ([option, message]) => {
+  expect(() => plan({ authentication: strimziLogin(option) })).toThrow(message)
+})
+
 test('OAuth requests a token with client credentials', async () => {
   const message = await firstSaslMessage({
     type: 'oauth',
@@ -222,8 +279,8 @@ test.for<[string, Fields]>([
     { authentication: { type: 'oauth', username: 'a' } },
   ],
   [
-    'tokenEndpointUri must be an https:// URL',
-    { authentication: { type: 'oauth', tokenEndpointUri: 'http://a' } },
+    'tokenEndpointUri must be an https:// or http:// URL',
+    { authentication: { type: 'oauth', tokenEndpointUri: 'file:/a' } },
   ],
   [
     'spec.authentication.config.sasl.mechanism must be one of',
