@@ -34,6 +34,7 @@ import { brokersDiscardingLostVolumes } from './rolling/lost-volumes.ts'
 import { warnOfUnacceptedRoutes } from './routes.ts'
 import { reconcileNodes } from './reconcile-nodes.ts'
 import { removeStrimziComponents } from './takeover.ts'
+import { warnOfUnmanagedEntities } from './unmanaged-entities.ts'
 import { unregisterBrokers } from './unregister-brokers.ts'
 
 /**
@@ -98,6 +99,7 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
     const components = planClusterComponents(plan, { ...facts, balancerUsersHash })
     return applyComponents(inventory, plan, components)
   })
+  await step('topics and users', () => warnOfUnmanagedEntities(pass, plan))
   await step('auto-rebalance', () => rebalanceOnScaleUp(pass))
   await step('removal', () => removeCrossNamespaceRbac(pass.context, pass.options, plan, objects))
   const removalWait =

@@ -82,7 +82,11 @@ export async function reportedOutcomes(
 
 function outcomeOf(conditions: readonly Condition[]): string {
   const { type, reason = '', message = '' } = conditions.find((one) => one.type !== 'Warning') ?? {}
-  if (type === 'Ready') return madeOutcome(conditions.filter((one) => one.type === 'Warning'))
+  // The table lists the warnings about a Kafka's own manifest, and this one is about its topics and users.
+  const warnings = conditions.filter(
+    (one) => one.type === 'Warning' && one.reason !== 'MissingEntityOperator',
+  )
+  if (type === 'Ready') return madeOutcome(warnings)
   const isRefused = /^(Invalid|Unsupported)/.test(reason)
   return isRefused ? refusedOutcome(reason, message) : `waits: ${reason}: ${message}`
 }
