@@ -23,7 +23,8 @@ const NAMED_ROUTES_MAX = 3
 
 const MISSING_KIND: Partial<Record<KafkaListener['type'], string>> = {
   route: 'Only OpenShift has Routes. Use the type ingress, tlsroute, loadbalancer or nodeport.',
-  tlsroute: "Install the Gateway API's CustomResourceDefinitions, or use another type.",
+  tlsroute:
+    'Install the CustomResourceDefinitions of Gateway API 1.5 or later, or use another type.',
 }
 const MISSING_PERMISSION = "Update the operator's roles with samsa operator install --apply."
 
