@@ -3,7 +3,6 @@
  * a real PostgreSQL. The tests run in order on one cluster.
  */
 import { appendFile, readFile } from 'node:fs/promises'
-import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeEach, expect, test } from 'vitest'
 import { type Database, ecosystemKit, NO_KIT, runSql, startPeer } from '../connect/support/peers.ts'
@@ -74,11 +73,7 @@ async function expectCaptured(id: number): Promise<void> {
 
 /** Starts PostgreSQL on this machine's address in the nodes' private network, and lets only pods log in there. */
 async function startDatabase(): Promise<{ readonly host: string; readonly peer: Database }> {
-  const [node] = cluster().nodes
-  const network = node!.ip.replace(/\d+$/, '')
-  const host = Object.values(networkInterfaces())
-    .flatMap((list) => list ?? [])
-    .find(({ address }) => address.startsWith(network))!.address
+  const host = cluster().hostAddress()
   const peer = await startPeer('postgres', { config: { listen_addresses: `127.0.0.1,${host}` } })
   database = peer
   const podAddress = await kubectl('get pod my-cluster-connect-0 -o jsonpath={.status.podIP}')

@@ -19,8 +19,7 @@ import {
   supplyVolumes,
 } from '@samsa/operator/test-support'
 import { expect, onTestFinished, test } from 'vitest'
-import { fencesOf } from '../support/documents/fences.ts'
-import { runProgram } from './support/run-program.ts'
+import { documentedBlock, runCommands } from './support/documented-commands.ts'
 import { useCluster } from './support/use-cluster.ts'
 
 const cluster = useCluster({ nodes: 'simulated' })
@@ -34,17 +33,7 @@ function runDocumentedCommands(
   namespace: string,
   ...variables: string[]
 ): Promise<string> {
-  const fences = fencesOf(new URL(`../../docs/operator/${page}`, import.meta.url))
-  const script = fences
-    .find(({ text }) => text.includes(marker))!
-    .text.replaceAll('-n kafka', `-n ${namespace}`)
-  return runProgram('env', [
-    `KUBECONFIG=${cluster().kubeconfig}`,
-    ...variables,
-    'bash',
-    '-ec',
-    script,
-  ])
+  return runCommands(cluster(), namespace, documentedBlock(page, marker), ...variables)
 }
 
 /** Writes a kubeconfig with the RBAC permissions that `install` gave the operator in `namespace`. */

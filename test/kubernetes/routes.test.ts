@@ -2,9 +2,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { assert, createMetrics, type Net, silentLogger, type TlsSettings } from '@samsa/base'
+import { createMetrics, silentLogger } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
-import { Admin } from '@samsa/client'
 import { manifestsText } from '@samsa/operator/install'
 import { openKubeApi } from '@samsa/operator/node'
 import {
@@ -17,13 +16,13 @@ import {
   supplyVolumes,
 } from '@samsa/operator/test-support'
 import { expect, onTestFinished, test } from 'vitest'
-import { CheckedLoad } from './support/checked-load.ts'
-import { hasHaproxy, startLoopbackIngress } from './support/loopback-ingress.ts'
+import { startLoopbackIngress } from './support/loopback-ingress.ts'
 import { namespaceTools, POLL } from './support/namespace-tools.ts'
+import { exchangeRecords, hasHaproxy } from './support/passthrough-proxy.ts'
+import { acceptRoutes, installRouteCrds, routeCrds } from './support/route-crds.ts'
 import { useCluster } from './support/use-cluster.ts'
 
 const cluster = useCluster({ nodes: 'simulated' })
-const routeCrds = process.env['SAMSA_ROUTE_CRDS']
 const hosts = { bootstrap: { host: 'kafka.example.com' }, hostTemplate: 'b{nodeId}.example.com' }
 
 /** Writes a kubeconfig with a token of the operator's service account. */
@@ -83,44 +82,9 @@ test('clients reach every broker through a TLS-passthrough proxy that is configu
   ]
   await apply(manifestsText(resources))
   await expect.poll(outcome, POLL).toBe('made: ListenerNotRouted')
-  const proxy = { host: '127.0.0.1', port: await startLoopbackIngress(cluster(), namespace) }
-
-  const [{ addresses, certificates } = {}] = (await status()).listeners!
-  const tls: TlsSettings = {
-    identity: undefined,
-    trusted: certificates!,
-    versions: ['TLSv1.3'],
-    cipherSuites: [],
-    clientAuth: 'none',
-    checksHostName: true,
-  }
-  const doors = createNodeDoors()
-  const reached = new Set<string>()
-  // Stand in for DNS records that point at the proxy.
-  const net: Net = {
-    listen: (...args) => doors.net.listen(...args),
-    connect({ host, port }, settings) {
-      assert(settings !== undefined, 'the client uses TLS')
-      reached.add(`${host}:${port}`)
-      return doors.net.connect(proxy, { ...settings, serverName: host })
-    },
-  }
-  const options = {
-    ...doors,
-    net,
-    bootstrap: addresses!,
-    clientId: 'test',
-    security: { tls: () => tls },
-  }
-  const admin = new Admin(options)
-  onTestFinished(() => admin.close())
-  await admin.createTopic({ name: 'orders', assignment: [[0], [1], [2]] })
-  const load = new CheckedLoad(options, 'orders', 3)
-  await load.progress()
-  const { errors, figures } = await load.finish()
-  expect(errors).toEqual([])
-  expect(figures.keptRecords).toBeGreaterThanOrEqual(6)
-  expect([...reached].sort()).toEqual(
+  const port = await startLoopbackIngress(cluster(), namespace)
+  const [listed] = (await status()).listeners!
+  expect(await exchangeRecords(port, listed!, 'orders')).toEqual(
     ['b0', 'b1', 'b2', 'kafka'].map((name) => `${name}.example.com:443`),
   )
 })
@@ -139,25 +103,14 @@ test("Routes and TLSRoutes are left out until their CRDs exist, and then pass th
   await expect.poll(outcome, POLL).toMatch(/^made.*UnsupportedListener/)
   expect(JSON.stringify(await status())).toContain('does not serve routes.route.openshift.io')
 
-  await kubectl('apply --server-side --filename', routeCrds!)
-  await kubectl('wait --for condition=Established --filename', routeCrds!)
+  await installRouteCrds(cluster())
   const configuration = { ...hosts, parentRefs: [{ name: 'gateway' }] }
   const value = { name: 'gateway', port: 9095, type: 'tlsroute', tls: true, configuration }
   const added = [{ op: 'add', path: '/spec/kafka/listeners/-', value }]
   await kubectl('patch kafka my-cluster --type json --patch', JSON.stringify(added))
   await expect.poll(outcome, POLL).toContain('allocate the host of the Route')
 
-  // Play the router and the Gateway.
-  for (const object of (await kubectl('get routes,tlsroutes --output name')).split('\n')) {
-    const accepted = { type: 'Accepted', status: 'True', reason: 'Accepted', message: '' }
-    const conditions = [{ ...accepted, lastTransitionTime: '2026-01-01T00:00:00Z' }]
-    const parent = { parentRef: { name: 'gateway' }, controllerName: 'example.com/it', conditions }
-    const given = object.startsWith('route')
-      ? { ingress: [{ host: `${object.split('/')[1]}.apps.example.com` }] }
-      : { parents: [parent] }
-    const patch = JSON.stringify({ status: given })
-    await kubectl(`patch ${object} --subresource status --type merge --patch`, patch)
-  }
+  await acceptRoutes(cluster(), namespace)
   await expect.poll(outcome, POLL).toMatch(/^made(?!.*Listener)/)
   expect((await status()).listeners!.slice(1).map((it) => it.bootstrapServers)).toEqual([
     'my-cluster-kafka-external1-bootstrap.apps.example.com:443',

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { networkInterfaces, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SAMSA_VERSION } from '@samsa/cli/versions'
 import { eventually } from '../../support/eventually.ts'
@@ -150,6 +150,19 @@ export class KubeCluster {
   spawn(...command: readonly string[]): ChildProcess {
     const args = ['run', '--dir', this.#directory, '--', ...command]
     return spawn(join(kit!, 'kube'), args, { stdio: ['ignore', 'inherit', 'inherit'] })
+  }
+
+  /** Like `spawn`, but waits for the program and returns its output. */
+  run(...command: readonly string[]): Promise<string> {
+    return kube('run', this.#directory, '--', ...command)
+  }
+
+  /** Returns this machine's address in the private network of the real nodes. */
+  hostAddress(): string {
+    const network = this.nodes[0]!.ip.replace(/\d+$/, '')
+    return Object.values(networkInterfaces())
+      .flatMap((list) => list ?? [])
+      .find(({ address }) => address.startsWith(network))!.address
   }
 
   async stop(): Promise<void> {

@@ -1,5 +1,5 @@
 /** Runs what a namespace's objects describe on 127.0.0.1: a node process per pod, and HAProxy for the Ingresses. */
-import { spawn, spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,21 +10,9 @@ import { eventually } from '../../support/eventually.ts'
 import { freePorts } from '../../support/free-ports.ts'
 import { programs } from '../../support/samsa-server.ts'
 import type { KubeCluster } from './kube-cluster.ts'
+import { listIngressRules, type ProxyRule, startProxy } from './passthrough-proxy.ts'
 
 type Texts = Readonly<Record<string, string>>
-
-interface Ingress {
-  readonly metadata: { readonly annotations: Texts }
-  readonly spec: {
-    readonly rules: readonly [
-      { readonly host: string; readonly http: { readonly paths: [{ readonly backend: Backend }] } },
-    ]
-  }
-}
-
-interface Backend {
-  readonly service: { readonly name: string; readonly port: { readonly number: number } }
-}
 
 interface Service {
   readonly spec: {
@@ -44,8 +32,6 @@ type PortOf = (pod: string, port: number | string) => number
 
 const START_MS_MAX = 120_000
 
-export const hasHaproxy = (): boolean => spawnSync('haproxy', ['-v']).status === 0
-
 /** Starts the processes, which end with the test. Returns the proxy's port. */
 export async function startLoopbackIngress(
   cluster: KubeCluster,
@@ -58,14 +44,12 @@ export async function startLoopbackIngress(
   const places = pods.flatMap(({ metadata, spec }) =>
     spec.containers[0].ports.map(({ containerPort }) => `${metadata.name}:${containerPort}`),
   )
-  const [proxyPort, ...ports] = await freePorts(places.length + 1)
+  const ports = await freePorts(places.length)
   const portOf: PortOf = (pod, port) => ports[places.indexOf(`${pod}:${port}`)]!
 
-  const file = join(folder, 'haproxy.cfg')
-  await writeFile(file, await proxyConfigOf(get, pods, portOf, proxyPort!))
-  run('haproxy', '-db', '-f', file)
   await Promise.all(pods.map((pod) => startNode(get, pod, portOf, join(folder, pod.metadata.name))))
-  return proxyPort!
+  const rules = await listIngressRules(cluster, namespace)
+  return startProxy(rules, (rule) => listTargets(get, pods, portOf, rule))
 }
 
 /** Returns a function that gives the program's output so far, and throws if it has exited. */
@@ -81,33 +65,19 @@ function run(program: string, ...args: readonly string[]): () => string {
   }
 }
 
-/** Routes each Ingress's host to the pods that its Service selects, as an ingress controller does. */
-async function proxyConfigOf(
+/** Returns the local addresses of the pods that a rule's Service selects. */
+async function listTargets(
   get: Get,
   pods: readonly Pod[],
   portOf: PortOf,
-  proxyPort: number,
-): Promise<string> {
-  const front = [
-    'defaults\n mode tcp\n timeout connect 5s\n timeout client 1m\n timeout server 1m',
-    `frontend ingress\n bind 127.0.0.1:${proxyPort}`,
-    ' tcp-request inspect-delay 5s\n tcp-request content accept if { req.ssl_hello_type 1 }',
-  ]
-  const backends: string[] = []
-  for (const { metadata, spec } of (await get<{ items: Ingress[] }>('ingresses')).items) {
-    if (metadata.annotations['ingress.kubernetes.io/ssl-passthrough'] !== 'true') continue
-    const [{ host, http }] = spec.rules
-    const { name, port } = http.paths[0].backend.service
-    const { selector, ports } = (await get<Service>('service', name)).spec
-    const { targetPort } = ports.find((one) => one.port === port.number)!
-    const servers = pods
-      .map((pod) => pod.metadata)
-      .filter(({ labels }) => Object.entries(selector).every(([key, it]) => labels[key] === it))
-      .map((pod) => ` server ${pod.name} 127.0.0.1:${portOf(pod.name, targetPort)}`)
-    front.push(` use_backend ${name} if { req.ssl_sni -i ${host} }`)
-    backends.push(`backend ${name}`, ...servers)
-  }
-  return [...front, ...backends, ''].join('\n')
+  { service, port }: ProxyRule,
+): Promise<string[]> {
+  const { selector, ports } = (await get<Service>('service', service)).spec
+  const { targetPort } = ports.find((one) => one.port === port)!
+  return pods
+    .map((pod) => pod.metadata)
+    .filter(({ labels }) => Object.entries(selector).every(([key, it]) => labels[key] === it))
+    .map((pod) => `127.0.0.1:${portOf(pod.name, targetPort)}`)
 }
 
 /**

@@ -24,6 +24,8 @@ export interface NamespaceTools {
   /** Annotates a resource, and waits until the operator has carried out the request. */
   readonly request: (resource: string, key: string, value: string) => Promise<void>
   readonly listPodUids: (kind: string) => Promise<string[]>
+  /** Returns a Service's cluster IP, because the test process cannot resolve its name. */
+  readonly serviceAddress: (name: string) => Promise<string>
 }
 
 export const POLL = { timeout: 180_000, interval: 1000 } as const
@@ -57,6 +59,7 @@ export function namespaceTools(
     kubectl,
     get,
     awaitReady,
+    serviceAddress: (name) => kubectl(`get service ${name} -o jsonpath={.spec.clusterIP}`),
     apply: (manifests) =>
       cluster().kubectl(['apply', '--namespace', namespace(), '-f', '-'], manifests),
     async patch(resource, spec) {
