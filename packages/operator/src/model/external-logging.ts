@@ -75,7 +75,9 @@ export function resolveLogging<Of extends KubeObject>(
     if (file.ok) {
       const found = levelsOf(file.value.loggers)
       // Sorted, so that renaming or reordering the file's keys restarts nothing.
-      const resolvedArguments = logArgumentsOf(new Map([...found.levels].sort()))
+      const resolvedArguments = logArgumentsOf(
+        new Map([...found.levels].sort(([one], [other]) => (one < other ? -1 : 1))),
+      )
       Object.assign(logging, { resolvedArguments })
       notes.push(`${path}: ${describeIgnored(file.value, found)}.`)
       continue
