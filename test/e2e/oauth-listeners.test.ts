@@ -198,10 +198,7 @@ async function logIn(name: Name, token: string): Promise<string> {
   if (connection === undefined) return REJECTED
   const topics = [createTopicsRequestTopic({ name: 'a', numPartitions: 1, replicationFactor: 1 })]
   const response = await new PlainClient(connection)
-    .send(
-      createTopicsApi,
-      createTopicsRequest({ topics, validateOnly: true, timeoutMs: 10_000 }),
-    )
+    .send(createTopicsApi, createTopicsRequest({ topics, validateOnly: true, timeoutMs: 10_000 }))
     .finally(() => connection.close())
   return response.topics[0]!.errorCode === ErrorCode.NONE ? ACCEPTED : 'accepted as another user'
 }

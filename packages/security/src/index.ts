@@ -20,7 +20,12 @@ export { readProtocols } from './tls/protocols.ts'
 export { readTlsSettings } from './tls/read-tls-settings.ts'
 export { STORE_BYTES_MAX, type TlsSources } from './tls/stores/open-store.ts'
 export { whyUntrusted } from './tls/trust.ts'
-export { type JaasEntry, type JaasFile, parseJaasFile, parseJaasValue } from './sasl/jaas/parse-jaas.ts'
+export {
+  type JaasEntry,
+  type JaasFile,
+  parseJaasFile,
+  parseJaasValue,
+} from './sasl/jaas/parse-jaas.ts'
 export {
   checkLoginModule,
   loginModules,

@@ -91,10 +91,7 @@ export function customFaultOf(listener: KafkaListener, warn: Warn): string | und
   const jaas = properties.find(([key]) => key === JAAS_KEY)?.[1] ?? ''
   const hasKeys = properties.some(([key]) => key.endsWith(JWKS_URL_KEY))
   // Without Strimzi's handler these options would be ignored, and the listener could accept unsigned tokens.
-  if (
-    !hasKeys &&
-    /\soauth\.(jwks|introspection)\.endpoint\.uri\s*=/.test(jaas)
-  )
+  if (!hasKeys && /\soauth\.(jwks|introspection)\.endpoint\.uri\s*=/.test(jaas))
     return `has oauth.* options in ${JAAS_KEY}, so it needs ${HANDLER_KEY}: ${VALIDATOR_HANDLER}`
   const { faults, idle } = tryOnNode(listener, properties)
   if (faults.length > 0) {
