@@ -39,6 +39,7 @@ may be stale.
 Samsa ships no dashboards of its own. Its metric names, labels and units are those of Apache Kafka with the Prometheus JMX
 exporter and its usual rules, so you can reuse existing Kafka dashboards and alerts. Samsa's tests check the series that
 Strimzi's Kafka and KRaft dashboards query. Panels that need one of the [missing metrics](#missing-metrics) stay empty.
+On Kubernetes, see [Monitoring](operator/monitoring.md).
 
 Strimzi's dashboards filter by Kubernetes labels. Outside Kubernetes, add these labels in the Prometheus scrape config:
 
@@ -79,7 +80,6 @@ const absent = `
 | \`kafka_topic_…\`, \`kafka_consumergroup_…\`, \`kafka_broker_info\`: offsets and consumer lag | From [\`samsa exporter\`](exporter.md) |
 | \`kafka_server_replicafetchermanager_…\` other than \`maxlag\` | Not measured yet |
 | \`kafka_server_raftmetrics_election_latency_avg\` | Not measured yet |
-| \`kafka_server_raftchannelmetrics_…\`, \`kafka_server_raftmetrics_fetch_records_rate\` with several voters | Not measured yet |
 | Quantiles of \`kafka_server_addpartitionstotxnmanager_verificationtimems\` | Not measured yet; use \`…_sum\` and \`…_count\` |
 | \`…_count_total\` | The name since JMX exporter 1.0. Samsa uses \`…_count\`, like earlier exporters |
 `

@@ -3,7 +3,7 @@ import {
   metricsResponse,
   type MonitorPage,
   openMonitorPort,
-  renderProcess,
+  renderMicrometerProcess,
   renderSections,
   textResponse,
 } from '@samsa/monitor'
@@ -190,7 +190,10 @@ function managementPages(
         consumer: instances.stats,
         streamsCount: streams.count,
       }
-      return metricsResponse(renderSections(sections, scrape), await renderProcess(processStats))
+      return metricsResponse(
+        renderSections(sections, scrape),
+        await renderMicrometerProcess(processStats),
+      )
     },
   }
 }

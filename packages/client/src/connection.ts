@@ -1,2 +1,3 @@
 export { ClientConnection, type ClientConnectionOptions } from './connection/client-connection.ts'
+export { Traffic } from './connection/traffic.ts'
 export { ClientError, type ClientFailure } from './errors.ts'

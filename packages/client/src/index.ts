@@ -1,4 +1,5 @@
 export { ClientConnection, type ClientConnectionOptions } from './connection/client-connection.ts'
+export { Traffic } from './connection/traffic.ts'
 export { ClientError, type ClientFailure } from './errors.ts'
 export type { ClientObserver, ClusterOptions } from './cluster/options.ts'
 export type { Stall } from './cluster/stall-monitor.ts'

@@ -18,4 +18,4 @@ export {
   type MonitorPortOptions,
   openMonitorPort,
 } from './monitor-port.ts'
-export { metricsResponse, probeResponse, renderProcess } from './pages.ts'
+export { metricsResponse, probeResponse, renderMicrometerProcess, renderProcess } from './pages.ts'

@@ -1,6 +1,6 @@
 import { type HttpResponse, textResponse } from './http/http-message.ts'
 import type { ProcessStats } from './metrics/process-facts.ts'
-import { processSections } from './metrics/process-sections.ts'
+import { gcPausesSection, processSections } from './metrics/process-sections.ts'
 import { renderSections } from './metrics/section.ts'
 
 /** The Prometheus text exposition format. */
@@ -20,6 +20,13 @@ function* concatenate(parts: readonly Iterable<string>[]): Generator<string> {
 /** Renders the process metrics as a part of `metricsResponse`. The part is empty without `stats`. */
 export async function renderProcess(stats: ProcessStats | undefined): Promise<Generator<string>> {
   return renderSections(processSections(), { process: await stats?.read() })
+}
+
+/** Like `renderProcess`, for the operators and the bridge, whose dashboards query Micrometer's names too. */
+export async function renderMicrometerProcess(
+  stats: ProcessStats | undefined,
+): Promise<Generator<string>> {
+  return renderSections([...processSections(), gcPausesSection], { process: await stats?.read() })
 }
 
 /** Builds the response to a health check: 200 with `state`, such as "ready", or 503 with "not ready". */

@@ -77,7 +77,7 @@ export interface MirrorTask extends RunningTask {
     trace?: string
     retrying?: string | undefined
     warnings: readonly string[]
-    metrics?: PluginMetrics
+    metrics?: PluginMetrics | undefined
   }
 }
 
@@ -133,7 +133,7 @@ export class CopyWorld {
         onTopic: () => {},
         onProgress: () => {},
         onCounts: () => {},
-        onMetrics: (metrics) => (seen.metrics = metrics),
+        onMetrics: ([, metrics]) => (seen.metrics = metrics),
         verifyGeneration: () => Promise.resolve(),
         readOffset: async ({ partition }) => {
           if (worker['group.id'] === undefined) return this.offsets.get(partition)

@@ -52,6 +52,7 @@ export class MetricsPage {
       volumes: this.#volumes.known,
       recent: this.#sums.sample(nowMs, {
         ...(this.#node.metadata?.controller.sums ?? ZERO_SUMS),
+        fetchedRecords: this.#node.metadata?.raft.fetchedRecords ?? 0,
         loopActiveMs: process?.loopActiveMs ?? 0,
         loopIdleMs: process?.loopIdleMs ?? 0,
         networkThreadsBusyMs: networkThreads?.busyMs ?? 0,
@@ -80,6 +81,7 @@ export class MetricsPage {
 const ZERO_SUMS: Readonly<Record<RecentSum, number>> = {
   commitMs: 0,
   commits: 0,
+  fetchedRecords: 0,
   loopActiveMs: 0,
   loopIdleMs: 0,
   networkThreadsBusyMs: 0,

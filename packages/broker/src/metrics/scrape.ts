@@ -8,6 +8,7 @@ import type { WatchedNode } from './watched-node.ts'
 export type RecentSum =
   | 'commitMs'
   | 'commits'
+  | 'fetchedRecords'
   | 'loopActiveMs'
   | 'loopIdleMs'
   | 'networkThreadsBusyMs'

@@ -1,4 +1,5 @@
 import type { Metrics } from '@samsa/base'
+import { Traffic } from '@samsa/client/connection'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import type { StaticConfig } from '@samsa/config'
 import type { RunningGroupCoordinator, TransactionCoordinator } from '@samsa/coordinator'
@@ -50,6 +51,8 @@ export class WatchedNode {
   logs: LogManager | undefined
   metadata: NodeMetadata | undefined
   metadataLog: PartitionLog | undefined
+  /** The Raft requests that this node sends, and their responses. */
+  readonly raftTraffic: Traffic
   readonly totals: ControllerTotals
   quotas: NodeQuotas | undefined
   serving: ServedParts | undefined
@@ -70,6 +73,7 @@ export class WatchedNode {
     this.logs = undefined
     this.metadata = undefined
     this.metadataLog = undefined
+    this.raftTraffic = new Traffic()
     this.totals = new ControllerTotals()
     this.quotas = undefined
     this.serving = undefined

@@ -466,6 +466,7 @@ export class NodeAssembly implements RunningNode {
         security: this.#security.toListener(listenerName),
         wireContext: { clusterId: this.#clusterId, listenerName },
         requestTimeoutMs: timeouts.requestTimeoutMs,
+        traffic: this.#watched.raftTraffic,
       }),
       appendLingerMs,
       config: this.#config,

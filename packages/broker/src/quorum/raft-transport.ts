@@ -3,6 +3,7 @@ import {
   ClientConnection,
   type ClientConnectionOptions,
   ClientError,
+  type Traffic,
 } from '@samsa/client/connection'
 import { ErrorCode, errorName } from '@samsa/protocol'
 import type { Peer, RaftOutcome, RaftTransport } from '@samsa/raft'
@@ -21,6 +22,7 @@ export interface NetRaftTransportOptions {
   readonly wireContext: WireContext
   /** Timeout for a Raft request, including the time to connect (`controller.quorum.request.timeout.ms`). */
   readonly requestTimeoutMs: number
+  readonly traffic?: Traffic
 }
 
 /** A pooled connection to another Raft replica. */
@@ -63,6 +65,7 @@ export class NetRaftTransport implements RaftTransport {
       clientId: `raft-client-${nodeId}`,
       requestMsMax: Infinity,
       responseBytesMax: RESPONSE_BYTES_MAX,
+      traffic: options.traffic,
     }
     this.#pool = []
     this.#isClosed = false

@@ -100,6 +100,7 @@ export class BrokerConnections {
       takeBuffer: purpose === 'fetch' ? this.#settings.takeFetchBuffer : undefined,
       onThrottle: (throttleMs) => this.#settings.throttle.pause(throttleMs),
       onResponse: this.#settings.observer?.onResponse,
+      traffic: this.#settings.observer?.traffic,
     })
     pooled.dialled = connection
     try {

@@ -2,6 +2,7 @@ import type { Address, Clock, Net, Random } from '@samsa/base'
 import type { ClientSecurity } from '@samsa/security'
 import type { TakeBuffer } from '../connection/response-frames.ts'
 import { ThrottleTime } from '../connection/throttle-time.ts'
+import type { Traffic } from '../connection/traffic.ts'
 import { ClientError } from '../errors.ts'
 import { ClientTimers } from './client-timers.ts'
 import { type Stall, StallMonitor } from './stall-monitor.ts'
@@ -10,7 +11,9 @@ import { type Stall, StallMonitor } from './stall-monitor.ts'
 export interface ClientObserver {
   /** A connection to a broker became ready (1) or was closed (-1). */
   readonly onConnection: (change: 1 | -1) => void
-  readonly onResponse: (apiName: string, latencyMs: number) => void
+  readonly onResponse?: (apiName: string, latencyMs: number) => void
+  /** The client adds the traffic of all its connections to this. */
+  readonly traffic?: Traffic
 }
 
 /** Options common to all clients. The defaults are those of Kafka's own clients. */

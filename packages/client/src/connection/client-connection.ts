@@ -29,6 +29,7 @@ import { ClientError } from '../errors.ts'
 import { logIn } from './log-in.ts'
 import { ResponseFrames, type TakeBuffer } from './response-frames.ts'
 import { ThrottledWrites } from './throttled-writes.ts'
+import type { Traffic } from './traffic.ts'
 
 export interface ClientConnectionOptions {
   readonly net: Net
@@ -47,6 +48,7 @@ export interface ClientConnectionOptions {
   readonly onThrottle?: (throttleMs: number) => void
   /** Called for each response to `send`, with the time since its request. */
   readonly onResponse?: ((apiName: string, latencyMs: number) => void) | undefined
+  readonly traffic?: Traffic | undefined
 }
 
 /** The cluster's feature levels, as one broker reported them (KIP-584). */
@@ -395,6 +397,7 @@ export class ClientConnection {
   }
 
   #write(frame: readonly Uint8Array[], request: InFlight | OneWay, mayGather = false): void {
+    this.#options.traffic?.countRequest(frame)
     if ('correlationId' in request) {
       this.#inFlight.push(request)
       return mayGather ? this.#writes.gather(frame) : this.#writes.write(frame)
@@ -465,6 +468,7 @@ export class ClientConnection {
   }
 
   #onFrame(bytes: Uint8Array, frame?: Frame): void {
+    this.#options.traffic?.countResponse(bytes)
     const reader = new Reader(bytes)
     const correlationId = reader.int32()
     const [first] = this.#inFlight

@@ -16,7 +16,7 @@ export interface BuiltInContext {
    * Shows a task's own metrics on the worker's `/metrics`. `collect` is called every few seconds until the task ends
    * or this method is called again. Outside a task, it does nothing.
    */
-  publishMetrics(collect: () => PluginMetrics): void
+  publishMetrics(collect: () => readonly PluginMetrics[]): void
   /** Replaces the `warnings` in the connector's status. Outside `plan`, it does nothing. */
   reportWarnings(warnings: readonly string[]): void
 }
@@ -24,7 +24,7 @@ export interface BuiltInContext {
 /** A table with one row for each set of label values, and one column for each metric. */
 export interface PluginMetrics {
   readonly labels: readonly string[]
-  /** The same for all tasks of a plug-in. Other plug-ins must use other names. */
+  /** The same for all tasks of a plug-in. Other tables must use other names. */
   readonly families: readonly {
     readonly name: string
     readonly type: 'counter' | 'gauge'

@@ -208,6 +208,12 @@ export class Herder {
     return true
   }
 
+  /** Undefined if the connector's class is not installed, or the plug-ins are not listed yet. */
+  findPluginOf(connector: string): PluginInfo | undefined {
+    const className = this.worker.config.connectors.get(connector)?.config['connector.class'] ?? ''
+    return findPlugin(this.#plugins, ['source', 'sink'], className)
+  }
+
   #listPlugins(): Promise<readonly PluginInfo[]> {
     return (this.#listing ??= this.worker.host.listPlugins().then(
       (plugins) => (this.#plugins = plugins),
@@ -298,11 +304,10 @@ export class Herder {
   }
 
   #publish({ isAssigned, job, progress, state, trace, warnings }: JobRunner): void {
-    const { config, group, statuses } = this.worker
+    const { group, statuses } = this.worker
     if (!isAssigned) this.runners.delete(jobKey(job))
     if (this.#goalOf(job) === undefined) return statuses.put(job, null)
-    const className = config.connectors.get(job.connector)?.config['connector.class'] ?? ''
-    const version = findPlugin(this.#plugins, ['source', 'sink'], className)?.version ?? null
+    const version = this.findPluginOf(job.connector)?.version ?? null
     statuses.put(job, {
       state,
       trace: trace ?? null,

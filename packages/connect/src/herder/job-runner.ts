@@ -21,7 +21,7 @@ export interface Run {
   readonly onFailed: (trace: string) => void
   readonly onProgress: (progress: Progress | null) => void
   readonly onCounts: (counts: TaskCounts) => void
-  readonly onMetrics: (metrics: PluginMetrics) => void
+  readonly onMetrics: (metrics: readonly PluginMetrics[]) => void
 }
 
 export interface Launched extends Running {
@@ -46,7 +46,7 @@ export class JobRunner {
   warnings: readonly string[] | undefined
   progress: Progress | undefined
   counts: TaskCounts | undefined
-  metrics: PluginMetrics | undefined
+  metrics: readonly PluginMetrics[] | undefined
   restarts = 0
   /** Resolves once all stopping runs have ended. */
   stopped: Promise<void> = Promise.resolve()

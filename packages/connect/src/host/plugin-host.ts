@@ -90,8 +90,8 @@ export interface TaskListener {
   onProgress(progress: Progress | null): void
   /** Called about once a second while the counts change. */
   onCounts(counts: TaskCounts): void
-  /** Called every few seconds if a built-in task has metrics of its own. */
-  onMetrics?(metrics: PluginMetrics): void
+  /** Called every few seconds with the metrics of the task's clients, and those of a built-in task. */
+  onMetrics?(metrics: readonly PluginMetrics[]): void
   /**
    * Called by an exactly-once source task after `initTransactions`, before it reads. Rejects if newer task configs
    * exist, because this task may then have missed the fencing of its generation (KIP-618).

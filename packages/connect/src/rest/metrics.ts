@@ -33,7 +33,7 @@ function counter(
   return { name, type: 'counter', help, read: ({ counts }) => counts?.[count] ?? 0 }
 }
 
-/** Returns the metrics of built-in tasks. Tasks of one plug-in share a section, because a name may appear only once. */
+/** Returns the metrics that tasks report. Tables with the same families share a section, because a name may appear only once. */
 function pluginSectionsOf(herder: Herder): readonly MetricsSection<Herder>[] {
   const tables = tasksOf(herder).flatMap(({ metrics }) => metrics ?? [])
   return [...Map.groupBy(tables, ({ families }) => families[0]?.name).values()].map((alike) =>
@@ -47,6 +47,22 @@ function pluginSectionsOf(herder: Herder): readonly MetricsSection<Herder>[] {
       })),
     }),
   )
+}
+
+function connectorInfoSection(
+  label: string,
+  field: 'kind' | 'name' | 'version',
+): MetricsSection<Herder> {
+  return section<readonly string[], Herder>({
+    labels: ['connector', label],
+    rows: (herder) =>
+      connectorsOf(herder).flatMap(({ job }) => {
+        const plugin = herder.findPluginOf(job.connector)
+        return plugin === undefined ? [] : [[job.connector, plugin[field]]]
+      }),
+    labelsOf: (labels) => labels,
+    families: [gauge(`connector_${label}`, `Always 1. The label gives the ${label}.`, () => 1)],
+  })
 }
 
 /** The names that start with `kafka_connect_` are those of Strimzi's rules for the JMX exporter. */
@@ -106,6 +122,9 @@ const workerSections: readonly MetricsSection<Herder>[] = [
     labelsOf: ({ job, state }) => [job.connector, state.toLowerCase()],
     families: [gauge('connector_status', "The connector's state.", () => 1)],
   }),
+  connectorInfoSection('connector_class', 'name'),
+  connectorInfoSection('connector_type', 'kind'),
+  connectorInfoSection('connector_version', 'version'),
   section<JobRunner, Herder>({
     labels: ['connector', 'task', 'status'],
     rows: tasksOf,

@@ -111,7 +111,8 @@ export class AtLeastOnceWriter implements SourceWriter {
       const { offsets } = checkpoint
       this.#acknowledged = new Checkpoint()
       try {
-        if (offsets.length > 0) await this.#scope.listener.writeOffsets(offsets)
+        if (offsets.length > 0)
+          await this.#scope.timeCommit(() => this.#scope.listener.writeOffsets(offsets))
       } catch (error) {
         checkpoint.append(this.#acknowledged)
         this.#acknowledged = checkpoint

@@ -1,5 +1,5 @@
 import { type ClientError, DeliveryError, type Producer, type SentRange } from '@samsa/client'
-import { ErrorCode } from '@samsa/protocol'
+import { BatchView, ErrorCode } from '@samsa/protocol'
 import type { RecordPosition, SourceBatch, TrackedBatch } from '../api/index.ts'
 import { untilAborted } from '../host/waiting.ts'
 import type { ErrorPolicy } from './error-policy.ts'
@@ -47,6 +47,7 @@ export class BatchSender {
     this.#scope = scope
     this.#producer = producer
     this.#policy = policy
+    this.#countInFlight(0)
   }
 
   /** Calls `onAcknowledged` only if this batch and all before it are in Kafka. A failure fails the task. */
@@ -61,9 +62,11 @@ export class BatchSender {
     const fail = (error: unknown): void => this.#scope.life.fail(error)
     sent.catch(fail)
     this.#inFlightBytes += bytes + BATCH_OVERHEAD_BYTES
+    this.#countInFlight(topics.length)
     this.#tail = this.#tail.then(async () => {
       onAcknowledged(await sent)
       this.#inFlightBytes -= bytes + BATCH_OVERHEAD_BYTES
+      this.#countInFlight(-topics.length)
       this.#onRoom?.()
     })
     this.#tail.catch(fail)
@@ -77,6 +80,10 @@ export class BatchSender {
   ): void {
     const { counts, life } = this.#scope
     const isRaw = raw.length > 0
+    const sentCount = raw.reduce(
+      (sum, batch) => sum + new BatchView(batch.bytes).recordsCount,
+      records.length,
+    )
     let sent: Promise<readonly SentRange[]> = Promise.resolve([])
     if (isRaw) sent = this.#producer.sendBatches(raw)
     else if (records.length > 0) sent = this.#producer.sendAllSettled(records)
@@ -87,6 +94,7 @@ export class BatchSender {
     const charged = bytes + Math.ceil(keptBytes / RAW_BYTES_DIVISOR) + BATCH_OVERHEAD_BYTES
     const tolerates = ({ error }: SentRange): boolean => isTolerated(this.#policy, error!)
     this.#inFlightBytes += charged
+    this.#countInFlight(sentCount)
     const report = async (): Promise<void> => {
       const ranges = await sent
       for (const range of ranges) {
@@ -102,6 +110,7 @@ export class BatchSender {
       // A failed transaction fails the records before the rejected one too, which a later batch may still name.
       if (error !== undefined) void this.#tail.then(() => life.fail(error))
       this.#inFlightBytes -= charged
+      this.#countInFlight(-sentCount)
       this.#onRoom?.()
     }
     this.#tail = this.#tail.then(report).catch((error: unknown) => life.fail(error))
@@ -118,6 +127,11 @@ export class BatchSender {
   async drain(): Promise<void> {
     await this.#producer.flush()
     await this.#tail
+  }
+
+  #countInFlight(change: number): void {
+    const { metrics } = this.#scope
+    metrics.inFlightRecords = (metrics.inFlightRecords ?? 0) + change
   }
 
   #skip(error: unknown, topics: readonly string[]): SentPositions {

@@ -170,7 +170,7 @@ export class ExactlyOnceWriter implements SourceWriter {
         this.#producer.flush(),
       ])
     }
-    if (this.#isOpen) await this.#producer.commitTransaction()
+    if (this.#isOpen) await scope.timeCommit(() => this.#producer.commitTransaction())
     this.#isOpen = false
     tracked?.onWritten()
     scope.counts.written += this.#recordsCount

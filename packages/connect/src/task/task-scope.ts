@@ -1,7 +1,14 @@
 import { type Clock, type Logger, LogThrottle, messageOf, sleep } from '@samsa/base'
 import type { Stall } from '@samsa/client'
 import type { ClientOptionsByKind } from '@samsa/client/properties'
-import type { ConfigKeys, ConfigOf, PluginMetrics, Properties, TaskContext } from '../api/index.ts'
+import type {
+  BuiltInContext,
+  ConfigKeys,
+  ConfigOf,
+  PluginMetrics,
+  Properties,
+  TaskContext,
+} from '../api/index.ts'
 import { connectorKeys, findPlugin } from '../common/index.ts'
 import {
   createBuiltInContext,
@@ -14,6 +21,7 @@ import { type ConnectorPlugin, requireConfig } from '../host/registry.ts'
 import { createRedactor } from '../host/trace.ts'
 import { backoffMsOf, untilAborted } from '../host/waiting.ts'
 import { Lifetime } from './lifetime.ts'
+import { TaskMetrics } from './task-metrics.ts'
 
 const REPORT_INTERVAL_MS = 1000
 /** A stalled client reports once a second, so it has recovered if it stays silent for longer. */
@@ -43,13 +51,14 @@ export class TaskScope {
     deadLettered: 0,
     retries: 0,
   }
+  readonly metrics: TaskMetrics = new TaskMetrics()
   /** Called when the task is paused or resumed. */
   onPauseChange: (() => void) | undefined
   readonly #properties: Properties
   readonly #warnings: LogThrottle
   readonly #reportedTopics = new Set<string>()
   #statusWarnings: readonly string[] | undefined
-  #collectMetrics: (() => PluginMetrics) | undefined
+  #collectMetrics: () => readonly PluginMetrics[] = () => []
   #isPaused: boolean
   #retrying: string | undefined
   #stall: { readonly cause: string; readonly atMs: number } | undefined
@@ -163,6 +172,13 @@ export class TaskScope {
     if (this.#warnings.take(kind)) this.logger.log('warn', this.redact(message))
   }
 
+  /** Runs an offset commit, and records its duration if it succeeds. */
+  async timeCommit(commit: () => Promise<void>): Promise<void> {
+    const startMs = this.clock.monotonicMs()
+    await commit()
+    this.metrics.recordCommit(this.clock.monotonicMs() - startMs)
+  }
+
   sleep(delayMs: number): Promise<void> {
     return sleep(this.clock, delayMs, this.life.stopping)
   }
@@ -181,15 +197,23 @@ export class TaskScope {
     const onStall = ({ operation, error }: Stall): void => {
       if (error !== undefined) this.reportStall(`${operation} is waiting: ${error.message}`)
     }
-    return {
+    return this.metrics.observe({
       admin: { ...admin, onStall },
       producer: { ...producer, onStall },
       consumer: { ...consumer, onStall },
-    }
+    })
   }
 
   createContext(plugin: ConnectorPlugin, signal: AbortSignal): TaskContext<ConfigOf<ConfigKeys>> {
     const { connector, task } = this.id
+    const shared = createBuiltInContext(this.environment, this.connector, `${connector}-${task}`)
+    const builtIn: BuiltInContext = {
+      ...shared,
+      kafkaOptions: async () => this.metrics.observe(await shared.kafkaOptions()),
+      readClientOptions: async (given) =>
+        this.metrics.observe(await shared.readClientOptions(given)),
+      publishMetrics: (collect) => void (this.#collectMetrics = collect),
+    }
     const context = {
       config: requireConfig(plugin, this.#properties),
       properties: this.#properties,
@@ -197,10 +221,7 @@ export class TaskScope {
       connectorName: connector,
       taskId: task,
       signal,
-      builtIn: {
-        ...createBuiltInContext(this.environment, this.connector, `${connector}-${task}`),
-        publishMetrics: (collect: () => PluginMetrics) => void (this.#collectMetrics = collect),
-      },
+      builtIn,
     }
     return {
       ...context,
@@ -216,8 +237,8 @@ export class TaskScope {
     for (let elapsedMs = 0; !this.isStopping; elapsedMs += REPORT_INTERVAL_MS) {
       this.reportCounts()
       if (elapsedMs % TOPIC_REPORT_INTERVAL_MS === 0) this.#reportedTopics.clear()
-      if (elapsedMs % METRICS_INTERVAL_MS === 0 && this.#collectMetrics !== undefined) {
-        this.listener.onMetrics?.(this.#collectMetrics())
+      if (elapsedMs % METRICS_INTERVAL_MS === 0) {
+        this.listener.onMetrics?.([this.metrics.collect(this.id), ...this.#collectMetrics()])
       }
       if (this.#stall && this.clock.monotonicMs() - this.#stall.atMs > STALL_EXPIRY_MS) {
         this.#stall = undefined

@@ -39,7 +39,7 @@ export async function* emitCheckpoints(
     warn,
   })
   const latencies = new Latencies(flow)
-  builtInContextOf(context).publishMetrics(() => latencies.collect())
+  builtInContextOf(context).publishMetrics(() => [latencies.collect()])
   const topic = flow.policy.checkpointsTopic(flow.source.alias)
   const syncMs = intervalMsOf(config, 'sync.group.offsets')
   let syncDueMs = syncMs === Infinity ? Infinity : 0

@@ -22,6 +22,7 @@ import { type Flow, type FlowCluster, readFlow } from '../flow/flow.ts'
 import { openAdmin } from '../flow/waiting.ts'
 import type { CopyConfig, CopyTask } from './copy-task.ts'
 import { Ledger } from './ledger.ts'
+import { collectConsumerLag } from './consumer-lag.ts'
 import { CopyMetrics } from './metrics.ts'
 import { OffsetSyncWriter } from './offset-syncs.ts'
 import { Outbox } from './outbox.ts'
@@ -118,7 +119,10 @@ class Copier {
       onStart: (starts) => this.#start(starts),
     })
     worker.setCheckpointer(() => ledger.takeCheckpoint())
-    builtInContextOf(context).publishMetrics(() => this.#metrics.collect())
+    builtInContextOf(context).publishMetrics(() => [
+      this.#metrics.collect(),
+      collectConsumerLag(task, this.#copies.values()),
+    ])
   }
 
   async *run(): AsyncGenerator<TrackedBatch> {

@@ -142,24 +142,36 @@ function* collectionsOf({ process }: ProcessScrape): Generator<Collections> {
 
 const SINCE = 'since the first scrape, for JVM dashboards'
 
-const collectionsSection: Section = section<Collections, ProcessScrape>({
-  labels: ['gc'],
-  labelsOf: ({ kind }) => [kind],
-  rows: collectionsOf,
-  families: [
+function collectionFamilies(prefix: string): readonly MetricFamily<Collections>[] {
+  return [
     {
-      name: 'jvm_gc_collection_seconds_count',
+      name: `${prefix}_count`,
       type: 'counter',
       help: `Garbage collections ${SINCE}.`,
       read: ({ count }) => count,
     },
     {
-      name: 'jvm_gc_collection_seconds_sum',
+      name: `${prefix}_sum`,
       type: 'counter',
       help: `Seconds spent in garbage collection ${SINCE}.`,
       read: ({ seconds }) => seconds,
     },
-  ],
+  ]
+}
+
+const collectionsSection: Section = section<Collections, ProcessScrape>({
+  labels: ['gc'],
+  labelsOf: ({ kind }) => [kind],
+  rows: collectionsOf,
+  families: collectionFamilies('jvm_gc_collection_seconds'),
+})
+
+/** The garbage collections under Micrometer's names, which Strimzi's operators and bridge have. */
+export const gcPausesSection: Section = section<Collections, ProcessScrape>({
+  labels: ['gc'],
+  labelsOf: ({ kind }) => [kind],
+  rows: collectionsOf,
+  families: collectionFamilies('jvm_gc_pause_seconds'),
 })
 
 const nodeCollectionsSection: Section = section<Collections, ProcessScrape>({

@@ -6,6 +6,8 @@ import { labelText, type Metrics, numberText } from '@samsa/base'
  *
  * A histogram becomes a summary (`NAME_count`, `NAME_sum`) and the gauge `NAME_max`, as in Micrometer, whose names
  * Strimzi's dashboards query. The gauge is the largest value in the last two scrape intervals.
+ *
+ * A gauge that is set to NaN is omitted, because a registry cannot remove the gauge of a deleted object.
  */
 export function renderRegistry(
   metrics: Metrics,
@@ -24,7 +26,7 @@ export function renderRegistry(
       add(name, 'summary', sample('_count', instrument.count) + sample('_sum', instrument.sum))
       add(`${name}_max`, 'gauge', sample('_max', instrument.quantile(1)))
       instrument.rotate()
-    } else {
+    } else if (!Number.isNaN(instrument.value)) {
       add(name, 'add' in instrument ? 'counter' : 'gauge', sample('', instrument.value))
     }
   })

@@ -1,5 +1,6 @@
 import type { Random, TlsSettings } from '@samsa/base'
 import type { Labels, Pod, Secret } from '../kube/objects.ts'
+import type { CaRole } from '../model/names.ts'
 import type { ClusterPlan, ListenerAddresses } from '../model/plan.ts'
 import type { Warning } from '../runtime/conditions.ts'
 
@@ -32,5 +33,6 @@ export interface CertificatePlan {
   readonly listenerCertificates: ReadonlyMap<string, readonly string[]>
   /** True while a new CA key is being rolled out to the pods. */
   readonly isReplacing: boolean
+  readonly caExpiryMs: Readonly<Record<CaRole, number>>
   readonly warnings: readonly Warning[]
 }

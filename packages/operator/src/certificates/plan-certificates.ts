@@ -37,7 +37,7 @@ import {
 import { isInWindow } from './maintenance-window.ts'
 import { operatorTlsOf } from './operator-tls.ts'
 import { expiryWarnings, readUserProvidedCa } from './user-provided-ca.ts'
-import { parseCertificates, identityOf, isIssuedBy, ownCertificateOf } from './pem.ts'
+import { expiryMsOf, parseCertificates, identityOf, isIssuedBy, ownCertificateOf } from './pem.ts'
 import { needsRenewal, lifetimeOf, type Renewal } from './renewal.ts'
 
 /** Annotation on a certificate's Secret: the digest of the host names that it was issued for. */
@@ -116,6 +116,10 @@ export function planCertificates(input: CertificateInput): CertificatePlan {
         ]),
     ),
     isReplacing: cluster.retired.length > 0 && !isOver,
+    caExpiryMs: {
+      cluster: expiryMsOf(cluster.certificate),
+      clients: expiryMsOf(clients.certificate),
+    },
     warnings: own!.flatMap((ca) => expiryWarnings(plan.name, ca, renewalOf(input, ca.role))),
   }
 }

@@ -3,6 +3,7 @@ import { givenSecretNames, planCertificates } from '../certificates/plan-certifi
 import { podKind, secretKind } from '../kube/kinds.ts'
 import type { ClusterFacts, ClusterPlan } from '../model/plan.ts'
 import { awaitAll } from '../runtime/await-all.ts'
+import { reportCaExpiry } from '../runtime/metrics.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 export async function applyCertificates(
@@ -25,5 +26,6 @@ export async function applyCertificates(
   })
   // Apply the Secrets sequentially: a certificate must not be stored before the CA that signed it.
   for (const secret of certificates.secrets) await inventory.apply(secretKind, [secret])
+  reportCaExpiry(context, plan, certificates.caExpiryMs)
   return certificates
 }

@@ -8,7 +8,12 @@ import {
 import { kafkaKind, nodePoolKind } from '../resources/kinds.ts'
 import { label, managedSelector } from '../resources/labels.ts'
 import type { ResourceController, OperatorContext } from '../runtime/context.ts'
-import { countResources, measured } from '../runtime/metrics.ts'
+import {
+  countResources,
+  createPeriodicCounter,
+  measured,
+  reportCaExpiry,
+} from '../runtime/metrics.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { type PassResult, RECHECK_MS, WorkQueue } from '../runtime/work-queue.ts'
 import type { PassOptions, CheckSchedule } from './cluster-pass.ts'
@@ -41,6 +46,7 @@ export function startClusterOperator(
   const queue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
+    onPeriodic: createPeriodicCounter(context, 'Kafka'),
     reconcile: (key) => reconcile(context, options, kafkas, schedules, nameOfKey(key)),
   })
   const kafkas: readonly EventSource[] = startEventSources(context, queue, namespaces, {
@@ -61,6 +67,7 @@ export function startClusterOperator(
   )
   void queueBindingOwners(context, queue, namespaces, kafkaKind)
   countResources(context, 'Kafka', () => kafkas.flatMap((source) => [...source.values()]).length)
+  countResources(context, nodePoolKind.name, () => pools.flatMap((one) => [...one.values()]).length)
   context.logger.log('info', 'reconciling clusters', { identity })
   return controllerOf(queue, [...kafkas, ...pools, ...objects])
 }
@@ -73,6 +80,7 @@ async function reconcile(
   cluster: ClusterName,
 ): Promise<PassResult> {
   const kafka = cluster.name === '' ? undefined : await context.api.get(kafkaKind, cluster)
+  if (kafka === undefined || !isWatched(kafkas, cluster)) reportCaExpiry(context, cluster)
   if (kafka === undefined) {
     schedules.delete(keyOf(cluster))
     await releaseTopics(context, cluster)

@@ -10,7 +10,7 @@ import { podSetKind } from '../resources/kinds.ts'
 import { label, managedSelector } from '../resources/labels.ts'
 import type { OperatorContext, ResourceController } from '../runtime/context.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
-import { countResources, measured } from '../runtime/metrics.ts'
+import { countResources, createPeriodicCounter, measured } from '../runtime/metrics.ts'
 import { type PassResult, RECHECK_MS, WorkQueue } from '../runtime/work-queue.ts'
 import type { ComponentDefinition, ComponentResource } from './component-resource.ts'
 import { queueBindingOwners, removeInitBinding } from './init-binding.ts'
@@ -38,6 +38,7 @@ export function startComponentOperator<Of extends ComponentResource>(
   const queue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
+    onPeriodic: createPeriodicCounter(context, kind.name),
     reconcile: (key) => reconcile(context, options, definition, resources, key),
   })
   const resources: readonly EventSource[] = startEventSources(context, queue, namespaces, {

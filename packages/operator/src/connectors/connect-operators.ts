@@ -4,7 +4,7 @@ import { controllerOf, startEventSources } from '../pod-sets/event-sources.ts'
 import { connectKind, connectorKind, podSetKind } from '../resources/kinds.ts'
 import { label, managedSelector } from '../resources/labels.ts'
 import type { OperatorContext, ResourceController } from '../runtime/context.ts'
-import { countResources } from '../runtime/metrics.ts'
+import { countResources, createPeriodicCounter } from '../runtime/metrics.ts'
 import { WorkQueue } from '../runtime/work-queue.ts'
 import { kafkaConnect } from '../services/kafka-connect.ts'
 import { ConnectApi } from './connect-api.ts'
@@ -38,6 +38,7 @@ function startConnectorOperator(
   const queue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
+    onPeriodic: createPeriodicCounter(context, connectorKind.name),
     reconcile: (key) => reconcileConnectors(context, options, nameOfKey(key)),
   })
   // As in Strimzi, the resource selector applies to a connector's KafkaConnect, not to the connector.

@@ -5,8 +5,10 @@ import {
   type MonitorPort,
   openMonitorPort,
   probeResponse,
+  renderMicrometerProcess,
   renderRegistry,
 } from '@samsa/monitor'
+import { NodeProcessStats } from '@samsa/monitor/node'
 import type { ResourceController, OperatorContext } from '../runtime/context.ts'
 import { LeaderElection } from '../runtime/leader-election.ts'
 import type { LeaseSettings } from '../runtime/lease.ts'
@@ -69,7 +71,6 @@ async function run(
   const { logger } = options
   const [clock, metrics] = [new NodeClock(), createMetrics()]
   const context = { api: kube.api, clock, random: new NodeRandom(), logger, metrics }
-  metrics.gaugeOf('process_resident_memory_bytes', () => process.memoryUsage.rss())
   let isSynced = false
   let election: LeaderElection | undefined = undefined
   const isReady = (): boolean => isSynced || election?.isStandingBy === true
@@ -101,18 +102,21 @@ async function run(
   }
 }
 
-async function openHealthPort(
+export async function openHealthPort(
   { clock, logger, metrics }: OperatorContext,
   at: Address,
   isReady: () => boolean,
 ): Promise<MonitorPort> {
+  const stats = new NodeProcessStats()
   const pages = {
     '/healthy': () => probeResponse(true, 'healthy'),
     '/ready': () => probeResponse(isReady(), 'ready'),
-    '/metrics': () => metricsResponse(renderRegistry(metrics)),
+    '/metrics': async () =>
+      metricsResponse(renderRegistry(metrics), await renderMicrometerProcess(stats)),
   }
   try {
-    return await openMonitorPort({ clock, logger, net: new NodeNet({}), at, pages })
+    const port = await openMonitorPort({ clock, logger, net: new NodeNet({}), at, pages })
+    return { address: port.address, close: () => port.close().finally(() => stats.close()) }
   } catch (cause) {
     if (!(cause instanceof NetError)) throw cause
     throw new SettingsError(

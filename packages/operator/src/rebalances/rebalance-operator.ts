@@ -5,7 +5,7 @@ import { kafkaKind, rebalanceKind } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
 import type { KafkaRebalance } from '../resources/rebalance.ts'
 import type { OperatorContext, ResourceController } from '../runtime/context.ts'
-import { countResources, measured } from '../runtime/metrics.ts'
+import { countResources, createPeriodicCounter, measured } from '../runtime/metrics.ts'
 import type { SendHttp } from '../runtime/send-http.ts'
 import { type PassResult, WorkQueue } from '../runtime/work-queue.ts'
 import { connectToBalancer, isManaged } from './balanced-cluster.ts'
@@ -37,6 +37,7 @@ export function startRebalanceOperator(
   const queue: WorkQueue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
+    onPeriodic: createPeriodicCounter(context, rebalanceKind.name),
     reconcile: async (key) => {
       const summaries = rebalances.flatMap((source) => [...source.values()])
       if (summaries.every(({ wakes }) => wakes !== key)) return {}

@@ -1,3 +1,4 @@
+import type { CaRole } from '../model/names.ts'
 import type { OperatorContext } from './context.ts'
 
 /**
@@ -36,4 +37,27 @@ export function countResources(
   count: () => number,
 ): void {
   metrics.gaugeOf('strimzi_resources', count, { kind })
+}
+
+/** Returns a function that counts each time that a timer, rather than a change or a failure, starts reconciling. */
+export function createPeriodicCounter({ metrics }: OperatorContext, kind: string): () => void {
+  const counter = metrics.counter('strimzi_reconciliations_periodical_total', { kind })
+  return () => counter.add(1)
+}
+
+/** Reports when the certificates of a cluster's CAs expire. Without `expiryMs`, the series end. */
+export function reportCaExpiry(
+  { metrics }: OperatorContext,
+  { name, namespace }: { readonly name: string; readonly namespace: string },
+  expiryMs?: Readonly<Record<CaRole, number>>,
+): void {
+  for (const [role, type] of [
+    ['cluster', 'cluster-ca'],
+    ['clients', 'client-ca'],
+  ] as const) {
+    const labels = { cluster: name, type, resource_namespace: namespace }
+    metrics
+      .gauge('strimzi_certificate_expiration_timestamp_ms', labels)
+      .set(expiryMs?.[role] ?? NaN)
+  }
 }

@@ -19,6 +19,8 @@ export interface WorkQueueOptions {
   readonly concurrency: number
   /** Reconciles one resource. If this rejects, the error is logged and the resource is retried with backoff. */
   readonly reconcile: (key: string) => Promise<PassResult>
+  /** Called when a resource is queued because the `againMs` of its last reconciliation is over. */
+  readonly onPeriodic?: () => void
 }
 
 /**
@@ -74,10 +76,11 @@ export class WorkQueue {
     this.#running.delete(key)
     if (this.#isStopped) return
     if (againMs !== undefined && !this.#waiting.has(key)) {
-      this.#timers.set(
-        key,
-        this.#options.clock.setTimer(againMs, () => this.add(key)),
-      )
+      const timer = this.#options.clock.setTimer(againMs, () => {
+        if (!this.#failures.has(key)) this.#options.onPeriodic?.()
+        this.add(key)
+      })
+      this.#timers.set(key, timer)
     }
     this.#startWaiting()
   }

@@ -5,7 +5,7 @@ import type { KafkaTopic } from '../resources/topic.ts'
 import { BATCHING, BatchQueue } from '../runtime/batch-queue.ts'
 import type { ResourceController, OperatorContext } from '../runtime/context.ts'
 import { Informer } from '../runtime/informer.ts'
-import { countResources, measured } from '../runtime/metrics.ts'
+import { countResources, createPeriodicCounter, measured } from '../runtime/metrics.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { messageOf } from '../runtime/message-of.ts'
 import { claimedName, takesTopic } from './claims.ts'
@@ -96,8 +96,10 @@ export function startTopicOperator(
     if (importLabels !== undefined) void informer.synced.then(() => queue.add(LISTING))
   }
   listLater()
+  const countPeriodic = createPeriodicCounter(context, topicKind.name)
   const resyncLater = (): Timer =>
     context.clock.setTimer(options.resyncMs, () => {
+      countPeriodic()
       for (const topic of resources.topics()) queue.add(topic)
       listLater()
       resync = resyncLater()

@@ -8,7 +8,7 @@ import { BATCHING, BatchQueue } from '../runtime/batch-queue.ts'
 import type { ResourceController, OperatorContext } from '../runtime/context.ts'
 import { Informer } from '../runtime/informer.ts'
 import { messageOf } from '../runtime/message-of.ts'
-import { countResources, measured } from '../runtime/metrics.ts'
+import { countResources, createPeriodicCounter, measured } from '../runtime/metrics.ts'
 import type { UserOperatorSettings } from '../runtime/settings-users.ts'
 import { KafkaUsers, type UserAdmin } from './kafka-users.ts'
 import { reconcileUsers, removable, type UserWork } from './reconcile-users.ts'
@@ -66,8 +66,10 @@ export function startUserOperator(
   })
   countResources(context, userKind.name, () => [...users.values()].length)
 
+  const countPeriodic = createPeriodicCounter(context, userKind.name)
   const resyncLater = (): Timer =>
     context.clock.setTimer(settings.resyncMs, () => {
+      countPeriodic()
       for (const { metadata } of users.values()) queue.add(metadata.name)
       void users.synced.then(() => queue.add(SWEEP))
       resync = resyncLater()

@@ -23,7 +23,7 @@ export class EntityBench {
   intercept: Interception = (_, call) => call()
   /** Buffered watch events; undefined while events are delivered normally. */
   #held: (() => void)[] | undefined
-  readonly #context = memoryContext(this.clock)
+  readonly context: ReturnType<typeof memoryContext> = memoryContext(this.clock)
   readonly #admin: Admin
   #operator: ResourceController | undefined
   #incarnation = { isOver: false }
@@ -31,7 +31,7 @@ export class EntityBench {
 
   constructor(admin: Admin) {
     this.#admin = admin
-    this.api = this.#context.api
+    this.api = this.context.api
   }
 
   protected async run(
@@ -47,7 +47,7 @@ export class EntityBench {
     const api = this.#intercepted<KubeApi>(this.api, new KubeError(httpStatus.none, 'killed'), {
       watch,
     })
-    this.#operator = start({ ...this.#context, api }, this.#intercepted(this.#admin, away, {}))
+    this.#operator = start({ ...this.context, api }, this.#intercepted(this.#admin, away, {}))
     await this.settle()
   }
 

@@ -233,6 +233,11 @@ export class RaftNode implements RaftClient, RaftService {
     return latestVoters(this.state.voters).kraftVersion
   }
 
+  /** The number of records that this node has fetched from leaders since it started. */
+  get fetchedRecords(): number {
+    return this.#log?.fetchedRecords ?? 0
+  }
+
   voters(): readonly NodeId[] {
     return latestVoters(this.state.voters).voters.map(({ id }) => id)
   }

@@ -19,6 +19,8 @@ export interface FetchedAppend {
  */
 export class MetadataLog {
   readonly log: PartitionLog
+  /** The number of records that `appendFetched` has appended. */
+  fetchedRecords = 0
   readonly #tools: BatchTools
   /**
    * The metadata log's first offset with a known leader epoch. Segments before it may still exist but are treated
@@ -90,7 +92,9 @@ export class MetadataLog {
     const last = lastEpochOf(this.view)
     const found = checkFetched(bytes, log.logEndOffset, last, leaderEpoch, this.#tools)
     if (found.bytes.length === 0) return { voters: [], isRejected: true }
+    const recordsCount = found.endOffset - log.logEndOffset
     await appended(log, { origin: 'replication', leaderEpoch, bytes: found.bytes })
+    this.fetchedRecords += recordsCount
     this.#epochs = [...this.#epochs, ...found.epochs]
     await log.flush('quorum')
     return { voters: found.voters, isRejected: false }

@@ -9,16 +9,16 @@ function gauge(
   return { name: `kafka_server_raftmetrics_${name}`, type: 'gauge', help, read }
 }
 
-/**
- * Samsa does not count Raft network traffic yet. These counters are therefore exposed only with a single voter,
- * where they are 0.
- */
-function singleVoterCounter(name: string, help: string): MetricFamily<NodeMetadata> {
+function channelCounter(
+  name: string,
+  help: string,
+  total: 'receivedBytes' | 'requests' | 'responses' | 'sentBytes',
+): MetricFamily<NodeMetadata> {
   return {
     name: `kafka_server_raftchannelmetrics_${name}_total`,
     type: 'counter',
     help,
-    read: ({ raft }) => (raft.voters().length === 1 ? 0 : undefined),
+    read: (_, { node }) => node.raftTraffic[total],
   }
 }
 
@@ -67,30 +67,26 @@ export const quorumSection: MetricsSection = unlabeledSection(
     ),
     gauge(
       'fetch_records_rate',
-      'Samsa does not measure metadata records fetched per second. This metric is 0 if the quorum has one voter, and absent otherwise.',
-      ({ raft }) => (raft.voters().length === 1 ? 0 : undefined),
+      'Metadata records fetched from the leader per second, averaged over recent scrapes.',
+      (_, { recent }) => (recent.by.fetchedRecords * 1000) / recent.ms,
     ),
     gauge(
       'commit_latency_avg',
       "Recent average time to commit the controller's metadata records, in milliseconds.",
       (_, { recent }) => recent.by.commitMs / Math.max(1, recent.by.commits),
     ),
-    singleVoterCounter(
+    channelCounter(
       'incoming_byte',
-      'Samsa does not count Raft bytes received. This metric is 0 if the quorum has one voter, and absent otherwise.',
+      "Bytes of the responses to this node's Raft requests.",
+      'receivedBytes',
     ),
-    singleVoterCounter(
+    channelCounter(
       'outgoing_byte',
-      'Samsa does not count Raft bytes sent. This metric is 0 if the quorum has one voter, and absent otherwise.',
+      'Bytes of the Raft requests that this node has sent.',
+      'sentBytes',
     ),
-    singleVoterCounter(
-      'request',
-      'Samsa does not count Raft requests sent. This metric is 0 if the quorum has one voter, and absent otherwise.',
-    ),
-    singleVoterCounter(
-      'response',
-      'Samsa does not count Raft responses received. This metric is 0 if the quorum has one voter, and absent otherwise.',
-    ),
+    channelCounter('request', 'Raft requests that this node has sent.', 'requests'),
+    channelCounter('response', "Responses to this node's Raft requests.", 'responses'),
   ],
 )
 

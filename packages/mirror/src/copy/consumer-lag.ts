@@ -1,0 +1,26 @@
+import type { PluginMetrics } from '@samsa/connect/api'
+import type { CopyTask } from './copy-task.ts'
+import type { PartitionCopy } from './partition-copy.ts'
+
+const families: PluginMetrics['families'] = [
+  {
+    name: 'kafka_consumer_fetch_manager_records_lag',
+    type: 'gauge',
+    help: 'Offsets of the source partition that are not copied yet.',
+  },
+]
+
+/** Returns the lag by source partition, as the consumer of Apache's task reports it. */
+export function collectConsumerLag(
+  { context, flow }: CopyTask,
+  copies: Iterable<PartitionCopy>,
+): PluginMetrics {
+  // Strimzi's dashboard selects this metric by the end of Apache's client ID, which JMX puts in quotes.
+  const task = `${context.connectorName}-${context.taskId}`
+  const clientId = `"${flow.source.alias}->${flow.target.alias}|${task}|replication-consumer"`
+  const rows = Array.from(copies, ({ route, metrics }) => ({
+    labels: [clientId, route.topic, String(route.partition)],
+    values: [metrics.lag],
+  }))
+  return { labels: ['clientid', 'topic', 'partition'], families, rows }
+}
