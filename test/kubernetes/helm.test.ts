@@ -1,5 +1,5 @@
 /** Tests the Helm chart with the `helm` on the PATH and a real API server. The operator itself does not run. */
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { installationOf, readManifests } from '@samsa/operator/install'
@@ -113,6 +113,32 @@ describe('helm template', () => {
     expect(JSON.stringify(await templateWithoutCrds({}, other))).toContain(`"image":"${pinned}"`)
   })
 
+  test('dashboards that are copied into the chart become ConfigMaps, unchanged', async () => {
+    const other = join(directory, 'with-dashboards')
+    await runSamsa(['operator', 'chart', other, '--image', image])
+    const text = '{\n  "legendFormat": "{{ pod }}"\n}\n'
+    await mkdir(join(other, 'dashboards'))
+    await writeFile(join(other, 'dashboards/strimzi-kafka.json'), text)
+    const dashboards = { enabled: true, namespace: 'grafana', extraLabels: { team: 'blue' } }
+    expect(byId(await templateWithoutCrds({ dashboards }, other))).toMatchObject({
+      'ConfigMap grafana/strimzi-kafka': {
+        metadata: { labels: { grafana_dashboard: '1', team: 'blue' } },
+        data: { 'strimzi-kafka.json': text },
+      },
+    })
+    expect((await templateWithoutCrds({}, other)).map(({ kind }) => kind)).not.toContain(
+      'ConfigMap',
+    )
+  })
+
+  test.for([
+    [{ maxUnavailable: null }, { minAvailable: 1 }],
+    [{ maxUnavailable: 0 }, { maxUnavailable: 0 }],
+  ])('podDisruptionBudget %j gives %j', async ([given, spec]) => {
+    const objects = await templateWithoutCrds({ podDisruptionBudget: { enabled: true, ...given } })
+    expect(objects.find(({ kind }) => kind === 'PodDisruptionBudget')).toMatchObject({ spec })
+  })
+
   test('createGlobalResources and rbac.create omit their objects', async () => {
     const local = await template({ createGlobalResources: false })
     expect(new Set(local.map(({ metadata }) => metadata.namespace))).toEqual(new Set(['ops']))
@@ -126,7 +152,7 @@ describe('helm template', () => {
     [{ kafka: { image: { registry: 'r.example' } } }, 'kafka.image is not supported'],
     [{ logConfiguration: 'rootLogger.level=INFO' }, 'Set logLevel instead'],
     [{ logLevel: 'loud' }, 'logLevel must be'],
-    [{ dashboards: { enabled: true } }, 'dashboards.enabled is not supported'],
+    [{ dashboards: { enabled: true } }, 'the chart has no dashboards'],
     [{ featureGates: '-UseKRaft' }, 'featureGates cannot disable'],
     [{ replicas: 2, leaderElection: { enable: false } }, 'need leaderElection.enable'],
     [{ watchNamespaces: 'a,b' }, 'must be a list'],

@@ -45,8 +45,8 @@ const checks = `{{- $v := .Values }}
 {{- if not (regexMatch "^(?i)(|all|trace|debug|info|warn|error|fatal|off)$" (include "samsa.logLevel" .)) }}
 {{- fail (printf "logLevel must be trace, debug, info, warn, error or fatal, but is %v." $v.logLevel) }}
 {{- end }}
-{{- if ($v.dashboards | default dict).enabled }}
-{{- fail "dashboards.enabled is not supported: this chart has no dashboards. Remove the value, and import Strimzi's dashboards into Grafana." }}
+{{- if and $v.dashboards.enabled (not (.Files.Glob "dashboards/*.json")) }}
+{{- fail "dashboards.enabled is true, but the chart has no dashboards. Copy the JSON files of Strimzi's examples/metrics/grafana-dashboards into a folder named dashboards in the chart's directory, or remove the value." }}
 {{- end }}
 {{- if contains "-" ($v.featureGates | default "") }}
 {{- fail "featureGates cannot disable a feature: the operator has no feature gates. Remove the value." }}
@@ -156,7 +156,7 @@ const policies = `{{- $deployment := .Files.Get "files/deployment.json" | fromJs
 {{- $budget := .Values.podDisruptionBudget }}
 {{- if $budget.enabled }}
 {{- $spec := dict "selector" $deployment.spec.selector }}
-{{- $limit := ternary "minAvailable" "maxUnavailable" (empty $budget.maxUnavailable) }}
+{{- $limit := ternary "minAvailable" "maxUnavailable" (has (toString $budget.maxUnavailable) (list "<nil>" "")) }}
 {{- $_ := set $spec $limit (get $budget $limit) }}
 {{- $_ := set $spec "unhealthyPodEvictionPolicy" ($budget.unhealthyPodEvictionPolicy | default "IfHealthyBudget") }}
 ---
@@ -172,11 +172,33 @@ const policies = `{{- $deployment := .Files.Get "files/deployment.json" | fromJs
 {{- end }}
 `
 
+/** One ConfigMap for each dashboard that the user has copied into the chart, with the label that Grafana's sidecar watches. */
+const dashboards = `{{- $own := .Values.dashboards }}
+{{- if $own.enabled }}
+{{- $labels := merge (dict "component" "grafana-dashboards") ($own.extraLabels | default dict) }}
+{{- with $own.label }}{{ $_ := set $labels . ($own.labelValue | default "1" | toString) }}{{ end }}
+{{- range $path, $_ := .Files.Glob "dashboards/*.json" }}
+{{- $name := base $path | trimSuffix ".json" }}
+{{- $metadata := dict "name" $name "namespace" ($own.namespace | default $.Release.Namespace) "labels" $labels }}
+{{- with $own.annotations }}{{ $_ := set $metadata "annotations" . }}{{ end }}
+---
+{{ dict "apiVersion" "v1" "kind" "ConfigMap" "metadata" $metadata "data" (dict (base $path) ($.Files.Get $path)) | toYaml }}
+{{- end }}
+{{- end }}
+`
+
+/** The notes name the image, because a values file written for Strimzi's chart may have changed its registry or tag. */
+const notes = `Samsa's operator runs the image {{ include "samsa.image" . }} and watches {{ if .Values.watchAnyNamespace }}all namespaces{{ else }}these namespaces: {{ include "samsa.watched" . }}{{ end }}.
+If its pod cannot pull that image, check the values image and defaultImageTag.
+`
+
 export const chartTemplates: Readonly<Record<string, string>> = {
   'templates/_helpers.tpl': helpers,
   // Helm renders templates in reverse alphabetical order, so these checks report a bad value first.
   'templates/validate.yaml': checks,
   'templates/crds.yaml': definitions,
+  'templates/dashboards.yaml': dashboards,
+  'templates/NOTES.txt': notes,
   'templates/deployment.yaml': deployment,
   'templates/policies.yaml': policies,
 }

@@ -80,6 +80,7 @@ function valuesOf(settings: InstallSettings): Fields {
     securityContext,
     livenessProbe,
     readinessProbe,
+    dashboards: { enabled: false, label: 'grafana_dashboard', labelValue: '1' },
     podDisruptionBudget: { enabled: false, minAvailable: 1 },
     operatorNetworkPolicy: {
       enabled: false,
