@@ -2,6 +2,7 @@
 import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { eventually } from '../support/eventually.ts'
 import { type Components, startComponents } from './monitoring/components.ts'
 import { type Dashboard, evaluateDashboard } from './monitoring/dashboard.ts'
 import {
@@ -115,7 +116,8 @@ describe.skipIf(reference === undefined || kit === undefined)('with Prometheus',
     )
     prometheus = stack.use(await Prometheus.start(kit!, jobs))
     await components.useBridge()
-    await expect.poll(() => valueOf('sum(up)'), POLL).toBe(jobs.length)
+    const areUp = async () => (await valueOf('sum(up)')) === jobs.length || undefined
+    await eventually('Prometheus has scraped all targets', areUp, POLL.timeout)
   }, START_MS_MAX)
   afterAll(() => stack.disposeAsync())
 

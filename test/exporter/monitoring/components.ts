@@ -30,6 +30,8 @@ export interface Components {
 }
 
 export async function startComponents(stack: AsyncDisposableStack): Promise<Components> {
+  const backup = await BrokerProcess.start({})
+  stack.defer(() => backup.dispose())
   const nodes = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
   const cluster = await ClusterProcesses.start(['group.initial.rebalance.delay.ms=0'], {
     propertiesOf: ({ id }) => [`samsa.http.address=${nodes[id - 1]}`],
@@ -55,7 +57,7 @@ export async function startComponents(stack: AsyncDisposableStack): Promise<Comp
     'my-cluster-kafka-exporter': exporter.address,
     'cruise-control': balancer.listeners['management']!,
     'files-connect': await startConnect(stack, bootstrap),
-    'backup-mirrormaker2': await startMirror(stack, bootstrap),
+    'backup-mirrormaker2': await startMirror(stack, bootstrap, backup.bootstrap),
   }
   return { addresses, useBridge: await prepareBridge(bridge.url) }
 }
@@ -72,9 +74,11 @@ async function startConnect(stack: AsyncDisposableStack, bootstrap: string): Pro
 }
 
 /** Runs the connectors that the operator creates for a `KafkaMirrorMaker2`, under the same names. */
-async function startMirror(stack: AsyncDisposableStack, source: string): Promise<string> {
-  const target = await BrokerProcess.start({})
-  stack.defer(() => target.dispose())
+async function startMirror(
+  stack: AsyncDisposableStack,
+  source: string,
+  target: string,
+): Promise<string> {
   const connectors = ['MirrorSourceConnector', 'MirrorCheckpointConnector'].map((name) => [
     `a->b.${name}`,
     {
@@ -82,7 +86,7 @@ async function startMirror(stack: AsyncDisposableStack, source: string): Promise
       'source.cluster.alias': 'a',
       'source.cluster.bootstrap.servers': source,
       'target.cluster.alias': 'b',
-      'target.cluster.bootstrap.servers': target.bootstrap,
+      'target.cluster.bootstrap.servers': target,
       'key.converter': 'org.apache.kafka.connect.converters.ByteArrayConverter',
       'value.converter': 'org.apache.kafka.connect.converters.ByteArrayConverter',
       topics: TOPIC,
@@ -92,7 +96,7 @@ async function startMirror(stack: AsyncDisposableStack, source: string): Promise
       'emit.checkpoints.interval.seconds': '1',
     },
   ])
-  return startWorker(stack, target.bootstrap, Object.fromEntries(connectors))
+  return startWorker(stack, target, Object.fromEntries(connectors))
 }
 
 async function startWorker(
