@@ -1,7 +1,7 @@
 /** Tests Strimzi's PodMonitors, dashboards and alert rules with the real components and a real Prometheus. */
 import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { eventually } from '../support/eventually.ts'
 import { type Components, startComponents } from './monitoring/components.ts'
 import { type Dashboard, evaluateDashboard } from './monitoring/dashboard.ts'
@@ -80,7 +80,9 @@ function listTargets(objects: readonly object[]): readonly Target[] {
   return readObjects<PodMonitor>('pod-monitors').flatMap((monitor) => findTargets(monitor, pods))
 }
 
-describe.skipIf(reference === undefined)("Strimzi's PodMonitors", () => {
+beforeEach(({ skip }) => skip(reference === undefined, 'SAMSA_REFERENCE is not set'))
+
+describe("Strimzi's PodMonitors", () => {
   test('select each container once, on the port of its health checks, which is open to all pods', () => {
     const objects = renderObjects()
     const targets = listTargets(objects)
@@ -100,12 +102,14 @@ describe.skipIf(reference === undefined)("Strimzi's PodMonitors", () => {
   })
 })
 
-describe.skipIf(reference === undefined || kit === undefined)('with Prometheus', () => {
+describe('with Prometheus', () => {
   const stack = new AsyncDisposableStack()
   let components: Components
   let prometheus: Prometheus
 
+  beforeEach(({ skip }) => skip(kit === undefined, 'SAMSA_ECOSYSTEM_KIT is not set'))
   beforeAll(async () => {
+    if (reference === undefined || kit === undefined) return
     components = await startComponents(stack)
     const { addresses } = components
     const jobs = listTargets(renderObjects()).map((target) =>
@@ -114,7 +118,7 @@ describe.skipIf(reference === undefined || kit === undefined)('with Prometheus',
         addresses[target.container.name] ?? addresses[target.pod.metadata.name]!,
       ),
     )
-    prometheus = stack.use(await Prometheus.start(kit!, jobs))
+    prometheus = stack.use(await Prometheus.start(kit, jobs))
     await components.useBridge()
     const areUp = async () => (await valueOf('sum(up)')) === jobs.length || undefined
     await eventually('Prometheus has scraped all targets', areUp, POLL.timeout)
