@@ -1,6 +1,7 @@
 import type { Address } from '@samsa/base'
 import type { ClusterPlan, UnavailableTypes } from '../model/plan.ts'
 import type { ReconcileOptions } from '../component/reconcile-component.ts'
+import type { BeforePodChange } from '../pod-sets/reconcile-pod-set.ts'
 import type { Kafka, KafkaStatus } from '../resources/kafka.ts'
 import type { KafkaNodePool } from '../resources/node-pool.ts'
 import type { Warning } from '../runtime/conditions.ts'
@@ -34,6 +35,8 @@ export interface PassOptions extends ReconcileOptions {
   readonly connect: ConnectAdmin<ClusterAdmin>
   /** Asks the node at this health probe address whether it is recovering its logs. */
   readonly isRecovering: (address: Address) => Promise<boolean>
+  /** Runs before a rolling restart deletes a pod. */
+  readonly beforePodChange?: BeforePodChange
 }
 
 /** State shared by the steps of one reconciliation, and discarded afterwards. */

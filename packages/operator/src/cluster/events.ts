@@ -25,7 +25,7 @@ const NOTE_BYTES_MAX = 1024
 
 /** Creates an Event on the `Kafka`. A failure is only logged. */
 export async function recordEvent(
-  { context, kafka }: ClusterPass,
+  { context, kafka }: Pick<ClusterPass, 'context' | 'kafka'>,
   { name, note, related, ...event }: ClusterEvent,
 ): Promise<void> {
   const labels = { [label.cluster]: kafka.metadata.name, [label.managed]: 'true' }

@@ -16,7 +16,7 @@ const LOST_VOLUME = 'LostVolume'
  * Rate limit for listing partitions, since reconciliations can be less than a second apart. For example, a cluster
  * with 100,000 partitions is listed at most every 20 seconds.
  */
-const PARTITIONS_PER_SECOND = 5000
+export const PARTITIONS_PER_SECOND = 5000
 
 interface OfflinePartition extends TopicPartition {
   readonly isReplicated: boolean

@@ -30,10 +30,15 @@ export type QueryCluster = <Value>(
   query: (admin: ClusterAdmin) => Promise<Value>,
 ) => Promise<Result<Value, QueryFailure>>
 
+interface QueryContext extends Pick<ClusterPass, 'context'> {
+  readonly options: Pick<ClusterPass['options'], 'connect'>
+  readonly findings: Pick<ClusterPass['findings'], 'hasResponse'>
+}
+
 /** Creates a `QueryCluster` that connects to the replication listener, with a new client for each query. */
 export function createClusterQuery(
-  { context, options, findings }: ClusterPass,
-  { name, namespace }: ClusterPlan,
+  { context, options, findings }: QueryContext,
+  { name, namespace }: Pick<ClusterPlan, 'name' | 'namespace'>,
   tls: TlsSettings,
 ): QueryCluster {
   return async (brokers, query) => {

@@ -20,6 +20,7 @@ import { applyBalancerUsers } from './balancer-users-secret.ts'
 import { createClusterQuery } from './query-cluster.ts'
 import { ensureClusterId } from './cluster-id.ts'
 import { type ClusterPass, createStepRunner, type PassWait } from './cluster-pass.ts'
+import { sparingClosedBudget } from './evictions/budget.ts'
 import { buildGuardedPlan } from './guarded-plan.ts'
 import { awaitLatePools } from './late-pools.ts'
 import { listenerStatusOf } from './listener-status.ts'
@@ -57,7 +58,9 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
   const clusterId = await step('cluster id', () => ensureClusterId(pass, plan))
   findings.plan = plan
 
-  const applied = await step('access, claims, services', () => inventory.applyAll(baseObjects))
+  const applied = await step('access, claims, services', () =>
+    inventory.applyAll(sparingClosedBudget(inventory, baseObjects)),
+  )
   const routes = await step('routes', () => inventory.applyAll(wantedRoutes))
   const found = step('addresses', () =>
     addressesOf(plan, ofKind(serviceKind, applied), ofKind(routeKind, routes)),

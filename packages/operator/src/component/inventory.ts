@@ -51,6 +51,11 @@ export class Inventory {
     )
   }
 
+  /** Marks an object as wanted without applying it. */
+  keep({ kind, name }: ObjectRef): void {
+    this.#wanted.add(textOf(kind, name))
+  }
+
   /** Gets an object, whether or not the operator owns it. Calls the API server only on a cache miss. */
   async find<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName): Promise<Of | undefined> {
     const text = textOf(kind, name)

@@ -147,6 +147,10 @@ export type NodeAddressType =
 
 /** A Kubernetes Node. Elsewhere in this package, "node" alone means a Kafka node. */
 export interface KubeNode extends KubeObject {
+  readonly spec?: {
+    readonly unschedulable?: boolean
+    readonly taints?: readonly { readonly key: string }[]
+  }
   readonly status?: {
     readonly addresses?: readonly { readonly type: NodeAddressType; readonly address: string }[]
   }

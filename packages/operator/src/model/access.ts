@@ -7,6 +7,7 @@ import {
   typeOf,
 } from '../kube/kinds.ts'
 import type { Fields, ObjectMeta } from '../kube/objects.ts'
+import type { Kafka } from '../resources/kafka.ts'
 import { label } from '../resources/labels.ts'
 import { buildInitBinding, needsInitBinding } from './init-container.ts'
 import { type ComponentType, metadataOf, selectorLabels } from './metadata.ts'
@@ -18,7 +19,6 @@ export function accessOf(plan: ClusterPlan): DesiredObject[] {
   const { nodes, settings, spec } = plan
   const { serviceAccount, podDisruptionBudget: budget } = spec.kafka.template ?? {}
   const name = kafkaName(plan.name)
-  const unavailableMax = Number(budget?.['maxUnavailable'] ?? 1)
   return [
     desired(serviceAccountKind, metadataOf(plan, 'kafka', name, serviceAccount?.metadata)),
     ...(needsInitBinding(plan) ? [buildInitBinding(plan, 'kafka', spec.kafka.template)] : []),
@@ -30,12 +30,24 @@ export function accessOf(plan: ClusterPlan): DesiredObject[] {
               selector: { matchLabels: selectorLabels(plan, 'kafka') },
               // The PodDisruptionBudget uses `minAvailable`, because Kubernetes supports `maxUnavailable` only for
               // pods whose controller has a scale subresource.
-              minAvailable: Math.max(nodes.length - unavailableMax, 0),
+              minAvailable: minAvailableOf(nodes.length, unavailableMaxOf(spec)),
             },
           }),
         ]
       : []),
   ]
+}
+
+export function unavailableMaxOf(spec: Kafka['spec']): number {
+  return Number(spec?.kafka?.template?.podDisruptionBudget?.['maxUnavailable'] ?? 1)
+}
+
+/**
+ * The `minAvailable` of an open PodDisruptionBudget. It allows one eviction at a time, because the eviction guard
+ * must check each further one, unless `maxUnavailable` allows all pods to be down.
+ */
+export function minAvailableOf(podCount: number, unavailableMax: number): number {
+  return unavailableMax >= podCount ? 0 : podCount - Math.min(unavailableMax, 1)
 }
 
 export function desired(kind: Kind, metadata: ObjectMeta, content: Fields = {}): DesiredObject {

@@ -1,7 +1,10 @@
 import { hostname } from 'node:os'
 import { startClusterOperator } from '../cluster/cluster-operator.ts'
+import { blockEvictions } from '../cluster/evictions/budget.ts'
+import { startEvictionGuard } from '../cluster/evictions/eviction-guard.ts'
 import { startComponentOperator } from '../component/component-operator.ts'
 import { startConnectOperators } from '../connectors/connect-operators.ts'
+import type { Pod } from '../kube/objects.ts'
 import { startMirrorOperator } from '../mirrors/mirror-operator.ts'
 import { startPodSetController } from '../pod-sets/pod-set-controller.ts'
 import { startRebalanceOperator } from '../rebalances/rebalance-operator.ts'
@@ -30,8 +33,10 @@ export function startClusterProcess(
     return {
       lease,
       start(context) {
-        const podSets = startPodSetController(context, { namespaces })
-        if (read.runsPodSetsOnly) return podSets
+        if (read.runsPodSetsOnly) return startPodSetController(context, { namespaces })
+        const beforePodChange = (pod: Pod): Promise<void> => blockEvictions(context, pod)
+        const podSets = startPodSetController(context, { namespaces, beforePodChange })
+        const connect = nodeAdminConnector()
         const settings = { ...read.model, image }
         const shared = {
           namespaces,
@@ -44,12 +49,14 @@ export function startClusterProcess(
         const clusters = startClusterOperator(context, {
           ...shared,
           version,
-          connect: nodeAdminConnector(),
+          connect,
+          beforePodChange,
           isRecovering: isNodeRecovering,
         })
         return together([
           podSets,
           clusters,
+          startEvictionGuard(context, { ...shared, connect }),
           startComponentOperator(context, shared, kafkaBridge),
           ...startConnectOperators(context, { ...shared, sendHttp }),
           startMirrorOperator(context, { ...shared, sendHttp }),

@@ -4,12 +4,14 @@ import { podSetKind } from '../resources/kinds.ts'
 import { label, managedSelector } from '../resources/labels.ts'
 import type { ResourceController, OperatorContext } from '../runtime/context.ts'
 import { WorkQueue } from '../runtime/work-queue.ts'
-import { reconcilePodSet } from './reconcile-pod-set.ts'
+import { type BeforePodChange, reconcilePodSet } from './reconcile-pod-set.ts'
 import { controllerOf, startEventSources } from './event-sources.ts'
 
 export interface PodSetControllerOptions {
   /** The watched namespaces; an undefined entry means all namespaces. */
   readonly namespaces: readonly (string | undefined)[]
+  /** Runs before the missing pods of a StrimziPodSet are created, with the first of them. */
+  readonly beforePodChange?: BeforePodChange
 }
 
 const PASSES_AT_ONCE_MAX = 10
@@ -20,12 +22,12 @@ const PASSES_AT_ONCE_MAX = 10
  */
 export function startPodSetController(
   context: OperatorContext,
-  { namespaces }: PodSetControllerOptions,
+  { namespaces, beforePodChange }: PodSetControllerOptions,
 ): ResourceController {
   const queue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
-    reconcile: (key) => reconcilePodSet(context, nameOfKey(key)),
+    reconcile: (key) => reconcilePodSet(context, nameOfKey(key), beforePodChange),
   })
   return controllerOf(queue, [
     ...startEventSources(context, queue, namespaces, {

@@ -18,6 +18,8 @@ import type { PassResult } from '../runtime/work-queue.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import { isPodCurrent } from './revision.ts'
 
+export type BeforePodChange = (pod: Pod) => Promise<void>
+
 /**
  * Reconciles a StrimziPodSet. A failure for one pod does not block the others; it is written to the status, and the
  * reconciliation then rejects.
@@ -25,6 +27,7 @@ import { isPodCurrent } from './revision.ts'
 export async function reconcilePodSet(
   context: OperatorContext,
   name: ObjectName,
+  beforePodChange?: BeforePodChange,
 ): Promise<PassResult> {
   const { api } = context
   const scope = { namespace: name.namespace, labels: selectorOf(memberLabels(name)) }
@@ -35,6 +38,8 @@ export async function reconcilePodSet(
   const live = new Map(items.filter(isAdoptable).map((pod) => [pod.metadata.name, pod]))
   const listed = new Map(set.spec.pods.map((pod) => [pod.metadata.name, pod]))
   const names = [...new Set([...listed.keys(), ...live.keys()])]
+  const missing = set.spec.pods.find(({ metadata }) => !live.has(metadata.name))
+  if (missing !== undefined) await beforePodChange?.(podOf(set, missing))
   const outcomes = await Promise.allSettled(
     names.map((pod) => reconcilePod(api, set, listed.get(pod), live.get(pod))),
   )

@@ -91,6 +91,8 @@ export const annotation = {
    * directories, and is removed once the new pod is ready.
    */
   givingUp: 'samsa/giving-up-lost-volumes',
+  /** Annotation on a closed PodDisruptionBudget: why the nodes' pods cannot be evicted. */
+  evictionsBlocked: 'samsa/evictions-blocked',
   /** Annotation with the digest of the object as the operator last applied it. */
   appliedHash: 'samsa/applied-hash',
 } as const

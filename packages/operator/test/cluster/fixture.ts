@@ -1,5 +1,4 @@
 import { onTestFinished } from 'vitest'
-import type { ClusterOperatorOptions } from '../../src/cluster/cluster-operator.ts'
 import type { ClusterName } from '../../src/cluster/observe.ts'
 import type { KubeApi } from '../../src/kube/api.ts'
 import type { Kind } from '../../src/kube/kinds.ts'
@@ -9,7 +8,7 @@ import type { Kafka } from '../../src/resources/kafka.ts'
 import { kafkaKind, nodePoolKind } from '../../src/resources/kinds.ts'
 import { label } from '../../src/resources/labels.ts'
 import type { KafkaNodePool, NodePoolSpec } from '../../src/resources/node-pool.ts'
-import { ClusterWorld } from '../support/cluster-world.ts'
+import { ClusterWorld, type WorldOptions } from '../support/cluster-world.ts'
 import { interceptedApi } from '../support/intercepted-api.ts'
 import { type KafkaOverrides, kafkaOf, poolOf } from '../support/resources.ts'
 
@@ -37,7 +36,7 @@ export class Story extends ClusterWorld {
    */
   readonly faultyApi: KubeApi
 
-  constructor(options: Partial<ClusterOperatorOptions> = {}) {
+  constructor(options: WorldOptions = {}) {
     super()
     this.faultyApi = interceptedApi(this.api, (request) => {
       this.requests.push(request)

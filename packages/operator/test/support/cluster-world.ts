@@ -3,6 +3,8 @@ import {
   type ClusterOperatorOptions,
   startClusterOperator,
 } from '../../src/cluster/cluster-operator.ts'
+import { blockEvictions } from '../../src/cluster/evictions/budget.ts'
+import { startEvictionGuard } from '../../src/cluster/evictions/eviction-guard.ts'
 import type { KubeApi } from '../../src/kube/api.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
 import { startPodSetController } from '../../src/pod-sets/pod-set-controller.ts'
@@ -11,6 +13,11 @@ import { memoryContext } from './context.ts'
 import type { MemoryApi } from './memory-api.ts'
 import { SimulatedKafka } from './simulated-kafka.ts'
 import { SimulatedKubelet } from './simulated-kubelet.ts'
+
+export interface WorldOptions extends Partial<ClusterOperatorOptions> {
+  /** Whether to run the eviction guard. It is off by default, because its polling slows tests down. */
+  readonly guardsEvictions?: boolean
+}
 
 const ROUND_MS = 1000
 const ROUNDS_MAX = 300
@@ -28,7 +35,7 @@ export class ClusterWorld {
   #controllers: readonly ResourceController[] = []
 
   /** Starts the operator. A test can pass a wrapped Kubernetes API to make calls fail. */
-  startOperator(options: Partial<ClusterOperatorOptions> = {}, api: KubeApi = this.api): void {
+  startOperator({ guardsEvictions, ...options }: WorldOptions = {}, api: KubeApi = this.api): void {
     const context = { ...this.context, api: this.kafka.guarded(api) }
     const all: ClusterOperatorOptions = {
       namespaces: [undefined],
@@ -40,9 +47,14 @@ export class ClusterWorld {
       identity: 'operator-0',
       connect: this.kafka.connect,
       isRecovering: this.kafka.isRecovering,
+      ...(guardsEvictions && { beforePodChange: (pod) => blockEvictions(context, pod) }),
       ...options,
     }
-    this.#controllers = [startClusterOperator(context, all), startPodSetController(context, all)]
+    this.#controllers = [
+      startClusterOperator(context, all),
+      startPodSetController(context, all),
+      ...(guardsEvictions ? [startEvictionGuard(context, all)] : []),
+    ]
   }
 
   async stopOperator(): Promise<void> {

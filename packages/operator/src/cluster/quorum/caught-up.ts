@@ -1,12 +1,12 @@
 import type { QuorumDescription, QuorumReplica } from '@samsa/client'
-import type { ClusterPlan } from '../../model/plan.ts'
 import { userConfigOf } from '../../model/user-config.ts'
+import type { Kafka } from '../../resources/kafka.ts'
 
 const FETCH_TIMEOUT_MS_DEFAULT = 2000
 
 /** Returns how long a metadata log replica may stay behind the KRaft leader before it counts as lagging. */
-export function voterLagMsMaxOf({ spec }: ClusterPlan): number {
-  const timeout = userConfigOf(spec.kafka).get('controller.quorum.fetch.timeout.ms')
+export function voterLagMsMaxOf({ spec }: Pick<Kafka, 'spec'>): number {
+  const timeout = spec?.kafka && userConfigOf(spec.kafka).get('controller.quorum.fetch.timeout.ms')
   return Number(timeout) || FETCH_TIMEOUT_MS_DEFAULT
 }
 

@@ -64,6 +64,8 @@ export async function advanceRoll(
     const returned = youngestBrokers(nodes).filter((broker) => broker !== step.node)
     await restorePreferredLeaders(plan, queryCluster, returned, health.value)
   }
+  // Block evictions before the last look at the pods, so that none coincides with this restart.
+  await pass.options.beforePodChange?.(pod)
   if (await havePodsChanged(pass, plan, pods)) {
     return { message: `Pod ${podName} is about to be restarted.`, isPolled: true }
   }
@@ -128,7 +130,7 @@ function withRecovery(
  * Sorts the brokers in the order in which to query them: ready ones first, starting with the most recently
  * restarted, because only that broker's metadata is certain to reflect its restart.
  */
-function brokersToQuery(nodes: readonly RollNode[]): RollNode[] {
+export function brokersToQuery(nodes: readonly RollNode[]): RollNode[] {
   const brokers = nodes.filter(({ isBroker }) => isBroker)
   const ready = brokers.filter(({ state }) => state === 'ready')
   return [

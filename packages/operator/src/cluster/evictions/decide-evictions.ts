@@ -1,0 +1,81 @@
+/**
+ * Decides which pods Kubernetes may evict. Recomputed from the current state in every check.
+ *
+ * 1. Any one pod may be evicted if all are ready and the cluster can spare each of them.
+ * 2. Otherwise one pod on a drained Kubernetes node may be evicted if the cluster can spare it, and no more than
+ *    `maxUnavailable` pods are then down.
+ * 3. The cluster can spare a node if the quorum keeps its majority and no partition falls below
+ *    `min.insync.replicas`. A partition with no more replicas than that only needs all of them in sync.
+ */
+import { partitionNameOf, type Result } from '@samsa/base'
+import type { ClusterHealth } from '../health.ts'
+import type { QueryFailure } from '../query-cluster.ts'
+import { quorumObstacle, smallQuorumObstacle } from '../rolling/obstacles.ts'
+import type { RollNode } from '../rolling/roll-nodes.ts'
+import type { EvictionBlock } from './budget.ts'
+
+export interface EvictionView {
+  readonly nodes: readonly RollNode[]
+  readonly health: Result<ClusterHealth, QueryFailure>
+  readonly voterLagMsMax: number
+  readonly unavailableMax: number
+}
+
+const isReady = ({ state }: RollNode): boolean => state === 'ready'
+
+/** Returns why not every pod can be evicted, or undefined if any one can (rule 1). */
+export function findEvictionObstacle(view: EvictionView): string | undefined {
+  const unready = view.nodes.find((node) => !isReady(node))
+  if (unready !== undefined) return `Pod ${unready.podName} is not ready.`
+  return view.nodes.map(obstacleFinderOf(view)).find(Boolean)
+}
+
+/** Applies rule 2. Returns undefined if no pod is on a drained Kubernetes node. */
+export function decideForDrained(
+  view: EvictionView,
+  drained: readonly RollNode[],
+): EvictionBlock | undefined {
+  const obstacles = drained.map(obstacleFinderOf(view))
+  const exempt = drained[obstacles.indexOf(undefined)]?.podName
+  if (exempt !== undefined) return { message: `Only pod ${exempt} can be evicted.`, exempt }
+  return obstacles[0] === undefined ? undefined : { message: obstacles[0] }
+}
+
+function obstacleFinderOf(view: EvictionView): (node: RollNode) => string | undefined {
+  const { nodes, health, voterLagMsMax, unavailableMax } = view
+  const unready = nodes.filter((node) => !isReady(node))
+  // A node that has just stopped may still be listed in the ISR, or as a voter that has caught up.
+  const isUp = (id: number): boolean => unready.every((node) => node.id !== id)
+  const tight = (health.ok ? health.value.partitions : []).filter(
+    ({ leaderId, replicas, inSyncReplicas, inSyncMin }) =>
+      leaderId >= 0 &&
+      inSyncReplicas.filter(isUp).length <= Math.min(inSyncMin, replicas.length - 1),
+  )
+  const clusterObstacleOf = (node: RollNode, state: ClusterHealth): string | undefined => {
+    const voters = state.quorum.voters.map((voter) =>
+      isUp(voter.replicaId) ? voter : { ...voter, lastCaughtUpTimestamp: -1 },
+    )
+    const partition = tight.find(
+      ({ inSyncReplicas: inSync, inSyncMin }) =>
+        inSync.includes(node.id) && (isReady(node) || inSync.filter(isUp).length < inSyncMin),
+    )
+    return (
+      smallQuorumObstacle({ ...node, reasons: [] }, nodes, state) ??
+      quorumObstacle(node, { ...state, quorum: { ...state.quorum, voters } }, voterLagMsMax) ??
+      (partition &&
+        `partition ${partitionNameOf(partition)} would fall below min.insync.replicas=${partition.inSyncMin} ` +
+          `(replicas ${partition.replicas.join(', ')}; ISR ${partition.inSyncReplicas.filter(isUp).join(', ')})`)
+    )
+  }
+  return (node) => {
+    const start = `Pod ${node.podName} cannot be evicted yet`
+    const others = unready.filter((other) => other !== node)
+    if (others.length >= unavailableMax) {
+      return `${start}: pod ${others[0]!.podName} is not ready, and maxUnavailable is ${unavailableMax}.`
+    }
+    // An unready node may be the reason why the cluster does not respond, and moving it may help.
+    if (!health.ok) return isReady(node) ? `${start}. ${health.failure.message}` : undefined
+    const obstacle = clusterObstacleOf(node, health.value)
+    return obstacle && `${start}: ${obstacle}.`
+  }
+}

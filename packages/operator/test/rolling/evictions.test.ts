@@ -1,0 +1,166 @@
+import { turn } from '@samsa/testkit/by-hand'
+import { expect, test } from 'vitest'
+import { blockOf, readBudget, writeBudget } from '../../src/cluster/evictions/budget.ts'
+import {
+  disruptionBudgetKind,
+  eventKind,
+  kubeNodeKind,
+  podKind,
+  typeOf,
+} from '../../src/kube/kinds.ts'
+import { httpStatus } from '../../src/kube/kube-error.ts'
+import { type Fields, isPodReady } from '../../src/kube/objects.ts'
+import { kafkaKind } from '../../src/resources/kinds.ts'
+import { annotation } from '../../src/resources/labels.ts'
+import { cluster, kafka, named, pool, Story } from '../cluster/fixture.ts'
+import { changeSpec } from './fixture.ts'
+
+const POLL_MS = 10_000
+const ALL = ['my-a-0', 'my-a-1', 'my-a-2']
+
+/** Three nodes with both roles, and a partition on all of them with `min.insync.replicas=2`. */
+async function guardedStory(...more: Parameters<Story['apply']>): Promise<Story> {
+  const story = new Story({ guardsEvictions: true })
+  await story.apply(pool('a', { replicas: 3 }), ...more, kafka())
+  story.kafka.setTopic(cluster, 'orders', [[0, 1, 2]], 2)
+  return story
+}
+
+const budgetOf = (story: Story) => story.api.all(disruptionBudgetKind)[0]!
+const messageOf = (story: Story) => blockOf(budgetOf(story))?.message
+
+/** The ready pods whose eviction Kubernetes would allow. */
+function evictable(story: Story): string[] {
+  const { minAvailable, selector } = budgetOf(story)['spec'] as {
+    minAvailable: number
+    selector: { matchExpressions?: { values: string[] }[] }
+  }
+  const ready = story.api.all(podKind).filter(isPodReady)
+  const names = ready.map(({ metadata }) => metadata.name).sort()
+  const unselected = names.filter((name) => selector.matchExpressions?.[0]?.values.includes(name))
+  return names.length - unselected.length > minAvailable ? names : unselected
+}
+
+/** Places a pod on a Kubernetes node of its own with this spec. */
+async function host(story: Story, pod: string, spec: Fields): Promise<void> {
+  await story.api.apply(kubeNodeKind, { ...typeOf(kubeNodeKind), metadata: { name: pod }, spec })
+  await story.change(podKind, pod, { spec: { nodeName: pod } })
+}
+
+const limit = (story: Story, maxUnavailable: number) =>
+  changeSpec(story, { template: { podDisruptionBudget: { maxUnavailable } } })
+
+test('after an eviction, the next one waits for the ISR and the quorum, even in a paused cluster', async () => {
+  const story = await guardedStory()
+  const { outOfSync, lagging } = story.kafka.memoryOf(cluster)
+  story.kafka.setTopic(cluster, 'unreplicated', [[0], [1]])
+  const cordon = () => host(story, 'my-a-0', { unschedulable: true })
+  expect(await story.writesOf(cordon)).not.toContainEqual(expect.stringMatching(/delete|Budget/))
+  expect(evictable(story)).toEqual(ALL)
+  const open = budgetOf(story)['spec']
+  const paused = { metadata: { annotations: { [annotation.pauseReconciliation]: 'true' } } }
+  await story.change(kafkaKind, cluster.name, paused)
+
+  outOfSync.add(2)
+  await story.remove(podKind, 'my-a-2')
+  expect(story.api.all(podKind).filter(isPodReady)).toHaveLength(3)
+  expect(evictable(story)).toEqual([])
+  const message =
+    'Pod my-a-0 cannot be evicted yet: partition orders-0 would fall below min.insync.replicas=2 (replicas 0, 1, 2; ISR 0, 1).'
+  expect(messageOf(story)).toBe(message)
+  await story.pass(POLL_MS)
+  expect(story.api.all(eventKind).filter(({ note }) => note === message)).toHaveLength(1)
+
+  outOfSync.clear()
+  lagging.add(2)
+  await story.pass(POLL_MS)
+  expect(messageOf(story)).toContain('the quorum would lose its majority')
+  expect(evictable(story)).toEqual([])
+  lagging.clear()
+  await story.pass(POLL_MS)
+  expect([budgetOf(story)['spec'], messageOf(story)]).toEqual([open, undefined])
+})
+
+test('the budget closes before a pod is created or restarted, and an earlier check cannot open it', async () => {
+  const story = await guardedStory()
+  await story.stopOperator()
+  await story.api.delete(podKind, named('my-a-1'))
+  const restarted = await story.writesOf(async () => {
+    // Keep the guard from closing the budget first.
+    story.startOperator({ guardsEvictions: true, resourceSelector: 'other' }, story.faultyApi)
+    await turn()
+  })
+  expect(restarted.slice(0, 2)).toEqual([
+    'patch PodDisruptionBudget kafka/my-kafka',
+    'create Pod kafka/my-a-1',
+  ])
+  await story.settle()
+  const earlier = (await readBudget(story.api, cluster))!
+  await story.remove(podKind, 'my-a-1')
+  await expect(writeBudget(story.api, earlier, undefined)).rejects.toMatchObject({ status: 409 })
+  await story.stopOperator()
+  story.startOperator({ guardsEvictions: true }, story.faultyApi)
+  await story.settle()
+
+  // Strimzi's Drain Cleaner selects pods by these labels, and sets this annotation.
+  expect(story.api.all(podKind)[0]!.metadata.labels).toMatchObject({
+    'strimzi.io/kind': 'Kafka',
+    'strimzi.io/name': 'my-kafka',
+  })
+  const manual = { metadata: { annotations: { 'strimzi.io/manual-rolling-update': 'true' } } }
+  const writes = await story.writesOf(() => story.change(podKind, 'my-a-0', manual))
+  expect(writes.filter((write) => /^delete|Budget/.test(write)).slice(0, 2)).toEqual([
+    'patch PodDisruptionBudget kafka/my-kafka',
+    'delete Pod kafka/my-a-0',
+  ])
+  expect(evictable(story)).toEqual(ALL)
+
+  story.failing.set('patch PodDisruptionBudget', httpStatus.forbidden)
+  await story.remove(podKind, 'my-a-1')
+  expect(story.names(podKind).sort()).toEqual(ALL)
+})
+
+test('a degraded cluster lets only a pod go that it can spare, within maxUnavailable', async () => {
+  const story = await guardedStory(pool('b', { roles: ['broker'] }))
+  const { outOfSync } = story.kafka.memoryOf(cluster)
+  outOfSync.add(2)
+  await story.pass(POLL_MS)
+  expect(evictable(story)).toEqual([])
+  // A reconciliation neither opens nor deletes the closed budget.
+  expect(await story.writesOf(() => story.pass(120_000))).toEqual([])
+  story.failing.set('get Node', httpStatus.forbidden)
+  await host(story, 'my-b-3', { taints: [{ key: 'karpenter.sh/disrupted' }] })
+  expect(evictable(story)).toEqual(['my-a-2'])
+  story.failing.clear()
+  const switched = await story.writesOf(() => story.pass(POLL_MS).then(() => story.pass(POLL_MS)))
+  expect(switched).toHaveLength(2)
+  expect(evictable(story)).toEqual(['my-b-3'])
+
+  story.kubelet.hold('my-a-2', { phase: 'Pending' })
+  await story.settle()
+  expect(messageOf(story)).toContain('pod my-a-2 is not ready, and maxUnavailable is 1')
+  await limit(story, 2)
+  expect(evictable(story)).toEqual(['my-b-3'])
+  story.kafka.setTopic(cluster, 'pairs', [[2, 3]], 2)
+  await story.pass(POLL_MS)
+  expect(messageOf(story)).toContain('partition pairs-0')
+  expect(evictable(story)).toEqual([])
+
+  await limit(story, 4)
+  expect(evictable(story)).toHaveLength(3)
+  await limit(story, 0)
+  outOfSync.clear()
+  story.kubelet.release('my-a-2')
+  await story.pass(POLL_MS)
+  expect([evictable(story), messageOf(story)]).toEqual([[], undefined])
+  await limit(story, 2)
+  expect(budgetOf(story)).toHaveProperty('spec.minAvailable', 3)
+})
+
+test('a single node can always be evicted', async () => {
+  const story = new Story({ guardsEvictions: true })
+  await story.apply(pool('a'), kafka())
+  await story.remove(podKind, 'my-a-0')
+  expect(evictable(story)).toEqual(['my-a-0'])
+  expect(story.requests).not.toContain('patch PodDisruptionBudget')
+})
