@@ -39,7 +39,7 @@ export function accessOf(plan: ClusterPlan): DesiredObject[] {
 }
 
 export function unavailableMaxOf(spec: Kafka['spec']): number {
-  return Number(spec?.kafka?.template?.podDisruptionBudget?.['maxUnavailable'] ?? 1)
+  return Number(spec?.kafka?.template?.['podDisruptionBudget']?.['maxUnavailable'] ?? 1)
 }
 
 /**

@@ -12,6 +12,7 @@ import { httpStatus } from '../../src/kube/kube-error.ts'
 import { type Fields, isPodReady } from '../../src/kube/objects.ts'
 import { kafkaKind } from '../../src/resources/kinds.ts'
 import { annotation } from '../../src/resources/labels.ts'
+import type { KafkaNodePool } from '../../src/resources/node-pool.ts'
 import { cluster, kafka, named, pool, Story } from '../cluster/fixture.ts'
 import { changeSpec } from './fixture.ts'
 
@@ -19,7 +20,7 @@ const POLL_MS = 10_000
 const ALL = ['my-a-0', 'my-a-1', 'my-a-2']
 
 /** Three nodes with both roles, and a partition on all of them with `min.insync.replicas=2`. */
-async function guardedStory(...more: Parameters<Story['apply']>): Promise<Story> {
+async function guardedStory(...more: readonly KafkaNodePool[]): Promise<Story> {
   const story = new Story({ guardsEvictions: true })
   await story.apply(pool('a', { replicas: 3 }), ...more, kafka())
   story.kafka.setTopic(cluster, 'orders', [[0, 1, 2]], 2)
