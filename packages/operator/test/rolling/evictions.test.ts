@@ -51,7 +51,7 @@ async function host(story: Story, pod: string, spec: Fields): Promise<void> {
 const limit = (story: Story, maxUnavailable: number) =>
   changeSpec(story, { template: { podDisruptionBudget: { maxUnavailable } } })
 
-test('after an eviction, the next one waits for the ISR and the quorum, even in a paused cluster', async () => {
+test('after an eviction, the next one waits for the ISR and the quorum, even in a paused, invalid cluster', async () => {
   const story = await guardedStory()
   const { outOfSync, lagging } = story.kafka.memoryOf(cluster)
   story.kafka.setTopic(cluster, 'unreplicated', [[0], [1]])
@@ -59,6 +59,7 @@ test('after an eviction, the next one waits for the ISR and the quorum, even in 
   expect(await story.writesOf(cordon)).not.toContainEqual(expect.stringMatching(/delete|Budget/))
   expect(evictable(story)).toEqual(ALL)
   const open = budgetOf(story)['spec']
+  await changeSpec(story, { config: { 'num.partitions': ['invalid'] } })
   const paused = { metadata: { annotations: { [annotation.pauseReconciliation]: 'true' } } }
   await story.change(kafkaKind, cluster.name, paused)
 

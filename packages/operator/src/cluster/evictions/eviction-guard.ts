@@ -3,7 +3,7 @@ import { readOperatorTls } from '../../certificates/operator-tls.ts'
 import { ownLabels } from '../../component/owner.ts'
 import type { KubeApi } from '../../kube/api.ts'
 import { kubeNodeKind, podKind } from '../../kube/kinds.ts'
-import { hasStatus, httpStatus } from '../../kube/kube-error.ts'
+import { hasStatus, httpStatus, KubeError } from '../../kube/kube-error.ts'
 import { nameOfKey, type Pod } from '../../kube/objects.ts'
 import { selectorOf } from '../../kube/selector.ts'
 import { controllerOf, isWatched, startEventSources } from '../../pod-sets/event-sources.ts'
@@ -29,9 +29,9 @@ type GuardOptions = Pick<ClusterOperatorOptions, 'namespaces' | 'resourceSelecto
 const CHECKS_AT_ONCE_MAX = 10
 /** No watch event reports a change of an ISR, so every cluster is polled. */
 const POLL_MS = 10_000
-/** A drain may be waiting for a closed budget, so the first checks after it closes come faster. */
+/** A drain may be waiting for a closed budget, so the first checks after a pod has changed come faster. */
 const FAST_POLL_MS = 500
-const FAST_CHECKS_MAX = 60
+const FAST_CHECKS_MAX = 30
 
 /** The taints that the cluster autoscaler and Karpenter set before they evict a Kubernetes node's pods. */
 const DRAIN_TAINTS: ReadonlySet<string> = new Set([
@@ -41,7 +41,8 @@ const DRAIN_TAINTS: ReadonlySet<string> = new Set([
 ])
 
 interface CheckResult {
-  readonly isClosed: boolean
+  /** A digest of the nodes' states if the budget is closed; absent if it is open. */
+  readonly closedState?: string
   readonly partitionCount?: number
 }
 
@@ -53,16 +54,18 @@ export function startEvictionGuard(
   context: OperatorContext,
   options: GuardOptions,
 ): ResourceController {
-  const closedChecks = new Map<string, number>()
+  const closedChecks = new Map<string, { state: string; count: number }>()
   const reconcile = async (key: string): Promise<PassResult> => {
     const cluster = nameOfKey(key)
-    const checks = closedChecks.get(key) ?? 0
+    const last = closedChecks.get(key)
     closedChecks.delete(key)
     if (!isWatched(kafkas, cluster)) return {}
     try {
-      const { isClosed, partitionCount = 0 } = await checkCluster(context, options, cluster)
-      if (isClosed) closedChecks.set(key, checks + 1)
-      const pollMs = isClosed && checks < FAST_CHECKS_MAX ? FAST_POLL_MS : POLL_MS
+      const { closedState, partitionCount = 0 } = await checkCluster(context, options, cluster)
+      const isClosed = closedState !== undefined
+      const count = isClosed && last?.state === closedState ? last.count + 1 : 0
+      if (isClosed) closedChecks.set(key, { state: closedState, count })
+      const pollMs = isClosed && count < FAST_CHECKS_MAX ? FAST_POLL_MS : POLL_MS
       return { againMs: pollMs + Math.floor(partitionCount / PARTITIONS_PER_SECOND) * 1000 }
     } catch (error) {
       if (!hasStatus(error, httpStatus.conflict)) throw error
@@ -92,10 +95,10 @@ async function checkCluster(
   const { api } = context
   // Read the budget before everything else, so that its resource version covers the whole check.
   const budget = await readBudget(api, cluster)
-  if (budget === undefined) return { isClosed: false }
+  if (budget === undefined) return {}
   if (!budget.isGuarded) {
     await writeBudget(api, budget, undefined)
-    return { isClosed: false }
+    return {}
   }
   const { kafka, listed, unavailableMax } = budget
   const labels = selectorOf(ownLabels(clusterOwner(cluster)))
@@ -107,7 +110,7 @@ async function checkCluster(
   const message = findEvictionObstacle(view)
   if (message === undefined) {
     await writeBudget(api, budget, undefined)
-    return { isClosed: false, partitionCount }
+    return { partitionCount }
   }
   const drained = await findDrainedPods(api, pods)
   // Without the right to read Kubernetes nodes, any pod may be on a drained one.
@@ -122,7 +125,7 @@ async function checkCluster(
   if (drained !== undefined && candidates.length > 0 && block.exempt === undefined) {
     await reportBlockedDrain(context, budget, block.message)
   }
-  return { isClosed: true, partitionCount }
+  return { closedState: digestOf(nodes), partitionCount }
 }
 
 async function queryHealth(
@@ -137,7 +140,7 @@ async function queryHealth(
   return fetchHealth(queryCluster, brokersToQuery(nodes.filter(({ state }) => state === 'ready')))
 }
 
-/** Returns the names of the pods on cordoned or tainted Kubernetes nodes, or undefined if it may not read nodes. */
+/** Returns the names of the pods on cordoned or tainted Kubernetes nodes, or undefined if it cannot read nodes. */
 async function findDrainedPods(
   api: KubeApi,
   pods: readonly Pod[],
@@ -150,7 +153,7 @@ async function findDrainedPods(
       if (unschedulable !== true && !taints.some(({ key }) => DRAIN_TAINTS.has(key))) continue
       for (const { metadata } of hosted) drained.add(metadata.name)
     } catch (error) {
-      if (hasStatus(error, httpStatus.forbidden)) return undefined
+      if (error instanceof KubeError) return undefined
       throw error
     }
   }
