@@ -4,7 +4,7 @@ import type { ClusterPlan } from '../model/plan.ts'
 import { topicKind, userKind } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
 import type { ClusterPass } from './cluster-pass.ts'
-import { boundedList } from './events.ts'
+import { boundedList } from '../runtime/bounded-list.ts'
 
 /**
  * Warns of the cluster's KafkaTopics and KafkaUsers if it has no operator for them, because they get no status that
