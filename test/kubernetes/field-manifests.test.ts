@@ -50,7 +50,8 @@ async function awaitRouted(kind: string): Promise<void> {
   await expect.poll(() => describeConditions(KAFKA), POLL).not.toMatch(/Listener/)
 }
 
-async function expectReachable(name: string, rules: readonly ProxyRule[]): Promise<void> {
+/** Exchanges records on a listener through a proxy, and returns the addresses reached, which are the rules' hosts. */
+async function useListener(name: string, rules: readonly ProxyRule[]): Promise<string[]> {
   const port = await startProxy(rules, async (rule) => [
     `${await serviceAddress(rule.service)}:${rule.port}`,
   ])
@@ -63,8 +64,8 @@ async function expectReachable(name: string, rules: readonly ProxyRule[]): Promi
   const listeners = (await get(KAFKA)).status!['listeners'] as (ListenerStatus & { name: string })[]
   const listener = listeners.find((one) => one.name === name)!
   const reached = await exchangeRecords(port, listener, name, identity)
-  expect(reached).toHaveLength(1 + BROKERS)
   expect(reached).toEqual(rules.map(({ host }) => `${host}:443`).sort())
+  return reached
 }
 
 beforeEach(({ skip }) => {
@@ -105,7 +106,7 @@ test('a client reaches every broker through a proxy that is configured from the 
     service: spec.to.name,
     port: spec.port.targetPort,
   }))
-  await expectReachable('external1', rules)
+  expect(await useListener('external1', rules)).toHaveLength(1 + BROKERS)
 })
 
 test('the KafkaTopic becomes Ready once the Kafka has the Topic Operator that its status asks for', async () => {
@@ -138,7 +139,8 @@ test('the KafkaTopic becomes Ready once the Kafka has the Topic Operator that it
 })
 
 test('a client reaches every broker through a proxy that is configured from the Ingresses', async () => {
-  await expectReachable('proxied', await listIngressRules(cluster(), namespace))
+  const rules = await listIngressRules(cluster(), namespace)
+  expect(await useListener('proxied', rules)).toHaveLength(1 + BROKERS)
 })
 
 test('the KafkaConnect becomes Ready with three workers', async () => {
