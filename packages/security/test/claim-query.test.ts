@@ -45,5 +45,8 @@ test.for([
   '@.a &&',
   "@.a == 'b",
   "@.a nin ['b']",
+  "@.a == ['b']",
+  "['b'] == @.a",
+  "@.a in 'b'",
   '('.repeat(9000),
 ])('the claim check %# is unsupported', (text) => expect(parseClaimCheck(text)).toBeUndefined())

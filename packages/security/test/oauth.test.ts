@@ -17,6 +17,7 @@ import {
 import { createCa, issueCertificate } from '../src/issuing/index.ts'
 import { jwtPart, unsecuredJwt } from '../src/sasl/oauth/jwt.ts'
 import { oauthServer } from '../src/sasl/oauth/oauth-server.ts'
+import { ProviderKeys } from '../src/sasl/oauth/provider-keys.ts'
 import { readValidator } from '../src/sasl/oauth/read-validator.ts'
 
 let nowMs = Date.now()
@@ -346,4 +347,37 @@ describe('a client', () => {
     const jaas = `${loginModules.OAUTHBEARER} required clientId=id clientSecret=secret;`
     await expect(client({ 'sasl.jaas.config': jaas })()).rejects.toThrow('certificate')
   })
+})
+
+test('keys that expire are refreshed without logins, so a short outage rejects no token', async () => {
+  const token = await sign()
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const setTimer = (delayMs: number, callback: () => void) => {
+    const timer = setTimeout(callback, delayMs)
+    return { cancel: () => clearTimeout(timer) }
+  }
+  const published = [{ ...pairs.old.publicKey.export({ format: 'jwk' }), kid: 'old' }]
+  const fetchKeySet = vi.fn(() => Promise.resolve(new Map([['keys', published]])))
+  const stopped = new AbortController()
+  const keys = new ProviderKeys({
+    fetchKeySet,
+    clock: Object.assign(new NodeClock(), { monotonicMs: () => Date.now(), setTimer }),
+    logger: silentLogger,
+    signal: stopped.signal,
+    ageMsMax: 300_000,
+    expiryMs: 360_000,
+    requiresKeyUse: false,
+    requiresKeyId: true,
+    backoffMs: 100,
+    backoffMsMax: 10_000,
+  })
+  await vi.advanceTimersByTimeAsync(3_599_000)
+  expect(fetchKeySet).toHaveBeenCalledTimes(12)
+  fetchKeySet.mockRejectedValue(new Error('the provider is down'))
+  await vi.advanceTimersByTimeAsync(59_000)
+  expect(await keys.haveSigned(token)).toBe(true)
+  stopped.abort()
+  await vi.advanceTimersByTimeAsync(0)
+  expect(vi.getTimerCount()).toBe(0)
 })

@@ -32,6 +32,8 @@ export interface NodeSaslOptions extends SaslEnvironment {
 interface Mechanisms {
   readonly offers: ReadonlyMap<string, ReadonlyMap<string, SaslOffer>>
   readonly logins: ReadonlyMap<string, SaslLogin>
+  /** Ends the background fetching of OAuth keys for these mechanisms. */
+  readonly stop: () => void
 }
 
 /**
@@ -108,7 +110,7 @@ export class NodeSasl {
   validateConfig(layers: ConfigLayers): string | undefined {
     try {
       // Pass an already aborted signal, so that validation does not fetch OAuth keys.
-      this.#build(layers, { ...this.#environment, signal: AbortSignal.abort() })
+      this.#buildWith(layers, AbortSignal.abort())
       return undefined
     } catch (error) {
       if (error instanceof SecurityConfigError) return error.message
@@ -153,7 +155,9 @@ export class NodeSasl {
     if (this.#builtFrom === this.#dynamicValues()) return this.#built
     this.#builtFrom = this.#dynamicValues()
     try {
+      const previous = this.#built
       this.#built = this.#build(this.#options.config.layers)
+      previous.stop()
     } catch (error) {
       if (!(error instanceof SecurityConfigError)) throw error
       this.#options.logger.log('error', `keeping the previous SASL settings: ${error.message}`)
@@ -161,8 +165,21 @@ export class NodeSasl {
     return this.#built
   }
 
-  #build(layers: ConfigLayers, environment = this.#environment): Mechanisms {
+  #build(layers: ConfigLayers): Mechanisms {
+    const stopped = new AbortController()
+    const { signal = stopped.signal } = this.#options
+    try {
+      const built = this.#buildWith(layers, AbortSignal.any([signal, stopped.signal]))
+      return { ...built, stop: () => stopped.abort() }
+    } catch (error) {
+      stopped.abort()
+      throw error
+    }
+  }
+
+  #buildWith(layers: ConfigLayers, signal: AbortSignal): Omit<Mechanisms, 'stop'> {
     const { config, jaasFile } = this.#options
+    const environment = { ...this.#environment, signal }
     const { listeners, logins } = readSaslConfig(config.startup, layers, jaasFile)
     const offers = new Map<string, Map<string, SaslOffer>>()
     for (const [listenerName, enabled] of listeners) {

@@ -68,12 +68,15 @@ function readCondition(tokens: string[]): ClaimCheck | undefined {
   }
   const first = tokens.shift() ?? ''
   const left = operandOf(first)
-  if (left === undefined) return undefined
+  if (left === undefined || first.startsWith('[')) return undefined
   const operator = ['==', 'in'].find((each) => take(tokens, each))
   if (operator === undefined)
     return first.startsWith('@') ? (claims) => hasContent(left(claims)) : undefined
-  const right = operandOf(tokens.shift() ?? '')
-  if (right === undefined) return undefined
+  const second = tokens.shift() ?? ''
+  const right = operandOf(second)
+  // Only `in` takes a list. Any other combination would reject every token without saying why.
+  const fits = second.startsWith('@') || second.startsWith('[') === (operator === 'in')
+  if (right === undefined || !fits) return undefined
   return (claims) => {
     const [value, other] = [left(claims), right(claims)]
     if (typeof value !== 'string' && typeof value !== 'boolean') return false

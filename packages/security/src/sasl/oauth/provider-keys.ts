@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@samsa/base'
+import { type Clock, type Logger, sleep } from '@samsa/base'
 import { type JsonObject, jwtPart } from './jwt.ts'
 import {
   findNamedKey,
@@ -17,7 +17,7 @@ export interface ProviderKeysOptions {
   readonly signal: AbortSignal | undefined
   /** Maximum age of the cached signing keys before they are fetched again. */
   readonly ageMsMax: number
-  /** Age at which cached keys stop being used, if they cannot be fetched again. */
+  /** Age at which cached keys stop being used, if they cannot be fetched again. Infinity for never. */
   readonly expiryMs: number
   /** Whether to skip keys that lack `"use": "sig"`. */
   readonly requiresKeyUse: boolean
@@ -36,6 +36,7 @@ export interface ProviderKeysOptions {
  * unknown key is probably invalid.
  */
 const UNKNOWN_KEY_WAIT_MS = 1000
+const BACKGROUND_PAUSE_MS_MIN = 1000
 const NO_KEYS: readonly SigningKey[] = []
 
 /**
@@ -68,6 +69,7 @@ export class ProviderKeys {
     this.#fetchedMs = -Infinity
     this.#nextMs = -Infinity
     void this.#refreshWithRetries()
+    if (Number.isFinite(options.expiryMs)) void this.#refreshInBackground()
   }
 
   /** Whether the token is signed by one of the OAuth provider's keys. */
@@ -92,6 +94,17 @@ export class ProviderKeys {
   #unexpiredKeys(): readonly SigningKey[] {
     const { clock, expiryMs } = this.#options
     return clock.monotonicMs() - this.#fetchedMs < expiryMs ? this.#keys : NO_KEYS
+  }
+
+  /** Without this, keys would expire between rare logins, and the shortest outage would reject the next one. */
+  async #refreshInBackground(): Promise<void> {
+    const { ageMsMax, clock, signal } = this.#options
+    const dueInMs = (): number => Math.ceil(this.#fetchedMs + ageMsMax - clock.monotonicMs())
+    for (;;) {
+      await sleep(clock, Math.max(dueInMs(), BACKGROUND_PAUSE_MS_MIN), signal)
+      if (signal?.aborted === true) return
+      if (dueInMs() <= 0) await this.#refresh()
+    }
   }
 
   async #refreshWithRetries(): Promise<void> {

@@ -115,7 +115,9 @@ function signedTokens(config: MechanismConfig): CreateValidator {
   readProviderUrl(JWKS_URL_KEY, config)
   const rules = readSignedTokenRules(config)
   const own = readOwnOptions(jaas)
-  const expiryMs = numberOf(optionProperties(jaas), 'samsa.jwks.expiry.ms', Number.MAX_VALUE)
+  const expiryMs = own['jwks.expiry.ms']
+    ? numberOf(optionProperties(jaas), 'samsa.jwks.expiry.ms', 0)
+    : Infinity
   const ageMsMax = numberOf(properties, 'sasl.oauthbearer.jwks.endpoint.refresh.ms', 3_600_000)
   const backoffMs = numberOf(properties, 'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms', 100)
   const backoffMsMax = numberOf(
