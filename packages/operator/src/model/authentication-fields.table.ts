@@ -38,8 +38,13 @@ function findOauthOverride({ pools }: ClusterPlan): string | undefined {
       ...listIn(spec.template?.['kafkaContainer'], 'env'),
       ...listIn(spec.jvmOptions, 'javaSystemProperties'),
     ])
-    .map(({ name }) => name)
+    .flatMap(({ name, value }) => [name, ...listSystemProperties(value)])
     .find((name) => /^(OAUTH_|oauth\.)/.test(name) && OVERRIDES.test(name.replaceAll('.', '_')))
+}
+
+/** The names in options such as `-Doauth.check.audience=true`, which variables such as `KAFKA_OPTS` can contain. */
+function listSystemProperties(value: unknown): string[] {
+  return (typeof value === 'string' && value.match(/(?<=-D)oauth\.[\w.]+/g)) || []
 }
 
 /** The library's settings that decide which tokens are valid and who their users are. */

@@ -4,6 +4,7 @@
  */
 import { failure, type Result, success } from '@samsa/base'
 import { CLAIM_CHECK_FORM, CLAIM_PATH_FORM, parseClaimCheck, parseClaimPath } from '@samsa/security'
+import type { Labels } from '../kube/objects.ts'
 import { configText } from '../resources/config-text.ts'
 import type { KafkaListener } from '../resources/kafka.ts'
 import { mountPaths, oauthTrustFile } from './names.ts'
@@ -55,6 +56,8 @@ export const JAAS_KEY = 'oauthbearer.sasl.jaas.config'
 export const JWKS_REFRESH_SECONDS = 300
 export const JWKS_EXPIRY_SECONDS = 360
 const JWKS_GRACE_SECONDS_MIN = 60
+/** The sum of both timeouts, in milliseconds, must fit a 32-bit timer. */
+const TIMEOUT_SECONDS_MAX = 1_000_000
 
 export const NO_INTROSPECTION =
   'Samsa does not support token introspection, and validates only JWTs with the keys of a JWKS endpoint'
@@ -107,13 +110,30 @@ export function readListenerOauth(
   const config = (authentication?.type === 'custom' && authentication.listenerConfig) || {}
   if (configText(config[HANDLER_KEY])?.trim() !== VALIDATOR_HANDLER) return undefined
   if (authentication?.sasl !== true) return failure(`sets ${HANDLER_KEY}, so it needs sasl: true`)
-  const read = readOauthOptions<ListenerOauth>(configText(config[JAAS_KEY]) ?? '', options)
+  const jaas = unescapeProperty(configText(config[JAAS_KEY]) ?? '')
+  const read = readOauthOptions<ListenerOauth>(jaas, options)
   if (!read.ok) return failure(`is invalid: ${JAAS_KEY} ${read.failure}`)
   return validate(read.value.fields, (field) => optionOfField(options, field))
 }
 
+/** Strimzi copies `listenerConfig` into a properties file as it is, so that file's escapes and continued lines apply. */
+function unescapeProperty(text: string): string {
+  const controls: Labels = { f: '\f', n: '\n', r: '\r', t: '\t' }
+  return text.replaceAll(
+    /\\(?:\r?\n[ \t]*|u([\da-fA-F]{4})|(.))/g,
+    (_, code?: string, character: string = '') =>
+      code ? String.fromCharCode(parseInt(code, 16)) : (controls[character] ?? character),
+  )
+}
+
 function validate(oauth: ListenerOauth, nameOf: NameOf): Result<ListenerOauth, string> {
-  const problem = [findUnsupported, checkProvider, checkIssuerAndAudience, checkClaims]
+  const problem = [
+    findUnsupported,
+    checkProvider,
+    checkDurations,
+    checkIssuerAndAudience,
+    checkClaims,
+  ]
     .values()
     .map((check) => check(oauth, nameOf))
     .find((found) => found !== undefined)
@@ -139,6 +159,16 @@ function checkProvider(oauth: ListenerOauth, nameOf: NameOf): string | undefined
     return `needs an https:// or http:// URL without a user name or comma in ${nameOf('jwksEndpointUri')}`
   if (url.startsWith('http:') && Object.keys(truststore).length > 0)
     return `has trusted certificates for its OAuth provider, so ${nameOf('jwksEndpointUri')} must be an https:// URL`
+  return undefined
+}
+
+function checkDurations(oauth: ListenerOauth, nameOf: NameOf): string | undefined {
+  if ((oauth.maxSecondsWithoutReauthentication ?? 0) < 0)
+    return 'cannot have a negative maxSecondsWithoutReauthentication'
+  const long = (['connectTimeoutSeconds', 'readTimeoutSeconds'] as const).find(
+    (field) => (oauth[field] ?? 0) > TIMEOUT_SECONDS_MAX,
+  )
+  if (long !== undefined) return `needs ${nameOf(long)} to be at most ${TIMEOUT_SECONDS_MAX}`
   const { jwksRefreshSeconds: refresh = JWKS_REFRESH_SECONDS } = oauth
   if (refresh <= 0) return `needs a positive ${nameOf('jwksRefreshSeconds')}`
   const { jwksExpirySeconds: expiry = JWKS_EXPIRY_SECONDS } = oauth
@@ -170,6 +200,11 @@ function checkClaims(oauth: ListenerOauth, nameOf: NameOf): string | undefined {
     ([field, other]) => oauth[field] !== undefined && oauth[other] === undefined,
   )
   if (lone !== undefined) return `sets ${nameOf(lone[0])}, so it needs ${nameOf(lone[1])}`
+  // For type `oauth`, Strimzi does not escape these values, so a backslash would give it another user name.
+  const escaped = (
+    ['userNameClaim', 'userNamePrefix', 'fallbackUserNameClaim', 'fallbackUserNamePrefix'] as const
+  ).find((field) => oauth[field]?.includes('\\'))
+  if (escaped !== undefined) return `cannot have a backslash in ${nameOf(escaped)}`
   const parsed = [
     ['userNameClaim', parseClaimPath, CLAIM_PATH_FORM],
     ['fallbackUserNameClaim', parseClaimPath, CLAIM_PATH_FORM],

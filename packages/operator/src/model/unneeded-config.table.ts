@@ -11,6 +11,8 @@ const UNNEEDED: readonly RegExp[] = [
   /replication\.quota\.window\./,
   /^metrics\.(num\.samples|recording\.level|sample\.window\.ms)$/,
   /^(cruise\.control\.metrics|prometheus\.metrics\.reporter)\./,
+  // Any class other than Kafka's own and Strimzi's OAuth builder, which gives the same names, is rejected.
+  /^principal\.builder\.class$/,
   /^ssl\.secure\.random\.implementation$/,
 ]
 

@@ -129,6 +129,10 @@ function findUnsupported(oauth: ClientOauth): string | undefined {
     return 'needs client_credentials for oauth.client.credentials.grant.type'
   if (url !== undefined && !/^(https?:\/\/|\$\{)/.test(url))
     return 'needs an https:// or http:// URL for oauth.token.endpoint.uri'
+  if (Object.keys(oauth.saslExtensions ?? {}).some((name) => !/^[a-z]+$/i.test(name)))
+    return 'needs a name of letters only after oauth.sasl.extension'
+  if (hasPlaceholder(oauth.accessTokenLocation ?? ''))
+    return 'cannot have a placeholder in oauth.access.token.location'
   if (!hasPlaceholder(accessToken)) return undefined
   return 'has a placeholder in oauth.access.token: mount the token as a file and set oauth.access.token.location'
 }

@@ -105,19 +105,19 @@ test.for<[string, fields: Values, options: Values, changes: Values]>([
     'user names',
     {
       userNameClaim: ' a.b ',
-      userNamePrefix: 'u" x="\\',
+      userNamePrefix: 'u-',
       fallbackUserNameClaim: "['c'].['d']",
       fallbackUserNamePrefix: 'c-',
     },
     {
       'username.claim': ' a.b ',
-      'username.prefix': 'u" x="\\',
+      'username.prefix': 'u-',
       'fallback.username.claim': "['c'].['d']",
       'fallback.username.prefix': 'c-',
     },
     {
       'samsa.username.claim': 'a.b',
-      'samsa.username.prefix': 'u" x="\\',
+      'samsa.username.prefix': 'u-',
       'samsa.fallback.username.claim': "['c'].['d']",
       'samsa.fallback.username.prefix': 'c-',
     },
@@ -189,6 +189,15 @@ test.for<[string, fields: Values, options: Values, changes: Values]>([
   },
 )
 
+test('quotes and line breaks in a field stay inside its option', () => {
+  const userNamePrefix = 'u" x="\n'
+  expect(settingsOf(typed({ userNameClaim: 'a', userNamePrefix }))).toEqual({
+    ...DEFAULTS,
+    'samsa.username.claim': 'a',
+    'samsa.username.prefix': userNamePrefix,
+  })
+})
+
 test('maxSecondsWithoutReauthentication limits sessions', () => {
   expect(settingsOf(typed({ maxSecondsWithoutReauthentication: 60 }))).toHaveProperty(
     ['connections.max.reauth.ms'],
@@ -223,7 +232,21 @@ describe('type custom', () => {
     })
     expect(planWith(authentication).warnings).toEqual([])
     const config = { 'principal.builder.class': PRINCIPAL_BUILDER }
-    expect(() => planWith(authentication, { config })).not.toThrow()
+    const { warnings } = planWith(authentication, { config })
+    expect(
+      warnings.filter(({ message }) => message.includes('principal.builder.class')),
+    ).toMatchObject([{ isNote: true }])
+  })
+
+  test('the escapes and continued lines of a properties file apply, as in Strimzi', () => {
+    const jaas = String.raw`${loginModules.OAUTHBEARER} required \
+      oauth.jwks.endpoint.uri="${URL}" oauth.valid.issuer.uri="u\
+      s" oauth.username.claim="a" oauth.username.prefix="caf\u00e9\:";`
+    expect(settingsOf(custom({}, { [JAAS]: jaas }))).toEqual({
+      ...DEFAULTS,
+      'samsa.username.claim': 'a',
+      'samsa.username.prefix': 'café:',
+    })
   })
 
   test("Kafka's OAuth settings have no effect beside Strimzi's handler", () => {
@@ -275,6 +298,30 @@ test.for<[string, Authentication, more?: Values]>([
   ['sets userNamePrefix, so it needs userNameClaim', typed({ userNamePrefix: 'a' })],
   ['sets fallbackUserNameClaim, so', typed({ fallbackUserNameClaim: 'a' })],
   ['needs fallbackUserNameClaim', typed({ userNameClaim: 'a', fallbackUserNamePrefix: 'a' })],
+  ['a backslash in userNamePrefix', typed({ userNameClaim: 'a', userNamePrefix: 'CORP\\' })],
+  ['negative maxSeconds', typed({ maxSecondsWithoutReauthentication: -1 })],
+  ['readTimeoutSeconds to be at most', typed({ readTimeoutSeconds: 2 ** 31 - 1 })],
+  [
+    'must be an https:// URL without',
+    {
+      type: 'custom',
+      sasl: true,
+      listenerConfig: {
+        'sasl.enabled.mechanisms': 'OAUTHBEARER',
+        'sasl.oauthbearer.jwks.endpoint.url': 'http://sso/keys',
+        [JAAS]: `${loginModules.OAUTHBEARER} required;`,
+      },
+    },
+  ],
+  [
+    'does not read oauth.check.audience',
+    typed(),
+    {
+      template: {
+        kafkaContainer: { env: [{ name: 'KAFKA_OPTS', value: '-Doauth.check.audience=1' }] },
+      },
+    },
+  ],
   ['unsupported userNameClaim', typed({ userNameClaim: "['a'][0]" })],
   ['a placeholder in oauth.username.claim', custom({ 'username.claim': '${strimzienv:A}' })],
   ['unsupported customClaimCheck', typed({ customClaimCheck: "@.a != 'b'" })],

@@ -213,6 +213,8 @@ test.for([
   ['oauth.client.credentials.grant.type=a', 'needs client_credentials'],
   ['oauth.token.endpoint.uri="file:/a"', 'needs an https:// or http:// URL'],
   ['oauth.access.token="${strimzienv:A}"', 'has a placeholder'],
+  ['oauth.access.token.location="${strimzienv:A}"', 'cannot have a placeholder'],
+  ['oauth.sasl.extension.a_b=c', 'letters only'],
   ['oauth.token.endpoint.uri="http://a"', 'needs the option oauth.client.id'],
 ] as const)("Strimzi's login handler is rejected with %s", ([option, message]) => {
   expect(() => plan({ authentication: strimziLogin(option) })).toThrow(message)
