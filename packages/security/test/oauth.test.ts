@@ -15,7 +15,7 @@ import {
   type SecurityProperties,
 } from '../src/index.ts'
 import { createCa, issueCertificate } from '../src/issuing/index.ts'
-import { jwtPart, unsecuredJwt } from '../src/sasl/oauth/jwt.ts'
+import { type JsonObject, jwtPart, unsecuredJwt } from '../src/sasl/oauth/jwt.ts'
 import { oauthServer } from '../src/sasl/oauth/oauth-server.ts'
 import { ProviderKeys } from '../src/sasl/oauth/provider-keys.ts'
 import { readValidator } from '../src/sasl/oauth/read-validator.ts'
@@ -358,7 +358,9 @@ test('keys that expire are refreshed without logins, so a short outage rejects n
     return { cancel: () => clearTimeout(timer) }
   }
   const published = [{ ...pairs.old.publicKey.export({ format: 'jwk' }), kid: 'old' }]
-  const fetchKeySet = vi.fn(() => Promise.resolve(new Map([['keys', published]])))
+  const fetchKeySet = vi.fn<() => Promise<JsonObject>>(() =>
+    Promise.resolve(new Map([['keys', published]])),
+  )
   const stopped = new AbortController()
   const keys = new ProviderKeys({
     fetchKeySet,
