@@ -129,6 +129,10 @@ describe('helm template', () => {
     expect((await templateWithoutCrds({}, other)).map(({ kind }) => kind)).not.toContain(
       'ConfigMap',
     )
+    // YAML reads a section whose keys are all commented out as null.
+    expect(await templateWithoutCrds({ dashboards: null }, other)).toEqual(
+      await templateWithoutCrds({}),
+    )
   })
 
   test.for([

@@ -216,7 +216,7 @@ class SinkRunner {
     await this.#deadLetters?.flush()
     const offsets = this.#partitions.selectCommittable(flushed)
     try {
-      await this.#scope.timeCommit(() => this.#consumer.commit(offsets))
+      if (offsets.length > 0) await this.#scope.timeCommit(() => this.#consumer.commit(offsets))
       this.#partitions.markCommitted(offsets)
     } catch (error) {
       this.#scope.warn('commit', `failed to commit offsets: ${messageOf(error)}`)

@@ -46,6 +46,7 @@ export function startClusterOperator(
   const queue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
+    resyncMs: options.resyncMs,
     onPeriodic: createPeriodicCounter(context, 'Kafka'),
     reconcile: (key) => reconcile(context, options, kafkas, schedules, nameOfKey(key)),
   })

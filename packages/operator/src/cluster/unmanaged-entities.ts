@@ -1,10 +1,10 @@
-import { hasStatus, httpStatus } from '../kube/kube-error.ts'
+import { KubeError } from '../kube/kube-error.ts'
 import { selectorOf } from '../kube/selector.ts'
 import type { ClusterPlan } from '../model/plan.ts'
 import { topicKind, userKind } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
-import type { ClusterPass } from './cluster-pass.ts'
 import { boundedList } from '../runtime/bounded-list.ts'
+import type { ClusterPass } from './cluster-pass.ts'
 
 /**
  * Warns of the cluster's KafkaTopics and KafkaUsers if it has no operator for them, because they get no status that
@@ -21,7 +21,7 @@ export async function warnOfUnmanagedEntities(
   }
   for (const field of ['topicOperator', 'userOperator'] as const) {
     if (spec.entityOperator?.[field] !== undefined) continue
-    const listing = await lists[field]().catch(unlessUnavailable)
+    const listing = await lists[field]().catch(ignoreApiError)
     const ignored = [...(listing?.items ?? [])].filter(({ status }) => status === undefined)
     if (ignored.length === 0) continue
     const names = boundedList(ignored, ({ kind, metadata }) => `${kind} ${metadata.name}`)
@@ -35,6 +35,7 @@ export async function warnOfUnmanagedEntities(
 const USER_CAUTION =
   ' The User Operator deletes the ACLs, quotas and SCRAM credentials of users that have no KafkaUser.'
 
-function unlessUnavailable(error: unknown): undefined {
-  if (!hasStatus(error, httpStatus.notFound) && !hasStatus(error, httpStatus.forbidden)) throw error
+/** The list only serves a warning, so its failure must not make a healthy cluster `NotReady`. */
+function ignoreApiError(error: unknown): undefined {
+  if (!(error instanceof KubeError)) throw error
 }

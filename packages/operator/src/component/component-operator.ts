@@ -38,6 +38,7 @@ export function startComponentOperator<Of extends ComponentResource>(
   const queue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
+    resyncMs: options.resyncMs,
     onPeriodic: createPeriodicCounter(context, kind.name),
     reconcile: (key) => reconcile(context, options, definition, resources, key),
   })

@@ -38,6 +38,7 @@ function startConnectorOperator(
   const queue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
+    resyncMs: options.resyncMs,
     onPeriodic: createPeriodicCounter(context, connectorKind.name),
     reconcile: (key) => reconcileConnectors(context, options, nameOfKey(key)),
   })

@@ -45,7 +45,7 @@ const checks = `{{- $v := .Values }}
 {{- if not (regexMatch "^(?i)(|all|trace|debug|info|warn|error|fatal|off)$" (include "samsa.logLevel" .)) }}
 {{- fail (printf "logLevel must be trace, debug, info, warn, error or fatal, but is %v." $v.logLevel) }}
 {{- end }}
-{{- if and $v.dashboards.enabled (not (.Files.Glob "dashboards/*.json")) }}
+{{- if and ($v.dashboards | default dict).enabled (not (.Files.Glob "dashboards/*.json")) }}
 {{- fail "dashboards.enabled is true, but the chart has no dashboards. Copy the JSON files of Strimzi's examples/metrics/grafana-dashboards into a folder named dashboards in the chart's directory, or remove the value." }}
 {{- end }}
 {{- if contains "-" ($v.featureGates | default "") }}
@@ -173,7 +173,7 @@ const policies = `{{- $deployment := .Files.Get "files/deployment.json" | fromJs
 `
 
 /** One ConfigMap for each dashboard that the user has copied into the chart, with the label that Grafana's sidecar watches. */
-const dashboards = `{{- $own := .Values.dashboards }}
+const dashboards = `{{- $own := .Values.dashboards | default dict }}
 {{- if $own.enabled }}
 {{- $labels := merge (dict "component" "grafana-dashboards") ($own.extraLabels | default dict) }}
 {{- with $own.label }}{{ $_ := set $labels . ($own.labelValue | default "1" | toString) }}{{ end }}

@@ -1,5 +1,5 @@
 /** Resolves the `logging` sections of type `external`, each of which names a log4j file in a ConfigMap. */
-import { failure, type Result } from '@samsa/base'
+import { failure, type Result, ROOT_LOGGER } from '@samsa/base'
 import type { ConfigMap, Container, Fields, KubeObject, Labels } from '../kube/objects.ts'
 import { kafkaKind } from '../resources/kinds.ts'
 import type { Logging } from '../resources/shared.ts'
@@ -37,6 +37,8 @@ const COMPONENT_SECTIONS: readonly LoggingSection[] = [
 ]
 
 const CONFIG_MAP_NAME = /^(?=.{1,253}$)[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/
+/** Longer names from a file are truncated in the status. */
+const NAME_LENGTH_MAX = 100
 
 export interface LoggingSources {
   /** Those of `listLoggingConfigMaps` that exist. */
@@ -74,11 +76,7 @@ export function resolveLogging<Of extends KubeObject>(
     const file = readFile(logging, configMaps, levelsOf)
     if (file.ok) {
       const found = levelsOf(file.value.loggers)
-      // Sorted, so that renaming or reordering the file's keys restarts nothing.
-      const resolvedArguments = logArgumentsOf(
-        new Map([...found.levels].sort(([one], [other]) => (one < other ? -1 : 1))),
-      )
-      Object.assign(logging, { resolvedArguments })
+      Object.assign(logging, { resolvedArguments: stableArgumentsOf(found) })
       notes.push(`${path}: ${describeIgnored(file.value, found)}.`)
       continue
     }
@@ -94,6 +92,12 @@ export function resolveLogging<Of extends KubeObject>(
   if (notes.length > 0)
     warnings.push({ reason: 'ExternalLogging', message: notes.join(' '), isNote: true })
   return { resource, warnings }
+}
+
+/** Sorts the levels and omits the default, so that neither the order of keys nor a root level of INFO restarts a pod. */
+function stableArgumentsOf({ levels }: LogLevels): string[] {
+  const changed = [...levels].filter(([name, level]) => name !== ROOT_LOGGER || level !== 'info')
+  return logArgumentsOf(new Map(changed.sort(([one], [other]) => (one < other ? -1 : 1))))
 }
 
 function externalSectionsOf(resource: KubeObject): (LoggingSection & { logging: Logging })[] {
@@ -126,7 +130,9 @@ function readFile(
   const { unused } = levelsOf(file.value.loggers)
   const invalid = [...unused].find(([, why]) => why === INVALID_LEVEL)?.[0]
   if (invalid === undefined) return file
-  return failure(`${source} gives ${invalid} an invalid level or variable: ${INVALID_LEVEL}`)
+  return failure(
+    `${source} gives ${invalid.slice(0, NAME_LENGTH_MAX)} an invalid level or variable: ${INVALID_LEVEL}`,
+  )
 }
 
 function describeIgnored({ loggers, variables }: Log4jFile, { unused }: LogLevels): string {
@@ -136,7 +142,7 @@ function describeIgnored({ loggers, variables }: Log4jFile, { unused }: LogLevel
       : key.replace(/^log4j\.logger\./, ''),
   )
   const list = (items: readonly string[]): string =>
-    boundedList([...new Set(items)], (item) => item.slice(0, 100))
+    boundedList([...new Set(items)], (item) => item.slice(0, NAME_LENGTH_MAX))
   return [
     "only the file's levels are used, not its appenders or layouts",
     ...(names.length > 0 ? [`Samsa has no logger for ${list(names)}`] : []),

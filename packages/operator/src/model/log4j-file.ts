@@ -16,6 +16,8 @@ const VARIABLE = /\$\{([^${}]*)\}/g
 /** These limits end the substitution of variables that refer to themselves. */
 const DEPTH_MAX = 10
 const VALUE_LENGTH_MAX = 300
+/** Substituting the variables of a whole ConfigMap of loggers would block the operator for seconds. */
+const LOGGER_KEYS_MAX = 1000
 
 export function readLog4jFile(text: string): Result<Log4jFile, string> {
   const parsed = parseProperties(text)
@@ -23,12 +25,15 @@ export function readLog4jFile(text: string): Result<Log4jFile, string> {
   const variables = new Set<string>()
   // Strimzi's documentation has files with only the variable that its default files use for the root level.
   const hasRoot = parsed.value.keys().some((key) => ROOT_KEY.test(usualKeyOf(key)))
-  const entries = [...parsed.value]
+  const given = [...parsed.value]
     .map(
       ([key, value]) =>
         [!hasRoot && ROOT_VARIABLE.test(key) ? 'rootLogger' : usualKeyOf(key), value] as const,
     )
     .filter(([key]) => ROOT_KEY.test(key) || LOGGER_KEY.test(key))
+  if (given.length > LOGGER_KEYS_MAX)
+    return failure(`it has ${given.length} keys for loggers, but the limit is ${LOGGER_KEYS_MAX}`)
+  const entries = given
     .map(([key, value]) => [key, substitute(value, parsed.value, variables)] as const)
     // A log4j 1 logger with only appenders, as in `, FILE`, inherits its level.
     .filter(([, value]) => !/^(,|$|(inherited|null)\b)/i.test(value))

@@ -37,6 +37,7 @@ export function startRebalanceOperator(
   const queue: WorkQueue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
+    resyncMs: options.resyncMs,
     onPeriodic: createPeriodicCounter(context, rebalanceKind.name),
     reconcile: async (key) => {
       const summaries = rebalances.flatMap((source) => [...source.values()])

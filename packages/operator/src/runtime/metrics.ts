@@ -39,7 +39,7 @@ export function countResources(
   metrics.gaugeOf('strimzi_resources', count, { kind })
 }
 
-/** Returns a function that counts each time that a timer, rather than a change or a failure, starts reconciling. */
+/** Returns a function that counts one periodic reconciliation. */
 export function createPeriodicCounter({ metrics }: OperatorContext, kind: string): () => void {
   const counter = metrics.counter('strimzi_reconciliations_periodical_total', { kind })
   return () => counter.add(1)

@@ -19,8 +19,10 @@ export interface WorkQueueOptions {
   readonly concurrency: number
   /** Reconciles one resource. If this rejects, the error is logged and the resource is retried with backoff. */
   readonly reconcile: (key: string) => Promise<PassResult>
-  /** Called when a resource is queued because the `againMs` of its last reconciliation is over. */
+  /** Called when a timer queues a resource, unless that is a retry or one of the fast polls during a change. */
   readonly onPeriodic?: () => void
+  /** The interval between periodic reconciliations. */
+  readonly resyncMs?: number
 }
 
 /**
@@ -76,8 +78,10 @@ export class WorkQueue {
     this.#running.delete(key)
     if (this.#isStopped) return
     if (againMs !== undefined && !this.#waiting.has(key)) {
-      const timer = this.#options.clock.setTimer(againMs, () => {
-        if (!this.#failures.has(key)) this.#options.onPeriodic?.()
+      const { clock, onPeriodic, resyncMs = RECHECK_MS } = this.#options
+      const isPeriodic = !this.#failures.has(key) && againMs >= Math.min(resyncMs, RECHECK_MS)
+      const timer = clock.setTimer(againMs, () => {
+        if (isPeriodic) onPeriodic?.()
         this.add(key)
       })
       this.#timers.set(key, timer)

@@ -34,6 +34,7 @@ test.for([
     'kafka.root.logger.level=WARN\nlog4j.rootLogger=${kafka.root.logger.level}, CONSOLE',
     '--log-level warn',
   ],
+  ['rootLogger.level=INFO', ''],
   ['kafka.root.logger.level="WARN"', '--log-level warn'],
   ['kafka.root.logger.level=WARN\nlog4j.rootCategory=DEBUG', '--log-level debug'],
   ['log4j.logger.kafka.log=TRACE, FILE\nlog4j.logger.kafka=, FILE', '--logger kafka.log=trace'],
@@ -61,6 +62,14 @@ test.for<[string, ConfigMap[]]>([
   ['configures no logger', [mapOf('<Configuration/>')]],
   ['line 1', [mapOf('a=\\u1')]],
   ['gives rootLogger.level an invalid level', [mapOf('rootLogger.level=DEBGU')]],
+  [
+    'the limit is 1000',
+    [mapOf(Array.from({ length: 1001 }, (_, at) => `logger.a${at}=INFO`).join('\n'))],
+  ],
+  [
+    'xxx an invalid level',
+    [mapOf(`logger.${'x'.repeat(500)}.name=kafka\nlogger.${'x'.repeat(500)}=LOUD`)],
+  ],
   ['invalid level or variable', [mapOf('a=${a}${a}${a}\nrootLogger.level=${a}')]],
 ])('the levels are kept, with a warning that says "%s"', ([words, configMaps]) => {
   expect(resolve(...configMaps)).toEqual({

@@ -28,3 +28,10 @@ test('topics and users that no operator reconciles are named in the status of th
   await story.apply(kafka({ entityOperator: { topicOperator: {}, userOperator: {} } }))
   expect(warnings()).toEqual([])
 })
+
+test('a cluster is Ready even if its topics cannot be listed', async () => {
+  const story = new Story()
+  story.failing.set('list KafkaTopic', 500)
+  await story.apply(pool('dual'), kafka())
+  expect(story.status()?.conditions).toMatchObject([{ type: 'Ready' }])
+})

@@ -1,9 +1,9 @@
 import { ManualClock, turn } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
-import { type PassResult, WorkQueue } from '../../src/runtime/work-queue.ts'
+import { type PassResult, WorkQueue, type WorkQueueOptions } from '../../src/runtime/work-queue.ts'
 import { memoryContext } from '../support/index.ts'
 
-function setUp() {
+function setUp(options: Partial<WorkQueueOptions> = {}) {
   const clock = new ManualClock()
   const keys: string[] = []
   const passes: PromiseWithResolvers<PassResult>[] = []
@@ -12,7 +12,7 @@ function setUp() {
     passes.push(Promise.withResolvers())
     return passes.at(-1)!.promise
   }
-  const queue = new WorkQueue({ ...memoryContext(clock), concurrency: 2, reconcile })
+  const queue = new WorkQueue({ ...memoryContext(clock), concurrency: 2, reconcile, ...options })
   const add = (...all: string[]): Promise<void> => (all.forEach((key) => queue.add(key)), turn())
   const end = (at: number, pass: PassResult = {}): Promise<void> => (
     passes[at]!.resolve(pass),
@@ -67,3 +67,20 @@ test('stop waits for running passes and starts no others', async () => {
   await end(1)
   expect([isStopped, keys, clock.timerCount]).toEqual([true, ['a', 'b'], 0])
 })
+
+test.for([
+  [120_000, 120_000, 1],
+  [120_000, 500, 0],
+  [500, 500, 1],
+] as const)(
+  'with a resync of %i ms, a delay of %i ms counts as %i periodic passes',
+  async ([resyncMs, againMs, expected]) => {
+    let count = 0
+    const { clock, keys, add, end } = setUp({ resyncMs, onPeriodic: () => void count++ })
+    await add('a')
+    await end(0, { againMs })
+    await clock.advance(againMs)
+    expect(keys).toHaveLength(2)
+    expect(count).toBe(expected)
+  },
+)
