@@ -28,8 +28,8 @@ export const service: FieldSupport = section({ metadata, ...all('ipFamilyPolicy 
 export const budget: FieldSupport = section({ metadata, maxUnavailable: honoured })
 export const probe: FieldSupport = section(all(PROBE_FIELDS.join(' ')))
 
-export const noJmx: FieldSupport = noted(
-  'there is no JMX: metrics are served in the Prometheus format',
+export const noJmx: FieldSupport = warned(
+  'JMX tools cannot connect: metrics are served only in the Prometheus format',
 )
 
 /** An image that Samsa's replaces. Unless it is one that Strimzi publishes, it may have had plug-ins. */

@@ -136,11 +136,11 @@ test('an ignored field gives a Warning or a Note, and the cluster is still Ready
   const story = new Story()
   await story.apply(
     pool('dual'),
-    kafka({ jmxTrans: {}, kafka: { tieredStorage: { type: 'custom' } } }),
+    kafka({ kafka: { tieredStorage: { type: 'custom' }, jvmOptions: { '-Xms': '1g' } } }),
   )
   expect(story.status()?.conditions).toMatchObject([
     { type: 'Warning', message: expect.stringContaining('tieredStorage') },
     { type: 'Ready' },
-    { type: 'Note', message: expect.stringContaining('jmxTrans') },
+    { type: 'Note', message: expect.stringContaining('-Xms') },
   ])
 })

@@ -23,7 +23,7 @@ test.for<[object, string]>([
   [{ metadataVersion: '3.7' }, 'note'],
   [{ metadataVersion: '3.6-IV2' }, 'warning'],
   [{ metricsConfig: { type: 'jmxPrometheusExporter' } }, 'note'],
-  [{ jmxOptions: {} }, 'note'],
+  [{ jmxOptions: {} }, 'warning'],
   [property('sun.net.inetaddr.ttl'), 'note'],
   [property('javax.net.ssl.trustStore'), 'warning'],
   [property('https.proxyHost'), 'warning'],

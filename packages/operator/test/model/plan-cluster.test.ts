@@ -208,7 +208,7 @@ test.for<[string, string, Partial<ClusterInput>]>([
   ],
   ['ForbiddenConfiguration', 'log.dirs', withKafka({ config: { 'log.dirs': '/x' } })],
   ['IgnoredConfiguration', 'no.such.key', withKafka({ config: { 'no.such.key': 1 } })],
-  ['UnneededFields', 'spec.jmxTrans', { kafka: kafkaOf({ jmxTrans: {} }) }],
+  ['IgnoredFields', 'spec.jmxTrans', { kafka: kafkaOf({ jmxTrans: {} }) }],
   ['UnneededFields', 'spec.kafka.image', withKafka({ image: 'example.com/strimzi/kafka:1' })],
   [
     'InvalidNodeIds',
