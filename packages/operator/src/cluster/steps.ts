@@ -20,7 +20,7 @@ import { applyBalancerUsers } from './balancer-users-secret.ts'
 import { createClusterQuery } from './query-cluster.ts'
 import { ensureClusterId } from './cluster-id.ts'
 import { type ClusterPass, createStepRunner, type PassWait } from './cluster-pass.ts'
-import { sparingClosedBudget } from './evictions/budget.ts'
+import { sparingBudget } from './evictions/budget.ts'
 import { buildGuardedPlan } from './guarded-plan.ts'
 import { awaitLatePools } from './late-pools.ts'
 import { listenerStatusOf } from './listener-status.ts'
@@ -59,7 +59,7 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
   findings.plan = plan
 
   const applied = await step('access, claims, services', () =>
-    inventory.applyAll(sparingClosedBudget(inventory, baseObjects)),
+    inventory.applyAll(sparingBudget(inventory, plan, baseObjects)),
   )
   const routes = await step('routes', () => inventory.applyAll(wantedRoutes))
   const found = step('addresses', () =>

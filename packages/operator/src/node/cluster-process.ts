@@ -34,7 +34,8 @@ export function startClusterProcess(
       lease,
       start(context) {
         if (read.runsPodSetsOnly) return startPodSetController(context, { namespaces })
-        const beforePodChange = (pod: Pod): Promise<void> => blockEvictions(context, pod)
+        const beforePodChange = (pod: Pod): Promise<void> =>
+          blockEvictions(context, resourceSelector, pod)
         const podSets = startPodSetController(context, { namespaces, beforePodChange })
         const connect = nodeAdminConnector()
         const settings = { ...read.model, image }

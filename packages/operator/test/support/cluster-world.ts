@@ -47,7 +47,9 @@ export class ClusterWorld {
       identity: 'operator-0',
       connect: this.kafka.connect,
       isRecovering: this.kafka.isRecovering,
-      ...(guardsEvictions && { beforePodChange: (pod) => blockEvictions(context, pod) }),
+      ...(guardsEvictions && {
+        beforePodChange: (pod) => blockEvictions(context, options.resourceSelector, pod),
+      }),
       ...options,
     }
     this.#controllers = [

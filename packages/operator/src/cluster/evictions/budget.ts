@@ -6,15 +6,16 @@ import type { KubeApi } from '../../kube/api.ts'
 import { disruptionBudgetKind } from '../../kube/kinds.ts'
 import { KubeError } from '../../kube/kube-error.ts'
 import type { KubeObject, Pod } from '../../kube/objects.ts'
-import { selectorOf } from '../../kube/selector.ts'
+import { selectorOf, selects } from '../../kube/selector.ts'
 import { minAvailableOf, unavailableMaxOf } from '../../model/access.ts'
 import { kafkaName } from '../../model/names.ts'
-import type { DesiredObject } from '../../model/plan.ts'
+import type { ClusterPlan, DesiredObject } from '../../model/plan.ts'
 import type { Kafka } from '../../resources/kafka.ts'
 import { kafkaKind, podSetKind } from '../../resources/kinds.ts'
 import { annotation, label } from '../../resources/labels.ts'
 import type { OperatorContext } from '../../runtime/context.ts'
 import { type ClusterName, clusterOwner } from '../observe.ts'
+import { observedNodesOf } from '../rolling/roll-nodes.ts'
 
 export interface Budget {
   readonly object: KubeObject
@@ -39,7 +40,7 @@ interface BudgetSpec {
   readonly selector?: { readonly matchExpressions?: readonly { readonly values?: string[] }[] }
 }
 
-/** Returns undefined if the cluster has no PodDisruptionBudget of this operator. */
+/** Returns undefined if the cluster has no PodDisruptionBudget or no StrimziPodSet of this operator. */
 export async function readBudget(api: KubeApi, cluster: ClusterName): Promise<Budget | undefined> {
   const { name, namespace } = cluster
   const owner = clusterOwner(cluster)
@@ -49,8 +50,8 @@ export async function readBudget(api: KubeApi, cluster: ClusterName): Promise<Bu
     api.get(kafkaKind, cluster),
     api.list(podSetKind, { namespace, labels: selectorOf(ownLabels(owner)) }),
   ])
-  if (kafka === undefined) return undefined
   const listed = sets.items.flatMap(({ spec }) => spec.pods)
+  if (kafka === undefined || listed.length === 0) return undefined
   const unavailableMax = unavailableMaxOf(kafka.spec)
   const isGuarded = unavailableMax > 0 && unavailableMax < listed.length
   return { object, kafka, listed, unavailableMax, isGuarded }
@@ -60,6 +61,10 @@ export function blockOf({ metadata, spec }: KubeObject): EvictionBlock | undefin
   const message = metadata.annotations?.[annotation.evictionsBlocked]
   const exempt = (spec as BudgetSpec).selector?.matchExpressions?.[0]?.values?.[0]
   return message === undefined ? undefined : { message, exempt }
+}
+
+function minAvailableIn({ spec }: KubeObject): number {
+  return (spec as BudgetSpec).minAvailable ?? 0
 }
 
 /**
@@ -72,10 +77,13 @@ export async function writeBudget(
   block: EvictionBlock | undefined,
 ): Promise<void> {
   const current = blockOf(object)
-  const minAvailable = block ? listed.length : minAvailableOf(listed.length, unavailableMax)
+  // Closing never lowers `minAvailable`, because pods that are no longer listed may still be ready.
+  const minAvailable = block
+    ? Math.max(listed.length, minAvailableIn(object) + (current ? 0 : 1))
+    : minAvailableOf(listed.length, unavailableMax)
   const isSame = current?.message === block?.message && current?.exempt === block?.exempt
-  // The cluster's reconciliation maintains the size of an open budget.
-  if (isSame && (!block || (object['spec'] as BudgetSpec).minAvailable === minAvailable)) return
+  // An open budget is only made stricter here. The cluster's reconciliation shrinks it once pods are gone.
+  if (isSame && minAvailableIn(object) >= minAvailable) return
   const exempt = block?.exempt
   const blocksAll = block !== undefined && exempt === undefined
   const matchExpressions =
@@ -92,28 +100,35 @@ export async function writeBudget(
 /**
  * Closes the PodDisruptionBudget before the operator creates or deletes a node's pod. Otherwise Kubernetes would
  * allow the next eviction as soon as the new pod is ready, which is before it has caught up. A failure is only
- * logged, because it must not keep a pod down.
+ * logged, because it must not keep a pod down. A `Kafka` outside `resourceSelector` is skipped, because this
+ * operator would never open its budget again.
  */
 export async function blockEvictions(
   { api, clock, logger }: OperatorContext,
+  resourceSelector: string | undefined,
   { metadata: { name: pod, namespace = '', labels = {} } }: Pod,
 ): Promise<void> {
   const name = labels[label.cluster]
   if (name === undefined || labels[label.kind] !== kafkaKind.name) return
   try {
     const budget = await readBudget(api, { name, namespace })
+    if (!budget?.isGuarded || !selects(resourceSelector ?? '', budget.kafka.metadata.labels)) return
     // The time makes each write a change, so that a check that began earlier cannot open the budget.
-    const message = `Pod ${pod} is being replaced since ${isoTime(clock.wallMs())}.`
-    if (budget?.isGuarded === true) await writeBudget(api, budget, { message })
+    const message = `Pod ${pod} has been starting or restarting since ${isoTime(clock.wallMs())}.`
+    await writeBudget(api, budget, { message })
   } catch (error) {
     if (!(error instanceof KubeError)) throw error
     logger.log('warn', 'cannot close the PodDisruptionBudget', { pod, cause: error.message })
   }
 }
 
-/** Adjusts the objects that a cluster's reconciliation applies, so that it never opens a closed PodDisruptionBudget. */
-export function sparingClosedBudget(
+/**
+ * Adjusts the objects that a cluster's reconciliation applies, so that it neither opens a closed PodDisruptionBudget
+ * nor resizes an open one before pods are added or removed. Scaling can stall in between.
+ */
+export function sparingBudget(
   inventory: Inventory,
+  plan: ClusterPlan,
   desired: readonly DesiredObject[],
 ): DesiredObject[] {
   return desired.flatMap(({ kind, object }) => {
@@ -125,7 +140,11 @@ export function sparingClosedBudget(
       inventory.keep({ kind, name: live.metadata })
       return []
     }
-    const { resourceVersion } = live.metadata
-    return { kind, object: { ...object, metadata: { ...object.metadata, resourceVersion } } }
+    const podCount =
+      observedNodesOf(inventory, inventory.observed(podSetKind)).length || plan.nodes.length
+    const minAvailable = minAvailableOf(podCount, unavailableMaxOf(plan.spec))
+    const metadata = { ...object.metadata, resourceVersion: live.metadata.resourceVersion }
+    const spec = { ...(object['spec'] as BudgetSpec), minAvailable }
+    return { kind, object: { ...object, metadata, spec } }
   })
 }

@@ -6,6 +6,7 @@
  *    `maxUnavailable` pods are then down.
  * 3. The cluster can spare a node if the quorum keeps its majority and no partition falls below
  *    `min.insync.replicas`. A partition with no more replicas than that only needs all of them in sync.
+ * 4. A pod with no running process can always be evicted: it serves nobody, and moving it may fix it.
  */
 import { partitionNameOf, type Result } from '@samsa/base'
 import type { ClusterHealth } from '../health.ts'
@@ -23,22 +24,25 @@ export interface EvictionView {
 
 const isReady = ({ state }: RollNode): boolean => state === 'ready'
 
-/** Returns why not every pod can be evicted, or undefined if any one can (rule 1). */
-export function findEvictionObstacle(view: EvictionView): string | undefined {
-  const unready = view.nodes.find((node) => !isReady(node))
-  if (unready !== undefined) return `Pod ${unready.podName} is not ready.`
-  return view.nodes.map(obstacleFinderOf(view)).find(Boolean)
+/** Returns a sentence about the first pod that is not ready, or undefined if all are. */
+export function findUnreadyPod(nodes: readonly RollNode[]): string | undefined {
+  const unready = nodes.find((node) => !isReady(node))
+  return unready && `Pod ${unready.podName} is not ready.`
 }
 
-/** Applies rule 2. Returns undefined if no pod is on a drained Kubernetes node. */
-export function decideForDrained(
+/** Returns undefined if any one pod can be evicted. `drained` are the nodes on drained Kubernetes nodes. */
+export function decideEvictions(
   view: EvictionView,
   drained: readonly RollNode[],
 ): EvictionBlock | undefined {
-  const obstacles = drained.map(obstacleFinderOf(view))
+  const obstacleOf = obstacleFinderOf(view)
+  const cause = findUnreadyPod(view.nodes) ?? view.nodes.map(obstacleOf).find(Boolean)
+  if (cause === undefined) return undefined
+  const obstacles = drained.map(obstacleOf)
   const exempt = drained[obstacles.indexOf(undefined)]?.podName
-  if (exempt !== undefined) return { message: `Only pod ${exempt} can be evicted.`, exempt }
-  return obstacles[0] === undefined ? undefined : { message: obstacles[0] }
+  const message = obstacles.find(Boolean) ?? cause
+  if (exempt === undefined) return { message }
+  return { message: `Only pod ${exempt} can be evicted. ${message}`, exempt }
 }
 
 function obstacleFinderOf(view: EvictionView): (node: RollNode) => string | undefined {
@@ -68,6 +72,7 @@ function obstacleFinderOf(view: EvictionView): (node: RollNode) => string | unde
     )
   }
   return (node) => {
+    if (node.state === 'down') return undefined
     const start = `Pod ${node.podName} cannot be evicted yet`
     const others = unready.filter((other) => other !== node)
     if (others.length >= unavailableMax) {

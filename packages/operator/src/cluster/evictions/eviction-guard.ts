@@ -4,7 +4,7 @@ import { ownLabels } from '../../component/owner.ts'
 import type { KubeApi } from '../../kube/api.ts'
 import { kubeNodeKind, podKind } from '../../kube/kinds.ts'
 import { hasStatus, httpStatus, KubeError } from '../../kube/kube-error.ts'
-import { nameOfKey, type Pod } from '../../kube/objects.ts'
+import { keyOf, nameOfKey, type Pod } from '../../kube/objects.ts'
 import { selectorOf } from '../../kube/selector.ts'
 import { controllerOf, isWatched, startEventSources } from '../../pod-sets/event-sources.ts'
 import { kafkaKind } from '../../resources/kinds.ts'
@@ -21,8 +21,8 @@ import { createClusterQuery, type QueryFailure } from '../query-cluster.ts'
 import { voterLagMsMaxOf } from '../quorum/caught-up.ts'
 import { brokersToQuery } from '../rolling/roll.ts'
 import { type RollNode, rollNodesOf } from '../rolling/roll-nodes.ts'
-import { blockOf, type Budget, readBudget, writeBudget } from './budget.ts'
-import { decideForDrained, findEvictionObstacle } from './decide-evictions.ts'
+import { blockOf, type Budget, type EvictionBlock, readBudget, writeBudget } from './budget.ts'
+import { decideEvictions, findUnreadyPod } from './decide-evictions.ts'
 
 type GuardOptions = Pick<ClusterOperatorOptions, 'namespaces' | 'resourceSelector' | 'connect'>
 
@@ -32,6 +32,10 @@ const POLL_MS = 10_000
 /** A drain may be waiting for a closed budget, so the first checks after a pod has changed come faster. */
 const FAST_POLL_MS = 500
 const FAST_CHECKS_MAX = 30
+/** The message changes with each partition that catches up, so Events are limited while no pod changes. */
+const EVENT_INTERVAL_MS = 60_000
+
+const CHECKING = 'The operator is checking the cluster after a change.'
 
 /** The taints that the cluster autoscaler and Karpenter set before they evict a Kubernetes node's pods. */
 const DRAIN_TAINTS: ReadonlySet<string> = new Set([
@@ -40,10 +44,20 @@ const DRAIN_TAINTS: ReadonlySet<string> = new Set([
   'karpenter.sh/disruption',
 ])
 
-interface CheckResult {
-  /** A digest of the nodes' states if the budget is closed; absent if it is open. */
-  readonly closedState?: string
-  readonly partitionCount?: number
+/** What the guard remembers of a cluster until one of its pods changes. */
+interface CheckMemory {
+  /** A digest of the nodes' states. */
+  readonly state: string
+  /** The message that the last check left on the budget. */
+  message?: string | undefined
+  closedChecks: number
+  event?: { readonly note: string; readonly atMs: number }
+}
+
+interface Guard {
+  readonly context: OperatorContext
+  readonly options: GuardOptions
+  readonly memories: Map<string, CheckMemory>
 }
 
 /**
@@ -54,19 +68,15 @@ export function startEvictionGuard(
   context: OperatorContext,
   options: GuardOptions,
 ): ResourceController {
-  const closedChecks = new Map<string, { state: string; count: number }>()
+  const guard: Guard = { context, options, memories: new Map() }
   const reconcile = async (key: string): Promise<PassResult> => {
     const cluster = nameOfKey(key)
-    const last = closedChecks.get(key)
-    closedChecks.delete(key)
-    if (!isWatched(kafkas, cluster)) return {}
+    if (!isWatched(kafkas, cluster)) {
+      guard.memories.delete(key)
+      return {}
+    }
     try {
-      const { closedState, partitionCount = 0 } = await checkCluster(context, options, cluster)
-      const isClosed = closedState !== undefined
-      const count = isClosed && last?.state === closedState ? last.count + 1 : 0
-      if (isClosed) closedChecks.set(key, { state: closedState, count })
-      const pollMs = isClosed && count < FAST_CHECKS_MAX ? FAST_POLL_MS : POLL_MS
-      return { againMs: pollMs + Math.floor(partitionCount / PARTITIONS_PER_SECOND) * 1000 }
+      return { againMs: await checkCluster(guard, cluster) }
     } catch (error) {
       if (!hasStatus(error, httpStatus.conflict)) throw error
       return { againMs: FAST_POLL_MS }
@@ -87,50 +97,65 @@ export function startEvictionGuard(
   return controllerOf(queue, [...kafkas, ...pods])
 }
 
-async function checkCluster(
-  context: OperatorContext,
-  options: GuardOptions,
-  cluster: ClusterName,
-): Promise<CheckResult> {
-  const { api } = context
+/** Opens or closes a cluster's budget. Returns the delay until the next check. */
+async function checkCluster(guard: Guard, cluster: ClusterName): Promise<number> {
+  const { api } = guard.context
   // Read the budget before everything else, so that its resource version covers the whole check.
   const budget = await readBudget(api, cluster)
-  if (budget === undefined) return {}
-  if (!budget.isGuarded) {
-    await writeBudget(api, budget, undefined)
-    return {}
+  if (budget?.isGuarded !== true) {
+    if (budget !== undefined) await writeBudget(api, budget, undefined)
+    // Keep polling, because no watch event reports that the budget was created again.
+    return POLL_MS
   }
-  const { kafka, listed, unavailableMax } = budget
   const labels = selectorOf(ownLabels(clusterOwner(cluster)))
   const { items: pods } = await api.list(podKind, { namespace: cluster.namespace, labels })
-  const nodes = rollNodesOf({ listed, pods, claims: [] })
-  const health = await queryHealth(context, options, cluster, nodes)
-  const partitionCount = health.ok ? health.value.partitions.length : 0
-  const view = { nodes, health, unavailableMax, voterLagMsMax: voterLagMsMaxOf(kafka) }
-  const message = findEvictionObstacle(view)
-  if (message === undefined) {
-    await writeBudget(api, budget, undefined)
-    return { partitionCount }
+  const nodes = rollNodesOf({ listed: budget.listed, pods, claims: [] })
+  const state = digestOf(nodes)
+  const last = guard.memories.get(keyOf(cluster))
+  const memory: CheckMemory = last?.state === state ? last : { state, closedChecks: 0 }
+  const write = async (block: EvictionBlock | undefined): Promise<void> => {
+    await writeBudget(api, budget, block)
+    memory.message = block?.message
+    memory.closedChecks = block === undefined ? 0 : memory.closedChecks + 1
+    guard.memories.set(keyOf(cluster), memory)
   }
-  const drained = await findDrainedPods(api, pods)
+  const current = blockOf(budget.object)
+  const unready = findUnreadyPod(nodes)
+  // After a pod has changed, block all evictions at once, because querying the cluster can take seconds. Do the
+  // same if the budget was just closed for a restart, whose pod may not be deleted yet.
+  const hasChanged = memory !== last || memory.message !== current?.message
+  if (hasChanged && (current !== undefined || unready !== undefined)) {
+    await write({ message: unready ?? CHECKING })
+    return FAST_POLL_MS
+  }
+  // Only a closed budget exempts a pod, so the check of a healthy cluster reads no Kubernetes nodes. A Pending
+  // pod needs no exemption: Kubernetes evicts it whatever the budget says.
+  const started = current ? pods.filter(({ status }) => status?.phase !== 'Pending') : []
+  const drained = await findDrainedPods(api, started)
   // Without the right to read Kubernetes nodes, any pod may be on a drained one.
-  const candidates = nodes.filter(
-    ({ podName, state }) => state !== 'changing' && (drained?.has(podName) ?? true),
-  )
-  const block = decideForDrained(view, candidates) ?? { message }
-  // The pod that was exempt may have been evicted during this check. Close the budget and check again first.
-  const previous = blockOf(budget.object)?.exempt
-  const isSwitch = previous !== undefined && block.exempt !== undefined && block.exempt !== previous
-  await writeBudget(api, budget, isSwitch ? { message } : block)
-  if (drained !== undefined && candidates.length > 0 && block.exempt === undefined) {
-    await reportBlockedDrain(context, budget, block.message)
+  const names = drained ?? new Set(started.map(({ metadata }) => metadata.name))
+  const candidates = nodes.filter((node) => node.state !== 'changing' && names.has(node.podName))
+  if (unready !== undefined && candidates.length === 0) {
+    await write({ message: unready })
+    return POLL_MS
   }
-  return { closedState: digestOf(nodes), partitionCount }
+  const health = await queryHealth(guard, cluster, nodes)
+  const voterLagMsMax = voterLagMsMaxOf(budget.kafka)
+  const view = { nodes, health, voterLagMsMax, unavailableMax: budget.unavailableMax }
+  const block = decideEvictions(view, candidates)
+  // The pod that was exempt may have been evicted during this check. Close the budget and check again first.
+  const isSwitch = current?.exempt && block?.exempt && block.exempt !== current.exempt
+  await write(isSwitch ? { message: CHECKING } : block)
+  if (block && block.exempt === undefined && drained !== undefined && candidates.length > 0) {
+    await reportBlockedDrain(guard.context, budget, memory, block.message)
+  }
+  const partitionCount = health.ok ? health.value.partitions.length : 0
+  const pollMs = block && memory.closedChecks < FAST_CHECKS_MAX ? FAST_POLL_MS : POLL_MS
+  return pollMs + Math.floor(partitionCount / PARTITIONS_PER_SECOND) * 1000
 }
 
 async function queryHealth(
-  context: OperatorContext,
-  options: GuardOptions,
+  { context, options }: Guard,
   cluster: ClusterName,
   nodes: readonly RollNode[],
 ): Promise<Result<ClusterHealth, QueryFailure>> {
@@ -163,9 +188,13 @@ async function findDrainedPods(
 async function reportBlockedDrain(
   context: OperatorContext,
   { kafka, object }: Budget,
+  memory: CheckMemory,
   note: string,
 ): Promise<void> {
-  if (blockOf(object)?.message === note) return
+  const atMs = context.clock.monotonicMs()
+  const last = memory.event
+  if (last !== undefined && (last.note === note || atMs - last.atMs < EVENT_INTERVAL_MS)) return
+  memory.event = { note, atMs }
   const name = `${kafka.metadata.name}.${digestOf([object.metadata.resourceVersion, note])}`
   const event = { name, action: 'BlockEviction', reason: 'EvictionBlocked', note }
   await recordEvent({ context, kafka }, { ...event, type: 'Normal' })
