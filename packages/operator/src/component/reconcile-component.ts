@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/base'
 import { podKind, secretKind, serviceKind } from '../kube/kinds.ts'
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import { type Condition, keyOf } from '../kube/objects.ts'
@@ -18,7 +19,6 @@ import {
   waitingCondition,
 } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
-import { messageOf } from '../runtime/message-of.ts'
 import { type PassResult, RECHECK_MS } from '../runtime/work-queue.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import { applyComponents } from './apply-components.ts'

@@ -1,6 +1,6 @@
+import { messageOf } from '@samsa/base'
 import type { Fields, Labels } from '../kube/objects.ts'
 import type { ConnectorStatus } from '../resources/connect.ts'
-import { messageOf } from '../runtime/message-of.ts'
 import type { SendHttp } from '../runtime/send-http.ts'
 
 export type TargetState = 'RUNNING' | 'PAUSED' | 'STOPPED'

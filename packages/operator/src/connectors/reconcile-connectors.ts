@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/base'
 import { findRunningOperator } from '../component/operator-conflict.ts'
 import type { ComponentOperatorOptions } from '../component/component-operator.ts'
 import { isOwn, ownerOf } from '../component/owner.ts'
@@ -15,7 +16,6 @@ import { isPaused, notReady, paused, RECONCILING } from '../runtime/conditions.t
 import type { OperatorContext } from '../runtime/context.ts'
 import { forEachLimited } from '../runtime/for-each-limited.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
-import { messageOf } from '../runtime/message-of.ts'
 import { measured } from '../runtime/metrics.ts'
 import { type PassResult, RECHECK_MS } from '../runtime/work-queue.ts'
 import type { SendHttp } from '../runtime/send-http.ts'

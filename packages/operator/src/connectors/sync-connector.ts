@@ -1,4 +1,5 @@
 /** Makes Connect workers have the connectors that a resource describes. Writes no status. */
+import { messageOf } from '@samsa/base'
 import { sentence, summarizeProblems } from '../component/pod-problem.ts'
 import { type Condition, keyOf, type ObjectName } from '../kube/objects.ts'
 import type { AutoRestartStatus, ConnectorStatus, JobStatus } from '../resources/connect.ts'
@@ -12,7 +13,6 @@ import {
 } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import { canonicalJson } from '../runtime/digest.ts'
-import { messageOf } from '../runtime/message-of.ts'
 import { type AnnotatedConnector, runRequests } from './annotation-requests.ts'
 import { planAutoRestart } from './auto-restart.ts'
 import { type ConnectApi, ConnectApiError, type TargetState } from './connect-api.ts'

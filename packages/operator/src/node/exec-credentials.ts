@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { isatty } from 'node:tty'
-import { messageOf } from '../runtime/message-of.ts'
+import { messageOf } from '@samsa/base'
 import { SettingsError } from '../runtime/settings-error.ts'
 import type { Environment } from '../runtime/settings.ts'
 import type { Credentials, CredentialSource, KubeAccess } from './kube-access.ts'

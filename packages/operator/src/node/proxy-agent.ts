@@ -5,8 +5,7 @@ import { connect, isIP, isIPv4, type Socket } from 'node:net'
 import { unescape } from 'node:querystring'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls, rootCertificates } from 'node:tls'
-import { type Address, addressText } from '@samsa/base'
-import { messageOf } from '../runtime/message-of.ts'
+import { type Address, addressText, messageOf } from '@samsa/base'
 
 /** Request options for `ProxyAgent`. */
 export interface TunnelOptions {

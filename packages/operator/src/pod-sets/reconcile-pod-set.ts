@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/base'
 import type { KubeApi } from '../kube/api.ts'
 import { podKind, typeOf } from '../kube/kinds.ts'
 import {
@@ -13,7 +14,6 @@ import { podSetKind } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
 import type { OperatorContext } from '../runtime/context.ts'
-import { messageOf } from '../runtime/message-of.ts'
 import type { PassResult } from '../runtime/work-queue.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import { isPodCurrent } from './revision.ts'

@@ -6,8 +6,8 @@ import type {
   UserTaskInfo,
   UserTaskState,
 } from '@samsa/balancer/api'
+import { messageOf } from '@samsa/base'
 import type { Labels } from '../kube/objects.ts'
-import { messageOf } from '../runtime/message-of.ts'
 import type { SendHttp } from '../runtime/send-http.ts'
 
 export interface BalancerAccess {

@@ -1,6 +1,6 @@
 /** The state machine of a KafkaRebalance. Each step decides from the stored resource, so a crash loses nothing. */
 import type { OptimizationResult } from '@samsa/balancer/api'
-import { isoTime } from '@samsa/base'
+import { isoTime, messageOf } from '@samsa/base'
 import { keyOf } from '../kube/objects.ts'
 import { annotation } from '../resources/labels.ts'
 import {
@@ -10,7 +10,6 @@ import {
 } from '../resources/rebalance.ts'
 import { isPaused } from '../runtime/conditions.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
-import { messageOf } from '../runtime/message-of.ts'
 import type { PassResult } from '../runtime/work-queue.ts'
 import { type BalancedCluster, describeUnreadiness, isDraining } from './balanced-cluster.ts'
 import {

@@ -1,6 +1,5 @@
-import type { Clock, Logger, Random, Timer } from '@samsa/base'
+import { type Clock, type Logger, messageOf, type Random, type Timer } from '@samsa/base'
 import { backoffMs } from './backoff.ts'
-import { messageOf } from './message-of.ts'
 
 /** Batching settings of the Topic Operator and User Operator, the same as Strimzi's. */
 export const BATCHING = { concurrency: 4, batchKeysMax: 100, lingerMs: 100 } as const

@@ -1,9 +1,8 @@
-import { isoTime } from '@samsa/base'
+import { isoTime, messageOf } from '@samsa/base'
 import { KubeError } from '../kube/kube-error.ts'
 import type { Condition, KubeObject } from '../kube/objects.ts'
 import { annotation } from '../resources/labels.ts'
 import { InvalidResourceError } from './invalid-resource-error.ts'
-import { messageOf } from './message-of.ts'
 
 /** A status warning, for example about a field that has no effect or behaves differently than in Strimzi. */
 export interface Warning {

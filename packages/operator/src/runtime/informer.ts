@@ -1,10 +1,9 @@
-import type { Clock, Logger, Random, Timer } from '@samsa/base'
+import { type Clock, type Logger, messageOf, type Random, type Timer } from '@samsa/base'
 import type { KubeApi, ListScope, Watch, WatchEvent } from '../kube/api.ts'
 import type { Kind } from '../kube/kinds.ts'
 import { hasStatus, httpStatus, KubeError } from '../kube/kube-error.ts'
 import { keyOf, type KubeObject } from '../kube/objects.ts'
 import { backoffMs } from './backoff.ts'
-import { messageOf } from './message-of.ts'
 
 export interface InformerDoors {
   readonly api: KubeApi

@@ -1,9 +1,8 @@
-import type { Timer } from '@samsa/base'
+import { messageOf, type Timer } from '@samsa/base'
 import { hasStatus, httpStatus, KubeError } from '../kube/kube-error.ts'
 import { keyOf } from '../kube/objects.ts'
 import type { ResourceController, OperatorContext } from './context.ts'
 import { LeaseClaim, type LeaseSettings } from './lease.ts'
-import { messageOf } from './message-of.ts'
 
 /**
  * The number of attempts to renew the Lease within one renew deadline, so that one hanging request leaves time for

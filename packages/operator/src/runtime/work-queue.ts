@@ -1,6 +1,5 @@
-import type { Clock, Logger, Random, Timer } from '@samsa/base'
+import { type Clock, type Logger, messageOf, type Random, type Timer } from '@samsa/base'
 import { backoffMs } from './backoff.ts'
-import { messageOf } from './message-of.ts'
 
 /** Requeue interval for a resource that is not ready, to notice a timeout or a change to an unwatched object. */
 export const RECHECK_MS = 15_000
