@@ -4,6 +4,7 @@ import type { Fields, KubeObject } from '../kube/objects.ts'
 import { HEAP_VARIABLE } from '../model/containers.ts'
 import {
   all,
+  exceptValues,
   type FieldSupport,
   type FieldSupportMap,
   type GivenField,
@@ -103,7 +104,11 @@ export const workerPodsFields: FieldSupportMap = {
     volumes: listOf(section(all('name secret configMap'))),
   }),
   metricsConfig: section({
-    type: honoured,
+    type: exceptValues({
+      strimziMetricsReporter: warned(
+        "the metrics have the names from Strimzi's JMX exporter rules",
+      ),
+    }),
     ...all('valueFrom values', noted('the workers serve a fixed set of metrics')),
   }),
   jmxOptions: noJmx,

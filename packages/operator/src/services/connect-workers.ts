@@ -21,6 +21,7 @@ import { connectLogArguments } from '../model/logging.ts'
 import { componentName, type ComponentType } from '../model/metadata.ts'
 import { httpPort, type NamedPort, servicePort } from '../model/ports.ts'
 import { checkRack, topologyKeyOf } from '../model/rack.ts'
+import { API_TOKEN_DIRECTORY } from '../model/strimzi-oauth.ts'
 import { annotation } from '../resources/labels.ts'
 import { digestOf } from '../runtime/digest.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
@@ -32,7 +33,7 @@ import {
   type Workers,
 } from './connect-config.ts'
 import type { GivenSecrets } from './given-secrets.ts'
-import { API_TOKEN_DIRECTORY, checkBootstrapServers } from './kafka-connection.ts'
+import { checkBootstrapServers } from './kafka-connection.ts'
 import type { ServiceConfig } from './service-config.ts'
 
 const CONFIG_FILE = 'kafka-connect.properties'

@@ -16,6 +16,7 @@ import { initMount } from '../model/init-container.ts'
 import { operatorLogArguments } from '../model/logging.ts'
 import { componentName } from '../model/metadata.ts'
 import { checkRack, topologyKeyOf } from '../model/rack.ts'
+import { API_TOKEN_DIRECTORY } from '../model/strimzi-oauth.ts'
 import type { KafkaBridge, KafkaBridgeSpec } from '../resources/bridge.ts'
 import { bridgeKind } from '../resources/kinds.ts'
 import { annotation, label } from '../resources/labels.ts'
@@ -24,11 +25,7 @@ import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { buildBridgeConfig, httpPortOf, MANAGEMENT_PORT } from './bridge-config.ts'
 import { bridgeFieldSupport } from './bridge-fields.table.ts'
 import { GivenSecrets } from './given-secrets.ts'
-import {
-  API_TOKEN_DIRECTORY,
-  checkBootstrapServers,
-  listConnectionSecrets,
-} from './kafka-connection.ts'
+import { checkBootstrapServers, listConnectionSecrets } from './kafka-connection.ts'
 
 const TYPE = 'kafka-bridge'
 const CONFIG_FILE = 'application.properties'

@@ -6,8 +6,6 @@ import type { GivenSecrets } from './given-secrets.ts'
 import { configureCustom, configureOauth } from './oauth-client.ts'
 import { listProperties, type ServiceConfig } from './service-config.ts'
 
-export { API_TOKEN_DIRECTORY } from '../model/strimzi-oauth.ts'
-
 const MECHANISM_KEY = 'kafka.sasl.mechanism'
 const JAAS_KEY = 'kafka.sasl.jaas.config'
 const mechanisms = {

@@ -74,6 +74,7 @@ test.for<[object, string]>([
   [{ image: 'quay.io/strimzi/kafka:0.45.0-kafka-3.9.0' }, 'note'],
   [{ image: 'example.com/debezium:1' }, 'warning'],
   [{ tracing: { type: 'opentelemetry' } }, 'warning'],
+  [{ metricsConfig: { type: 'strimziMetricsReporter' } }, 'warning'],
 ])('a KafkaConnect with %j gives a %s', ([fields, type]) => {
   const connect = {
     ...typeOf(connectKind),
