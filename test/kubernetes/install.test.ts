@@ -54,11 +54,7 @@ async function specOf(version: string, kind: string): Promise<unknown> {
 async function installStrimzi(release: string): Promise<void> {
   const directory = join(reference!, 'strimzi', release, 'install/cluster-operator')
   const files = readdirSync(directory)
-    .filter((name) =>
-      /-Crd-(kafka(nodepool|topic|user|bridge|connect|connector|mirrormaker2)?|strimzipodset)\.yaml$/.test(
-        name,
-      ),
-    )
+    .filter((name) => name.includes('-Crd-') && !name.endsWith('-kafkamirrormaker.yaml'))
     .flatMap((name) => ['-f', join(directory, name)])
   await cluster().kubectl(['create', ...files])
   await expect.poll(establishedCount).toBe(10)
