@@ -29,6 +29,8 @@ type GuardOptions = Pick<ClusterOperatorOptions, 'namespaces' | 'resourceSelecto
 const CHECKS_AT_ONCE_MAX = 10
 /** No watch event reports a change of an ISR, so every cluster is polled. */
 const POLL_MS = 10_000
+/** For a budget that needs no checks, as with a single node. A new pod or a changed `Kafka` is noticed at once. */
+const UNGUARDED_POLL_MS = 120_000
 /** A drain may be waiting for a closed budget, so the first checks after a pod has changed come faster. */
 const FAST_POLL_MS = 500
 const FAST_CHECKS_MAX = 30
@@ -102,10 +104,11 @@ async function checkCluster(guard: Guard, cluster: ClusterName): Promise<number>
   const { api } = guard.context
   // Read the budget before everything else, so that its resource version covers the whole check.
   const budget = await readBudget(api, cluster)
-  if (budget?.isGuarded !== true) {
-    if (budget !== undefined) await writeBudget(api, budget, undefined)
-    // Keep polling, because no watch event reports that the budget was created again.
-    return POLL_MS
+  // Keep polling, because no watch event reports that the budget was created again.
+  if (budget === undefined) return POLL_MS
+  if (!budget.isGuarded) {
+    await writeBudget(api, budget, undefined)
+    return UNGUARDED_POLL_MS
   }
   const labels = selectorOf(ownLabels(clusterOwner(cluster)))
   const { items: pods } = await api.list(podKind, { namespace: cluster.namespace, labels })
