@@ -225,10 +225,11 @@ test("every KafkaMirrorMaker2 in Strimzi's examples becomes Ready with its conne
     const [resource] = objects
     await story.start({ ...resource!, metadata: { ...resource!.metadata, namespace: 'kafka' } })
     const { conditions = [], connectors } = story.mirrorMaker.status!
+    const warnings = name.includes('strimzi-metrics-reporter') ? [{ reason: 'IgnoredFields' }] : []
     expect(
       conditions.filter(({ type }) => type !== 'Note'),
       name,
-    ).toMatchObject([ready])
+    ).toMatchObject([...warnings, ready])
     expect(connectors, name).toHaveLength(JSON.stringify(resource).match(/Connector":/g)!.length)
   }
 })
