@@ -1,8 +1,10 @@
 """The confluent-kafka (librdkafka) test client; see support/line-protocol.ts."""
 
 import json
+import os
 import sys
 import threading
+import traceback
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
@@ -10,6 +12,16 @@ from confluent_kafka.admin import AdminClient, NewTopic
 command, bootstrap, topic = sys.argv[1:4]
 settings = dict(word.split("=", 1) for word in sys.argv[4:] if "=" in word)
 connection = {"bootstrap.servers": bootstrap, **settings}
+
+
+def exit_at_once(*exception):
+    """Skips the exit handlers. OpenSSL's would free memory that librdkafka's threads use to retry a login."""
+    traceback.print_exception(*exception)
+    sys.stderr.flush()
+    os._exit(1)
+
+
+sys.excepthook = exit_at_once
 
 
 def emit(line):
