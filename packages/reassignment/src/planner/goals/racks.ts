@@ -39,8 +39,7 @@ export class RackGoal implements Goal {
   }
 
   isViolatedBy(partition: number): boolean {
-    if (this.#placement.isFrozen[partition] === 1 || !this.#sharesRack(partition)) return false
-    return this.#penalty(partition, -1, 0) > 0
+    return this.#placement.isFrozen[partition] === 0 && this.#penalty(partition, -1, 0) > 0
   }
 
   delta(change: Change): number {
@@ -104,19 +103,6 @@ export class RackGoal implements Goal {
       return this.countRackMates(slot, to) - this.countRackMates(slot, from)
     }
     return this.#penalty(partition, slot, to) - this.#penalty(partition, -1, 0)
-  }
-
-  /** A quick check that spares most partitions the computation of their penalty. */
-  #sharesRack(partition: number): boolean {
-    const { firstSlot, brokerOf } = this.#placement
-    const end = firstSlot[partition + 1]!
-    for (let slot = firstSlot[partition]!; slot < end; slot++) {
-      const rack = this.#rackOf[brokerOf[slot]!]
-      for (let other = slot + 1; other < end; other++) {
-        if (this.#rackOf[brokerOf[other]!] === rack) return true
-      }
-    }
-    return false
   }
 
   /** The partition's penalty if the slot `moved` were on the broker `to`. */
