@@ -26,6 +26,7 @@ export {
   parseProperties,
   propertiesTextOf,
   propertyText,
+  unescapeProperty,
 } from './properties.ts'
 export { labelText, numberText } from './prometheus-text.ts'
 export { escapeControls, escapeUnprintable } from './log-text.ts'

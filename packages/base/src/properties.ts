@@ -48,14 +48,20 @@ function splitAt(line: string): { keyEnd: number; valueStart: number } {
   return { keyEnd, valueStart: keyEnd + separator.length }
 }
 
-/** Resolves backslash escapes. Returns undefined if `\u` is not followed by four hexadecimal digits. */
-function unescape(text: string): string | undefined {
+/**
+ * Resolves the backslash escapes and continued lines of a key or value. Returns undefined if `\u` is not followed by
+ * four hexadecimal digits.
+ */
+export function unescapeProperty(text: string): string | undefined {
   let isMalformed = false
-  const plain = text.replace(/\\(u[0-9a-fA-F]{4}|[^]|$)/g, (_, escape: string) => {
-    if (escape.length === 5) return String.fromCharCode(Number.parseInt(escape.slice(1), 16))
-    if (escape === 'u') isMalformed = true
-    return ESCAPED[escape] ?? escape
-  })
+  const plain = text.replace(
+    /\\(?:\r?\n[ \t\f]*|(u[0-9a-fA-F]{4}|[^]|$))/g,
+    (_, escape: string = '') => {
+      if (escape.length === 5) return String.fromCharCode(Number.parseInt(escape.slice(1), 16))
+      if (escape === 'u') isMalformed = true
+      return ESCAPED[escape] ?? escape
+    },
+  )
   return isMalformed ? undefined : plain
 }
 
@@ -86,8 +92,8 @@ export function parseProperties(text: string): Result<ReadonlyMap<string, string
   const properties = new Map<string, string>()
   for (const line of logicalLines(text)) {
     const { keyEnd, valueStart } = splitAt(line.text)
-    const key = unescape(line.text.slice(0, keyEnd))
-    const value = unescape(line.text.slice(valueStart))
+    const key = unescapeProperty(line.text.slice(0, keyEnd))
+    const value = unescapeProperty(line.text.slice(valueStart))
     if (key === undefined || value === undefined) {
       return failure(
         `line ${line.number}: \\u must be followed by four hexadecimal digits; in a Windows path, use / instead of each backslash`,
@@ -107,7 +113,7 @@ export function keysWithTrailingComment(text: string): string[] {
   for (const line of logicalLines(text)) {
     const { keyEnd } = splitAt(line.text)
     commented.set(
-      unescape(line.text.slice(0, keyEnd)) ?? '',
+      unescapeProperty(line.text.slice(0, keyEnd)) ?? '',
       /[ \t]#/.test(line.text.slice(keyEnd)),
     )
   }

@@ -2,9 +2,8 @@
  * Reads and validates the OAuth settings of a listener, in either of Strimzi's spellings. A listener must never
  * accept a token that Strimzi would reject or derive another principal, so a setting that Samsa lacks is an error.
  */
-import { failure, type Result, success } from '@samsa/base'
+import { failure, type Result, success, unescapeProperty } from '@samsa/base'
 import { CLAIM_CHECK_FORM, CLAIM_PATH_FORM, parseClaimCheck, parseClaimPath } from '@samsa/security'
-import type { Labels } from '../kube/objects.ts'
 import { configText } from '../resources/config-text.ts'
 import type { KafkaListener } from '../resources/kafka.ts'
 import { mountPaths, oauthTrustFile } from './names.ts'
@@ -110,20 +109,14 @@ export function readListenerOauth(
   const config = (authentication?.type === 'custom' && authentication.listenerConfig) || {}
   if (configText(config[HANDLER_KEY])?.trim() !== VALIDATOR_HANDLER) return undefined
   if (authentication?.sasl !== true) return failure(`sets ${HANDLER_KEY}, so it needs sasl: true`)
+  // Strimzi copies `listenerConfig` into a properties file as it is, so that file's escapes and continued lines apply.
   const jaas = unescapeProperty(configText(config[JAAS_KEY]) ?? '')
+  if (jaas === undefined) {
+    return failure(`is invalid: ${JAAS_KEY} needs four hexadecimal digits after each \\u`)
+  }
   const read = readOauthOptions<ListenerOauth>(jaas, options)
   if (!read.ok) return failure(`is invalid: ${JAAS_KEY} ${read.failure}`)
   return validate(read.value.fields, (field) => optionOfField(options, field))
-}
-
-/** Strimzi copies `listenerConfig` into a properties file as it is, so that file's escapes and continued lines apply. */
-function unescapeProperty(text: string): string {
-  const controls: Labels = { f: '\f', n: '\n', r: '\r', t: '\t' }
-  return text.replaceAll(
-    /\\(?:\r?\n[ \t]*|u([\da-fA-F]{4})|(.))/g,
-    (_, code?: string, character: string = '') =>
-      code ? String.fromCharCode(parseInt(code, 16)) : (controls[character] ?? character),
-  )
 }
 
 function validate(oauth: ListenerOauth, nameOf: NameOf): Result<ListenerOauth, string> {

@@ -249,6 +249,13 @@ describe('type custom', () => {
     })
   })
 
+  test('a malformed escape is rejected, because it would silently change a value', () => {
+    const jaas = `${loginModules.OAUTHBEARER} required oauth.username.prefix="caf\\u00";`
+    expect(() => planWith(custom({}, { [JAAS]: jaas }))).toThrow(
+      `${JAAS} needs four hexadecimal digits after each \\u`,
+    )
+  })
+
   test("Kafka's OAuth settings have no effect beside Strimzi's handler", () => {
     const authentication = custom(
       {},
