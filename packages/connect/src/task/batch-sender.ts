@@ -47,7 +47,7 @@ export class BatchSender {
     this.#scope = scope
     this.#producer = producer
     this.#policy = policy
-    this.#countInFlight(0)
+    this.#countInFlight(0, 0)
   }
 
   /** Calls `onAcknowledged` only if this batch and all before it are in Kafka. A failure fails the task. */
@@ -61,13 +61,10 @@ export class BatchSender {
         : this.#producer.sendAll(records).catch((error: unknown) => this.#skip(error, topics))
     const fail = (error: unknown): void => this.#scope.life.fail(error)
     sent.catch(fail)
-    this.#inFlightBytes += bytes + BATCH_OVERHEAD_BYTES
-    this.#countInFlight(topics.length)
+    const release = this.#hold(topics.length, bytes)
     this.#tail = this.#tail.then(async () => {
       onAcknowledged(await sent)
-      this.#inFlightBytes -= bytes + BATCH_OVERHEAD_BYTES
-      this.#countInFlight(-topics.length)
-      this.#onRoom?.()
+      release()
     })
     this.#tail.catch(fail)
   }
@@ -91,10 +88,8 @@ export class BatchSender {
     sent.catch(() => {})
     const rawBytes = raw.reduce((sum, batch) => sum + batch.bytes.length, 0)
     const keptBytes = Math.max(rawBytes, heldBytes)
-    const charged = bytes + Math.ceil(keptBytes / RAW_BYTES_DIVISOR) + BATCH_OVERHEAD_BYTES
     const tolerates = ({ error }: SentRange): boolean => isTolerated(this.#policy, error!)
-    this.#inFlightBytes += charged
-    this.#countInFlight(sentCount)
+    const release = this.#hold(sentCount, bytes + Math.ceil(keptBytes / RAW_BYTES_DIVISOR))
     const report = async (): Promise<void> => {
       const ranges = await sent
       for (const range of ranges) {
@@ -109,9 +104,7 @@ export class BatchSender {
       const error = ranges.find((range) => range.error !== undefined && !tolerates(range))?.error
       // A failed transaction fails the records before the rejected one too, which a later batch may still name.
       if (error !== undefined) void this.#tail.then(() => life.fail(error))
-      this.#inFlightBytes -= charged
-      this.#countInFlight(-sentCount)
-      this.#onRoom?.()
+      release()
     }
     this.#tail = this.#tail.then(report).catch((error: unknown) => life.fail(error))
   }
@@ -129,9 +122,20 @@ export class BatchSender {
     await this.#tail
   }
 
-  #countInFlight(change: number): void {
+  /** Counts a batch as in flight until the returned function is called. */
+  #hold(recordsCount: number, bytes: number): () => void {
+    const charged = bytes + BATCH_OVERHEAD_BYTES
+    this.#countInFlight(recordsCount, charged)
+    return () => {
+      this.#countInFlight(-recordsCount, -charged)
+      this.#onRoom?.()
+    }
+  }
+
+  #countInFlight(recordsChange: number, bytesChange: number): void {
     const { metrics } = this.#scope
-    metrics.inFlightRecords = (metrics.inFlightRecords ?? 0) + change
+    metrics.inFlightRecords = (metrics.inFlightRecords ?? 0) + recordsChange
+    this.#inFlightBytes += bytesChange
   }
 
   #skip(error: unknown, topics: readonly string[]): SentPositions {
