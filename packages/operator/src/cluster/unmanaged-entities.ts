@@ -14,7 +14,8 @@ export async function warnOfUnmanagedEntities(
   { context: { api }, findings }: ClusterPass,
   { name, namespace, spec }: ClusterPlan,
 ): Promise<void> {
-  const scope = { namespace, labels: selectorOf({ [label.cluster]: name }) }
+  // The namespace may hold thousands of other clusters' topics, and a late warning does no harm.
+  const scope = { namespace, labels: selectorOf({ [label.cluster]: name }), mayBeStale: true }
   const lists = {
     topicOperator: () => api.list(topicKind, scope),
     userOperator: () => api.list(userKind, scope),

@@ -6,6 +6,11 @@ export interface ListScope {
   readonly namespace?: string | undefined
   /** A label selector, in the syntax of `kubectl -l`. */
   readonly labels?: string | undefined
+  /**
+   * Lets the API server list from its cache, which may lag. Otherwise it may have to read every object of the kind in
+   * the namespace from etcd, however few the labels select.
+   */
+  readonly mayBeStale?: boolean
 }
 
 export interface Listing<Of> {

@@ -50,7 +50,12 @@ export class HttpKubeApi implements KubeApi {
   async list<Of extends KubeObject>(kind: Kind<Of>, scope: ListScope): Promise<Listing<Of>> {
     const items: Of[] = []
     for (let next: string | undefined; ;) {
-      const query = { labelSelector: scope.labels, limit: String(PAGE_ITEMS_MAX), continue: next }
+      const query = {
+        labelSelector: scope.labels,
+        limit: String(PAGE_ITEMS_MAX),
+        continue: next,
+        resourceVersion: scope.mayBeStale && next === undefined ? '0' : undefined,
+      }
       const call: KubeCall = { method: 'GET', kind, namespace: scope.namespace, query }
       const page = bodyOf(await this.#send(call), `list ${subjectOf(call)}`) as Page<Of>
       const type = { apiVersion: page.apiVersion, kind: kind.name }

@@ -62,6 +62,14 @@ test('a list follows its pages and gives each item its type', async () => {
   expect(received[1]!.query).toMatchObject({ continue: 'more', labelSelector: 'a in (b)' })
 })
 
+test("only a list that may be stale uses the API server's cache, and only for its first page", async () => {
+  const page = (next: string): Reply => [200, { apiVersion: 'v1', metadata: { continue: next } }]
+  const { api, received } = await connected(inTurn(page(''), page('more'), page('')))
+  await api.list(configMapKind, {})
+  await api.list(configMapKind, { mayBeStale: true })
+  expect(received.map(({ query }) => query['resourceVersion'])).toEqual([undefined, '0', undefined])
+})
+
 test('the served API version is discovered once, and again when it is removed', async () => {
   let version: string | undefined = 'v1beta2'
   const { api, received } = await connected(({ line, body }) => {
