@@ -107,6 +107,7 @@ class Campaign {
       this.#addPartition(),
       world.sleep(FAULTS_MS).then(() => (producers.isOver = true)),
     ])
+    await this.#untilMarkersAreWritten()
     const written = await this.#checkCopies()
     for (const group of groups) {
       await group.consumeToEnd()
@@ -243,6 +244,21 @@ class Campaign {
       await world.sleep(random.integer(DOWN_MS_MAX))
       node.start()
       await world.until(`${node.name} serves`, () => node.isServing)
+    }
+  }
+
+  /**
+   * A commit or an abort returns before its markers are written. Until then it holds back the last stable offset, and
+   * the original would seem to lack committed records that the copy gets a moment later.
+   */
+  async #untilMarkersAreWritten(): Promise<void> {
+    const world = this.#world
+    const filter = { states: ['PrepareCommit', 'PrepareAbort'], pattern: 'one|other' }
+    for (const origin of new Set(this.#streams.map((stream) => stream.origin))) {
+      await world.until(
+        `the producers' transactions in ${origin} are complete`,
+        async () => (await world[origin].admin.listTransactions(filter)).length === 0,
+      )
     }
   }
 
