@@ -26,7 +26,6 @@ beforeAll(async () => {
   node = await MeasuredNode.start(inputConfigs)
   samsa = new TargetBroker(node.address, node.controllerAddress)
   await samsa.coordinatorsReady()
-  await node.recordBaseline()
 })
 
 afterAll(async () => {
@@ -35,9 +34,11 @@ afterAll(async () => {
 
 /**
  * A leak lasts, so one check at the end of a suite finds it, and saves a full garbage collection per test. A thorough
- * run checks after every test, which shows the API that leaks.
+ * run checks after every test, which shows the API that leaks. Each suite has its own baseline, because the code that
+ * V8 compiles for all versions of all APIs adds up to about as much heap as the check allows.
  */
 function checkForLeaks(): void {
+  beforeAll(() => node.recordBaseline())
   const after = isThorough ? afterEach : afterAll
   after(() => node.expectHealthyWithoutLeaks())
 }
