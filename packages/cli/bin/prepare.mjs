@@ -116,7 +116,7 @@ export function prepare(needs = forSources) {
   const [command, word] = process.argv.slice(2)
   if (command === 'exporter') keepHeapSmall()
   if (command === 'bridge') collectGarbageEarly()
-  if (command === 'mirror') collectYoungGenerationEarly()
+  if (command === 'dev' || command === 'mirror') collectYoungGenerationEarly()
   if (command === 'connect') collectOldGenerationRarely()
   const isBroker = ['broker', 'container', 'kafka-server-start', 'kafka-server-start.sh'].includes(
     command,
