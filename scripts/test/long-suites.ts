@@ -58,8 +58,8 @@ const thorough = { SAMSA_TEST_THOROUGH: '1' }
 const networkThreads = { SAMSA_TEST_NETWORK_THREADS: '2' }
 
 /**
- * The randomized suites run fewer seeds or minutes here than they do by default, so that a whole run takes
- * about two hours on two cores. Run a suite's own script for a longer campaign.
+ * The randomized suites run fewer seeds or minutes here than they do by default, because a whole run already takes
+ * several hours on two cores. Run a suite's own script for a longer campaign.
  */
 export const longSuites: readonly LongSuite[] = [
   { name: 'fuzz-codecs', kind: 'simulated', script: ['fuzz:codecs'] },
