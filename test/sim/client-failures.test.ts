@@ -1,7 +1,7 @@
 /** Tests how clients behave, and what they report, while brokers are down, slow or returning errors. */
-import { sleep } from '@samsa/base'
+import { type Clock, sleep } from '@samsa/base'
 import { Consumer, DeliveryError, Producer, type Stall } from '@samsa/client'
-import { ErrorCode } from '@samsa/protocol'
+import { ErrorCode, fetchApi, produceApi } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { type ClientWorld, readAllRecords, inClientWorld, textOf } from './support/client-world.ts'
 import { TamperingNet } from './support/tampering-net.ts'
@@ -154,6 +154,45 @@ test('reconnects to a broker that is down back off to at most one per second', a
     producer.abort()
     consumer.abort()
     await sending
+  })
+})
+
+/** A clock as a process sees it that loses the CPU for 10 ms right after it sets a timer. */
+function preemptedClock(clock: Clock): Clock {
+  let resumesAtMs = 0
+  const monotonicMs = (): number => Math.max(clock.monotonicMs(), resumesAtMs)
+  return {
+    monotonicMs,
+    wallMs: () => clock.wallMs(),
+    endOfTurn: (callback) => clock.endOfTurn(callback),
+    afterIo: (callback) => clock.afterIo(callback),
+    setTimer(delayMs, callback) {
+      const dueMs = monotonicMs() + delayMs
+      resumesAtMs = monotonicMs() + 10
+      return clock.setTimer(dueMs - clock.monotonicMs(), callback)
+    },
+  }
+}
+
+test.each([
+  ['producer', produceApi],
+  ['consumer', fetchApi],
+])('a %s retries on time even if its process is preempted', async (_client, failing) => {
+  await inClientWorld(1, async (world) => {
+    await world.admin.createTopic(one)
+    let failuresLeft = 1
+    const net = new TamperingNet(world.options(), {
+      onRequest: ({ api }) => (api === failing && failuresLeft-- > 0 ? 'loseRequest' : 'pass'),
+    })
+    const options = { ...world.options(net), clock: preemptedClock(world.clock) }
+    await using producer = new Producer(options)
+    await using consumer = new Consumer({ ...options, offsetReset: 'earliest' })
+    const startMs = world.clock.monotonicMs()
+    await producer.send({ topic: TOPIC, value: 'a' })
+    await consumer.assign(await consumer.partitionsOf(TOPIC))
+    expect((await consumer.poll(60_000)).map(textOf)).toEqual(['a'])
+    expect(failuresLeft).toBeLessThan(0)
+    expect(world.clock.monotonicMs() - startMs).toBeLessThan(5000)
   })
 })
 

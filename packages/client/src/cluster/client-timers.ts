@@ -24,6 +24,15 @@ export class ClientTimers {
     return { cancel: () => this.#cancel(pending) }
   }
 
+  /** Returns the time at which a backoff of `waitMs` ends, and runs `callback` once that time has passed. */
+  scheduleRetry(waitMs: number, callback: () => void): number {
+    // The clock is read first. Otherwise a process that is preempted between the two steps would run the callback
+    // before the returned time, find nothing to retry, and never wake again.
+    const retryAtMs = this.#clock.monotonicMs() + waitMs
+    this.after(waitMs + 1, callback)
+    return retryAtMs
+  }
+
   /** Resolves after `delayMs`, or earlier if the client is closed. */
   pause(delayMs: number): Promise<void> {
     return new Promise((resolve) => void this.#add(delayMs, resolve, resolve))

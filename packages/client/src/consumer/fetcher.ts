@@ -354,9 +354,7 @@ export class Fetcher {
   /** Schedules the next fetch attempt after a backoff, and returns when it will run. */
   #retryAtMs(failures: number): number {
     const { settings } = this.#cluster
-    const waitMs = retryWaitMs(failures, settings)
-    settings.timers.after(waitMs + 1, () => this.pump())
-    return settings.clock.monotonicMs() + waitMs
+    return settings.timers.scheduleRetry(retryWaitMs(failures, settings), () => this.pump())
   }
 
   /** Looks up a partition's start offset once. The result is dropped if there was a seek in the meantime. */

@@ -147,8 +147,7 @@ export class Sender {
     for (const queue of this.#active) {
       if (queue.stopError !== undefined) this.#failIfIdle(queue, queue.stopError)
       if (queue.stopError !== undefined || !queue.hasWork || nowMs < queue.retryAtMs) continue
-      if (this.#transactions?.includes(queue) !== false)
-        this.#assignToLeader(queue, byLeader, nowMs)
+      if (this.#transactions?.includes(queue) !== false) this.#assignToLeader(queue, byLeader)
     }
     for (const [nodeId, queues] of byLeader) this.#sendTo(nodeId, queues, nowMs)
   }
@@ -180,11 +179,7 @@ export class Sender {
     return metadata.errorOf(topic) === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   }
 
-  #assignToLeader(
-    queue: PartitionQueue,
-    byLeader: Map<number, PartitionQueue[]>,
-    nowMs: number,
-  ): void {
+  #assignToLeader(queue: PartitionQueue, byLeader: Map<number, PartitionQueue[]>): void {
     const nodeId = this.#cluster.metadata.leaderOf(queue.topic, queue.partition)
     const isGone = this.#isTopicGone(queue)
     if (nodeId < 0 || isGone) {
@@ -200,7 +195,7 @@ export class Sender {
       }
       queue.progress?.failed(queue.lastError)
       queue.failures++
-      queue.retryAtMs = nowMs + this.#scheduleRetry(queue.failures, queue.lastError)
+      queue.retryAtMs = this.#scheduleRetry(queue.failures, queue.lastError)
       return
     }
     const queues = byLeader.get(nodeId)
@@ -385,20 +380,19 @@ export class Sender {
   #backOff(queue: PartitionQueue, error: ClientError): number {
     queue.progress?.failed(error)
     queue.lastError = error
-    const waitMs = this.#scheduleRetry(queue.failures + 1, error)
-    return this.#cluster.settings.clock.monotonicMs() + waitMs
+    return this.#scheduleRetry(queue.failures + 1, error)
   }
 
   /**
-   * Schedules a retry and refreshes the metadata to find the current leader. A failed refresh is repeated with the
-   * next retry.
+   * Schedules a retry and returns its time. Also refreshes the metadata to find the current leader. A failed refresh
+   * is repeated with the next retry.
    */
   #scheduleRetry(failures: number, { errorCode }: ClientError): number {
-    const waitMs = retryWaitMs(failures, this.#cluster.settings, errorCode)
     if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS)
       void this.#cluster.refresh().catch(() => {})
-    this.#cluster.settings.timers.after(waitMs + 1, () => this.#wakeAfterTimers())
-    return waitMs
+    const { settings } = this.#cluster
+    const waitMs = retryWaitMs(failures, settings, errorCode)
+    return settings.timers.scheduleRetry(waitMs, () => this.#wakeAfterTimers())
   }
 
   #succeed({ queue, batch, leaderId }: InFlightBatch, baseOffset: number): void {
