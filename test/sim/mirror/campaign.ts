@@ -52,7 +52,7 @@ export async function runSeed(seed: number, say?: (line: string) => void): Promi
     isExactlyOnce: scenario.isExactlyOnce,
     properties: { A: cleaner, B: cleaner },
     worker: ['session.timeout.ms=6000', 'heartbeat.interval.ms=2000'],
-    settings: { tinyDeliveryChance: 0.01 },
+    settings: { tinyDeliveryChance: 0.01, preemptionChance: 0.05 },
   })
   world.trace(JSON.stringify(scenario))
   const campaign = new Campaign(world, scenario)

@@ -6,6 +6,7 @@ import type { SimProcess } from './sim-process.ts'
 import type { SimWorld } from './sim-world.ts'
 
 const DELAY_MS_MAX = 2 ** 31 - 1
+const PREEMPTION_US = 3000
 
 class SimTimer implements Timer {
   event: SimEvent | undefined
@@ -60,6 +61,9 @@ export class SimClock implements Clock {
       this.#process.record('clock.timer', delayUs >>> 0)
       callback()
     })
+    const { preemptionChance } = this.#simulation.settings
+    if (preemptionChance > 0 && this.#random.chance(preemptionChance))
+      this.#simulation.spendUs(PREEMPTION_US)
     return timer
   }
 

@@ -4,6 +4,8 @@ export interface SimulationSettings {
   readonly startWallMs: number
   /** Maximum time by which a simulated timer fires late. */
   readonly timerLatenessUsMax: number
+  /** Chance that 3 ms pass right after a process sets a timer, as if the operating system had preempted it. */
+  readonly preemptionChance: number
 
   readonly diskReadUs: Range
   readonly diskWriteUs: Range
@@ -48,6 +50,7 @@ export interface Range {
 export const defaultSettings: SimulationSettings = {
   startWallMs: 1_780_000_000_000,
   timerLatenessUsMax: 1000,
+  preemptionChance: 0,
   diskReadUs: { low: 20, high: 400 },
   diskWriteUs: { low: 20, high: 200 },
   diskSyncUs: { low: 300, high: 8000 },
