@@ -144,12 +144,12 @@ test.for([
     /** Without exactly-once, the copy may have repetitions, so the group need only have moved past its last turn. */
     const awaitOffsets = async (cluster: ClusterClient, topic: string): Promise<void> => {
       const next = seen.map((numbers) => numbers.at(-1)! + PARTITIONS.length)
-      const hasMoved = async () =>
-        (await peek(cluster, topic)).every(
-          (each, index) => each > turnStarts[index]! + PARTITIONS.length,
-        )
+      const unmoved = async () =>
+        (await peek(cluster, topic))
+          .map((number, partition) => ({ partition, number }))
+          .filter(({ partition, number }) => number <= turnStarts[partition]! + PARTITIONS.length)
       if (isExactlyOnce) await expect.poll(() => peek(cluster, topic), SLOWLY).toEqual(next)
-      else await expect.poll(hasMoved, SLOWLY).toBe(true)
+      else await expect.poll(unmoved, SLOWLY).toEqual([])
     }
 
     await killEachKind(0)
