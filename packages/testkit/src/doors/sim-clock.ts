@@ -62,8 +62,7 @@ export class SimClock implements Clock {
       callback()
     })
     const { preemptionChance } = this.#simulation.settings
-    if (preemptionChance > 0 && this.#random.chance(preemptionChance))
-      this.#simulation.spendUs(PREEMPTION_US)
+    if (this.#random.chance(preemptionChance)) this.#simulation.spendUs(PREEMPTION_US)
     return timer
   }
 
