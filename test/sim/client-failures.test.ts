@@ -196,6 +196,26 @@ test.each([
   })
 })
 
+test('a poll whose deadline passes between two reads of the clock returns no records', async () => {
+  await inClientWorld(1, async (world) => {
+    await world.admin.createTopic(one)
+    // The coordinator is unreachable, so every poll finds the consumer still joining.
+    world.simulation.network.isolate('node')
+    let pausedMs = 0
+    const clock = {
+      ...preemptedClock(world.clock),
+      setTimer: world.clock.setTimer.bind(world.clock),
+      monotonicMs: () => world.clock.monotonicMs() + (pausedMs += 4),
+    }
+    const group = { groupId: 'joining', groupProtocol: 'consumer' } as const
+    const consumer = new Consumer({ ...world.options(), ...group, clock })
+    consumer.subscribe([TOPIC])
+    for (let waitMs = 1; waitMs <= 40; waitMs++) expect(await consumer.poll(waitMs)).toEqual([])
+    consumer.abort()
+    world.simulation.network.heal()
+  })
+})
+
 test('records within the size limit are written even if their batch was too large', async () => {
   await inClientWorld(1, async (world) => {
     await world.admin.createTopic({ ...one, configs: { 'max.message.bytes': '1000' } })

@@ -236,8 +236,9 @@ export class Consumer {
         this.#keepFresh()
         this.#hasChanged = false
         if (rebalancer?.isSubscribed === true && !(await rebalancer.sync(deadlineMs))) {
-          if (clock.monotonicMs() >= deadlineMs) return []
-          await this.#waitForChange(deadlineMs - clock.monotonicMs())
+          const joinLeftMs = deadlineMs - clock.monotonicMs()
+          if (joinLeftMs <= 0) return []
+          await this.#waitForChange(joinLeftMs)
           continue
         }
         this.#addPartitions()
