@@ -53,16 +53,20 @@ async function consume(
   await consumer.commit()
 }
 
-/** The number that the group would read next in each partition of a cluster. */
-async function peek(cluster: ClusterClient, topic: string): Promise<readonly number[]> {
+/** The numbers that the group would still read in each partition of a cluster, in log order. */
+async function unreadNumbers(cluster: ClusterClient, topic: string): Promise<readonly number[][]> {
   const offsets = await cluster.offsetsOf(GROUP, topic)
   const records = await cluster.read(topic)
-  return PARTITIONS.map((index) => {
-    const next = records.find(
-      ({ partition, offset }) => partition === index && offset >= offsets[index]!,
-    )
-    return next === undefined ? -1 : numberOf(next)
-  })
+  return PARTITIONS.map((index) =>
+    records
+      .filter(({ partition, offset }) => partition === index && offset >= offsets[index]!)
+      .map(numberOf),
+  )
+}
+
+/** The number that the group would read next in each partition of a cluster. */
+async function peek(cluster: ClusterClient, topic: string): Promise<readonly number[]> {
+  return (await unreadNumbers(cluster, topic)).map(([next = -1]) => next)
 }
 
 test.for([
@@ -133,32 +137,42 @@ test.for([
     }
 
     const seen: Seen = PARTITIONS.map(() => [])
-    let turnStarts: readonly number[] = []
     const consumeMore = (cluster: ClusterClient, topic: string): Promise<void> => {
       const counts = seen.map((numbers) => numbers.length)
-      turnStarts = seen.map((numbers) => numbers.at(-1) ?? 0)
       return consume(cluster, topic, seen, () =>
         seen.every((numbers, index) => numbers.length > counts[index]! + 500),
       )
     }
-    /** Without exactly-once, the copy may have repetitions, so the group need only have moved past its last turn. */
-    const awaitOffsets = async (cluster: ClusterClient, topic: string): Promise<void> => {
+    /** Without exactly-once the copy may have repetitions, so the next numbers need only reach `floors`. */
+    const awaitOffsets = async (
+      cluster: ClusterClient,
+      topic: string,
+      floors: () => Promise<readonly number[]>,
+    ): Promise<void> => {
       const next = seen.map((numbers) => numbers.at(-1)! + PARTITIONS.length)
-      const unmoved = async () =>
-        (await peek(cluster, topic))
-          .map((number, partition) => ({ partition, number }))
-          .filter(({ partition, number }) => number <= turnStarts[partition]! + PARTITIONS.length)
+      const behind = async () => {
+        const [numbers, lowest] = [await peek(cluster, topic), await floors()]
+        return numbers
+          .map((number, partition) => ({ partition, number, floor: lowest[partition]! }))
+          .filter(({ number, floor }) => number < floor)
+      }
       if (isExactlyOnce) await expect.poll(() => peek(cluster, topic), SLOWLY).toEqual(next)
-      else await expect.poll(unmoved, SLOWLY).toEqual([])
+      else await expect.poll(behind, SLOWLY).toEqual([])
     }
+    const pastFirstRecords = async () => PARTITIONS.map((first) => first + 2 * PARTITIONS.length)
+    /** A restarted task copies again from its last committed offset, which can be before the group's position. */
+    const lowestUnreadOnWest = async () =>
+      (await unreadNumbers(west.client, 'east.orders')).map((numbers) =>
+        numbers.reduce((lowest, number) => Math.min(lowest, number), Infinity),
+      )
 
     await killEachKind(0)
     await consumeMore(east.client, 'orders')
     await killEachKind(1)
-    await awaitOffsets(west.client, 'east.orders')
+    await awaitOffsets(west.client, 'east.orders', pastFirstRecords)
     await consumeMore(west.client, 'east.orders')
     await killEachKind(2)
-    await awaitOffsets(east.client, 'orders')
+    await awaitOffsets(east.client, 'orders', lowestUnreadOnWest)
     load.abort()
     const count = await producing
     const expected = PARTITIONS.map((first) =>
