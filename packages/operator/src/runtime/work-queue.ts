@@ -4,6 +4,9 @@ import { backoffMs } from './backoff.ts'
 /** Requeue interval for a resource that is not ready, to notice a timeout or a change to an unwatched object. */
 export const RECHECK_MS = 15_000
 
+/** How long changes may overtake a periodic reconciliation. The limit keeps a stream of changes from starving it. */
+const OVERTAKE_MS = 15_000
+
 /** The result of a reconciliation: when to run the next one. A watch event can trigger it sooner. */
 export interface PassResult {
   /** Delay before the resource is reconciled again. If absent, the next reconciliation runs only after a change. */
@@ -26,12 +29,13 @@ export interface WorkQueueOptions {
 
 /**
  * A queue of resources to reconcile. A resource is never reconciled twice at the same time. If it is added during
- * its reconciliation, however often, it is reconciled once more.
+ * its reconciliation, however often, it is reconciled once more. Changes go before periodic reconciliations, which
+ * become due together for resources that were created together.
  */
 export class WorkQueue {
   readonly #options: WorkQueueOptions
-  /** Keys of the resources waiting to be reconciled, in arrival order. */
-  readonly #waiting = new Set<string>()
+  /** Keys of the resources waiting to be reconciled, each with the monotonic time that decides their order. */
+  readonly #waiting = new Map<string, number>()
   readonly #running = new Map<string, Promise<void>>()
   readonly #timers = new Map<string, Timer>()
   readonly #failures = new Map<string, number>()
@@ -42,11 +46,7 @@ export class WorkQueue {
   }
 
   add(key: string): void {
-    if (this.#isStopped) return
-    this.#timers.get(key)?.cancel()
-    this.#timers.delete(key)
-    this.#waiting.add(key)
-    this.#startWaiting()
+    this.#enqueue(key, 0)
   }
 
   /** Stops the queue. Resolves when the running reconciliations have finished. */
@@ -57,10 +57,27 @@ export class WorkQueue {
     await Promise.all(this.#running.values())
   }
 
+  #enqueue(key: string, overtakeMs: number): void {
+    if (this.#isStopped) return
+    this.#timers.get(key)?.cancel()
+    this.#timers.delete(key)
+    const dueMs = this.#options.clock.monotonicMs() + overtakeMs
+    this.#waiting.set(key, Math.min(dueMs, this.#waiting.get(key) ?? Infinity))
+    this.#startWaiting()
+  }
+
+  #nextKey(): string | undefined {
+    let next: string | undefined
+    let earliestMs = Infinity
+    for (const [key, dueMs] of this.#waiting)
+      if (dueMs < earliestMs && !this.#running.has(key)) [next, earliestMs] = [key, dueMs]
+    return next
+  }
+
   #startWaiting(): void {
-    for (const key of this.#waiting) {
-      if (this.#running.size >= this.#options.concurrency) return
-      if (this.#running.has(key)) continue
+    while (this.#running.size < this.#options.concurrency) {
+      const key = this.#nextKey()
+      if (key === undefined) return
       this.#waiting.delete(key)
       // Start the reconciliation in a microtask, so that several watch events that arrive together for one resource
       // trigger it only once.
@@ -81,7 +98,7 @@ export class WorkQueue {
       const isPeriodic = !this.#failures.has(key) && againMs >= Math.min(resyncMs, RECHECK_MS)
       const timer = clock.setTimer(againMs, () => {
         if (isPeriodic) onPeriodic?.()
-        this.add(key)
+        this.#enqueue(key, isPeriodic ? OVERTAKE_MS : 0)
       })
       this.#timers.set(key, timer)
     }

@@ -40,6 +40,33 @@ test('keys beyond the concurrency limit wait in FIFO order', async () => {
   expect(keys).toEqual(['a', 'b', 'c'])
 })
 
+async function withWaitingPeriodicKeys() {
+  const setup = setUp({ concurrency: 1 })
+  await setup.add('a', 'b', 'c')
+  for (const at of [0, 1, 2]) await setup.end(at, { againMs: 120_000 })
+  await setup.clock.advance(120_000)
+  expect(setup.keys.splice(0)).toEqual(['a', 'b', 'c', 'a'])
+  return setup
+}
+
+test.for(['c', 'new'])('a change to %s goes before periodic reconciliations', async (key) => {
+  const { keys, add, end } = await withWaitingPeriodicKeys()
+  await add(key)
+  await end(3)
+  await end(4)
+  expect(keys).toEqual([key, 'b'])
+})
+
+test('continuous changes delay a periodic reconciliation only for a while', async () => {
+  const { clock, keys, add, end } = await withWaitingPeriodicKeys()
+  for (const at of [3, 4, 5]) {
+    await add('a')
+    await end(at)
+    await clock.advance(10_000)
+  }
+  expect(keys).toEqual(['a', 'a', 'b'])
+})
+
 test('a key is requeued after the requested delay, and with backoff after a failure', async () => {
   const { clock, keys, passes, add, end } = setUp()
   await add('a')
