@@ -6,11 +6,17 @@ import { promisify } from 'node:util'
 import { gunzipSync } from 'node:zlib'
 import { beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { Producer } from '@samsa/client'
-import { Decimal, logicalTypes, type Properties, type Schema } from '@samsa/connect/api'
+import {
+  Decimal,
+  logicalTypes,
+  type Properties,
+  RetriableError,
+  type Schema,
+} from '@samsa/connect/api'
 import { ConnectStack } from './support/connect-stack.ts'
 import { startHttpServer } from './support/http-server.ts'
 import { ecosystemKit, NO_KIT, type Peer, startPeer } from './support/peers.ts'
-import { findSink, place, runSink } from './support/sink-run.ts'
+import { findSink, place, runSink, type SinkRun } from './support/sink-run.ts'
 
 interface Bucket {
   createBucket(): Promise<boolean>
@@ -73,6 +79,20 @@ const configOf = (more: Properties): Properties => ({
   ...more,
 })
 
+/** Retries a write as the worker does, because SeaweedFS sometimes answers a valid upload with status 500. */
+async function runS3Sink(config: Properties, partitionsCount?: number): Promise<SinkRun> {
+  const sink = await runSink(s3Sink, config, partitionsCount)
+  const write: SinkRun['write'] = async (records) => {
+    const isWritten = () =>
+      sink.write(records).then(
+        () => true,
+        (error: unknown) => (error instanceof RetriableError ? false : Promise.reject(error)),
+      )
+    await vi.waitUntil(isWritten, { timeout: 30_000, interval: 500 })
+  }
+  return { ...sink, write }
+}
+
 /** Reads the objects of the current test, by their keys below the prefix. */
 async function readObjects(): Promise<Map<string, Buffer>> {
   const objects = new Map<string, Buffer>()
@@ -88,8 +108,7 @@ async function readTexts(): Promise<Record<string, string>> {
 }
 
 test('offsets advance only past uploaded objects, and field values stay in their directory', async () => {
-  const sink = await runSink(
-    s3Sink,
+  const sink = await runS3Sink(
     configOf({
       ...partitioner('Field'),
       'partition.field.name': 'a.b',
@@ -112,8 +131,7 @@ test('offsets advance only past uploaded objects, and field values stay in their
 })
 
 test('directories follow the local calendar, and record time rotates objects', async () => {
-  const sink = await runSink(
-    s3Sink,
+  const sink = await runS3Sink(
     configOf({
       ...partitioner('Hourly'),
       timezone: 'Asia/Kolkata',
@@ -139,8 +157,7 @@ test('directories follow the local calendar, and record time rotates objects', a
 })
 
 test('the schedule uploads an idle partition', async () => {
-  const sink = await runSink(
-    s3Sink,
+  const sink = await runS3Sink(
     configOf({ ...format('ByteArray'), 'rotate.schedule.interval.ms': '200' }),
   )
   await sink.write(place([{ value: Buffer.from('a') }]))
@@ -176,8 +193,7 @@ const v2: Schema = {
 test.for(['null', 'deflate', 'snappy', 'zstandard'])(
   'fastavro reads files with the codec %s across a schema change',
   async (codec, { skip }) => {
-    const sink = await runSink(
-      s3Sink,
+    const sink = await runS3Sink(
       configOf({
         ...format('Avro'),
         'avro.codec': codec,
@@ -216,8 +232,7 @@ test.for(['null', 'deflate', 'snappy', 'zstandard'])(
 )
 
 test('a large gzip object is uploaded in parts, and appears only when it is complete', async () => {
-  const sink = await runSink(
-    s3Sink,
+  const sink = await runS3Sink(
     configOf({
       ...format('ByteArray'),
       's3.compression.type': 'gzip',
@@ -237,7 +252,7 @@ test('a large gzip object is uploaded in parts, and appears only when it is comp
 })
 
 test('many partitions stay within the memory limit', async () => {
-  const sink = await runSink(s3Sink, configOf({ 'samsa.s3.buffer.bytes': '100000' }), 30)
+  const sink = await runS3Sink(configOf({ 'samsa.s3.buffer.bytes': '100000' }), 30)
   await sink.write(
     place(Array.from({ length: 30 }, (_, partition) => ({ partition, value: 'x'.repeat(10_000) }))),
   )
