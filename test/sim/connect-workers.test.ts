@@ -196,12 +196,7 @@ const partition = { file: 'in' }
 
 test("a reset of a connector's own offsets topic waits for the last commit of a task on another worker", () =>
   inWorkers([], async (connect, world) => {
-    await connect.start('a')
-    await connect.call('a', 'GET /')
-    await connect.start('b')
-    const config = { ...source(2), 'offsets.storage.topic': 'own' }
-    await connect.call('a', 'PUT /connectors/one/config', config)
-    await connect.awaitLoads({ a: 1, b: 1 })
+    await startOnTwoWorkers(connect, { 'offsets.storage.topic': 'own' })
     connect.onStop = async ({ listener, worker }) => {
       if (worker !== 'b') return
       await sleep(world.clock, 4000)
@@ -216,6 +211,75 @@ test("a reset of a connector's own offsets topic waits for the last commit of a 
         '["one",{"file":"in"}] null',
       ])
     }
+  }))
+
+/** Runs one task of the connector `one` on the leader `a`, and one on `b`. */
+async function startOnTwoWorkers(connect: ConnectWorld, more: object = {}): Promise<void> {
+  await connect.start('a')
+  await connect.call('a', 'GET /')
+  await connect.start('b')
+  await connect.call('a', 'PUT /connectors/one/config', { ...source(2), ...more })
+  await connect.awaitLoads({ a: 1, b: 1 })
+}
+
+interface ConnectorStatus {
+  readonly connector: { readonly state: string }
+  readonly tasks: readonly unknown[]
+}
+
+async function readStatus(connect: ConnectWorld): Promise<ConnectorStatus> {
+  return (await connect.call('a', 'GET /connectors/one/status')).body as ConnectorStatus
+}
+
+test.for(['a', 'b'])(
+  'the status of a stopped connector lists the task on worker %s until its last commit',
+  (slowWorker) =>
+    inWorkers([], async (connect, { clock }) => {
+      await startOnTwoWorkers(connect)
+      connect.onStop = async ({ listener, worker }) => {
+        if (worker !== slowWorker) return
+        await sleep(clock, 4000)
+        await listener.writeOffsets([{ partition, offset: { at: 9 } }])
+      }
+      await connect.call('a', 'PUT /connectors/one/stop')
+      await connect.until(async () => {
+        const { connector, tasks } = await readStatus(connect)
+        return connector.state === 'STOPPED' && tasks.length === 0
+      })
+      expect((await connect.call('a', 'GET /connectors/one/offsets')).body).toEqual({
+        offsets: [{ partition, offset: { at: 9 } }],
+      })
+    }),
+)
+
+test('the leader deletes the status of a stopped task whose worker has crashed', () =>
+  inWorkers([], async (connect, { simulation }) => {
+    await startOnTwoWorkers(connect)
+    await connect.until(async () => (await readStatus(connect)).tasks.length === 2)
+    simulation.host('b').kill()
+    connect.forget('b')
+    await connect.call('a', 'PUT /connectors/one/stop')
+    expect((await readStatus(connect)).tasks).toContainEqual(
+      expect.objectContaining({ worker_id: 'b:8083' }),
+    )
+    await connect.until(async () => (await readStatus(connect)).tasks.length === 0)
+  }))
+
+test('the leader deletes a status that arrives after its task has been removed', () =>
+  inWorkers([], async (connect, world) => {
+    await startOnTwoWorkers(connect)
+    await connect.call('a', 'PUT /connectors/one/stop')
+    // This returns after the last rebalance, which would delete the status too.
+    await connect.call('a', 'DELETE /connectors/one/offsets')
+    const key = 'status-task-one-1'
+    await using producer = new Producer(world.options())
+    const late = { state: 'UNASSIGNED', trace: null, worker_id: 'c:8083', generation: 1 }
+    await producer.send({ topic: 'status', key, value: JSON.stringify(late) })
+    await connect.until(async () => {
+      const records = await readTopic(world, 'status')
+      return records.findLast((line) => line.startsWith(key)) === `${key} null`
+    })
+    expect(await readStatus(connect)).toMatchObject({ connector: { state: 'STOPPED' }, tasks: [] })
   }))
 
 test("an exactly-once task reads its offsets from its producer's cluster, past an open transaction", () =>

@@ -105,7 +105,7 @@ export class Herder {
       config,
       configLog,
       statuses: new StatusStore(logs.status, doors.clock, this.loggers.storage, (job) =>
-        this.#onStatusDeleted(job),
+        this.#onStatusChange(job),
       ),
       offsets: new OffsetStore(logs.offset),
       group:
@@ -245,10 +245,22 @@ export class Herder {
     group.onConfigChange()
   }
 
-  /** The deletion of an earlier job with the same name can arrive after the status of the job that runs here. */
-  #onStatusDeleted(job: Job): void {
+  #onStatusChange(job: Job): void {
+    // A worker that was cut off can write a status after the last rebalance.
+    if (this.worker.statuses.get(job) !== undefined) return this.#deleteStatusIfObsolete(job)
+    // The deletion of an earlier job with the same name can arrive after the status of the job that runs here.
     const runner = this.runners.get(jobKey(job))
     if (runner?.isAssigned === true) this.#publish(runner)
+  }
+
+  /**
+   * A worker deletes the status of a removed job once the job has stopped, and the leader does it for workers that are
+   * gone. It must not do so earlier, because users wait for the status to disappear before they read the offsets.
+   */
+  #deleteStatusIfObsolete(job: Job): void {
+    const { group, statuses } = this.worker
+    const hasStopped = group.isSettled && !this.runners.has(jobKey(job))
+    if (group.isLeader && hasStopped && this.#goalOf(job) === undefined) statuses.put(job, null)
   }
 
   #onGroupChange(): Promise<void> {
@@ -284,9 +296,7 @@ export class Herder {
     }
     for (const [key, runner] of this.runners)
       runner.setGoal(assigned.has(key) ? this.#goalOf(runner.job) : undefined)
-    // The worker of a deleted job may be gone, and cannot delete the status then.
-    if (group.isLeader)
-      for (const job of statuses.jobs) if (this.#goalOf(job) === undefined) statuses.put(job, null)
+    for (const job of statuses.jobs) this.#deleteStatusIfObsolete(job)
     await Promise.all(
       [...this.runners.values()]
         .filter((runner) => !runner.isAssigned)

@@ -107,7 +107,7 @@ export class WorkerGroup implements Group {
   /** A worker joins only after its old jobs have stopped, so a round that revokes nothing proves that they have. */
   get isSettled(): boolean {
     const isCurrent = this.#options.config.jobsOffset <= this.#configOffset
-    return isCurrent && !this.isRebalancing && !this.#hasRevoked
+    return isCurrent && !this.#hasRevoked
   }
 
   ownerOf(job: Job): string | undefined {

@@ -61,13 +61,21 @@ export function showJob(
   }
 }
 
+/** Stopping a connector removes its tasks at once. Each is still shown until it has stopped, as in Apache Kafka. */
+function jobsToShow({ config, statuses }: Worker, name: string): Job[] {
+  const taskCount = config.connectors.get(name)?.tasks.length ?? 0
+  if (taskCount > 0) return jobsOf(name, taskCount)
+  const stopping = statuses.jobs.filter((job) => job.connector === name && job.task !== CONNECTOR)
+  return [...jobsOf(name, 0), ...stopping.toSorted((one, other) => one.task - other.task)]
+}
+
 export async function showStatus(
   worker: Worker,
   name: string,
   restarting: readonly Job[] = [],
 ): Promise<object> {
   const stored = worker.config.connectors.get(name)
-  const [connector, ...tasks] = jobsOf(name, stored?.tasks.length ?? 0).map((job) =>
+  const [connector, ...tasks] = jobsToShow(worker, name).map((job) =>
     showJob(
       worker,
       job,

@@ -23,7 +23,7 @@ export class StatusStore {
   readonly log: Log
   readonly #clock: Clock
   readonly #logger: Logger
-  readonly #onDeleted: (job: Job) => void
+  readonly #onChange: (job: Job) => void
   readonly #statuses = new Map<string, { readonly job: Job; readonly status: Status }>()
   readonly #topics = new Map<string, Set<string>>()
   /** The latest entry of each key that is not yet written. */
@@ -32,8 +32,8 @@ export class StatusStore {
   #retry: Timer | undefined
   #isClosed = false
 
-  constructor(open: OpenLog, clock: Clock, logger: Logger, onDeleted: (job: Job) => void) {
-    this.#onDeleted = onDeleted
+  constructor(open: OpenLog, clock: Clock, logger: Logger, onChange: (job: Job) => void) {
+    this.#onChange = onChange
     this.#clock = clock
     this.#logger = logger
     this.log = open((entries) => entries.forEach((entry) => this.#replay(entry)))
@@ -119,11 +119,12 @@ export class StatusStore {
     const job = { connector, task: task === undefined ? CONNECTOR : Number(task) }
     if (value === null) {
       this.#statuses.delete(jobKey(job))
-      return this.#onDeleted(job)
+      return this.#onChange(job)
     }
     const status = parseObject(value) as Status | undefined
     if (typeof status?.state !== 'string' || isStale(status, this.get(job))) return
     this.#statuses.set(jobKey(job), { job, status })
+    this.#onChange(job)
   }
 }
 
