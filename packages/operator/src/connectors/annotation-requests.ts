@@ -104,10 +104,12 @@ async function manageOffsets(target: RequestTarget, value: string): Promise<void
   const { api, connect, name, spec, path, offsetsKey, status } = target
   const { namespace } = target.resource.metadata
   if (!offsetsReasons.has(value)) throw new InvalidResourceError('use list, alter or reset.')
+  // A task that is still listed can still commit offsets.
+  const hasStopped = status.connector.state === 'STOPPED' && status.tasks.length === 0
+  if (spec.state === 'stopped' && !hasStopped) throw new Error('the connector has not stopped yet.')
   if (value === 'list') return listOffsets(target)
   if (spec.state !== 'stopped')
     throw new InvalidResourceError(`set ${path}.state to stopped first.`)
-  if (status.connector.state !== 'STOPPED') throw new Error('the connector has not stopped yet.')
   if (value === 'reset') return connect.resetOffsets(name)
   const source = spec.alterOffsets?.fromConfigMap.name
   if (!source) throw new InvalidResourceError(`set ${path}.alterOffsets.fromConfigMap.name.`)

@@ -113,13 +113,15 @@ async function steer(
     })
   }
   const condition = conditionOf(status, plan.state)
+  const isStopping = plan.state === 'STOPPED' && status.tasks.length > 0
   return {
     condition,
     warnings: [...failedRequests, ...warnOfJobs(status)],
     status,
     topics,
     autoRestart: step ? step.status : autoRestart,
-    isChanging: changesState || step?.restarts === true || condition.reason === RECONCILING,
+    isChanging:
+      changesState || isStopping || step?.restarts === true || condition.reason === RECONCILING,
   }
 }
 

@@ -39,6 +39,8 @@ interface FakeConnector {
   state: string
   /** If set, the task has failed, and fails again after a restart. */
   failure?: string | undefined
+  /** Whether the task is still listed after the connector has stopped. */
+  isTaskStopping?: boolean
   offsets?: string | undefined
   warnings?: readonly string[]
   connectorWarnings?: readonly string[]
@@ -83,7 +85,7 @@ export class FakeWorkers {
       status: {
         name,
         connector: { state, version: null, warnings: connector.connectorWarnings },
-        tasks: state === 'STOPPED' ? [] : [task],
+        tasks: state === 'STOPPED' && !connector.isTaskStopping ? [] : [task],
       },
       topics: { [name]: { topics: ['b', 'a'] } },
       offsets,

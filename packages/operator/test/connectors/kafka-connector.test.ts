@@ -195,6 +195,22 @@ test('offsets are listed exactly, and are altered and reset only while stopped',
   expect(conditionsOf(story)).toMatchObject([saying('use list, alter or reset'), ready])
 })
 
+test("a stopping connector's offsets are listed soon after its last task has stopped", async () => {
+  const story = await runningStory({ listOffsets: { toConfigMap: { name: 'offsets' } } })
+  const live = story.workers.connectors.get('orders')!
+  const findListed = () =>
+    story.api.all(configMapKind).find(({ metadata }) => metadata.name === 'offsets')?.data
+  Object.assign(live, { isTaskStopping: true, failure: 'down' })
+  await change(story, { spec: { state: 'stopped' } })
+  await annotate(story, annotation.connectorOffsets, 'list')
+  expect(findListed()).toBeUndefined()
+  expect(conditionsOf(story)?.[0]).toMatchObject(saying('has not stopped yet'))
+  const last = OFFSETS.replace('993', '995')
+  Object.assign(live, { isTaskStopping: false, offsets: last })
+  await story.pass(3000)
+  expect(findListed()).toEqual({ 'offsets.json': last })
+})
+
 test('a failed task makes the connector NotReady, and restarts only with autoRestart', async () => {
   const story = await runningStory()
   story.workers.connectors.get('orders')!.failure = 'no such table\n  at somewhere'
