@@ -83,12 +83,14 @@ const configOf = (more: Properties): Properties => ({
 async function runS3Sink(config: Properties, partitionsCount?: number): Promise<SinkRun> {
   const sink = await runSink(s3Sink, config, partitionsCount)
   const write: SinkRun['write'] = async (records) => {
+    const deadlineMs = Date.now() + 30_000
+    const isRetried = (error: unknown) => error instanceof RetriableError && Date.now() < deadlineMs
     const isWritten = () =>
       sink.write(records).then(
         () => true,
-        (error: unknown) => (error instanceof RetriableError ? false : Promise.reject(error)),
+        (error: unknown) => (isRetried(error) ? false : Promise.reject(error)),
       )
-    await vi.waitUntil(isWritten, { timeout: 30_000, interval: 500 })
+    await vi.waitUntil(isWritten, { timeout: 60_000, interval: 500 })
   }
   return { ...sink, write }
 }

@@ -100,7 +100,11 @@ export async function startPeer<Name extends keyof PeerInfos>(
   const controls: Omit<PeerControls, 'log'> = {
     directory,
     stop: async () => void (await call('stop')),
-    kill: async () => void (await call('kill')),
+    kill: async () => {
+      await call('kill')
+      // MySQL does not start while the process ID in this file exists, even if it is now another process's.
+      await rm(join(directory, 'data', 'socket.lock'), { force: true })
+    },
     start: async (config) => void (await start(config)),
     stats: () => call('stats') as ReturnType<PeerControls['stats']>,
     remove: async () => void (await call('kill', '--remove')),
