@@ -231,11 +231,21 @@ async function readStatus(connect: ConnectWorld): Promise<ConnectorStatus> {
   return (await connect.call('a', 'GET /connectors/one/status')).body as ConnectorStatus
 }
 
-test.for(['a', 'b'])(
-  'the status of a stopped connector lists the task on worker %s until its last commit',
-  (slowWorker) =>
+async function startStandalone(connect: ConnectWorld): Promise<void> {
+  await connect.start('a', { isStandalone: true })
+  await connect.call('a', 'PUT /connectors/one/config', source(1))
+  await connect.awaitLoads({ a: 1 })
+}
+
+test.for([
+  { place: 'the leader', start: startOnTwoWorkers, slowWorker: 'a' },
+  { place: 'another worker', start: startOnTwoWorkers, slowWorker: 'b' },
+  { place: 'a standalone worker', start: startStandalone, slowWorker: 'a' },
+])(
+  'the status of a stopped connector lists a task on $place until its last commit',
+  ({ slowWorker, start }) =>
     inWorkers([], async (connect, { clock }) => {
-      await startOnTwoWorkers(connect)
+      await start(connect)
       connect.onStop = async ({ listener, worker }) => {
         if (worker !== slowWorker) return
         await sleep(clock, 4000)
@@ -280,6 +290,33 @@ test('the leader deletes a status that arrives after its task has been removed',
       return records.findLast((line) => line.startsWith(key)) === `${key} null`
     })
     expect(await readStatus(connect)).toMatchObject({ connector: { state: 'STOPPED' }, tasks: [] })
+  }))
+
+test('two clusters that share a status topic by mistake do not keep writing to it', () =>
+  inWorkers([], async (connect, world) => {
+    const other = ['group.id=others', 'config.storage.topic=other-config']
+    await connect.start('other', { settings: other })
+    await connect.call('other', 'GET /')
+    await startOnTwoWorkers(connect)
+    await connect.until(async () => (await readStatus(connect)).tasks.length === 2)
+    const written = await readTopic(world, 'status')
+    await sleep(world.clock, 2000)
+    expect(await readTopic(world, 'status')).toHaveLength(written.length)
+  }))
+
+test("a connector that is deleted and created again does not show a crashed worker's status", () =>
+  inWorkers([], async (connect, { simulation }) => {
+    await startOnTwoWorkers(connect)
+    await connect.call('a', 'PUT /connectors/two/config', source(2))
+    await connect.awaitLoads({ a: 2, b: 2 })
+    const readTwo = async () => (await connect.call('a', 'GET /connectors/two/status')).body
+    const onWorkerB = { connector: { state: 'RUNNING', worker_id: 'b:8083' } }
+    expect(await readTwo()).toMatchObject(onWorkerB)
+    simulation.host('b').kill()
+    connect.forget('b')
+    await connect.call('a', 'DELETE /connectors/two')
+    await connect.call('a', 'PUT /connectors/two/config', source(2))
+    expect(await readTwo()).not.toMatchObject(onWorkerB)
   }))
 
 test("an exactly-once task reads its offsets from its producer's cluster, past an open transaction", () =>

@@ -25,6 +25,7 @@ export interface WorkerOptions {
   readonly settings?: readonly string[]
   readonly createHost?: CreateHost
   readonly logger?: Logger
+  readonly isStandalone?: boolean
 }
 
 const plugin = {
@@ -76,7 +77,7 @@ export class ConnectWorld {
     ])
     const overrides = [
       'bootstrap.servers=node:9092',
-      'group.id=workers',
+      ...(options.isStandalone === true ? [] : ['group.id=workers']),
       'offset.storage.partitions=2',
       'status.storage.partitions=1',
       ...topics,

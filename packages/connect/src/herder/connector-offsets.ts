@@ -54,6 +54,7 @@ async function awaitStopped({ leader, runners, worker }: Herder, name: string): 
         `Connectors must be in the STOPPED state before their offsets can be modified. This can be done for the specified connector by issuing a 'PUT' request to the '/connectors/${name}/stop' endpoint`,
       )
     }
+    // A rebalance can bring back a worker that had dropped out, or change the leader.
     if (worker.group.isSettled && !worker.group.isRebalancing) break
     if (clock.monotonicMs() >= deadlineMs) throw new WrongWorkerError(undefined)
     await new Promise<void>((resolve) => void clock.setTimer(SETTLE_POLL_MS, resolve))

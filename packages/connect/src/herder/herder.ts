@@ -245,22 +245,30 @@ export class Herder {
     group.onConfigChange()
   }
 
+  /**
+   * Only UNASSIGNED is deleted here, and only other states are written again. Otherwise two clusters that share a
+   * status topic by mistake would undo each other's writes without end.
+   */
   #onStatusChange(job: Job): void {
-    // A worker that was cut off can write a status after the last rebalance.
-    if (this.worker.statuses.get(job) !== undefined) return this.#deleteStatusIfObsolete(job)
+    const state = this.worker.statuses.get(job)?.state
+    // A worker that has lost its group stops its jobs, and can report that after the last rebalance.
+    if (state === 'UNASSIGNED') this.#deleteStatusIfObsolete(job)
+    if (state !== undefined) return
     // The deletion of an earlier job with the same name can arrive after the status of the job that runs here.
     const runner = this.runners.get(jobKey(job))
-    if (runner?.isAssigned === true) this.#publish(runner)
+    if (runner?.isAssigned === true && runner.state !== 'UNASSIGNED') this.#publish(runner)
   }
 
   /**
    * A worker deletes the status of a removed job once the job has stopped, and the leader does it for workers that are
-   * gone. It must not do so earlier, because users wait for the status to disappear before they read the offsets.
+   * gone. A task's status must not go earlier, because users wait for that before they read the offsets.
    */
   #deleteStatusIfObsolete(job: Job): void {
     const { group, statuses } = this.worker
+    if (!group.isLeader || this.#goalOf(job) !== undefined) return
+    // A standalone worker's group is always settled, so only the runner shows that its task is still stopping.
     const hasStopped = group.isSettled && !this.runners.has(jobKey(job))
-    if (group.isLeader && hasStopped && this.#goalOf(job) === undefined) statuses.put(job, null)
+    if (hasStopped || job.task === CONNECTOR) statuses.put(job, null)
   }
 
   #onGroupChange(): Promise<void> {

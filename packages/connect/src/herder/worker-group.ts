@@ -25,7 +25,7 @@ export interface Group {
   readonly isRebalancing: boolean
   /** Returns the URL of a job's worker. Only the leader knows it. */
   ownerOf(job: Job): string | undefined
-  /** Whether every worker has stopped the jobs that no longer exist. Only the leader knows it. */
+  /** Whether every worker in the group has stopped the jobs that no longer exist. Only the leader knows it. */
   readonly isSettled: boolean
   onConfigChange(): void
   close(): Promise<void>

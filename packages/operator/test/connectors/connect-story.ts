@@ -79,7 +79,8 @@ export class FakeWorkers {
     const connector = this.connectors.get(name)
     if (connector === undefined) return [404, { message: 'not found' }]
     const { config, failure, offsets, state, warnings } = connector
-    const task = { id: 0, state: failure ? 'FAILED' : state, trace: failure, warnings }
+    const taskState = connector.isTaskStopping ? 'RUNNING' : state
+    const task = { id: 0, state: failure ? 'FAILED' : taskState, trace: failure, warnings }
     const views: Fields = {
       config: { ...config, ...(config['password'] && { password: '********' }) },
       status: {

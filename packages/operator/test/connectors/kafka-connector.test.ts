@@ -200,6 +200,7 @@ test("a stopping connector's offsets are listed soon after its last task has sto
   const live = story.workers.connectors.get('orders')!
   const findListed = () =>
     story.api.all(configMapKind).find(({ metadata }) => metadata.name === 'offsets')?.data
+  // With a failed task the condition is not Reconciling, which alone would make the operator check again soon.
   Object.assign(live, { isTaskStopping: true, failure: 'down' })
   await change(story, { spec: { state: 'stopped' } })
   await annotate(story, annotation.connectorOffsets, 'list')
