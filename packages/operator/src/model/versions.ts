@@ -24,9 +24,10 @@ export function metadataVersionOf(featureLevel: number): string {
   return LEVELS[featureLevel - OLDEST_FEATURE_LEVEL] ?? `level ${featureLevel}`
 }
 
-/** Whether a `version` is the one that Samsa implements, or an older one. */
+/** Whether Samsa has the features of a `version`. A bug fix release adds none, so its number does not count. */
 export function isImplementedVersion(version: string): boolean {
-  return /^\d+\.\d+(\.\d+)?$/.test(version) && compare(version, KAFKA_VERSION) <= 0
+  const release = /^(\d+\.\d+)(?:\.\d+)?$/.exec(version)?.[1]
+  return release !== undefined && compare(release, KAFKA_VERSION) <= 0
 }
 
 /** Returns the target `metadata.version`, and validates `spec.kafka.version`. */
@@ -39,7 +40,7 @@ export function planMetadataVersion(spec: KafkaClusterSpec, warn: Warn): string 
       'UnsupportedKafkaVersionException',
     )
   }
-  if (compare(version, KAFKA_VERSION) < 0) {
+  if (compare(version, KAFKA_VERSION) !== 0) {
     warn({
       reason: 'KafkaVersion',
       message: `spec.kafka.version is ${version}, but the nodes implement Kafka ${KAFKA_VERSION}, for clients of Kafka 2.1 and later.`,
