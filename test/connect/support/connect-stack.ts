@@ -18,7 +18,9 @@ export class ConnectStack extends ConnectClient {
   }
 
   static async start(kind: 'samsa' | 'apache', config: Config = {}): Promise<ConnectStack> {
-    const broker = await BrokerProcess.start({ overrides: ['auto.create.topics.enable=true'] })
+    // An outbox record takes its timestamp from a column. Retention would delete one with an old date during the test.
+    const overrides = ['auto.create.topics.enable=true', 'log.retention.ms=-1']
+    const broker = await BrokerProcess.start({ overrides })
     const { bootstrap } = broker
     try {
       const worker = await (kind === 'samsa'
