@@ -107,10 +107,11 @@ export class NodeProcess implements OperatedNode {
       this.#environment.links.open(this.id, address, behindProxy(address)),
     )
     child.once('exit', (code, signal) => {
-      for (const proxy of proxies) void proxy.then((server) => server.close())
+      const closed = Promise.all(proxies.map(async (proxy) => (await proxy).close()))
       if (this.#child !== child) return
       this.#child = undefined
-      if (this.onFailure !== undefined) this.onFailure()
+      // `onFailure` may start the node again, which needs the proxies' ports.
+      if (this.onFailure !== undefined) void closed.then(this.onFailure)
       else this.#environment.fail(new Error(`${this.name} exited unexpectedly: ${code ?? signal}`))
     })
   }
