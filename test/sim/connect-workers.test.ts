@@ -305,18 +305,21 @@ test('two clusters that share a status topic by mistake do not keep writing to i
   }))
 
 test("a connector that is deleted and created again does not show a crashed worker's status", () =>
-  inWorkers([], async (connect, { simulation }) => {
+  inWorkers([], async (connect, world) => {
     await startOnTwoWorkers(connect)
     await connect.call('a', 'PUT /connectors/two/config', source(2))
     await connect.awaitLoads({ a: 2, b: 2 })
     const readTwo = async () => (await connect.call('a', 'GET /connectors/two/status')).body
     const onWorkerB = { connector: { state: 'RUNNING', worker_id: 'b:8083' } }
     expect(await readTwo()).toMatchObject(onWorkerB)
-    simulation.host('b').kill()
+    world.simulation.host('b').kill()
     connect.forget('b')
     await connect.call('a', 'DELETE /connectors/two')
     await connect.call('a', 'PUT /connectors/two/config', source(2))
     expect(await readTwo()).not.toMatchObject(onWorkerB)
+    const statuses = await readTopic(world, 'status')
+    for (const key of ['status-task-two-0', 'status-task-two-1'])
+      expect(statuses.findLast((line) => line.startsWith(key))).not.toContain('b:8083')
   }))
 
 test("an exactly-once task reads its offsets from its producer's cluster, past an open transaction", () =>

@@ -261,14 +261,14 @@ export class Herder {
 
   /**
    * A worker deletes the status of a removed job once the job has stopped, and the leader does it for workers that are
-   * gone. A task's status must not go earlier, because users wait for that before they read the offsets.
+   * gone. Unless its connector is deleted, a task's status must not go earlier: users wait for that to read the offsets.
    */
   #deleteStatusIfObsolete(job: Job): void {
-    const { group, statuses } = this.worker
+    const { config, group, statuses } = this.worker
     if (!group.isLeader || this.#goalOf(job) !== undefined) return
     // A standalone worker's group is always settled, so only the runner shows that its task is still stopping.
     const hasStopped = group.isSettled && !this.runners.has(jobKey(job))
-    if (hasStopped || job.task === CONNECTOR) statuses.put(job, null)
+    if (hasStopped || !config.connectors.has(job.connector)) statuses.put(job, null)
   }
 
   #onGroupChange(): Promise<void> {
