@@ -227,8 +227,8 @@ interface ConnectorStatus {
   readonly tasks: readonly unknown[]
 }
 
-async function readStatus(connect: ConnectWorld): Promise<ConnectorStatus> {
-  return (await connect.call('a', 'GET /connectors/one/status')).body as ConnectorStatus
+async function readStatus(connect: ConnectWorld, name = 'one'): Promise<ConnectorStatus> {
+  return (await connect.call('a', `GET /connectors/${name}/status`)).body as ConnectorStatus
 }
 
 async function startStandalone(connect: ConnectWorld): Promise<void> {
@@ -309,14 +309,13 @@ test("a connector that is deleted and created again does not show a crashed work
     await startOnTwoWorkers(connect)
     await connect.call('a', 'PUT /connectors/two/config', source(2))
     await connect.awaitLoads({ a: 2, b: 2 })
-    const readTwo = async () => (await connect.call('a', 'GET /connectors/two/status')).body
     const onWorkerB = { connector: { state: 'RUNNING', worker_id: 'b:8083' } }
-    expect(await readTwo()).toMatchObject(onWorkerB)
+    expect(await readStatus(connect, 'two')).toMatchObject(onWorkerB)
     world.simulation.host('b').kill()
     connect.forget('b')
     await connect.call('a', 'DELETE /connectors/two')
     await connect.call('a', 'PUT /connectors/two/config', source(2))
-    expect(await readTwo()).not.toMatchObject(onWorkerB)
+    expect(await readStatus(connect, 'two')).not.toMatchObject(onWorkerB)
     const statuses = await readTopic(world, 'status')
     for (const key of ['status-task-two-0', 'status-task-two-1'])
       expect(statuses.findLast((line) => line.startsWith(key))).not.toContain('b:8083')
