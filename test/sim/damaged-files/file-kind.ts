@@ -1,0 +1,15 @@
+/** One row of the sweep: a kind of file in a log directory, or a set of files that an administrator treats as one. */
+export interface FileKind {
+  readonly name: string
+  /**
+   * Matches the paths of this kind. Each directory with matching files is damaged in cases of its own. Files for
+   * which the pattern captures the same `unit` group are damaged together.
+   */
+  readonly pattern: RegExp
+  /** Whether the row combines files of other kinds. Such a row does not make a file known to the sweep. */
+  readonly isCombination?: boolean
+  /** Whether the node may refuse to start, provided that `samsa log verify` fails too. */
+  readonly mayRefuseStart?: boolean
+  /** The names of the damages that apply; all by default. */
+  readonly damages?: readonly string[]
+}

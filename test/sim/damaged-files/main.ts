@@ -1,0 +1,56 @@
+/**
+ * `pnpm sweep:files [--only REGEX] [--stride N] [--seed S] [--trace]`: damages each kind of file of a stopped node in
+ * each way, starts the cluster and checks it. Prints a table of file kind by damage. The seed chooses the flipped
+ * bits, and the cases that a stride samples. Exits with 1 if a case fails.
+ */
+import { parseArgs } from 'node:util'
+import { fileKinds, listCases } from './cases.ts'
+import { damages } from './damages.ts'
+import { runCase } from './run-case.ts'
+import { prepareCluster, roles, stops } from './stopped-cluster.ts'
+
+const { values } = parseArgs({
+  args: process.argv.slice(2).filter((word) => word !== '--'),
+  options: {
+    only: { type: 'string', default: '' },
+    stride: { type: 'string', default: '1' },
+    seed: { type: 'string', default: '1' },
+    trace: { type: 'boolean', default: false },
+  },
+})
+const say = (line: string): void => void process.stdout.write(`${line}\n`)
+const [only, seed, stride] = [new RegExp(values.only), Number(values.seed), Number(values.stride)]
+const letters = { intact: 'i', reported: 'r', refused: 's', failed: 'F' }
+const results: { kind: string; damage: string; outcome: keyof typeof letters }[] = []
+
+// A pattern that starts with a role or a whole setup needs no other cluster to be prepared.
+const wanted = new RegExp(`^(${roles.join('|')})( (${stops.join('|')}))?`).exec(values.only)?.[0]
+let count = seed
+for (const setup of roles.flatMap((role) => stops.map((stop) => ({ role, stop })))) {
+  if (!`${setup.role} ${setup.stop}`.startsWith(wanted ?? '')) continue
+  for (const one of listCases(await prepareCluster(setup), seed)) {
+    if (!only.test(one.name) || count++ % stride !== 0) continue
+    if (values.trace) say(`${one.name}: ${one.changes.map(([path]) => path).join(' ')}`)
+    const outcome = await runCase(one, values.trace ? say : undefined).catch((error: Error) => {
+      say(`FAIL ${one.name}: ${error.message.split('\n')[0]}`)
+      return 'failed' as const
+    })
+    results.push({ kind: one.kind.name, damage: one.damage, outcome })
+  }
+}
+
+function summarize(some: typeof results): string {
+  const counts = [...Map.groupBy(some, ({ outcome }) => letters[outcome])]
+  return counts.map(([letter, { length }]) => `${length}${letter}`).join(' ')
+}
+
+say(`| file | ${damages.map(({ name }) => name).join(' | ')} |`)
+say(`|${' --- |'.repeat(damages.length + 1)}`)
+for (const kind of fileKinds) {
+  const row = results.filter((result) => result.kind === kind.name)
+  const cells = damages.map(({ name }) => summarize(row.filter(({ damage }) => damage === name)))
+  if (row.length > 0) say(`| ${kind.name} | ${cells.join(' | ')} |`)
+}
+say('\ni: intact; r: reported by samsa status; s: the node refuses to start; F: failed')
+say(`${results.length} cases with seed ${seed}: ${summarize(results)}`)
+process.exitCode = results.length === 0 || results.some((it) => it.outcome === 'failed') ? 1 : 0

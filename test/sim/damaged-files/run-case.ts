@@ -1,0 +1,146 @@
+import { BrokerError } from '@samsa/base'
+import { checkHealth } from '@samsa/cli/health'
+import { Producer } from '@samsa/client'
+import { type Finding, partitionsIn, verifyDirectory } from '@samsa/log/inspect'
+import type { ClusterNode } from '../cluster/cluster-node.ts'
+import type { ClusterWorld } from '../cluster/cluster-world.ts'
+import { simulatedTools } from '../support/simulated-node.ts'
+import type { DamageCase } from './cases.ts'
+import { type Missing, readBack } from './read-back.ts'
+import {
+  begin,
+  createWorld,
+  electFirstNode,
+  WITHIN_MS,
+  write,
+  type WrittenRecord,
+} from './stopped-cluster.ts'
+
+/**
+ * `intact`: clients read everything. `reported`: `samsa status` names what is lost. `refused`: the node does not
+ * start. `samsa log verify` fails whenever something is lost or the node refuses.
+ */
+export type Outcome = 'intact' | 'reported' | 'refused'
+
+const tools = simulatedTools()
+
+/** Damages the files of node 1, starts the cluster and checks it. Rejects if a guarantee is broken. */
+export function runCase(one: DamageCase, say?: (line: string) => void): Promise<Outcome> {
+  const { cluster, kind } = one
+  const world = createWorld(cluster, cluster.stoppedAtMs, say)
+  const victim = world.nodes[0]!
+  for (const [index, { host }] of world.nodes.entries()) host.volume.restore(cluster.images[index]!)
+  applyDamage(victim, one)
+  return world.simulation.complete(async () => {
+    const findings = await verify(world)
+    const refusal = await startNodes(world, one)
+    if (refusal !== undefined) {
+      if (kind.mayRefuseStart !== true) throw refusal
+      if (findings.length === 0) throw new Error(`verify passes, but: ${refusal.message}`)
+      return 'refused'
+    }
+    await world.awaitHealthy('after the damage', WITHIN_MS)
+    await electFirstNode(world)
+    const written = [...cluster.written]
+    await writeAndCompact(world, written)
+    const missing = await readBack(world, written)
+    const { problems } = await checkHealth(world.admin)
+    world.trace(JSON.stringify({ missing, problems }))
+    checkReported(missing, problems)
+    if (missing.length > 0 && findings.length === 0) throw new Error('verify missed the loss')
+    await victim.stop()
+    if (missing.length > 0 && (await verify(world)).length === 0) {
+      throw new Error('verify passes once the node has run')
+    }
+    if (cluster.role !== 'single') {
+      const [lost] = await readBack(world, written)
+      if (lost !== undefined) throw new Error(`healthy replicas lack ${JSON.stringify(lost)}`)
+    }
+    return problems.length === 0 ? 'intact' : 'reported'
+  })
+}
+
+function applyDamage({ host: { volume } }: ClusterNode, { changes, directory }: DamageCase): void {
+  for (const [path, bytes] of changes) {
+    if (bytes === undefined) volume.removeFile(path)
+    else volume.placeFile(path, bytes)
+  }
+  const isEmpty = !volume.filePaths().some((path) => path.startsWith(`${directory}/`))
+  if (isEmpty) volume.removeTree(directory)
+}
+
+/** Starts all nodes. Returns the error with which node 1 refuses to start, if it does. */
+async function startNodes(
+  world: ClusterWorld,
+  { cluster }: DamageCase,
+): Promise<Error | undefined> {
+  const [victim, ...others] = world.nodes
+  let refusal: Error | undefined
+  world.onNodeFailure = (node, error) => {
+    if (node === victim && !node.isServing) refusal = error
+    else world.fail(error)
+  }
+  const start = (nodes: readonly ClusterNode[]): Promise<void> => {
+    for (const node of nodes) node.start()
+    return world.eventually('the nodes serve', WITHIN_MS, () =>
+      refusal === undefined ? nodes.find((node) => !node.isServing)?.name : undefined,
+    )
+  }
+  if (cluster.role === 'follower') {
+    await start(others)
+    await start([victim!])
+  } else {
+    const starting = start([victim!])
+    for (const node of others) await world.operator.sleep(3000).then(() => node.start())
+    await starting
+  }
+  return refusal
+}
+
+/** Aborts the open transaction, commits one with the same producer ID, and has the cleaner compact both. */
+async function writeAndCompact(world: ClusterWorld, written: WrittenRecord[]): Promise<void> {
+  try {
+    await using producer = await begin(world, 'open')
+    await write(producer, 'later', 'later', written)
+    await producer.commitTransaction()
+  } catch (error) {
+    // A transaction coordinator that cannot load shows as missing transactional IDs when everything is read back.
+    if (!(error instanceof BrokerError)) throw error
+  }
+  await using producer = new Producer(world.operator.options)
+  for (const key of ['roll', 'last']) await write(producer, key, 'x'.repeat(400), written)
+  await world.operator.sleep(1500)
+}
+
+function checkReported(missing: readonly Missing[], problems: readonly string[]): void {
+  for (const { partition, skippedOffset } of missing) {
+    const isNamed = (problem: string): boolean => {
+      // Without its coordinator's state, an open transaction blocks the consumers of other partitions.
+      if (skippedOffset === undefined)
+        return problem.includes(partition) || problem.includes('__transaction_state')
+      const ranges = problem.matchAll(/offsets (\d+) (?:to (\d+)|and later) of ([\w-]+)/g)
+      return ranges.some(
+        ([, from, to = 'Infinity', name]) =>
+          name === partition && Number(from) <= skippedOffset && skippedOffset <= Number(to),
+      )
+    }
+    if (problems.some(isNamed)) continue
+    throw new Error(
+      `silent loss in ${partition} at ${skippedOffset}; status: ${problems.join('; ')}`,
+    )
+  }
+}
+
+/** Returns the findings that make `samsa log verify` fail on node 1. */
+async function verify(world: ClusterWorld): Promise<Finding[]> {
+  const { directories, host } = world.nodes[0]!
+  const findings: Finding[] = []
+  for (const directory of directories) {
+    const partitions = await partitionsIn(host.doors.disk, directory)
+    await verifyDirectory(host.doors.disk, tools, partitions!, (finding) => {
+      world.trace(`verify: ${JSON.stringify(finding)}`)
+      if (finding.remedy !== 'start') findings.push(finding)
+    })
+  }
+  return findings
+}
