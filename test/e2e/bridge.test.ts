@@ -330,6 +330,23 @@ describe('consuming', () => {
     expect(valuesOf(await poll(path))).toEqual([2])
   })
 
+  test('deleting an instance with a manual assignment does not move its group back', async () => {
+    const topic = await newTopic(['1'])
+    const read = async (name: string) => {
+      const path = `/consumers/${topic}/instances/${name}`
+      await call(`POST /consumers/${topic}`, { name, format: 'json' })
+      await call(`POST ${path}/assignments`, { partitions: [{ topic, partition: 0 }] })
+      return valuesOf(await poll(path))
+    }
+    await read('abandoned')
+    await append(topic, ['2'])
+    expect(await read('successor')).toContain(2)
+    for (const name of ['successor', 'abandoned'])
+      await call(`DELETE /consumers/${topic}/instances/${name}`)
+    await append(topic, ['3'])
+    expect(await read('last')).toEqual([3])
+  })
+
   test('a new assignment keeps a seek that no poll has followed yet', async () => {
     const topic = await newTopic(['1'], 2)
     await call(`POST /consumers/${topic}`, {

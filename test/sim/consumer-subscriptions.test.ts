@@ -4,7 +4,7 @@
  */
 import { sleep } from '@samsa/base'
 import { Consumer, type ConsumerOptions, Producer } from '@samsa/client'
-import { fetchApi, metadataApi } from '@samsa/protocol'
+import { ErrorCode, fetchApi, metadataApi } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { type ClientWorld, inClientWorld, textOf } from './support/client-world.ts'
 import { TamperingNet } from './support/tampering-net.ts'
@@ -175,3 +175,22 @@ test('a static member that restarts with fewer topics gives up the others', asyn
     expect(consumer.assignment).toEqual([first])
   })
 })
+
+test.for(['classic', 'consumer'] as const)(
+  'a %s consumer that has left its group for not polling commits nothing',
+  (groupProtocol) =>
+    inClientWorld(1, async (world) => {
+      await write(world, 'work', ['a'])
+      await using abandoned = member(world, { groupProtocol, rebalanceTimeoutMs: 10_000 })
+      abandoned.subscribe(['work'])
+      expect(await abandoned.poll(30_000)).toHaveLength(1)
+      await sleep(world.clock, 30_000)
+      await write(world, 'work', ['b'])
+      await using successor = member(world)
+      await successor.commit([{ ...first, offset: 2 }])
+      await expect(abandoned.commit()).rejects.toMatchObject({
+        errorCode: ErrorCode.UNKNOWN_MEMBER_ID,
+      })
+      expect(await successor.committed([first])).toEqual([2])
+    }),
+)

@@ -73,6 +73,8 @@ export class ConsumerInstance {
   #queued = 0
   #usedAtMs: number
   #committedAtMs: number
+  /** Whether the client has ever moved a position, so that it may want an earlier offset committed. */
+  #hasSought = false
   /** The automatic commit in flight. Later commits wait for it, so that a retry cannot overwrite them. */
   #committing: Promise<void> | undefined
   #isClosed = false
@@ -166,6 +168,7 @@ export class ConsumerInstance {
   seek(offsets: readonly OffsetToCommit[]): Promise<void> {
     return this.#enqueue(async () => {
       await this.#ensureAssigned(offsets)
+      this.#hasSought = true
       for (const target of offsets) this.#consumer.seek(target, target.offset)
     })
   }
@@ -174,6 +177,7 @@ export class ConsumerInstance {
   seekTo(side: 'beginning' | 'end', partitions: readonly TopicPartition[]): Promise<void> {
     return this.#enqueue(async () => {
       await this.#ensureAssigned(partitions)
+      this.#hasSought = true
       for (const partition of partitions.length > 0 ? partitions : this.#consumer.assignment) {
         if (side === 'end') this.#consumer.seekToEnd(partition)
         else this.#consumer.seekToBeginning(partition)
@@ -186,7 +190,7 @@ export class ConsumerInstance {
     this.#isClosed = true
     this.interrupt()
     return this.#lastRequest.then(async () => {
-      await this.#commitAutomatically()
+      if (!(await this.#isSuperseded())) await this.#commitAutomatically()
       await this.#consumer.close()
     })
   }
@@ -294,6 +298,16 @@ export class ConsumerInstance {
     for (const partition of partitions) {
       if (this.#consumer.position(partition) < 0) this.#consumer.seekToTime(partition, timestampMs)
     }
+  }
+
+  /** Whether the group has committed beyond a manual assignment, which no coordinator would keep from going back. */
+  async #isSuperseded(): Promise<boolean> {
+    const consumer = this.#consumer
+    if (this.#mode !== 'assigned' || this.#hasSought || !this.#parts.options.commitsAutomatically)
+      return false
+    const partitions = consumer.assignment.filter((each) => consumer.position(each) >= 0)
+    const committed = await consumer.committed(partitions).catch(() => [])
+    return committed.some((offset, index) => offset > consumer.position(partitions[index]!))
   }
 
   /** Commits the positions if auto-commit is on. Never rejects. */

@@ -1,5 +1,5 @@
 import { BrokerError, type TopicPartition } from '@samsa/base'
-import type { Int64 } from '@samsa/protocol'
+import { ErrorCode, type Int64 } from '@samsa/protocol'
 import { Cluster } from '../cluster/cluster.ts'
 import { ClientError } from '../errors.ts'
 import { ConsumerMembership } from '../group/consumer-membership.ts'
@@ -294,7 +294,22 @@ export class Consumer {
         return state?.position === one.offset ? { leaderEpoch: state.positionEpoch, ...one } : one
       }) ?? this.#positions()
     if (offsets.length === 0) return
+    this.#requireMembership()
     await rebalancer.commit(offsets, chosen === undefined)
+  }
+
+  /**
+   * A coordinator accepts a commit without a generation as it does an admin's, so a consumer that has left its group
+   * could overwrite the offsets of the partitions' later owners.
+   */
+  #requireMembership(): void {
+    const { identity, isSubscribed } = this.#groupOrThrow().rebalancer
+    if (!isSubscribed || identity.generationId >= 0 || this.#assigned.states.length === 0) return
+    throw new ClientError(
+      'CLIENT_REFUSED',
+      'cannot commit offsets, because the consumer has left its group. Poll to rejoin it, and poll again within max.poll.interval.ms.',
+      ErrorCode.UNKNOWN_MEMBER_ID,
+    )
   }
 
   /** The group's committed offsets; -1 for a partition that has none. */
