@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Kafka, logLevel } from 'kafkajs'
+import kafkajs, { Kafka, logLevel, type PartitionAssigner } from 'kafkajs'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { startKafka } from '../src/testing.ts'
 import type { KafkaRecord, TestKafka } from '../types/testing.d.ts'
@@ -36,7 +36,7 @@ function valuesOf(records: readonly KafkaRecord[]): readonly (string | null)[] {
 
 /** Starts a kafkajs consumer that commits each record it reads. Returns a function that stops it. */
 async function consume(groupId: string, topic: string): Promise<() => Promise<void>> {
-  const consumer = clientOf(kafka, 'reader').consumer({ groupId })
+  const consumer = clientOf(kafka, 'reader').consumer({ groupId, maxWaitTimeInMs: 100 })
   await consumer.connect()
   await consumer.subscribe({ topic, fromBeginning: true })
   await consumer.run({ autoCommitThreshold: 1, eachMessage: () => Promise.resolve() })
@@ -328,5 +328,39 @@ test('fake timers in a test do not stop the node', async () => {
     )
   } finally {
     vi.useRealTimers()
+  }
+})
+
+test('waitForNoLag waits while a group with older offsets is joining with a new topic', async () => {
+  await kafka.produce('old-topic', { value: 'a' })
+  await kafka.produce('new-topic', { value: 'b' })
+  const leave = await consume('movers', 'old-topic')
+  await kafka.waitForOffset('movers', 'old-topic', 1)
+  await leave()
+  const assigning = Promise.withResolvers<void>()
+  const checked = Promise.withResolvers<void>()
+  const slowAssigner: PartitionAssigner = (context) => {
+    const assigner = kafkajs.PartitionAssigners.roundRobin(context)
+    return {
+      ...assigner,
+      assign: async (group) => (assigning.resolve(), await checked.promise, assigner.assign(group)),
+    }
+  }
+  const consumer = clientOf(kafka).consumer({
+    groupId: 'movers',
+    partitionAssigners: [slowAssigner],
+    maxWaitTimeInMs: 100,
+  })
+  await consumer.subscribe({ topic: 'new-topic', fromBeginning: true })
+  const running = consumer.run({ eachMessage: () => Promise.resolve() })
+  try {
+    await assigning.promise
+    await expect(
+      repeatUntilAnswered(() => kafka.waitForNoLag('movers', { timeoutMs: 200 })),
+    ).rejects.toThrow('the group is rebalancing')
+  } finally {
+    checked.resolve()
+    await running
+    await consumer.disconnect()
   }
 })

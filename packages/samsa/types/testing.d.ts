@@ -273,7 +273,8 @@ export interface TestKafka {
 
   /**
    * Resolves once the group has no lag in any partition that is assigned to it or for which it has committed an
-   * offset. Transaction markers and aborted records do not count as lag; records of open transactions do.
+   * offset. Transaction markers and aborted records do not count as lag; records of open transactions do. It also waits for a
+   * rebalance to end.
    */
   waitForNoLag(groupId: string, options?: WaitOptions): Promise<void>
 

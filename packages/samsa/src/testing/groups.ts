@@ -13,6 +13,8 @@ interface Progress extends TopicPartition {
   readonly lag: number | null
 }
 
+const SETTLED_STATES: ReadonlySet<string> = new Set(['Stable', 'Empty', 'Dead'])
+
 /** Waits for a consumer group to reach a state. */
 export class GroupWaiter {
   readonly #client: InternalClient
@@ -76,15 +78,17 @@ export class GroupWaiter {
   withoutLag(groupId: string, timeoutMs: number): Promise<void> {
     const what = `group ${groupId} to reach zero lag`
     return waitFor(this.#clock, what, timeoutMs, async (): Promise<CheckResult<undefined>> => {
-      const lags = await this.#lags(groupId)
+      const group = await this.#describe(groupId)
+      // During a rebalance, the members have not been assigned the partitions that they are about to read.
+      if (group !== undefined && !SETTLED_STATES.has(group.state))
+        return { seen: `the group is rebalancing (${group.state})` }
+      const lags = await this.#lags(groupId, group?.members ?? [])
       const lagging = (await Promise.all(lags.map((it) => this.#describeLag(it)))).flatMap(
         (text) => text ?? [],
       )
       if (lags.length > 0 && lagging.length === 0) return { found: undefined }
-      if (lags.length === 0) {
-        const isThere = (await this.#describe(groupId)) !== undefined
-        return { seen: isThere ? 'the group has no partitions' : 'no such group' }
-      }
+      if (lags.length === 0)
+        return { seen: group === undefined ? 'no such group' : 'the group has no partitions' }
       return { seen: `lag in ${lagging.join(', ')}` }
     })
   }
@@ -118,11 +122,10 @@ export class GroupWaiter {
   }
 
   /** Returns the group's lag in each partition that has a committed offset, or is or will be assigned to a member. */
-  async #lags(groupId: string): Promise<readonly Progress[]> {
+  async #lags(groupId: string, members: GroupDescription['members']): Promise<readonly Progress[]> {
     const { admin } = this.#client
     const committed = valueOf((await admin.groupLag([groupId])).get(groupId)!)
     const known = new Set(committed.map(nameOf))
-    const members = (await this.#describe(groupId))?.members ?? []
     const assigned = members.flatMap((it) => it.targetAssignment ?? it.assignment)
     const unread = assigned.filter((partition) => !known.has(nameOf(partition)))
     const ends = await admin.listOffsets(
