@@ -1,131 +1,25 @@
 /** Tests source and sink tasks against a simulated node. */
-import { type Clock, silentLogger, sleep } from '@samsa/base'
-import { type ConsumedRecord, Consumer, Producer } from '@samsa/client'
-import {
-  defineConverter,
-  defineSink,
-  defineSource,
-  type OffsetFields,
-  type Plugin,
-  type Properties,
-  RetriableError,
-  type SinkTask,
-  type SourceBatch,
-} from '@samsa/connect/api'
-import { createLocalHost, type RunningTask, type TaskListener } from '@samsa/connect/host'
-import { corePlugins } from '@samsa/connect/plugins'
+import { sleep } from '@samsa/base'
+import { type ConsumedRecord, Producer } from '@samsa/client'
+import { defineSink, RetriableError } from '@samsa/connect/api'
+import type { TaskListener } from '@samsa/connect/host'
 import { describe, expect, test } from 'vitest'
-import { type ClientWorld, inClientWorld, textOf } from './support/client-world.ts'
+import { textOf } from './support/client-world.ts'
+import {
+  committed,
+  counter,
+  EXACTLY_ONCE,
+  inWorld,
+  NODE,
+  produce,
+  range,
+  read,
+  sinkOf,
+  start,
+  type Started,
+  until,
+} from './support/connect-tasks.ts'
 import { startSimulatedNode } from './support/simulated-node.ts'
-
-const EXACTLY_ONCE = {
-  'group.id': 'workers',
-  'offset.storage.topic': 'offsets',
-  'exactly.once.source.support': 'enabled',
-}
-const NODE = [
-  'offsets.topic.num.partitions=1',
-  'transaction.state.log.num.partitions=1',
-  'group.initial.rebalance.delay.ms=0',
-]
-const inWorld = (
-  body: (world: ClientWorld) => Promise<void>,
-  settings: readonly string[] = [],
-): Promise<void> => inClientWorld(1, body, [...NODE, ...settings])
-const range = (count: number): string[] =>
-  Array.from({ length: count }, (_, index) => String(index))
-
-async function until(clock: Clock, isMet: () => boolean | Promise<boolean>): Promise<void> {
-  const deadlineMs = clock.monotonicMs() + 120_000
-  while (!(await isMet())) {
-    if (clock.monotonicMs() > deadlineMs) throw new Error(`timed out: ${String(isMet)}`)
-    await sleep(clock, 20)
-  }
-}
-
-async function read(world: ClientWorld, topic: string): Promise<ConsumedRecord[]> {
-  const options = { offsetReset: 'earliest', isolationLevel: 'read_committed' } as const
-  await using consumer = new Consumer({ ...world.options(), ...options })
-  await consumer.assign(await consumer.partitionsOf(topic))
-  const records: ConsumedRecord[] = []
-  for await (const some of consumer.readToEnd()) records.push(...some)
-  return records
-}
-
-interface Started extends RunningTask {
-  readonly seen: {
-    trace?: string
-    retrying?: string | undefined
-    isFinished?: boolean
-    writtenCount?: number
-  }
-}
-
-const unreachableRegistry = defineConverter({
-  name: 'unreachable',
-  config: {},
-  create() {
-    const fail = () => Promise.reject(new RetriableError('the registry is down'))
-    return { encode: fail, decode: fail }
-  },
-})
-
-function start(
-  world: ClientWorld,
-  plugin: Plugin,
-  config: Properties,
-  { worker = {}, listener = {} }: { worker?: Properties; listener?: Partial<TaskListener> } = {},
-): Started {
-  const host = createLocalHost({
-    plugins: [plugin, unreachableRegistry, ...corePlugins],
-    worker: {
-      'bootstrap.servers': 'node:9092',
-      'key.converter': 'StringConverter',
-      'value.converter': 'StringConverter',
-      'offset.flush.interval.ms': '50',
-      ...worker,
-    },
-    clients: { ...world.options(), readFile: () => Promise.reject(new Error('no files')) },
-    logger: silentLogger,
-    version: '1',
-  })
-  const seen: Started['seen'] = {}
-  const connectorConfig = { name: 'c', 'connector.class': plugin.name, ...config }
-  const task = host.startTask(
-    { id: { connector: 'c', task: 0 }, connectorConfig, taskConfig: {}, isPaused: false },
-    {
-      onState: (_state, retrying) => (seen.retrying = retrying),
-      onFailed: (trace) => (seen.trace = trace),
-      onFinished: () => (seen.isFinished = true),
-      onTopic: () => {},
-      onProgress: () => {},
-      onCounts: ({ written }) => (seen.writtenCount = written),
-      verifyGeneration: () => Promise.resolve(),
-      readOffset: async () => {
-        const last = (await read(world, 'offsets')).at(-1)
-        return last && (JSON.parse(textOf(last)) as OffsetFields)
-      },
-      writeOffsets: () => Promise.resolve(),
-      ...listener,
-    },
-  )
-  return { ...task, seen }
-}
-
-/** Yields the numbers below `count`, one per batch. `adjust` may wait, throw or change a batch. */
-function counter(count: number, adjust: (n: number) => Promise<Partial<SourceBatch>>): Plugin {
-  return defineSource({
-    name: 'counter',
-    config: {},
-    async *read(context) {
-      const partition = { of: 'numbers' }
-      for (let n = Number((await context.offsetOf(partition))?.['next'] ?? 0); n < count; n++) {
-        const records = [{ topic: 'out', value: String(n) }]
-        yield { records, offsets: [{ partition, offset: { next: n + 1 } }], ...(await adjust(n)) }
-      }
-    },
-  })
-}
 
 describe('a source task', () => {
   test('stores no offset at or after a batch that Kafka has not acknowledged', () =>
@@ -265,19 +159,6 @@ describe('a source task', () => {
 })
 
 describe('a sink task', () => {
-  const sinkOf = (task: SinkTask): Plugin =>
-    defineSink({ name: 'sink', config: {}, start: () => task })
-
-  async function produce(world: ClientWorld, values: readonly string[]): Promise<void> {
-    await using producer = new Producer(world.options())
-    await producer.sendAll(values.map((value) => ({ topic: 'in', value })))
-  }
-
-  async function committed(world: ClientWorld): Promise<number> {
-    await using consumer = new Consumer({ ...world.options(), groupId: 'connect-c' })
-    return (await consumer.committed([{ topic: 'in', partition: 0 }]))[0]!
-  }
-
   test("gets each record's own headers from a source whose records share some", () =>
     inWorld(async (world) => {
       const [a, b] = [

@@ -69,6 +69,26 @@ test('workers move only the tasks that must move, and wait for a crashed worker'
     expect(connect.overlaps).toEqual([])
   }))
 
+test('a task whose restart would repeat records stays failed until a user restarts it', () =>
+  inWorkers([], async (connect, { clock }) => {
+    await connect.start('a')
+    await connect.call('a', 'PUT /connectors/one/config', source(1))
+    await connect.awaitLoads({ a: 1 })
+    const [task] = connect.tasks
+    task!.listener.onFailed('HTTP 400', 'repeats-records')
+    await sleep(clock, 30_000)
+    const readStatus = async () =>
+      (await connect.call('a', 'GET /connectors/one/tasks/0/status')).body
+    expect(await readStatus()).toMatchObject({
+      state: 'FAILED',
+      restart_blocker: 'repeats-records',
+      warnings: [expect.stringContaining('does not restart by itself')],
+    })
+    await connect.call('a', 'POST /connectors/one/tasks/0/restart')
+    await connect.until(async () => JSON.stringify(await readStatus()).includes('RUNNING'))
+    expect(JSON.stringify(await readStatus())).not.toContain('restart')
+  }))
+
 test('a worker stops its tasks when the coordinator is unreachable', () =>
   inClientWorld(
     1,

@@ -99,6 +99,8 @@ export interface SourceBatch {
   readonly records: readonly ConnectRecord[]
   /** Where to resume after this batch. Stored only after Kafka has acknowledged this batch and all before it. */
   readonly offsets?: readonly SourceOffset[] | undefined
+  /** False if a task that starts from these offsets reads earlier records again, as in the middle of a snapshot. */
+  readonly isResumable?: boolean | undefined
   /** Ends the Kafka transaction after this batch, with `transaction.boundary=connector`. */
   readonly transaction?: 'commit' | 'abort' | undefined
   /** Called when Kafka has the records, with null for those that were filtered out or skipped. */
@@ -124,6 +126,8 @@ export interface SinkContext<Config> extends TaskContext<Config> {
 
 /** The worker calls one method at a time. */
 export interface SinkTask {
+  /** True if a `write` that throws has written none of its records, so that the task may restart by itself. */
+  readonly isAtomic?: boolean
   /** Called when partitions are assigned. */
   open?(partitions: readonly TopicPartition[]): Awaitable<void>
   /** Also called without records about once a second, so that a sink can write out what it has buffered. */

@@ -321,7 +321,7 @@ export class Herder {
     return { revision, target: this.worker.config.targetStateOf(name) }
   }
 
-  #publish({ isAssigned, job, progress, state, trace, warnings }: JobRunner): void {
+  #publish({ isAssigned, job, progress, restartBlocker, state, trace, warnings }: JobRunner): void {
     const { group, statuses } = this.worker
     if (!isAssigned) this.runners.delete(jobKey(job))
     if (this.#goalOf(job) === undefined) return statuses.put(job, null)
@@ -334,6 +334,7 @@ export class Herder {
       version,
       progress,
       warnings,
+      restart_blocker: restartBlocker,
     })
   }
 }

@@ -2,6 +2,8 @@ import { type Logger, messageOf, type Timer } from '@samsa/base'
 import type { ServiceContext } from '@samsa/service'
 import type { PluginMetrics, Progress } from '../api/index.ts'
 import type { Running, TaskCounts } from '../host/plugin-host.ts'
+import { describeRestartBlocker, type RestartBlocker } from '../host/restart-rule.ts'
+import { summarizeTrace } from '../host/trace.ts'
 import type { TargetState } from '../storage/config-state.ts'
 import { CONNECTOR, type Job } from '../storage/job.ts'
 import type { JobState } from '../storage/status-store.ts'
@@ -18,7 +20,7 @@ export interface Run {
   readonly isCurrent: () => boolean
   readonly isPaused: () => boolean
   readonly onState: (state: JobState, trace?: string, warnings?: readonly string[]) => void
-  readonly onFailed: (trace: string) => void
+  readonly onFailed: (trace: string, blocker?: RestartBlocker) => void
   readonly onProgress: (progress: Progress | null) => void
   readonly onCounts: (counts: TaskCounts) => void
   readonly onMetrics: (metrics: readonly PluginMetrics[]) => void
@@ -44,6 +46,7 @@ export class JobRunner {
   state: JobState = 'UNASSIGNED'
   trace: string | undefined
   warnings: readonly string[] | undefined
+  restartBlocker: RestartBlocker | undefined
   progress: Progress | undefined
   counts: TaskCounts | undefined
   metrics: readonly PluginMetrics[] | undefined
@@ -94,6 +97,7 @@ export class JobRunner {
     const launched = this.#launched
     this.#progressTimer?.cancel()
     this.#run = this.#launched = this.#progressTimer = this.progress = this.metrics = undefined
+    this.restartBlocker = undefined
     this.#restartTimer?.cancel()
     if (launched === undefined) return
     this.stopped = launched
@@ -121,7 +125,7 @@ export class JobRunner {
       isPaused: () => this.#goal?.target !== 'STARTED',
       onState: (state, trace, warnings) =>
         void (isCurrent() && this.#publish(state, trace, warnings)),
-      onFailed: (trace) => void (isCurrent() && this.#fail(trace)),
+      onFailed: (trace, blocker) => void (isCurrent() && this.#fail(trace, blocker)),
       onProgress: (progress) => void (isCurrent() && this.#setProgress(progress ?? undefined)),
       onCounts: (counts) => void (isCurrent() && (this.counts = counts)),
       onMetrics: (metrics) => void (isCurrent() && (this.metrics = metrics)),
@@ -144,21 +148,28 @@ export class JobRunner {
     })
   }
 
-  #fail(trace: string): void {
+  #fail(trace: string, blocker: RestartBlocker | undefined): void {
     const { context, logger } = this.#options
     const { doors, settings } = context
     this.#stop()
-    this.#publish('FAILED', trace)
+    this.restartBlocker = blocker
+    const advice = blocker && describeRestartBlocker(blocker)
+    this.#publish('FAILED', trace, advice === undefined ? undefined : [advice])
+    logger.log('debug', 'stack trace of the failure', { ...this.job, trace })
+    const cause = summarizeTrace(trace)
     const what = `The ${this.job.task === CONNECTOR ? 'connector' : 'task'} has failed`
-    if (!settings.boolean('samsa.restart.enable'))
-      return logger.log('error', `${what}: ${trace}`, { ...this.job })
+    if (advice !== undefined || !settings.boolean('samsa.restart.enable')) {
+      logger.log('error', `${what}: ${cause}`, { ...this.job })
+      if (advice !== undefined) logger.log('error', advice, { ...this.job })
+      return
+    }
     const delayMsMax = settings.number('samsa.restart.backoff.max.ms')
     if (doors.clock.monotonicMs() - this.#startedMs > delayMsMax) this.#failures = 0
     const delayMs = Math.min(
       settings.number('samsa.restart.backoff.ms') * 2 ** this.#failures++,
       delayMsMax,
     )
-    logger.log('error', `${what}, and restarts in ${delayMs} ms: ${trace}`, { ...this.job })
+    logger.log('error', `${what}, and restarts in ${delayMs} ms: ${cause}`, { ...this.job })
     this.#restartTimer = doors.clock.setTimer(delayMs, () => {
       this.restarts++
       this.restart()

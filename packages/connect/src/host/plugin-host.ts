@@ -8,6 +8,7 @@ import type {
   Properties,
   SourceOffset,
 } from '../api/index.ts'
+import type { RestartBlocker } from './restart-rule.ts'
 
 export type ConnectorType = 'source' | 'sink'
 
@@ -82,7 +83,7 @@ export interface TaskListener {
    */
   onState(state: 'RUNNING' | 'PAUSED', retrying?: string, warnings?: readonly string[]): void
   /** The task has ended. The trace starts with the cause, in a sentence for the user. */
-  onFailed(trace: string): void
+  onFailed(trace: string, blocker?: RestartBlocker): void
   /** A source has read everything and its offsets are stored. */
   onFinished(): void
   /** Called when the task first uses a topic, and again now and then, because users can reset the list. */

@@ -21,6 +21,11 @@ export function traceOf(error: unknown): string {
   return lines.join('\n')
 }
 
+/** Returns the message at the start of a trace on one line, for the log. */
+export function summarizeTrace(trace: string): string {
+  return trace.split(/\n(?:\s+at |Caused by: )/, 1)[0]!.replaceAll('\n', ' ')
+}
+
 /** Returns a function that hides a config's secrets in a text, and shortens the text to fit a status record. */
 export function createRedactor(
   config: Properties,

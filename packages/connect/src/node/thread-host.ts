@@ -151,7 +151,9 @@ class ThreadHost implements PluginHost {
       },
       onThreadFailed: (trace) => {
         release()
-        if (stopped === undefined) listener.onFailed(createRedactor(config)(trace))
+        // A thread that has crashed cannot say what its tasks had written since their last commit.
+        const blocker = call.method === 'startTask' ? 'repeats-records' : undefined
+        if (stopped === undefined) listener.onFailed(createRedactor(config)(trace), blocker)
       },
     })
     this.#running.add(running)

@@ -58,6 +58,7 @@ export function showJob(
     trace: isRestarting ? undefined : (trace ?? undefined),
     progress,
     warnings,
+    restart_blocker: isRestarting ? undefined : status.restart_blocker,
   }
 }
 

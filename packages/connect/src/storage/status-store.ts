@@ -1,11 +1,12 @@
 import { type Clock, type Logger, messageOf, type Timer } from '@samsa/base'
 import type { Progress } from '../api/index.ts'
+import type { RestartBlocker } from '../host/restart-rule.ts'
 import { CONNECTOR, type Job, jobKey } from './job.ts'
 import { entryOf, type Log, type LogEntry, type OpenLog, parseObject } from './log.ts'
 
 export type JobState = 'UNASSIGNED' | 'RUNNING' | 'PAUSED' | 'FAILED' | 'RESTARTING' | 'STOPPED'
 
-/** A value in Apache's status topic. Apache's workers ignore `progress` and `warnings`. */
+/** A value in Apache's status topic. Apache's workers ignore the optional fields. */
 export interface Status {
   readonly state: JobState
   readonly trace: string | null
@@ -14,6 +15,7 @@ export interface Status {
   readonly version: string | null
   readonly progress?: Progress | undefined
   readonly warnings?: readonly string[] | undefined
+  readonly restart_blocker?: RestartBlocker | undefined
 }
 
 const RETRY_MS = 1000

@@ -4,7 +4,13 @@ import type { SourceBatch, TrackedCheckpoint } from '../api/index.ts'
 import { BatchSender, isTolerated, isTracked } from './batch-sender.ts'
 import type { ErrorPolicy } from './error-policy.ts'
 import type { EncodedBatch } from './record-encoder.ts'
-import { alignPositions, Checkpoint, copyOffsets, type SourceWriter } from './source-writer.ts'
+import {
+  alignPositions,
+  Checkpoint,
+  copyOffsets,
+  resumesAfter,
+  type SourceWriter,
+} from './source-writer.ts'
 import type { TaskScope } from './task-scope.ts'
 
 const CHECKPOINT_INTERVAL_MS = 1000
@@ -15,6 +21,9 @@ export class AtLeastOnceWriter implements SourceWriter {
   readonly #producer: Producer
   readonly #sender: BatchSender
   #acknowledged = new Checkpoint()
+  /** How many of the written records the offsets of acknowledged batches cover, and how many the stored ones do. */
+  #coveredCount = 0
+  #storedCount = 0
   /** Offsets are stored one write at a time, so that an older offset cannot overtake a newer one. */
   #storing: Promise<void> = Promise.resolve()
   #takeCheckpoint: (() => TrackedCheckpoint) | undefined
@@ -30,6 +39,10 @@ export class AtLeastOnceWriter implements SourceWriter {
     this.#scope = scope
     this.#producer = producer
     this.#sender = new BatchSender(scope, producer, policy)
+  }
+
+  get mayRepeat(): boolean {
+    return this.#sender.maybeWrittenCount > this.#storedCount
   }
 
   start(): Promise<void> {
@@ -53,6 +66,7 @@ export class AtLeastOnceWriter implements SourceWriter {
     }
     const offsets = copyOffsets(batch)
     const recordsCount = batch.records.length
+    const isCovered = resumesAfter(batch)
     const { indexes } = encoded
     const { onCommitted } = batch
     const onAcknowledged = batch.onAcknowledged?.bind(batch)
@@ -60,6 +74,7 @@ export class AtLeastOnceWriter implements SourceWriter {
       for (const position of positions) if (position !== undefined) this.#scope.counts.written++
       onAcknowledged?.(alignPositions(recordsCount, indexes, positions))
       this.#acknowledged.add(offsets, onCommitted)
+      if (isCovered) this.#coveredCount = this.#scope.counts.written
     })
     return Promise.resolve()
   }
@@ -86,7 +101,9 @@ export class AtLeastOnceWriter implements SourceWriter {
     return (this.#checkpointing = this.#checkpointing.then(async () => {
       const checkpoint = this.#takeCheckpoint?.()
       if (checkpoint === undefined) return
+      const { written } = this.#scope.counts
       await this.#producer.sendAll(checkpoint.records)
+      this.#coveredCount = written
       this.#acknowledged.add(checkpoint.offsets, undefined)
       checkpoint.onWritten()
     }))
@@ -109,6 +126,7 @@ export class AtLeastOnceWriter implements SourceWriter {
       if (this.#scope.life.ending.aborted) return
       const checkpoint = this.#acknowledged
       const { offsets } = checkpoint
+      const coveredCount = this.#coveredCount
       this.#acknowledged = new Checkpoint()
       try {
         if (offsets.length > 0)
@@ -118,6 +136,7 @@ export class AtLeastOnceWriter implements SourceWriter {
         this.#acknowledged = checkpoint
         throw error
       }
+      this.#storedCount = coveredCount
       await checkpoint.notify(this.#scope)
     })
     this.#storing = stored.catch(() => {})

@@ -35,6 +35,10 @@ export type SentPositions = readonly (RecordPosition | undefined)[]
 
 /** Keeps several batches in flight, and reports their acknowledgements in the order of the source. */
 export class BatchSender {
+  /** The records that were sent, without those that Kafka has certainly not written. */
+  maybeWrittenCount = 0
+  /** Whether Kafka has rejected a record for its content or its topic, as it would in any later transaction. */
+  hasRejectedRecord = false
   readonly #scope: TaskScope
   readonly #producer: Producer
   readonly #policy: ErrorPolicy | undefined
@@ -54,6 +58,7 @@ export class BatchSender {
   send({ records, bytes }: EncodedBatch, onAcknowledged: (positions: SentPositions) => void): void {
     // The callbacks do not refer to the records, so that their memory is freed while the batch is in flight.
     const topics = records.map(({ topic }) => topic)
+    this.maybeWrittenCount += topics.length
     // A transactional producer rejects even an empty send outside a transaction.
     const sent: Promise<SentPositions> =
       records.length === 0
@@ -81,6 +86,7 @@ export class BatchSender {
       (sum, batch) => sum + new BatchView(batch.bytes).recordsCount,
       records.length,
     )
+    this.maybeWrittenCount += sentCount
     let sent: Promise<readonly SentRange[]> = Promise.resolve([])
     if (isRaw) sent = this.#producer.sendBatches(raw)
     else if (records.length > 0) sent = this.#producer.sendAllSettled(records)
@@ -93,6 +99,7 @@ export class BatchSender {
     const report = async (): Promise<void> => {
       const ranges = await sent
       for (const range of ranges) {
+        if (range.error !== undefined) this.#countFailure(range.error, range.recordsCount)
         if (isRaw) counts.read += range.recordsCount
         if (range.error === undefined) onWritten(range.recordsCount)
         else if (tolerates(range)) counts.skipped += range.recordsCount
@@ -138,7 +145,17 @@ export class BatchSender {
     this.#inFlightBytes += bytesChange
   }
 
+  #countFailure(error: ClientError, recordsCount: number): void {
+    // After a timeout or a lost connection, the records may still have been written.
+    if (error.code === 'CLIENT_REFUSED') this.maybeWrittenCount -= recordsCount
+    this.hasRejectedRecord ||=
+      recordErrorCodes.has(error.errorCode) ||
+      error.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
+  }
+
   #skip(error: unknown, topics: readonly string[]): SentPositions {
+    if (error instanceof DeliveryError)
+      for (const each of error.failed) this.#countFailure(each.error, 1)
     const policy = this.#policy
     if (!(error instanceof DeliveryError) || policy === undefined) throw error
     // Without tolerance, the first failure is the cause. It also fails the later records of its partition.

@@ -1,10 +1,12 @@
 import { messageOf } from '@samsa/base'
 import { type ConsumedRecord, Producer, type ProducerRecord } from '@samsa/client'
 import type { ClientOptionsByKind } from '@samsa/client/properties'
+import type { RecordPosition } from '../api/index.ts'
 import { sinkKeys } from '../common/index.ts'
 import { requireConfig } from '../host/registry.ts'
 import { traceOf } from '../host/trace.ts'
 import type { FailureSite } from './error-policy.ts'
+import { keyOf } from './sink-partitions.ts'
 import type { TaskScope } from './task-scope.ts'
 import { ensureTopic } from './topic-creator.ts'
 
@@ -15,6 +17,8 @@ export class DeadLetters {
   readonly #topic: string
   readonly #hasContextHeaders: boolean
   readonly #queued: ProducerRecord[] = []
+  /** For each partition, the offset of the last bad record that the task has not committed yet. */
+  readonly #uncommitted = new Map<string, number>()
 
   /** Creates the topic if needed. Resolves with undefined if the connector has none. */
   static async open(
@@ -52,7 +56,22 @@ export class DeadLetters {
     this.#hasContextHeaders = hasContextHeaders
   }
 
+  /** Whether a restarted task would write a dead letter again. */
+  get mayRepeat(): boolean {
+    return this.#uncommitted.size > 0
+  }
+
+  markCommitted(offsets: readonly RecordPosition[]): void {
+    for (const each of offsets)
+      if (each.offset > (this.#uncommitted.get(keyOf(each)) ?? -1))
+        this.#uncommitted.delete(keyOf(each))
+  }
+
   add(record: ConsumedRecord, site: FailureSite, error: unknown): void {
+    this.#uncommitted.set(
+      keyOf(record),
+      Math.max(record.offset, this.#uncommitted.get(keyOf(record)) ?? 0),
+    )
     const { id, redact } = this.#scope
     const context = {
       topic: record.topic,

@@ -1,6 +1,7 @@
 import { messageOf } from '@samsa/base'
 import { type ConfigOf, RetriableError } from '../api/index.ts'
 import type { connectorKeys } from '../common/index.ts'
+import { ToleranceError } from '../host/restart-rule.ts'
 import type { TaskScope } from './task-scope.ts'
 
 const CONTENT_CHARS_MAX = 4096
@@ -25,11 +26,6 @@ export interface RecordFailure {
   readonly subject: string
   /** The record, for `errors.log.include.messages`. */
   readonly content?: unknown
-}
-
-/** A record failed and may not be skipped. */
-export class ToleranceError extends Error {
-  override readonly name: string = 'ToleranceError'
 }
 
 /** Applies `errors.retry.*`, `errors.tolerance` and `errors.log.*` (KIP-298). */

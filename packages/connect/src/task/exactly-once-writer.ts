@@ -1,6 +1,6 @@
 import { messageOf } from '@samsa/base'
 import { Producer, type ProducerOptions } from '@samsa/client'
-import type { SourceBatch, TrackedCheckpoint } from '../api/index.ts'
+import { DataError, type SourceBatch, type TrackedCheckpoint } from '../api/index.ts'
 import {
   clientPropertiesOf,
   encodeOffsetKey,
@@ -13,7 +13,13 @@ import { requireConfig } from '../host/registry.ts'
 import { untilAborted } from '../host/waiting.ts'
 import { BatchSender, isTracked } from './batch-sender.ts'
 import type { EncodedBatch } from './record-encoder.ts'
-import { alignPositions, Checkpoint, copyOffsets, type SourceWriter } from './source-writer.ts'
+import {
+  alignPositions,
+  Checkpoint,
+  copyOffsets,
+  resumesAfter,
+  type SourceWriter,
+} from './source-writer.ts'
 import type { TaskScope } from './task-scope.ts'
 
 const TRANSACTION_TIMEOUT_MS = 60_000
@@ -33,6 +39,12 @@ export class ExactlyOnceWriter implements SourceWriter {
   #acknowledgements: ((isCommitted: boolean) => void)[] = []
   #recordsCount = 0
   #isOpen = false
+  /** Whether records have been sent after the last offsets from which the source can resume, as of now and as of the last commit. */
+  #isAheadOfOffsets = false
+  #isCommitAheadOfOffsets = false
+  /** The sender's count at the last commit. The records that were sent since then are aborted if the task fails. */
+  #committedCount = 0
+  #hasDiscarded = false
   #takeCheckpoint: (() => TrackedCheckpoint) | undefined
   /** The last commit. Nothing may be sent while it runs, or after it has failed. */
   #ending: Promise<void> = Promise.resolve()
@@ -61,6 +73,16 @@ export class ExactlyOnceWriter implements SourceWriter {
     this.#sender = new BatchSender(scope, this.#producer, undefined)
   }
 
+  /**
+   * A transaction that timed out or was fenced does not count, because its repetition commits. One that the source or a
+   * record broke would be aborted again and again, and `read_uncommitted` consumers would get every copy.
+   */
+  get mayRepeat(): boolean {
+    const { hasRejectedRecord, maybeWrittenCount } = this.#sender
+    const hasAborted = maybeWrittenCount > this.#committedCount
+    return this.#isCommitAheadOfOffsets || (hasAborted && (hasRejectedRecord || this.#hasDiscarded))
+  }
+
   async start(): Promise<void> {
     const { life, listener } = this.#scope
     await untilAborted(this.#producer.initTransactions(), life.stopping)
@@ -79,12 +101,15 @@ export class ExactlyOnceWriter implements SourceWriter {
 
   /** Does not wait for the commit that it starts, so that the next batch is read and converted meanwhile. */
   async write(batch: SourceBatch, encoded: EncodedBatch): Promise<void> {
+    this.#rejectOffsetsTopic(isTracked(batch) && batch.raw.length > 0 ? batch.raw : encoded.records)
     const offsets = copyOffsets(batch)
     const recordsCount = batch.records.length
     const { indexes } = encoded
     const { onCommitted, transaction } = batch
     const onAcknowledged = batch.onAcknowledged?.bind(batch)
     for (let awaited; awaited !== this.#ending;) await (awaited = this.#ending)
+    if (resumesAfter(batch) || isTracked(batch)) this.#isAheadOfOffsets = false
+    else if (indexes.length > 0) this.#isAheadOfOffsets = true
     if (indexes.length > 0 || (isTracked(batch) && batch.raw.length > 0)) this.#begin()
     if (isTracked(batch))
       this.#sender.sendTracked(batch, encoded, (count) => (this.#recordsCount += count))
@@ -116,6 +141,14 @@ export class ExactlyOnceWriter implements SourceWriter {
     }
   }
 
+  /** A task reads its offsets to the end of that topic, so it would wait for ever for its own open transaction. */
+  #rejectOffsetsTopic(records: readonly { readonly topic: string }[]): void {
+    if (!records.some(({ topic }) => topic === this.#offsetsTopic)) return
+    throw new DataError(
+      `An exactly-once source task may not write records to its own offsets topic, ${this.#offsetsTopic}. Send them to another topic.`,
+    )
+  }
+
   async #commitPeriodically(): Promise<void> {
     for (;;) {
       await this.#scope.sleep(Math.max(1, this.#intervalMs))
@@ -142,6 +175,8 @@ export class ExactlyOnceWriter implements SourceWriter {
   }
 
   async #discard(): Promise<void> {
+    this.#hasDiscarded = true
+    this.#isAheadOfOffsets = this.#isCommitAheadOfOffsets
     await this.#sender.drain()
     await this.#abort()
     this.#checkpoint = new Checkpoint()
@@ -170,7 +205,12 @@ export class ExactlyOnceWriter implements SourceWriter {
         this.#producer.flush(),
       ])
     }
+    // A commit whose response is lost may still have succeeded.
+    this.#isCommitAheadOfOffsets ||= this.#isAheadOfOffsets
     if (this.#isOpen) await scope.timeCommit(() => this.#producer.commitTransaction())
+    this.#isCommitAheadOfOffsets = this.#isAheadOfOffsets
+    this.#committedCount = this.#sender.maybeWrittenCount
+    this.#hasDiscarded = false
     this.#isOpen = false
     tracked?.onWritten()
     scope.counts.written += this.#recordsCount

@@ -10,7 +10,7 @@ export class Lifetime {
   readonly #clock: Clock
   readonly #logger: Logger
   readonly #timeoutMs: number
-  readonly #onFailed: (trace: string) => void
+  readonly #onFailed: (trace: string, error: unknown) => void
   readonly #redact: (text: string) => string
   #cutOff: Timer | undefined
   #failure: { readonly error: unknown } | undefined
@@ -18,7 +18,7 @@ export class Lifetime {
   constructor(
     { clients, worker, logger }: HostEnvironment,
     redact: (text: string) => string,
-    onFailed: (trace: string) => void,
+    onFailed: (trace: string, error: unknown) => void,
   ) {
     this.#clock = clients.clock
     this.#logger = logger
@@ -83,7 +83,8 @@ export class Lifetime {
     this.#cutOff?.cancel()
     this.#stopping.abort()
     this.#ending.abort()
-    if (this.#failure !== undefined) this.#onFailed(this.#redact(traceOf(this.#failure.error)))
+    const failure = this.#failure
+    if (failure !== undefined) this.#onFailed(this.#redact(traceOf(failure.error)), failure.error)
     this.#ended.resolve()
   }
 }

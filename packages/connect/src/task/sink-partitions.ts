@@ -49,6 +49,11 @@ export class SinkPartitions {
     }
   }
 
+  /** Whether a `write` that had this record has returned. */
+  isWritten(record: RecordPosition): boolean {
+    return record.offset < (this.#states.get(keyOf(record))?.written ?? -1)
+  }
+
   /** The offsets after the written records, or none if they are all committed. */
   listWritten(): readonly RecordPosition[] {
     const states = this.all.filter(({ written }) => written >= 0)

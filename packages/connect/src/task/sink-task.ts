@@ -9,6 +9,7 @@ import {
   type TopicPartition,
 } from '../api/index.ts'
 import { sinkGroupIdOf } from '../common/index.ts'
+import { WRITES_PER_RECORD_MAX } from '../host/restart-rule.ts'
 import { readSubscription } from '../host/subscription.ts'
 import { DeadLetters } from './dead-letters.ts'
 import { ErrorPolicy } from './error-policy.ts'
@@ -17,6 +18,8 @@ import { keyOf, type SinkPartition, SinkPartitions, toTopicPartition } from './s
 import type { TaskScope } from './task-scope.ts'
 
 const POLL_MS_MAX = 1000
+/** The default of `max.poll.interval.ms`. */
+const POLL_INTERVAL_MS_MAX = 300_000
 
 export async function runSinkTask(scope: TaskScope, plugin: SinkPlugin): Promise<void> {
   const clients = await scope.readClients()
@@ -37,9 +40,18 @@ class SinkRunner {
   #sink: SinkTask | undefined
   /** Whether the consumer polls only to stay in its group. */
   #isHolding = false
-  /** After the sink has thrown, it may have lost buffered records, so a flush would prove nothing. */
+  /** After a sink that buffers records has thrown, it may have lost some, so a flush would prove nothing. */
   #isSinkBroken = false
+  /** The error of a record that the sink has rejected, and that may not be skipped. */
+  #rejection: { readonly error: unknown } | undefined
+  /** Whether the sink may have stored a part of the records of a `write` that has not succeeded. */
+  #isWritePartial = false
+  /** Whether the sink may have stored records of successful writes since the last commit. */
+  #hasUncommitted = false
   #flushFailuresCount = 0
+  /** How many writes since the last commit took so long that the consumer lost its partitions. */
+  #slowWritesCount = 0
+  readonly #pollIntervalMsMax: number
 
   constructor(
     scope: TaskScope,
@@ -52,9 +64,12 @@ class SinkRunner {
     this.#deadLetters = deadLetters
     const policy = new ErrorPolicy(scope, (delayMs) => this.#hold(delayMs))
     this.#decoder = new RecordDecoder(scope, policy, deadLetters)
+    this.#pollIntervalMsMax = clients.consumer.rebalanceTimeoutMs ?? POLL_INTERVAL_MS_MAX
     const groupId = sinkGroupIdOf(scope.environment.worker, scope.connector)
     this.#consumer = new Consumer({ ...clients.consumer, groupId })
     scope.life.onEnd(() => this.#consumer.abort())
+    scope.mayRepeat = () =>
+      this.#isWritePartial || this.#hasUncommitted || deadLetters?.mayRepeat === true
     // Resuming no partitions wakes the pending poll.
     scope.onPauseChange = () => this.#consumer.resume([])
     scope.life.stopping.addEventListener('abort', scope.onPauseChange)
@@ -91,6 +106,11 @@ class SinkRunner {
     ])
   }
 
+  /** A sink without `flush` has stored the records of each `write` that has returned, whatever happens later. */
+  get #buffersRecords(): boolean {
+    return this.#sink?.flush !== undefined
+  }
+
   async #start(signal: AbortSignal): Promise<SinkTask> {
     const scope = this.#scope
     const context = {
@@ -114,7 +134,8 @@ class SinkRunner {
       if (this.#decoder.reject(record, this.#plugin.name, error)) this.#scope.counts.written--
     } catch (failure) {
       // The task must fail even if the sink catches this.
-      this.#isSinkBroken = true
+      this.#rejection ??= { error: failure }
+      this.#isSinkBroken ||= this.#buffersRecords || this.#partitions.isWritten(record.origin)
       this.#scope.life.fail(failure)
       throw failure
     }
@@ -177,8 +198,10 @@ class SinkRunner {
       try {
         await this.#write(records)
       } catch (error) {
-        this.#isSinkBroken ||= !(error instanceof RetriableError)
-        if (this.#isSinkBroken) throw error
+        if (!(error instanceof RetriableError) || this.#rejection !== undefined) {
+          this.#isSinkBroken ||= this.#buffersRecords
+          throw error
+        }
         await this.#hold(scope.reportRetry(error, failuresCount))
         continue
       }
@@ -196,13 +219,35 @@ class SinkRunner {
     const unopened = this.#partitions.all.filter(({ isOpen }) => !isOpen)
     if (unopened.length > 0) await this.#sink!.open?.(unopened.map(toTopicPartition))
     for (const state of unopened) state.isOpen = true
+    const hasRecords = records.length > 0
+    this.#isWritePartial ||= hasRecords && this.#sink!.isAtomic !== true
+    const startMs = this.#scope.clock.monotonicMs()
     await this.#sink!.write(records)
+    if (this.#scope.clock.monotonicMs() - startMs > this.#pollIntervalMsMax) this.#countSlowWrite()
+    if (this.#rejection !== undefined) {
+      // The sink has caught the error, and has gone on to write the records after the rejected one.
+      this.#isWritePartial = true
+      throw this.#rejection.error
+    }
+    this.#isWritePartial = false
+    this.#hasUncommitted ||= hasRecords
+  }
+
+  #countSlowWrite(): void {
+    if (++this.#slowWritesCount < WRITES_PER_RECORD_MAX) return
+    this.#isWritePartial = true
+    throw new Error(
+      `Writing the records of one poll took over ${this.#pollIntervalMsMax} ms ${WRITES_PER_RECORD_MAX} times, so the task lost its partitions and got the same records again. Lower consumer.override.max.poll.records, or raise consumer.override.max.poll.interval.ms.`,
+    )
   }
 
   /** Flushes the sink and commits what it has flushed. Resolves with the error if the flush may be retried. */
   async #commit(): Promise<RetriableError | undefined> {
     const written = this.#partitions.listWritten()
-    if (written.length === 0 || this.#isSinkBroken) return undefined
+    if (written.length === 0) return undefined
+    // A sink may store buffered records at any time, so only a flush shows which ones it has not stored.
+    this.#hasUncommitted = true
+    if (this.#isSinkBroken) return undefined
     let flushed
     try {
       flushed = (await this.#sink!.flush?.(written)) ?? written
@@ -218,6 +263,9 @@ class SinkRunner {
     try {
       if (offsets.length > 0) await this.#scope.timeCommit(() => this.#consumer.commit(offsets))
       this.#partitions.markCommitted(offsets)
+      this.#deadLetters?.markCommitted(offsets)
+      this.#hasUncommitted = false
+      this.#slowWritesCount = 0
     } catch (error) {
       this.#scope.warn('commit', `failed to commit offsets: ${messageOf(error)}`)
     }

@@ -6,6 +6,7 @@ import {
   type TrackingContext,
 } from '../api/index.ts'
 import { isExactlyOnceEnabled } from '../common/index.ts'
+import { WRITES_PER_RECORD_MAX } from '../host/restart-rule.ts'
 import { readTopicRules } from '../host/topic-rules.ts'
 import { untilAborted } from '../host/waiting.ts'
 import { AtLeastOnceWriter } from './at-least-once-writer.ts'
@@ -13,7 +14,7 @@ import { isTracked } from './batch-sender.ts'
 import { ErrorPolicy } from './error-policy.ts'
 import { ExactlyOnceWriter } from './exactly-once-writer.ts'
 import { type EncodedBatch, RecordEncoder } from './record-encoder.ts'
-import type { SourceWriter } from './source-writer.ts'
+import { resumesAfter, type SourceWriter } from './source-writer.ts'
 import type { TaskScope } from './task-scope.ts'
 import { ensureTopic } from './topic-creator.ts'
 
@@ -30,6 +31,7 @@ export async function runSourceTask(scope: TaskScope, plugin: SourcePlugin): Pro
   const writer = isExactlyOnceEnabled(scope.environment.worker)
     ? new ExactlyOnceWriter(scope, producer)
     : new AtLeastOnceWriter(scope, producer, policy)
+  scope.mayRepeat = () => writer.mayRepeat
   await new SourceTask(scope, plugin, encoder, writer, admin).run()
 }
 
@@ -45,6 +47,8 @@ class SourceTask {
   readonly #topicRules: ((topic: string) => NewTopic) | undefined
   readonly #existingTopics = new Set<string>()
   #failuresCount = 0
+  /** How often a snapshot was interrupted after it had written records. Undefined outside a snapshot. */
+  #interruptionsCount: number | undefined
 
   constructor(
     scope: TaskScope,
@@ -70,13 +74,24 @@ class SourceTask {
     for (;;) {
       await scope.waitWhilePaused()
       if (scope.isStopping) return
+      const { written } = scope.counts
       const end = await this.#read()
       if (end === 'stopped' || scope.isStopping) return
       if (end === 'complete') break
+      if (scope.counts.written > written) this.#countInterruption(end)
       await scope.sleep(scope.reportRetry(end, ++this.#failuresCount))
     }
     scope.reportCounts()
     scope.listener.onFinished()
+  }
+
+  #countInterruption(cause: RetriableError): void {
+    if (this.#interruptionsCount === undefined) return
+    if (++this.#interruptionsCount < WRITES_PER_RECORD_MAX) return
+    throw new Error(
+      `The snapshot was interrupted ${WRITES_PER_RECORD_MAX} times, and each attempt writes its records again: ${cause.message}`,
+      { cause },
+    )
   }
 
   /** Calls `read` once. The source's signal is aborted only after its offsets are stored, so that it can use them. */
@@ -143,6 +158,8 @@ class SourceTask {
     if (next === undefined || scope.isStopping) return 'stopped'
     if (next.done === true) return 'complete'
     this.#onRecovered()
+    if (resumesAfter(next.value)) this.#interruptionsCount = undefined
+    else if (next.value.isResumable === false) this.#interruptionsCount ??= 0
     const encoded = await this.#encoder.encode(next.value.records)
     await this.#prepareTopics(encoded)
     if (isTracked(next.value)) for (const { topic } of next.value.raw) scope.reportTopic(topic)

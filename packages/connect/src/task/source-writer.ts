@@ -13,6 +13,8 @@ import type { TaskScope } from './task-scope.ts'
 
 /** Writes a source's batches to Kafka, and decides when their offsets are stored. */
 export interface SourceWriter {
+  /** Whether Kafka may have records that a task would write again if it started from the stored offsets. */
+  readonly mayRepeat: boolean
   start(): Promise<void>
   setCheckpointer(take: () => TrackedCheckpoint): void
   waitForRoom(): Promise<void>
@@ -32,6 +34,11 @@ export function copyOffsets({ offsets = [] }: SourceBatch): readonly SourceOffse
       'A source partition and its offset must be flat objects of strings, finite numbers, booleans and null.',
     )
   })
+}
+
+/** Whether a task that starts from a batch's offsets reads neither that batch nor an earlier one again. */
+export function resumesAfter({ offsets = [], isResumable = true }: SourceBatch): boolean {
+  return isResumable && offsets.length > 0
 }
 
 /** Returns the position of each of a source's records, with null for those that did not reach Kafka. */

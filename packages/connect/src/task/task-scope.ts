@@ -18,6 +18,7 @@ import {
 } from '../host/environment.ts'
 import type { TaskCounts, TaskId, TaskListener, TaskStart } from '../host/plugin-host.ts'
 import { type ConnectorPlugin, requireConfig } from '../host/registry.ts'
+import { findRestartBlocker } from '../host/restart-rule.ts'
 import { createRedactor } from '../host/trace.ts'
 import { backoffMsOf, untilAborted } from '../host/waiting.ts'
 import { Lifetime } from './lifetime.ts'
@@ -54,6 +55,8 @@ export class TaskScope {
   readonly metrics: TaskMetrics = new TaskMetrics()
   /** Called when the task is paused or resumed. */
   onPauseChange: (() => void) | undefined
+  /** Whether the task may have written records that its committed offsets do not cover. */
+  mayRepeat: () => boolean = () => false
   readonly #properties: Properties
   readonly #warnings: LogThrottle
   readonly #reportedTopics = new Set<string>()
@@ -76,7 +79,9 @@ export class TaskScope {
     const name = this.connector['connector.class'] ?? ''
     const keys = findPlugin(host.plugins, ['source', 'sink'], name)?.config
     this.redact = createRedactor(this.#properties, keys)
-    this.life = new Lifetime(this.environment, this.redact, (trace) => listener.onFailed(trace))
+    this.life = new Lifetime(this.environment, this.redact, (trace, error) =>
+      listener.onFailed(trace, findRestartBlocker(error, this.mayRepeat())),
+    )
     this.#warnings = new LogThrottle(this.clock, WARNING_INTERVAL_MS)
     this.#isPaused = start.isPaused
     this.life.ending.addEventListener('abort', () => this.reportCounts())

@@ -68,6 +68,7 @@ export async function* takeSnapshot(
     yield {
       records,
       offsets: capture.toOffsets({ ...kept, ...toOffset(position), snapshot: 'INITIAL' }),
+      isResumable: false,
     }
     const selected = tables.filter((table) => capture.rules.filter.isInSnapshot(toTableId(table)))
     const last = yield* readRows(capture, reader, readsRows ? selected : [], position)

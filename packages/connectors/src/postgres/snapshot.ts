@@ -128,7 +128,7 @@ export async function* readSnapshot(
         done++
         if (records.length < config['max.batch.size'] && bytes < BATCH_BYTES_MAX) continue
         report()
-        yield { records, offsets }
+        yield { records, offsets, isResumable: false }
         records = []
         bytes = 0
       }

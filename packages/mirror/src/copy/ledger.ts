@@ -1,5 +1,5 @@
 import type { SentRange } from '@samsa/client'
-import { DataError, type TrackedCheckpoint } from '@samsa/connect/api'
+import type { TrackedCheckpoint } from '@samsa/connect/api'
 import { ErrorCode } from '@samsa/protocol'
 import type { OffsetSync } from '../flow/formats.ts'
 import { OffsetMapWriter } from '../offsets/offset-map-writer.ts'
@@ -178,7 +178,8 @@ export class Ledger {
     const skipping = worker.isExactlyOnce
       ? 'With exactly-once, no record can be skipped.'
       : 'To skip such records, set errors.tolerance=all.'
-    return new DataError(`Copying has stopped: ${describe()} ${skipping}`, { cause: error })
+    // Not a `DataError`, so that the task restarts: the target accepts the record once its configs have changed.
+    return new Error(`Copying has stopped: ${describe()} ${skipping}`, { cause: error })
   }
 
   #applyEvent(entry: Exclude<Entry, RecordsEntry>): void {

@@ -27,7 +27,9 @@ export function planAutoRestart(
   const backoffMs = Math.min(count * count + count, BACKOFF_MINUTES_MAX) * MINUTE_MS
   const isDue = lastRestartTimestamp <= isoTime(nowMs - backoffMs)
   const states = [connector, ...tasks].map(({ state }) => state)
-  if (isDue && count < maxRestarts && states.includes('FAILED')) {
+  // One request restarts all failed tasks, so one that would repeat records blocks it for all.
+  const isBlocked = tasks.some((task) => task.restart_blocker === 'repeats-records')
+  if (isDue && count < maxRestarts && states.includes('FAILED') && !isBlocked) {
     const next = {
       count: count + 1,
       connectorName: name,

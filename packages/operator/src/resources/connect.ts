@@ -92,6 +92,8 @@ export interface JobStatus {
   readonly id?: number
   readonly state: string
   readonly trace?: string
+  /** Why the worker would not restart a failed task by itself. */
+  readonly restart_blocker?: string
   /** The latest problems that did not stop it, oldest first. */
   readonly warnings?: readonly string[]
 }

@@ -39,6 +39,7 @@ interface FakeConnector {
   state: string
   /** If set, the task has failed, and fails again after a restart. */
   failure?: string | undefined
+  restartBlocker?: string
   /** Whether the task is still listed after the connector has stopped. */
   isTaskStopping?: boolean
   offsets?: string | undefined
@@ -80,7 +81,13 @@ export class FakeWorkers {
     if (connector === undefined) return [404, { message: 'not found' }]
     const { config, failure, offsets, state, warnings } = connector
     const taskState = connector.isTaskStopping ? 'RUNNING' : state
-    const task = { id: 0, state: failure ? 'FAILED' : taskState, trace: failure, warnings }
+    const task = {
+      id: 0,
+      state: failure ? 'FAILED' : taskState,
+      trace: failure,
+      warnings,
+      restart_blocker: connector.restartBlocker,
+    }
     const views: Fields = {
       config: { ...config, ...(config['password'] && { password: '********' }) },
       status: {

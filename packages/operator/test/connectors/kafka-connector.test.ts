@@ -222,6 +222,15 @@ test('a failed task makes the connector NotReady, and restarts only with autoRes
   expect(await change(story, { spec: { autoRestart: {} } })).toEqual([RESTART_FAILED])
 })
 
+test('autoRestart leaves a task failed whose restart would write records again', async () => {
+  const story = await runningStory({ autoRestart: {} })
+  Object.assign(story.workers.connectors.get('orders')!, {
+    failure: 'HTTP 400',
+    restartBlocker: 'repeats-records',
+  })
+  expect(await story.changesOf(() => story.pass(MINUTE_MS))).toEqual([])
+})
+
 test('autoRestart waits 2 and then 6 minutes, stops at maxRestarts, and resets after a recovery', async () => {
   const story = await runningStory({ autoRestart: { enabled: true, maxRestarts: 3 } })
   const live = story.workers.connectors.get('orders')!

@@ -1,0 +1,34 @@
+/**
+ * The one rule for sources, sinks and the mirror: a failed task restarts by itself only if the restart writes no record
+ * a second time, and if the cause is not a record that it would fail on again.
+ */
+import { DataError, RetriableError } from '../api/index.ts'
+
+/** Why a failed task must not restart by itself. */
+export type RestartBlocker = 'repeats-records' | 'bad-record'
+
+/** How often a running task may write the same records before it fails, as when a snapshot keeps starting over. */
+export const WRITES_PER_RECORD_MAX = 3
+
+/** A record failed and may not be skipped. */
+export class ToleranceError extends Error {
+  override readonly name: string = 'ToleranceError'
+}
+
+/** `mayRepeat` says whether the task may have written records that its committed offsets do not cover. */
+export function findRestartBlocker(error: unknown, mayRepeat: boolean): RestartBlocker | undefined {
+  if (mayRepeat) return 'repeats-records'
+  const isBadRecord =
+    error instanceof ToleranceError
+      ? !(error.cause instanceof RetriableError)
+      : error instanceof DataError
+  return isBadRecord ? 'bad-record' : undefined
+}
+
+export function describeRestartBlocker(blocker: RestartBlocker): string {
+  const reason =
+    blocker === 'bad-record'
+      ? 'it would fail on the same record'
+      : 'each restart may write the records after its committed offsets again'
+  return `The task does not restart by itself, because ${reason}. Remove the cause, then restart the task or its worker.`
+}

@@ -1,0 +1,143 @@
+/** Runs single source and sink tasks against a simulated node. */
+import { type Clock, silentLogger, sleep } from '@samsa/base'
+import { type ConsumedRecord, Consumer, Producer } from '@samsa/client'
+import {
+  defineConverter,
+  defineSink,
+  defineSource,
+  type OffsetFields,
+  type Plugin,
+  type Properties,
+  RetriableError,
+  type SinkTask,
+  type SourceBatch,
+} from '@samsa/connect/api'
+import { createLocalHost, type RunningTask, type TaskListener } from '@samsa/connect/host'
+import { corePlugins } from '@samsa/connect/plugins'
+import { type ClientWorld, inClientWorld, textOf } from './client-world.ts'
+
+export const EXACTLY_ONCE = {
+  'group.id': 'workers',
+  'offset.storage.topic': 'offsets',
+  'exactly.once.source.support': 'enabled',
+}
+export const NODE: readonly string[] = [
+  'offsets.topic.num.partitions=1',
+  'transaction.state.log.num.partitions=1',
+  'group.initial.rebalance.delay.ms=0',
+]
+export const inWorld = (
+  body: (world: ClientWorld) => Promise<void>,
+  settings: readonly string[] = [],
+): Promise<void> => inClientWorld(1, body, [...NODE, ...settings])
+export const range = (count: number): string[] =>
+  Array.from({ length: count }, (_, index) => String(index))
+
+export async function until(clock: Clock, isMet: () => boolean | Promise<boolean>): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + 120_000
+  while (!(await isMet())) {
+    if (clock.monotonicMs() > deadlineMs) throw new Error(`timed out: ${String(isMet)}`)
+    await sleep(clock, 20)
+  }
+}
+
+export async function read(world: ClientWorld, topic: string): Promise<ConsumedRecord[]> {
+  const options = { offsetReset: 'earliest', isolationLevel: 'read_committed' } as const
+  await using consumer = new Consumer({ ...world.options(), ...options })
+  await consumer.assign(await consumer.partitionsOf(topic))
+  const records: ConsumedRecord[] = []
+  for await (const some of consumer.readToEnd()) records.push(...some)
+  return records
+}
+
+export interface Started extends RunningTask {
+  readonly seen: {
+    trace?: string
+    blocker?: string | undefined
+    retrying?: string | undefined
+    isFinished?: boolean
+    writtenCount?: number
+  }
+}
+
+const unreachableRegistry = defineConverter({
+  name: 'unreachable',
+  config: {},
+  create() {
+    const fail = () => Promise.reject(new RetriableError('the registry is down'))
+    return { encode: fail, decode: fail }
+  },
+})
+
+export function start(
+  world: ClientWorld,
+  plugin: Plugin,
+  config: Properties,
+  { worker = {}, listener = {} }: { worker?: Properties; listener?: Partial<TaskListener> } = {},
+): Started {
+  const host = createLocalHost({
+    plugins: [plugin, unreachableRegistry, ...corePlugins],
+    worker: {
+      'bootstrap.servers': 'node:9092',
+      'key.converter': 'StringConverter',
+      'value.converter': 'StringConverter',
+      'offset.flush.interval.ms': '50',
+      ...worker,
+    },
+    clients: { ...world.options(), readFile: () => Promise.reject(new Error('no files')) },
+    logger: silentLogger,
+    version: '1',
+  })
+  const seen: Started['seen'] = {}
+  const connectorConfig = { name: 'c', 'connector.class': plugin.name, ...config }
+  const task = host.startTask(
+    { id: { connector: 'c', task: 0 }, connectorConfig, taskConfig: {}, isPaused: false },
+    {
+      onState: (_state, retrying) => (seen.retrying = retrying),
+      onFailed: (trace, blocker) => Object.assign(seen, { trace, blocker }),
+      onFinished: () => (seen.isFinished = true),
+      onTopic: () => {},
+      onProgress: () => {},
+      onCounts: ({ written }) => (seen.writtenCount = written),
+      verifyGeneration: () => Promise.resolve(),
+      readOffset: async () => {
+        const last = (await read(world, 'offsets')).at(-1)
+        return last && (JSON.parse(textOf(last)) as OffsetFields)
+      },
+      writeOffsets: () => Promise.resolve(),
+      ...listener,
+    },
+  )
+  return { ...task, seen }
+}
+
+/** Yields the numbers below `count`, one per batch. `adjust` may wait, throw or change a batch. */
+export function counter(
+  count: number,
+  adjust: (n: number) => Promise<Partial<SourceBatch>>,
+): Plugin {
+  return defineSource({
+    name: 'counter',
+    config: {},
+    async *read(context) {
+      const partition = { of: 'numbers' }
+      for (let n = Number((await context.offsetOf(partition))?.['next'] ?? 0); n < count; n++) {
+        const records = [{ topic: 'out', value: String(n) }]
+        yield { records, offsets: [{ partition, offset: { next: n + 1 } }], ...(await adjust(n)) }
+      }
+    },
+  })
+}
+
+export const sinkOf = (task: SinkTask): Plugin =>
+  defineSink({ name: 'sink', config: {}, start: () => task })
+
+export async function produce(world: ClientWorld, values: readonly string[]): Promise<void> {
+  await using producer = new Producer(world.options())
+  await producer.sendAll(values.map((value) => ({ topic: 'in', value })))
+}
+
+export async function committed(world: ClientWorld): Promise<number> {
+  await using consumer = new Consumer({ ...world.options(), groupId: 'connect-c' })
+  return (await consumer.committed([{ topic: 'in', partition: 0 }]))[0]!
+}
