@@ -7,7 +7,11 @@ export type { KnownPartition, KnownTopic } from './cluster/cluster-metadata.ts'
 export * from './admin/index.ts'
 export { Producer } from './producer/producer.ts'
 export type { RecordPosition, SentRange } from './producer/delivery.ts'
-export { DeliveryError, type FailedRecord } from './producer/delivery-error.ts'
+export {
+  DeliveryError,
+  type FailedRecord,
+  UnconfirmedWriteError,
+} from './producer/delivery-error.ts'
 export type {
   ProducerHeader,
   ProducerRecord,

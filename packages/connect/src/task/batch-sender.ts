@@ -1,4 +1,10 @@
-import { type ClientError, DeliveryError, type Producer, type SentRange } from '@samsa/client'
+import {
+  type ClientError,
+  DeliveryError,
+  type Producer,
+  type SentRange,
+  UnconfirmedWriteError,
+} from '@samsa/client'
 import { BatchView, ErrorCode } from '@samsa/protocol'
 import type { RecordPosition, SourceBatch, TrackedBatch } from '../api/index.ts'
 import { untilAborted } from '../host/waiting.ts'
@@ -146,8 +152,7 @@ export class BatchSender {
   }
 
   #countFailure(error: ClientError, recordsCount: number): void {
-    // After a timeout or a lost connection, the records may still have been written.
-    if (error.code === 'CLIENT_REFUSED') this.maybeWrittenCount -= recordsCount
+    if (!(error instanceof UnconfirmedWriteError)) this.maybeWrittenCount -= recordsCount
     this.hasRejectedRecord ||=
       recordErrorCodes.has(error.errorCode) ||
       error.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
