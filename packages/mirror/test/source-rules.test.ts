@@ -37,26 +37,63 @@ test('heartbeats are copied whatever the filter says, unless that is turned off'
   expect(off.copiesTopic('heartbeats')).toBe(false)
 })
 
+const OWN = 'DYNAMIC_TOPIC_CONFIG'
+const targetDefaults = new Map([['retention.ms', '7']])
+
 test("only configs that differ are changed, and defaults are the target's unless use.defaults.from=source", () => {
   const source = [
-    entry('same', '1', 'DYNAMIC_TOPIC_CONFIG'),
-    entry('changed', '2', 'DYNAMIC_TOPIC_CONFIG'),
+    entry('same', '1', OWN),
+    entry('changed', '2', OWN),
     entry('inherited', '3', 'DYNAMIC_DEFAULT_BROKER_CONFIG'),
     entry('static', '4', 'STATIC_BROKER_CONFIG'),
     entry('reverted', '5', 'DEFAULT_CONFIG'),
     entry('untouched', '6', 'DEFAULT_CONFIG'),
-    entry('min.insync.replicas', '7', 'DYNAMIC_TOPIC_CONFIG'),
-    { ...entry('fixed', '8', 'DYNAMIC_TOPIC_CONFIG'), isReadOnly: true },
+    entry('min.insync.replicas', '7', OWN),
+    { ...entry('fixed', '8', OWN), isReadOnly: true },
   ]
-  const remote = ['same', 'changed', 'reverted'].map((name) =>
-    entry(name, '1', 'DYNAMIC_TOPIC_CONFIG'),
-  )
+  const owned = { same: ['1'], changed: ['1'], reverted: ['1'] }
+  const remote = Object.keys(owned).map((name) => entry(name, '1', OWN))
+  const facts = { source, remote, owned, targetDefaults }
   const set = { changed: '2', inherited: '3' }
-  expect(rulesOf().compareConfigs(source, remote)).toEqual({ set, remove: ['reverted'] })
-  expect(rulesOf({ 'use.defaults.from': 'source' }).compareConfigs(source, remote)).toEqual({
-    set: { ...set, reverted: '5', untouched: '6' },
-    remove: [],
+  expect(rulesOf().planConfigs(facts)).toEqual({
+    set,
+    remove: ['reverted'],
+    owned: { ...owned, changed: ['2', '1'], inherited: ['3'] },
   })
+  expect(rulesOf({ 'use.defaults.from': 'source' }).planConfigs(facts).set).toEqual({
+    ...set,
+    static: '4',
+    reverted: '5',
+    untouched: '6',
+  })
+})
+
+test.each<[string, string, ConfigSource, string, ConfigSource, string[], string]>([
+  [
+    "a broker file's longer retention is set",
+    '-1',
+    'STATIC_BROKER_CONFIG',
+    '7',
+    'DEFAULT_CONFIG',
+    [],
+    'set -1',
+  ],
+  ['a longer default is set', '30', 'DEFAULT_CONFIG', '7', 'STATIC_BROKER_CONFIG', [], 'set 30'],
+  ["the target's longer default stays", '1', 'STATIC_BROKER_CONFIG', '7', 'DEFAULT_CONFIG', [], ''],
+  ["an administrator's value stays", '1', OWN, '-1', OWN, ['1'], ''],
+  ["the mirror's value stays while it is needed", '30', 'DEFAULT_CONFIG', '30', OWN, ['30'], ''],
+  ["the mirror's value goes once it is not", '7', 'DEFAULT_CONFIG', '30', OWN, ['30'], 'remove'],
+])('%s', (_name, wanted, origin, current, remoteOrigin, owned, change) => {
+  const key = 'retention.ms'
+  const { remove, set } = rulesOf().planConfigs({
+    source: [entry(key, wanted, origin)],
+    remote: [entry(key, current, remoteOrigin)],
+    owned: { [key]: owned },
+    targetDefaults,
+  })
+  expect(
+    [...Object.values(set).map((value) => `set ${value}`), ...remove.map(() => 'remove')].join(),
+  ).toBe(change)
 })
 
 test.each<[Partial<Acl>, string | undefined]>([

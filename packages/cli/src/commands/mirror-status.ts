@@ -1,4 +1,4 @@
-import type { MirrorStatus } from '@samsa/mirror/status'
+import type { CheckedStatus, MirrorStatus } from '@samsa/mirror/status'
 import { command, type Command, ExitCode } from '../frame/command.ts'
 import { flag } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
@@ -7,6 +7,8 @@ import { table } from '../frame/table.ts'
 import { fileWord, findFlows, flowOptions } from '../mirror/find-flows.ts'
 import { groupPartitionFields } from '../mirror/group-shape.ts'
 import { withRuntime } from '../mirror/load-runtime.ts'
+
+const SHOWN_MAX = 20
 
 const topicShape = object('', {
   topic: string('the name on the source', 'orders'),
@@ -60,6 +62,18 @@ const json = list(
       'problems that make the status less exact',
       string('', 'cannot read the offset syncs'),
     ),
+    obstacles: list(
+      'why it is not safe to switch to the target; empty if --check passes',
+      string('', 'The lag of orders is 120.'),
+    ),
+    leftOut: list(
+      'what the source has and the mirror does not copy',
+      object('', {
+        kind: string('topic, records, config, group, acl, quota or user', 'group'),
+        name: string('', 'connect-orders'),
+        reason: string('', 'excluded by groups or groups.exclude'),
+      }),
+    ),
     topics: list('', topicShape),
     groups: list(
       '',
@@ -82,13 +96,13 @@ export const mirrorStatusCommand: Command = command({
   options: {
     ...flowOptions,
     check: flag({
-      about:
-        'exit with 1 unless all topics are up to date and no group would skip or reread records',
+      about: 'exit with 1 unless it is safe to switch to the target',
     }),
     ...outputOption,
   },
   notes: `Reads both clusters; the mirror need not be running. A group can fail over now if it is ready: on the target, its
-consumers would resume at the first record that they have not consumed. If the source is down, the lag is unknown.`,
+consumers would resume at the first record that they have not consumed. If the source is down, the lag is unknown.
+It is safe to switch if the target has, keeps and accepts every record that the source does, and all groups are ready.`,
   examples: [
     { line: 'samsa mirror status mm2.properties' },
     { line: 'samsa mirror status --from old:9092 --to new:9092 --check' },
@@ -98,9 +112,7 @@ consumers would resume at the first record that they have not consumed. If the s
   run: ({ options, terminal, words }) =>
     withRuntime(async (runtime) => {
       const flows = await findFlows(runtime, words.file, options)
-      const results = await Promise.allSettled(
-        flows.map((config) => runtime.mirror.readStatus(config, { hasGroups: true })),
-      )
+      const results = await Promise.allSettled(flows.map((config) => runtime.mirror.check(config)))
       const statuses = results.flatMap((result) =>
         result.status === 'fulfilled' ? [result.value] : [],
       )
@@ -108,28 +120,42 @@ consumers would resume at the first record that they have not consumed. If the s
       if (statuses.length > 0)
         await show(terminal, options.output, json, statuses, () =>
           statuses
-            .map((status) => formatStatus(status, words.file !== undefined || flows.length > 1))
+            .map(
+              (status) =>
+                formatStatus(status, words.file !== undefined || flows.length > 1) +
+                formatFindings(status),
+            )
             .join('\n'),
         )
       for (const warning of statuses.flatMap(({ warnings }) => warnings))
         terminal.printMessage(warning)
       for (const result of results) if (result.status === 'rejected') throw result.reason
-      return options.check && !statuses.every(isInSync) ? ExitCode.failed : ExitCode.done
+      return options.check && statuses.some(({ obstacles }) => obstacles.length > 0)
+        ? ExitCode.failed
+        : ExitCode.done
     }),
 })
 
-function isInSync({ groups, source, sourceError, topics }: MirrorStatus): boolean {
-  // A heartbeat is written every second, so those topics are never done. `device-heartbeats` is not one of them.
-  const isHeartbeats = ({ remoteTopic, topic }: MirrorStatus['topics'][number]): boolean => {
-    const separator = remoteTopic.slice(source.length, -topic.length) || '.'
-    return topic === 'heartbeats' || topic.endsWith(`${separator}heartbeats`)
-  }
-  return (
-    sourceError === null &&
-    topics.length > 0 &&
-    topics.every((topic) => topic.lagRecords === 0 || isHeartbeats(topic)) &&
-    groups.every(({ state }) => state === 'ready' || state === 'active-on-target')
-  )
+function formatFindings({ leftOut, obstacles }: CheckedStatus): string {
+  const rows = [
+    ...Map.groupBy(leftOut, ({ kind, reason }) => `${kind} ${reason}`).values(),
+  ].flatMap((similar) => {
+    const { kind, reason } = similar[0]!
+    return shorten(similar.map(({ name }) => name)).map((name) => [kind, name, reason])
+  })
+  const reasons = shorten(obstacles).map((sentence) => `  ${sentence}\n`)
+  return [
+    rows.length === 0 ? '' : `\n${table(['LEFT OUT', 'NAME', 'DETAILS'], rows)}`,
+    reasons.length === 0
+      ? '\nIt is safe to switch these topics and groups to the target.\n'
+      : '\nIt is not safe to switch to the target yet:\n',
+    ...reasons,
+  ].join('')
+}
+
+function shorten(items: readonly string[]): readonly string[] {
+  if (items.length <= SHOWN_MAX) return items
+  return [...items.slice(0, SHOWN_MAX), `and ${items.length - SHOWN_MAX} more; see --output json`]
 }
 
 function formatStatus(

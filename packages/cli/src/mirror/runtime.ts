@@ -16,7 +16,13 @@ import { createLocalHost, type PluginHost } from '@samsa/connect/host'
 import { corePlugins } from '@samsa/connect/plugins'
 import { mirrorConnectors } from '@samsa/mirror'
 import * as dedicated from '@samsa/mirror/dedicated'
-import { type FailoverOptions, type MirrorStatus, readMirrorStatus } from '@samsa/mirror/status'
+import {
+  type CheckedStatus,
+  checkMirror,
+  type FailoverOptions,
+  type MirrorStatus,
+  readMirrorStatus,
+} from '@samsa/mirror/status'
 
 export {
   CLUSTER_ID_KEY,
@@ -77,6 +83,11 @@ export class MirrorRuntime {
   ): Promise<MirrorStatus> {
     const { filters, flow } = await this.#inspect(config)
     return readMirrorStatus(flow, hasGroups ? filters : { ...filters, groups: () => false })
+  }
+
+  async check(config: Properties): Promise<CheckedStatus> {
+    const { filters, flow } = await this.#inspect(config)
+    return checkMirror(flow, filters)
   }
 
   async failOver(

@@ -104,7 +104,7 @@ function findMerge(
   const more = names.length > SHOWN_MAX ? ` and ${names.length - SHOWN_MAX} more` : ''
   return (
     `the target already has records in ${names.slice(0, SHOWN_MAX).join(', ')}${more}, which this mirror has not written. Choose other topics, or delete those on the target. ` +
-    'With --merge, the mirror appends to them, replaces their configs, and may move groups past the records that are there.'
+    "With --merge, the mirror appends to them, adds the source's configs, and may move groups past the records that are there."
   )
 }
 

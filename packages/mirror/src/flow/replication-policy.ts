@@ -59,7 +59,11 @@ export class ReplicationPolicy {
   }
 
   isInternalTopic(topic: string): boolean {
-    if (topic.startsWith('__') || topic.startsWith('.')) return true
+    return topic.startsWith('__') || topic.startsWith('.') || this.isMirrorTopic(topic)
+  }
+
+  /** Whether a topic holds the state of a mirror. */
+  isMirrorTopic(topic: string): boolean {
     const isOfMirror = topic.startsWith('mm2') && topic.endsWith(this.#internal(''))
     return isOfMirror || topic.endsWith(this.checkpointsTopic(''))
   }

@@ -2,6 +2,7 @@ import { partitionNameOf, type TopicPartition, ZERO_UUID } from '@samsa/base'
 import {
   Admin,
   DeliveryError,
+  type GroupListing,
   PartitionReader,
   Producer,
   type TopicDescription,
@@ -119,11 +120,12 @@ function isSameTopicId(one: string, other: string): boolean {
 
 /** Lists the groups that can have offsets, and whether each has members. */
 export async function listConsumerGroups(admin: Admin): Promise<ReadonlyMap<string, boolean>> {
-  const groups = (await admin.listGroups()).filter(
-    ({ type, protocolType }) =>
-      type !== 'share' && ['', 'consumer', 'streams'].includes(protocolType),
-  )
+  const groups = (await admin.listGroups()).filter(isConsumerGroup)
   return new Map(groups.map((it) => [it.groupId, !['', 'Empty', 'Dead'].includes(it.state)]))
+}
+
+export function isConsumerGroup({ protocolType, type }: GroupListing): boolean {
+  return type !== 'share' && ['', 'consumer', 'streams'].includes(protocolType)
 }
 
 /** Runs a few calls at a time, because a distant cluster answers each one slowly. */

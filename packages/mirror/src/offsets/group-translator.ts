@@ -40,6 +40,8 @@ export interface TranslatorOptions {
 export class GroupTranslator {
   readonly source: ClusterView
   readonly target: ClusterView
+  /** The groups whose offsets the last `readSource` could not read. */
+  unreadGroups: readonly string[] = []
   readonly #flow: Flow
   readonly #options: TranslatorOptions
   /** By group, then by the partition on the target. */
@@ -106,6 +108,7 @@ export class GroupTranslator {
           `cannot read group ${group} on ${source.alias}: ${outcome.failure.message}`,
         )
     }
+    this.unreadGroups = groups.filter((group) => !offsets.has(group))
     return offsets
   }
 

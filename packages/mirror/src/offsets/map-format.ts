@@ -195,7 +195,7 @@ const isText = (value: unknown): value is string => typeof value === 'string'
 const isOffset = (value: unknown): value is number =>
   Number.isSafeInteger(value) && (value as number) >= 0
 
-function parseJson(text: string): unknown {
+export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {

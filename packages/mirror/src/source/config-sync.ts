@@ -1,54 +1,185 @@
-import type { ConfigChange } from '@samsa/client'
+import type { ClientError, ConfigEntry } from '@samsa/client'
+import { ErrorCode } from '@samsa/protocol'
+import { ConfigOwners } from './config-owners.ts'
+import {
+  type ConfigValues,
+  dataConfigs,
+  describeStricterConfigs,
+  toConfigValues,
+} from './data-configs.ts'
+import type { ConfigPlan } from './rules.ts'
 import { failureOf, isMissingTopic, isUnauthorized, type Sides, splitRequests } from './sides.ts'
 
 /** About as many configs as a topic has. */
-const TOPIC_CONFIGS_COUNT = 40
+export const TOPIC_CONFIGS_COUNT = 40
+const DISABLE = 'or set sync.topic.configs.enabled=false.'
 
-/** Changes the configs of remote topics that differ from the source's. Resolves with the problems of single topics. */
-export async function syncConfigs(sides: Sides, topics: readonly string[]): Promise<string[]> {
-  const { flow, logger, target } = sides
-  const problems: string[] = []
-  for (const request of splitRequests(topics, () => TOPIC_CONFIGS_COUNT)) {
-    const changes = await findChanges(sides, request, problems)
-    const outcomes = changes.length === 0 ? [] : await target.alterConfigs(changes)
-    for (const [index, { name }] of changes.entries()) {
-      const where = `the configs of ${name} on ${flow.target.alias}`
-      const failure = failureOf(outcomes[index]!)
-      if (failure === undefined) logger.log('info', `updated ${where}`)
-      else if (!isMissingTopic(failure)) {
-        const advice = isUnauthorized(failure)
-          ? "Allow the mirror's user to AlterConfigs, or set sync.topic.configs.enabled=false."
-          : 'Add that config to config.properties.exclude.'
-        problems.push(`cannot update ${where}: ${failure.message} ${advice}`)
-      }
-    }
-  }
-  return problems
+/** A change of the remote topic `name`. */
+type Change = Pick<ConfigPlan, 'set' | 'remove'> & { readonly name: string }
+
+export interface ConfigSyncResult {
+  readonly problems: string[]
+  /** The topics whose remote topics the target's metadata does not have yet. */
+  readonly missing: string[]
 }
 
-async function findChanges(
-  { flow, rules, source, target }: Sides,
-  topics: readonly string[],
-  problems: string[],
-): Promise<ConfigChange[]> {
-  const remotes = topics.map((topic) => flow.policy.remoteTopic(topic))
-  const [upstream, downstream] = await Promise.all([
-    source.describeConfigs(topics.map((name) => ({ type: 'topic', name }))),
-    target.describeConfigs(remotes.map((name) => ({ type: 'topic', name }))),
-  ])
-  return topics.flatMap((topic, index) => {
-    const [wanted, current] = [upstream[index]!, downstream[index]!]
-    const failure = failureOf(wanted)
-    if (failure !== undefined && !isMissingTopic(failure))
-      problems.push(
-        `cannot read the configs of ${topic} on ${flow.source.alias}: ${failure.message} Allow the mirror's user to DescribeConfigs, or set sync.topic.configs.enabled=false.`,
-      )
-    if (!wanted.ok) return []
-    const { remove, set } = rules.compareConfigs(
-      wanted.value,
-      current.ok ? current.value : undefined,
+/** Whether a cluster has rejected a request for one of the configs in it. */
+export function isRejectedConfig({ errorCode }: ClientError): boolean {
+  return errorCode === ErrorCode.INVALID_CONFIG || errorCode === ErrorCode.POLICY_VIOLATION
+}
+
+/** Gives remote topics the configs of their sources. */
+export class ConfigSync {
+  readonly #sides: Sides
+  readonly #owners: ConfigOwners
+  /** The messages about configs that are left out, each of which is logged once. */
+  readonly #logged = new Set<string>()
+
+  constructor(sides: Sides) {
+    this.#sides = sides
+    this.#owners = new ConfigOwners(sides)
+  }
+
+  /** Records the configs with which the mirror is about to create topics, in place of those of deleted topics. */
+  async recordNew(
+    topics: readonly {
+      readonly name: string
+      readonly configs: Readonly<Record<string, string>>
+    }[],
+  ): Promise<void> {
+    await this.#owners.load()
+    await this.#owners.store(
+      topics.map(({ name, configs }) => ({
+        name,
+        owned: Object.fromEntries(Object.entries(configs).map(([key, value]) => [key, [value]])),
+      })),
     )
-    if (remove.length + Object.keys(set).length === 0) return []
-    return [{ type: 'topic', name: remotes[index]!, set, remove }]
-  })
+  }
+
+  /** Rejects with `ClientError` if a cluster is unavailable. */
+  async sync(topics: readonly string[]): Promise<ConfigSyncResult> {
+    const result: ConfigSyncResult = { problems: [], missing: [] }
+    if (topics.length === 0) return result
+    await this.#owners.load()
+    const targetDefaults = await this.#readTargetDefaults()
+    for (const request of splitRequests(topics, () => TOPIC_CONFIGS_COUNT)) {
+      const plans = await this.#plan(request, targetDefaults, result)
+      await this.#owners.store(plans)
+      await this.#apply(
+        plans.filter((plan) => listKeys(plan).length > 0),
+        result.problems,
+      )
+    }
+    return result
+  }
+
+  close(): void {
+    this.#owners.close()
+  }
+
+  /** A topic's override hides what it would inherit, and a broker's configs need a cluster ACL, so another topic is read. */
+  async #readTargetDefaults(): Promise<ConfigValues> {
+    const { flow, target } = this.#sides
+    const name = flow.policy.offsetMapTopic(flow.source.alias)
+    const [outcome] = await target.describeConfigs([{ type: 'topic', name }])
+    const findInherited = (entry: ConfigEntry): ConfigEntry => {
+      if (entry.source !== 'DYNAMIC_TOPIC_CONFIG') return entry
+      return {
+        ...entry,
+        value: entry.synonyms.find((it) => it.name === 'log.cleanup.policy')?.value ?? null,
+      }
+    }
+    return toConfigValues(outcome!.ok ? outcome!.value.map(findInherited) : [])
+  }
+
+  async #plan(
+    topics: readonly string[],
+    targetDefaults: ConfigValues,
+    { missing, problems }: ConfigSyncResult,
+  ): Promise<(ConfigPlan & Change)[]> {
+    const { flow, rules, source, target } = this.#sides
+    const remotes = topics.map((topic) => flow.policy.remoteTopic(topic))
+    const [upstream, downstream] = await Promise.all([
+      source.describeConfigs(topics.map((name) => ({ type: 'topic', name }))),
+      target.describeConfigs(remotes.map((name) => ({ type: 'topic', name }))),
+    ])
+    return topics.flatMap((topic, index) => {
+      const [wanted, current, name] = [upstream[index]!, downstream[index]!, remotes[index]!]
+      if (!wanted.ok || !current.ok) {
+        const failure = (failureOf(wanted) ?? failureOf(current))!
+        const where = wanted.ok
+          ? `${name} on ${flow.target.alias}`
+          : `${topic} on ${flow.source.alias}`
+        if (isMissingTopic(failure)) missing.push(topic)
+        else
+          problems.push(
+            `cannot read the configs of ${where}: ${failure.message} Allow the mirror's user to DescribeConfigs, ${DISABLE}`,
+          )
+        return []
+      }
+      const owned = this.#owners.get(name)
+      const plan = rules.planConfigs({
+        source: wanted.value,
+        remote: current.value,
+        owned,
+        targetDefaults,
+      })
+      const planned = new Map([...toConfigValues(current.value), ...Object.entries(plan.set)])
+      if (plan.remove.length === 0)
+        for (const sentence of describeStricterConfigs(name, toConfigValues(wanted.value), planned))
+          this.#warnOnce(sentence)
+      return [{ ...plan, name }]
+    })
+  }
+
+  async #apply(changes: readonly Change[], problems: string[]): Promise<void> {
+    const { flow, logger, target } = this.#sides
+    if (changes.length === 0) return
+    const outcomes = await target.alterConfigs(changes.map((it) => ({ ...it, type: 'topic' })))
+    const rejected: Change[] = []
+    for (const [index, change] of changes.entries()) {
+      const keys = listKeys(change)
+      const what = `${keys.join(', ')} of ${change.name} on ${flow.target.alias}`
+      const failure = failureOf(outcomes[index]!)
+      if (failure === undefined) logger.log('info', `updated ${what}`)
+      else if (isRejectedConfig(failure) && keys.some((key) => !dataConfigs.has(key))) {
+        if (keys.length > 1) rejected.push(change)
+        else this.#warnOnce(`left out ${what}: ${failure.message}`)
+      } else if (!isMissingTopic(failure)) {
+        const advice = isUnauthorized(failure)
+          ? `Allow the mirror's user to AlterConfigs, ${DISABLE}`
+          : 'Set a value that the target allows there.'
+        problems.push(`cannot update ${what}: ${failure.message} ${advice}`)
+      }
+    }
+    await this.#applyInParts(rejected, problems)
+  }
+
+  /**
+   * Keeps one config that the target rejects from holding back the others. The data configs stay together, because a
+   * new cleanup policy without its retention could delete records.
+   */
+  async #applyInParts(changes: readonly Change[], problems: string[]): Promise<void> {
+    const others = new Set(changes.flatMap(listKeys).filter((key) => !dataConfigs.has(key)))
+    for (const keys of [...[...others].map((key) => [key]), [...dataConfigs.keys()]]) {
+      const parts = changes.map(({ name, remove, set }) => ({
+        name,
+        set: Object.fromEntries(Object.entries(set).filter(([key]) => keys.includes(key))),
+        remove: remove.filter((key) => keys.includes(key)),
+      }))
+      await this.#apply(
+        parts.filter((part) => listKeys(part).length > 0),
+        problems,
+      )
+    }
+  }
+
+  #warnOnce(message: string): void {
+    if (!this.#logged.has(message)) this.#sides.logger.log('warn', message)
+    this.#logged.add(message)
+  }
+}
+
+function listKeys({ remove, set }: Change): readonly string[] {
+  return [...Object.keys(set), ...remove]
 }

@@ -47,7 +47,8 @@ const ownKeys = {
     type: 'string',
     default: 'target',
     oneOf: ['source', 'target'],
-    about: 'The cluster whose default applies to a config that a topic does not set.',
+    about:
+      'The cluster whose default applies to a config that a topic does not set. A default that would keep or accept fewer records never does.',
   },
   'sync.topic.acls.enabled': {
     type: 'boolean',

@@ -6,7 +6,7 @@ import { Problems, retryMsOf } from '../flow/problems.ts'
 import { intervalMsOf, openAdmin } from '../flow/waiting.ts'
 import { FIRST_PRUNE_MS, PRUNE_INTERVAL_MS, pruneOffsetMap } from '../offsets/prune.ts'
 import { syncAcls } from './acl-sync.ts'
-import { syncConfigs } from './config-sync.ts'
+import { ConfigSync } from './config-sync.ts'
 import { type SourceConfig, SourceRules } from './rules.ts'
 import { checkWorkerCluster } from './same-cluster.ts'
 import type { Sides } from './sides.ts'
@@ -35,8 +35,10 @@ export async function* planSource(
   const { clock } = flow.source.clients.admin
   const [source, target] = [openAdmin(flow.source, signal), openAdmin(flow.target, signal)]
   const sides: Sides = { flow, config, properties, rules, source, target, logger }
-  const topics = new TopicSync(sides)
-  const duties = createDuties(context, sides, topics)
+  const configs = new ConfigSync(sides)
+  signal.addEventListener('abort', () => configs.close())
+  const topics = new TopicSync(sides, configs)
+  const duties = createDuties(context, sides, topics, configs)
   const problems = new Problems(context)
   let planText: string | undefined
   try {
@@ -64,6 +66,7 @@ export async function* planSource(
       yield plan
     }
   } finally {
+    configs.close()
     source.close()
     target.close()
   }
@@ -73,6 +76,7 @@ function createDuties(
   context: ConnectorContext<unknown>,
   sides: Sides,
   topics: TopicSync,
+  configs: ConfigSync,
 ): readonly Duty[] {
   const { config, flow } = sides
   const create = (what: string, intervalMs: number, run: Duty['run']): Duty => {
@@ -82,7 +86,7 @@ function createDuties(
   const deletedTopics = new Set<string>()
   const optional = [
     create('topic configs', intervalMsOf(config, 'sync.topic.configs'), () =>
-      syncConfigs(sides, [...topics.ready.keys()]),
+      configs.sync([...topics.ready.keys()]).then(({ problems }) => problems),
     ),
     create('ACLs', intervalMsOf(config, 'sync.topic.acls'), () => syncAcls(sides)),
     {

@@ -2,16 +2,38 @@ import type { Acl, ConfigEntry } from '@samsa/client'
 import type { ConfigOf } from '@samsa/connect/api'
 import { compilePatterns, compileTopicFilter, type NameFilter } from '../flow/filters.ts'
 import { ReplicationPolicy } from '../flow/replication-policy.ts'
+import {
+  type ConfigValues,
+  findRequiredConfigs,
+  isStricter,
+  listPolicies,
+  RECORD_AGE_KEY,
+  toConfigValues,
+} from './data-configs.ts'
 import type { sourceKeys } from './keys.table.ts'
 
 export type SourceConfig = ConfigOf<typeof sourceKeys>
 
-export interface ConfigDifference {
-  readonly set: Readonly<Record<string, string>>
-  readonly remove: readonly string[]
+/** For each config that the mirror has set on a remote topic, its value, and during a change also the one before. */
+export type OwnedConfigs = Readonly<Record<string, readonly string[]>>
+
+export interface ConfigFacts {
+  readonly source: readonly ConfigEntry[]
+  readonly remote: readonly ConfigEntry[]
+  /** Undefined if the mirror has recorded nothing for the topic. */
+  readonly owned: OwnedConfigs | undefined
+  /** What a topic of the target inherits from its brokers, as far as that is known. */
+  readonly targetDefaults: ConfigValues
 }
 
-/** Decides which topics, configs and ACLs go to the target, by Apache's rules. */
+export interface ConfigPlan {
+  readonly set: Readonly<Record<string, string>>
+  readonly remove: readonly string[]
+  /** Must be recorded before the change, and holds whether or not the change succeeds. */
+  readonly owned: OwnedConfigs
+}
+
+/** Decides which topics, configs and ACLs go to the target. */
 export class SourceRules {
   readonly #config: SourceConfig
   readonly #policy: ReplicationPolicy
@@ -37,23 +59,52 @@ export class SourceRules {
     )
   }
 
-  /** Returns the changes that a remote topic needs. Without `remote`, it assumes that every config differs. */
-  compareConfigs(
-    source: readonly ConfigEntry[],
-    remote?: readonly ConfigEntry[],
-  ): ConfigDifference {
-    const overrides = remote?.filter((entry) => entry.source === 'DYNAMIC_TOPIC_CONFIG')
-    const current = overrides && new Map(overrides.map(({ name, value }) => [name, value]))
+  /** Returns the configs that a remote topic gets whatever the target's defaults are. */
+  selectConfigs(source: readonly ConfigEntry[]): Record<string, string> {
+    const copiesDefaults = this.#config['use.defaults.from'] === 'source'
+    const selected = source.filter(
+      ({ isReadOnly, isSensitive, name, source: origin }) =>
+        (copiesDefaults || (origin !== 'DEFAULT_CONFIG' && origin !== 'STATIC_BROKER_CONFIG')) &&
+        !(isReadOnly || isSensitive || name === RECORD_AGE_KEY || this.#isExcludedConfig(name)),
+    )
+    return Object.fromEntries(toConfigValues(selected))
+  }
+
+  /** Returns the changes that a remote topic needs. A config that the mirror has not set is an administrator's, and stays. */
+  planConfigs(facts: ConfigFacts): ConfigPlan {
+    const overrides = toConfigValues(
+      facts.remote.filter((it) => it.source === 'DYNAMIC_TOPIC_CONFIG'),
+    )
+    const selected = this.selectConfigs(facts.source)
+    const wanted = { ...this.#findMissingDataConfigs(facts, overrides), ...selected }
+    // Apache's MirrorMaker records nothing, so a config that equals the source's counts as a copy.
+    const isOwned = (name: string, value: string): boolean =>
+      facts.owned === undefined
+        ? selected[name] === value
+        : facts.owned[name]?.includes(value) === true
     const set: Record<string, string> = {}
     const remove: string[] = []
-    for (const { isReadOnly, isSensitive, name, source: origin, value } of source) {
-      if (isReadOnly || isSensitive || origin === 'STATIC_BROKER_CONFIG') continue
-      if (this.#isExcludedConfig(name)) continue
-      if (origin === 'DEFAULT_CONFIG' && this.#config['use.defaults.from'] === 'target') {
-        if (current?.has(name) !== false) remove.push(name)
-      } else if (value !== null && current?.get(name) !== value) set[name] = value
+    const owned: Record<string, readonly string[]> = {}
+    for (const name of [...new Set([...overrides.keys(), ...Object.keys(wanted)])].sort()) {
+      const [current, value] = [overrides.get(name), wanted[name]]
+      if (this.#isExcludedConfig(name) || (current !== undefined && !isOwned(name, current)))
+        continue
+      owned[name] = [...new Set([value, current])].filter((each) => each !== undefined)
+      if (value === undefined) remove.push(name)
+      else if (value !== current) set[name] = value
     }
-    return { set, remove }
+    return { set, remove, owned }
+  }
+
+  /** Returns the source's values of the configs with whose defaults the target would keep or accept less. */
+  #findMissingDataConfigs(facts: ConfigFacts, overrides: ConfigValues): Record<string, string> {
+    const [source, remote] = [toConfigValues(facts.source), toConfigValues(facts.remote)]
+    const missing = [...findRequiredConfigs(source)].filter(([name, required]) => {
+      if (!remote.has(name)) return false
+      const inherited = (overrides.has(name) ? facts.targetDefaults : remote).get(name)
+      return inherited === undefined || isStricter(name, inherited, required, listPolicies(source))
+    })
+    return Object.fromEntries(missing)
   }
 
   /** Only the mirror should write to a remote topic, so no ACL that allows Write is copied. */

@@ -1,4 +1,4 @@
-import type { NewTopic } from '@samsa/client'
+import type { NewTopic, Outcome } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import {
   describeCreationFailure,
@@ -6,11 +6,18 @@ import {
   OFFSET_MAP_CONFIGS,
 } from '../flow/internal-topics.ts'
 import { intervalMsOf } from '../flow/waiting.ts'
+import { type ConfigSync, isRejectedConfig } from './config-sync.ts'
+import { dataConfigs } from './data-configs.ts'
 import { checkSameCluster } from './same-cluster.ts'
 import { failureOf, isMissingTopic, isUnauthorized, type Sides, splitRequests } from './sides.ts'
 
 /** Partition counts by the topics' names on the source. */
 export type PartitionCounts = ReadonlyMap<string, number>
+
+type NewRemoteTopic = NewTopic & {
+  readonly topic: string
+  readonly configs: Readonly<Record<string, string>>
+}
 
 /** Finds the topics to copy, and gives each a remote topic with as many partitions. */
 export class TopicSync {
@@ -21,10 +28,14 @@ export class TopicSync {
   /** Whether the last pass missed a topic or partition of the pass before, as a broker with stale metadata would. */
   hasShrunk = false
   readonly #sides: Sides
+  readonly #configs: ConfigSync
+  /** The topics whose remote topics were created, but may still inherit configs that would delete their records. */
+  readonly #unconfigured = new Set<string>()
   #hasSearched = false
   #isSameCluster: boolean | undefined
 
-  constructor(sides: Sides) {
+  constructor(sides: Sides, configs: ConfigSync) {
+    this.#configs = configs
     this.#sides = sides
   }
 
@@ -35,6 +46,7 @@ export class TopicSync {
     await Promise.all([source.connect(), target.connect()])
     this.#isSameCluster ??= await checkSameCluster(this.#sides)
     const problems = await this.#createInternalTopics()
+    this.hasShrunk = false
     if (!this.#hasSearched || intervalMsOf(config, 'refresh.topics') < Infinity)
       await this.#search()
     const onTarget = await target.listTopics()
@@ -45,7 +57,21 @@ export class TopicSync {
       if (remoteCount !== undefined) ready.set(topic, Math.min(count, remoteCount))
     }
     problems.push(...(await this.#grow(ready)), ...(await this.#create(ready)))
+    problems.push(...(await this.#configure(ready)))
     this.ready = ready
+    return problems
+  }
+
+  /** Syncs the configs of new topics before they get records, which the target's own retention might delete at once. */
+  async #configure(ready: Map<string, number>): Promise<string[]> {
+    const isSyncing = intervalMsOf(this.#sides.config, 'sync.topic.configs') < Infinity
+    const topics = [...ready.keys()].filter(
+      (topic) => this.#unconfigured.has(topic) || (isSyncing && !this.ready.has(topic)),
+    )
+    const { missing, problems } = await this.#configs.sync(topics)
+    for (const topic of missing) ready.delete(topic)
+    for (const topic of topics) if (ready.has(topic)) this.#unconfigured.delete(topic)
+    this.hasShrunk ||= missing.length > 0
     return problems
   }
 
@@ -117,7 +143,7 @@ export class TopicSync {
   }
 
   async #create(ready: Map<string, number>): Promise<string[]> {
-    const { flow, logger, target } = this.#sides
+    const { flow, logger } = this.#sides
     const { alias } = flow.target
     const problems: string[] = []
     const missing = [...this.wanted.keys()].filter((topic) => !ready.has(topic))
@@ -125,7 +151,7 @@ export class TopicSync {
     const recordsOf = ({ configs = {}, partitions = 1 }: NewTopic): number =>
       1 + partitions + Object.keys(configs).length
     for (const request of splitRequests(topics, recordsOf)) {
-      const outcomes = await target.createTopics(request)
+      const outcomes = await this.#createTopics(request)
       for (const { name, topic } of request) {
         const failure = failureOf(outcomes.get(name)!)
         if (failure === undefined) {
@@ -140,12 +166,28 @@ export class TopicSync {
     return problems
   }
 
-  async #describeNew(
-    topics: readonly string[],
-    problems: string[],
-  ): Promise<(NewTopic & { readonly topic: string })[]> {
+  /** If the target rejects a config, the topic is created with only its data configs. The sync then tries the others one by one. */
+  async #createTopics(
+    topics: readonly NewRemoteTopic[],
+  ): Promise<ReadonlyMap<string, Outcome<unknown>>> {
+    const { target } = this.#sides
+    await this.#configs.recordNew(topics)
+    for (const { topic } of topics) this.#unconfigured.add(topic)
+    const outcomes = await target.createTopics(topics)
+    const retried = topics.flatMap((topic) => {
+      const outcome = outcomes.get(topic.name)!
+      if (outcome.ok || !isRejectedConfig(outcome.failure)) return []
+      const kept = Object.entries(topic.configs).filter(([name]) => dataConfigs.has(name))
+      return [{ ...topic, configs: Object.fromEntries(kept) }]
+    })
+    return retried.length === 0
+      ? outcomes
+      : new Map([...outcomes, ...(await target.createTopics(retried))])
+  }
+
+  async #describeNew(topics: readonly string[], problems: string[]): Promise<NewRemoteTopic[]> {
     const { config, flow, rules, source } = this.#sides
-    const described: (NewTopic & { readonly topic: string })[] = []
+    const described: NewRemoteTopic[] = []
     for (const request of splitRequests(topics, () => 10)) {
       const outcomes = await source.describeConfigs(
         request.map((name) => ({ type: 'topic', name })),
@@ -156,7 +198,7 @@ export class TopicSync {
         const failure = failureOf(outcome)
         if (outcome.ok) {
           const partitions = this.wanted.get(topic)!
-          const configs = rules.compareConfigs(outcome.value).set
+          const configs = rules.selectConfigs(outcome.value)
           const replicationFactor = config['replication.factor']
           described.push({ topic, name, partitions, replicationFactor, configs })
         } else if (isMissingTopic(failure!)) this.hasShrunk = true

@@ -1,2 +1,2 @@
-export { failOverGroup, readMirrorStatus } from './mirror-status.ts'
+export { checkMirror, failOverGroup, readMirrorStatus } from './mirror-status.ts'
 export type * from './types.ts'

@@ -5,8 +5,16 @@ import { listConsumerGroups, mapInSlices } from '../offsets/cluster-view.ts'
 import { GroupTranslator, type TranslatedOffset } from '../offsets/group-translator.ts'
 import { findSkip, syncGroup } from '../offsets/sync-group.ts'
 import { assessGroup, toPartitionStatus } from './group-status.ts'
+import { listLeftOut } from './left-out.ts'
+import { checkSwitch } from './switch-check.ts'
 import { readTopicStatuses } from './topic-status.ts'
-import type { FailoverOptions, FailoverResult, MirrorStatus, StatusFilters } from './types.ts'
+import type {
+  CheckedStatus,
+  FailoverOptions,
+  FailoverResult,
+  MirrorStatus,
+  StatusFilters,
+} from './types.ts'
 
 interface Groups {
   readonly sourceError: string | null
@@ -17,7 +25,33 @@ interface Groups {
 }
 
 /** Reports a flow's lag, and which groups can fail over. Rejects with `ClientError` if the target is unreachable. */
-export async function readMirrorStatus(flow: Flow, filters: StatusFilters): Promise<MirrorStatus> {
+export function readMirrorStatus(flow: Flow, filters: StatusFilters): Promise<MirrorStatus> {
+  return withStatus(flow, filters, (status) => Promise.resolve(status))
+}
+
+/** Like `readMirrorStatus`, but also finds out whether it is safe to switch to the target, and what is not copied. */
+export function checkMirror(flow: Flow, filters: StatusFilters): Promise<CheckedStatus> {
+  return withStatus(flow, filters, async (status, translator) => {
+    if (status.sourceError !== null)
+      return {
+        ...status,
+        obstacles: ['The source is unreachable, so the target cannot be compared with it.'],
+        leftOut: [],
+      }
+    const { obstacles, leftOut } = await checkSwitch(flow, translator, status)
+    return {
+      ...status,
+      obstacles,
+      leftOut: [...leftOut, ...(await listLeftOut(flow, translator, filters))],
+    }
+  })
+}
+
+async function withStatus<Result>(
+  flow: Flow,
+  filters: StatusFilters,
+  use: (status: MirrorStatus, translator: GroupTranslator) => Promise<Result>,
+): Promise<Result> {
   const warnings = new Set<string>()
   const translator = new GroupTranslator(flow, { ...filters, warn: (it) => warnings.add(it) })
   const { target } = translator
@@ -40,7 +74,10 @@ export async function readMirrorStatus(flow: Flow, filters: StatusFilters): Prom
     )
     const topics = await readTopicStatuses(flow, translator, filters.topics, sourceError === null)
     const aliases = { source: flow.source.alias, target: flow.target.alias }
-    return { ...aliases, sourceError, topics, groups, warnings: [...warnings] }
+    return await use(
+      { ...aliases, sourceError, topics, groups, warnings: [...warnings] },
+      translator,
+    )
   } finally {
     translator.close()
   }

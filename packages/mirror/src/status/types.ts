@@ -18,6 +18,20 @@ export interface MirrorStatus {
   readonly warnings: readonly string[]
 }
 
+export interface CheckedStatus extends MirrorStatus {
+  /** A sentence for each reason why it is not safe to switch to the target now. */
+  readonly obstacles: readonly string[]
+  readonly leftOut: readonly LeftOut[]
+}
+
+/** Something of the source that the mirror does not copy. */
+export interface LeftOut {
+  readonly kind: 'topic' | 'records' | 'config' | 'group' | 'acl' | 'quota' | 'user'
+  readonly name: string
+  /** A phrase in lower case. */
+  readonly reason: string
+}
+
 export interface TopicStatus {
   readonly topic: string
   readonly remoteTopic: string

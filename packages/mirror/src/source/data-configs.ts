@@ -1,0 +1,98 @@
+/** The topic configs that decide which records a topic keeps and accepts. */
+import type { ConfigEntry } from '@samsa/client'
+
+/** A topic's effective configs, wherever they are set. */
+export type ConfigValues = ReadonlyMap<string, string>
+
+interface DataConfig {
+  /** The cleanup policy without which the config has no effect. */
+  readonly policy?: 'delete' | 'compact'
+  /** What a target with a stricter value does. */
+  readonly effect: string
+}
+
+const DELETES = 'deletes records that the source keeps'
+const REJECTS = 'rejects records that the source accepts'
+const LONG_MAX = '9223372036854775807'
+export const RECORD_AGE_KEY = 'message.timestamp.before.max.ms'
+
+export const dataConfigs: ReadonlyMap<string, DataConfig> = new Map<string, DataConfig>([
+  ['cleanup.policy', { effect: DELETES }],
+  ['retention.ms', { policy: 'delete', effect: DELETES }],
+  ['retention.bytes', { policy: 'delete', effect: DELETES }],
+  ['delete.retention.ms', { policy: 'compact', effect: DELETES }],
+  ['min.compaction.lag.ms', { policy: 'compact', effect: DELETES }],
+  ['max.message.bytes', { effect: REJECTS }],
+  [RECORD_AGE_KEY, { effect: REJECTS }],
+  ['message.timestamp.after.max.ms', { effect: REJECTS }],
+])
+
+export function toConfigValues(entries: readonly ConfigEntry[]): ConfigValues {
+  return new Map(entries.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])))
+}
+
+/** Returns a source topic's value of each data config. */
+export function selectDataConfigs(source: ConfigValues): Map<string, string> {
+  // Before Kafka 3.6, one key limited timestamps in both directions.
+  const difference = source.get('message.timestamp.difference.max.ms')
+  const values = new Map<string, string>()
+  for (const name of dataConfigs.keys()) {
+    const value =
+      source.get(name) ?? (name.startsWith('message.timestamp.') ? difference : undefined)
+    if (value !== undefined) values.set(name, value)
+  }
+  return values
+}
+
+/** Returns what a remote topic needs during the copy. Records are older by then than when the source accepted them. */
+export function findRequiredConfigs(source: ConfigValues): ConfigValues {
+  return selectDataConfigs(source).set(RECORD_AGE_KEY, LONG_MAX)
+}
+
+export function listPolicies(configs: ConfigValues): readonly string[] {
+  return splitPolicies(configs.get('cleanup.policy') ?? 'delete')
+}
+
+/** Whether a topic with these cleanup policies keeps or accepts less with `value` than with `required`. */
+export function isStricter(
+  name: string,
+  value: string,
+  required: string,
+  policies: readonly string[],
+): boolean {
+  const { policy } = dataConfigs.get(name)!
+  if (policy !== undefined && !policies.includes(policy)) return false
+  if (name === 'cleanup.policy')
+    return splitPolicies(value).some((each) => !splitPolicies(required).includes(each))
+  return parseLimit(value) < parseLimit(required)
+}
+
+/** A negative limit means that there is none. */
+export function parseLimit(text: string = '-1'): number {
+  const limit = Number(text)
+  return limit < 0 || limit >= Number(LONG_MAX) ? Infinity : limit
+}
+
+/** Says how a remote topic keeps or accepts less than its source, with a sentence for each config. */
+export function describeStricterConfigs(
+  remoteTopic: string,
+  source: ConfigValues,
+  remote: ConfigValues,
+): string[] {
+  const current = selectDataConfigs(remote)
+  const sentences = [...selectDataConfigs(source)].flatMap(([name, required]) => {
+    const value = current.get(name)
+    if (value === undefined || !isStricter(name, value, required, listPolicies(remote))) return []
+    return `${remoteTopic} has ${name}=${value} on the target, so it ${dataConfigs.get(name)!.effect}. Set ${name}=${required} there.`
+  })
+  const key = 'message.timestamp.type'
+  if (source.get(key) === 'CreateTime' && remote.get(key) === 'LogAppendTime')
+    sentences.push(
+      `${remoteTopic} has ${key}=LogAppendTime on the target, so it replaces the timestamps that the source keeps. Set ${key}=CreateTime there; records that are already copied keep their new timestamps.`,
+    )
+  return sentences
+}
+
+function splitPolicies(text: string): readonly string[] {
+  return text.split(',').flatMap((each) => each.trim() || [])
+}

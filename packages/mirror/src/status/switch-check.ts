@@ -1,0 +1,243 @@
+/** Decides whether applications can switch to the target: it must have, keep and accept every record that the source does. */
+import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import { ClientError, type ConfigEntry, type ConsumedRecord } from '@samsa/client'
+import type { Flow } from '../flow/flow.ts'
+import { type ClusterView, mapInSlices } from '../offsets/cluster-view.ts'
+import type { GroupTranslator } from '../offsets/group-translator.ts'
+import type { MappedRoute } from '../offsets/offset-map.ts'
+import { readFirstRecord } from '../offsets/topic-tail.ts'
+import { translateBackward } from '../offsets/translate.ts'
+import { TOPIC_CONFIGS_COUNT } from '../source/config-sync.ts'
+import {
+  type ConfigValues,
+  describeStricterConfigs,
+  listPolicies,
+  parseLimit,
+  toConfigValues,
+} from '../source/data-configs.ts'
+import { splitRequests } from '../source/sides.ts'
+import type { LeftOut, MirrorStatus, TopicStatus } from './types.ts'
+
+/** Configs that change what clients get, so that a difference is listed even if the topic inherits them. */
+const NOTABLE_CONFIGS: ReadonlySet<string> = new Set([
+  'min.insync.replicas',
+  'message.timestamp.type',
+])
+
+interface Findings {
+  readonly obstacles: string[]
+  readonly leftOut: LeftOut[]
+}
+
+/** The log start offset and the high watermark of a partition. */
+interface LogRange {
+  readonly start: number
+  readonly end: number
+}
+
+interface Copy {
+  readonly mapped: MappedRoute
+  readonly source: LogRange
+  readonly target: LogRange
+  readonly sourceConfigs: ConfigValues
+}
+
+/** The source must be reachable, and the translator must be the one that has read the status. */
+export async function checkSwitch(
+  { policy }: Flow,
+  translator: GroupTranslator,
+  status: MirrorStatus,
+): Promise<Findings> {
+  const findings: Findings = { obstacles: [], leftOut: [] }
+  const { obstacles } = findings
+  if (status.topics.length === 0) obstacles.push('No topic is mirrored.')
+  const existing: TopicStatus[] = []
+  for (const each of status.topics) {
+    const { lagRecords, partitions, remoteTopic, topic } = each
+    // Heartbeats are written every second, so their copy never ends. A deleted topic is listed only for its lost records.
+    if (policy.isHeartbeatsTopic(topic) || partitions.length === 0) continue
+    const remoteCount = translator.target.topics!.get(remoteTopic)?.partitions.length ?? 0
+    if (remoteCount < partitions.length)
+      obstacles.push(
+        `The target has ${remoteCount} of the ${partitions.length} partitions of ${remoteTopic}. If that lasts, see the mirror's log.`,
+      )
+    else if (lagRecords !== 0) obstacles.push(`The lag of ${topic} is ${lagRecords ?? 'unknown'}.`)
+    if (remoteCount > partitions.length)
+      obstacles.push(
+        `${remoteTopic} has ${remoteCount} partitions on the target and ${partitions.length} on the source, so producers would send a key to another partition than its earlier records. Give both the same number.`,
+      )
+    if (remoteCount > 0) existing.push(each)
+  }
+  for (const topics of splitRequests(existing, () => TOPIC_CONFIGS_COUNT))
+    await compareLogs(
+      translator,
+      topics,
+      await compareConfigs(translator, topics, findings),
+      findings,
+    )
+  for (const { groupId, reason, state } of status.groups)
+    if (state !== 'ready' && state !== 'active-on-target')
+      obstacles.push(`Group ${groupId} is not ready: ${reason}.`)
+  for (const groupId of translator.unreadGroups)
+    obstacles.push(`The offsets of group ${groupId} cannot be read on the source.`)
+  return findings
+}
+
+/** Resolves with the configs of the source topics. */
+async function compareConfigs(
+  { source, target }: GroupTranslator,
+  topics: readonly TopicStatus[],
+  { leftOut, obstacles }: Findings,
+): Promise<ReadonlyMap<string, ConfigValues>> {
+  const [upstream, downstream] = await Promise.all([
+    source.admin.describeConfigs(topics.map(({ topic }) => ({ type: 'topic', name: topic }))),
+    target.admin.describeConfigs(topics.map((it) => ({ type: 'topic', name: it.remoteTopic }))),
+  ])
+  const isListed = (entry: ConfigEntry): boolean =>
+    entry.value !== null &&
+    (entry.source === 'DYNAMIC_TOPIC_CONFIG' || NOTABLE_CONFIGS.has(entry.name))
+  const configs = new Map<string, ConfigValues>()
+  for (const [index, { remoteTopic, topic }] of topics.entries()) {
+    const [wanted, current] = [upstream[index]!, downstream[index]!]
+    if (!wanted.ok)
+      obstacles.push(
+        `The configs of ${topic} cannot be read on the source: ${wanted.failure.message}`,
+      )
+    if (!current.ok)
+      obstacles.push(
+        `The configs of ${remoteTopic} cannot be read on the target: ${current.failure.message}`,
+      )
+    if (!wanted.ok || !current.ok) continue
+    const remote = toConfigValues(current.value)
+    configs.set(topic, toConfigValues(wanted.value))
+    obstacles.push(...describeStricterConfigs(remoteTopic, configs.get(topic)!, remote))
+    for (const { name, value } of wanted.value.filter(isListed)) {
+      if (remote.get(name) === value) continue
+      const reason = `${name} is ${value} on the source, and ${remote.get(name) ?? 'unknown'} on the target`
+      leftOut.push({ kind: 'config', name: topic, reason })
+    }
+  }
+  return configs
+}
+
+async function compareLogs(
+  translator: GroupTranslator,
+  topics: readonly TopicStatus[],
+  configs: ReadonlyMap<string, ConfigValues>,
+  findings: Findings,
+): Promise<void> {
+  const partitions = topics.flatMap(({ partitions: all, topic }) =>
+    all.map((it) => ({ ...it, topic })),
+  )
+  const routes = partitions.flatMap((at) => translator.currentRoutesFrom(at))
+  const [onSource, onTarget] = await Promise.all([
+    readLogRanges(translator.source, partitions),
+    readLogRanges(translator.target, routes.map(remotePartitionOf)),
+  ])
+  for (const at of partitions) {
+    const name = partitionNameOf(at)
+    // The lag ends at the last stable offset, and committed records of other producers may follow that.
+    if (
+      at.lagRecords === 0 &&
+      (onSource.get(name)?.end ?? Infinity) > Math.max(at.endOffset!, at.copiedTo ?? 0)
+    )
+      findings.obstacles.push(
+        `${name} has an open transaction or new records on the source. Stop its producers, and let their transactions end.`,
+      )
+  }
+  for (const { from, route, to } of translator.target.map.lost.values()) {
+    const start = onSource.get(partitionNameOf(route))?.start ?? Infinity
+    const isCurrent =
+      translator.source.isCurrent(route.topic, route.topicId) &&
+      translator.target.isCurrent(route.remoteTopic, route.remoteTopicId)
+    if (isCurrent && to !== null && to > start)
+      findings.obstacles.push(
+        `The mirror has skipped offsets ${from} to ${to - 1} of ${partitionNameOf(route)}, which the source still has. ${adviseCopyingAgain(route.remoteTopic)}`,
+      )
+  }
+  await mapInSlices(routes, async (mapped) => {
+    const remote = partitionNameOf(remotePartitionOf(mapped))
+    const [source, target] = [onSource.get(partitionNameOf(mapped.route)), onTarget.get(remote)]
+    const sourceConfigs = configs.get(mapped.route.topic) ?? new Map()
+    if (target === undefined) findings.obstacles.push(`${remote} is offline on the target.`)
+    else if (source !== undefined)
+      await checkCopy(translator.source, { mapped, source, target, sourceConfigs }, findings)
+  })
+}
+
+/** Finds the records that the source still has, but that are missing at either end of their copy. */
+async function checkCopy(
+  cluster: ClusterView,
+  { mapped, source, sourceConfigs, target }: Copy,
+  { leftOut, obstacles }: Findings,
+): Promise<void> {
+  const { chunks, last, route } = mapped
+  const name = partitionNameOf(route)
+  const advice = adviseCopyingAgain(route.remoteTopic)
+  if (target.end < last.end.downstream && last.end.upstream > source.start)
+    obstacles.push(`The target has lost the last copied records of ${name}. ${advice}`)
+  const first = chunks.reduce((one, other) => (other.from < one.from ? other : one))
+  if (first.isFirst && first.from > source.start)
+    leftOut.push({ kind: 'records', name, reason: `copying began at offset ${first.from}` })
+  if (chunks.every(({ downstream }) => downstream >= target.start)) return
+  const keptFrom = (await translateBackward(mapped, target.start))?.offset ?? 0
+  const from = Math.max(source.start, first.from)
+  if (keptFrom <= from) return
+  const oldest = await readRecord(cluster, route, from)
+  if (oldest !== undefined && oldest.offset >= keptFrom) return
+  // With the same retention, two clusters delete at different times, because their segments end at different records.
+  const newest = await readRecord(cluster, route, keptFrom - 1)
+  const { timestamp = Infinity } = (newest?.offset === keptFrom - 1 ? newest : oldest) ?? {}
+  const isExpired =
+    timestamp < cluster.client.clock.wallMs() - parseLimit(sourceConfigs.get('retention.ms'))
+  const hasSizeLimit = parseLimit(sourceConfigs.get('retention.bytes')) < Infinity
+  const offsets = `offsets ${from} to ${keptFrom - 1}`
+  if (listPolicies(sourceConfigs).includes('delete') && (isExpired || hasSizeLimit))
+    leftOut.push({
+      kind: 'records',
+      name,
+      reason: `the target has deleted ${offsets} before the source's retention did`,
+    })
+  else
+    obstacles.push(
+      `The target has deleted ${offsets} of ${name}, which the source still has. ${advice}`,
+    )
+}
+
+function adviseCopyingAgain(remoteTopic: string): string {
+  return `If ${remoteTopic} on the target has no records that the source lacks, delete it there, and the mirror copies it again.`
+}
+
+function remotePartitionOf({ route }: MappedRoute): TopicPartition {
+  return { topic: route.remoteTopic, partition: route.remotePartition }
+}
+
+/** Resolves with the ranges by `partitionNameOf`, without the partitions that are offline. */
+async function readLogRanges(
+  cluster: ClusterView,
+  partitions: readonly TopicPartition[],
+): Promise<ReadonlyMap<string, LogRange>> {
+  const [starts, ends] = await Promise.all([
+    cluster.listOffsets(partitions, 'earliest'),
+    cluster.listOffsets(partitions, 'latest'),
+  ])
+  return new Map(
+    [...starts].flatMap(([name, start]) =>
+      ends.has(name) ? [[name, { start, end: ends.get(name)! }]] : [],
+    ),
+  )
+}
+
+async function readRecord(
+  { client, topics }: ClusterView,
+  { partition, topic }: TopicPartition,
+  offset: number,
+): Promise<ConsumedRecord | undefined> {
+  const { topicId } = topics!.get(topic)!
+  return readFirstRecord(client.reader, { topic, partition, topicId, offset }).catch(
+    (error: unknown) => {
+      if (error instanceof ClientError) return undefined
+      throw error
+    },
+  )
+}

@@ -1,0 +1,135 @@
+/** Tests that a remote topic keeps and accepts what its source does, and that the check fails if it does not. */
+import { Consumer, Producer, valueOf } from '@samsa/client'
+import { type CheckedStatus, checkMirror } from '@samsa/mirror/status'
+import { expect, test } from 'vitest'
+import { MirrorWorld, type SimCluster } from './mirror-world.ts'
+
+const DAY_MS = 86_400_000
+const FILTERS = {
+  topics: (name: string) => name !== 'tmp',
+  groups: (id: string) => !id.startsWith('connect-'),
+}
+
+async function write(cluster: SimCluster, ageMs = 0, value = 'v'): Promise<void> {
+  const options = cluster.options()
+  await using producer = new Producer(options)
+  await producer.sendAll([
+    { topic: 't', key: 'k', value, timestamp: options.clock.wallMs() - ageMs },
+  ])
+}
+
+async function readConfig({ admin }: SimCluster, key: string): Promise<string | null | undefined> {
+  const [entries] = await admin.describeConfigs([{ type: 'topic', name: 'A.t' }])
+  return valueOf(entries!).find(({ name }) => name === key)?.value
+}
+
+async function awaitObstacles(world: MirrorWorld, expected: RegExp = /^$/): Promise<CheckedStatus> {
+  const flow = await world.flowOf('A')
+  let status: CheckedStatus | undefined
+  await world
+    .until('the check agrees', async () =>
+      expected.test((status = await checkMirror(flow, FILTERS)).obstacles.join('\n')),
+    )
+    .catch(() => {})
+  expect(status?.obstacles.join('\n')).toMatch(expected)
+  return status!
+}
+
+test("a remote topic keeps and accepts what the source's brokers do, and an administrator's config stays", () =>
+  new MirrorWorld({
+    properties: {
+      A: ['log.retention.hours=-1', 'log.message.timestamp.after.max.ms=864000000'],
+      B: [
+        'log.retention.check.interval.ms=1000',
+        'log.initial.task.delay.ms=0',
+        'log.retention.bytes=1',
+        'log.cleanup.policy=compact,delete',
+        'message.max.bytes=20000',
+        'log.message.timestamp.before.max.ms=3600000',
+      ],
+    },
+  }).run(async (world) => {
+    const { A, B } = world
+    await A.admin.createTopic({ name: 't' })
+    await write(A, 30 * DAY_MS, 'x'.repeat(30_000))
+    await write(A, -DAY_MS)
+    await world.mirror('Source', 'A')
+    await world.sleep(15_000)
+    expect(await B.read('A.t')).toHaveLength(2)
+    await awaitObstacles(world)
+
+    // A new connector knows from the offset map which configs are its own.
+    await B.admin.alterConfigs([
+      { type: 'topic', name: 'A.t', set: { 'max.message.bytes': '5000', 'flush.ms': '9' } },
+    ])
+    await world.mirror('Source', 'A', { 'tasks.max': '3' })
+    await world.sleep(5000)
+    await A.admin.alterConfigs([
+      { type: 'topic', name: 't', set: { 'retention.bytes': '900000', 'flush.ms': '1' } },
+    ])
+    await world.until(
+      'the source is followed',
+      async () => (await readConfig(B, 'retention.bytes')) === '900000',
+    )
+    const { leftOut } = await awaitObstacles(
+      world,
+      /^A.t has max.message.bytes=5000 on the target, so it rejects.*$/,
+    )
+    expect(leftOut).toEqual([
+      { kind: 'config', name: 't', reason: 'flush.ms is 1 on the source, and 9 on the target' },
+    ])
+  }))
+
+test('a config that the target rejects is left out, and the topic is copied with the others', () =>
+  new MirrorWorld({ properties: { B: ['log.cleaner.min.compaction.lag.ms=5000'] } }).run(
+    async (world) => {
+      await world.A.admin.createTopics([
+        { name: 't', configs: { 'max.compaction.lag.ms': '1000', 'flush.ms': '9' } },
+      ])
+      await write(world.A)
+      await world.mirror('Source', 'A')
+      const { leftOut } = await awaitObstacles(world)
+      expect(leftOut).toMatchObject([
+        { reason: expect.stringMatching(/^max.compaction.lag.ms is 1000/) },
+      ])
+      expect(await readConfig(world.B, 'flush.ms')).toBe('9')
+      expect(
+        world.warnings.filter((line) => line.includes('left out max.compaction')),
+      ).toHaveLength(1)
+    },
+  ))
+
+test('the check fails for a missing topic, deleted records and an open transaction, and lists what is left out', () =>
+  new MirrorWorld().run(async (world) => {
+    const { A, B } = world
+    await A.admin.createTopics([{ name: 't' }, { name: 'tmp' }])
+    await awaitObstacles(world, /^The target has 0 of the 1 partitions of A.t/)
+    for (const ageMs of [8 * DAY_MS, 0, 0]) await write(A, ageMs)
+    await using sink = new Consumer({ ...A.options(), groupId: 'connect-sink' })
+    await sink.commit([{ topic: 't', partition: 0, offset: 1 }])
+    await world.mirror('Source', 'A', {
+      topics: 't',
+      'source.consumer.isolation.level': 'read_committed',
+    })
+    const { leftOut } = await awaitObstacles(world)
+    expect(leftOut.map(({ kind, name }) => `${kind} ${name}`)).toEqual([
+      'topic tmp',
+      'group connect-sink',
+    ])
+
+    await B.admin.deleteRecords([{ topic: 'A.t', partition: 0, beforeOffset: 1 }])
+    expect((await awaitObstacles(world)).leftOut[0]).toMatchObject({ kind: 'records', name: 't-0' })
+    await B.admin.deleteRecords([{ topic: 'A.t', partition: 0, beforeOffset: 2 }])
+    await awaitObstacles(world, /^The target has deleted offsets 0 to 1 of t-0.*delete it there/)
+    await B.admin.deleteTopic('A.t')
+    await awaitObstacles(world)
+    expect(await B.read('A.t')).toHaveLength(3)
+
+    await using producer = new Producer({ ...A.options(), transactionalId: 'open' })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await producer.sendAll([{ topic: 't', value: 'v' }])
+    await awaitObstacles(world, /^t-0 has an open transaction/)
+    await producer.commitTransaction()
+    await awaitObstacles(world)
+  }))
