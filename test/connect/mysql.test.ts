@@ -278,10 +278,9 @@ describe.each(flavors)('%s', (flavor) => {
     ],
   ] as const)('fails at a change that it cannot capture (%s)', async ([name, change, problem]) => {
     const sql = await create(name)
-    const task = world.start(world.configOf(name))
-    await task.streaming()
+    const offset = await snapshotOnly(name)
     await sql(`INSERT INTO t VALUES (1, 1); ${change}`)
-    expect(await problemOf(task)).toMatch(problem)
+    expect(await problemOf(world.start(world.configOf(name), offset))).toMatch(problem)
   })
 
   test('captures a committed XA transaction', async () => {
@@ -362,6 +361,23 @@ describe.each(flavors)('%s', (flavor) => {
     const events = await world.events('down.down.t', 2)
     expect(events.map(({ after }) => after!['id'])).toEqual([1, 2])
     await task.stop()
+  })
+
+  test('names the tables that the server keeps out of its binlog', async () => {
+    await create('ignored')
+    await world.database.stop()
+    await world.database.start({ 'binlog-ignore-db': 'ignored', 'log-slave-updates': 'OFF' })
+    const expectWarning = async (pattern: RegExp) => {
+      const task = world.start(world.configOf('ignored'))
+      await eventually(() => expect(task.warnings().join()).toMatch(pattern))
+      await task.stop()
+    }
+    await expectWarning(/ignored\.t: the server's binlog-ignore-db/)
+    // Replication is configured, but never started.
+    const source = flavor === 'mysql' ? 'REPLICATION SOURCE TO SOURCE' : 'MASTER TO MASTER'
+    await world.sql(`CHANGE ${source}_HOST = '127.0.0.1'`)
+    await expectWarning(/ignored\.t: the server is a replica with log_\w+_updates=OFF/)
+    await world.sql('RESET REPLICA ALL')
   })
 
   test('names purged binlogs and a restored server, after which when_needed takes a snapshot', async () => {

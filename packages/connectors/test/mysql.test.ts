@@ -26,6 +26,14 @@ test.for([
   ['REORGANIZE PARTITION p, q INTO (PARTITION r VALUES IN (1))', 'a INT, b TEXT latin1 [a]'],
   ["/* ADD x int */ /*!50100 ADD c int COMMENT 'a, \\' (' */", 'a INT, b TEXT latin1, c INT [a]'],
   ['ADD c int REFERENCES o (i) ON DELETE SET NULL FIRST', 'c INT, a INT, b TEXT latin1 [a]'],
+  [
+    'ADD c long char varying REMOVE PARTITIONING',
+    'a INT, b TEXT latin1, c LONG CHAR VARYING latin1 [a]',
+  ],
+  ['CONVERT TO CHARSET gbk, DEFAULT CHARSET koi8r', 'a INT, b TEXT gbk [a]'],
+  ['DROP PRIMARY KEY, ADD c int AUTO_INCREMENT UNIQUE', 'a INT, b TEXT latin1, c INT [c]'],
+  ['DROP b, ADD b int, MODIFY b date', 'a INT, b DATE [a]'],
+  ['DROP a, ADD a date', 'b TEXT latin1, a DATE [a]'],
   ['ADD c hologram', 'column c has the unknown type hologram'],
   ['SHUFFLE COLUMNS', 'unexpected "SHUFFLE"'],
   ['ADD SYSTEM VERSIONING', 'system-versioned tables are not supported'],
@@ -40,6 +48,14 @@ test("a table takes its database's character set, and a NOT NULL unique key as i
     'a INT, b CHAR koi8r [b]',
   )
 })
+
+test.for(['MODIFY a int NULL', 'DROP INDEX a_2'])(
+  'a unique key is no longer the key after %s',
+  (clause) => {
+    const table = 'CREATE TABLE t (a int NOT NULL, b int NOT NULL, KEY (a), UNIQUE (a), UNIQUE (b))'
+    expect(describeAfter(table, `ALTER TABLE t ${clause}`)).toBe('a INT, b INT [b]')
+  },
+)
 
 test('a GTID set merges adjacent intervals, and does not contain its gaps', () => {
   const uuid = 'f1d07b34-00d2-11f2-841d-02fc00000001'

@@ -90,8 +90,10 @@ export class StructBuilder {
     const built: Record<string, Value | undefined> = { ...this.#template }
     for (const slot of this.#slots) {
       const read = row[slot.index]
-      const value = read === undefined ? slot.unavailable : (read ?? slot.empty)
-      built[slot.name] = slot.mask === undefined ? value : slot.mask(value)
+      // A sink keeps the column's value only if it recognizes the placeholder, so masks leave that alone.
+      if (read === undefined) built[slot.name] = slot.unavailable
+      else if (slot.mask === undefined) built[slot.name] = read ?? slot.empty
+      else built[slot.name] = slot.mask(read ?? slot.empty)
     }
     return built
   }

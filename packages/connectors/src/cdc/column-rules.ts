@@ -2,7 +2,7 @@ import { createHash, getHashes } from 'node:crypto'
 import { ConfigError, type Properties, type Schema, type Value } from '@samsa/connect/api'
 import { compilePattern, compilePatterns, createNameFilter, type NameFilter } from './filters.ts'
 import type { CdcConfig } from './keys.table.ts'
-import { qualifiedName, type Column, type Table } from './table.ts'
+import { qualifiedName, type Column, type Table, type TableId } from './table.ts'
 
 /** How a column appears in the value of an event. */
 export interface ColumnView {
@@ -15,6 +15,7 @@ type Rule = (column: Column, schema: Schema) => ColumnView
 /** The keys that choose, mask and describe columns. The constructor throws `ConfigError`. */
 export class ColumnRules {
   readonly #isIncluded: NameFilter
+  readonly #hasIncludeList: boolean
   readonly #masks: { matches: NameFilter; rule: Rule }[] = []
   readonly #keys: { matches: NameFilter; columns: NameFilter[] }[]
   readonly #propagatesColumn: NameFilter | undefined
@@ -29,6 +30,7 @@ export class ColumnRules {
       config['column.include.list'],
       config['column.exclude.list'],
     )
+    this.#hasIncludeList = Boolean(config['column.include.list']?.trim())
     this.#propagatesColumn = compile('column.propagate.source.type')
     this.#propagatesType = compile('datatype.propagate.source.type')
     this.#hasComments = config['include.schema.comments']
@@ -54,13 +56,21 @@ export class ColumnRules {
     )
   }
 
+  /** `tables` are a table and its aliases. A list applies if it names the column in any of them. */
+  isIncluded(tables: readonly TableId[], column: string): boolean {
+    const names = tables.map((table) => `${qualifiedName(table)}.${column}`)
+    return this.#hasIncludeList ? names.some(this.#isIncluded) : names.every(this.#isIncluded)
+  }
+
   /** Returns undefined for a column that values do not contain. */
   buildView(table: Table, column: Column): ColumnView | undefined {
     const name = `${qualifiedName(table)}.${column.name}`
-    if (column.schema === undefined || !this.#isIncluded(name)) return undefined
+    const tables = [table, ...(table.aliases ?? [])]
+    const names = tables.map((each) => `${qualifiedName(each)}.${column.name}`)
+    if (column.schema === undefined || !this.isIncluded(tables, column.name)) return undefined
     const comment = this.#hasComments ? column.comment : undefined
     const schema = comment === undefined ? column.schema : { ...column.schema, doc: comment }
-    const view = this.#masks.find(({ matches }) => matches(name))?.rule(column, schema) ?? {
+    const view = this.#masks.find(({ matches }) => names.some(matches))?.rule(column, schema) ?? {
       schema,
     }
     if (

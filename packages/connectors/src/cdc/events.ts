@@ -12,6 +12,7 @@ import {
 import { CapturedTable } from './captured-table.ts'
 import { ColumnRules } from './column-rules.ts'
 import { Heartbeats } from './heartbeats.ts'
+import { IncompleteTables } from './incomplete-tables.ts'
 import type { CdcConfig } from './keys.table.ts'
 import { checkTopicNames } from './names.ts'
 import { required } from './schemas.ts'
@@ -49,15 +50,17 @@ export type ChangeObserver = (
 export class ChangeEvents {
   readonly transactions: TransactionMetadata
   readonly heartbeats: Heartbeats
+  readonly columns: ColumnRules
+  readonly incomplete: IncompleteTables
   /** The headers of every change event. */
   readonly headers: readonly Header[] | undefined
   /** Set by an incremental snapshot while it holds a chunk. */
   observer: ChangeObserver | undefined
   readonly #context: EventContext<CdcConfig>
-  readonly #rules: ColumnRules
   readonly #sourceSchema: Schema
   readonly #skipped: ReadonlySet<string>
   readonly #warned = new Set<string>()
+  readonly #tablesByTopic = new Map<string, string>()
   #nowMs = 0
   #nowNs = 0n
 
@@ -66,7 +69,8 @@ export class ChangeEvents {
     const { config } = context
     checkTopicNames(config)
     this.#context = context
-    this.#rules = new ColumnRules(config, context.properties)
+    this.incomplete = new IncompleteTables((message) => context.warn?.(message))
+    this.columns = new ColumnRules(config, context.properties)
     this.#sourceSchema = sourceSchema
     this.#skipped = new Set(config['skipped.operations'])
     const facts = {
@@ -88,7 +92,25 @@ export class ChangeEvents {
   }
 
   capture(table: Table): CapturedTable {
-    return new CapturedTable(table, this.#context.config, this.#rules, this.#sourceSchema)
+    const captured = new CapturedTable(
+      table,
+      this.#context.config,
+      this.columns,
+      this.#sourceSchema,
+    )
+    const { name, topic } = captured
+    const first = this.#tablesByTopic.get(topic) ?? name
+    this.#tablesByTopic.set(topic, first)
+    if (first !== name)
+      this.warnOnce(
+        `The tables ${first} and ${name} share the topic ${topic}, so rows with equal keys replace each other. Capture one of them with another connector.`,
+      )
+    return captured
+  }
+
+  warnOnce(message: string, key: string = message): void {
+    if (!this.#warned.has(key)) this.incomplete.warn(message)
+    this.#warned.add(key)
   }
 
   /** Adds a row of a snapshot. */
@@ -131,7 +153,9 @@ export class ChangeEvents {
     const after = table.value.build(row)
     const key = table.key?.build(row) ?? null
     const oldKey = oldRow === undefined ? key : (table.key?.build(oldRow) ?? null)
-    if (isSameStruct(oldKey, key)) {
+    const hasSameKey = isSameStruct(oldKey, key)
+    if (row.includes(undefined)) this.#checkUnavailable(table, row, hasSameKey)
+    if (hasSameKey) {
       if (this.#context.config['skip.messages.without.change'] && isSameStruct(before, after))
         return
       const event = this.#wrap('u', before, after, source, this.transactions.count(table.name))
@@ -148,6 +172,18 @@ export class ChangeEvents {
     this.#add(out, table, key, created, row, withKey('oldkey', oldKey))
   }
 
+  /** A sink can keep an unchanged value only if it has a placeholder, and a row with the same key to keep it in. */
+  #checkUnavailable({ table, name, value }: CapturedTable, row: Row, hasSameKey: boolean): void {
+    for (const index of value.indexes) {
+      const column = table.columns[index]!
+      if (row[index] !== undefined || (hasSameKey && column.unavailable !== undefined)) continue
+      this.incomplete.addMissed(
+        name,
+        `an update ${hasSameKey ? '' : 'of the key '}lost the unchanged TOAST value of ${column.name}; set REPLICA IDENTITY FULL`,
+      )
+    }
+  }
+
   delete(out: ConnectRecord[], table: CapturedTable, oldRow: Row, source: Struct): void {
     if (this.#skipped.has('d')) return
     const event = this.#wrap(
@@ -161,6 +197,10 @@ export class ChangeEvents {
   }
 
   truncate(out: ConnectRecord[], table: CapturedTable, source: Struct): void {
+    if (this.#context.properties['skipped.operations'] === undefined)
+      this.warnOnce(
+        `Table ${table.name}: it was truncated, which by default gives no event. Set skipped.operations to none to get such events, or to t to skip them without this warning.`,
+      )
     if (this.#skipped.has('t')) return
     const event = this.#wrap('t', null, null, source, this.transactions.count(table.name))
     this.#add(out, table, null, event, undefined, this.headers)
@@ -173,10 +213,8 @@ export class ChangeEvents {
     const name = `${qualifiedName(table)}.${column}`
     const problem = `A value of ${name} cannot be converted: ${error instanceof Error ? error.message : String(error)}`
     if (mode === 'fail') throw new DataError(`${problem}. Set ${key}=warn to write null instead.`)
-    if (mode === 'warn' && !this.#warned.has(name)) {
-      this.#warned.add(name)
-      this.#context.warn?.(`${problem}. Such values of this column are written as null.`)
-    }
+    if (mode === 'warn')
+      this.warnOnce(`${problem}. Such values of this column are written as null.`, name)
     return null
   }
 

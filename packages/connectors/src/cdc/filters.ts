@@ -58,10 +58,31 @@ export interface TableFilter {
   /** Whether the initial snapshot reads the table. */
   isInSnapshot(table: TableId): boolean
   isSignalTable(table: TableId): boolean
+  /** Whether an exclude list names the table. A table that an include list merely lacks is not excluded. */
+  isExcluded(table: TableId): boolean
+  /** Returns a warning if the lists, or patterns of `table.include.list`, match none of the tables. */
+  explainUnmatched(tables: readonly TableId[]): string | undefined
 }
 
-/** The signal table is captured whatever the lists say. Matching is slow, so keep the result for each table. */
-export function createTableFilter(config: CdcConfig, includesNamespace: NameFilter): TableFilter {
+const CACHED_NAMES_MAX = 100_000
+
+/** Matching is slow, and the same tables are checked again and again. */
+function cacheResults(test: (table: TableId) => boolean): (table: TableId) => boolean {
+  const results = new Map<string, boolean>()
+  return (table) => {
+    const key = `${table.namespace}\0${table.name}`
+    if (results.size >= CACHED_NAMES_MAX) results.clear()
+    if (!results.has(key)) results.set(key, test(table))
+    return results.get(key)!
+  }
+}
+
+/** The signal table is captured whatever the lists say. */
+export function createTableFilter(
+  config: CdcConfig,
+  includesNamespace: NameFilter,
+  hasNamespaceExcludeList = false,
+): TableFilter {
   const includesTable = createNameFilter(
     'table',
     config['table.include.list'],
@@ -71,9 +92,30 @@ export function createTableFilter(config: CdcConfig, includesNamespace: NameFilt
   const isListed = compilePatterns(snapshotKey, config[snapshotKey])
   const signalTable = config['signal.data.collection']?.replaceAll(/["`]/g, '')
   const isSignalTable = (table: TableId) => qualifiedName(table) === signalTable
-  const isIncluded = (table: TableId) =>
-    includesNamespace(table.namespace) && includesTable(qualifiedName(table))
+  const isIncluded = cacheResults(
+    (table) => includesNamespace(table.namespace) && includesTable(qualifiedName(table)),
+  )
+  const hasExcludeList = Boolean(config['table.exclude.list']?.trim())
   return {
+    isExcluded: cacheResults(
+      (table) =>
+        (hasNamespaceExcludeList && !includesNamespace(table.namespace)) ||
+        (hasExcludeList && !includesTable(qualifiedName(table))),
+    ),
+    explainUnmatched(tables) {
+      const key = 'table.include.list'
+      const names = tables.filter(isIncluded).map(qualifiedName)
+      const exact = new Set(names)
+      const patterns = splitPatterns(config[key] ?? '').filter(
+        (pattern) =>
+          !exact.has(pattern.trim().replaceAll('\\.', '.')) &&
+          !names.some(compilePattern(key, pattern)),
+      )
+      if (names.length > 0 && patterns.length === 0) return undefined
+      const subject =
+        patterns.length > 0 ? `${patterns.join(', ')} in ${key}` : 'the include and exclude lists'
+      return `No table matched ${subject} when the task started. Views and foreign tables cannot be captured.`
+    },
     isSignalTable,
     isCaptured: (table) => isIncluded(table) || isSignalTable(table),
     isInSnapshot: (table) => isIncluded(table) && (isListed?.(qualifiedName(table)) ?? true),

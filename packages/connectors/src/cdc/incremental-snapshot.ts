@@ -86,6 +86,8 @@ const POSITION = 'samsa_incremental_snapshot_position'
  * The connector must not stream while it awaits a method of this class.
  */
 export class IncrementalSnapshot {
+  /** How many signals have requested a snapshot since the task started. */
+  requestsCount = 0
   readonly #context: SourceContext<CdcConfig>
   readonly #events: ChangeEvents
   readonly #source: ChunkSource
@@ -161,6 +163,7 @@ export class IncrementalSnapshot {
       .map(qualifiedName)
       .filter((name) => matches?.(name))
     if (tables.length === 0) throw new Error('data-collections matches no captured table')
+    this.requestsCount++
     for (const table of tables)
       this.#requests.push({
         table,
@@ -198,8 +201,10 @@ export class IncrementalSnapshot {
     if (keyColumns.length === 0)
       throw new Error('the table has no primary key, and the signal has no surrogate-key')
     const query = { table, keyColumns, filter }
+    if (this.#position.last === undefined)
+      this.#events.incomplete.beginSnapshot(name, filter === undefined)
     const last = (this.#position.last ??= await this.#source.readLastKey(query))
-    if (last === undefined) return this.#endTable()
+    if (last === undefined) return this.#completeTable(name)
     const id = randomUUID()
     const limit = config['incremental.snapshot.chunk.size']
     await this.#source.markWindow(id, 'open')
@@ -244,10 +249,15 @@ export class IncrementalSnapshot {
     const { done } = this.#position
     this.#context.progress({ activity: `incremental snapshot of ${window.table.name}`, done })
     if (window.next !== undefined) return
+    this.#completeTable(window.table.name)
+  }
+
+  #completeTable(table: string): void {
     this.#context.logger.log('info', 'incremental snapshot completed', {
-      table: window.table.name,
-      rows: done,
+      table,
+      rows: this.#position.done,
     })
+    this.#events.incomplete.completeSnapshot(table)
     this.#endTable()
   }
 

@@ -10,6 +10,8 @@ export interface Table extends TableId {
   readonly columns: readonly Column[]
   /** The names of the primary key's columns, in the key's order. */
   readonly primaryKey: readonly string[]
+  /** Other tables whose masks and column lists apply too, because they show the same rows. */
+  readonly aliases?: readonly TableId[]
 }
 
 export interface Column {

@@ -4,18 +4,17 @@ import { BinlogError } from './binlog/cursor.ts'
 import * as binlog from './binlog/events.ts'
 import { type BinlogEvent, EventType } from './binlog/events.ts'
 import { type GtidSet, parseGtidSet, TAGGED_GTIDS } from './binlog/gtid-set.ts'
-import { type Capture, type Origin, toTableId } from './capture.ts'
-import { createTextDecode, decodeUtf8 } from './columns/charsets.ts'
+import { type Capture, formatName, type Origin, type Statement, toTableId } from './capture.ts'
 import { type RowReader, SchemaMismatchError, type TableReader } from './columns/table-reader.ts'
+import { listChangedTables } from './ddl/catalog.ts'
+import type { TableName } from './ddl/table-definition.ts'
 import { type HistoryRecord, INCLUDES_OWN_GTID, type RecoveredHistory } from './history.ts'
+import { checkLoggedDml, reportLostRows } from './lost-rows.ts'
 import { type Position, readPosition, toOffset } from './position.ts'
 
 /** The number of finished rows events. Unlike Debezium's `event`, it does not depend on `include.query`. */
 const ROWS_EVENTS = 'samsa_rows_events'
 const MAPPED_TABLES_MAX = 10_000
-const DROP_DATABASE = /\bDROP\s+(DATABASE|SCHEMA)\b/i
-const DML =
-  /^(?:\s|\/\*[^]*?\*\/)*(?:SET STATEMENT [^]*? FOR )?(INSERT|UPDATE|DELETE|REPLACE|LOAD|WITH)\b/i
 
 interface Transaction {
   readonly gtid: string | undefined
@@ -47,6 +46,12 @@ export class BinlogFollower {
   records: ConnectRecord[] = []
   readonly history: HistoryRecord[] = []
   readonly signals: Signal[] = []
+  /** Captured tables whose rows come next, and whose definitions the driver must try to supply first. */
+  readonly undefinedTables: TableName[] = []
+  /** For the `TableMonitor`, by name: the captured tables to compare with the server's, and those that DDL has changed. */
+  readonly unchecked: Map<string, TableName> = new Map()
+  readonly altered: Set<string> = new Set()
+  readonly #tableIds = new Map<string, number>()
   readonly #capture: Capture
   readonly #recovered: RecoveredHistory | undefined
   readonly #tables = new Map<number, MappedTable>()
@@ -71,6 +76,18 @@ export class BinlogFollower {
     this.#gtids = hasGtids && gtids !== undefined ? parseGtidSet(flavor, gtids) : undefined
     this.#file = file
     this.#pos = pos
+    this.#applyRecordedDefinitions()
+  }
+
+  applyDefinition(record: HistoryRecord): void {
+    this.#capture.replay(record)
+    for (const table of this.#tables.values()) table.decoder = undefined
+  }
+
+  #applyRecordedDefinitions(): void {
+    if (this.#recovered?.hasDefinitions() !== true) return
+    for (const record of this.#recovered.takeDefinitions(this.position))
+      this.applyDefinition(record)
   }
 
   get position(): Position {
@@ -189,6 +206,7 @@ export class BinlogFollower {
     const mode = this.#capture.config[key]
     const advice = `To get past it, reset the connector's offsets for a new snapshot, or set ${key}=warn to skip such changes.`
     if (mode === 'fail') throw new Error(`${problem} ${advice}`, { cause: error })
+    if (map) this.#capture.rules.events.incomplete.addMissed(formatName(map), `${key} skipped rows`)
     if (mode === 'warn') this.#capture.context.warn(`${problem} Skipped.`)
     else this.#capture.context.logger.log('debug', `${problem} Skipped.`)
   }
@@ -200,6 +218,7 @@ export class BinlogFollower {
     // A set without this transaction would not describe the position.
     if (gtid === undefined) this.#gtids = undefined
     this.#pos = event.start
+    this.#applyRecordedDefinitions()
     this.#checkResumption()
     this.#seconds = event.seconds
     this.#serverId = event.serverId
@@ -264,10 +283,8 @@ export class BinlogFollower {
   }
 
   #handleQuery(event: BinlogEvent): void {
-    const { thread, database, collation = 0, statement } = binlog.parseQuery(event)
-    const decode =
-      createTextDecode(this.#capture.server.charsets.get(collation) ?? '') ?? decodeUtf8
-    const sql = decode(statement, 0, statement.length).trim()
+    const statement = this.#capture.readStatement(event)
+    const { sql, thread } = statement
     if (sql === 'BEGIN' || sql.startsWith('XA START')) return this.#begin(event, thread)
     const transaction = this.#transaction ?? this.#open(event)
     const [, verb, name = ''] =
@@ -275,8 +292,7 @@ export class BinlogFollower {
     const isLast = !transaction.hasBegun || verb === 'COMMIT' || verb === 'ROLLBACK'
     try {
       if (verb !== undefined) this.#handleControl(transaction, verb.trim(), name)
-      else if (DML.test(sql)) this.#checkUnlogged(sql, database)
-      else this.#handleDdl(event, sql, database)
+      else if (!checkLoggedDml(this.#capture, statement)) this.#handleDdl(event, statement)
     } catch (error) {
       this.#reject(event, error)
     }
@@ -297,21 +313,17 @@ export class BinlogFollower {
       )
   }
 
-  #checkUnlogged(sql: string, database: string): void {
-    const tables = this.#capture.catalog.findMentionedTables(sql, database)
-    const table = tables.find((each) => this.#capture.isCaptured(each))
-    // The statement is not quoted, since it holds the table's data.
-    if (table !== undefined)
-      throw new BinlogError(
-        `A statement that names ${table.database}.${table.name} was logged instead of its rows. Set binlog_format=ROW for all sessions.`,
-      )
-  }
-
-  #handleDdl(event: BinlogEvent, sql: string, database: string): void {
+  #handleDdl(event: BinlogEvent, statement: Statement): void {
     const capture = this.#capture
-    const changes = capture.applyStatement(sql, database)
+    const changes = capture.applyStatement(statement)
     if (changes.length === 0) return
     this.#tables.clear()
+    for (const table of changes.flatMap(listChangedTables)) {
+      if (!capture.isCaptured(table)) continue
+      this.altered.add(formatName(table))
+      this.unchecked.set(formatName(table), table)
+      this.#tableIds.delete(formatName(table))
+    }
     const before = this.position
     const gtids = this.#gtids && parseGtidSet(capture.server.flavor, before.gtids!)
     gtids?.add(this.#transaction!.gtid!)
@@ -319,7 +331,8 @@ export class BinlogFollower {
     if (changes[0]!.type !== 'TRUNCATE' && this.#recovered?.isRecorded(before, after) !== true) {
       const position = { ts_sec: event.seconds, ...toOffset(after), server_id: event.serverId }
       this.history.push(
-        capture.toHistoryRecord(sql, database, changes, { ...position, [INCLUDES_OWN_GTID]: true }),
+        ...capture.describeSources(before),
+        capture.toHistoryRecord(statement, changes, { ...position, [INCLUDES_OWN_GTID]: true }),
       )
     }
     // Debezium's offset after a statement has the position after it, but not its GTID.
@@ -328,17 +341,8 @@ export class BinlogFollower {
     // Debezium gives the time of a statement in whole milliseconds.
     const origin = this.#originOf(event)
     const micros = origin.micros - (origin.micros % 1000)
-    capture.emitChanges(this.records, sql, changes, { ...origin, micros })
-    for (const change of changes) {
-      if (change.type === 'DROP' && capture.isCaptured(change.table))
-        capture.context.warn(`The table ${change.table.database}.${change.table.name} was dropped.`)
-      if (
-        change.type === 'DATABASE' &&
-        DROP_DATABASE.test(sql) &&
-        capture.rules.includesDatabase(change.database)
-      )
-        capture.context.warn(`The database ${change.database} was dropped.`)
-    }
+    capture.emitChanges(this.records, statement.sql, changes, { ...origin, micros })
+    reportLostRows(capture, changes)
   }
 
   #mapTable(map: binlog.TableMapEvent): void {
@@ -355,6 +359,12 @@ export class BinlogFollower {
       isCaptured: filter.isCaptured(toTableId(map)),
       isSignalTable: filter.isSignalTable(toTableId(map)),
     })
+    const table = { database: map.database, name: map.name }
+    if (!this.#capture.isCaptured(table) || this.#tableIds.get(formatName(table)) === map.tableId)
+      return
+    this.#tableIds.set(formatName(table), map.tableId)
+    this.unchecked.set(formatName(table), table)
+    if (this.#capture.catalog.tableOf(table) === undefined) this.undefinedTables.push(table)
   }
 
   #createDecoder({ map }: MappedTable): MappedTable['decoder'] {

@@ -11,14 +11,18 @@ import { ChangeEvents } from '../cdc/events.ts'
 import { createNameFilter, createTableFilter, type TableFilter } from '../cdc/filters.ts'
 import { buildSourceSchema, DEBEZIUM_VERSION, optional, required } from '../cdc/schemas.ts'
 import type { TableId } from '../cdc/table.ts'
+import { type BinlogEvent, parseQuery } from './binlog/events.ts'
 import type { Flavor } from './binlog/gtid-set.ts'
+import { createTextDecode, decodeUtf8 } from './columns/charsets.ts'
 import { TableReader } from './columns/table-reader.ts'
-import type { Connection } from './connection.ts'
-import { Catalog, type SchemaChange } from './ddl/catalog.ts'
+import { type Connection, quoteName } from './connection.ts'
+import { Catalog, listChangedTables, type SchemaChange, type Session } from './ddl/catalog.ts'
+import { formatTable } from './ddl/format-table.ts'
 import type { TableDefinition, TableName } from './ddl/table-definition.ts'
 import { DdlError } from './ddl/tokens.ts'
-import type { HistoryRecord, HistoryStore } from './history.ts'
+import { type HistoryRecord, type HistoryStore, IS_DEFINITION } from './history.ts'
 import type { MySqlConfig } from './keys.table.ts'
+import { type Position, toOffset } from './position.ts'
 import { describeChange, SchemaChangeEvents } from './schema-changes.ts'
 import type { Server } from './server.ts'
 
@@ -29,6 +33,17 @@ export const SYSTEM_DATABASES: readonly string[] = [
   'information_schema',
 ]
 const STATEMENT_CHARS_MAX = 2000
+/** The copy of a table that pt-online-schema-change, gh-ost or Spirit builds, and then renames into its place. */
+const COPY_NAME = /^_(.+)_(?:new|gho)$/
+/** Fields of a history record's position that keep the settings of the statement's session. */
+const NO_ESCAPES = 'samsa_no_backslash_escapes'
+const SERVER_CHARSET = 'samsa_character_set_server'
+
+export interface Statement {
+  readonly sql: string
+  readonly database: string
+  readonly session: Session
+}
 
 /** Where in the binlog an event is from. */
 export interface Origin {
@@ -51,15 +66,25 @@ export interface Rules {
   includesDatabase(name: string): boolean
 }
 
+export function readLists(config: MySqlConfig): string[] {
+  const keys = ['database.include', 'database.exclude', 'table.include', 'table.exclude'] as const
+  return keys.map((key) => config[`${key}.list`] ?? '')
+}
+
+/** `lists` is a result of `readLists`. Throws `ConfigError`. */
+export function compileLists(
+  config: MySqlConfig,
+  lists: readonly string[],
+): Pick<Rules, 'filter' | 'includesDatabase'> {
+  const isListed = createNameFilter('database', lists[0], lists[1])
+  const includesDatabase = (name: string) => !SYSTEM_DATABASES.includes(name) && isListed(name)
+  const tables = { 'table.include.list': lists[2], 'table.exclude.list': lists[3] }
+  return { includesDatabase, filter: createTableFilter({ ...config, ...tables }, includesDatabase) }
+}
+
 /** Throws `ConfigError`. */
 export function compileRules(context: PluginContext<MySqlConfig>, connector: Flavor): Rules {
   const { config } = context
-  const isListed = createNameFilter(
-    'database',
-    config['database.include.list'],
-    config['database.exclude.list'],
-  )
-  const includesDatabase = (name: string) => !SYSTEM_DATABASES.includes(name) && isListed(name)
   const sourceSchema = buildSourceSchema(connector, {
     table: optional('string'),
     server_id: required('int64'),
@@ -71,8 +96,11 @@ export function compileRules(context: PluginContext<MySqlConfig>, connector: Fla
     query: optional('string'),
   })
   const events = new ChangeEvents(context, connector, sourceSchema)
-  const filter = createTableFilter(config, includesDatabase)
-  return { connector, sourceSchema, events, filter, includesDatabase }
+  return { connector, sourceSchema, events, ...compileLists(config, readLists(config)) }
+}
+
+export function formatName({ database, name }: TableName): string {
+  return `${database}.${name}`
 }
 
 export function toTableId({ database, name }: TableName): TableId {
@@ -108,17 +136,14 @@ export class Capture {
   readonly #readers = new WeakMap<TableDefinition, TableReader>()
 
   constructor({ context, rules, server, history, control, connect }: CaptureOptions) {
-    this.context = context
+    this.context = { ...context, warn: (message) => rules.events.incomplete.warn(message) }
     this.config = context.config
     this.rules = rules
     this.server = server
     this.history = history
     this.control = control
     this.connect = connect
-    this.catalog = new Catalog(
-      server.variables.get('character_set_server')!,
-      server.variables.get('lower_case_table_names') !== '0',
-    )
+    this.catalog = this.createCatalog()
     this.#schemaChanges = new SchemaChangeEvents(
       this.config['topic.prefix'],
       rules.connector,
@@ -127,13 +152,47 @@ export class Capture {
     )
   }
 
+  createCatalog(): Catalog {
+    const { variables, flavor } = this.server
+    return new Catalog(
+      variables.get('character_set_server')!,
+      variables.get('lower_case_table_names') !== '0',
+      flavor === 'mysql',
+    )
+  }
+
+  readStatement(event: BinlogEvent): Statement & { readonly thread: number } {
+    const {
+      thread,
+      database,
+      collation = 0,
+      serverCollation = 0,
+      hasEscapes,
+      statement,
+    } = parseQuery(event)
+    const { charsets } = this.server
+    const decode = createTextDecode(charsets.get(collation) ?? '') ?? decodeUtf8
+    const session = { hasEscapes, serverCharset: charsets.get(serverCollation) }
+    return { thread, database, session, sql: decode(statement, 0, statement.length).trim() }
+  }
+
+  /** Returns the captured table of which a table is, by its name, the copy of an online schema change. */
+  findOriginal({ database, name: copy }: TableName): TableName | undefined {
+    const [, name] = COPY_NAME.exec(copy) ?? []
+    return name !== undefined && this.isCaptured({ database, name })
+      ? { database, name }
+      : undefined
+  }
+
   isCaptured(table: TableName): boolean {
     return this.rules.filter.isCaptured(toTableId(table))
   }
 
   readerOf(table: TableDefinition): TableReader {
+    const original = this.findOriginal(table)
     const reader =
-      this.#readers.get(table) ?? new TableReader(table, this.config, this.rules.events)
+      this.#readers.get(table) ??
+      new TableReader(table, this.config, this.rules.events, original && [toTableId(original)])
     this.#readers.set(table, reader)
     return reader
   }
@@ -164,36 +223,76 @@ export class Capture {
     }
   }
 
-  /** Whether the history and the schema change topic get the statements about a table or database. */
+  /** Whether the history gets the statements about a table or database. */
   isTracked(database: string, table?: string): boolean {
     const prefix = 'schema.history.internal.store.only.captured'
     if (database === '' || (table !== undefined && this.isCaptured({ database, name: table })))
       return true
-    if (table !== undefined && this.config[`${prefix}.tables.ddl`]) return false
+    if (table !== undefined && this.config[`${prefix}.tables.ddl`])
+      return this.findOriginal({ database, name: table }) !== undefined
     if (this.config[`${prefix}.databases.ddl`]) return this.rules.includesDatabase(database)
     return !SYSTEM_DATABASES.includes(database)
   }
 
-  /** Applies a statement of the history. A table that it leaves in doubt loses its definition, so its rows fail. */
-  replay({ ddl, databaseName }: HistoryRecord): void {
-    this.#apply(ddl!, databaseName ?? '', (problem) => this.context.logger.log('warn', problem))
+  /** Applies the history. It lacks statements about the tables that are not tracked, so their definitions are dropped. */
+  recover(records: readonly HistoryRecord[]): void {
+    for (const record of records) this.replay(record)
+    for (const table of this.catalog.tables())
+      if (!this.isTracked(table.database, table.name)) this.catalog.forget(table)
   }
 
-  /** Applies a new statement, and returns its tracked changes. Throws if it leaves a captured table in doubt. */
-  applyStatement(sql: string, database: string): SchemaChange[] {
-    const changes = this.#apply(sql, database, (problem) => {
+  /** Applies a statement of the history. A table that it leaves in doubt loses its definition. */
+  replay({ ddl, databaseName, position }: HistoryRecord): void {
+    const session = {
+      hasEscapes: position[NO_ESCAPES] !== true,
+      serverCharset: position[SERVER_CHARSET] as string | undefined,
+    }
+    this.#apply({ sql: ddl!, database: databaseName ?? '', session }, (problem) =>
+      this.context.logger.log('warn', problem),
+    )
+  }
+
+  /** Applies a new statement, and returns its tracked changes. Throws if it is about a captured table and not understood. */
+  applyStatement(statement: Statement): SchemaChange[] {
+    const changes = this.#apply(statement, (problem) => {
       throw new DdlError(
         `${problem}\nIf the statement changes no column, set schema.history.internal.skip.unparseable.ddl=true. Otherwise exclude the table, or reset the connector's offsets to take a new snapshot.`,
       )
     })
-    return changes.filter((change) => {
-      if (change.type === 'DATABASE') return this.isTracked(change.database)
-      const names = [change.table, ('previous' in change && change.previous) || change.table]
-      return names.some((table) => this.isTracked(table.database, table.name))
-    })
+    // The default character set of a database that is not tracked is unknown.
+    for (const table of changes.flatMap(listChangedTables))
+      if (!this.isTracked(table.database) && !this.isTracked(table.database, table.name))
+        this.catalog.forget(table)
+    return changes.filter((change) =>
+      change.type === 'DATABASE'
+        ? this.isTracked(change.database)
+        : listChangedTables(change).some((table) => this.isTracked(table.database, table.name)),
+    )
   }
 
-  #apply(sql: string, database: string, onProblem: (problem: string) => void): SchemaChange[] {
+  /** Returns the records that the history needs before the last statement, if that built on tables that are not tracked. */
+  describeSources(position: Position): HistoryRecord[] {
+    return [...this.catalog.sources.values()]
+      .filter(([{ database, name }]) => !this.isTracked(database, name))
+      .map(([{ database, name }, table]) => {
+        const ddl = table ? formatTable(table) : `DROP TABLE IF EXISTS ${quoteName(database, name)}`
+        return this.toDefinitionRecord(ddl, database, position)
+      })
+  }
+
+  toDefinitionRecord(sql: string, database: string, position: Position): HistoryRecord {
+    const at = { ...toOffset(position), [IS_DEFINITION]: true }
+    return this.toHistoryRecord(
+      { sql, database, session: {} },
+      this.createCatalog().apply(sql, database),
+      at,
+    )
+  }
+
+  #apply(
+    { sql, database, session }: Statement,
+    onProblem: (problem: string) => void,
+  ): SchemaChange[] {
     const skips = this.config['schema.history.internal.skip.unparseable.ddl']
     const report = (subject: string, reason: string) => {
       const problem = `Cannot understand a statement about ${subject}: ${reason}. The statement: ${abbreviate(sql)}`
@@ -202,7 +301,7 @@ export class Capture {
     }
     let changes: SchemaChange[] = []
     try {
-      changes = this.catalog.apply(sql, database)
+      changes = this.catalog.apply(sql, database, session)
     } catch (error) {
       if (!(error instanceof DdlError)) throw error
       report('a table', error.message)
@@ -217,11 +316,16 @@ export class Capture {
   }
 
   toHistoryRecord(
-    ddl: string,
-    databaseName: string,
+    { sql: ddl, database: databaseName, session }: Statement,
     changes: readonly SchemaChange[],
-    position: OffsetFields,
+    at: OffsetFields,
   ): HistoryRecord {
+    const position = {
+      ...at,
+      ...(session.hasEscapes === false && { [NO_ESCAPES]: true }),
+      ...(changes[0]?.type === 'DATABASE' &&
+        session.serverCharset !== undefined && { [SERVER_CHARSET]: session.serverCharset }),
+    }
     const comments = this.config['include.schema.comments']
     const tableChanges = changes.flatMap((change) => describeChange(change, comments))
     const source = { server: this.config['topic.prefix'] }
@@ -229,6 +333,17 @@ export class Capture {
     const dropNull = (_: string, value: unknown) => value ?? undefined
     const compact = JSON.parse(JSON.stringify(tableChanges, dropNull)) as unknown[]
     return { source, position, ts_ms: Date.now(), databaseName, ddl, tableChanges: compact }
+  }
+
+  #hasEvent(change: SchemaChange): boolean {
+    if (!this.config['include.schema.changes'] || (change.type === 'UNKNOWN' && change.previous))
+      return false
+    if (
+      change.type === 'DATABASE' ||
+      !this.config['schema.history.internal.store.only.captured.tables.ddl']
+    )
+      return true
+    return listChangedTables(change).some((table) => this.isCaptured(table))
   }
 
   /** Adds the events of a statement: one for each table or database that it changes. */
@@ -245,7 +360,7 @@ export class Capture {
       if (change.type === 'TRUNCATE') {
         const truncated = this.isCaptured(change.table) && this.catalog.tableOf(change.table)
         if (truncated) this.rules.events.truncate(out, this.readerOf(truncated).captured, source)
-      } else if (this.config['include.schema.changes']) {
+      } else if (this.#hasEvent(change)) {
         const described = describeChange(change, this.config['include.schema.comments'])
         out.push(this.#schemaChanges.build(database, sql, described, source))
       }

@@ -9,6 +9,7 @@ import {
   type SourceContext,
   type SourcePlugin,
 } from '@samsa/connect/api'
+import { readIncompleteTables } from '../cdc/incomplete-tables.ts'
 import { cdcKeys } from '../cdc/keys.table.ts'
 import { DEBEZIUM_VERSION } from '../cdc/schemas.ts'
 import { keepSignalOffset } from '../cdc/signal-topic.ts'
@@ -36,13 +37,14 @@ function defineConnector(connector: Flavor, className: string): SourcePlugin {
     unsupported: binlogUnsupported,
     supportsExactlyOnce: true,
     check: (context) => check(context, connector),
-    read: (context) => read(context, connector),
+    read: (context) => readMySql(context, connector, openHistoryTopic),
     checkOffsets(offsets, config) {
       for (const { partition, offset } of offsets) {
         if (offset === null) continue
         if (partition['server'] !== config['topic.prefix'])
           throw new DataError(`The partition must be {"server":"${config['topic.prefix']}"}.`)
         readPosition(offset)
+        readIncompleteTables(offset)
       }
     },
   })
@@ -70,16 +72,17 @@ async function check(
   }
 }
 
-async function* read(
+export async function* readMySql(
   context: SourceContext<MySqlConfig>,
   connector: Flavor,
+  openHistory: (context: SourceContext<MySqlConfig>) => Promise<HistoryStore>,
 ): AsyncGenerator<SourceBatch> {
   const rules = compileRules(context, connector)
   const control = await connect(context, connector)
   let history: HistoryStore | undefined
   try {
     const server = await inspectServer(control, context.config)
-    history = await openHistoryTopic(context)
+    history = await openHistory(context)
     const options = { context, rules, server, history, control }
     yield* run(new Capture({ ...options, connect: () => connect(context, connector) }))
   } finally {
@@ -120,7 +123,7 @@ async function recoverDefinitions(
   const stored = await history.read()
   const recovered = recoverHistory(stored, config['topic.prefix'], server.flavor, position)
   const problem = `the schema history topic ${config['schema.history.internal.kafka.topic']} is missing, or has lost the definitions of the tables`
-  if (recovered !== undefined) for (const record of recovered.past) capture.replay(record)
+  if (recovered !== undefined) capture.recover(recovered.past)
   else if (mode.endsWith('recovery')) await rebuildHistory(capture, position)
   else
     throw new PositionLostError(

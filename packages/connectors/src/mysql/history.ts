@@ -32,6 +32,12 @@ export interface HistoryStore {
  */
 export const INCLUDES_OWN_GTID = 'samsa_includes_own_gtid'
 
+/**
+ * Marks a record that is not from the binlog. It gives a table the definition that it has at the position, and is applied
+ * before the transaction that starts there.
+ */
+export const IS_DEFINITION = 'samsa_definition'
+
 /** The first statement of every snapshot, in Debezium's history as in ours. */
 export const SNAPSHOT_START = 'SET character_set_server='
 
@@ -40,6 +46,9 @@ export interface RecoveredHistory {
   readonly past: readonly HistoryRecord[]
   /** Whether a statement after the position, which the connector will read again, has been recorded already. */
   isRecorded(before: Position, after: Position): boolean
+  /** Returns, only once, the definition records that are not in `past` and apply at a position. */
+  takeDefinitions(at: Position): HistoryRecord[]
+  hasDefinitions(): boolean
 }
 
 /** Divides the history at a position. Returns undefined if it does not describe the tables at that position. */
@@ -56,16 +65,24 @@ export function recoverHistory(
     at.gtids
       ? `${includesOwn} ${parseGtidSet(flavor, at.gtids).toString()}`
       : `${at.file} ${at.pos}`
+  let definitions: HistoryRecord[] = []
   let hasStart = false
   for (const record of records) {
     if (record.source.server !== server || !record.ddl) continue
     const recorded = readPosition(record.position)
+    if (record.position[IS_DEFINITION] === true) {
+      const isBefore =
+        isPast(flavor, recorded, true, position) && !isPast(flavor, position, true, recorded)
+      ;(isBefore ? past : definitions).push(record)
+      continue
+    }
     const isSnapshot = Boolean(record.position['snapshot'])
     const includesOwn = isSnapshot || record.position[INCLUDES_OWN_GTID] === true
     const identity = identify(recorded, includesOwn)
     const isStart = isSnapshot && record.ddl.startsWith(SNAPSHOT_START)
     // A snapshot replaces what came before, which may even be from the binlog of a server before its restore.
     if (isStart) for (const set of [seen, future]) set.clear()
+    if (isStart) definitions = []
     if (!isPast(flavor, recorded, includesOwn, position)) {
       if (!isSnapshot) future.add(identity)
       continue
@@ -80,6 +97,14 @@ export function recoverHistory(
   if (past.length === 0 || (isTruncated && !hasStart)) return undefined
   return {
     past,
+    takeDefinitions(at) {
+      const due = definitions.filter((each) =>
+        isPast(flavor, readPosition(each.position), true, at),
+      )
+      definitions = definitions.filter((each) => !due.includes(each))
+      return due
+    },
+    hasDefinitions: () => definitions.length > 0,
     isRecorded: (before, after) =>
       future.has(identify(after, true)) ||
       (Boolean(before.gtids) && future.has(identify(before, false))),

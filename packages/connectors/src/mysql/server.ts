@@ -1,6 +1,12 @@
 import { type BinlogEvent, EventDecoder } from './binlog/events.ts'
 import { type Flavor, MySqlGtidSet, parseGtidSet } from './binlog/gtid-set.ts'
-import { type Connection, isAccessDenied, quoteText, ServerError } from './connection.ts'
+import {
+  type Connection,
+  isAccessDenied,
+  quoteText,
+  ServerError,
+  type TextRow,
+} from './connection.ts'
 import type { MySqlConfig } from './keys.table.ts'
 import { compareInFiles, type Position, PositionLostError } from './position.ts'
 
@@ -14,13 +20,22 @@ export interface Server {
 }
 
 const REQUIRED_SETTINGS = { log_bin: 'ON', binlog_format: 'ROW', binlog_row_image: 'FULL' }
+const VARIABLES = [
+  ...Object.keys(REQUIRED_SETTINGS),
+  ...['binlog_row_value_options', 'binlog_alter_two_phase', 'binlog_checksum', 'server_id'],
+  ...['gtid_binlog_pos', 'gtid_mode', 'log_replica_updates', 'log_slave_updates'],
+  ...['character_set_server', 'collation_server', 'lower_case_table_names'],
+  ...['innodb_native_foreign_keys', 'wsrep_on'],
+]
 const ER_PARSE_ERROR = 1064
 const ER_BINLOG_UNREADABLE = 1236
 const SILENCE_MS_MAX = 60_000
 
 /** Throws if the server's binlog cannot serve change capture. */
 export async function inspectServer(connection: Connection, config: MySqlConfig): Promise<Server> {
-  const variables = await connection.queryMap('SHOW GLOBAL VARIABLES')
+  const variables = await connection.queryMap(
+    `SHOW GLOBAL VARIABLES WHERE variable_name IN ('${VARIABLES.join("', '")}')`,
+  )
   const wrong = Object.entries(REQUIRED_SETTINGS).find(([name, to]) => variables.get(name) !== to)
   if (wrong !== undefined)
     throw new Error(
@@ -55,7 +70,7 @@ function explainDenial(error: unknown, privilege: string): unknown {
   )
 }
 
-export async function readBinlogEnd(connection: Connection, server: Server): Promise<Position> {
+async function readBinlogStatus(connection: Connection): Promise<TextRow> {
   const [status] = await connection
     .query('SHOW MASTER STATUS')
     .catch((error: unknown) => {
@@ -66,7 +81,49 @@ export async function readBinlogEnd(connection: Connection, server: Server): Pro
     .catch((error: unknown) => {
       throw explainDenial(error, 'REPLICATION CLIENT')
     })
-  const [file, pos, , , executed] = status ?? []
+  return status ?? []
+}
+
+/** Returns a function that says why the server leaves changes of a database out of its binlog, if it does. */
+export async function readBinlogFilter(
+  connection: Connection,
+  { variables }: Server,
+): Promise<(database: string) => string | undefined> {
+  const [, , included, ignored] = await readBinlogStatus(connection)
+  const key = variables.has('log_replica_updates') ? 'log_replica_updates' : 'log_slave_updates'
+  if (
+    variables.get(key) === 'OFF' &&
+    (variables.get('wsrep_on') === 'ON' || (await isReplica(connection)))
+  )
+    return () => `the server is a replica with ${key}=OFF, so its binlog lacks replicated changes`
+  return (database) => {
+    const isLogged = included
+      ? included.split(',').includes(database)
+      : !ignored?.split(',').includes(database)
+    return isLogged
+      ? undefined
+      : `the server's binlog-${included ? 'do' : 'ignore'}-db keeps the database out of the binlog`
+  }
+}
+
+async function isReplica(connection: Connection): Promise<boolean> {
+  // Older servers know only the second name, and MariaDB shows both only with a privilege that capture does not need.
+  for (const sql of [
+    'SHOW REPLICA STATUS',
+    'SHOW SLAVE STATUS',
+    "SHOW STATUS WHERE variable_name = 'Slaves_running' AND value > 0",
+  ]) {
+    try {
+      if ((await connection.query(sql)).length > 0) return true
+    } catch (error) {
+      if (!(error instanceof ServerError)) throw error
+    }
+  }
+  return false
+}
+
+export async function readBinlogEnd(connection: Connection, server: Server): Promise<Position> {
+  const [file, pos, , , executed] = await readBinlogStatus(connection)
   const gtids =
     server.flavor === 'mysql'
       ? executed

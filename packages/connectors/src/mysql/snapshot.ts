@@ -52,6 +52,7 @@ export async function* takeSnapshot(
 ): AsyncGenerator<SourceBatch, Position> {
   const { config, context } = capture
   await sleep(config['snapshot.delay.ms'], undefined, { signal: context.signal })
+  capture.rules.events.incomplete.clear()
   const reader = await capture.connect()
   let locker: Connection | undefined
   try {
@@ -72,6 +73,8 @@ export async function* takeSnapshot(
     }
     const selected = tables.filter((table) => capture.rules.filter.isInSnapshot(toTableId(table)))
     const last = yield* readRows(capture, reader, readsRows ? selected : [], position)
+    // The transaction blocks DDL, and the worker may be slow to take the last batch.
+    reader.close()
     const offset = { ...kept, ts_sec: Math.floor(Date.now() / 1000), ...toOffset(position) }
     yield { records: last, offsets: capture.toOffsets(offset) }
     context.logger.log('info', 'snapshot completed', toOffset(position))
@@ -142,7 +145,7 @@ async function checkNoPreparedXa(reader: Connection): Promise<void> {
     )
 }
 
-async function listTables(capture: Capture, connection: Connection): Promise<ListedTable[]> {
+export async function listTables(capture: Capture, connection: Connection): Promise<ListedTable[]> {
   const rows = await connection.query(
     `SELECT table_schema, table_name, table_rows FROM information_schema.tables WHERE table_type NOT LIKE '%VIEW' AND table_schema NOT IN ('${SYSTEM_DATABASES.join("', '")}') ORDER BY 1, 2`,
   )
@@ -214,8 +217,9 @@ async function recordDefinitions(
   const out: ConnectRecord[] = []
   for (const table of capture.catalog.tables()) capture.catalog.forget(table)
   for (const [database, sql] of statements) {
-    const changes = capture.applyStatement(sql, database)
-    history.push(capture.toHistoryRecord(sql, database, changes, at))
+    const statement = { sql, database, session: {} }
+    const changes = capture.applyStatement(statement)
+    history.push(capture.toHistoryRecord(statement, changes, at))
     capture.emitChanges(out, sql, changes, origin)
   }
   await capture.history.append(history)

@@ -10,6 +10,7 @@ import { BinlogChunks } from './chunks.ts'
 import type { RecoveredHistory } from './history.ts'
 import { compareInFiles, type Position, readPosition } from './position.ts'
 import { dumpBinlog, readBinlogEnd } from './server.ts'
+import { TableMonitor } from './table-monitor.ts'
 
 /** How often the offset is stored while only other tables change, so that their binlogs may be purged. */
 const IDLE_OFFSET_MS = 1000
@@ -19,6 +20,8 @@ export class BinlogStream {
   readonly #capture: Capture
   readonly #start: Position
   readonly #follower: BinlogFollower
+  readonly #offset: OffsetFields
+  readonly #monitor: TableMonitor
   readonly #chunks: BinlogChunks
   readonly #snapshot: IncrementalSnapshot
   readonly #signalTopic: SignalTopic
@@ -32,6 +35,8 @@ export class BinlogStream {
     this.#capture = capture
     this.#start = readPosition(offset)
     this.#follower = new BinlogFollower(capture, offset, recovered)
+    this.#offset = offset
+    this.#monitor = new TableMonitor(capture, this.#follower)
     this.#chunks = new BinlogChunks(capture, () => this.#follower.position)
     this.#snapshot = new IncrementalSnapshot(context, rules.events, this.#chunks, offset)
     this.#signalTopic = new SignalTopic(context, offset)
@@ -39,6 +44,7 @@ export class BinlogStream {
 
   async *read(): AsyncGenerator<SourceBatch> {
     const { server, config, control, context } = this.#capture
+    await this.#monitor.start(this.#offset)
     this.#backlogEnd = await readBinlogEnd(control, server)
     const connection = await this.#capture.connect()
     context.logger.log('info', 'streaming the binlog', { ...this.#start })
@@ -74,6 +80,8 @@ export class BinlogStream {
         yield* this.#flush(true)
         throw error
       }
+      if (follower.undefinedTables.length > 0)
+        await this.#monitor.define(follower.undefinedTables.pop()!)
       if (follower.history.length > 0) await history.append(follower.history.splice(0))
       for (const signal of follower.signals.splice(0))
         if (config['signal.enabled.channels'].includes('source'))
@@ -87,6 +95,8 @@ export class BinlogStream {
     const follower = this.#follower
     const action = config['heartbeat.action.query']
     if (rules.events.heartbeats.poll(follower.records) && action) await control.query(action)
+    await this.#monitor.poll((position) => this.#hasReached(position))
+    rules.events.incomplete.report()
     yield* this.#flush(false)
     if (this.#backlogEnd !== undefined && !this.#hasReached(this.#backlogEnd)) return
     this.#backlogEnd = undefined
@@ -120,6 +130,7 @@ export class BinlogStream {
     const position = this.#follower.toOffset()
     const offset = position && {
       ...position,
+      ...this.#monitor.toOffset(),
       ...this.#snapshot.toOffset(),
       ...this.#signalTopic.toOffset(),
     }

@@ -1,12 +1,20 @@
 import type { TableId } from '../cdc/table.ts'
-import type { Connection } from './connection.ts'
+import { quoteName, quoteText, sqlStateOf, type Connection } from './connection.ts'
 
 export interface ListedTable extends TableId {
   readonly oid: number
   readonly isPartitioned: boolean
   readonly isLogged: boolean
-  /** The top of the partition tree that the table belongs to. */
-  readonly rootOid: number | null
+  readonly isForeign: boolean
+  readonly isPartition: boolean
+  /** The partitioned table of a partition, or the tables that a table inherits from. */
+  readonly parentOids: readonly number[]
+  readonly namespaceOid: number
+  /** Changes when the table is truncated or rewritten. */
+  readonly fileOid: number
+  /** The transactions that last attached the table, and that last changed its name, schema or owner. */
+  readonly attachXid: string | null
+  readonly nameXid: string
   /** Negative if the table was never analyzed. */
   readonly rowEstimate: number
 }
@@ -27,6 +35,8 @@ export interface CatalogTable extends TableId {
   readonly columns: readonly CatalogColumn[]
   /** The primary key, or else the columns of a unique index. */
   readonly key: readonly string[]
+  /** The partitioned tables above a partition, nearest first. */
+  readonly ancestors: readonly (TableId & { readonly oid: number })[]
 }
 
 export interface CatalogType {
@@ -46,16 +56,63 @@ export async function listTables(sql: Connection): Promise<ListedTable[]> {
   const tables = await sql.queryJson<ListedTable[]>(`
     SELECT json_agg(t ORDER BY namespace, name) FROM (
       SELECT c.oid::int8, nspname AS namespace, relname AS name, relkind = 'p' AS "isPartitioned",
-        relpersistence = 'p' AS "isLogged", pg_partition_root(c.oid)::oid::int8 AS "rootOid", reltuples::int8 AS "rowEstimate"
+        relpersistence = 'p' AS "isLogged", relkind = 'f' AS "isForeign", relispartition AS "isPartition",
+        ARRAY(SELECT inhparent::int8 FROM pg_inherits WHERE inhrelid = c.oid) AS "parentOids",
+        (SELECT xmin FROM pg_inherits WHERE inhrelid = c.oid LIMIT 1) AS "attachXid",
+        (SELECT xmin FROM pg_type WHERE oid = reltype) AS "nameXid",
+        n.oid::int8 AS "namespaceOid", relfilenode::int8 AS "fileOid", reltuples::int8 AS "rowEstimate"
       FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-      WHERE relkind IN ('r', 'p') AND nspname !~ '^pg_' AND nspname <> 'information_schema'
+      WHERE relkind IN ('r', 'p', 'f') AND nspname !~ '^pg_' AND nspname <> 'information_schema'
         AND relname <> 'spatial_ref_sys') t`)
   return tables ?? []
 }
 
-export async function findDropped(sql: Connection, oids: readonly number[]): Promise<number[]> {
-  const query = `SELECT json_agg(id::int8) FROM unnest($1::oid[]) id WHERE NOT EXISTS (SELECT FROM pg_class WHERE oid = id)`
-  return (await sql.queryJson<number[]>(query, [oids])) ?? []
+/**
+ * Whether a table has rows that are older than one of the catalog rows that make its changes arrive, or any rows if
+ * there is no `path`. Old rows are stored first, so the first thousand decide.
+ */
+export async function hasEarlierRows(
+  { sql, serverVersion }: { readonly sql: Connection; readonly serverVersion: number },
+  table: ListedTable,
+  path: { readonly pathOids: readonly number[]; readonly entryOid: number } | undefined,
+): Promise<boolean> {
+  if (table.isForeign) return true
+  const sources = path && [
+    `pg_type WHERE typrelid IN (${path.pathOids.join()})`,
+    `pg_namespace WHERE oid = ${table.namespaceOid}`,
+    `pg_inherits WHERE inhrelid IN (${[0, ...path.pathOids.slice(0, -1)].join()})`,
+    `pg_publication WHERE pubname = ${quoteText(sql.config['publication.name'])}`,
+    `pg_publication_rel WHERE oid = ${path.entryOid}`,
+    ...(serverVersion >= 15 ? [`pg_publication_namespace WHERE oid = ${path.entryOid}`] : []),
+  ]
+  // The ID of a frozen row can have wrapped around, and then has a negative age.
+  const selectAge = 'SELECT age(xmin)::int8 & 4294967295 AS age, -cmin::text::int8 AS command FROM'
+  const condition = sources
+    ? `(age, command) > ANY (${sources.map((source) => `${selectAge} ${source}`).join(' UNION ALL ')})`
+    : 'true'
+  // The stream waits for this query, so it must not wait long for a lock.
+  await sql.query("BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL lock_timeout = '2s'")
+  try {
+    const rows = `${selectAge} ONLY ${quoteName(table.namespace, table.name)} LIMIT 1000`
+    return (await sql.query(`SELECT FROM (${rows}) r WHERE ${condition} LIMIT 1`)).length > 0
+  } catch (error) {
+    if (!/^(42|3F|55P03)/.test(sqlStateOf(error) ?? '')) throw error
+  } finally {
+    await sql.query('ROLLBACK')
+  }
+  // The table is locked, gone or not readable. It has no earlier rows if its changes have arrived since it was created.
+  const creation = `SELECT age(xmin) AS age, -4294967296 AS command FROM pg_attribute WHERE attrelid = ${table.oid} AND attnum = -1`
+  return (await sql.query(`SELECT FROM (${creation}) r WHERE ${condition}`)).length > 0
+}
+
+/** The server streams a transaction a moment before other sessions see it, or longer if a synchronous standby is slow. */
+export async function areVisible(sql: Connection, txIds: readonly number[]): Promise<boolean> {
+  const [snapshot] = await sql.query('SELECT txid_current_snapshot() AS text')
+  const [, next = 0, ...running] = snapshot!
+    ['text']!.split(/[:,]/)
+    .filter(Boolean)
+    .map((id) => Number(BigInt.asUintN(32, BigInt(id))))
+  return !txIds.some((txId) => running.includes(txId) || (txId - next) >>> 0 < 2 ** 20)
 }
 
 /** Tables that no longer exist are left out. */
@@ -77,7 +134,10 @@ export async function describeTables(
             WHERE place <= indnkeyatts)
           FROM pg_index JOIN pg_class i ON i.oid = indexrelid
           WHERE indrelid = c.oid AND indisunique AND indisvalid AND indpred IS NULL AND indexprs IS NULL
-          ORDER BY indisprimary DESC, indisreplident DESC, i.relname LIMIT 1), '[]') AS key
+          ORDER BY indisprimary DESC, indisreplident DESC, i.relname LIMIT 1), '[]') AS key,
+        coalesce((SELECT json_agg(json_build_object('oid', p.oid::int8, 'namespace', s.nspname, 'name', p.relname) ORDER BY level)
+          FROM pg_partition_ancestors(c.oid) WITH ORDINALITY a(id, level) JOIN pg_class p ON p.oid = id
+          JOIN pg_namespace s ON s.oid = p.relnamespace WHERE p.oid <> c.oid), '[]') AS ancestors
       FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = ANY($1)) t`
   return (await sql.queryJson<CatalogTable[]>(query, [oids])) ?? []
 }

@@ -2,10 +2,10 @@ import type { Struct } from '@samsa/connect/api'
 import type { CapturedTable } from '../cdc/captured-table.ts'
 import type { Chunk, ChunkKey, ChunkQuery, ChunkSource } from '../cdc/incremental-snapshot.ts'
 import { qualifiedName } from '../cdc/table.ts'
-import { listTables, readWalEnd, type ListedTable } from './catalog.ts'
+import { areVisible, listTables, readWalEnd } from './catalog.ts'
 import { quoteName } from './connection.ts'
 import type { Position } from './offset.ts'
-import { buildFrom, choosePartitions } from './snapshot.ts'
+import { buildFrom, listSnapshotTables, type SnapshotTable } from './routes.ts'
 import { SourceBuilder } from './source.ts'
 import type { TableDecoder } from './table-decoder.ts'
 import type { Task } from './task.ts'
@@ -21,7 +21,7 @@ export class PostgresChunks implements ChunkSource {
   readonly #position: Position
   readonly #recent: number[] = []
   #transactions = 0
-  #table: ListedTable | undefined
+  #table: SnapshotTable | undefined
   #decoder: TableDecoder | undefined
 
   constructor(task: Task, position: Position) {
@@ -37,21 +37,19 @@ export class PostgresChunks implements ChunkSource {
    * A transaction is streamed before other sessions can see it, for as long as it waits for a synchronous standby.
    * A chunk that was read in that time would follow the transaction's events with older rows.
    */
-  async seesStreamedChanges(): Promise<boolean> {
-    const [snapshot] = await this.#task.sql.query('SELECT txid_current_snapshot() AS text')
-    const [, next = 0, ...running] = snapshot!
-      ['text']!.split(/[:,]/)
-      .filter(Boolean)
-      .map((id) => Number(BigInt.asUintN(32, BigInt(id))))
-    return !this.#recent.some((txId) => running.includes(txId) || (txId - next) >>> 0 < 2 ** 20)
+  seesStreamedChanges(): Promise<boolean> {
+    return areVisible(this.#task.sql, this.#recent)
   }
 
-  async listTables(): Promise<ListedTable[]> {
+  async listTables(): Promise<SnapshotTable[]> {
     const { sql, filter } = this.#task
-    const tables = (await listTables(sql)).filter(
-      (table) => filter.isCaptured(table) && !filter.isSignalTable(table),
+    const tables = await listTables(sql)
+    const published = (await readPublication(this.#task))?.tables ?? {}
+    // The table of an earlier snapshot may have been renamed, or have other partitions now.
+    this.#table = undefined
+    return listSnapshotTables(filter, tables, ({ oid }) => oid in published).filter(
+      (table) => !filter.isSignalTable(table),
     )
-    return choosePartitions(tables, (await readPublication(this.#task))?.isViaRoot === true)
   }
 
   async describe(name: string): Promise<CapturedTable | undefined> {
@@ -128,7 +126,7 @@ export class PostgresChunks implements ChunkSource {
     values: unknown[],
   ): Promise<(string | null)[][]> {
     const { sql } = this.#task
-    const query = `SELECT ${columns} FROM ${buildFrom(this.#table!)} WHERE (${filter ?? 'true'}) AND ${rest}`
+    const query = `SELECT ${columns} FROM ${buildFrom(this.#table!)} AND (${filter ?? 'true'}) AND ${rest}`
     if (filter === undefined) return sql.queryArrays(query, values)
     await sql.query('BEGIN READ ONLY')
     try {

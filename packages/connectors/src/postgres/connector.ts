@@ -6,6 +6,7 @@ import {
   type ConnectorContext,
   type SourcePlugin,
 } from '@samsa/connect/api'
+import { readIncompleteTables } from '../cdc/incomplete-tables.ts'
 import { cdcKeys, cdcUnsupported } from '../cdc/keys.table.ts'
 import { DEBEZIUM_VERSION } from '../cdc/schemas.ts'
 import { Connection } from './connection.ts'
@@ -30,6 +31,7 @@ export const postgresConnector: SourcePlugin = defineSource({
           `The partition of this connector's offset is {"server":"${config['topic.prefix']}"}.`,
         )
       decodeOffset(offset)
+      readIncompleteTables(offset)
     }
   },
 })

@@ -1,7 +1,10 @@
 import type { ConnectRecord } from '@samsa/connect/api'
 import { readSignalRow, type Signal } from '../cdc/signals.ts'
+import { qualifiedName } from '../cdc/table.ts'
+import { listTables } from './catalog.ts'
 import type { MessageStream } from './message-stream.ts'
 import { isInTransaction, type Position } from './offset.ts'
+import { listRoutes } from './routes.ts'
 import { SourceBuilder } from './source.ts'
 import type { DecodedRow, TableDecoder } from './table-decoder.ts'
 import type { Relation } from './tables.ts'
@@ -22,10 +25,18 @@ interface CapturedRelation {
 
 export interface PgoutputListener {
   onBegin(txId: number): void
+  /** Called for the first change after a relation was described, with the name that it is captured under. */
+  onChange(oid: number, name: string | undefined): void
+  /** Called when rows of a partition go to the topic of the partitioned table `name`. */
+  onPartition(oid: number, name: string): void
+  onTruncate(oid: number): void
   onSignal(signal: Signal): Promise<void>
 }
 
-/** Turns the messages of pgoutput's protocol version 1 into events, and advances a position. */
+/**
+ * Turns the messages of pgoutput's protocol version 1 into events, and advances a position. The format is described in
+ * https://www.postgresql.org/docs/current/protocol-logicalrep-message-formats.html.
+ */
 export class PgoutputReader {
   /** The events since the caller last replaced this array. */
   records: ConnectRecord[] = []
@@ -38,6 +49,10 @@ export class PgoutputReader {
   readonly #listener: PgoutputListener
   /** Null for a table that is not captured. */
   readonly #relations = new Map<number, CapturedRelation | null>()
+  /** The relations that have had no change since they were described. */
+  readonly #unchanged = new Set<number>()
+  /** The last relation that was described since the last change. */
+  #described: Relation | undefined
   /** Set between BEGIN and COMMIT. */
   #source: SourceBuilder | undefined
   /** While a transaction that was read in part is sent again: how many changes at the position's LSN are still to skip. */
@@ -125,6 +140,7 @@ export class PgoutputReader {
 
   #readCommit(): void {
     const position = this.#position
+    // The flags, and the LSN at which the commit record starts.
     this.#stream.at += 9
     const endLsn = this.#stream.readInt64()
     const { transactions } = this.#task.events
@@ -151,9 +167,9 @@ export class PgoutputReader {
         modifier: stream.readInt32(),
       })),
     }
-    const decoder = filter.isCaptured(relation)
-      ? await tables.describeRelation(sql, relation)
-      : undefined
+    const decoder = await tables.describeRelation(sql, relation, this.#position.txId!)
+    this.#unchanged.add(relation.oid)
+    this.#described = relation
     this.#relations.set(
       relation.oid,
       decoder ? { relation, decoder, isSignalTable: filter.isSignalTable(relation) } : null,
@@ -180,11 +196,17 @@ export class PgoutputReader {
     const relation = this.#relations.get(oid)
     if (relation === undefined)
       throw new Error(`pgoutput sent a change of the relation ${oid} before describing it.`)
+    if (this.#unchanged.delete(oid)) this.#listener.onChange(oid, relation?.decoder.captured.name)
     return relation
   }
 
   #readChange(lsn: number, messageType: string): Promise<void> | void {
     const relation = this.#findRelation()
+    // With publish_via_partition_root, the server describes a partition after its root, before the partition's first change.
+    const described = this.#described
+    this.#described = undefined
+    if (described && relation && qualifiedName(described) !== relation.decoder.captured.name)
+      this.#listener.onPartition(described.oid, relation.decoder.captured.name)
     if (this.#accept(lsn, messageType) && relation !== null)
       return this.#readRows(relation, lsn, messageType)
     return undefined
@@ -197,6 +219,7 @@ export class PgoutputReader {
     const start = stream.at
     const kind = stream.readByte()
     const old = kind === NEW_TUPLE ? undefined : decoder.readTuple(stream)
+    // The byte that announces the new tuple.
     if (old !== undefined && messageType === 'UPDATE') stream.at++
     const row = messageType === 'DELETE' ? undefined : decoder.readTuple(stream)
     if (tables.hasNewLabel) {
@@ -205,7 +228,7 @@ export class PgoutputReader {
     }
     if (kind === FULL_OLD_TUPLE) decoder.allowNulls(old!)
     if (row !== undefined) decoder.allowNulls(row)
-    const source = this.#source!.build(relation.relation, lsn, 'false')
+    const source = this.#source!.build(decoder.captured.table, lsn, 'false')
     if (row === undefined) events.delete(this.records, decoder.captured, old!, source)
     else if (messageType === 'INSERT') {
       events.create(this.records, decoder.captured, row, source)
@@ -220,22 +243,44 @@ export class PgoutputReader {
   /** Adding a value to an enum does not make the server describe its tables again. */
   async #refresh(relation: CapturedRelation): Promise<void> {
     const { tables, sql } = this.#task
-    relation.decoder = await tables.describeRelation(sql, relation.relation)
+    relation.decoder =
+      (await tables.describeRelation(sql, relation.relation, this.#position.txId!)) ??
+      relation.decoder
     tables.hasNewLabel = false
   }
 
-  #readTruncate(lsn: number): void {
+  async #readTruncate(lsn: number): Promise<void> {
+    const { events } = this.#task
     const count = this.#stream.readInt32()
+    this.#described = undefined
+    // The options CASCADE and RESTART IDENTITY.
     this.#stream.at++
-    for (let index = 0; index < count; index++) {
-      const found = this.#findRelation()
-      if (!this.#accept(lsn, 'TRUNCATE') || found === null) continue
-      this.#task.events.truncate(
-        this.records,
-        found.decoder.captured,
-        this.#source!.build(found.relation, lsn, 'false'),
+    const truncated = Array.from({ length: count }, () => this.#findRelation())
+      .filter(() => this.#accept(lsn, 'TRUNCATE'))
+      .filter((found) => found !== null)
+    for (const { relation } of truncated) this.#listener.onTruncate(relation.oid)
+    for (const [name, parts] of Map.groupBy(truncated, ({ decoder }) => decoder.captured.name)) {
+      const { captured } = parts[0]!.decoder
+      if (
+        await this.#isWholeTable(
+          name,
+          parts.map(({ relation }) => relation),
+        )
       )
+        events.truncate(this.records, captured, this.#source!.build(captured.table, lsn, 'false'))
+      else
+        events.incomplete.addMissed(name, 'a partition was truncated, and its rows got no deletes')
     }
+  }
+
+  /** A truncate event empties the whole copy, so it must not stand for only some of a table's partitions. */
+  async #isWholeTable(name: string, parts: readonly Relation[]): Promise<boolean> {
+    if (parts.some((part) => qualifiedName(part) === name)) return true
+    const oids = new Set(parts.map(({ oid }) => oid))
+    const routes = listRoutes(this.#task.filter, await listTables(this.#task.sql), () => false)
+    return routes.every(
+      ({ chain, target }) => qualifiedName(target) !== name || oids.has(chain[0]!.oid),
+    )
   }
 
   #readMessage(): void {

@@ -1,37 +1,65 @@
-import { ConfigError } from '@samsa/connect/api'
+import { ConfigError, RetriableError } from '@samsa/connect/api'
 import { compilePattern, type NameFilter } from '../cdc/filters.ts'
-import { qualifiedName, type TableId } from '../cdc/table.ts'
+import { qualifiedName } from '../cdc/table.ts'
 import { listTables, type ListedTable } from './catalog.ts'
 import { quoteName, sqlStateOf } from './connection.ts'
 import type { PostgresConfig } from './keys.table.ts'
+import { listChains } from './routes.ts'
 import type { Task } from './task.ts'
 
 export interface Publication {
   readonly isForAllTables: boolean
   /** Whether the changes of partitions are reported as those of their partitioned table. */
   readonly isViaRoot: boolean
+  /** The transaction that last changed the publication's options, name or owner. */
+  readonly xid: string
+  readonly publishes: Readonly<Record<string, boolean>>
+  /** By OID, the tables that changes are reported as. */
+  readonly tables: Readonly<
+    Record<number, { readonly hasRowFilter: boolean; readonly omittedColumns: readonly string[] }>
+  >
+  /** The OID of the entry for each listed table and schema. An entry that is changed or added again gets a new one. */
+  readonly tableEntries: Readonly<Record<number, number>>
+  readonly schemaEntries: Readonly<Record<number, number>>
 }
 
-export function readPublication({ sql, config }: Task): Promise<Publication | undefined> {
-  const query = `SELECT json_build_object('isForAllTables', puballtables, 'isViaRoot', pubviaroot) FROM pg_publication WHERE pubname = $1`
+export function readPublication({
+  sql,
+  config,
+  serverVersion,
+}: Task): Promise<Publication | undefined> {
+  // Row filters, column lists and schemas came with release 15, and published generated columns with release 18.
+  const since = (version: number, text: string, otherwise: string) =>
+    serverVersion >= version ? text : otherwise
+  const query = `
+    SELECT json_build_object('isForAllTables', puballtables, 'isViaRoot', pubviaroot, 'xid', p.xmin,
+      'publishes', json_build_object('insert', pubinsert, 'update', pubupdate, 'delete', pubdelete, 'truncate', pubtruncate),
+      'tables', coalesce((SELECT json_object_agg(c.oid, json_build_object(
+          'hasRowFilter', ${since(15, 'rowfilter IS NOT NULL', 'false')},
+          'omittedColumns', ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped
+            AND (${since(15, 'attname <> ALL(attnames)', 'false')} OR ${since(18, 'false', "attgenerated <> ''")}))))
+        FROM pg_publication_tables t JOIN pg_namespace n ON nspname = schemaname
+        JOIN pg_class c ON relnamespace = n.oid AND relname = tablename WHERE t.pubname = p.pubname), '{}'),
+      'tableEntries', coalesce((SELECT json_object_agg(prrelid, oid::int8) FROM pg_publication_rel WHERE prpubid = p.oid), '{}'),
+      'schemaEntries', coalesce(${since(15, '(SELECT json_object_agg(pnnspid, oid::int8) FROM pg_publication_namespace WHERE pnpubid = p.oid)', 'NULL')}, '{}'::json))
+    FROM pg_publication p WHERE pubname = $1`
   return sql.queryJson<Publication>(query, [config['publication.name']])
 }
 
-/** Creates or updates the publication, sets replica identities, and warns of captured tables that it lacks. */
+/** Creates or updates the publication, and sets replica identities. */
 export async function preparePublication(
   task: Task,
   existing: Publication | undefined,
 ): Promise<void> {
   const { config, sql, context } = task
   const name = config['publication.name']
-  const tables = (await listTables(sql)).filter((table) => task.filter.isCaptured(table))
-  const statement = await planPublication(
-    task,
-    existing,
-    tables.filter((table) => table.isLogged),
-  )
+  const all = (await listTables(sql)).filter((table) => !table.isForeign)
+  const statement = await planPublication(task, existing, all)
   if (statement !== undefined) {
     await sql.query(statement).catch((error: Error) => {
+      // Another connector has just made the same change.
+      if (['42710', '23505'].includes(sqlStateOf(error) ?? ''))
+        throw new RetriableError(error.message, { cause: error })
       if (sqlStateOf(error) !== '42501') throw error
       const advice = `Create the publication ${name} as a superuser, or set publication.autocreate.mode=filtered if the user owns the tables.`
       throw new Error(`${error.message} ${advice}`, { cause: error })
@@ -40,36 +68,21 @@ export async function preparePublication(
       publication: name,
     })
   }
-  await setReplicaIdentities(task, tables)
-  const query =
-    'SELECT schemaname AS namespace, tablename AS name FROM pg_publication_tables WHERE pubname = $1'
-  const published = new Set((await sql.query<TableId>(query, [name])).map(qualifiedName))
-  const covered = new Set(
-    tables
-      .filter((table) => published.has(qualifiedName(table)))
-      .map((table) => table.rootOid ?? table.oid),
-  )
-  const missing = tables
-    .filter((table) => !covered.has(table.rootOid ?? table.oid))
-    .map(qualifiedName)
-  if (missing.length > 0)
-    context.logger.log(
-      'warn',
-      'changes of these tables are not captured, because the publication lacks them',
-      { publication: name, tables: missing.slice(0, 20) },
-    )
-  if (tables.length === 0)
-    context.logger.log('warn', 'no table matches the include and exclude lists')
+  await setReplicaIdentities(task, all)
+  const unmatched = task.filter.explainUnmatched(all)
+  if (unmatched !== undefined) context.warn(unmatched)
 }
 
 async function planPublication(
-  { config, sql }: Task,
+  { config, sql, filter }: Task,
   existing: Publication | undefined,
-  tables: readonly ListedTable[],
+  all: readonly ListedTable[],
 ): Promise<string | undefined> {
   const name = config['publication.name']
   const mode = config['publication.autocreate.mode']
-  const list = tables.map((table) => `ONLY ${quoteName(table.namespace, table.name)}`).join(', ')
+  const tables = all.filter((table) => table.isLogged && filter.isCaptured(table))
+  const list = (some: readonly ListedTable[]) =>
+    some.map((table) => `ONLY ${quoteName(table.namespace, table.name)}`).join(', ')
   if (mode === 'filtered' && tables.length === 0)
     throw new Error(
       `No table matches the include and exclude lists, so the publication ${name} would be empty. Create the tables, or correct table.include.list.`,
@@ -79,18 +92,29 @@ async function planPublication(
       throw new Error(
         `The publication ${name} does not exist. Create it, or change publication.autocreate.mode.`,
       )
-    const scope = { all_tables: 'FOR ALL TABLES', filtered: `FOR TABLE ${list}`, no_tables: '' }[
-      mode
-    ]
+    const scope = {
+      all_tables: 'FOR ALL TABLES',
+      filtered: `FOR TABLE ${list(tables)}`,
+      no_tables: '',
+    }[mode]
     return `CREATE PUBLICATION ${quoteName(name)} ${scope} WITH (publish_via_partition_root = ${config['publish.via.partition.root']})`
   }
   if (mode !== 'filtered' || existing.isForAllTables) return undefined
-  const query =
-    'SELECT json_agg(prrelid::int8) FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE pubname = $1'
-  const published = new Set(await sql.queryJson<number[]>(query, [name]))
-  if (published.size === tables.length && tables.every((table) => published.has(table.oid)))
-    return undefined
-  return `ALTER PUBLICATION ${quoteName(name)} SET TABLE ${list}`
+  // SET TABLE would remove row filters and column lists, and the tables of any other reader of the publication.
+  const slots = await sql.query(
+    'SELECT slot_name FROM pg_replication_slots WHERE database = current_database()',
+  )
+  const isOnlyReader = slots.length === 1 && slots[0]!['slot_name'] === config['slot.name']
+  const changes = {
+    ADD: tables.filter(({ oid }) => !(oid in existing.tableEntries)),
+    DROP: all.filter(
+      (table) => isOnlyReader && table.oid in existing.tableEntries && !filter.isCaptured(table),
+    ),
+  }
+  const statements = Object.entries(changes)
+    .filter(([, some]) => some.length > 0)
+    .map(([verb, some]) => `ALTER PUBLICATION ${quoteName(name)} ${verb} TABLE ${list(some)}`)
+  return statements.join('; ') || undefined
 }
 
 interface IdentityRule {
@@ -115,12 +139,23 @@ export function parseReplicaIdentities(config: PostgresConfig): IdentityRule[] {
 }
 
 async function setReplicaIdentities(
-  { config, sql }: Task,
+  { config, sql, filter }: Task,
   tables: readonly ListedTable[],
 ): Promise<void> {
   const rules = parseReplicaIdentities(config)
+  const findRule = (table: ListedTable) =>
+    filter.isCaptured(table)
+      ? rules.find(({ matches }) => matches(qualifiedName(table)))
+      : undefined
+  // The WAL has the old values that a partition's own replica identity asks for, whatever its ancestors have.
+  const inherited = new Map(
+    listChains(tables).map((chain) => [
+      chain[0]!,
+      chain.map(findRule).find((rule) => rule?.kind === 'full'),
+    ]),
+  )
   for (const table of tables) {
-    const rule = rules.find(({ matches }) => matches(qualifiedName(table)))
+    const rule = findRule(table) ?? (filter.isExcluded(table) ? undefined : inherited.get(table))
     if (rule === undefined) continue
     // ALTER TABLE locks the table exclusively, so it runs only if needed.
     const [current] = await sql.query(

@@ -10,6 +10,7 @@ import { createNameFilter, createTableFilter } from '../cdc/filters.ts'
 import { keepSignalOffset } from '../cdc/signal-topic.ts'
 import { readWalEnd } from './catalog.ts'
 import { Connection } from './connection.ts'
+import { CoverageMonitor } from './coverage-monitor.ts'
 import type { PostgresConfig } from './keys.table.ts'
 import { decodeOffset, startAt, type Position, type StoredOffset } from './offset.ts'
 import { parseReplicaIdentities, preparePublication, readPublication } from './publication.ts'
@@ -46,7 +47,11 @@ export function compileConfig(
   )
   return {
     events,
-    filter: createTableFilter(config, includesSchema),
+    filter: createTableFilter(
+      config,
+      includesSchema,
+      Boolean(config['schema.exclude.list']?.trim()),
+    ),
     addMessage: createMessageEvents(config, events),
   }
 }
@@ -71,10 +76,11 @@ export async function checkServer(sql: Connection): Promise<number> {
 type Open = (kind: 'sql' | 'replication') => Promise<Connection>
 
 export async function* readPostgres(
-  context: SourceContext<PostgresConfig>,
+  given: SourceContext<PostgresConfig>,
 ): AsyncGenerator<SourceBatch> {
-  const { config, signal } = context
-  const compiled = compileConfig(context)
+  const { config, signal } = given
+  const compiled = compileConfig(given)
+  const context = { ...given, warn: (message: string) => compiled.events.incomplete.warn(message) }
   const fields = await context.offsetOf({ server: config['topic.prefix'] })
   const stored = fields && decodeOffset(fields)
   const isSnapshotOnly = config['snapshot.mode'] === 'initial_only'
@@ -97,11 +103,7 @@ export async function* readPostgres(
     else {
       await delay(config['snapshot.delay.ms'], undefined, { signal })
       const lsn = await readWalEnd(sql)
-      yield* readSnapshot(
-        task,
-        await beginSnapshot(task, sql, undefined, config['publish.via.partition.root']),
-        lsn,
-      )
+      yield* readSnapshot(task, await beginSnapshot(task, sql, undefined, undefined), lsn)
     }
   } catch (error) {
     // Stopping breaks the connections.
@@ -124,24 +126,28 @@ async function* capture(
   const { acceptsNoPublication } = plan
   let { position } = plan
   let fields = plan.stored?.fields ?? keepSignalOffset(offset?.fields)
+  const coverage = new CoverageMonitor(task, {})
   if (plan.takesSnapshot) {
     await delay(config['snapshot.delay.ms'], undefined, { signal: context.signal })
     const connection = await open('sql')
+    await coverage.begin()
     const { lsn, snapshotName } = await createSlot(task, replication, position !== undefined)
     const snapshot = await beginSnapshot(
       task,
       connection,
       snapshotName,
-      (await readPublication(task))!.isViaRoot,
+      await readPublication(task),
     )
     await replication.close()
     // An existing slot's changes come first. They may delete rows that an earlier snapshot has written to Kafka.
     if (position !== undefined)
       yield* streamChanges(task, { position, fields, endLsn: lsn, acceptsNoPublication })
-    fields = keepSignalOffset(offset?.fields)
+    task.events.incomplete.clear()
+    task.events.incomplete.report()
+    fields = { ...keepSignalOffset(offset?.fields), ...coverage.toOffset() }
     yield* readSnapshot(task, snapshot, lsn, fields)
     position = startAt(lsn)
-  }
+  } else task.events.incomplete.restore(offset?.fields)
   position ??= startAt((await createSlot(task, replication, false)).lsn)
   await replication.close()
   yield* streamChanges(task, {

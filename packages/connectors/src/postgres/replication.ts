@@ -8,10 +8,12 @@ import { IncrementalSnapshot } from '../cdc/incremental-snapshot.ts'
 import { SignalTopic } from '../cdc/signal-topic.ts'
 import { PostgresChunks } from './chunks.ts'
 import { Connection, quoteName, quoteText } from './connection.ts'
+import { CoverageMonitor } from './coverage-monitor.ts'
 import type { PostgresConfig } from './keys.table.ts'
 import { MessageStream } from './message-stream.ts'
 import { encodeOffset, formatLsn, isInTransaction, type Position } from './offset.ts'
 import { EPOCH_MICROS, PgoutputReader } from './pgoutput.ts'
+import { readSlot } from './slot.ts'
 import { BATCH_BYTES_MAX, toOffsets, type Task } from './task.ts'
 
 const COPY_BOTH_RESPONSE = 0x57
@@ -24,7 +26,6 @@ const XLOG_DATA = 0x77
 /** How often an offset is passed on without records, which lets the slot of an idle database advance. */
 const IDLE_OFFSET_INTERVAL_MS = 1000
 const WAIT_MS = 200
-const DROP_CHECK_INTERVAL_MS = 5000
 
 export interface StreamStart {
   readonly position: Position
@@ -42,7 +43,6 @@ export async function* streamChanges(task: Task, start: StreamStart): AsyncGener
     const timeoutMs = await task.sql.queryJson<number>(
       `SELECT setting FROM pg_settings WHERE name = 'wal_sender_timeout'`,
     )
-    await task.tables.watchAll(task.sql)
     yield* new Replication(task, new MessageStream(connection), start, timeoutMs || Infinity).run()
   } finally {
     await connection.close()
@@ -78,10 +78,11 @@ class Replication {
   readonly #chunks: PostgresChunks
   readonly #snapshot: IncrementalSnapshot
   readonly #signals: SignalTopic
+  readonly #coverage: CoverageMonitor
   #receivedLsn = 0
   #confirmedLsn = 0
   #silentMs = 0
-  #dropCheckDueMs = 0
+  #requestsCount = 0
 
   constructor(task: Task, stream: MessageStream, start: StreamStart, serverTimeoutMs: number) {
     this.#task = task
@@ -92,9 +93,13 @@ class Replication {
     this.#chunks = new PostgresChunks(task, position)
     this.#snapshot = new IncrementalSnapshot(task.context, task.events, this.#chunks, start.fields)
     this.#signals = new SignalTopic(task.context, start.fields)
+    this.#coverage = new CoverageMonitor(task, start.fields)
     const hasSignalTable = task.config['signal.enabled.channels'].includes('source')
     this.#reader = new PgoutputReader(task, stream, position, start.endLsn, {
       onBegin: (txId) => this.#chunks.recordTransaction(txId),
+      onChange: (oid, name) => this.#coverage.recordChange(oid, name),
+      onPartition: (oid, name) => this.#coverage.recordPartition(oid, name),
+      onTruncate: (oid) => this.#coverage.recordTruncate(oid),
       onSignal: async (signal) => (hasSignalTable ? this.#snapshot.signal(signal) : undefined),
     })
     if (isInTransaction(position))
@@ -115,6 +120,8 @@ class Replication {
     )
     while (this.#stream.type !== COPY_BOTH_RESPONSE)
       if (!this.#stream.next()) await this.#wait(false)
+    await this.#checkSlot()
+    this.#task.events.incomplete.report()
     context.logger.log('info', 'streaming started', { slot: config['slot.name'], lsn })
     // While the task is paused or Kafka is slow, the server's keepalives stay unread. The timer keeps the connection.
     const timer = setInterval(
@@ -127,6 +134,7 @@ class Replication {
       while (!reader.isAtEnd && !context.signal.aborted) {
         const isDrained = await this.#readMessages()
         await this.#runPeriodicWork()
+        this.#task.events.incomplete.report()
         const { records } = reader
         if (records.length > 0 || performance.now() - passedMs >= IDLE_OFFSET_INTERVAL_MS) {
           const offset = this.#buildOffset()
@@ -152,6 +160,15 @@ class Replication {
     }
   }
 
+  /** Until the stream holds the slot, as during a snapshot, another reader can advance it. The server then skips ahead. */
+  async #checkSlot(): Promise<void> {
+    const { confirmedLsn } = (await readSlot(this.#task))!
+    if (confirmedLsn > Math.max(this.#position.commitLsn, this.#position.lsn))
+      throw new RetriableError(
+        `Another reader advanced the replication slot ${this.#task.config['slot.name']}. Give each connector its own slot.name.`,
+      )
+  }
+
   /** Reads up to a batch. Returns true if it has read all messages that have arrived. */
   async #readMessages(): Promise<boolean> {
     const stream = this.#stream
@@ -166,6 +183,7 @@ class Replication {
       if (stream.type !== COPY_DATA) this.#readOther()
       else if (stream.readByte() === XLOG_DATA) {
         const lsn = stream.readInt64()
+        // The end of the server's WAL, and the server's clock.
         stream.at += 16
         const waiting = reader.read(lsn)
         if (waiting !== undefined) await waiting
@@ -179,6 +197,7 @@ class Replication {
     const stream = this.#stream
     this.#receivedLsn = stream.readInt64()
     this.#reader.advance(this.#receivedLsn)
+    // The server's clock.
     stream.at += 8
     // A server that shuts down waits until the flushed LSN has caught up, unless the reply has none.
     if (stream.readByte() === 1) this.#sendStatus(0, false)
@@ -214,15 +233,16 @@ class Replication {
   }
 
   async #runPeriodicWork(): Promise<void> {
-    const { config, events, sql, tables } = this.#task
+    const { config, events, sql } = this.#task
     const query = config['heartbeat.action.query']
     if (events.heartbeats.poll(this.#reader.records) && query) await sql.query(query)
-    if (performance.now() >= this.#dropCheckDueMs) {
-      this.#dropCheckDueMs = performance.now() + DROP_CHECK_INTERVAL_MS
-      await tables.reportDropped(sql)
-    }
     if (this.#start.endLsn !== Infinity) return
     await this.#signals.deliver(this.#snapshot)
+    const { requestsCount } = this.#snapshot
+    if (requestsCount > this.#requestsCount) this.#coverage.hurry()
+    this.#requestsCount = requestsCount
+    await this.#coverage.poll(this.#position.commitLsn)
+    if (this.#coverage.delaysSnapshot) return
     if (!this.#snapshot.isChunkDue || !(await this.#chunks.seesStreamedChanges())) return
     await this.#snapshot.openWindow()
     this.#closeWindowIfDue()
@@ -244,6 +264,8 @@ class Replication {
       ...this.#task.events.transactions.toOffset(),
       ...this.#snapshot.toOffset(),
       ...this.#signals.toOffset(),
+      ...this.#coverage.toOffset(),
+      ...this.#task.events.incomplete.toOffset(),
     }
   }
 

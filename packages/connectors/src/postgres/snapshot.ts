@@ -6,10 +6,12 @@ import {
 } from '@samsa/connect/api'
 import { SnapshotEvents } from '../cdc/snapshot-marks.ts'
 import { qualifiedName } from '../cdc/table.ts'
-import { listTables, type ListedTable } from './catalog.ts'
+import { listTables } from './catalog.ts'
 import { quoteName, quoteText, sqlStateOf, type Connection } from './connection.ts'
 import { MessageStream } from './message-stream.ts'
 import { encodeOffset, startAt } from './offset.ts'
+import type { Publication } from './publication.ts'
+import { buildFrom, listSnapshotTables, type SnapshotTable } from './routes.ts'
 import { SourceBuilder } from './source.ts'
 import type { TableDecoder } from './table-decoder.ts'
 import { BATCH_BYTES_MAX, toOffsets, type Task } from './task.ts'
@@ -20,7 +22,7 @@ const READY_FOR_QUERY = 0x5a
 
 export interface SnapshotPlan {
   readonly connection: Connection
-  readonly tables: readonly { readonly table: ListedTable; readonly decoder: TableDecoder }[]
+  readonly tables: readonly { readonly table: SnapshotTable; readonly decoder: TableDecoder }[]
   readonly txId: number
 }
 
@@ -29,7 +31,7 @@ export async function beginSnapshot(
   task: Task,
   connection: Connection,
   snapshotName: string | undefined,
-  isViaRoot: boolean,
+  publication: Publication | undefined,
 ): Promise<SnapshotPlan> {
   await connection.query('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY')
   if (snapshotName !== undefined)
@@ -37,10 +39,9 @@ export async function beginSnapshot(
   await connection.query(
     `SET LOCAL lock_timeout = ${Math.max(0, task.config['snapshot.lock.timeout.ms'])}`,
   )
-  const listed = choosePartitions(
-    (await listTables(connection)).filter((table) => task.filter.isInSnapshot(table)),
-    isViaRoot,
-  )
+  const listed = listSnapshotTables(task.filter, await listTables(connection), ({ oid }) =>
+    publication ? oid in publication.tables : task.config['publish.via.partition.root'],
+  ).filter((table) => task.filter.isInSnapshot(table))
   const restart = (name: string) =>
     new RetriableError(
       `The table ${name} was dropped, truncated or rewritten as the snapshot began. The snapshot starts again.`,
@@ -54,7 +55,7 @@ export async function beginSnapshot(
   }
   // A table that was rewritten before it was locked would look empty in this snapshot.
   const [rewritten] = await connection.query(
-    `SELECT oid::regclass AS name FROM pg_class WHERE (oid = ANY($1) OR pg_partition_root(oid) = ANY($1))
+    `SELECT oid::regclass AS name FROM pg_class WHERE (oid = ANY($1) OR relispartition AND ARRAY(SELECT pg_partition_ancestors(oid)::oid) && $1)
        AND relkind = 'r' AND relfilenode IS DISTINCT FROM pg_relation_filenode(oid)`,
     [listed.map((table) => table.oid)],
   )
@@ -63,26 +64,6 @@ export async function beginSnapshot(
     'SELECT txid_snapshot_xmax(txid_current_snapshot())',
   )
   return { connection, tables, txId: txId! }
-}
-
-/** Reads each row of a partitioned table once, under the name that its changes will have. */
-export function choosePartitions(
-  tables: readonly ListedTable[],
-  isViaRoot: boolean,
-): ListedTable[] {
-  const oids = new Set(tables.map((table) => table.oid))
-  const rootsOfLeaves = new Set(
-    tables.filter((table) => !table.isPartitioned).map((table) => table.rootOid),
-  )
-  return tables.filter(({ oid, rootOid, isPartitioned }) => {
-    if (rootOid === null) return true
-    if (isViaRoot && oids.has(rootOid)) return oid === rootOid
-    return !isPartitioned || !rootsOfLeaves.has(rootOid)
-  })
-}
-
-export function buildFrom(table: ListedTable): string {
-  return `${table.isPartitioned ? '' : 'ONLY '}${quoteName(table.namespace, table.name)}`
 }
 
 /** Reads the tables. The last batch has the offset from which streaming continues. */
@@ -145,7 +126,11 @@ export async function* readSnapshot(
   }
 }
 
-function buildSelect({ config, context }: Task, table: ListedTable, decoder: TableDecoder): string {
+function buildSelect(
+  { config, context }: Task,
+  table: SnapshotTable,
+  decoder: TableDecoder,
+): string {
   const key = 'snapshot.select.statement.overrides'
   const listed = config[key].find((name) => name.replaceAll('"', '') === qualifiedName(table))
   if (listed !== undefined) return context.properties[`${key}.${listed}`]!
@@ -158,6 +143,7 @@ function buildSelect({ config, context }: Task, table: ListedTable, decoder: Tab
 function readRowDescription(stream: MessageStream, decoder: TableDecoder): number[] {
   return Array.from({ length: stream.readInt16() }, () => {
     const name = stream.readString()
+    // The table's OID, the column's number, and its type's OID, size, modifier and format.
     stream.at += 18
     return decoder.captured.table.columns.findIndex((column) => column.name === name)
   })

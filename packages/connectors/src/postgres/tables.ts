@@ -1,18 +1,19 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import type { SourceContext } from '@samsa/connect/api'
 import type { ChangeEvents } from '../cdc/events.ts'
 import type { TableFilter } from '../cdc/filters.ts'
 import { qualifiedName, type TableId } from '../cdc/table.ts'
 import {
+  areVisible,
   describeTables,
   describeTypes,
-  findDropped,
-  listTables,
   type CatalogTable,
   type CatalogType,
 } from './catalog.ts'
 import { buildColumn } from './columns.ts'
 import type { Connection } from './connection.ts'
 import type { PostgresConfig } from './keys.table.ts'
+import { findTarget } from './routes.ts'
 import { TableDecoder } from './table-decoder.ts'
 
 /** A table as a Relation message of pgoutput describes it, which is as it was at the time of the change. */
@@ -28,7 +29,7 @@ export interface Relation extends TableId {
   }[]
 }
 
-const DROPPED = 'it was dropped; its remaining changes are still captured'
+const VISIBILITY_WAIT_MS_MAX = 5000
 
 /** Builds decoders, and reuses them while a table stays the same, because converters cache by a schema's identity. */
 export class Tables {
@@ -42,8 +43,7 @@ export class Tables {
     { table: CatalogTable; signature: string; decoder: TableDecoder }
   >()
   readonly #reported = new Set<string>()
-  /** The captured tables whose drop is reported. */
-  readonly #watched = new Map<number, TableId>()
+  #awaitedTxId: number | undefined
   #moneyScale: number | undefined
 
   constructor(context: SourceContext<PostgresConfig>, events: ChangeEvents, filter: TableFilter) {
@@ -52,18 +52,10 @@ export class Tables {
     this.#filter = filter
   }
 
-  /** Makes `reportDropped` cover the captured tables that have had no changes yet. */
-  async watchAll(sql: Connection): Promise<void> {
-    for (const table of await listTables(sql))
-      if (this.#filter.isCaptured(table)) this.#watched.set(table.oid, table)
-  }
-
-  /** pgoutput has no message for a drop, so only the catalog shows it. */
-  async reportDropped(sql: Connection): Promise<void> {
-    for (const oid of await findDropped(sql, [...this.#watched.keys()])) {
-      this.#warnOnce(DROPPED, this.#watched.get(oid)!)
-      this.#watched.delete(oid)
-    }
+  reportDropped(name: string): void {
+    this.#events.warnOnce(
+      `Table ${name}: it was dropped; its remaining changes are still captured.`,
+    )
   }
 
   /** Describes a table as it is now. Returns undefined if it is gone. */
@@ -78,13 +70,26 @@ export class Tables {
     return this.#build(sql, table)
   }
 
-  /** The message has no nullability, defaults or key order, so they come from today's catalog where it still fits. */
-  async describeRelation(sql: Connection, relation: Relation): Promise<TableDecoder> {
-    const { oid, namespace, name } = relation
+  /**
+   * Returns undefined if the relation is not captured. The message has no nullability, defaults, key order or partitioned
+   * table, so they come from today's catalog where it still fits.
+   */
+  async describeRelation(
+    sql: Connection,
+    relation: Relation,
+    txId: number,
+  ): Promise<TableDecoder | undefined> {
+    const { oid } = relation
+    const isCaptured = this.#filter.isCaptured(relation)
+    if (!isCaptured) await this.#waitUntilVisible(sql, relation, txId)
     const [current] = await describeTables(sql, [oid])
-    if (current === undefined) this.#warnOnce(DROPPED, relation)
-    else this.#watched.set(oid, { namespace, name })
-    const table = current ?? this.#known.get(oid)?.table
+    if (current === undefined && isCaptured) this.reportDropped(qualifiedName(relation))
+    const last = current ?? this.#known.get(oid)?.table
+    const ancestors = last?.ancestors ?? []
+    const target = findTarget(this.#filter, [relation, ...ancestors])
+    if (target === undefined) return undefined
+    const { namespace, name } = target
+    const table = isCaptured ? last : ((await describeTables(sql, [target.oid]))[0] ?? last)
     const identity = relation.columns
       .filter((column) => column.isInIdentity)
       .map((column) => column.name)
@@ -101,18 +106,34 @@ export class Tables {
     const isSameKey = key.length === identity.length && key.every((each) => identity.includes(each))
     if (
       isIdentityKey &&
+      // A partition's own key need not be unique in its partitioned table.
+      (isCaptured || table?.key.length !== 0) &&
       identity.length > 0 &&
       !isSameKey &&
       (relation.identity === 'd' || key.length === 0)
     )
       key = identity
-    const decoder = await this.#build(sql, { oid, namespace, name, columns, key })
+    const decoder = await this.#build(sql, { oid, namespace, name, columns, key, ancestors })
     if (decoder.captured.keyColumns.some((column) => !identity.includes(column.name)))
       this.#warnOnce(
         'deletes lack key columns that are not in the replica identity; set REPLICA IDENTITY FULL',
         relation,
       )
     return decoder
+  }
+
+  /** The transaction may have made the relation a partition of a captured table. */
+  async #waitUntilVisible(sql: Connection, relation: Relation, txId: number): Promise<void> {
+    if (txId === this.#awaitedTxId || this.#filter.isExcluded(relation)) return
+    this.#awaitedTxId = txId
+    for (let waitMs = 1; !(await areVisible(sql, [txId])); waitMs *= 2) {
+      if (waitMs > VISIBILITY_WAIT_MS_MAX)
+        return this.#warnOnce(
+          'a transaction that changed it still waits for a synchronous standby; if that made it a partition of a captured table, restart the task and take a snapshot',
+          relation,
+        )
+      await delay(waitMs, undefined, { signal: this.#context.signal })
+    }
   }
 
   async #build(sql: Connection, table: CatalogTable): Promise<TableDecoder> {
@@ -149,7 +170,7 @@ export class Tables {
     const { namespace, name, key: primaryKey } = table
     const decoder = new TableDecoder(
       this.#events,
-      { namespace, name, columns, primaryKey },
+      { namespace, name, columns, primaryKey, aliases: table.ancestors },
       this.#filter.isSignalTable(table),
     )
     this.#known.set(table.oid, { table, signature, decoder })
@@ -157,8 +178,7 @@ export class Tables {
   }
 
   #warnOnce(message: string, id: TableId): void {
-    const warning = `Table ${qualifiedName(id)}: ${message}.`
-    if (this.#isFirst(warning)) this.#context.warn(warning)
+    this.#events.warnOnce(`Table ${qualifiedName(id)}: ${message}.`)
   }
 
   #isFirst(event: string): boolean {

@@ -1,3 +1,4 @@
+/** The formats: https://mariadb.com/kb/en/replication-protocol/, and MySQL's `libbinlogevents` for its own events. */
 import zlib from 'node:zlib'
 import { ColumnCode } from './column-codes.table.ts'
 import { BinlogError, Cursor } from './cursor.ts'
@@ -30,6 +31,7 @@ export const EventType = {
  */
 const TYPES_WITHOUT_EFFECT = new Set([3, 5, 9, 11, 13, 14, 15, 17, 28, 35, 36, 37, 161, 163, 164])
 const FLAG_IGNORABLE = 0x80
+const NO_BACKSLASH_ESCAPES = 1 << 20
 const HEADER_BYTES = 19
 /** The limit of `max_allowed_packet`. */
 const EVENT_BYTES_MAX = 2 ** 30
@@ -127,35 +129,51 @@ export interface QueryEvent {
   readonly thread: number
   readonly database: string
   /** The ID of a collation of the statement's character set. */
-  readonly collation: number | undefined
+  readonly collation?: number
+  /** The ID of the session's `collation_server`. */
+  readonly serverCollation?: number
+  /** False with NO_BACKSLASH_ESCAPES. */
+  readonly hasEscapes: boolean
   readonly statement: Buffer
 }
 
 export function parseQuery({ type, body }: BinlogEvent): QueryEvent {
   const thread = body.uint(4)
+  // The execution time.
   body.skip(4)
   const databaseLength = body.byte()
+  // The error code.
   body.skip(2)
   const variablesLength = body.uint(2)
+  // The file's ID, where its name is in the statement, and the handling of duplicates.
   if (type === EventType.executeLoadQuery) body.skip(13)
-  const collation = findCollation(new Cursor(body.slice(variablesLength)))
+  const session = parseSession(new Cursor(body.slice(variablesLength)))
   const database = body.text(databaseLength)
   body.skip(1)
   const statement = type === EventType.compressedQuery ? inflate(body) : body.rest()
-  return { thread, database, collation, statement }
+  return { thread, database, ...session, statement }
 }
 
 /** Only flags (0), the SQL mode (1), the catalog (6) and auto-increment settings (3) precede the character sets (4). */
-function findCollation(variables: Cursor): number | undefined {
+function parseSession(
+  variables: Cursor,
+): Pick<QueryEvent, 'collation' | 'serverCollation' | 'hasEscapes'> {
+  let hasEscapes = true
   while (variables.at < variables.end) {
     const code = variables.byte()
-    if (code === 4) return variables.uint(2)
+    if (code === 4) {
+      const collation = variables.uint(2)
+      // The collation of the connection.
+      variables.skip(2)
+      return { hasEscapes, collation, serverCollation: variables.uint(2) }
+    }
     if (code === 0 || code === 3) variables.skip(4)
-    else if (code === 1) variables.skip(8)
+    else if (code === 1)
+      hasEscapes = (variables.slice(8).readUInt32LE() & NO_BACKSLASH_ESCAPES) === 0
     else if (code === 6) variables.skip(variables.byte())
     else break
   }
-  return undefined
+  return { hasEscapes }
 }
 
 export interface GtidEvent {
@@ -172,6 +190,7 @@ export function parseGtid({ type, body, serverId }: BinlogEvent): GtidEvent {
     const gtid = `${body.uint(4)}-${serverId}-${sequence}`
     return { gtid, beginsTransaction: (body.byte() & 1) === 0, commitMicros: undefined }
   }
+  // The flags.
   body.skip(1)
   const gtid = `${formatUuid(body.slice(16))}:${body.int64(true)}`
   let commitMicros: number | undefined
@@ -211,6 +230,7 @@ export interface TableMapEvent {
 
 export function parseTableMap({ body }: BinlogEvent): TableMapEvent {
   const tableId = body.uint(6)
+  // The flags. Each name then ends with a zero byte.
   body.skip(2)
   const database = body.text(body.packed())
   body.skip(1)
@@ -274,6 +294,7 @@ export function parseRows(event: BinlogEvent): { operation: RowOperation; rows: 
     throw new BinlogError(
       "The update was logged with binlog_row_value_options=PARTIAL_JSON and may lack whole JSON values. Set that variable to '' for the server and all sessions.",
     )
+  // The table's ID and the flags.
   body.skip(8)
   if (hasExtraData) body.skip(body.uint(2) - 2)
   const count = body.packed()

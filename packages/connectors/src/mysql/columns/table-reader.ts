@@ -1,11 +1,12 @@
 import { DataError, Decimal, type Value } from '@samsa/connect/api'
 import type { CapturedTable } from '../../cdc/captured-table.ts'
 import type { ChangeEvents } from '../../cdc/events.ts'
-import { type Column, qualifiedName, type Row } from '../../cdc/table.ts'
+import { type Column, qualifiedName, type Row, type TableId } from '../../cdc/table.ts'
 import { ColumnCode } from '../binlog/column-codes.table.ts'
 import { Cursor } from '../binlog/cursor.ts'
 import type { StoredColumn } from '../binlog/events.ts'
 import type { ColumnDefinition } from '../ddl/column-definition.ts'
+import { PRIMARY } from '../ddl/indexes.ts'
 import type { TableDefinition } from '../ddl/table-definition.ts'
 import type { MySqlConfig } from '../keys.table.ts'
 import type { CellReader, Codec, Fail } from './codec.ts'
@@ -28,7 +29,12 @@ export class TableReader {
   readonly usedColumns: readonly ColumnDefinition[]
   readonly #codecs: readonly Codec[]
 
-  constructor(definition: TableDefinition, config: MySqlConfig, events: ChangeEvents) {
+  constructor(
+    definition: TableDefinition,
+    config: MySqlConfig,
+    events: ChangeEvents,
+    aliases: readonly TableId[] = [],
+  ) {
     const id = { namespace: definition.database, name: definition.name }
     this.definition = definition
     const codecOf = (column: ColumnDefinition, modes: MySqlConfig) =>
@@ -39,7 +45,7 @@ export class TableReader {
       })
     const codecs = definition.columns.map((column) => codecOf(column, config))
     const columns = definition.columns.map((column, at) => describe(column, codecs[at]!))
-    const captured = events.capture({ ...id, columns, primaryKey: definition.key })
+    const captured = events.capture({ ...id, columns, primaryKey: definition.key, aliases })
     this.captured = captured
     const used = new Set([...captured.value.indexes, ...(captured.key?.indexes ?? [])])
     this.usedColumns = definition.columns.filter((_, index) => used.has(index))
@@ -80,11 +86,11 @@ export class TableReader {
 
   /** Returns a reader of row images. Throws `SchemaMismatchError`. */
   createBinlogReader(stored: readonly StoredColumn[], mayHaveHashes: boolean): RowReader {
-    const { columns, hasUniqueKey } = this.definition
+    const { columns, indexes } = this.definition
     // MariaDB implements a unique key on a long value with a hidden BIGINT column after the others.
     const hasHashes =
       mayHaveHashes &&
-      hasUniqueKey &&
+      indexes.some(({ name, isUnique }) => isUnique && name !== PRIMARY) &&
       stored.some(({ code, meta }) => code === ColumnCode.blob || meta > 1000) &&
       stored.slice(columns.length).every(({ code }) => code === ColumnCode.longLong)
     if (stored.length < columns.length || (stored.length > columns.length && !hasHashes))
@@ -161,7 +167,9 @@ function isText(column: ColumnDefinition): boolean {
 function describe(column: ColumnDefinition, codec: Codec): Column {
   const { name, typeName, length, scale, comment, isOptional } = column
   const schema = { ...codec.schema, isOptional, defaultValue: convertDefault(column, codec) }
-  return { name, schema, typeName, length, scale, comment, isText: isText(column) }
+  // A mask that left a JSON, ENUM or UUID column readable would be a leak.
+  const isMaskable = schema.type === 'string' && !schema.name?.startsWith('io.debezium.time.')
+  return { name, schema, typeName, length, scale, comment, isText: isMaskable }
 }
 
 const EPOCH = '1970-01-01 00:00:00'

@@ -1,36 +1,73 @@
 import { isAtCharset, parseCharset } from './column-definition.ts'
+import { parseKeyColumns } from './indexes.ts'
 import { type TableDefinition, TableEditor, type TableName } from './table-definition.ts'
-import { DdlError, tokenize, type Tokens } from './tokens.ts'
+import { DdlError, tokenize, Tokens } from './tokens.ts'
+
+interface TableChange {
+  readonly table: TableName
+  readonly previous?: TableName | undefined
+  /** The clause that adds or removes rows without logging them, and the tables that it affects. */
+  readonly unlogged?: { readonly clause: string; readonly tables: readonly TableName[] } | undefined
+}
 
 export type SchemaChange =
-  | { readonly type: 'DATABASE'; readonly database: string }
-  | { readonly type: 'DROP' | 'TRUNCATE'; readonly table: TableName }
   | {
-      readonly type: 'CREATE' | 'ALTER'
-      readonly table: TableDefinition
-      readonly previous?: TableName
+      readonly type: 'DATABASE'
+      readonly database: string
+      readonly dropped?: readonly TableName[]
     }
+  | TableSchemaChange
+
+type TableSchemaChange =
+  | (TableChange & { readonly type: 'DROP' | 'TRUNCATE' })
+  | (TableChange & { readonly type: 'CREATE' | 'ALTER'; readonly table: TableDefinition })
+  /** The statement builds on a table without a known definition, or renames a view. */
+  | (TableChange & { readonly type: 'UNKNOWN' })
   /** The statement was not understood. The table keeps its definition, if it had one. */
-  | { readonly type: 'FAILED'; readonly table: TableName; readonly reason: string }
+  | (TableChange & { readonly type: 'FAILED'; readonly reason: string })
+
+/** The settings of a statement's session that change its meaning. */
+export interface Session {
+  readonly hasEscapes?: boolean
+  readonly serverCharset?: string | undefined
+}
+
+export function listChangedTables(change: SchemaChange): readonly TableName[] {
+  if (change.type === 'DATABASE') return change.dropped ?? []
+  return [
+    change.table,
+    ...(change.previous ? [change.previous] : []),
+    ...(change.unlogged?.tables ?? []),
+  ]
+}
+
+const UNLOGGED_CLAUSES = [
+  ...['DROP', 'TRUNCATE', 'EXCHANGE', 'CONVERT', 'DISCARD', 'IMPORT'].map(
+    (verb) => `${verb} PARTITION`,
+  ),
+  ...['CONVERT TABLE', 'DISCARD TABLESPACE', 'IMPORT TABLESPACE'],
+]
 
 const TABLE_STATEMENT =
   /\b(CREATE|ALTER|RENAME|DROP)\s+((OR\s+REPLACE|ONLINE|IGNORE)\s+)*TABLES?\b/i
 
-const NAME = /(`(?:[^`]|``)+`|"[^"]+"|[\w$\u0080-\uffff]+)/.source
-/** Matches a string without a group, or a name in one or two groups. */
-const QUALIFIED_NAME = new RegExp(`'[^']*'|${NAME}(?:\\s*\\.\\s*${NAME})?`, 'g')
-
 /** The databases and tables of a server, as a sequence of DDL statements leaves them. */
 export class Catalog {
+  /** The tables that the last statement built on, with the definitions that they had before it. */
+  readonly sources: Map<string, readonly [TableName, TableDefinition | undefined]> = new Map()
+  readonly #written = new Set<string>()
+  readonly #isMySql: boolean
   readonly #tables = new Map<string, TableDefinition>()
   readonly #databaseCharsets = new Map<string, string>()
   readonly #ignoresCase: boolean
   #serverCharset: string
   /** The default database of the statement that is being applied. */
   #database = ''
+  #session: Session = {}
 
   /** `ignoresCase` is whether the server has `lower_case_table_names`. */
-  constructor(serverCharset: string, ignoresCase: boolean) {
+  constructor(serverCharset: string, ignoresCase: boolean, isMySql = false) {
+    this.#isMySql = isMySql
     this.#serverCharset = serverCharset
     this.#ignoresCase = ignoresCase
   }
@@ -44,6 +81,7 @@ export class Catalog {
   }
 
   forget(name: TableName): void {
+    this.#written.add(this.#keyOf(name))
     this.#tables.delete(this.#keyOf(name))
   }
 
@@ -51,11 +89,14 @@ export class Catalog {
    * Applies a statement and returns its changes: none if it concerns neither tables nor databases. Throws `DdlError`
    * if not even the name of its table can be read.
    */
-  apply(sql: string, database: string): SchemaChange[] {
+  apply(sql: string, database: string, session: Session = {}): SchemaChange[] {
+    this.sources.clear()
+    this.#written.clear()
+    this.#session = session
     this.#database = database
     let tokens: Tokens
     try {
-      tokens = tokenize(sql)
+      tokens = tokenize(sql, { ...session, isMySql: this.#isMySql })
     } catch (error) {
       if (TABLE_STATEMENT.test(sql.slice(0, 1000))) throw error
       return []
@@ -64,7 +105,7 @@ export class Catalog {
       tokens.skipTo('FOR')
       tokens.next()
     }
-    if (tokens.accept('CREATE OR REPLACE', 'CREATE')) return this.#create(tokens)
+    if (tokens.accept('CREATE')) return this.#create(tokens, tokens.accept('OR REPLACE'))
     if (tokens.accept('ALTER')) return this.#alter(tokens)
     if (tokens.accept('DROP')) return this.#drop(tokens)
     if (tokens.accept('RENAME TABLE', 'RENAME TABLES')) return this.#renameTables(tokens)
@@ -77,36 +118,37 @@ export class Catalog {
     return tokens.accept('USE') ? [{ type: 'DATABASE', database: tokens.name() }] : []
   }
 
-  /** Returns the known tables whose names occur in a statement. */
-  findMentionedTables(sql: string, database: string): TableDefinition[] {
-    // A statement with binary data may not be valid text, so it is searched instead of parsed.
-    const names = sql.matchAll(QUALIFIED_NAME)
-    const unquote = (name: string) => name.replace(/^[`"]|[`"]$/g, '').replaceAll('``', '`')
-    return [...names].flatMap(([, first, second]) => {
-      if (first === undefined) return []
-      const qualifier = second === undefined ? database : unquote(first)
-      return this.tableOf({ database: qualifier, name: unquote(second ?? first) }) ?? []
-    })
-  }
-
-  #create(tokens: Tokens): SchemaChange[] {
+  #create(tokens: Tokens, replaces: boolean): SchemaChange[] {
     if (tokens.accept('DATABASE', 'SCHEMA')) {
       const mayExist = tokens.accept('IF NOT EXISTS')
       const database = this.#fold(tokens.name())
+      const change =
+        replaces && this.#databaseCharsets.has(database) ? this.#dropDatabase(database) : undefined
       if (!mayExist || !this.#databaseCharsets.has(database))
-        this.#databaseCharsets.set(database, findCharset(tokens) ?? this.#serverCharset)
-      return [{ type: 'DATABASE', database }]
+        this.#databaseCharsets.set(
+          database,
+          findCharset(tokens) ?? this.#session.serverCharset ?? this.#serverCharset,
+        )
+      return [change ?? { type: 'DATABASE', database }]
     }
     const isUnique = tokens.accept('UNIQUE')
     tokens.accept('FULLTEXT', 'SPATIAL', 'VECTOR')
     if (tokens.accept('INDEX'))
-      return this.#editIndex(tokens, (editor) => isUnique && editor.addUniqueKey(tokens))
+      return this.#editIndex(tokens, ({ indexes }, index) => {
+        if (replaces) indexes.drop(index)
+        indexes.add({ name: index, isUnique, columns: parseKeyColumns(tokens) })
+      })
     if (tokens.accept('SEQUENCE')) return this.#createSequence(tokens)
     if (!tokens.accept('TABLE')) return []
     const mayExist = tokens.accept('IF NOT EXISTS')
     const name = this.#parseName(tokens)
-    if (mayExist && this.tableOf(name) !== undefined) return []
-    return attempt(name, () => [{ type: 'CREATE', table: this.#put(this.#define(name, tokens)) }])
+    const exists = this.tableOf(name) !== undefined
+    if (mayExist && exists) return []
+    const unlogged =
+      replaces && exists ? { clause: 'CREATE OR REPLACE', tables: [name] } : undefined
+    return [
+      { ...attempt(name, () => this.#store('CREATE', name, this.#define(name, tokens))), unlogged },
+    ]
   }
 
   /** MariaDB logs the state of a sequence as rows. A definition without columns marks them as no table's. */
@@ -118,12 +160,12 @@ export class Catalog {
 
   #emptyTable(name: TableName): TableDefinition {
     const charset = this.#charsetOf(name.database)
-    return { ...name, charset, columns: [], key: [], hasUniqueKey: false, comment: undefined }
+    return { ...name, charset, columns: [], key: [], indexes: [], comment: undefined }
   }
 
-  #define(name: TableName, tokens: Tokens): TableDefinition {
+  #define(name: TableName, tokens: Tokens): TableDefinition | undefined {
     const parts = tokens.isAt('LIKE') ? [tokens] : tokens.list()
-    if (parts[0]?.accept('LIKE')) return { ...this.#require(this.#parseName(parts[0])), ...name }
+    if (parts[0]?.accept('LIKE')) return this.#use(this.#parseName(parts[0]))
     const editor = new TableEditor(this.#emptyTable(name), this.#charsetOf(name.database))
     for (const part of parts) editor.add(part)
     editor.parseOptions(tokens)
@@ -137,59 +179,79 @@ export class Catalog {
       this.#databaseCharsets.set(database, findCharset(tokens) ?? this.#charsetOf(database))
       return [{ type: 'DATABASE', database }]
     }
-    while (tokens.accept('ONLINE', 'IGNORE'));
-    if (!tokens.accept('TABLE')) return []
-    const mayBeMissing = tokens.accept('IF EXISTS')
-    const name = this.#parseName(tokens)
-    if (mayBeMissing && this.tableOf(name) === undefined) return []
-    skipWait(tokens)
-    return attempt(name, () => {
-      const editor = new TableEditor(this.#require(name), this.#charsetOf(name.database))
-      let newName: TableName | undefined
-      for (const clause of tokens.splitRest()) {
-        const renamesPart = clause.isAt('RENAME COLUMN', 'RENAME INDEX', 'RENAME KEY')
-        if (!renamesPart && clause.accept('RENAME TO', 'RENAME AS', 'RENAME =', 'RENAME'))
-          newName = this.#parseName(clause)
-        else if (!editor.alter(clause)) break
-      }
-      const table = this.#put(editor.finish())
-      return [newName === undefined ? { type: 'ALTER', table } : this.#rename(name, newName)]
-    })
+    tokens.accept('ONLINE')
+    const ignores = tokens.accept('IGNORE')
+    tokens.accept('ONLINE')
+    return tokens.accept('TABLE') ? this.#alterTable(tokens, ignores) : []
   }
 
-  #editIndex(tokens: Tokens, edit: (editor: TableEditor) => unknown): SchemaChange[] {
+  #alterTable(tokens: Tokens, ignores: boolean): SchemaChange[] {
+    tokens.accept('IF EXISTS')
+    const name = this.#parseName(tokens)
+    skipWait(tokens)
+    const old = this.#use(name)
+    const clauses: Tokens[] = []
+    const others: SchemaChange[] = []
+    let newName: TableName | undefined
+    let unlogged: TableChange['unlogged'] = ignores
+      ? { clause: 'ALTER IGNORE', tables: [name] }
+      : undefined
+    for (const part of tokens.splitRest()) {
+      const renamesPart = part.isAt('RENAME COLUMN', 'RENAME INDEX', 'RENAME KEY')
+      if (!renamesPart && part.accept('RENAME TO', 'RENAME AS', 'RENAME =', 'RENAME'))
+        newName = this.#parseName(part)
+      else clauses.push(new Tokens(part.all))
+      const clause = UNLOGGED_CLAUSES.find((each) => part.isAt(each))
+      if (clause === undefined) continue
+      part.skipTo('TABLE')
+      const other = part.accept('TABLE') ? this.#parseName(part) : undefined
+      unlogged = { clause, tables: other ? [name, other] : [name] }
+      if (other && clause === 'CONVERT PARTITION') others.push(this.#store('CREATE', other, old))
+      if (other && clause === 'CONVERT TABLE') others.push(this.#dropTable(other))
+    }
+    const change = attempt(name, () => {
+      const editor = old && new TableEditor(old, this.#charsetOf(name.database))
+      for (const clause of clauses) if (!editor?.alter(clause)) break
+      const table = editor?.finish()
+      return newName === undefined
+        ? this.#store('ALTER', name, table)
+        : this.#rename(name, newName, table)
+    })
+    return [{ ...change, unlogged }, ...others]
+  }
+
+  #editIndex(tokens: Tokens, edit: (editor: TableEditor, index: string) => void): SchemaChange[] {
+    tokens.accept('IF EXISTS', 'IF NOT EXISTS')
+    const index = tokens.name()
     tokens.skipTo('ON')
     tokens.next()
-    const table = this.tableOf(this.#parseName(tokens))
-    if (table === undefined) return []
-    const editor = new TableEditor(table, this.#charsetOf(table.database))
-    edit(editor)
-    return [{ type: 'ALTER', table: this.#put(editor.finish()) }]
+    const name = this.#parseName(tokens)
+    const table = this.#use(name)
+    const editor = table && new TableEditor(table, this.#charsetOf(table.database))
+    if (editor !== undefined) edit(editor, index)
+    return [this.#store('ALTER', name, editor?.finish())]
   }
 
   #drop(tokens: Tokens): SchemaChange[] {
-    if (tokens.accept('INDEX')) {
-      tokens.accept('IF EXISTS')
-      const isPrimary = tokens.name().toUpperCase() === 'PRIMARY'
-      return this.#editIndex(
-        tokens,
-        (editor) => isPrimary && editor.alter(tokenize('DROP PRIMARY KEY')),
-      )
-    }
+    if (tokens.accept('INDEX'))
+      return this.#editIndex(tokens, ({ indexes }, index) => indexes.drop(index))
     const isDatabase = tokens.accept('DATABASE', 'SCHEMA')
     if (!isDatabase && !tokens.accept('TABLE', 'TABLES', 'SEQUENCE')) return []
     tokens.accept('IF EXISTS')
-    if (isDatabase) {
-      const database = this.#fold(tokens.name())
-      for (const table of this.tables()) if (table.database === database) this.forget(table)
-      this.#databaseCharsets.delete(database)
-      return [{ type: 'DATABASE', database }]
-    }
-    return tokens.splitRest().map((part) => {
-      const table = this.#parseName(part)
-      this.forget(table)
-      return { type: 'DROP', table }
-    })
+    if (isDatabase) return [this.#dropDatabase(this.#fold(tokens.name()))]
+    return tokens.splitRest().map((part) => this.#dropTable(this.#parseName(part)))
+  }
+
+  #dropDatabase(database: string): SchemaChange {
+    const dropped = this.tables().filter((table) => table.database === database)
+    for (const table of dropped) this.forget(table)
+    this.#databaseCharsets.delete(database)
+    return { type: 'DATABASE', database, dropped }
+  }
+
+  #dropTable(table: TableName): SchemaChange {
+    this.forget(table)
+    return { type: 'DROP', table }
   }
 
   #renameTables(tokens: Tokens): SchemaChange[] {
@@ -198,25 +260,41 @@ export class Catalog {
       const from = this.#parseName(part)
       skipWait(part)
       part.accept('TO')
-      const to = this.#parseName(part)
-      // The statement also renames views. If it was a table after all, its first row reports the missing definition.
-      return this.tableOf(from) === undefined ? [] : [this.#rename(from, to)]
+      return this.#rename(from, this.#parseName(part), this.#use(from))
     })
   }
 
-  #rename(previous: TableName, name: TableName): SchemaChange {
-    const table = { ...this.#require(previous), ...name }
+  #rename(
+    previous: TableName,
+    name: TableName,
+    table: TableDefinition | undefined,
+  ): TableSchemaChange {
+    // With IF EXISTS, MariaDB also logs a rename that did nothing. No real one has an existing table as its target.
+    if (table === undefined && this.#use(name) !== undefined)
+      return { type: 'UNKNOWN', table: previous }
     this.forget(previous)
-    return { type: 'ALTER', table: this.#put(table), previous }
+    return { ...this.#store('ALTER', name, table), previous }
   }
 
-  #require(name: TableName): TableDefinition {
-    const table = this.tableOf(name)
-    if (table !== undefined) return table
-    throw new DdlError(`the schema history has no definition of ${name.database}.${name.name}`)
+  #store(
+    type: 'CREATE' | 'ALTER',
+    name: TableName,
+    table: TableDefinition | undefined,
+  ): TableSchemaChange {
+    if (table !== undefined) return { type, table: this.#put({ ...table, ...name }) }
+    this.forget(name)
+    return { type: 'UNKNOWN', table: name }
+  }
+
+  #use(name: TableName): TableDefinition | undefined {
+    const key = this.#keyOf(name)
+    const table = this.#tables.get(key)
+    if (!this.#written.has(key)) this.sources.set(key, [name, table])
+    return table
   }
 
   #put(table: TableDefinition): TableDefinition {
+    this.#written.add(this.#keyOf(table))
     this.#tables.set(this.#keyOf(table), table)
     return table
   }
@@ -241,11 +319,11 @@ export class Catalog {
   }
 }
 
-function attempt(table: TableName, change: () => SchemaChange[]): SchemaChange[] {
+function attempt(table: TableName, change: () => TableSchemaChange): TableSchemaChange {
   try {
     return change()
   } catch (error) {
-    if (error instanceof DdlError) return [{ type: 'FAILED', table, reason: error.message }]
+    if (error instanceof DdlError) return { type: 'FAILED', table, reason: error.message }
     throw error
   }
 }

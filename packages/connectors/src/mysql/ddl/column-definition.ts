@@ -61,12 +61,16 @@ export function parseColumn(tokens: Tokens): ParsedColumn {
     key ??= 'unique'
   }
   if (isSerial) setSerial()
-  while (tokens.hasMore() && !tokens.isAt('FIRST', 'AFTER', 'PARTITION BY')) {
+  while (
+    tokens.hasMore() &&
+    !tokens.isAt('FIRST', 'AFTER', 'PARTITION BY', 'REMOVE PARTITIONING')
+  ) {
     if (tokens.accept('PRIMARY KEY', 'KEY')) key = 'primary'
     else if (tokens.accept('UNIQUE KEY', 'UNIQUE')) key ??= 'unique'
     else if (tokens.accept('SERIAL DEFAULT VALUE')) setSerial()
     else if (!parseAttribute(column, tokens) && !skipAttribute(tokens)) throw tokens.unexpected()
   }
+  if (key === 'primary') column.isOptional = false
   return { column, key }
 }
 
@@ -101,6 +105,10 @@ function parseMember(tokens: Tokens): string {
   const value = parseDefault(tokens)
   if (value?.kind === 'text') return value.text.replace(/ +$/, '')
   if (value?.kind === 'hex') return Buffer.from(value.text, 'hex').toString()
+  if (value?.kind === 'bits') {
+    const hex = BigInt(`0b0${value.text}`).toString(16)
+    return Buffer.from(hex.padStart(2 * Math.ceil(value.text.length / 8), '0'), 'hex').toString()
+  }
   throw new DdlError('a member of an ENUM or SET is not a string')
 }
 
@@ -109,7 +117,7 @@ function parseAttribute(column: Draft, tokens: Tokens): boolean {
   else if (tokens.accept('NULL')) column.isOptional = true
   else if (tokens.accept('DEFAULT')) column.default = parseDefault(tokens)
   else if (tokens.accept('AUTO_INCREMENT'))
-    Object.assign(column, { isAutoIncremented: true, isGenerated: true })
+    Object.assign(column, { isOptional: false, isAutoIncremented: true, isGenerated: true })
   else if (tokens.isAt('UNSIGNED', 'ZEROFILL')) {
     if (!column.isUnsigned) column.typeName += ' UNSIGNED'
     if (tokens.next().keyword === 'ZEROFILL') column.typeName += ' ZEROFILL'

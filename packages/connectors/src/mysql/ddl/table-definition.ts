@@ -5,6 +5,7 @@ import {
   parseColumn,
   parseDefault,
 } from './column-definition.ts'
+import { type Index, IndexEditor, PRIMARY } from './indexes.ts'
 import { DdlError, type Tokens } from './tokens.ts'
 
 export interface TableName {
@@ -18,7 +19,7 @@ export interface TableDefinition extends TableName {
   readonly columns: readonly ColumnDefinition[]
   /** The primary key, or else the first unique key whose columns are all NOT NULL. */
   readonly key: readonly string[]
-  readonly hasUniqueKey: boolean
+  readonly indexes: readonly Index[]
   readonly comment: string | undefined
 }
 
@@ -42,7 +43,7 @@ const CLAUSES_WITHOUT_EFFECT = [
 ]
 const SHORT_CLAUSES_WITHOUT_EFFECT = [
   ...[...INDEXES, 'CONSTRAINT'].flatMap((what) => [`DROP ${what}`, `ALTER ${what}`]),
-  ...['RENAME INDEX', 'RENAME KEY', 'DISABLE KEYS', 'ENABLE KEYS', 'FORCE', 'ALGORITHM', 'LOCK'],
+  ...['DISABLE KEYS', 'ENABLE KEYS', 'FORCE', 'ALGORITHM', 'LOCK'],
   ...['DISCARD TABLESPACE', 'IMPORT TABLESPACE', 'WITH VALIDATION', 'WITHOUT VALIDATION'],
   ...['SECONDARY_LOAD', 'SECONDARY_UNLOAD'],
 ]
@@ -59,32 +60,38 @@ const isSameName = (a: string | undefined, b: string) => a?.toLowerCase() === b.
  * can swap the names of two columns.
  */
 export class TableEditor {
+  readonly indexes: IndexEditor = new IndexEditor()
   readonly #table: TableDefinition
   readonly #databaseCharset: string
   readonly #edits: ColumnEdit[] = []
   readonly #dropped = new Set<ColumnDefinition>()
-  readonly #uniqueKeys: (readonly string[])[] = []
   readonly #defaults = new Map<string, ColumnDefinition['default']>()
-  #primaryKey: readonly string[] | undefined
-  #dropsPrimaryKey = false
-  #convertsColumns = false
-  #charset: string
+  /** The character set of CONVERT TO. MariaDB lets another clause give the table a different default. */
+  #converted: string | undefined
+  #charset: string | undefined
   #comment: string | undefined
 
   constructor(table: TableDefinition, databaseCharset: string) {
     this.#table = table
     this.#databaseCharset = databaseCharset
-    this.#charset = table.charset
     this.#comment = table.comment
   }
 
   /** Parses a column, key or constraint. */
   add(tokens: Tokens, skipsExisting = false): void {
-    if (tokens.isAt(...KEYS)) return this.#addKey(tokens)
+    if (tokens.isAt(...KEYS)) return this.indexes.parse(tokens)
     const name = tokens.peek()?.text ?? ''
     const isAdded = this.#edits.some((edit) => isSameName(edit.column.name, name))
     if (!skipsExisting || (!isAdded && this.#find(name) === undefined))
-      this.#defineColumn(tokens, undefined)
+      return this.#defineColumn(tokens, undefined)
+    // MariaDB skips the column, but still adds its key.
+    const { key } = parseColumn(tokens)
+    if (key !== undefined)
+      this.indexes.add({
+        name: key === 'primary' ? PRIMARY : name,
+        columns: [name],
+        isUnique: true,
+      })
   }
 
   parseOptions(tokens: Tokens): void {
@@ -105,16 +112,21 @@ export class TableEditor {
   alter(tokens: Tokens): boolean {
     if (tokens.isAt(...CLAUSES_WITHOUT_EFFECT)) return false
     if (tokens.isAt('ADD SYSTEM VERSIONING')) this.parseOptions(tokens)
-    else if (tokens.accept('DROP PRIMARY KEY')) this.#dropsPrimaryKey = true
-    else if (tokens.accept('DROP INDEX', 'DROP KEY'))
-      this.#dropsPrimaryKey ||= isSameName(tokens.all.at(-1)?.text, 'PRIMARY')
-    else if (tokens.accept(...SHORT_CLAUSES_WITHOUT_EFFECT)) tokens.skipTo('PARTITION BY')
+    else if (tokens.accept('DROP PRIMARY KEY')) this.indexes.drop(PRIMARY)
+    else if (tokens.accept('DROP INDEX', 'DROP KEY', 'DROP CONSTRAINT')) {
+      tokens.accept('IF EXISTS')
+      this.indexes.drop(tokens.name())
+    } else if (tokens.accept('RENAME INDEX', 'RENAME KEY')) {
+      tokens.accept('IF EXISTS')
+      const from = tokens.name()
+      tokens.accept('TO')
+      this.indexes.rename(from, tokens.name())
+    } else if (tokens.accept(...SHORT_CLAUSES_WITHOUT_EFFECT)) tokens.skipTo('PARTITION BY')
     else if (tokens.accept('ADD COLUMN', 'ADD')) {
       const skipsExisting = tokens.accept('IF NOT EXISTS')
       for (const part of tokens.isAt('(') ? tokens.list() : [tokens]) this.add(part, skipsExisting)
     } else if (tokens.accept('CONVERT TO')) {
-      this.#convertsColumns = true
-      this.parseOptions(tokens)
+      this.#converted = parseCharset(tokens) ?? this.#databaseCharset
     } else if (tokens.isAt('DROP', 'CHANGE', 'MODIFY', 'RENAME', 'ALTER')) this.#alterColumn(tokens)
     else if (tokens.isAt(...TABLE_OPTIONS) || isAtCharset(tokens) || tokens.peek(1)?.text === '=')
       this.parseOptions(tokens)
@@ -133,7 +145,7 @@ export class TableEditor {
       const key = name.toLowerCase()
       if (tokens.accept('SET DEFAULT')) this.#defaults.set(key, parseDefault(tokens))
       else if (tokens.accept('DROP DEFAULT')) this.#defaults.set(key, undefined)
-    } else if (old === undefined && verb === 'MODIFY' && added >= 0) {
+    } else if (verb === 'MODIFY' && added >= 0 && (old ? this.#dropped.has(old) : !mayBeMissing)) {
       this.#defineColumn(tokens, this.#edits.splice(added, 1)[0]!.replaces)
     } else if (old === undefined) {
       if (!mayBeMissing) throw new DdlError(`the known definition has no column ${name}`)
@@ -152,40 +164,47 @@ export class TableEditor {
 
   #defineColumn(tokens: Tokens, replaces: string | undefined): void {
     const { column, key } = parseColumn(tokens)
-    if (key === 'primary') this.#primaryKey = [column.name]
-    if (key === 'unique') this.#uniqueKeys.push([column.name])
+    if (key !== undefined)
+      this.indexes.add({
+        name: key === 'primary' ? PRIMARY : undefined,
+        columns: [column.name],
+        isUnique: true,
+      })
     const after = tokens.accept('AFTER') ? tokens.name() : tokens.accept('FIRST') ? null : undefined
     this.#edits.push({ replaces, column, after })
   }
 
-  #addKey(tokens: Tokens): void {
-    tokens.skipTo('PRIMARY KEY', 'UNIQUE', ...INDEXES)
-    if (tokens.isAt('PRIMARY KEY')) this.#primaryKey = parseKeyColumns(tokens)
-    else if (tokens.isAt('UNIQUE')) this.addUniqueKey(tokens)
-  }
-
-  addUniqueKey(tokens: Tokens): void {
-    this.#uniqueKeys.push(parseKeyColumns(tokens))
-  }
-
   finish(): TableDefinition {
+    this.#charset ??= this.#converted ?? this.#table.charset
     const columns = this.#arrangeColumns()
     const find = (name: string) => columns.find((column) => isSameName(column.name, name))
-    const keptKey = (this.#dropsPrimaryKey ? [] : this.#table.key)
-      .filter((name) => !this.#dropped.has(this.#find(name)!))
-      .map((name) => this.#edits.find((edit) => edit.replaces === name)?.column.name ?? name)
-    const uniqueKey = this.#uniqueKeys.find((key) =>
-      key.every((name) => find(name)?.isOptional === false),
+    // The server also keeps a key part for a column that the statement drops and adds again.
+    const keep = (names: readonly string[]) =>
+      names.flatMap((name) => {
+        const edit =
+          this.#edits.find(({ replaces }) => replaces === name) ??
+          this.#edits.find(
+            ({ replaces, column }) => replaces === undefined && isSameName(column.name, name),
+          )
+        return edit?.column.name ?? (this.#dropped.has(this.#find(name)!) ? [] : name)
+      })
+    const indexes = this.indexes
+      .finish(this.#table.indexes.map((index) => ({ ...index, columns: keep(index.columns) })))
+      .map((index) => ({ ...index, columns: index.columns.map((name) => find(name)?.name ?? '') }))
+    const candidates = indexes.filter(
+      (index) => index.isUnique && index.columns.every((name) => find(name)?.isOptional === false),
     )
-    const key = (this.#primaryKey ?? (keptKey.length > 0 ? keptKey : uniqueKey) ?? []).flatMap(
-      (name) => find(name)?.name ?? [],
-    )
+    const chosen =
+      indexes.find(({ name }) => name === PRIMARY) ??
+      candidates.find((index) => index.columns.join() === keep(this.#table.key).join()) ??
+      candidates[0]
+    const key = chosen?.columns.filter((name) => name !== '') ?? []
     return {
       ...this.#table,
       charset: this.#charset,
       columns: columns.map((column) => this.#complete(column, key)),
       key,
-      hasUniqueKey: this.#table.hasUniqueKey || this.#uniqueKeys.length > 0,
+      indexes,
       comment: this.#comment,
     }
   }
@@ -213,18 +232,12 @@ export class TableEditor {
   #complete(column: ColumnDefinition, key: readonly string[]): ColumnDefinition {
     const name = column.name.toLowerCase()
     const hasCharset = ['text', 'enum', 'set'].includes(column.type.kind)
-    const isConverted = this.#convertsColumns && column.charset !== 'binary'
+    const converted = column.charset === 'binary' ? undefined : this.#converted
     return {
       ...column,
-      charset: hasCharset ? ((isConverted ? null : column.charset) ?? this.#charset) : undefined,
+      charset: hasCharset ? (converted ?? column.charset ?? this.#charset) : undefined,
       isOptional: column.isOptional && !key.includes(column.name),
       default: this.#defaults.has(name) ? this.#defaults.get(name) : column.default,
     }
   }
-}
-
-/** A key part that is an expression gets a name that no column has. */
-function parseKeyColumns(tokens: Tokens): readonly string[] {
-  tokens.skipTo('(')
-  return tokens.list().map((part) => (part.isAt('(') ? '' : part.name()))
 }

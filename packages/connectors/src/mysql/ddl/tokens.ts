@@ -15,22 +15,42 @@ export interface Token {
 
 /** The server runs the text of a comment that starts with `/*!`, so only its delimiters are skipped. */
 const SKIPPED = /\s+|#.*|--(?:[ \t].*|(?=\s|$))|\/\*M?!\d*|\/\*[^]*?\*\//y
+const MARIADB_COMMENT = /\/\*M![^]*?\*\//y
 const WORD = /(?:\d+\.\d*|\.\d+|\d+)(?:e[+-]?\d+)?(?![\w$\u0080-\uffff])|[\w$\u0080-\uffff]+/iy
 const ESCAPES = new Map(
   Object.entries({ 0: '\0', b: '\b', n: '\n', r: '\r', t: '\t', Z: '\x1a', '%': '\\%', _: '\\_' }),
 )
 
-/** Splits a statement into tokens. The text does not say whether its session had NO_BACKSLASH_ESCAPES, so both are tried. */
-export function tokenize(sql: string): Tokens {
-  const tokens = scan(sql, true) ?? scan(sql, false)
+export interface Dialect {
+  /** MySQL takes MariaDB's executable comments for plain ones. */
+  readonly isMySql?: boolean
+  /** False with NO_BACKSLASH_ESCAPES. */
+  readonly hasEscapes?: boolean
+}
+
+/** Splits a statement into tokens. A schema history may not say whether backslashes escape, so both are tried. */
+export function tokenize(sql: string, dialect: Dialect = {}): Tokens {
+  const tokens =
+    scan(sql, dialect) ?? scan(sql, { ...dialect, hasEscapes: dialect.hasEscapes === false })
   if (tokens === undefined) throw new DdlError('a quote or parenthesis is not closed')
   while (tokens.at(-1)?.keyword === ';') tokens.pop()
   return new Tokens(tokens)
 }
 
-function scan(sql: string, hasEscapes: boolean): Token[] | undefined {
+/** Like `tokenize`, but ends at the rows of an INSERT, which can be large, or where binary data breaks the syntax. */
+export function tokenizeStart(sql: string, dialect: Dialect): Tokens {
+  const tokens: Token[] = []
+  scan(/^(INSERT|REPLACE)\b/i.test(sql) ? sql.slice(0, 65_536) : sql, dialect, tokens)
+  return new Tokens(tokens)
+}
+
+function scan(
+  sql: string,
+  { isMySql, hasEscapes = true }: Dialect,
+  out: Token[] = [],
+): Token[] | undefined {
   const outer: Token[][] = []
-  let tokens: Token[] = []
+  let tokens = out
   let at = 0
   const match = (pattern: RegExp) => {
     pattern.lastIndex = at
@@ -39,7 +59,7 @@ function scan(sql: string, hasEscapes: boolean): Token[] | undefined {
     return text
   }
   while (at < sql.length) {
-    if (match(SKIPPED) !== undefined) continue
+    if ((isMySql && match(MARIADB_COMMENT)) || match(SKIPPED)) continue
     const word = match(WORD)
     const char = word === undefined ? sql[at++]! : ''
     if (word !== undefined) tokens.push({ kind: 'word', text: word, keyword: word.toUpperCase() })
@@ -113,6 +133,13 @@ export class Tokens {
   /** Skips tokens up to one of the phrases, or to the end. */
   skipTo(...phrases: readonly string[]): void {
     while (this.hasMore() && !this.isAt(...phrases)) this.#at++
+  }
+
+  /** Like `skipTo`, and returns the skipped tokens. */
+  takeUntil(...phrases: readonly string[]): Tokens {
+    const start = this.#at
+    this.skipTo(...phrases)
+    return new Tokens(this.all.slice(start, this.#at))
   }
 
   name(): string {

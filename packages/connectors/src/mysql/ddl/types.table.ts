@@ -52,7 +52,12 @@ export const sqlTypes: readonly SqlType[] = [
   { names: 'BIT', kind: 'bit', jdbcType: -7, length: 1 },
   { names: 'CHAR,CHARACTER', kind: 'text', jdbcType: 1, length: 1, isFixed: true },
   { names: 'VARCHAR,CHAR VARYING,CHARACTER VARYING,VARCHARACTER', kind: 'text', jdbcType: 12 },
-  { names: 'TINYTEXT,TEXT,MEDIUMTEXT,LONGTEXT,LONG,LONG VARCHAR', kind: 'text', jdbcType: 12 },
+  {
+    names:
+      'TINYTEXT,TEXT,MEDIUMTEXT,LONGTEXT,LONG,LONG VARCHAR,LONG VARCHARACTER,LONG CHAR VARYING,LONG CHARACTER VARYING',
+    kind: 'text',
+    jdbcType: 12,
+  },
   {
     names: 'NCHAR,NATIONAL CHAR,NATIONAL CHARACTER',
     kind: 'text',
@@ -63,7 +68,7 @@ export const sqlTypes: readonly SqlType[] = [
   },
   {
     names:
-      'NVARCHAR,NCHAR VARYING,NCHAR VARCHAR,NATIONAL VARCHAR,NATIONAL CHAR VARYING,NATIONAL CHARACTER VARYING',
+      'NVARCHAR,NCHAR VARYING,NCHAR VARCHAR,NCHAR VARCHARACTER,NATIONAL VARCHARACTER,NATIONAL VARCHAR,NATIONAL CHAR VARYING,NATIONAL CHARACTER VARYING',
     kind: 'text',
     jdbcType: -9,
     charset: 'utf8',
@@ -75,7 +80,7 @@ export const sqlTypes: readonly SqlType[] = [
   { names: 'TIME', kind: 'time', jdbcType: 92 },
   { names: 'DATETIME', kind: 'datetime', jdbcType: 93 },
   { names: 'TIMESTAMP', kind: 'timestamp', jdbcType: 2014 },
-  { names: 'YEAR', kind: 'year', jdbcType: 4 },
+  { names: 'YEAR,SQL_TSI_YEAR', kind: 'year', jdbcType: 4 },
   { names: 'ENUM', kind: 'enum', jdbcType: 1 },
   { names: 'SET', kind: 'set', jdbcType: 1 },
   { names: 'JSON', kind: 'json', jdbcType: 1111 },

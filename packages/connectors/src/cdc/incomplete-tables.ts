@@ -1,0 +1,124 @@
+import { DataError, type OffsetFields } from '@samsa/connect/api'
+
+const FIELD = 'samsa_incomplete_tables'
+/** Stands for tables that cannot be named. Only an initial snapshot removes it. */
+export const ANY_TABLE = 'some tables'
+/** Every offset holds the list, so it must stay small. */
+const STORED_TABLES_MAX = 100
+/** A task's status cuts a warning after 1,000 characters. */
+const CAUSES_CHARS_MAX = 600
+const SHOWN_NAMES_MAX = 10
+/** A task's status keeps only its last ten warnings. */
+const OTHER_WARNINGS_MAX = 8
+
+type Entry = readonly [table: string, cause: string, isBeingRead?: boolean]
+
+/**
+ * The captured tables whose topics may differ from the database, as one warning in the task's status. A table is listed
+ * while something blocks its changes. After changes were missed, it stays listed, across restarts, until a snapshot
+ * that began later has read all of its rows.
+ */
+export class IncompleteTables {
+  readonly #warn: (message: string) => void
+  readonly #missed = new Map<string, Entry>()
+  #blocked: ReadonlyMap<string, string> = new Map()
+  #isChanged = false
+  #summary = ''
+  #otherWarnings = 0
+
+  constructor(warn: (message: string) => void) {
+    this.#warn = warn
+  }
+
+  get isEmpty(): boolean {
+    return this.#missed.size + this.#blocked.size === 0
+  }
+
+  /** Passes on any other warning of the task, without letting it push the list out of the status. */
+  warn(message: string): void {
+    this.#warn(message)
+    if (this.#summary !== '' && ++this.#otherWarnings % OTHER_WARNINGS_MAX === 0)
+      this.#warn(this.#summary)
+  }
+
+  restore(offset: OffsetFields | undefined): void {
+    for (const entry of readIncompleteTables(offset)) this.#missed.set(entry[0], entry)
+    this.#isChanged = true
+  }
+
+  toOffset(): OffsetFields {
+    return this.#missed.size === 0 ? {} : { [FIELD]: JSON.stringify([...this.#missed.values()]) }
+  }
+
+  /** Replaces the tables whose changes cannot arrive now, each with its cause. */
+  setBlocked(causes: ReadonlyMap<string, string>): void {
+    this.#blocked = causes
+    this.#isChanged = true
+  }
+
+  addMissed(table: string, cause: string): void {
+    const name =
+      this.#missed.has(table) || this.#missed.size < STORED_TABLES_MAX ? table : ANY_TABLE
+    this.#missed.set(name, [name, cause])
+    this.#isChanged = true
+  }
+
+  /** Removes the tables that are no longer captured. */
+  retain(isCaptured: (table: string) => boolean): void {
+    for (const table of this.#missed.keys())
+      if (table !== ANY_TABLE && !isCaptured(table)) this.remove(table)
+  }
+
+  remove(table: string): void {
+    if (this.#missed.delete(table)) this.#isChanged = true
+  }
+
+  clear(): void {
+    for (const table of this.#missed.keys()) this.remove(table)
+  }
+
+  beginSnapshot(table: string, readsAllRows: boolean): void {
+    const entry = this.#missed.get(table)
+    if (entry !== undefined) this.#missed.set(table, [table, entry[1], readsAllRows])
+  }
+
+  completeSnapshot(table: string): void {
+    if (this.#missed.get(table)?.[2] === true) this.remove(table)
+  }
+
+  /** Warns if the list has changed since the last call. */
+  report(): void {
+    if (!this.#isChanged) return
+    this.#isChanged = false
+    const summary = this.isEmpty ? '' : this.#summarize()
+    if (summary === this.#summary) return
+    this.#summary = summary
+    this.#otherWarnings = 0
+    this.#warn(summary || 'The earlier warnings about incomplete capture no longer apply.')
+  }
+
+  #summarize(): string {
+    const missed = [...this.#missed.values()].filter(([table]) => !this.#blocked.has(table))
+    const groups = [...Map.groupBy([...this.#blocked, ...missed], ([, cause]) => cause)]
+    const list = (entries: readonly Entry[]) => {
+      const names = entries.slice(0, SHOWN_NAMES_MAX).map(([table]) => table)
+      const more = entries.length - names.length
+      return names.join(', ') + (more > 0 ? ` and ${more} more` : '')
+    }
+    const sentences = groups.map(([cause, entries]) => `${list(entries)}: ${cause}.`)
+    while (sentences.length > 1 && sentences.join(' ').length > CAUSES_CHARS_MAX) sentences.pop()
+    const others = groups.slice(sentences.length).flatMap(([, entries]) => entries)
+    if (others.length > 0) sentences.push(`${list(others)}: other causes.`)
+    return `Capture is incomplete. ${sentences.join(' ')} Remove the cause, and then take a snapshot of these tables. A snapshot writes no deletes for rows that are gone.`
+  }
+}
+
+/** Throws `DataError` if the offset's list is invalid. */
+export function readIncompleteTables(offset: OffsetFields | undefined): Entry[] {
+  try {
+    const entries = JSON.parse(String(offset?.[FIELD] ?? '[]')) as Entry[]
+    return entries.map(([table, cause, isBeingRead]) => [table, cause, isBeingRead === true])
+  } catch {
+    throw new DataError(`The offset's ${FIELD} is invalid. Leave it as it was, or remove it.`)
+  }
+}

@@ -1,0 +1,48 @@
+import type { ColumnDefinition } from './column-definition.ts'
+import type { TableDefinition } from './table-definition.ts'
+
+/**
+ * Compares a tracked definition with the one that the server shows, in what decides the keys and values of events. The
+ * server spells many types in its own way, which is no difference.
+ */
+export function findDifference(known: TableDefinition, shown: TableDefinition): string | undefined {
+  const { length } = shown.columns
+  if (known.columns.length !== length) return 'in the number of columns'
+  const column = shown.columns.find((each, at) => !isSameColumn(known.columns[at]!, each))
+  if (column !== undefined) return `in column ${column.name}`
+  const isUnique = shown.indexes.some(
+    (index) => index.isUnique && index.columns.join() === known.key.join(),
+  )
+  return (known.key.length === 0 ? shown.key.length === 0 : isUnique) ? undefined : 'in the key'
+}
+
+function isSameColumn(known: ColumnDefinition, shown: ColumnDefinition): boolean {
+  if (known.name !== shown.name || (!known.isOptional && shown.isOptional)) return false
+  // MariaDB's JSON is LONGTEXT.
+  if (known.type.kind === 'json' && shown.type.kind === 'text')
+    return shown.charset!.startsWith('utf8')
+  return describeType(known) === describeType(shown)
+}
+
+function describeType({
+  type,
+  isUnsigned,
+  charset,
+  length,
+  scale,
+  members,
+}: ColumnDefinition): string {
+  const { kind } = type
+  if (type.bytes !== undefined) return `integer ${type.bytes} ${isUnsigned}`
+  // The server shows a question mark for a character above U+FFFF.
+  if (members !== undefined)
+    return JSON.stringify([
+      kind,
+      members.map((member) => member.replaceAll(/[?\u{10000}-\u{10ffff}]+/gu, '?')),
+    ])
+  if (kind === 'text')
+    return charset === 'binary' ? 'binary' : `text ${charset!.replace(/mb[34]$/, '')}`
+  if (kind === 'decimal') return `decimal ${scale}`
+  if (['bit', 'time', 'datetime', 'timestamp'].includes(kind)) return `${kind} ${length ?? 0}`
+  return kind === 'double' ? 'float' : kind
+}

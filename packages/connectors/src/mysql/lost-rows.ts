@@ -1,0 +1,92 @@
+/** Finds the statements in the binlog that change rows without rows events. */
+import { BinlogError } from './binlog/cursor.ts'
+import { type Capture, formatName, type Statement, SYSTEM_DATABASES } from './capture.ts'
+import type { SchemaChange } from './ddl/catalog.ts'
+import type { TableName } from './ddl/table-definition.ts'
+import { DdlError } from './ddl/tokens.ts'
+import { findWrittenTables } from './ddl/written-tables.ts'
+
+const ADVICE = 'Set binlog_format=ROW for all sessions.'
+
+/**
+ * Returns whether a statement is DML. Throws `BinlogError` if it writes to a captured table. No message quotes the
+ * statement, since it holds data.
+ */
+export function checkLoggedDml(capture: Capture, { sql, database, session }: Statement): boolean {
+  const mayHaveColumn = (table: TableName, column: string) =>
+    capture.catalog
+      .tableOf(table)
+      ?.columns.some(({ name }) => name.toLowerCase() === column.toLowerCase()) ?? true
+  let tables: TableName[] | undefined
+  try {
+    tables = findWrittenTables(
+      sql,
+      database,
+      { ...session, isMySql: capture.server.flavor === 'mysql' },
+      mayHaveColumn,
+    )
+  } catch (error) {
+    if (!(error instanceof DdlError)) throw error
+    throw new BinlogError(
+      `A statement whose tables are unclear was logged instead of its rows. ${ADVICE}`,
+    )
+  }
+  if (tables === undefined) return false
+  const table = tables.find((each) => capture.isCaptured(each))
+  if (table !== undefined)
+    throw new BinlogError(
+      `A statement that writes to ${formatName(table)} was logged instead of its rows. ${ADVICE}`,
+    )
+  // Hosted databases log their own housekeeping as statements.
+  if (tables.length > 0 && tables.every((each) => SYSTEM_DATABASES.includes(each.database)))
+    return true
+  const action = tables[0] ? `writes to ${formatName(tables[0])}` : 'calls a stored function'
+  capture.rules.events.warnOnce(
+    `A statement that ${action} was logged instead of its rows, because its session's binlog_format is not ROW. If it changed a captured table through a trigger, view or function, those changes are missing.`,
+  )
+  return true
+}
+
+/** Reports the captured tables that a DDL statement gives or takes rows, for which the binlog has no events. */
+export function reportLostRows(capture: Capture, changes: readonly SchemaChange[]): void {
+  const { context, rules } = capture
+  const { incomplete } = rules.events
+  for (const change of changes) {
+    if (change.type === 'DATABASE') {
+      if (change.dropped === undefined || !rules.includesDatabase(change.database)) continue
+      context.warn(`The database ${change.database} was dropped.`)
+      for (const table of change.dropped) incomplete.remove(formatName(table))
+      continue
+    }
+    const { table, previous, unlogged } = change
+    const name = formatName(table)
+    const isRenamed = previous !== undefined && formatName(previous) !== name
+    for (const each of unlogged?.tables ?? [])
+      if (capture.isCaptured(each))
+        incomplete.addMissed(
+          formatName(each),
+          `${unlogged!.clause} changes rows without logging them`,
+        )
+    if (
+      isRenamed &&
+      capture.isCaptured(previous) &&
+      capture.catalog.tableOf(previous) === undefined
+    ) {
+      context.warn(`The table ${formatName(previous)} was renamed to ${name}.`)
+    }
+    if (!capture.isCaptured(table)) continue
+    if (change.type === 'DROP') {
+      context.warn(`The table ${name} was dropped.`)
+      incomplete.remove(name)
+    } else if (change.type === 'TRUNCATE' && capture.catalog.tableOf(table) === undefined)
+      incomplete.addMissed(name, 'the table was truncated while its definition was unknown')
+    else if (
+      isRenamed &&
+      !(capture.findOriginal(previous)?.name === table.name && previous.database === table.database)
+    )
+      incomplete.addMissed(
+        name,
+        `the table was renamed from ${formatName(previous)}, with any rows that it had`,
+      )
+  }
+}

@@ -1,0 +1,209 @@
+/**
+ * Checks the captured tables against the server: at the start, after a statement about a table, and when the binlog
+ * gives a table a new ID, as it does after DDL that was not logged.
+ *
+ * The server shows only today's definition. That is also the definition at a position of the binlog if no statement about
+ * the table lies between that position and the end that the binlog had after the definition was read.
+ */
+import type { OffsetFields } from '@samsa/connect/api'
+import type { BinlogFollower } from './binlog-follower.ts'
+import { EventType } from './binlog/events.ts'
+import { type Capture, compileLists, formatName, readLists, toTableId } from './capture.ts'
+import { quoteName, ServerError } from './connection.ts'
+import { listChangedTables } from './ddl/catalog.ts'
+import { findDifference } from './ddl/compare-tables.ts'
+import type { TableDefinition, TableName } from './ddl/table-definition.ts'
+import { DdlError } from './ddl/tokens.ts'
+import { compareInFiles, type Position } from './position.ts'
+import { dumpBinlog, readBinlogEnd, readBinlogFilter } from './server.ts'
+import { listTables } from './snapshot.ts'
+
+/** The include and exclude lists that the offset was stored with. */
+const LISTS = 'samsa_table_lists'
+const ROUND_TABLES_MAX = 50
+const CASCADE =
+  /^ {2}CONSTRAINT .* FOREIGN KEY .*\)( ON DELETE [A-Z ]+)? ON (DELETE|UPDATE) (CASCADE|SET NULL)/m
+const REMOTE_ENGINE = /^\) ENGINE=(FEDERATED|MRG_MyISAM|CONNECT|SPIDER)\b/im
+
+interface Shown {
+  readonly ddl: string
+  readonly table: TableDefinition
+}
+
+export class TableMonitor {
+  readonly #capture: Capture
+  readonly #follower: BinlogFollower
+  readonly #lists: string
+  /** Definitions that are compared once the stream has reached `#end`. */
+  readonly #shown = new Map<string, Shown>()
+  readonly #blocked = new Map<string, string>()
+  #end: Position | undefined
+  #dueMs = 0
+  #explainFilter: (database: string) => string | undefined = () => undefined
+
+  constructor(capture: Capture, follower: BinlogFollower) {
+    this.#capture = capture
+    this.#follower = follower
+    this.#lists = JSON.stringify(readLists(capture.config))
+  }
+
+  toOffset(): OffsetFields {
+    return { [LISTS]: this.#lists, ...this.#capture.rules.events.incomplete.toOffset() }
+  }
+
+  async start(offset: OffsetFields): Promise<void> {
+    const capture = this.#capture
+    const { config, context, control, server, rules } = capture
+    const { incomplete } = rules.events
+    const tables = (await listTables(capture, control)).filter((table) => capture.isCaptured(table))
+    const unmatched = rules.filter.explainUnmatched(tables.map(toTableId))
+    if (unmatched !== undefined) context.warn(unmatched)
+    this.#explainFilter = await readBinlogFilter(control, server)
+    const names = new Set(tables.map(formatName))
+    incomplete.restore(offset)
+    incomplete.retain((name) => names.has(name))
+    const lists = String(offset[LISTS] ?? this.#lists)
+    const wantsRows = !['no_data', 'schema_only'].includes(config['snapshot.mode'])
+    const earlier =
+      lists !== this.#lists && wantsRows
+        ? compileLists(config, JSON.parse(lists) as string[]).filter
+        : undefined
+    for (const table of tables) {
+      this.#follower.unchecked.set(formatName(table), table)
+      if (
+        earlier?.isCaptured(toTableId(table)) === false &&
+        rules.filter.isInSnapshot(toTableId(table))
+      )
+        incomplete.addMissed(formatName(table), 'the table was included after the snapshot')
+    }
+  }
+
+  async poll(hasReached: (position: Position) => boolean): Promise<void> {
+    const { altered, unchecked, isBetweenTransactions } = this.#follower
+    for (const name of altered) this.#shown.delete(name)
+    altered.clear()
+    if (this.#end === undefined && unchecked.size > 0 && performance.now() >= this.#dueMs)
+      await this.#readRound()
+    if (this.#end === undefined || !isBetweenTransactions || !hasReached(this.#end)) return
+    for (const [name, shown] of this.#shown) {
+      const known = this.#capture.catalog.tableOf(shown.table)
+      const difference = known && findDifference(known, shown.table)
+      if (known === undefined || difference !== undefined) await this.#adopt(shown)
+      if (difference !== undefined)
+        this.#capture.rules.events.incomplete.addMissed(
+          name,
+          `the schema history differed from the server ${difference}, as after DDL with sql_log_bin=0, and has been corrected`,
+        )
+    }
+    this.#shown.clear()
+    this.#end = undefined
+    this.#capture.context.logger.log('trace', 'tables checked', { remaining: unchecked.size })
+  }
+
+  async #readRound(): Promise<void> {
+    const { control, server, rules } = this.#capture
+    const { incomplete } = rules.events
+    const { unchecked } = this.#follower
+    const startMs = performance.now()
+    for (const [name, table] of [...unchecked].slice(0, ROUND_TABLES_MAX)) {
+      unchecked.delete(name)
+      const shown = await this.#show(table)
+      if (shown !== undefined) this.#shown.set(name, shown)
+      const problem = shown && this.#findProblem(shown)
+      if (problem === undefined) this.#blocked.delete(name)
+      else {
+        this.#blocked.set(name, problem)
+        incomplete.addMissed(name, 'the binlog lacked some of its changes')
+      }
+    }
+    incomplete.setBlocked(this.#blocked)
+    this.#end = await readBinlogEnd(control, server)
+    // A server with more tables than it can keep open gives out new IDs all the time. The stream keeps most of the time.
+    this.#dueMs = performance.now() + Math.min(2000, 10 * (performance.now() - startMs))
+  }
+
+  #findProblem({ ddl, table }: Shown): string | undefined {
+    const [, engine] = REMOTE_ENGINE.exec(ddl) ?? []
+    if (engine !== undefined)
+      return `the engine ${engine} shows rows whose changes are logged elsewhere`
+    // MySQL logs cascaded changes from release 9.6 on, unless this variable is ON.
+    if (
+      CASCADE.test(ddl) &&
+      this.#capture.server.variables.get('innodb_native_foreign_keys') !== 'OFF'
+    )
+      return 'the binlog lacks the changes that a foreign key with CASCADE or SET NULL makes'
+    return this.#explainFilter(table.database)
+  }
+
+  /** Returns undefined for a view, and for a table that is gone, not readable or not understood. */
+  async #show(name: TableName): Promise<Shown | undefined> {
+    const capture = this.#capture
+    const [row] = await capture.control
+      .query(`SHOW CREATE TABLE ${quoteName(name.database, name.name)}`)
+      .catch((error: unknown) => {
+        if (error instanceof ServerError) return []
+        throw error
+      })
+    const ddl = row?.[1]
+    if (!ddl) return undefined
+    const [change] = capture.createCatalog().apply(ddl, name.database)
+    // RENAME TABLE does not say whether it renames a view.
+    if (change === undefined) capture.rules.events.incomplete.remove(formatName(name))
+    const isSequence = capture.catalog.tableOf(name)?.columns.length === 0
+    return change?.type === 'CREATE' && !isSequence ? { ddl, table: change.table } : undefined
+  }
+
+  /** Gives a table whose rows come next the server's definition, unless it has been altered since. */
+  async define(name: TableName): Promise<void> {
+    const shown = await this.#show(name)
+    if (shown !== undefined && !(await this.#isAlteredLater(name))) await this.#adopt(shown)
+  }
+
+  async #isAlteredLater(table: TableName): Promise<boolean> {
+    const capture = this.#capture
+    const { server, config, control } = capture
+    const end = await readBinlogEnd(control, server)
+    const at = { ...this.#follower.position, gtids: undefined }
+    const connection = await capture.connect()
+    try {
+      // The connector's own ID would end its stream. Any number of readers can have the ID 0.
+      for await (const events of dumpBinlog(
+        connection,
+        server,
+        { ...config, 'database.server.id': 0 },
+        at,
+      ))
+        for (const event of events) {
+          if (event.type === EventType.rotate) {
+            at.pos = Number(event.body.int64(true))
+            at.file = event.body.rest().toString()
+          } else at.pos = Math.max(at.pos, event.end)
+          if (event.type === EventType.query || event.type === EventType.compressedQuery) {
+            const { sql, database, session } = capture.readStatement(event)
+            const changes = capture
+              .createCatalog()
+              .apply(sql, database, session)
+              .filter(({ type }) => type !== 'TRUNCATE')
+            if (changes.flatMap(listChangedTables).map(formatName).includes(formatName(table)))
+              return true
+          }
+          if (compareInFiles(at, end) >= 0) return false
+        }
+    } catch (error) {
+      if (!(error instanceof DdlError)) throw error
+    } finally {
+      connection.close()
+    }
+    return true
+  }
+
+  async #adopt({ ddl, table }: Shown): Promise<void> {
+    const capture = this.#capture
+    const record = capture.toDefinitionRecord(ddl, table.database, this.#follower.position)
+    await capture.history.append([record])
+    this.#follower.applyDefinition(record)
+    capture.context.logger.log('info', 'table definition read from the server', {
+      table: formatName(table),
+    })
+  }
+}

@@ -1,0 +1,252 @@
+/**
+ * pgoutput does not report that a table left the publication, was attached with its rows, or was dropped. So the
+ * catalog is read periodically, and compared with its previous state once the stream has reached the point of the read.
+ * That state is part of the offset, so the comparison also covers the time in which the task did not run.
+ */
+import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import type { OffsetFields } from '@samsa/connect/api'
+import { ANY_TABLE } from '../cdc/incomplete-tables.ts'
+import { qualifiedName } from '../cdc/table.ts'
+import { describeTables, hasEarlierRows } from './catalog.ts'
+import { hashValues, readCoverage, type Coverage, type CoveredRoute } from './coverage.ts'
+import type { Task } from './task.ts'
+
+const STATE = 'samsa_tables'
+const STATE_HASH = 'samsa_tables_hash'
+/** Enough for about 1,000 tables and partitions. Of a larger state, only a hash is stored. */
+const STATE_CHARS_MAX = 32_768
+const STATE_BYTES_MAX = 16 << 20
+const REMOVED =
+  'the table was replaced, or a partition was dropped or detached, and its rows got no deletes'
+const INTERVAL_MS_MIN = 2000
+const INTERVAL_MS_MAX = 60_000
+
+/** A table or partition whose rows are captured. */
+interface Known {
+  /** The name that they are captured under. */
+  readonly name: string
+  readonly targetOid: number
+  readonly version: string
+  readonly fileOid: number
+  /** For how many more comparisons a streamed TRUNCATE explains a new file. The first may predate the TRUNCATE. */
+  readonly excused: number
+}
+
+export class CoverageMonitor {
+  readonly #task: Task
+  readonly #lists: string
+  /** By OID. Undefined until the first comparison, if the offset has no state. */
+  #known: Map<number, Known> | undefined
+  #knownLists: string
+  #fields: OffsetFields | undefined = {}
+  #pending: Coverage | undefined
+  #blocked: ReadonlyMap<string, string> = new Map()
+  #dueMs = 0
+  #isHurried = true
+  /** Partitions that the stream has shown and no comparison has yet, with the names that they are captured under. */
+  readonly #newPartitions = new Map<number, string>()
+  readonly #truncated = new Set<number>()
+
+  constructor(task: Task, offset: OffsetFields) {
+    const { config } = task
+    this.#task = task
+    this.#lists = this.#knownLists = hashValues(
+      config['schema.include.list'],
+      config['schema.exclude.list'],
+      config['table.include.list'],
+      config['table.exclude.list'],
+    )
+    if (offset[STATE_HASH]) this.#fields = { [STATE_HASH]: offset[STATE_HASH] }
+    if (!offset[STATE]) return
+    try {
+      const bytes = Buffer.from(String(offset[STATE]), 'base64')
+      const text = inflateRawSync(bytes, { maxOutputLength: STATE_BYTES_MAX }).toString()
+      const [lists, known] = JSON.parse(text) as [string, [number, Known][]]
+      this.#known = new Map(known)
+      this.#knownLists = lists
+      this.#fields = undefined
+    } catch (error) {
+      throw new Error(`The offset's ${STATE} is invalid. Remove that field.`, { cause: error })
+    }
+  }
+
+  /** Whether an incremental snapshot must wait, because a cause that was just removed has yet to be noticed. */
+  get delaysSnapshot(): boolean {
+    return this.#isHurried && !this.#task.events.incomplete.isEmpty
+  }
+
+  /** Makes the next `poll` read the catalog. */
+  hurry(): void {
+    this.#pending = undefined
+    this.#dueMs = 0
+    this.#isHurried = true
+  }
+
+  toOffset(): OffsetFields {
+    if (this.#fields !== undefined) return this.#fields
+    const text = JSON.stringify([this.#knownLists, [...this.#known!]])
+    const state = deflateRawSync(text).toString('base64')
+    const isSmall = state.length <= STATE_CHARS_MAX
+    return (this.#fields = isSmall ? { [STATE]: state } : { [STATE_HASH]: this.#hashState() })
+  }
+
+  #hashState(): string {
+    return hashValues([...this.#known!].map(([oid, { name, version }]) => [oid, name, version]))
+  }
+
+  /** Takes today's catalog as the state that a snapshot or a new slot starts from. */
+  async begin(): Promise<void> {
+    this.#remember((await this.#read()).routes)
+  }
+
+  /** Every transaction before `commitLsn` has been streamed. */
+  async poll(commitLsn: number): Promise<void> {
+    if (performance.now() >= this.#dueMs) {
+      const coverage = await this.#read()
+      this.#pending ??= coverage
+    }
+    if (this.#pending === undefined || commitLsn < this.#pending.lsn) return
+    await this.#compare(this.#pending)
+    await this.#checkNewPartitions()
+    this.#task.context.logger.log('trace', 'tables checked', { lsn: this.#pending.lsn })
+    this.#pending = undefined
+    this.#isHurried = false
+  }
+
+  /** The stream has changes of a table, which are captured under `name` or not at all. */
+  recordChange(oid: number, name: string | undefined): void {
+    if (this.#knownLists !== this.#lists) return
+    for (const [each, known] of this.#known ?? [])
+      if ((each === oid || known.targetOid === oid) && known.name !== name)
+        this.#task.events.incomplete.addMissed(
+          known.name,
+          'rows changed while the table had another name, or a partition was detached',
+        )
+  }
+
+  recordPartition(oid: number, name: string): void {
+    if (this.#known?.has(oid) !== true) this.#newPartitions.set(oid, name)
+  }
+
+  /** Finds the partitions that came and went between two comparisons. */
+  async #checkNewPartitions(): Promise<void> {
+    for (const [oid, name] of this.#newPartitions) {
+      if (!this.#known!.has(oid)) {
+        const [table] = await describeTables(this.#task.sql, [oid])
+        if (table?.ancestors.map(qualifiedName).includes(name)) continue
+        this.#task.events.incomplete.addMissed(name, REMOVED)
+      }
+      this.#newPartitions.delete(oid)
+    }
+  }
+
+  recordTruncate(oid: number): void {
+    this.#truncated.add(oid)
+    for (const [each, known] of this.#known ?? []) {
+      if ((each !== oid && known.targetOid !== oid) || known.excused === 2) continue
+      this.#known!.set(each, { ...known, excused: 2 })
+      this.#fields = undefined
+    }
+  }
+
+  async #read(): Promise<Coverage> {
+    const startMs = performance.now()
+    const coverage = await readCoverage(this.#task)
+    // A large catalog is read less often, so that reading it takes about a twentieth of the time.
+    const intervalMs = Math.min(INTERVAL_MS_MAX, 20 * (performance.now() - startMs))
+    this.#dueMs = performance.now() + Math.max(INTERVAL_MS_MIN, intervalMs)
+    // A table stays listed until the comparison has recorded that it missed changes.
+    this.#blocked = new Map([...this.#blocked, ...coverage.problems])
+    this.#task.events.incomplete.setBlocked(this.#blocked)
+    return coverage
+  }
+
+  async #compare({ tables, routes, problems }: Coverage): Promise<void> {
+    const { events, filter } = this.#task
+    const { incomplete } = events
+    const names = new Set(tables.filter((table) => filter.isCaptured(table)).map(qualifiedName))
+    const before = this.#known
+    incomplete.setBlocked((this.#blocked = problems))
+    if (before === undefined) {
+      const hash = this.#fields?.[STATE_HASH]
+      this.#remember(routes)
+      if (hash && hash !== this.#hashState())
+        incomplete.addMissed(
+          ANY_TABLE,
+          'the tables or the publication changed while the task was stopped',
+        )
+      return
+    }
+    // A new table that was never published has written nothing to its topic, so it stays new until it is.
+    const current = routes.filter(({ chain, published }) => published || before.has(chain[0]!.oid))
+    const targets = new Map(
+      current.map(({ chain, target }) => [chain[0]!.oid, qualifiedName(target)]),
+    )
+    const existing = new Set(tables.map((table) => table.oid))
+    for (const [oid, { name }] of before) {
+      if (targets.get(oid) === name) continue
+      if (names.has(name)) incomplete.addMissed(name, REMOVED)
+      else if (!existing.has(oid)) this.#task.tables.reportDropped(name)
+      else if (this.#knownLists === this.#lists)
+        events.warnOnce(`Table ${name}: it was renamed, so its topic gets no more changes.`)
+    }
+    for (const route of current) {
+      const cause = await this.#findCause(route, before.get(route.chain[0]!.oid))
+      if (cause !== undefined && !filter.isSignalTable(route.target))
+        incomplete.addMissed(qualifiedName(route.target), cause)
+    }
+    incomplete.retain((name) => names.has(name))
+    this.#remember(current)
+  }
+
+  /** Returns why changes of a table or partition may have been missed since the last comparison. */
+  async #findCause(route: CoveredRoute, known: Known | undefined): Promise<string | undefined> {
+    const { config, context, filter } = this.#task
+    const { chain, target } = route
+    const leaf = chain[0]!
+    const subject = leaf === target ? 'the table' : `the partition ${qualifiedName(leaf)}`
+    if (known?.name !== qualifiedName(target)) {
+      const isNewlyListed = this.#knownLists !== this.#lists
+      const wantsRows =
+        !['no_data', 'never'].includes(config['snapshot.mode']) && filter.isInSnapshot(target)
+      if (isNewlyListed && !wantsRows) return undefined
+      const path = isNewlyListed || known !== undefined ? undefined : route
+      if (await hasEarlierRows(this.#task, leaf, path))
+        return `${subject} already had rows when it was included, published, renamed or attached`
+    } else if (known.version !== route.version)
+      return `the publication ${config['publication.name']} was altered, or did not cover ${subject} all the time`
+    // The first file of a table has the table's OID.
+    const isRewritten = leaf.fileOid !== (known?.fileOid ?? leaf.oid)
+    if (isRewritten && route.problem === undefined && !known?.excused && !this.#isTruncated(route))
+      context.warn(
+        `Table ${qualifiedName(target)}: ${subject} was rewritten without change events. That is harmless after VACUUM FULL or CLUSTER. After ALTER TABLE or TRUNCATE, its topic may differ from its rows.`,
+      )
+    return undefined
+  }
+
+  #isTruncated({ chain }: CoveredRoute): boolean {
+    return chain.some(({ oid }) => this.#truncated.has(oid))
+  }
+
+  #remember(routes: readonly CoveredRoute[]): void {
+    const entries = routes.map((route): [number, Known] => {
+      const { oid, fileOid } = route.chain[0]!
+      const known = this.#known?.get(oid)
+      const excused = Number(known?.excused === 2 || this.#isTruncated(route))
+      return [
+        oid,
+        {
+          name: qualifiedName(route.target),
+          targetOid: route.target.oid,
+          version: route.version,
+          fileOid,
+          excused,
+        },
+      ]
+    })
+    this.#known = new Map(entries)
+    this.#knownLists = this.#lists
+    this.#fields = undefined
+    this.#truncated.clear()
+  }
+}

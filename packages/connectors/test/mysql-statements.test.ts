@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest'
+import { Catalog } from '../src/mysql/ddl/catalog.ts'
+import { formatTable } from '../src/mysql/ddl/format-table.ts'
+import { findWrittenTables } from '../src/mysql/ddl/written-tables.ts'
+
+test.for([
+  ['REPLACE /* tool */ INTO `x`.`sums` (t) SELECT count(*) FROM t', 'x.sums'],
+  ["-- note\nINSERT LOW_PRIORITY IGNORE t VALUES ('unclosed", 'd.t'],
+  ['/*!50000 INSERT INTO t */ SET a = 1', 'd.t'],
+  ["LOAD DATA INFILE 'o' REPLACE INTO TABLE t (a)", 'd.t'],
+  ['UPDATE o SET t = (SELECT a FROM t)', 'd.o'],
+  ['UPDATE o t JOIN t AS o USING (id) SET t.a = o.a', 'd.o'],
+  ['UPDATE (o, t) LEFT JOIN (SELECT 1 FROM u) s ON true SET of_t = 1', 'd.t'],
+  ['WITH c AS (SELECT 1 FROM t) UPDATE o, c SET o.a = 1', 'd.o'],
+  ['SET STATEMENT a = 1 FOR DELETE FROM o WHERE a IN (SELECT a FROM t) ORDER BY a, t', 'd.o'],
+  ['DELETE a.* FROM o USE INDEX FOR JOIN (i) JOIN x.t a', 'x.t'],
+  ['DELETE FROM o USING o JOIN t USING (id)', 'd.o'],
+  ['SELECT `d`.`f`()', ''],
+  ['ANALYZE TABLE t', undefined],
+] as const)('%s writes to %s', ([sql, expected]) => {
+  const tables = findWrittenTables(sql, 'd', {}, ({ name }, column) => column === `of_${name}`)
+  expect(tables?.map(({ database, name }) => `${database}.${name}`).join()).toBe(expected)
+})
+
+test('a formatted table is parsed into the same definition', () => {
+  const define = (sql: string) => new Catalog('latin1', false).apply(sql, 'd')[0]!
+  const change =
+    define(`CREATE TABLE t (a serial, \`b\`\`\` decimal(5, 2) zerofill DEFAULT 1.5, c enum('''', '\\\\', '$&') CHARSET gbk,
+    d nchar(2) COMMENT 'x', e bit(3) DEFAULT b'101', f timestamp(3) DEFAULT now(3), g bool, KEY (g, (a + 1))) COMMENT 'y'`)
+  expect(change.type === 'CREATE' && define(formatTable(change.table))).toEqual(change)
+})
