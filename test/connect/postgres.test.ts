@@ -8,13 +8,13 @@ import {
   type StructSchema,
 } from '@samsa/connect/api'
 import { builtInConnectors } from '@samsa/connectors'
+import { SourceRun } from '@samsa/connectors/test-support'
 import pg from 'pg'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { eventually } from '../support/eventually.ts'
 import type { Config } from './support/connect-stack.ts'
 import { ecosystemKit, NO_KIT, runSql, startPeer, type Database } from './support/peers.ts'
 import { createDatabase, type TestDatabase } from './support/postgres.ts'
-import { SourceRun } from './support/source-run.ts'
 
 const plugin = builtInConnectors.find(({ name }) =>
   name.endsWith('.PostgresConnector'),
@@ -53,8 +53,8 @@ function start(config: Config = {}, offset?: OffsetFields): SourceRun {
 
 /** Starts a connector, and resolves once its snapshot is over and it streams. */
 function startStreaming(config: Config = {}, offset?: OffsetFields): Promise<SourceRun> {
-  return start(config, offset).until(
-    ({ logs }) => logs.at(-1)?.includes('streaming started') === true,
+  return start(config, offset).until(({ logs }) =>
+    logs.some((line) => line.includes('streaming started')),
   )
 }
 

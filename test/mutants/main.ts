@@ -1,12 +1,13 @@
 /**
  * `pnpm mutants [NAME…]`: injects each bug and runs the suites for its area until one of them fails, one mutant per
- * core. Prints one row per mutant, and exits with 1 if a mutant survives. The names `controller`, `replication`,
+ * core. Prints one row per mutant, and exits with 1 if a mutant survives. The names `capture`, `controller`, `replication`,
  * `operations`, `recovery`, `transactions`, `groups`, `threads` and `mirror` select all mutants of that area.
  */
 import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'
 import process from 'node:process'
 import { fileURLToPath } from 'node:url'
+import { captureMutants } from './capture-mutants.ts'
 import { controllerMutants } from './controller-mutants.ts'
 import { GROUP_MODEL_SUITE, groupMutants } from './group-mutants.ts'
 import { mirrorMutants } from './mirror-mutants.ts'
@@ -126,6 +127,11 @@ const recoverySuites: readonly Suite[] = [
   { name: 'simulated outages', args: vitest('test/sim/outage.test.ts') },
 ]
 
+const recordedDatabases: Suite = {
+  name: 'recorded databases',
+  args: [...vitest('packages/connectors/test/capture/'), '--no-file-parallelism'],
+}
+
 const markers: Suite = { name: MARKERS_SUITE, args: vitest('test/sim/transaction-markers.test.ts') }
 
 const groupModel: Suite = {
@@ -164,6 +170,7 @@ const modelSuites = models.map(([pathPattern, name, file]) => ({
 /** Returns the test suites that cover the code with the injected bug, in the order to run them. */
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
+  if (captureMutants.includes(mutant)) return [recordedDatabases]
   if (recoveryMutants.includes(mutant)) return recoverySuites
   if (networkThreadMutants.includes(mutant)) return threadSuites
   if (mirrorMutants.includes(mutant)) return [simulatedMirror]
@@ -219,6 +226,7 @@ function print(line: string): void {
 }
 
 const parts = new Map([
+  ['capture', captureMutants],
   ['controller', controllerMutants],
   ['replication', replicationMutants],
   ['operations', operationsMutants],

@@ -1,3 +1,4 @@
+import { captureMutants } from './capture-mutants.ts'
 import { controllerMutants } from './controller-mutants.ts'
 import { groupMutants } from './group-mutants.ts'
 import { mirrorMutants } from './mirror-mutants.ts'
@@ -12,6 +13,7 @@ import { transactionMutants } from './transaction-mutants.ts'
 
 export const mutants: readonly Mutant[] = [
   ...storageMutants,
+  ...captureMutants,
   ...raftMutants,
   ...controllerMutants,
   ...replicationMutants,

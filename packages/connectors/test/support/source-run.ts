@@ -3,10 +3,10 @@ import {
   type ConnectRecord,
   type OffsetFields,
   type Progress,
+  type Properties,
   type SourceBatch,
   type SourcePlugin,
 } from '@samsa/connect/api'
-import type { Config } from './connect-stack.ts'
 
 /** Runs a source's `read` without Kafka, so that a test decides when batches are taken and offsets are stored. */
 export class SourceRun {
@@ -20,7 +20,7 @@ export class SourceRun {
   readonly #stopping = new AbortController()
   readonly #batches: AsyncIterator<SourceBatch>
 
-  constructor(plugin: SourcePlugin, properties: Config, offset?: OffsetFields) {
+  constructor(plugin: SourcePlugin, properties: Properties, offset?: OffsetFields) {
     const { config, problems } = parseConfig(plugin.config, properties, plugin.unsupported)
     if (problems.length > 0) throw new Error(problems[0]!.message)
     this.offset = offset

@@ -1,0 +1,84 @@
+import { describe, expect, test } from 'vitest'
+import { DATABASE, summarize, useRecordings } from '../support/recorded-database.ts'
+
+const TABLE = 'CREATE TABLE t (id int PRIMARY KEY);'
+const ONLY_T = { 'table.include.list': `${DATABASE}.t` }
+const SHORT_HISTORY = {
+  ...ONLY_T,
+  'schema.history.internal.store.only.captured.tables.ddl': 'true',
+}
+
+describe.each(['mysql', 'mariadb'] as const)('%s', (kind) => {
+  const create = useRecordings(kind, 'cases')
+
+  test('a table that is renamed into place keeps its definition across restarts', async () => {
+    const db = await create(TABLE, SHORT_HISTORY)
+    await db.snapshot()
+    await db.sql(
+      'CREATE TABLE _t_gho LIKE t; ALTER TABLE _t_gho ADD a int; CREATE TABLE unrelated (id int)',
+    )
+    await db.catchUp()
+    await db.sql(`RENAME TABLE t TO _t_del, _t_gho TO t; INSERT INTO t VALUES (1, 1);
+      CREATE TABLE copy LIKE t; ALTER TABLE copy ADD b enum('x') FIRST; RENAME TABLE t TO old, copy TO t`)
+    const run = await db.catchUp()
+    expect([summarize(run), run.warnings]).toEqual([
+      ['c t 1,1'],
+      [expect.stringMatching(/renamed from \w+\.copy/)],
+    ])
+    await db.sql(`INSERT INTO t VALUES ('x', 2, 2); ALTER TABLE t DROP a`)
+    expect(summarize(await db.catchUp())).toEqual(['c t x,2,2'])
+    expect(JSON.stringify(db.history)).not.toContain('unrelated')
+  })
+
+  test("a table that the history lacks gets the server's definition, unless it was altered since", async () => {
+    const db = await create(
+      `${TABLE} CREATE TABLE u (a int); CREATE TABLE v (a int)`,
+      SHORT_HISTORY,
+    )
+    await db.catchUp()
+    await db.sql('INSERT INTO u VALUES (1)')
+    const run = await db.catchUp({ 'table.include.list': `${DATABASE}.[tu]` })
+    expect([summarize(run), run.warnings]).toEqual([
+      ['c u 1'],
+      [expect.stringContaining('.u: the table was included after the snapshot')],
+    ])
+    await db.sql(
+      'RENAME TABLE t TO old, v TO t; INSERT INTO t VALUES (2); ALTER TABLE t CHANGE a b int',
+    )
+    await expect(db.catchUp()).rejects.toThrow('its definition is not known')
+  })
+
+  test('a logged statement stops the task only if it writes to a captured table', async () => {
+    const db = await create(`${TABLE} CREATE TABLE sums (n int)`, ONLY_T)
+    await db.snapshot()
+    await db.sql(
+      'SET binlog_format = STATEMENT; REPLACE INTO sums SELECT count(*) FROM t; SET binlog_format = ROW; INSERT INTO t VALUES (1)',
+    )
+    expect(summarize(await db.catchUp())).toEqual(['c t 1'])
+    await db.sql('SET binlog_format = STATEMENT; UPDATE sums, t SET id = n')
+    await expect(db.catchUp()).rejects.toThrow(`writes to ${DATABASE}.t`)
+  })
+
+  test('changes without rows events stay in the status, and unlogged DDL is corrected', async () => {
+    const db = await create(
+      `${TABLE} CREATE TABLE u (n tinyint, secret json); CREATE TABLE p (id int) PARTITION BY HASH (id) PARTITIONS 2;
+      CREATE TABLE child (id int, FOREIGN KEY (id) REFERENCES t (id) ON DELETE CASCADE);
+      INSERT INTO t VALUES (1); INSERT INTO child VALUES (1)`,
+      { 'column.mask.with.2.chars': '.*[.]u.secret' },
+    )
+    await db.snapshot()
+    await db.sql(
+      'ALTER TABLE p TRUNCATE PARTITION p0; SET sql_log_bin = 0; ALTER TABLE u MODIFY n tinyint unsigned',
+    )
+    await db.catchUp()
+    await db.sql(
+      "INSERT INTO u VALUES (200, '[]'); CREATE TABLE _u_new AS SELECT * FROM u; DELETE FROM t",
+    )
+    const run = await db.catchUp()
+    const status = run.warnings.at(-1)!
+    expect(summarize(run).slice(0, 2)).toEqual(['c u 200,**', 'c _u_new 200,**'])
+    expect(status).toMatch(/\.p: TRUNCATE PARTITION/)
+    expect(status).toMatch(/\.u: the schema history differed from the server in column n/)
+    expect(/\.child: .* CASCADE/.test(status)).toBe(!summarize(run).includes('d child 1'))
+  })
+})

@@ -1,0 +1,181 @@
+import { expect, test } from 'vitest'
+import { DATABASE, summarize, useRecordings } from '../support/recorded-database.ts'
+
+const create = useRecordings('postgres', 'cases')
+const createTables = (names: string) =>
+  names
+    .split(' ')
+    .map((name) => `CREATE TABLE ${name} (id int PRIMARY KEY, n int);`)
+    .join('')
+const PARTITIONED = `CREATE TABLE t (id int PRIMARY KEY, s text) PARTITION BY LIST (id);
+  CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1, 3); CREATE TABLE t2 PARTITION OF t FOR VALUES IN (2, 4);
+  INSERT INTO t VALUES (1, 'a'), (2, 'b')`
+const FILTERED = { 'publication.autocreate.mode': 'filtered' }
+const ALTER = 'ALTER PUBLICATION dbz_publication'
+
+test('the slot is confirmed only for a committed batch, and never into a transaction', async () => {
+  const db = await create(createTables('t'), {
+    'max.batch.size': '1',
+    'status.update.interval.ms': '5',
+  })
+  await db.snapshot()
+  await db.sql(
+    'INSERT INTO t VALUES (1)',
+    'INSERT INTO t VALUES (2), (3)',
+    'INSERT INTO t VALUES (4)',
+  )
+  await db.run(async (run, { confirmed }) => {
+    const batches = []
+    while (batches.length < 4)
+      batches.push(...[(await run.next())!].filter(({ records }) => records.length > 0))
+    const readConfirmed = async () => {
+      const { length } = confirmed
+      await expect.poll(() => confirmed.length).toBeGreaterThan(length + 2)
+      return Math.max(...confirmed)
+    }
+    expect(await readConfirmed()).toBe(0)
+    const { lsn, lsn_commit: commitLsn } = batches[2]!.offsets![0]!.offset!
+    expect(commitLsn).toBeLessThan(Number(lsn))
+    await batches[2]!.onCommitted!()
+    expect(await readConfirmed()).toBe(commitLsn)
+  })
+})
+
+test('a slot that another reader advances, during the snapshot or before the start, stops the task', async () => {
+  const db = await create(`${createTables('t')} INSERT INTO t VALUES (1)`)
+  await db.run(async (run) => {
+    await run.take(1)
+    await db.sql(
+      'INSERT INTO t VALUES (2)',
+      `SELECT pg_replication_slot_advance('${DATABASE}', pg_current_wal_lsn())`,
+    )
+    await expect(run.next()).rejects.toThrow('Another reader advanced')
+  })
+  await expect(db.catchUp()).rejects.toThrow('ahead of the stored offset')
+})
+
+test('a partitioned table gets the changes of its partitions, and a truncate only for all of them', async () => {
+  const db = await create(PARTITIONED, { ...FILTERED, 'table.include.list': 'public.t' })
+  expect(summarize(await db.snapshot())).toEqual(['r t 1,a', 'r t 2,b'])
+  await db.sql(
+    'CREATE TABLE t5 PARTITION OF t DEFAULT',
+    'TRUNCATE t',
+    "INSERT INTO t VALUES (3, 'c'), (5, 'e')",
+  )
+  const run = await db.catchUp()
+  expect([summarize(run), run.warnings]).toEqual([['t t', 'c t 3,c', 'c t 5,e'], []])
+  await db.sql('TRUNCATE t5')
+  const next = await db.catchUp()
+  expect([summarize(next), next.warnings]).toEqual([
+    [],
+    [expect.stringContaining('public.t: a partition was truncated')],
+  ])
+})
+
+test('a partition that comes and goes between two checks shows in the status', async () => {
+  const db = await create(PARTITIONED, {
+    'table.include.list': 'public.t',
+    'publish.via.partition.root': 'true',
+  })
+  await db.snapshot()
+  await db.sql('CREATE TABLE t5 PARTITION OF t DEFAULT; INSERT INTO t VALUES (5); DROP TABLE t5')
+  expect((await db.catchUp()).warnings).toEqual([
+    expect.stringMatching(/public.t: .* partition was dropped/),
+  ])
+})
+
+test("an excluded partition stays out, and the others have their table's masks", async () => {
+  const db = await create(PARTITIONED, {
+    'table.exclude.list': 'public.t2',
+    'column.mask.with.2.chars': 'public.t.s',
+  })
+  expect(summarize(await db.snapshot())).toEqual(['r t1 1,**'])
+  await db.sql("INSERT INTO t VALUES (3, 'c'), (4, 'd')")
+  expect(summarize(await db.catchUp())).toEqual(['c t1 3,**'])
+})
+
+test('the status names each table whose changes cannot arrive', async () => {
+  const db = await create(
+    `${createTables('a b c d e fine')} ALTER TABLE d SET UNLOGGED; CREATE TABLE child () INHERITS (e);
+    CREATE PUBLICATION dbz_publication FOR TABLE b WHERE (id > 0), c (id), ONLY e, fine`,
+    { 'table.include.list': 'public..,public.fine,public.typo' },
+  )
+  const status = (await db.catchUp()).warnings.join()
+  for (const cause of [
+    /\.a: [^.]* lacks/,
+    /\.b: [^.]* row filter/,
+    /\.c: [^.]*\(n\)/,
+    /\.d: [^.]* unlogged/,
+    /\.e: its child/,
+    /matched public.typo/,
+  ])
+    expect(status).toMatch(cause)
+  expect(status).not.toContain('fine')
+  await db.sql(`${ALTER} SET (publish = 'insert, truncate')`)
+  expect((await db.catchUp()).warnings.at(-1)).toMatch(
+    /\.fine: [^.]* does not publish update or delete/,
+  )
+})
+
+test('changes that were missed while the task was stopped stay in the status until a snapshot', async () => {
+  const db = await create(
+    `${createTables('a b fine')} CREATE TABLE signals (id text PRIMARY KEY, type text, data text); ${PARTITIONED}`,
+    {
+      ...FILTERED,
+      'table.include.list': 'public..,public.fine',
+      'signal.data.collection': 'public.signals',
+    },
+  )
+  await db.snapshot()
+  await db.sql(
+    ...[`${ALTER} DROP TABLE a`, 'INSERT INTO a VALUES (1)', `${ALTER} ADD TABLE a`],
+    'ALTER TABLE b RENAME TO away; INSERT INTO away VALUES (2); ALTER TABLE away RENAME TO b',
+    'CREATE TABLE t5 (LIKE t); INSERT INTO t5 VALUES (5); ALTER TABLE t ATTACH PARTITION t5 DEFAULT',
+  )
+  const status = (await db.catchUp()).warnings.at(-1)
+  expect(status).toMatch(
+    /\.b: [^.]* another name.*\.a: [^.]* was altered.*\.t: the partition public.t5 already had rows/,
+  )
+  expect(status).not.toContain('fine')
+  await db.sql(
+    `INSERT INTO signals VALUES ('1', 'execute-snapshot', '{"data-collections":["public.."]}')`,
+  )
+  const run = await db.run((each) =>
+    each.until(({ offset }) => !offset!['samsa_incomplete_tables']),
+  )
+  expect([run.warnings[0], run.warnings.at(-1)]).toEqual([
+    status,
+    expect.stringContaining('no longer apply'),
+  ])
+  expect(summarize(run)).toEqual(expect.arrayContaining(['r a 1,null', 'r b 2,null', 'r t 5,null']))
+})
+
+test("a connector leaves another one's tables in their shared publication", async () => {
+  const db = await create(createTables('a b'), { ...FILTERED, 'table.include.list': 'public.a' })
+  const { offset } = await db.snapshot()
+  db.offset = undefined
+  await db.snapshot({ 'table.include.list': 'public.b', 'slot.name': `${DATABASE}_2` })
+  await db.sql('INSERT INTO a VALUES (1, 1)')
+  db.offset = offset
+  const run = await db.catchUp()
+  expect([summarize(run), run.warnings]).toEqual([['c a 1,1'], []])
+})
+
+test('masks, hashes and truncation leave the TOAST placeholder whole, and a value that is lost shows', async () => {
+  const db = await create(
+    `CREATE TABLE t (id int PRIMARY KEY, ${['a text', 'b text', 'c text', 'd bytea'].map((each) => `${each} STORAGE EXTERNAL`).join()});
+    INSERT INTO t SELECT 1, x, x, x, x::bytea FROM repeat('x', 3000) x`,
+    {
+      'column.truncate.to.2.chars': 'public.t.[ad]',
+      'column.mask.with.3.chars': 'public.t.b',
+      'column.mask.hash.v2.MD5.with.salt.s': 'public.t.c',
+    },
+  )
+  expect(summarize(await db.snapshot())).toEqual([
+    expect.stringMatching(/^r t 1,xx,\*{3},\w{32},xx$/),
+  ])
+  await db.sql('UPDATE t SET id = 1', 'UPDATE t SET id = 2')
+  const run = await db.catchUp()
+  expect(summarize(run)[0]).toBe(`u t 1${',__debezium_unavailable_value'.repeat(4)}`)
+  expect(run.warnings).toEqual([expect.stringContaining('public.t: an update of the key lost')])
+})
