@@ -13,7 +13,13 @@ import {
   type ServiceDefinition,
   SettingsError,
 } from '@samsa/service'
-import { type HttpLimits, type HttpServer, type Route, startHttpServer } from '@samsa/service/http'
+import {
+  type HttpLimits,
+  type HttpServer,
+  type Route,
+  startHttpServer,
+  warnOfUselessOrigins,
+} from '@samsa/service/http'
 import { BalancerError } from './balancer-error.ts'
 import { readBalancerConfig } from './config/balancer-config.ts'
 import { type HttpConfig, readHttpConfig } from './config/http-config.ts'
@@ -29,6 +35,8 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/i
 const limits: HttpLimits = {
   bodyBytesMax: 256 * 1024,
   bodiesBytesMax: 16 * 1024 * 1024,
+  containersMax: 1000,
+  valuesMax: 10_000,
   depthMax: 10,
   connectionsMax: 1000,
   requestsMax: 1000,
@@ -60,6 +68,7 @@ async function start(context: ServiceContext): Promise<RunningService> {
     processStats,
   } = context
   const http = await readHttpConfig(context)
+  warnOfUselessOrigins(logger, 'webserver.http.cors.origin', http.origins)
   if (!LOOPBACK.test(http.address.host) && (http.users === undefined || http.tls === undefined)) {
     logger.log(
       'warn',
@@ -87,7 +96,14 @@ async function start(context: ServiceContext): Promise<RunningService> {
     ))
     const management =
       http.managementAddress &&
-      (await openMonitorPort({ net, clock, logger, at: http.managementAddress, pages }))
+      (await openMonitorPort({
+        net,
+        clock,
+        logger,
+        at: http.managementAddress,
+        pages,
+        allowedHosts: http.allowedHosts,
+      }))
     core.start()
     const stop = async (): Promise<void> => {
       await Promise.all([core.stop(), running.stop(clock, STOP_GRACE_MS)])
@@ -137,9 +153,9 @@ function startApi(
   )
   return startHttpServer({
     address,
+    allowedHosts: http.allowedHosts,
     tls,
     limits,
-    // Browsers send `Origin` with every POST, so this also stops forms, and pages that point their name at this host.
     cors: {
       allowsOrigin: (origin) => origins.includes('*') || origins.includes(origin),
       allowsCredentials: (origin) => origins.includes(origin),

@@ -1,4 +1,4 @@
-import type { ServiceKey } from '@samsa/service'
+import { allowedHostsKey, type ServiceKey } from '@samsa/service'
 
 type Limit = NonNullable<ServiceKey['constraint']>
 
@@ -146,6 +146,7 @@ const httpKeys: readonly ServiceKey[] = [
     'A second port, without TLS and login, for `/healthy`, `/ready` and `/metrics`.',
     port,
   ),
+  allowedHostsKey,
   key(
     'samsa.management.host',
     'string',

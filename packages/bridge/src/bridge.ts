@@ -86,6 +86,7 @@ async function start(context: ServiceContext): Promise<RunningService> {
     clock: doors.clock,
     logger,
     at: config.managementAddress,
+    allowedHosts: config.allowedHosts,
     pages: managementPages(context, state, server),
   }).catch(async (error: unknown) => {
     await stopApi()
@@ -142,6 +143,7 @@ async function startApi(context: ServiceContext, state: BridgeState): Promise<Ht
   try {
     return await startHttpServer({
       address: config.address,
+      allowedHosts: config.allowedHosts,
       tls: config.tls,
       cors: config.cors,
       limits: config.limits,

@@ -2,7 +2,12 @@ import type { Address } from '@samsa/base'
 import { parseHostPort } from '@samsa/base/settings'
 import { readProtocols, SecurityConfigError } from '@samsa/security'
 import { type ServiceContext, type ServiceSettings, SettingsError } from '@samsa/service'
-import type { CorsPolicy, HttpLimits, HttpTls } from '@samsa/service/http'
+import {
+  type CorsPolicy,
+  type HttpLimits,
+  type HttpTls,
+  warnOfUselessOrigins,
+} from '@samsa/service/http'
 import { BridgeError } from './bridge-error.ts'
 import { openSchemaRecords } from './formats/schema-records.ts'
 import type { InstanceSettings } from './instances/instance-registry.ts'
@@ -16,6 +21,7 @@ import type { StreamSettings } from './streams/stream-registry.ts'
 export interface BridgeConfig {
   readonly address: Address
   readonly managementAddress: Address
+  readonly allowedHosts: readonly string[]
   readonly tls: HttpTls | undefined
   readonly cors: CorsPolicy | undefined
   readonly limits: HttpLimits
@@ -53,8 +59,9 @@ export async function readBridgeConfig(context: ServiceContext): Promise<BridgeC
       host: settings.text('samsa.management.host') || host,
       port: settings.number(usesAlias ? 'management.port' : 'http.management.port'),
     },
+    allowedHosts: settings.list('samsa.http.allowed.hosts'),
     tls,
-    cors: settings.boolean('http.cors.enabled') ? readCors(settings) : undefined,
+    cors: settings.boolean('http.cors.enabled') ? readCors(context) : undefined,
     limits: readLimits(settings),
     instances: {
       ...readInstanceSettings(settings),
@@ -73,10 +80,13 @@ export async function readBridgeConfig(context: ServiceContext): Promise<BridgeC
 function readLimits(settings: ServiceSettings): HttpLimits {
   const bodyBytesMax = settings.number('samsa.http.max.body.bytes')
   const connectionsMax = settings.number('samsa.http.max.connections')
+  const scale = Math.ceil(bodyBytesMax / (8 * 1024 * 1024))
   return {
     bodyBytesMax,
     bodiesBytesMax: Math.max(64 * 1024 * 1024, 4 * bodyBytesMax),
     depthMax: 1000,
+    containersMax: 350_000 * scale,
+    valuesMax: 1_000_000 * scale,
     connectionsMax,
     requestsMax: Math.max(10_000, connectionsMax),
     headersMsMax: 10_000,
@@ -141,10 +151,11 @@ function readPeers(settings: ServiceSettings): PeerSettings | undefined {
   return { names, deadAfterMs: settings.number('samsa.bridge.peer.timeout.ms') }
 }
 
-function readCors(settings: ServiceSettings): CorsPolicy {
+function readCors({ logger, settings }: ServiceContext): CorsPolicy {
   const key = 'http.cors.allowedOrigins'
   // A comma inside a repetition such as {1,3} does not separate two origins.
   const origins = (settings.text(key) ?? '').split(/,(?!\d*\})/).map((origin) => origin.trim())
+  warnOfUselessOrigins(logger, key, origins)
   try {
     const patterns = origins
       .filter((origin) => origin !== '')

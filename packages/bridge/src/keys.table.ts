@@ -1,4 +1,4 @@
-import type { ServiceKey } from '@samsa/service'
+import { allowedHostsKey, type ServiceKey } from '@samsa/service'
 
 type Options = Pick<ServiceKey, 'constraint' | 'replacesKafkaLogin'>
 
@@ -86,6 +86,7 @@ export const bridgeKeys: readonly ServiceKey[] = [
     port,
   ),
   key('management.port', 'int', null, 'Another name for `http.management.port`.', port),
+  allowedHostsKey,
   key(
     'samsa.management.host',
     'string',

@@ -39,6 +39,8 @@ const limits: HttpLimits = {
   bodyBytesMax: 8 * MIB,
   bodiesBytesMax: 32 * MIB,
   depthMax: 32,
+  containersMax: 100_000,
+  valuesMax: 250_000,
   connectionsMax: 1024,
   requestsMax: 1024,
   headersMsMax: 30_000,
@@ -89,6 +91,7 @@ export async function openListeners(
   { admin, main }: Readonly<Record<'admin' | 'main', readonly Route[]>>,
 ): Promise<Listening> {
   const { clock } = context.doors
+  const { settings } = context
   const addresses: ServiceAddress[] = []
   const listen = async (
     key: string,
@@ -97,6 +100,8 @@ export async function openListeners(
   ): Promise<void> => {
     const server = await (options.http?.listen ?? startHttpServer)({
       address,
+      allowedHosts: settings.list('samsa.http.allowed.hosts'),
+      advertisedHost: settings.text('rest.advertised.host.name'),
       routes,
       limits,
       cors,
@@ -161,7 +166,13 @@ export async function openManagementPort(
     '/metrics': async () =>
       metricsResponse(monitored.renderMetrics(), await renderProcess(processStats)),
   }
-  const port = await openMonitorPort({ ...doors, logger, at, pages })
+  const port = await openMonitorPort({
+    ...doors,
+    logger,
+    at,
+    pages,
+    allowedHosts: settings.list('samsa.http.allowed.hosts'),
+  })
   closers.push(() => port.close())
   return [{ ...port.address, name: 'management', url: `http://${addressText(port.address)}` }]
 }

@@ -64,6 +64,7 @@ async function start(given: ServiceContext): Promise<RunningService> {
     net: doors.net,
     logger,
     at,
+    allowedHosts: settings.list('samsa.http.allowed.hosts'),
     tls,
     limits: { responseMsMax: settings.number('samsa.exporter.timeout.ms') + SEND_MS_MAX },
     pages: {

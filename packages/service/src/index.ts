@@ -8,5 +8,5 @@ export type {
 } from './definition.ts'
 export type { GivenSetting, SettingsSources } from './given-settings.ts'
 export { type LoadedSettings, readSettings } from './read-settings.ts'
-export type { ServiceKey, ServiceSettings } from './settings.ts'
+export { allowedHostsKey, type ServiceKey, type ServiceSettings } from './settings.ts'
 export { SettingsError } from './settings-error.ts'

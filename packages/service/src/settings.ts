@@ -1,4 +1,5 @@
 import type { ConfigType, Constraint } from '@samsa/base/settings'
+import { ALLOWED_HOSTS_KEY } from '@samsa/monitor'
 import type { SecretSources } from '@samsa/security'
 
 export interface ServiceKey {
@@ -11,6 +12,15 @@ export interface ServiceKey {
   readonly about: string | null
   /** If this key has a value, the service logs in to Kafka as its callers, and `kafka.sasl.*` is not read. */
   readonly replacesKafkaLogin?: boolean
+}
+
+/** A key of every service. */
+export const allowedHostsKey: ServiceKey = {
+  name: ALLOWED_HOSTS_KEY,
+  type: 'list',
+  defaultText: '',
+  about:
+    "Host names under which the HTTP ports may be requested, such as a reverse proxy's, besides localhost and IP addresses. If empty, a port that is not on loopback serves any name.",
 }
 
 /** A service's validated settings. Reading a key that is not in the service's table is a bug. */

@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
+import { entryLogger } from '@samsa/base'
 import { NodeClock } from '@samsa/base/node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import {
@@ -8,6 +9,7 @@ import {
   type HttpError,
   type HttpServer,
   startHttpServer,
+  warnOfUselessOrigins,
 } from '../src/http/index.ts'
 
 let server: HttpServer
@@ -21,6 +23,8 @@ beforeAll(async () => {
       bodyBytesMax: 2000,
       bodiesBytesMax: 3000,
       depthMax: 5,
+      containersMax: 20,
+      valuesMax: 50,
       connectionsMax: 20,
       requestsMax: 20,
       headersMsMax: 200,
@@ -129,4 +133,30 @@ test.for([{ host: 'a/b' }, { host: 'h', 'x-forwarded-path': '/"<' }])(
 test('Accept allows wildcards and lists, but not a quality of zero', () => {
   const headers = [undefined, '*/*', 'A/*', 'c/d, a/b;q=0.5', 'a/b;q=0', 'a/c', 'c/*']
   expect(headers.filter((accept) => !acceptsAny(accept, ['a/b']))).toEqual(headers.slice(4))
+})
+
+test('a body with too many objects or values is rejected, but text in strings does not count', async () => {
+  expect(await post(`[${'{},'.repeat(20)}{}]`)).toBe('tooLarge')
+  expect(await post(`[${'1,'.repeat(50)}1]`)).toBe('tooLarge')
+  const text = JSON.stringify('"{},'.repeat(60))
+  expect(await post(text)).toBe(text)
+})
+
+test('each configured origin that no browser sends gets a warning', () => {
+  const useless = [
+    'a.example',
+    'https://a.example/',
+    'https://*.example',
+    'https://a.example:443',
+    'https://A.example',
+  ]
+  const warned: unknown[] = []
+  const logger = entryLogger('warn', ({ message }) => warned.push(message.split('"')[1]))
+  warnOfUselessOrigins(logger, 'key', [
+    ...useless,
+    '*',
+    'http://localhost:3000',
+    'https://[^/]*\\.example',
+  ])
+  expect(warned).toEqual(useless)
 })

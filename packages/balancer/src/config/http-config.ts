@@ -16,6 +16,7 @@ export interface HttpConfig {
   readonly users: ApiUsers | undefined
   /** The origins of the web pages that may send requests. */
   readonly origins: readonly string[]
+  readonly allowedHosts: readonly string[]
   readonly corsMethods: readonly string[]
 }
 
@@ -46,6 +47,7 @@ export async function readHttpConfig(context: ServiceContext): Promise<HttpConfi
     origins: settings.boolean('webserver.http.cors.enabled')
       ? settings.list('webserver.http.cors.origin').map((origin) => origin.replace(/\/$/, ''))
       : [],
+    allowedHosts: settings.list('samsa.http.allowed.hosts'),
     corsMethods: settings.list('webserver.http.cors.allowmethods'),
   }
 }

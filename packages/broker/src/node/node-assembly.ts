@@ -368,11 +368,12 @@ export class NodeAssembly implements RunningNode {
 
   #createHttp(): NodeHttp | undefined {
     const { config, doors, mayLackHttp, processStats } = this.#options
-    const { httpAddress: at } = config
+    const { httpAddress: at, httpAllowedHosts: allowedHosts } = config
     if (at === null) return undefined
     const logger = this.#loggers.get('kafka.server')
     const node = this.#watched
-    return new NodeHttp({ ...doors, logger, at, mayBeTaken: mayLackHttp, node, processStats })
+    const port = { at, allowedHosts, mayBeTaken: mayLackHttp }
+    return new NodeHttp({ ...doors, ...port, logger, node, processStats })
   }
 
   /**

@@ -12,6 +12,7 @@ export interface NodeHttpOptions {
   readonly at: Address
   /** Whether to log a warning and continue without HTTP, instead of failing, if the port is in use. */
   readonly mayBeTaken: boolean
+  readonly allowedHosts: readonly string[]
   readonly node: WatchedNode
   readonly processStats: ProcessStats | undefined
 }
@@ -29,6 +30,7 @@ export class NodeHttp {
       clock,
       logger,
       net,
+      allowedHosts: options.allowedHosts,
       handle: (request) => routeHttpRequest(request, node, metrics),
     })
   }

@@ -229,6 +229,7 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'controller.quorum.auto.join.enable': 'test/sim/voters.test.ts',
   'samsa.features.tolerate': 'packages/broker/test/handlers/broker-lifecycle.test.ts',
   'samsa.http.address': identity,
+  'samsa.http.allowed.hosts': 'test/e2e/http-guard.test.ts',
   'samsa.lost.log.dirs': 'test/e2e/log-directories.test.ts',
   'samsa.network.threads.enable': 'packages/broker/test/node/network-threads.test.ts',
   'samsa.auto.create.topics.wait.ms': 'test/sim/new-topic.test.ts',

@@ -40,8 +40,6 @@ const localDefaults: Readonly<Partial<Record<ServiceName, Readonly<Record<string
     'status.storage.partitions': '1',
     'offset.flush.interval.ms': '1000',
     'scheduled.rebalance.max.delay.ms': '0',
-    // No page has this origin. A page that points its own name at localhost could otherwise write files through a sink.
-    'access.control.allow.origin': 'none',
   },
 }
 

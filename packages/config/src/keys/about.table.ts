@@ -310,6 +310,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Time limit for receiving a whole request once its first bytes have arrived.',
   'samsa.http.address':
     'HTTP address for /metrics (Prometheus), /livez and /readyz: HOST:PORT, or only a port for all interfaces. Port 0 picks a free port. If empty, HTTP is disabled.',
+  'samsa.http.allowed.hosts':
+    "Host names under which the HTTP port may be requested, such as a reverse proxy's, besides localhost and IP addresses. If empty, a port that is not on loopback serves any name.",
   'samsa.index.cache.bytes.max': 'Memory for caching index file pages.',
   'samsa.jaas.file':
     'JAAS file whose KafkaServer sections apply to listeners without sasl.jaas.config. Also set by -Djava.security.auth.login.config in KAFKA_OPTS.',

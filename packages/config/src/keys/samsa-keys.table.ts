@@ -13,6 +13,7 @@ samsa.features.tolerate | boolean | false | any | medium | read-only
 samsa.fetch.response.bytes.max | int | 8388608 | [65536,...,1073741824] | medium | read-only
 samsa.frame.deadline.ms | int | 30000 | [100,...] | medium | read-only
 samsa.http.address | string | '' | http address | medium | read-only
+samsa.http.allowed.hosts | list | '' | any | low | read-only
 samsa.index.cache.bytes.max | int | 16777216 | [1048576,...] | low | read-only
 samsa.jaas.file | string | '' | any | medium | read-only
 samsa.log.check.bytes.per.second.max | long | 10485760 | [65536,...] | medium | cluster-wide

@@ -59,6 +59,7 @@ function build(
     logDirs: directories,
     metadataLogDir: valueOrDefault(parsed, 'metadata.log.dir')?.text || (directories[0] ?? ''),
     rack: valueOrDefault(parsed, 'broker.rack')?.text ?? null,
+    httpAllowedHosts: valueOrDefault(parsed, 'samsa.http.allowed.hosts')?.list ?? [],
     httpAddress: parseHttpAddress(valueOrDefault(parsed, 'samsa.http.address')?.text ?? '') ?? null,
     warnings,
     unusedKeys,

@@ -51,6 +51,7 @@ export interface StaticConfig {
    * all interfaces.
    */
   readonly httpAddress: Address | null
+  readonly httpAllowedHosts: readonly string[]
 
   /** Warnings to log at startup, such as for unknown keys. */
   readonly warnings: readonly ConfigWarning[]

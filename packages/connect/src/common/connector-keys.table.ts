@@ -8,7 +8,12 @@ const pluginVersionKey = {
 export const connectorKeys = {
   name: { type: 'string', about: 'The name of the connector, unique in the cluster of workers.' },
   'connector.class': { type: 'string', about: 'The name or an alias of the connector plug-in.' },
-  'tasks.max': { type: 'int', default: 1, min: 1, about: 'The maximum number of tasks.' },
+  'tasks.max': {
+    type: 'int',
+    default: 1,
+    min: 1,
+    about: 'The maximum number of tasks. A connector gets at most 1,000.',
+  },
   'tasks.max.enforce': {
     type: 'boolean',
     default: true,

@@ -9,7 +9,12 @@ import {
   SecurityConfigError,
 } from '@samsa/security'
 import { type ServiceContext, SettingsError } from '@samsa/service'
-import type { CorsPolicy, HttpRequest, HttpTls } from '@samsa/service/http'
+import {
+  type CorsPolicy,
+  type HttpRequest,
+  type HttpTls,
+  warnOfUselessOrigins,
+} from '@samsa/service/http'
 import { RequestError } from '../herder/request-error.ts'
 import { formatError } from './endpoint.ts'
 
@@ -89,9 +94,10 @@ async function readTls(context: ServiceContext): Promise<HttpTls> {
   return { versions, cipherSuites, key: identity!.key, certificate: identity!.chain.join('\n') }
 }
 
-function readCors({ settings }: ServiceContext): CorsPolicy | undefined {
+function readCors({ logger, settings }: ServiceContext): CorsPolicy | undefined {
   const origins = settings.list('access.control.allow.origin')
   if (origins.length === 0) return undefined
+  warnOfUselessOrigins(logger, 'access.control.allow.origin', origins)
   return {
     allowsOrigin: (origin) => origins.includes('*') || origins.includes(origin),
     methods: settings.list('access.control.allow.methods'),

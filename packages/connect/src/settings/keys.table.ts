@@ -1,4 +1,4 @@
-import type { ServiceKey } from '@samsa/service'
+import { allowedHostsKey, type ServiceKey } from '@samsa/service'
 
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
 
@@ -219,6 +219,7 @@ export const workerKeys: readonly ServiceKey[] = [
     'The delay before such a restart. It doubles with each failure.',
   ),
   count('samsa.restart.backoff.max.ms', 300_000, 1, 'The longest such delay.'),
+  allowedHostsKey,
   {
     ...key(
       'samsa.http.address',

@@ -9,6 +9,9 @@ import { backoffMsOf } from '../host/waiting.ts'
 import { Lifetime } from './lifetime.ts'
 
 const RETRY_DELAY_MS_MAX = 10_000
+/** A request chooses the number of tasks and the size of their configs, and the worker holds their product. */
+const TASKS_MAX = 1000
+const TASK_CONFIGS_CHARS_MAX = 16 * 1024 * 1024
 
 /** Runs a connector's `plan`, and reports the task configs that result. */
 export function startConnector(
@@ -50,7 +53,7 @@ async function plan(
 ): Promise<void> {
   const plugin = requireConnector(environment, properties)
   const common = requireConfig({ config: connectorKeys }, properties)
-  const tasksMax = common['tasks.max']
+  const tasksMax = Math.min(common['tasks.max'], TASKS_MAX)
   const context = {
     config: requireConfig(plugin, properties),
     properties,
@@ -67,6 +70,11 @@ async function plan(
     if (tasks.length > tasksMax && common['tasks.max.enforce']) {
       throw new Error(
         `The connector ${common.name} has generated ${tasks.length} tasks, which is greater than ${tasksMax}, the maximum number of tasks it is configured to create. Raise tasks.max, or set tasks.max.enforce=false.`,
+      )
+    }
+    if (tasks.length * JSON.stringify(properties).length > TASK_CONFIGS_CHARS_MAX) {
+      throw new Error(
+        `The configs of ${tasks.length} tasks would have over ${TASK_CONFIGS_CHARS_MAX} characters. Lower tasks.max, or shorten the config.`,
       )
     }
     const taskClass = plugin.taskClass ?? plugin.name

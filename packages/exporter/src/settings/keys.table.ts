@@ -1,4 +1,4 @@
-import type { ServiceKey } from '@samsa/service'
+import { allowedHostsKey, type ServiceKey } from '@samsa/service'
 
 function text(name: string, defaultText: string | null, about: string): ServiceKey {
   return { name, type: 'string', defaultText, about }
@@ -68,6 +68,7 @@ export const exporterKeys: readonly ServiceKey[] = [
       isCaseInsensitive: false,
     },
   },
+  allowedHostsKey,
   count(
     'samsa.exporter.timeout.ms',
     8000,

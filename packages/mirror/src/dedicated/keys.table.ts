@@ -53,7 +53,8 @@ export const sharedWorkerPrefixes: readonly string[] = [
 ]
 
 /** Matches the keys that configure the ports of the process. */
-export const PORT_KEY: RegExp = /^(listeners($|\.https\.)|rest\.advertised\.|samsa\.http\.address$)/
+export const PORT_KEY: RegExp =
+  /^(listeners($|\.https\.)|rest\.advertised\.|samsa\.http\.(address|allowed\.hosts)$)/
 
 /** Matches the properties that all clients of a cluster inherit. */
 export const CONNECTION_KEY: RegExp = /^(bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)/

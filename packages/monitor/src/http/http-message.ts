@@ -3,6 +3,8 @@ export interface HttpRequest {
   readonly method: 'GET' | 'HEAD'
   /** The request path, without host and query string. */
   readonly path: string
+  /** The `Host` header, which HTTP/1.0 does not require. */
+  readonly host?: string | undefined
 }
 
 export interface HttpResponse {
@@ -15,6 +17,7 @@ export interface HttpResponse {
 export const reasons = {
   200: 'OK',
   400: 'Bad Request',
+  403: 'Forbidden',
   404: 'Not Found',
   405: 'Method Not Allowed',
   408: 'Request Timeout',

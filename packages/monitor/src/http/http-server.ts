@@ -9,6 +9,8 @@ import {
   type TlsSettings,
 } from '@samsa/base'
 import { HttpConnection, type HttpConnectionHost, type HttpLimits } from './http-connection.ts'
+import { textResponse } from './http-message.ts'
+import { RequestGuard } from './request-guard.ts'
 import { TlsAcceptor } from './tls-acceptor.ts'
 
 export interface HttpServerOptions {
@@ -17,6 +19,8 @@ export interface HttpServerOptions {
   readonly logger: Logger
   readonly handle: HttpConnectionHost['handle']
   readonly limits?: Partial<HttpLimits & HttpServerLimits>
+  /** The value of `samsa.http.allowed.hosts`. */
+  readonly allowedHosts?: readonly string[] | undefined
   /** Serves HTTPS instead of HTTP. */
   readonly tls?: TlsSettings | undefined
 }
@@ -44,6 +48,7 @@ export class HttpServer {
   readonly #host: HttpConnectionHost
   /** Open connections, oldest first. */
   readonly #connections: Set<HttpConnection>
+  #guard: RequestGuard | undefined
   #listener: Listener | undefined
   #tls: TlsAcceptor | undefined
 
@@ -53,12 +58,16 @@ export class HttpServer {
     this.#options = options
     this.#connectionsMax = limits.connectionsMax
     this.#connections = new Set()
+    this.#guard = undefined
     this.#listener = undefined
     this.#tls = undefined
     this.#host = {
       clock,
       limits,
-      handle,
+      handle: (request) => {
+        const reason = this.#guard!.checkHost(request.host)
+        return reason === undefined ? handle(request) : textResponse(403, reason)
+      },
       failed: (error) => logger.log('error', 'HTTP request handler failed', { error }),
       closed: (connection) => this.#connections.delete(connection),
     }
@@ -71,7 +80,8 @@ export class HttpServer {
 
   /** Starts listening. Rejects with `NetError`. */
   async listen(at: Address): Promise<void> {
-    const { clock, logger, net, tls: settings } = this.#options
+    const { allowedHosts, clock, logger, net, tls: settings } = this.#options
+    this.#guard = new RequestGuard({ host: at.host, allowedHosts })
     const accept = (socket: Socket): void => this.#accept(socket)
     if (settings !== undefined) {
       const serving = net.tls?.()

@@ -43,7 +43,11 @@ export function parseRequestHead(text: string): RequestHead | RejectedHead {
   const path = target.replace(ORIGIN, '').replace(/[?#].*$/, '')
   const connectionOptions = (headers.get('connection') ?? []).join(',').toLowerCase()
   const staysOpen = isHttp11 && !/(^|,)\s*close\s*(,|$)/.test(connectionOptions)
-  return { request: { method, path: path === '' ? '/' : path }, isHttp11, staysOpen }
+  return {
+    request: { method, path: path === '' ? '/' : path, host: headers.get('host')?.[0] },
+    isHttp11,
+    staysOpen,
+  }
 }
 
 /** Parses header lines into a map keyed by lower-case name. Returns undefined if a line is malformed. */

@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Logger } from '@samsa/base'
 import type { HttpResponse } from './route.ts'
 
 export interface CorsPolicy {
@@ -12,6 +13,34 @@ export interface CorsPolicy {
   readonly headersOnRequest: readonly string[]
   /** The response to any request from another origin. Such a request is not executed. */
   readonly rejection: HttpResponse
+}
+
+/** Warns of each configured origin that no browser sends, so that it allows nothing. An origin may be a regular expression. */
+export function warnOfUselessOrigins(
+  logger: Logger,
+  key: string,
+  origins: readonly string[],
+): void {
+  for (const origin of origins) {
+    const problem = findOriginProblem(origin)
+    if (problem !== undefined)
+      logger.log(
+        'warn',
+        `${key}: ${JSON.stringify(origin)} matches no origin, because ${problem}. An origin looks like https://app.example.com or http://localhost:3000.`,
+      )
+  }
+}
+
+function findOriginProblem(origin: string): string | undefined {
+  if (['', '*', 'none', 'null'].includes(origin)) return undefined
+  if (/:\/\/\*\.|:\*$/.test(origin)) return '* is no wildcard inside an origin'
+  if (/^["']/.test(origin)) return 'it has quotes'
+  if (/[*+?([|{]/.test(origin)) return undefined
+  const plain = origin.replaceAll(/\\(?=\W)|^\^|\$$/g, '')
+  if (!plain.includes('://')) return 'it has no scheme'
+  if (/:\/\/.*\//.test(plain)) return 'it has a path or ends with a slash'
+  if (/^(http:.*:80|https:.*:443)$/.test(plain)) return 'browsers leave out the default port'
+  return /[A-Z\s]/.test(plain) ? 'it has capital letters or spaces' : undefined
 }
 
 /** Sets the CORS headers. Returns a response for a preflight request or a rejected origin. */

@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import { RequestGuard } from '@samsa/monitor'
 import { BodyReader } from './body-reader.ts'
 import { applyCors } from './cors.ts'
 import { HttpError } from './http-error.ts'
@@ -59,18 +60,20 @@ class Call implements HttpRequest {
   }
 }
 
-/** Takes routed requests through CORS, limits and validation to their handlers, and writes the responses. */
+/** Takes routed requests through the guard, CORS, limits and validation to their handlers, and writes the responses. */
 export class Dispatcher {
   /** The number of requests that have no response yet. */
   activeRequests = 0
   /** If true, every response closes its connection. */
   isStopping = false
   readonly #options: HttpServerOptions
+  readonly #guard: RequestGuard
   readonly #reader: BodyReader
   readonly #validator = new Validator()
 
   constructor(options: HttpServerOptions) {
     this.#options = options
+    this.#guard = new RequestGuard({ ...options, host: options.address.host })
     this.#reader = new BodyReader(options.limits.bodyBytesMax, options.limits.bodiesBytesMax)
   }
 
@@ -102,12 +105,20 @@ export class Dispatcher {
     if (call !== undefined) this.#fail(call, error)
   }
 
-  /** Returns undefined if the CORS policy has already responded. */
+  /** Returns undefined if the guard or the CORS policy has already responded. */
   #begin(response: ServerResponse, route: Route | undefined): Call | undefined {
     const { cors, tls } = this.#options
     const call = new Call(response, route, tls !== undefined)
     this.activeRequests++
-    const early = cors && applyCors(cors, call.message, response)
+    const { headers } = call.message
+    const isForCors = cors !== undefined && headers.origin !== undefined
+    const reason =
+      this.#guard.checkHost(headers.host) ??
+      (isForCors ? undefined : this.#guard.checkOrigin(headers))
+    const early =
+      reason === undefined
+        ? cors && applyCors(cors, call.message, response)
+        : this.#options.formatError(new HttpError('forbidden', reason))
     if (early === undefined) return call
     this.#respond(call, early)
     return undefined
@@ -158,7 +169,7 @@ export class Dispatcher {
     }
     call.bodyText = decodeBody(bytes, contentType)
     if (call.mediaType === FORM_TYPE) return
-    call.body = parseBody(call.bodyText, this.#options.limits.depthMax)
+    call.body = parseBody(call.bodyText, this.#options.limits)
     this.#validator.validateBody(schema, call.body)
   }
 

@@ -10,6 +10,7 @@ export interface SchemaViolation {
 }
 
 export type HttpErrorKind =
+  | 'forbidden'
   | 'notFound'
   | 'methodNotAllowed'
   | 'badRequest'
@@ -21,6 +22,7 @@ export type HttpErrorKind =
   | 'forwardedProto'
 
 const statuses: Readonly<Record<HttpErrorKind, number>> = {
+  forbidden: 403,
   notFound: 404,
   methodNotAllowed: 405,
   badRequest: 400,

@@ -1,4 +1,4 @@
-export type { CorsPolicy } from './cors.ts'
+export { type CorsPolicy, warnOfUselessOrigins } from './cors.ts'
 export { externalUrlOf, forwardedPathOf } from './forwarded.ts'
 export { HttpError, type SchemaViolation } from './http-error.ts'
 export { acceptsAny, FORM_TYPE, mediaTypeOf } from './media-types.ts'

@@ -1,7 +1,9 @@
 import { isUtf8 } from 'node:buffer'
 import { HttpError } from './http-error.ts'
+import type { HttpLimits } from './options.ts'
 
 const QUOTE = 0x22
+const COMMA = 0x2c
 const BACKSLASH = 0x5c
 const BYTE_ORDER_MARK = 0xfeff
 
@@ -35,10 +37,8 @@ function declaredCharset(contentType: string): string | undefined {
 }
 
 /** Parses JSON. `JSON.parse` creates `__proto__` as an ordinary property, so that name needs no check. */
-export function parseBody(text: string, depthMax: number): unknown {
-  if (text.length > depthMax && isDeeperThan(text, depthMax)) {
-    throw new HttpError('badBody', `the JSON is nested more than ${depthMax} levels deep.`)
-  }
+export function parseBody(text: string, limits: HttpLimits): unknown {
+  if (text.length > limits.depthMax) checkCounts(text, limits)
   try {
     return JSON.parse(text)
   } catch (error) {
@@ -46,15 +46,29 @@ export function parseBody(text: string, depthMax: number): unknown {
   }
 }
 
-function isDeeperThan(text: string, depthMax: number): boolean {
-  let depth = 0
+/** Runs before parsing, because the three bytes of `{},` become an object of twenty times their size. */
+function checkCounts(text: string, { containersMax, depthMax, valuesMax }: HttpLimits): void {
+  let [depth, containersCount, commasCount] = [0, 0, 0]
   let isInString = false
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at)
     if (code === QUOTE) isInString = !isInString
     else if (isInString) at += code === BACKSLASH ? 1 : 0
+    else if (code === COMMA) commasCount++
     else if (code === 0x5d || code === 0x7d) depth--
-    else if ((code === 0x5b || code === 0x7b) && ++depth > depthMax) return true
+    else if (code === 0x5b || code === 0x7b) {
+      containersCount++
+      if (++depth > depthMax)
+        throw new HttpError('badBody', `the JSON is nested more than ${depthMax} levels deep.`)
+    }
   }
-  return false
+  if (containersCount > containersMax) throw tooMany(`${containersMax} objects and arrays`)
+  if (containersCount + commasCount > valuesMax) throw tooMany(`${valuesMax} values`)
+}
+
+function tooMany(what: string): HttpError {
+  return new HttpError(
+    'tooLarge',
+    `The request body has more than ${what}. Split it into several requests.`,
+  )
 }

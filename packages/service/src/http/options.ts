@@ -1,4 +1,5 @@
 import type { Address, TlsSettings } from '@samsa/base'
+import type { GuardOptions } from '@samsa/monitor'
 import type { CorsPolicy } from './cors.ts'
 import type { HttpRequest, HttpResponse, Route } from './route.ts'
 
@@ -8,6 +9,9 @@ export interface HttpLimits {
   readonly bodiesBytesMax: number
   /** How deeply arrays and objects may be nested in a body. */
   readonly depthMax: number
+  /** How many arrays and objects a body may have, and how many values of any kind. */
+  readonly containersMax: number
+  readonly valuesMax: number
   readonly connectionsMax: number
   /** The limit for requests in flight. It can exceed the connections, because a client may pipeline requests. */
   readonly requestsMax: number
@@ -37,7 +41,7 @@ export interface HttpExchange {
   readonly responseBytes: number
 }
 
-export interface HttpServerOptions {
+export interface HttpServerOptions extends Omit<GuardOptions, 'host'> {
   readonly address: Address
   readonly routes: readonly Route[]
   readonly limits: HttpLimits

@@ -1,0 +1,59 @@
+/** Tests that each HTTP port of `samsa dev` refuses the requests of a foreign web page. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { type IncomingMessage, request } from 'node:http'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { programs } from '../support/samsa-server.ts'
+
+async function statusOf(
+  port: string,
+  method: string,
+  headers: Record<string, string>,
+): Promise<number | undefined> {
+  const sent = request({ host: 'localhost', port, method, headers, agent: false }).end()
+  const [response] = (await once(sent, 'response')) as [IncomingMessage]
+  return response.resume().statusCode
+}
+
+test('every port refuses a foreign Host and Origin, and serves the names in samsa.http.allowed.hosts', async () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'samsa-guard-'))
+  const overrides = [
+    ...['', 'bridge:', 'connect:', 'exporter:'].map(
+      (prefix) => `${prefix}samsa.http.allowed.hosts=proxy.test`,
+    ),
+    'samsa.http.address=localhost:0',
+    'bridge:http.port=0',
+    'bridge:management.port=0',
+    'connect:listeners=http://localhost:0',
+    'connect:samsa.http.address=localhost:0',
+    'exporter:web.listen-address=localhost:0',
+  ]
+  const args = 'dev -p 0 --with bridge,connect,exporter --ready-file ready.json'.split(' ')
+  const dev = spawn(
+    process.execPath,
+    [programs.bundle, ...args, ...overrides.flatMap((each) => ['-o', each])],
+    { cwd, stdio: 'ignore' },
+  )
+  const exited = once(dev, 'exit')
+  onTestFinished(async () => {
+    dev.kill('SIGKILL')
+    await exited
+    rmSync(cwd, { recursive: true })
+  })
+  await expect.poll(() => existsSync(join(cwd, 'ready.json'))).toBe(true)
+  const ready = readFileSync(join(cwd, 'ready.json'), 'utf8')
+  const ports = new Set(ready.match(/(?<=(?:http:\/\/|"http": ?")[\w.]+:)\d+/g))
+  expect(ports.size, ready).toBe(6)
+  for (const port of ports) {
+    expect(
+      await statusOf(port, 'GET', { host: 'other.test', 'x-forwarded-host': 'localhost' }),
+    ).toBe(403)
+    expect(await statusOf(port, 'GET', { host: 'proxy.test' })).toBeOneOf([200, 404])
+    // The metrics ports change nothing, and reject the method itself.
+    const expected = (await statusOf(port, 'OPTIONS', { host: 'other.test' })) === 405 ? 405 : 403
+    expect(await statusOf(port, 'POST', { origin: 'http://other.test' })).toBe(expected)
+  }
+})
