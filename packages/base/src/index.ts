@@ -24,7 +24,6 @@ export * from './metrics-registry.ts'
 export {
   keysWithTrailingComment,
   parseProperties,
-  propertiesTextOf,
   propertyText,
   unescapeProperty,
 } from './properties.ts'
@@ -42,3 +41,4 @@ export type * from './doors/tls.ts'
 export type * from './doors/https.ts'
 export * from './doors/compute.ts'
 export * from './doors/doors.ts'
+export { decodeTextFile } from './text-file.ts'

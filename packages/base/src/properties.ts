@@ -65,15 +65,6 @@ export function unescapeProperty(text: string): string | undefined {
   return isMalformed ? undefined : plain
 }
 
-/** Decodes a properties file as UTF-8 if it is valid UTF-8, otherwise as ISO 8859-1 like Java. */
-export function propertiesTextOf(bytes: Uint8Array): string {
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
-  } catch {
-    return new TextDecoder('latin1').decode(bytes)
-  }
-}
-
 /** Detects UTF-16 and UTF-32: ASCII characters padded with zero bytes, with or without a byte order mark. */
 const UTF_16 = /^(?:..)?(?:\0[^\0]\0[^\0]|[^\0]\0[^\0]\0)/s
 const UTF_32 = /^(?:....)?(?:\0\0\0[^\0]|[^\0]\0\0\0)/s

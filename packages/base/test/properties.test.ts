@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { parseProperties, propertiesTextOf, propertyText } from '../src/properties.ts'
+import { parseProperties, decodeTextFile, propertyText } from '../src/properties.ts'
 
 type Case = readonly [text: string, properties: Record<string, string> | string]
 
@@ -29,7 +29,7 @@ test('444 texts parse as in java.util.Properties, except for a byte order mark',
   }
 })
 
-test('common encodings and line endings are accepted, and UTF-16 gives a clear error', () => {
+test('common encodings and line endings are accepted, and UTF-32 gives a clear error', () => {
   const text = 'broker.rack=café\nlog.retention.hours=5\n'
   const expected = { 'broker.rack': 'café', 'log.retention.hours': '5' }
   const mark = Buffer.from([0xef, 0xbb, 0xbf])
@@ -39,20 +39,17 @@ test('common encodings and line endings are accepted, and UTF-16 gives a clear e
     Buffer.from(text, 'latin1'),
     Buffer.from(text.replaceAll('\n', '\r\n')),
   ]) {
-    expect(parsed(propertiesTextOf(bytes))).toEqual(expected)
+    expect(parsed(decodeTextFile(bytes))).toEqual(expected)
     expect(parsed(bytes.toString('latin1'))).toMatchObject({ 'log.retention.hours': '5' })
   }
   expect(parsed(text.replaceAll('\n', '\n\uFEFF'))).toEqual(expected)
   const inFours = Buffer.from(Uint32Array.from(text, (letter) => letter.codePointAt(0)!).buffer)
   const utf32 = 'line 1: the file is saved as UTF-32; save it as UTF-8'
-  expect(parseProperties(propertiesTextOf(inFours))).toEqual({ ok: false, failure: utf32 })
+  expect(parseProperties(decodeTextFile(inFours))).toEqual({ ok: false, failure: utf32 })
   const littleEndian = Buffer.from(`\uFEFF${text}`, 'utf16le')
   const bigEndian = Buffer.from(littleEndian).swap16()
   for (const bytes of [littleEndian, bigEndian, littleEndian.subarray(2), bigEndian.subarray(2)]) {
-    expect(parseProperties(propertiesTextOf(bytes))).toEqual({
-      ok: false,
-      failure: 'line 1: the file is saved as UTF-16; save it as UTF-8',
-    })
+    expect(parsed(decodeTextFile(bytes))).toEqual(expected)
   }
 })
 

@@ -1,4 +1,4 @@
-import type { Address } from '@samsa/base'
+import { decodeTextFile, type Address } from '@samsa/base'
 import { parseHostPort } from '@samsa/base/settings'
 import { readProtocols, SecurityConfigError } from '@samsa/security'
 import { type ServiceContext, type ServiceSettings, SettingsError } from '@samsa/service'
@@ -202,7 +202,7 @@ async function readPem(context: ServiceContext, key: string): Promise<string> {
     throw new SettingsError(locationKey, `http.ssl.enable=true needs this key or ${key}`)
   }
   try {
-    return Buffer.from(await context.readFile(path)).toString()
+    return decodeTextFile(await context.readFile(path))
   } catch (error) {
     const problem = `cannot read ${path}: ${(error as Error).message}`
     throw new SettingsError(locationKey, problem, { cause: error })

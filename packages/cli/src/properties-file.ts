@@ -1,4 +1,4 @@
-import { propertiesTextOf } from '@samsa/base'
+import { decodeTextFile } from '@samsa/base'
 import { readSmallFile } from '@samsa/base/node'
 import { describeSystemError } from './system-error.ts'
 import { UsageError } from './frame/usage-error.ts'
@@ -12,7 +12,7 @@ export interface PropertiesFile {
 /** Reads a properties file. Rejects with `UsageError` if it cannot be read. */
 export async function readPropertiesFile(path: string): Promise<PropertiesFile> {
   try {
-    return { path, text: propertiesTextOf(await readSmallFile(path)) }
+    return { path, text: decodeTextFile(await readSmallFile(path)) }
   } catch (error) {
     throw new UsageError(`cannot read ${path}: ${describeSystemError(error, 'no such file')}.`)
   }

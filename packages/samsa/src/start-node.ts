@@ -1,6 +1,6 @@
 import { mkdir, readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import { type Logger, propertiesTextOf } from '@samsa/base'
+import { type Logger, decodeTextFile } from '@samsa/base'
 import { loneNodeProperties, type RunningNode, type StaticConfig } from '@samsa/broker'
 import { ensurePortsFree, formatStorage, needsClusterId, startRealNode } from '@samsa/broker/server'
 import type * as api from '../types/index.d.ts'
@@ -74,7 +74,7 @@ async function propertiesOf(options: api.NodeOptions): Promise<string> {
         'the file or through configs.',
     )
   }
-  return propertiesTextOf(await readFile(propertiesFile))
+  return decodeTextFile(await readFile(propertiesFile))
 }
 
 class EmbeddedNode implements api.KafkaNode {

@@ -1,4 +1,4 @@
-import { messageOf } from '@samsa/base'
+import { decodeTextFile, messageOf } from '@samsa/base'
 import { type ServiceContext, SettingsError } from '@samsa/service'
 
 /** Reads the file that a key names; undefined if the key is not set. Rejects with `SettingsError`. */
@@ -9,7 +9,7 @@ export async function readFileOf(
   const path = context.settings.text(key)
   if (!path) return undefined
   try {
-    return new TextDecoder().decode(await context.readFile(path))
+    return decodeTextFile(await context.readFile(path))
   } catch (cause) {
     throw new SettingsError(key, `cannot read ${path}: ${messageOf(cause)}`, { cause })
   }

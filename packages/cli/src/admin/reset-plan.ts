@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { partitionName, type TopicPartition } from '@samsa/base'
+import { decodeTextFile, partitionName, type TopicPartition } from '@samsa/base'
 import type { Admin, PartitionReset, ResetTarget } from '@samsa/client'
 import { UsageError } from '../frame/usage-error.ts'
 import { describeSystemError } from '../system-error.ts'
@@ -68,7 +68,7 @@ export async function readResets(
   groupId: string,
   topics: readonly string[],
 ): Promise<readonly PartitionReset[]> {
-  const text = await readFile(path, 'utf8').catch((error: unknown) => {
+  const text = await readFile(path).then(decodeTextFile, (error: unknown) => {
     throw new UsageError(`cannot read ${path}: ${describeSystemError(error, 'no such file')}.`)
   })
   const isJson = /^\s*\[/.test(text)

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
-import { propertiesTextOf, propertyText } from '@samsa/base'
+import { decodeTextFile, propertyText } from '@samsa/base'
 import { readEnvironment } from '@samsa/broker'
 import { SCRAM_ITERATIONS_MIN, scramMechanisms, type ScramUser, scramUser } from '@samsa/security'
 import type { ContainerFiles } from '../container/container-files.ts'
@@ -91,7 +91,7 @@ function containerFiles(): ContainerFiles {
 
 function readIfExists(path: string): string | undefined {
   try {
-    return propertiesTextOf(readFileSync(path))
+    return decodeTextFile(readFileSync(path))
   } catch (error) {
     if (isNotFound(error)) return undefined
     throw error

@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs'
-import { escapeUnprintable } from '@samsa/base'
+import { decodeTextFile, escapeUnprintable } from '@samsa/base'
 import { CommandError } from '../command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { valued, words } from '../frame/option.ts'
@@ -58,9 +58,7 @@ if a resource is rejected.`,
 async function readManifestText(file: string, terminal: Terminal): Promise<string> {
   try {
     const bytes = await readAllBytes(file === '-' ? terminal.input() : createReadStream(file))
-    // PowerShell's `>` writes UTF-16 with a byte order mark.
-    const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe
-    return bytes.toString(isUtf16 ? 'utf16le' : 'utf8')
+    return decodeTextFile(bytes)
   } catch (error) {
     throw new UsageError(`cannot read ${file}: ${describeSystemError(error, 'no such file')}.`)
   }

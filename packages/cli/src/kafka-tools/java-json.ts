@@ -1,5 +1,6 @@
 /** Reads the JSON files that Apache Kafka's tools take, with the same type checks and error messages. */
 import { readFile } from 'node:fs/promises'
+import { decodeTextFile } from '@samsa/base'
 import { JavaException } from './java-exception.ts'
 
 export type JsonObject = Readonly<Record<string, unknown>>
@@ -25,7 +26,7 @@ export async function readJsonFile(
   path: string,
   invalidMessage: string = 'The input string is not a valid JSON',
 ): Promise<JsonObject> {
-  const text = await readFile(path, 'utf8').catch((cause: unknown) => {
+  const text = await readFile(path).then(decodeTextFile, (cause: unknown) => {
     throw new JavaException('java.io.IOException', `Unable to read file ${path}`, { cause })
   })
   let value: unknown

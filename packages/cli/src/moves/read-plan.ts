@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { partitionNameOf } from '@samsa/base'
+import { decodeTextFile, partitionNameOf } from '@samsa/base'
 import type { ReplicaMove, PartitionAssignment } from '@samsa/client'
 import { UsageError } from '../frame/usage-error.ts'
 import { describeSystemError } from '../system-error.ts'
@@ -15,7 +15,7 @@ export interface PlanFile {
  * prints. Rejects with `UsageError`.
  */
 export async function readPlan(path: string): Promise<PlanFile> {
-  const text = await readFile(path, 'utf8').catch((error: unknown) => {
+  const text = await readFile(path).then(decodeTextFile, (error: unknown) => {
     throw new UsageError(`cannot read ${path}: ${describeSystemError(error, 'no such file')}.`)
   })
   let content: unknown

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { extname } from 'node:path'
-import { escapeControls, partitionName } from '@samsa/base'
+import { decodeTextFile, escapeControls, partitionName } from '@samsa/base'
 import type { ConsumedRecord, ProducerRecord } from '@samsa/client'
 import type {
   EncoderRequest,
@@ -129,7 +129,7 @@ async function readRequest(given: SchemaArgs, part: Part): Promise<Omit<EncoderR
   if (path === undefined) return request
   if (format === undefined)
     throw new UsageError(`Set --${part}-format, because the name ${path} does not show the format.`)
-  const schemaText = await readFile(path, 'utf8').catch((error: unknown) => {
+  const schemaText = await readFile(path).then(decodeTextFile, (error: unknown) => {
     throw new CommandError(`cannot read ${path}: ${describeSystemError(error, 'no such file')}.`, {
       cause: error,
     })

@@ -3,7 +3,7 @@ import { readdir, readFile, stat } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { messageOf } from '@samsa/base'
+import { decodeTextFile, messageOf } from '@samsa/base'
 import type { Plugin, Properties } from '../api/index.ts'
 import { splitList } from '../common/index.ts'
 
@@ -69,7 +69,10 @@ function findPackage(name: string): string {
 
 async function findEntry(directory: string): Promise<string> {
   const manifestPath = join(directory, 'package.json')
-  const manifest = JSON.parse(await readFile(manifestPath, 'utf8')) as Record<string, unknown>
+  const manifest = JSON.parse(decodeTextFile(await readFile(manifestPath))) as Record<
+    string,
+    unknown
+  >
   const exported = targetOf(manifest['exports'])
   if (exported !== undefined) return join(directory, exported)
   return createRequire(manifestPath).resolve('./')

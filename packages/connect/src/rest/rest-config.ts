@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer'
 import { createHash, timingSafeEqual } from 'node:crypto'
-import { type Address, messageOf, parseProperties } from '@samsa/base'
+import { decodeTextFile, type Address, messageOf, parseProperties } from '@samsa/base'
 import {
   JAAS_FILE_PROPERTY,
   javaSystemProperties,
@@ -143,7 +143,7 @@ async function readLogin(context: ServiceContext): Promise<RestConfig['authentic
   const bytes = await context.readFile(path).catch((error: unknown) => {
     throw new SettingsError(key, `cannot read ${path}: ${messageOf(error)}`)
   })
-  const parsed = parseProperties(Buffer.from(bytes).toString())
+  const parsed = parseProperties(decodeTextFile(bytes))
   if (!parsed.ok || parsed.value.size === 0)
     throw new SettingsError(key, `${path} must have lines of user=password`)
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest()

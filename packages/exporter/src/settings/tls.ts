@@ -1,4 +1,4 @@
-import type { TlsSettings } from '@samsa/base'
+import { decodeTextFile, type TlsSettings } from '@samsa/base'
 import {
   type ClientSecurity,
   readTlsSettings,
@@ -83,7 +83,7 @@ async function readPemFiles(
     const bytes = await context.readFile(path).catch((cause: Error) => {
       throw new SettingsError(key, `cannot read ${path}: ${cause.message}`, { cause })
     })
-    const text = Buffer.from(bytes).toString()
+    const text = decodeTextFile(bytes)
     if (!text.includes('--END')) throw new SettingsError(key, `${path} is not a PEM file`)
     values[kafkaKey] = text
   }

@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises'
+import { decodeTextFile } from '@samsa/base'
 import { SettingsError } from '../runtime/settings-error.ts'
 
 /**
@@ -7,7 +8,7 @@ import { SettingsError } from '../runtime/settings-error.ts'
  */
 export async function readSettingFile(path: string, what: string): Promise<string> {
   try {
-    return await readFile(path, 'utf8')
+    return decodeTextFile(await readFile(path))
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException
     throw new SettingsError(`cannot read ${path}, ${what} (${code}).`, { cause })

@@ -1,4 +1,4 @@
-import { escapeUnprintable } from '@samsa/base'
+import { decodeTextFile, escapeUnprintable } from '@samsa/base'
 import { SecurityConfigError } from '../security-config-error.ts'
 
 /** The environment variables and files from which config providers read values. */
@@ -10,7 +10,7 @@ export interface SecretSources {
 /** Reads a file as text. Throws a `SecurityConfigError` that names `key`. */
 export function readSecretFile({ readFile }: SecretSources, path: string, key: string): string {
   try {
-    return Buffer.from(readFile(path)).toString()
+    return decodeTextFile(readFile(path))
   } catch (error) {
     const { code, message } = error as Error & { code?: string }
     const reason = code === 'ENOENT' ? 'no such file' : message

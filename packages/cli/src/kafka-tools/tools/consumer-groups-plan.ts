@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import { decodeTextFile, partitionNameOf, type TopicPartition } from '@samsa/base'
 import { UsageError } from '../../frame/usage-error.ts'
 import { JavaException } from '../java-exception.ts'
 import { parseJavaNumber, splitAsJava } from '../java-text.ts'
@@ -33,7 +33,7 @@ function quote(text: string): string {
 
 /** Reads a file in the format of `formatPlan`. It may lack the group column if only one group is selected. */
 export async function readPlan(path: string, onlyGroup: string | undefined): Promise<ResetPlan> {
-  const text = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
+  const text = await readFile(path).then(decodeTextFile, (error: NodeJS.ErrnoException) => {
     throw asRuntimeException(
       new JavaException('java.io.IOException', `Unable to read file ${path}`, { cause: error }),
     )

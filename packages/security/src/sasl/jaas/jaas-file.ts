@@ -1,3 +1,4 @@
+import { decodeTextFile } from '@samsa/base'
 import { SecurityConfigError } from '../../security-config-error.ts'
 import { type JaasFile, parseJaasFile } from './parse-jaas.ts'
 
@@ -18,7 +19,7 @@ export async function loadJaasFile(
       cause: error,
     })
   })
-  return parseJaasFile(Buffer.from(bytes).toString(), key)
+  return parseJaasFile(decodeTextFile(bytes), key)
 }
 
 /**

@@ -2,7 +2,7 @@
  * Opens the keystore or truststore named in the properties, enforcing Kafka's rules on which properties may be
  * combined.
  */
-import { escapeUnprintable, propertiesTextOf } from '@samsa/base'
+import { escapeUnprintable, decodeTextFile } from '@samsa/base'
 import { tags } from '../../der/tags.ts'
 import { SecurityConfigError } from '../../security-config-error.ts'
 import type { SecurityProperties } from '../../security-properties.ts'
@@ -127,7 +127,7 @@ function readStoreFile(content: Uint8Array, isPem: boolean, password: string | u
       throw new StoreError('type', `is not a PEM file: set the type to ${isJks ? 'JKS' : 'PKCS12'}`)
     return isJks ? readJks(bytes, password) : readPkcs12(bytes, password)
   }
-  const text = propertiesTextOf(bytes)
+  const text = decodeTextFile(bytes)
   if (!text.includes('--BEGIN')) throw new StoreError('store', 'is not a JKS, PKCS12 or PEM file')
   if (!isPem) throw new StoreError('type', 'is a PEM file: set the type to PEM')
   return readPem(text, text)
