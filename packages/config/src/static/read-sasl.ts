@@ -50,10 +50,12 @@ export function usesSasl(config: StaticConfig): boolean {
 export function readSaslConfig(
   config: StaticConfig,
   layers: ConfigLayers,
-  file: JaasFile,
+  file: JaasFile | SecurityConfigError,
 ): SaslConfig {
-  const sectionOf = (name: string): ReturnType<JaasFile['get']> =>
-    file.get(`${name.toLowerCase()}.KafkaServer`) ?? file.get('KafkaServer')
+  const sectionOf = (name: string) => (): ReturnType<JaasFile['get']> => {
+    if (file instanceof SecurityConfigError) throw file
+    return file.get(`${name.toLowerCase()}.KafkaServer`) ?? file.get('KafkaServer')
+  }
   const listeners = new Map<string, readonly EnabledMechanism[]>()
   for (const { name } of config.listeners) {
     if (!hasSasl(config, name)) continue
@@ -86,7 +88,10 @@ export function readSaslConfig(
  * Validates the SASL configuration. If a JAAS file is configured but not passed in, the check is skipped until it
  * is read.
  */
-export function checkSasl(config: StaticConfig, file?: JaasFile): ConfigError[] {
+export function checkSasl(
+  config: StaticConfig,
+  file?: JaasFile | SecurityConfigError,
+): ConfigError[] {
   const { given } = config
   if (file === undefined && given.get(JAAS_FILE_KEY)) return []
   try {

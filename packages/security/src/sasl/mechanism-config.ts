@@ -19,19 +19,19 @@ export interface MechanismConfig {
 }
 
 /**
- * Reads a SASL mechanism's configuration. The JAAS file's `section` is used if `sasl.jaas.config` is not set.
+ * Reads a SASL mechanism's configuration. The JAAS file's section is read only if `sasl.jaas.config` is not set.
  * Throws `SecurityConfigError`.
  */
 export function readMechanismConfig(
   mechanism: MechanismName,
   properties: SecurityProperties,
-  section: readonly JaasEntry[] = [],
+  readSection: () => readonly JaasEntry[] | undefined = () => [],
 ): MechanismConfig {
   checkClasses(properties)
   const [text, key] = [properties.get(JAAS_KEY), properties.nameOf(JAAS_KEY)]
-  const entries = text === undefined ? section : [parseJaasValue(text, key)]
+  const entries = text === undefined ? (readSection() ?? []) : [parseJaasValue(text, key)]
   for (const entry of entries) checkLoginModule(entry)
-  if (text === undefined) section.forEach(checkNoSystemProperty)
+  if (text === undefined) entries.forEach(checkNoSystemProperty)
   const module = loginModules[mechanism]
   const own = entries.filter((entry) => entry.module === module)
   // If no JAAS entry has this mechanism's login module, use any entry. Java takes a user name and password from any

@@ -33,12 +33,12 @@ export interface EnabledMechanism {
 }
 
 /**
- * Reads a listener's SASL mechanisms without doing I/O. `section` is the listener's section of a JAAS file. Throws
+ * Reads a listener's SASL mechanisms without doing I/O. `readSection` returns the listener's section of a JAAS file. Throws
  * `SecurityConfigError`.
  */
 export function readEnabledMechanisms(
   listener: SecurityProperties,
-  section: readonly JaasEntry[] | undefined,
+  readSection: () => readonly JaasEntry[] | undefined,
 ): EnabledMechanism[] {
   const key = 'sasl.enabled.mechanisms'
   const given = listener.get(key)?.split(',') ?? [undefined]
@@ -48,7 +48,7 @@ export function readEnabledMechanisms(
     return {
       name,
       sessionMsMax: numberOf(properties, 'connections.max.reauth.ms', 0),
-      serve: servingOf(readMechanismConfig(name, properties, section)),
+      serve: servingOf(readMechanismConfig(name, properties, readSection)),
     }
   })
 }

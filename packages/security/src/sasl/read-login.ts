@@ -21,7 +21,10 @@ export function readSaslLogin(
 ): SaslLogin {
   const key = 'sasl.mechanism'
   const mechanism = mechanismNamed(properties.get(key), properties.nameOf(key))
-  return saslLoginOf(readMechanismConfig(mechanism, properties, section), environment)
+  return saslLoginOf(
+    readMechanismConfig(mechanism, properties, () => section),
+    environment,
+  )
 }
 
 /** Creates a client login for a mechanism. Throws `SecurityConfigError`. */

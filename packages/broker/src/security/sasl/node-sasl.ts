@@ -24,7 +24,7 @@ export interface NodeSaslOptions extends SaslEnvironment {
     readonly layers: ConfigLayers
   }
   readonly logger: Logger
-  readonly jaasFile: JaasFile
+  readonly jaasFile: JaasFile | SecurityConfigError
   readonly stored: () => StoredCredentials
 }
 
