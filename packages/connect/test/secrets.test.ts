@@ -15,6 +15,10 @@ test.for([
   ['producer.override.sasl.jaas.config', 'Plain required username="me" password="a b;c";', 'a b;c'],
   ['http.api.url', 'https://api/v1?api_key=hunter2', 'hunter2'],
   ['headers', 'Accept:text/plain|Authorization: Bearer hunter2', 'hunter2'],
+  ['http.headers.additional', 'Accept:text/plain,X-API-Key:hunter2', 'hunter2'],
+  ['headers', 'Accept:text/plain;X-Shop-Login: hunter2', 'hunter2'],
+  ['http.url', 'https://api/v1?sv=1&sig=hunter2', 'hunter2'],
+  ['http.url', 'https://hunter2@api/v1', 'hunter2'],
   ['service.api.key', 'hunter2', 'hunter2'],
 ] as const)('the secret in %s=%s is masked, and hidden in a trace', ([key, value, secret]) => {
   expect(maskSecrets({ [key]: value })).toEqual({ [key]: MASK })
@@ -26,6 +30,7 @@ test.for([
 test('URLs without a password, and placeholders, are shown', () => {
   const config = {
     'connection.url': 'jdbc:postgresql://db:5432/shop?user=me@corp',
+    headers: 'Accept:text/plain|Content-Type: application/json',
     'other.url': 'postgres://me@[::1]:5432/shop',
     'connection.password': '${env:PASSWORD}',
   }

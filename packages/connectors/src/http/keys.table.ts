@@ -19,7 +19,8 @@ export const confluentKeys = {
   'sensitive.headers': {
     type: 'password',
     default: '',
-    about: 'More headers, which the REST API masks.',
+    about:
+      'More headers. The REST API masks both keys, unless `headers` has only standard content headers.',
   },
   'header.separator': { type: 'string', default: '|', about: 'The separator of headers.' },
   'request.body.format': {
