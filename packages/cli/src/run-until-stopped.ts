@@ -1,7 +1,7 @@
 import { constants } from 'node:os'
 import type { Logger } from '@samsa/base'
 import { ExitCode } from './frame/command.ts'
-import { stopSignals } from './signals.ts'
+import { afterSignalRepeats, stopSignals } from './signals.ts'
 
 /** A warning is logged if shutdown takes longer than this. */
 const STOP_MS_MAX = 10_000
@@ -114,7 +114,7 @@ function nextSignal(): Promise<NodeJS.Signals> {
       // A repeated SIGHUP does not force an exit: a closing terminal sends two, one from the kernel and one from
       // the shell.
       if (isStopping && signal !== 'SIGHUP') process.exit(128 + constants.signals[signal])
-      isStopping = true
+      afterSignalRepeats(() => (isStopping = true))
       resolve(signal)
     }
     for (const signal of stopSignals()) process.on(signal, onSignal)

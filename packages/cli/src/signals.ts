@@ -1,5 +1,13 @@
 import { isatty } from 'node:tty'
 
+/** Under `npx`, one Ctrl-C arrives from the terminal and again from npm. A repeat within this time is the same request. */
+const SIGNAL_REPEAT_MS = 500
+
+/** Calls back once another signal would be a new request. After a stall, Node.js runs timers before it reads signals. */
+export function afterSignalRepeats(callback: () => void): void {
+  setTimeout(() => setImmediate(callback), SIGNAL_REPEAT_MS).unref()
+}
+
 /**
  * Whether the process is attached to a terminal, so that SIGHUP should stop it. Under `nohup` it should not, but
  * Node.js resets the signal handling that `nohup` sets up. So `nohup` is detected by its redirected streams:

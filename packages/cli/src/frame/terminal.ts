@@ -1,3 +1,4 @@
+import { afterSignalRepeats } from '../signals.ts'
 import { describeSystemError } from '../system-error.ts'
 import { ExitCode } from './exit-code.ts'
 
@@ -77,6 +78,9 @@ export function processTerminal(): Terminal {
     input: () => stdin,
     onStop(stop) {
       const onSignal = (): void => {
+        const ignore = (): void => {}
+        for (const signal of signals) process.on(signal, ignore)
+        afterSignalRepeats(() => signals.forEach((signal) => process.off(signal, ignore)))
         for (const signal of signals) process.off(signal, onSignal)
         stop('interrupted')
       }
