@@ -59,8 +59,9 @@ test('the commands of docs/connect.md copy a table to a topic and to a second ta
   const page = readFileSync(join(repository, 'docs/connect.md'), 'utf8')
   // The first block starts a database and sets the variables above.
   const [, ...blocks] = [...page.matchAll(/```sh\n([^]+?)```/g)].map(([, block]) => block!)
-  expect(blocks).toHaveLength(8)
-  for (const block of blocks) {
+  expect(blocks).toHaveLength(9)
+  // The second round shows that the page's cleanup leaves nothing behind.
+  for (const block of [...blocks, ...blocks]) {
     const runBlock = async () => (await run({ ...shell, env }, ['sh', '-ec', block])).stdout
     // A deleted connector takes a moment to release its slot, so the last block is retried too.
     const shown = block.includes('pg_drop') ? '(1 row)' : /^# … (.+) …$/m.exec(block)?.[1]
