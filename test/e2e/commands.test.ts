@@ -180,3 +180,46 @@ test('the error for log directories from two clusters names both directories', (
       'the right directory, or correct the configuration. The expected ID comes from a/meta.properties.',
   )
 })
+
+test.each([
+  [['--kafka.server=localhost:3', '-c', 'exporter.properties'], 'localhost:3', '--kafka.server'],
+  [['-c', 'exporter.properties'], 'localhost:2', 'exporter.properties'],
+  [[], 'localhost:1', 'environment variable KAFKA_BOOTSTRAP_SERVERS'],
+])(
+  'a service with %j and KAFKA_BOOTSTRAP_SERVERS logs that it uses %s from %s',
+  async (args, bootstrap, from) => {
+    writeFileSync(join(folder, 'exporter.properties'), 'kafka.bootstrap.servers=localhost:2')
+    const exporter = startIn({ KAFKA_BOOTSTRAP_SERVERS: 'localhost:1' }, [
+      'exporter',
+      '--web.listen-address=localhost:0',
+      ...args,
+    ])
+    await expect.poll(() => output.includes('"ready"') || exporter.exitCode !== null).toBe(true)
+    expect(output).toContain(JSON.stringify({ bootstrap, from }).slice(1, -1))
+  },
+)
+
+test('a missing JAAS file stops only a node with a listener that needs it', async () => {
+  const properties = `node.id=1
+    process.roles=broker,controller
+    listeners=PLAINTEXT://localhost:0,CONTROLLER://localhost:0,SASL_PLAINTEXT://localhost:0
+    listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT
+    controller.listener.names=CONTROLLER
+    controller.quorum.bootstrap.servers=localhost:9093
+    log.dirs=data
+    sasl.enabled.mechanisms=PLAIN
+    samsa.jaas.file=missing.conf`
+  writeFileSync(join(folder, 'node.properties'), properties)
+  const args = ['broker', 'start', 'node.properties', '--format', '--ready-file', 'ready.json']
+  const refused = spawnSync(process.execPath, [program, 'config', 'check', 'node.properties'], {
+    cwd: folder,
+    encoding: 'utf8',
+  })
+  expect(refused.stdout + refused.stderr).toContain('the file cannot be read')
+  const login = 'org.apache.kafka.common.security.plain.PlainLoginModule required user_a="b";'
+  const node = start(...args, '-o', `listener.name.sasl_plaintext.plain.sasl.jaas.config=${login}`)
+  await expect
+    .poll(() => existsSync(join(folder, 'ready.json')) || node.exitCode !== null)
+    .toBe(true)
+  expect(node.exitCode).toBeNull()
+})

@@ -25,9 +25,12 @@ export function parseAddresses(list: string, label: string): readonly Address[] 
   })
 }
 
+/** Brokers from `-b`, or from the named environment variable. */
+export type GivenBrokers = readonly Address[] & { readonly variable?: string }
+
 /** Options of every command that connects to brokers. */
 export const brokerOptions: {
-  readonly 'bootstrap-server': Option<readonly Address[] | undefined>
+  readonly 'bootstrap-server': Option<GivenBrokers | undefined>
   readonly 'command-config': Option<string | undefined>
   readonly timeout: Option<number>
 } = {
@@ -41,7 +44,8 @@ export const brokerOptions: {
       section: 'Connection',
       elsewhere: ['brokers', 'broker-list', 'X'],
     },
-    parseAddresses,
+    (list, label): GivenBrokers =>
+      Object.assign(parseAddresses(list, label), label.startsWith('-') ? {} : { variable: label }),
   ),
   'command-config': text({
     value: 'FILE',
@@ -68,7 +72,7 @@ export const topicWord: Word<string> = word('TOPIC', 'the topic name', {
 
 /** The parsed command-line options for connecting to brokers. */
 export interface ConnectionArgs {
-  readonly 'bootstrap-server': readonly Address[] | undefined
+  readonly 'bootstrap-server': GivenBrokers | undefined
   readonly 'command-config': string | undefined
   readonly timeout: number
 }

@@ -1,4 +1,4 @@
-import { addressText, BrokerError } from '@samsa/base'
+import { type Address, addressText, BrokerError } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import type { Admin, ClusterOptions, ProducerOptions } from '@samsa/client'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/client/node'
@@ -17,7 +17,7 @@ export async function buildClusterOptions(given: ConnectionArgs): Promise<Cluste
   const doors = createNodeDoors()
   const { net, clock, random } = doors
   const file = path === undefined ? undefined : await readCommandConfig(path, doors)
-  const bootstrap = given['bootstrap-server'] ?? file?.bootstrap ?? [LOCAL_BROKER]
+  const bootstrap = chooseBrokers(given, file?.bootstrap)
   const limits = {
     connectMsMax: Math.min(timeout, CONNECT_MS_MAX),
     requestMsMax: Math.min(timeout, REQUEST_MS_MAX),
@@ -32,6 +32,15 @@ export async function buildClusterOptions(given: ConnectionArgs): Promise<Cluste
     security: file?.security,
     ...limits,
   }
+}
+
+/** `KAFKA_BOOTSTRAP_SERVERS` may be another program's, so it must not send a file's commands and login to another cluster. */
+function chooseBrokers(
+  { 'bootstrap-server': given }: ConnectionArgs,
+  inFile: readonly Address[] | undefined,
+): readonly Address[] {
+  if (given?.variable === 'KAFKA_BOOTSTRAP_SERVERS') return inFile ?? given
+  return given ?? inFile ?? [LOCAL_BROKER]
 }
 
 /**

@@ -6,6 +6,8 @@ import { SettingsError } from './settings-error.ts'
 export interface SettingsSources {
   /** Values that replace the defaults of the key table, such as the address of the broker that `samsa dev` started. */
   readonly defaults?: Readonly<Record<string, string>> | undefined
+  /** Values from variables that are not meant for this service alone, such as `KAFKA_BOOTSTRAP_SERVERS`. */
+  readonly inherited?: readonly GivenSetting[] | undefined
   readonly file?: { readonly path: string; readonly text: string } | undefined
   /** The process environment, for settings and for config providers. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined
@@ -39,6 +41,7 @@ export function gatherSettings(
   const { defaults = {}, file, environment = {}, properties = [], overrides = [] } = sources
   const settings = [
     ...Object.entries(defaults).map(([key, value]) => ({ key, value })),
+    ...(sources.inherited ?? []),
     ...(file === undefined ? [] : readFileSettings(file.path, file.text)),
     ...readEnvironment(table, environment),
     ...properties,

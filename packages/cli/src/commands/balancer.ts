@@ -1,7 +1,7 @@
 import { balancer } from '@samsa/balancer'
 import { command, type Command } from '../frame/command.ts'
 import { optionalWord } from '../frame/option.ts'
-import { runService, serviceOptions } from '../services/run-service.ts'
+import { describeBootstrapDefault, runService, serviceOptions } from '../services/run-service.ts'
 
 const { 'config-file': _, ...options } = serviceOptions
 
@@ -15,7 +15,7 @@ export const balancerCommand: Command = command({
     ...options,
     'bootstrap-server': {
       ...options['bootstrap-server'],
-      without: 'bootstrap.servers, or localhost:9092',
+      without: describeBootstrapDefault('bootstrap.servers'),
     },
   },
   notes: `docs/balancing/service.md lists the keys. Environment variables such as SAMSA_BALANCER_WEBSERVER_HTTP_PORT override

@@ -106,11 +106,15 @@ The next run resumes from the stored offsets. A sink's offsets are in the consum
 async function readClientSettings(options: ConnectionArgs): Promise<readonly GivenSetting[]> {
   const { 'bootstrap-server': brokers, 'command-config': source } = options
   const given = new Map(source === undefined ? [] : await readCommandProperties(source))
-  if (brokers !== undefined) given.set('bootstrap.servers', brokers.map(addressText).join(','))
+  const overridesFile =
+    brokers !== undefined && (brokers.variable === undefined || !given.has('bootstrap.servers'))
+  if (overridesFile) given.set('bootstrap.servers', brokers.map(addressText).join(','))
   return [...given].flatMap(([key, value]) => {
     if (key.startsWith('config.providers')) return [{ key, value, source }]
     if (key === 'bootstrap.servers')
-      return [{ key, value, source: brokers ? '--bootstrap-server' : source }]
+      return [
+        { key, value, source: overridesFile ? (brokers.variable ?? '--bootstrap-server') : source },
+      ]
     if (!/^(ssl|sasl|security)\./.test(key)) return []
     return ['', 'producer.', 'consumer.', 'admin.'].map((prefix) => ({
       key: prefix + key,

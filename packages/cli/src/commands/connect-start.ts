@@ -2,7 +2,7 @@ import { command, type Command } from '../frame/command.ts'
 import { optionalWord, optionalWords } from '../frame/option.ts'
 import { connectService } from '../services/connect-service.ts'
 import { readConnectorFile } from '../services/connector-file.ts'
-import { runService, serviceOptions } from '../services/run-service.ts'
+import { describeBootstrapDefault, runService, serviceOptions } from '../services/run-service.ts'
 
 const { 'config-file': _, ...options } = serviceOptions
 
@@ -21,7 +21,7 @@ export const connectStartCommand: Command = command({
     ...options,
     'bootstrap-server': {
       ...options['bootstrap-server'],
-      without: 'bootstrap.servers, or localhost:9092',
+      without: describeBootstrapDefault('bootstrap.servers'),
     },
   },
   notes: `The worker is distributed if group.id is set, and standalone otherwise. docs/connect/workers.md lists the keys.

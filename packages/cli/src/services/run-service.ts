@@ -1,7 +1,7 @@
 import { type Address, addressText, type LogLevel } from '@samsa/base'
 import type { GivenSetting, ServiceDefinition } from '@samsa/service'
 import { startService } from '@samsa/service/node'
-import { brokerOptions } from '../broker-options.ts'
+import { brokerOptions, parseAddresses } from '../broker-options.ts'
 import { createLogger } from '../create-logger.ts'
 import { type Option, text, texts, type ValuesOf } from '../frame/option.ts'
 import { logLevelOption } from '../node-options.ts'
@@ -10,6 +10,14 @@ import { ReadyFile } from '../ready-file.ts'
 import { runUntilStopped } from '../run-until-stopped.ts'
 import { SAMSA_VERSION } from '../versions.ts'
 import { urlFields } from './service-urls.ts'
+
+const { environment: BOOTSTRAP_VARIABLES = [], ...bootstrapOption } =
+  brokerOptions['bootstrap-server']
+
+/** Describes where a service finds its cluster without `-b`. */
+export function describeBootstrapDefault(key: string): string {
+  return `${[key, ...BOOTSTRAP_VARIABLES.map((name) => `$${name}`)].join(', else ')}, else localhost:9092`
+}
 
 /** Options of every command that runs a service. */
 export const serviceOptions: {
@@ -33,9 +41,9 @@ export const serviceOptions: {
     about: 'set a key; overrides the file and the environment',
   }),
   'bootstrap-server': {
-    ...brokerOptions['bootstrap-server'],
+    ...bootstrapOption,
     section: 'Options',
-    without: 'kafka.bootstrap.servers, or localhost:9092',
+    without: describeBootstrapDefault('kafka.bootstrap.servers'),
   },
   'ready-file': text({
     value: 'FILE',
@@ -57,7 +65,10 @@ export async function runService(
   const { 'bootstrap-server': brokers, 'config-file': path, 'ready-file': readyPath } = options
   const logger = createLogger(options['log-level'])
   const bootstrap = brokers?.map(addressText).join(',')
+  // The mirror has several clusters, which its file names.
+  const hasOneCluster = definition.name !== 'mirror'
   const sources = {
+    inherited: hasOneCluster ? readBootstrapVariable() : [],
     file: path === undefined ? undefined : await readPropertiesFile(path),
     environment: process.env,
     properties: [
@@ -72,7 +83,13 @@ export async function runService(
   return runUntilStopped({
     logger,
     subject: definition.name,
-    start: () => startService(definition, { sources, logger, version: SAMSA_VERSION }),
+    start: () =>
+      startService(definition, {
+        sources,
+        logger,
+        logsCluster: hasOneCluster,
+        version: SAMSA_VERSION,
+      }),
     async onReady({ addresses }) {
       const fields = {
         service: definition.name,
@@ -87,4 +104,20 @@ export async function runService(
       await readyFile?.remove()
     },
   })
+}
+
+/** A shell may have the variable for another program and cluster, so everything else overrides it, even if it is invalid. */
+function readBootstrapVariable(): readonly GivenSetting[] {
+  const name = BOOTSTRAP_VARIABLES.find((each) => process.env[each])
+  if (name === undefined) return []
+  const setting = {
+    key: 'kafka.bootstrap.servers',
+    value: process.env[name]!,
+    source: `environment variable ${name}`,
+  }
+  try {
+    return [{ ...setting, value: parseAddresses(setting.value, name).map(addressText).join(',') }]
+  } catch {
+    return [setting]
+  }
 }

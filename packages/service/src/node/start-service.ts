@@ -1,4 +1,4 @@
-import type { Logger } from '@samsa/base'
+import { addressText, type Logger } from '@samsa/base'
 import { NodeClock, NodeNet, NodeRandom, readSmallFileSync } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators, nodeCredentialAccess } from '@samsa/client/node'
 import { NodeProcessStats } from '@samsa/monitor/node'
@@ -13,12 +13,14 @@ export interface StartServiceOptions {
   readonly logger: Logger
   /** Samsa's version. */
   readonly version: string
+  /** Whether to log the cluster's address and where it was set. */
+  readonly logsCluster?: boolean
 }
 
 /** Starts a service on the real clock, network and disk. Rejects with `SettingsError` or `NetError`. */
 export async function startService(
   definition: ServiceDefinition,
-  { sources, logger, version }: StartServiceOptions,
+  { sources, logger, logsCluster = false, version }: StartServiceOptions,
 ): Promise<RunningService> {
   const settings = readSettings(definition, { ...sources, readFile: readSmallFileSync })
   const processStats = new NodeProcessStats()
@@ -32,6 +34,14 @@ export async function startService(
     version,
     processStats,
   })
+  if (logsCluster) {
+    const sourceOf = (client: string): string | undefined =>
+      settings.sourceOf(`${settings.clientPrefix}${client}bootstrap.servers`)
+    logger.log('info', 'using a Kafka cluster', {
+      bootstrap: context.kafka.admin.bootstrap.map(addressText).join(','),
+      from: sourceOf('admin.') ?? sourceOf('') ?? 'the default',
+    })
+  }
   const service = await definition.start(context).catch((error: unknown) => {
     processStats.close()
     throw explainStartFailure(error, definition, settings)
