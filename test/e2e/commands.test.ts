@@ -194,8 +194,8 @@ test.each([
       '--web.listen-address=localhost:0',
       ...args,
     ])
-    await expect.poll(() => output.includes('"ready"') || exporter.exitCode !== null).toBe(true)
-    expect(output).toContain(JSON.stringify({ bootstrap, from }).slice(1, -1))
+    await expect.poll(() => output.includes('ready') || exporter.exitCode !== null).toBe(true)
+    expect(output).toMatch(new RegExp(`using a Kafka cluster.*${bootstrap}.*${from}`))
   },
 )
 

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { parseProperties, decodeTextFile, propertyText } from '../src/properties.ts'
+import { parseProperties, propertyText } from '../src/properties.ts'
+import { decodeTextFile } from '../src/text-file.ts'
 
 type Case = readonly [text: string, properties: Record<string, string> | string]
 

@@ -5,8 +5,8 @@ test.each([
   [
     'localhost',
     '',
-    'localhost:8080 LOCALHOST. app.localhost 127.0.0.1:1 [::1]:80 host.docker.internal:1',
-    'other.test localhost.other.test 127.0.0.1.other.test bridge',
+    'localhost:8080 LOCALHOST. app.localhost 127.0.0.1:1 [::1]:80 host.docker.internal:1 bridge:1',
+    'other.test localhost.other.test 127.0.0.1.other.test',
   ],
   ['::1', '', '[::1]', 'other.test:8080'],
   [
@@ -15,7 +15,7 @@ test.each([
     'proxy.example a.shop.example:1',
     'myshop.example',
   ],
-  ['0.0.0.0', 'bridge', 'bridge:8080 10.0.0.1', 'other.test'],
+  ['0.0.0.0', 'bridge.kafka', 'bridge.kafka:8080 10.0.0.1', 'other.test'],
   ['0.0.0.0', '', 'bridge:8080 bridge.kafka.svc kafka.example', ''],
   ['localhost', '*', 'other.test', ''],
 ])(

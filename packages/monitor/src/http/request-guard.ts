@@ -21,16 +21,16 @@ export interface GuardedHeaders {
 }
 
 const LOOPBACK = /^((.+\.)?localhost|(::ffff:)?127(\.\d+){1,3}|\[?[0:]+:0*1\]?)$/i
-/** Addresses, and names whose addresses no owner of a domain can choose. Containers reach their host by the last ones. */
+/** Addresses, and names whose addresses no owner of a domain can choose, such as those of containers and of their host. */
 const FIXED_NAME =
-  /^(\d+(\.\d+){3}|\[[\da-f:.]+\]|([\w.-]+\.)?localhost|host\.(docker|containers|testcontainers)\.internal)$/
+  /^(\d+(\.\d+){3}|\[[\da-f:.]+\]|[\w-]+|[\w.-]+\.localhost|host\.(docker|containers|testcontainers)\.internal)$/
 const SHOWN_CHARS_MAX = 100
 
 /** Its methods return the reason for a response with status 403, or undefined if the request may go on. */
 export class RequestGuard {
   readonly #ownNames: readonly string[]
   readonly #allowed: readonly string[]
-  /** The names of containers, Services and load balancers cannot be known, unless the user lists them. */
+  /** The names of Services and load balancers cannot be known, unless the user lists them. */
   readonly #servesAnyHost: boolean
 
   constructor({ advertisedHost, allowedHosts = [], host }: GuardOptions) {
@@ -55,8 +55,7 @@ export class RequestGuard {
     const name = hostNameOf(authority)
     const isSameOrigin = site === undefined ? authority === host : site === 'same-origin'
     // A rebound page has the same origin too, but it needs a public name, and has no certificate for this port.
-    const mayBeRebound =
-      !origin.startsWith('https:') && /[^.]\./.test(authority) && !this.#isKnown(name)
+    const mayBeRebound = !origin.startsWith('https:') && !this.#isKnown(name)
     if (isSameOrigin && !mayBeRebound) return undefined
     return `Pages of the origin ${shorten(origin)} may not use this API. If the page is yours, allow its origin in the CORS settings.`
   }
