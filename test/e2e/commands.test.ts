@@ -194,8 +194,9 @@ test.each([
       '--web.listen-address=localhost:0',
       ...args,
     ])
+    exporter.stderr!.setEncoding('utf8').on('data', (text: string) => (output += text))
     await expect.poll(() => output.includes('ready') || exporter.exitCode !== null).toBe(true)
-    expect(output).toMatch(new RegExp(`using a Kafka cluster.*${bootstrap}.*${from}`))
+    expect(output).toContain(JSON.stringify({ bootstrap, from }).slice(1, -1))
   },
 )
 
