@@ -75,10 +75,10 @@ export function claimsOn(
 
 /**
  * Whether deleting a KafkaTopic also deletes its topic in Kafka. The topic is kept if another KafkaTopic refers to
- * it.
+ * it, even an unmanaged one.
  */
 export function takesTopic(deleted: KafkaTopic, others: readonly KafkaTopic[]): boolean {
-  const isWanted = others.some((one) => isManaged(one) && !isDeleted(one))
+  const isWanted = others.some((one) => !isDeleted(one))
   return !isWanted && isManaged(deleted) && !isPaused(deleted) && !hasLost(deleted)
 }
 

@@ -2,14 +2,9 @@
 import { configText } from '../resources/config-text.ts'
 import type { KafkaTopic } from '../resources/topic.ts'
 import { isSameValue } from './config-values.ts'
-import { type AlterableConfigs, isAlterable, type LiveTopic } from './plan-topic.ts'
+import { type AlterableConfigs, isAlterable, type LiveTopic, THROTTLES } from './plan-topic.ts'
 import type { SyncRecord, TopicState } from './sync-record.ts'
 
-/** Reassignment tools set and remove these configs, so they do not belong in a spec. */
-const THROTTLES: readonly string[] = [
-  'leader.replication.throttled.replicas',
-  'follower.replication.throttled.replicas',
-]
 /** Keeps two config values within the size limit of an Event's note. */
 const QUOTED_CHARACTERS_MAX = 100
 
@@ -28,12 +23,6 @@ export interface Merge {
 
 function isMerged(alterable: AlterableConfigs, key: string): boolean {
   return isAlterable(alterable, key) && !THROTTLES.includes(key)
-}
-
-/** Hides the throttles that a spec does not set, so that they are not removed during a reassignment. */
-export function withoutThrottles(live: LiveTopic, { config = {} }: Spec): LiveTopic {
-  const kept = [...live.configs].filter(([key]) => !THROTTLES.includes(key) || key in config)
-  return { ...live, configs: new Map(kept) }
 }
 
 /** Returns the part of a topic that is merged. The replication factor is unknown while replicas may be moving. */

@@ -32,6 +32,12 @@ export interface TopicChanges {
   readonly problems: readonly TopicProblem[]
 }
 
+/** Reassignment tools add entries to these lists and remove them again, so the operator never removes an entry. */
+export const THROTTLES: readonly string[] = [
+  'leader.replication.throttled.replicas',
+  'follower.replication.throttled.replicas',
+]
+
 export const isAlterable = (alterable: AlterableConfigs, key: string): boolean =>
   alterable === 'all' || alterable.includes(key)
 
@@ -90,12 +96,15 @@ export function changesOf(
   changesReplicas = false,
 ): TopicChanges {
   const { name, partitions, configs } = newTopicOf(resource, alterable)
-  const set = Object.entries(configs).filter(([key, value]) => {
+  const set = Object.entries(configs).flatMap(([key, given]): [string, string][] => {
     const present = live.configs.get(key)
-    return present === undefined || !isSameValue(key, value, present)
+    if (present === undefined) return [[key, given]]
+    const value = THROTTLES.includes(key) ? addThrottledReplicas(present, given) : given
+    return isSameValue(key, value, present) ? [] : [[key, value]]
   })
   const remove = [...live.configs.keys()].filter(
-    (key) => !Object.hasOwn(configs, key) && isAlterable(alterable, key),
+    (key) =>
+      !Object.hasOwn(configs, key) && isAlterable(alterable, key) && !THROTTLES.includes(key),
   )
   const change = { type: 'topic', name, set: Object.fromEntries(set), remove } as const
   return {
@@ -106,6 +115,14 @@ export function changesOf(
       message,
     })),
   }
+}
+
+function addThrottledReplicas(present: string, given: string): string {
+  const split = (list: string): readonly string[] => list.match(/[^,\s]+/g) ?? []
+  const entries = new Set(split(present))
+  const added = split(given).filter((entry) => !entries.has(entry))
+  if (entries.has('*') || added.length === 0) return present
+  return added.includes('*') ? given : [...entries, ...added].join()
 }
 
 function unsupportedOf(

@@ -12,7 +12,7 @@ import { claimedName, FINALIZER, type TopicClaim } from './claims.ts'
 import { derivedName, importedResource, isImported } from './import-topic.ts'
 import { resultOfError } from './kafka-failures.ts'
 import type { KafkaTopics, TopicResults } from './kafka-topics.ts'
-import { baseOfSpec, mergeTopic, stateOf, withoutThrottles } from './merge-topic.ts'
+import { baseOfSpec, mergeTopic, stateOf } from './merge-topic.ts'
 import { type AlterableConfigs, changesOf, type LiveTopic, newTopicOf } from './plan-topic.ts'
 import { annotationsOf, ownRecordOf, recordOf, type SyncRecord } from './sync-record.ts'
 import type { TopicResources } from './topic-resources.ts'
@@ -99,7 +99,7 @@ async function pull(
   const { replicas, ...rest } = merged.spec ?? {}
   // Unless the spec asks for a new replication factor, do not undo a reassignment that is changing it.
   const isAsked = replicas !== base.replicas || merged.status?.replicasChange !== undefined
-  return [isAsked ? merged : { ...merged, spec: rest }, withoutThrottles(live, rest)]
+  return [isAsked ? merged : { ...merged, spec: rest }, live]
 }
 
 async function createTopics(
