@@ -23,6 +23,7 @@ import { canonicalJson } from '../runtime/digest.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 import { brokersOf } from './query-cluster.ts'
+import { deleteObject } from '../runtime/ownership.ts'
 
 const [ADD, REMOVE] = ['add-brokers', 'remove-brokers'] as const
 /** How long a rebalance that failed, or left replicas behind, stays before it is replaced. */
@@ -190,7 +191,13 @@ async function discard(pass: ClusterPass, generated: KafkaRebalance | undefined)
   const { api } = pass.context
   pass.findings.isInProgress = true
   await setFinalizer(api, generated, AUTO_REBALANCE_FINALIZER, false)
-  if (!isDeleted(generated)) await api.delete(rebalanceKind, generated.metadata)
+  if (!isDeleted(generated))
+    await deleteObject(
+      pass.context,
+      rebalanceKind,
+      generated.metadata,
+      'the automatic rebalance has ended or is replaced',
+    )
 }
 
 function isInvolved({ kafka, findings }: ClusterPass): boolean {

@@ -87,7 +87,7 @@ async function reconcile(
     await releaseTopics(context, cluster)
     await removeCrossNamespaceRbac(context, options, cluster, 'deleted')
     await reportPoolsWithoutKafka(context, cluster)
-    if (cluster.name !== '') await removeInitBinding(context.api, clusterOwner(cluster), 'kafka')
+    if (cluster.name !== '') await removeInitBinding(context, clusterOwner(cluster), 'kafka')
     return {}
   }
   // Skip a `Kafka` that does not match the label selector, or is so new that its watch event has not arrived yet.

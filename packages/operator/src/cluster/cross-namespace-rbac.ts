@@ -1,4 +1,4 @@
-import { ownLabels } from '../component/owner.ts'
+import { isOwn, ownLabels } from '../component/owner.ts'
 import { type Kind, roleBindingKind, roleKind } from '../kube/kinds.ts'
 import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import { keyOf, type KubeObject, type ObjectName } from '../kube/objects.ts'
@@ -9,6 +9,9 @@ import type { OperatorContext } from '../runtime/context.ts'
 import type { PassOptions } from './cluster-pass.ts'
 import { type ClusterName, clusterOwner } from './observe.ts'
 import { releaseTopics } from './release-topics.ts'
+import { deleteObject } from '../runtime/ownership.ts'
+
+const UNWATCHED = 'the Entity Operator no longer watches its namespace'
 
 /**
  * Removes an Entity Operator's RBAC objects from namespaces that it no longer watches. Kubernetes cannot
@@ -28,17 +31,20 @@ export async function removeCrossNamespaceRbac(
     !isDeleted &&
     wanted.some((one) => one.kind === kind && keyOf(one.object.metadata) === keyOf(name))
   const labels = selectorOf(ownLabels(clusterOwner(cluster)))
+  const names = [entityBindingName(cluster.name, 'topic'), entityBindingName(cluster.name, 'user')]
   const removeIn = async (scope: string | undefined): Promise<void> => {
     const { items } = await api.list(roleBindingKind, { namespace: scope, labels })
     for (const { metadata } of items.filter((binding) => isInOtherNamespace(cluster, binding))) {
-      if (isWanted(roleBindingKind, metadata)) continue
+      if (isWanted(roleBindingKind, metadata) || !names.includes(metadata.name)) continue
       const { namespace = '' } = metadata
       const role = { name: entityOperatorName(cluster.name), namespace }
-      if (!isWanted(roleKind, role)) await api.delete(roleKind, role)
+      const unwanted = isWanted(roleKind, role) ? undefined : await api.get(roleKind, role)
+      if (unwanted !== undefined && isOwn(clusterOwner(cluster), unwanted))
+        await deleteObject(context, roleKind, unwanted.metadata, UNWATCHED)
       if (metadata.name === entityBindingName(cluster.name, 'topic')) {
         await releaseTopics(context, { name: cluster.name, namespace })
       }
-      await api.delete(roleBindingKind, metadata)
+      await deleteObject(context, roleBindingKind, metadata, UNWATCHED)
     }
   }
   for (const namespace of namespaces) {

@@ -28,6 +28,7 @@ import { fetchHealth, brokersWithReplicas } from './health.ts'
 import { volumeObstacleOf } from './leaving-volumes.ts'
 import { metadataObstaclesOf, quorumHoldOf } from './quorum/quorum-hold.ts'
 import { isAnnotated } from './rolling/roll-nodes.ts'
+import { isCopy } from '../runtime/ownership.ts'
 
 export async function buildGuardedPlan(pass: ClusterPass): Promise<Plans> {
   const { context, inventory, findings } = pass
@@ -102,7 +103,7 @@ function inputOf(pass: ClusterPass): ClusterInput {
     settings,
     unavailableTypes,
   }
-  const claims = inventory.observed(claimKind)
+  const claims = inventory.observed(claimKind).filter((claim) => !isCopy(claim))
   const id = knownClusterId(pass) ?? keptClusterId(planCluster(input), claims)
   const records = claims.flatMap((claim) => recordIn(claim) ?? [])
   return { ...input, records: records.filter(({ clusterId }) => clusterId === id) }

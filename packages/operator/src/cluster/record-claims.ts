@@ -6,6 +6,7 @@ import { annotation, label } from '../resources/labels.ts'
 import { canonicalJson } from '../runtime/digest.ts'
 import { awaitAll } from '../runtime/await-all.ts'
 import type { ClusterPass } from './cluster-pass.ts'
+import { hasAnnotations, isCopy, uidMarkOf } from '../runtime/ownership.ts'
 
 /**
  * Backs up each node pool's state in an annotation on its PVCs, and removes that annotation from unused PVCs. Runs
@@ -22,10 +23,13 @@ export async function recordClaims(
     const pool = plan.pools.find(({ name }) => name === metadata.labels?.[label.poolName])
     const isUsed = pool !== undefined && used.has(metadata.name)
     if (metadata.deletionTimestamp !== undefined) return
-    if (!isUsed && recordIn(claim)?.clusterId !== clusterId) return
-    const record = isUsed ? canonicalJson(recordOf(plan, pool, clusterId)) : null
-    if (metadata.annotations?.[annotation.claimRecord] === record) return
-    const annotations = { [annotation.claimRecord]: record }
+    if (!isUsed && (isCopy(claim) || recordIn(claim)?.clusterId !== clusterId)) return
+    const marks = isUsed && {
+      [annotation.claimRecord]: canonicalJson(recordOf(plan, pool, clusterId)),
+      ...uidMarkOf(metadata),
+    }
+    if (marks && hasAnnotations(metadata, marks)) return
+    const annotations = marks || { [annotation.claimRecord]: null }
     await context.api.patch(claimKind, metadata, { metadata: { annotations } })
   })
   await awaitAll(patches)

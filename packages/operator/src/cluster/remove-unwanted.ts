@@ -10,6 +10,7 @@ import type { ClusterPass, PassWait } from './cluster-pass.ts'
 import { removeInitBinding } from '../component/init-binding.ts'
 import { caSecretNames } from './needed-names.ts'
 import { claimsOfPod } from './rolling/roll-nodes.ts'
+import { deleteObject } from '../runtime/ownership.ts'
 
 /**
  * Deletes the operator's objects that this reconciliation did not apply. Must run after all steps that apply
@@ -29,9 +30,13 @@ export async function removeUnwanted(
   // Delete Services last: the operator looks for leftover routes only while their Services exist.
   for (const isService of [false, true]) {
     const wave = free.filter(({ kind }) => (kind === serviceKind) === isService)
-    await awaitAll(wave.map(({ kind, object }) => context.api.delete(kind, object.metadata)))
+    await awaitAll(
+      wave.map(({ kind, object }) =>
+        deleteObject(context, kind, object.metadata, 'its Kafka no longer needs it'),
+      ),
+    )
   }
-  if (!needsInitBinding(plan)) await removeInitBinding(context.api, plan, 'kafka')
+  if (!needsInitBinding(plan)) await removeInitBinding(context, plan, 'kafka')
   const user = pods.find((pod) => unwanted.some((one) => isUsedBy(pod, one)))
   return user && { message: `Pod ${user.metadata.name} is being removed.` }
 }

@@ -29,6 +29,7 @@ import { generatedCaSecretNames } from './needed-names.ts'
 import { clusterKinds, clusterOwner } from './observe.ts'
 import { listRoutes } from './routes.ts'
 import { checkTakeover } from './takeover-checks.ts'
+import { deleteObject, nameMarkOf } from '../runtime/ownership.ts'
 
 /** Matches the Kubernetes field manager names that Strimzi's operator uses. */
 const STRIMZI_MANAGER = /^(strimzi|fabric8)/
@@ -70,7 +71,7 @@ export async function takeOver(pass: ClusterPass): Promise<void> {
     await awaitAll(
       wave.map(({ kind, object }) =>
         mustBeRecreated(owner, kind, object)
-          ? api.delete(kind, object.metadata)
+          ? deleteObject(context, kind, object.metadata, 'takeover from Strimzi')
           : adopt(api, kind, object),
       ),
     )
@@ -96,7 +97,7 @@ export async function removeStrimziComponents(
   for (const type of types.filter((one) => one !== undefined)) {
     const name = componentSecretName(plan.name, type)
     if (inventory.observed(secretKind).some(({ metadata }) => metadata.name === name)) continue
-    await removeStrimziObjects(context.api, plan, type)
+    await removeStrimziObjects(context, plan, type)
   }
 }
 
@@ -146,6 +147,8 @@ async function adopt(api: KubeApi, kind: Kind, { metadata }: KubeObject): Promis
   const labeled = await api.patch(kind, metadata, {
     metadata: {
       labels: { [label.managed]: 'true' },
+      // A Secret may be a user's copy, so it counts as the operator's only once the operator has applied it.
+      ...(kind !== secretKind && { annotations: nameMarkOf(metadata) }),
       ownerReferences: owners.length === 0 ? null : owners,
     },
   })

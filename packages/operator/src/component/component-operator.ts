@@ -77,7 +77,7 @@ async function reconcile<Of extends ComponentResource>(
   const name = nameOfKey(key)
   const resource = await context.api.get(kind, name)
   if (resource === undefined) {
-    await removeInitBinding(context.api, { ...name, kind: kind.name }, type)
+    await removeInitBinding(context, { ...name, kind: kind.name }, type)
     return {}
   }
   // Skip a resource that does not match the label selector, or is so new that its watch event has not arrived yet.

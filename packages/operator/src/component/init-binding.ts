@@ -2,7 +2,6 @@
  * Deletes the ClusterRoleBinding of `kafka-init`. It has no owner reference, so Kubernetes does not garbage-collect
  * it.
  */
-import type { KubeApi } from '../kube/api.ts'
 import { clusterRoleBindingKind, type Kind } from '../kube/kinds.ts'
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import { keyOf, type KubeObject } from '../kube/objects.ts'
@@ -12,17 +11,21 @@ import { label, managedSelector } from '../resources/labels.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import type { WorkQueue } from '../runtime/work-queue.ts'
 import { isOwn, type OwnerName } from './owner.ts'
+import { deleteObject } from '../runtime/ownership.ts'
 
 /** By default, deletes the binding only if this operator created it. */
 export async function removeInitBinding(
-  api: KubeApi,
+  context: OperatorContext,
   owner: OwnerName,
   type: ComponentType,
   isRemovable: (binding: KubeObject) => boolean = (binding) => isOwn(owner, binding),
 ): Promise<void> {
   await unlessForbidden(async () => {
-    const binding = await api.get(clusterRoleBindingKind, { name: initBindingName(owner, type) })
-    if (binding && isRemovable(binding)) await api.delete(clusterRoleBindingKind, binding.metadata)
+    const binding = await context.api.get(clusterRoleBindingKind, {
+      name: initBindingName(owner, type),
+    })
+    if (binding && isRemovable(binding))
+      await deleteObject(context, clusterRoleBindingKind, binding.metadata, 'no pod needs it')
   })
 }
 

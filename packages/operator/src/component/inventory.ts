@@ -1,5 +1,5 @@
 import type { KubeApi } from '../kube/api.ts'
-import { deploymentKind, type Kind, roleBindingKind } from '../kube/kinds.ts'
+import { deploymentKind, type Kind, podKind, roleBindingKind } from '../kube/kinds.ts'
 import { keyOf, type KubeObject, type Labels, type ObjectName } from '../kube/objects.ts'
 import { selectorOf } from '../kube/selector.ts'
 import type { DesiredObject } from '../model/plan.ts'
@@ -9,6 +9,7 @@ import { applyChanged } from '../runtime/apply-changed.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { awaitAll } from '../runtime/await-all.ts'
 import { isOwn, type OwnerName } from './owner.ts'
+import { isCopy, isOriginal } from '../runtime/ownership.ts'
 
 export interface ObjectRef {
   readonly kind: Kind
@@ -44,10 +45,10 @@ export class Inventory {
     return ofKind(kind, this.#observed)
   }
 
-  /** Returns the objects that existed at the start of the reconciliation but were not applied by it. */
+  /** Returns the objects that the operator created earlier, and that this reconciliation has not applied. */
   unwanted(): DesiredObject[] {
     return this.#observed.filter(
-      ({ kind, object }) => !this.#wanted.has(textOf(kind, object.metadata)),
+      ({ kind, object }) => isOriginal(object) && !this.#wanted.has(textOf(kind, object.metadata)),
     )
   }
 
@@ -103,7 +104,7 @@ export class Inventory {
   }
 }
 
-/** Lists the objects of these kinds that have the labels. */
+/** Lists the objects of these kinds that have the labels, except copies that would pass for further nodes. */
 export async function listObjects(
   api: KubeApi,
   kinds: readonly Kind[],
@@ -113,7 +114,10 @@ export async function listObjects(
   const scope = { namespace, labels: selectorOf(labels) }
   const lists = kinds.map(async (kind) => {
     const { items } = await api.list(kind, scope)
-    return items.map((object) => ({ kind, object }))
+    const describesNodes = kind === podKind || kind === podSetKind
+    return items
+      .filter((object) => !(describesNodes && isCopy(object)))
+      .map((object) => ({ kind, object }))
   })
   return (await awaitAll(lists)).flat()
 }

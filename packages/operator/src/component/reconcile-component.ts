@@ -43,6 +43,7 @@ import {
 import { isOwn, type Owner, ownerOf, ownLabels } from './owner.ts'
 import { rollPodSet } from './roll-pod-set.ts'
 import { isFromStrimzi, listStrimziObjects, removeStrimziObjects } from './strimzi-objects.ts'
+import { deleteObject } from '../runtime/ownership.ts'
 
 export interface ReconcileOptions extends OperatorScope {
   /** Interval between reconciliations of a resource in which nothing changes. */
@@ -134,9 +135,10 @@ async function runPass(pass: ComponentPass): Promise<number | undefined> {
 
 /** Applies the component. Returns what its rollout is waiting for, or undefined once it is complete. */
 async function rollOut(
-  { context: { api }, definition, owner }: ComponentPass,
+  { context, definition, owner }: ComponentPass,
   component: Component,
 ): Promise<string | undefined> {
+  const { api } = context
   const own = await listObjects(
     api,
     [...componentKinds, podKind],
@@ -147,7 +149,7 @@ async function rollOut(
   const applied = await applyComponents(inventory, owner, [component])
   const [set] = ofKind(podSetKind, applied.objects)
   const pending = set
-    ? await rollPodSet(api, set, inventory.observed(podKind), component.template)
+    ? await rollPodSet(context, set, inventory.observed(podKind), component.template)
     : applied.pending
   if (pending !== undefined) return pending
   // Delete obsolete objects only after the rollout, because the previous pods need them to restart. Check the names,
@@ -156,8 +158,12 @@ async function rollOut(
     .unwanted()
     .filter(({ kind }) => kind !== podKind && kind !== serviceKind)
     .filter(({ object }) => isComponentObjectName(owner, definition.type, object.metadata.name))
-  await awaitAll(unwanted.map(({ kind, object }) => api.delete(kind, object.metadata)))
-  if (component.rack === undefined) await removeInitBinding(api, owner, definition.type)
+  await awaitAll(
+    unwanted.map(({ kind, object }) =>
+      deleteObject(context, kind, object.metadata, `its ${owner.kind} no longer needs it`),
+    ),
+  )
+  if (component.rack === undefined) await removeInitBinding(context, owner, definition.type)
   return undefined
 }
 
@@ -186,9 +192,10 @@ async function reportRunning(
 
 /** Deletes Strimzi's objects. Returns what the takeover is waiting for, if anything. */
 async function takeOver(
-  { context: { api }, owner }: ComponentPass,
+  { context, owner }: ComponentPass,
   component: Component,
 ): Promise<string | undefined> {
+  const { api } = context
   // Validate the pod template and the names first, because Strimzi's pods must keep running if either is rejected.
   const needed = buildObjects(owner, component).filter(({ kind }) => kind.isNamespaced)
   const theirs = await listStrimziObjects(api, owner, component.type)
@@ -198,12 +205,12 @@ async function takeOver(
     needed.map(objectRefOf).filter((ref) => !isFreed(ref)),
   )
   await removeInitBinding(
-    api,
+    context,
     owner,
     component.type,
     (binding) => !isOwn(owner, binding) && binding.metadata.labels?.[label.cluster] === owner.name,
   )
-  await removeStrimziObjects(api, owner, component.type)
+  await removeStrimziObjects(context, owner, component.type)
   if (component.hasStablePods !== true) return undefined
   // The new pods need the names of Strimzi's, and must not join a group with those that are still running.
   const pods = await listObjects(

@@ -1,4 +1,3 @@
-import type { KubeApi } from '../kube/api.ts'
 import { podKind } from '../kube/kinds.ts'
 import { isPodReady, type Pod } from '../kube/objects.ts'
 import { isPodCurrent } from '../pod-sets/revision.ts'
@@ -7,6 +6,8 @@ import { annotation, label } from '../resources/labels.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
 import type { MetadataTemplate, Templates } from '../resources/shared.ts'
 import { describePodProblem, summarizeProblems } from './pod-problem.ts'
+import { deleteObject } from '../runtime/ownership.ts'
+import type { OperatorContext } from '../runtime/context.ts'
 
 const MANUAL = annotation.manualRollingUpdate
 
@@ -15,11 +16,12 @@ const MANUAL = annotation.manualRollingUpdate
  * undefined once all pods are up to date and ready.
  */
 export async function rollPodSet(
-  api: KubeApi,
+  context: OperatorContext,
   set: StrimziPodSet,
   observed: readonly Pod[],
   template: Templates | undefined,
 ): Promise<string | undefined> {
+  const { api } = context
   const pods = observed.filter(
     ({ metadata }) => metadata.labels?.[label.controllerName] === set.metadata.name,
   )
@@ -54,7 +56,7 @@ export async function rollPodSet(
   const next =
     outdated.find((pod) => !isPodReady(pod)) ?? (problems.length === 0 ? outdated[0] : undefined)
   if (next === undefined) return problems.length === 0 ? undefined : summarizeProblems(problems)
-  await api.delete(podKind, next.metadata)
+  await deleteObject(context, podKind, next.metadata, 'rolling restart')
   return `Pod ${next.metadata.name} is being replaced.`
 }
 

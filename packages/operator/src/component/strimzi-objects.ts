@@ -6,6 +6,8 @@ import { awaitAll } from '../runtime/await-all.ts'
 import { componentKinds } from './build-objects.ts'
 import { listObjects } from './inventory.ts'
 import { isOwn, type Owner } from './owner.ts'
+import { deleteObject } from '../runtime/ownership.ts'
+import type { OperatorContext } from '../runtime/context.ts'
 
 /** Whether another operator created the object for this owner. Labels do not show that, because users copy them. */
 export function isFromStrimzi(owner: Owner, object: KubeObject): boolean {
@@ -29,10 +31,14 @@ export async function listStrimziObjects(
  * data, and an update would merge Samsa's containers with Strimzi's.
  */
 export async function removeStrimziObjects(
-  api: KubeApi,
+  context: OperatorContext,
   owner: Owner,
   type: ComponentType,
 ): Promise<void> {
-  const theirs = await listStrimziObjects(api, owner, type)
-  await awaitAll(theirs.map(({ kind, object }) => api.delete(kind, object.metadata)))
+  const theirs = await listStrimziObjects(context.api, owner, type)
+  await awaitAll(
+    theirs.map(({ kind, object }) =>
+      deleteObject(context, kind, object.metadata, 'takeover from Strimzi'),
+    ),
+  )
 }

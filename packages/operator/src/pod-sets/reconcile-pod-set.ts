@@ -1,5 +1,4 @@
 import { messageOf } from '@samsa/base'
-import type { KubeApi } from '../kube/api.ts'
 import { podKind, typeOf } from '../kube/kinds.ts'
 import {
   type Condition,
@@ -17,6 +16,7 @@ import type { OperatorContext } from '../runtime/context.ts'
 import type { PassResult } from '../runtime/work-queue.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import { isPodCurrent } from './revision.ts'
+import { deleteObject, isCopy } from '../runtime/ownership.ts'
 
 export type BeforePodChange = (pod: Pod) => Promise<void>
 
@@ -33,15 +33,16 @@ export async function reconcilePodSet(
   const scope = { namespace: name.namespace, labels: selectorOf(memberLabels(name)) }
   const [set, { items }] = await Promise.all([api.get(podSetKind, name), api.list(podKind, scope)])
   if (set?.metadata.labels?.[label.managed] !== 'true') return {}
-  if (set.metadata.deletionTimestamp !== undefined) return {}
+  if (set.metadata.deletionTimestamp !== undefined || isCopy(set)) return {}
 
-  const live = new Map(items.filter(isAdoptable).map((pod) => [pod.metadata.name, pod]))
+  const members = items.filter((pod) => isAdoptable(pod) && !isCopy(pod))
+  const live = new Map(members.map((pod) => [pod.metadata.name, pod]))
   const listed = new Map(set.spec.pods.map((pod) => [pod.metadata.name, pod]))
   const names = [...new Set([...listed.keys(), ...live.keys()])]
   const missing = set.spec.pods.find(({ metadata }) => !live.has(metadata.name))
   if (missing !== undefined) await beforePodChange?.(podOf(set, missing))
   const outcomes = await Promise.allSettled(
-    names.map((pod) => reconcilePod(api, set, listed.get(pod), live.get(pod))),
+    names.map((pod) => reconcilePod(context, set, listed.get(pod), live.get(pod))),
   )
   const pods = outcomes.flatMap((it) => (it.status === 'fulfilled' ? (it.value ?? []) : []))
   const failed = outcomes.find((outcome) => outcome.status === 'rejected')
@@ -58,17 +59,19 @@ export async function reconcilePodSet(
 
 /** Creates, deletes or adopts one pod. Returns the pod if the StrimziPodSet lists it and it is not being deleted. */
 async function reconcilePod(
-  api: KubeApi,
+  context: OperatorContext,
   set: StrimziPodSet,
   listed: Pod | undefined,
   live: Pod | undefined,
 ): Promise<Pod | undefined> {
+  const { api } = context
   if (live === undefined) return listed && api.create(podKind, podOf(set, listed))
   if (live.metadata.deletionTimestamp !== undefined) return undefined
   const phase = live.status?.phase
   if (listed === undefined || phase === 'Failed' || phase === 'Succeeded') {
     // Deleting the pod triggers another reconciliation, which recreates it if the StrimziPodSet still lists it.
-    await api.delete(podKind, live.metadata)
+    const reason = listed ? `its phase is ${phase}` : 'its StrimziPodSet no longer lists it'
+    await deleteObject(context, podKind, live.metadata, reason)
     return undefined
   }
   const { ownerReferences: owners = [], resourceVersion } = live.metadata

@@ -17,6 +17,7 @@ import type { SendHttp } from '../runtime/send-http.ts'
 import { OPERATOR_USER, passwordKeyOf } from '../services/balancer-users.ts'
 import { BalancerApi } from './balancer-api.ts'
 import { CLUSTER_NOT_READY, NO_CLUSTER } from './rebalance-state.ts'
+import { isCopy } from '../runtime/ownership.ts'
 
 export interface BalancedCluster {
   readonly kafka: Kafka
@@ -73,7 +74,7 @@ export async function describeUnreadiness(
   if (find('Ready')?.status === 'True') return undefined
   if (mode === 'remove-brokers') {
     const scope = scopeOf(kafka)
-    const listed = (await api.list(podSetKind, scope)).items.flatMap(({ spec }) => spec.pods)
+    const listed = (await listPodSets(api, kafka)).flatMap(({ spec }) => spec.pods)
     const ready = (await api.list(podKind, scope)).items.filter(isPodReady)
     const down = listed.filter((pod) => ready.every((it) => it.metadata.name !== pod.metadata.name))
     if (down.length > 0 && down.every((pod) => brokers.includes(nodeIdOf(pod)))) return undefined
@@ -84,11 +85,14 @@ export async function describeUnreadiness(
 
 /** Whether the Cluster Operator is itself moving replicas off brokers or volumes that are being removed. */
 export async function isDraining(api: KubeApi, kafka: Kafka): Promise<boolean> {
-  const { items } = await api.list(podSetKind, scopeOf(kafka))
-  return items.some(({ metadata }) => {
+  return (await listPodSets(api, kafka)).some(({ metadata }) => {
     const drains = parsedAnnotation(metadata.annotations?.[annotation.drains])
     return (drains as { readonly isMoving?: boolean } | undefined)?.isMoving === true
   })
+}
+
+async function listPodSets(api: KubeApi, kafka: Kafka) {
+  return (await api.list(podSetKind, scopeOf(kafka))).items.filter((set) => !isCopy(set))
 }
 
 function scopeOf({ metadata: { name, namespace } }: Kafka) {

@@ -95,6 +95,10 @@ export const annotation = {
   evictionsBlocked: 'samsa/evictions-blocked',
   /** Annotation with the digest of the object as the operator last applied it. */
   appliedHash: 'samsa/applied-hash',
+  /** Annotation with the digest of the name that the operator gave the object. A copy has another name. */
+  nameHash: 'samsa/name-hash',
+  /** Annotation on a PVC that a node has used: the digest of its UID. A restored PVC has another UID. */
+  uidHash: 'samsa/uid-hash',
 } as const
 
 /** The label selector for objects that this operator created. */

@@ -4,6 +4,7 @@ import type { KubeObject } from '../kube/objects.ts'
 import { parseQuantity } from '../kube/quantity.ts'
 import { annotation } from '../resources/labels.ts'
 import { digestOf } from './digest.ts'
+import { hasAnnotations, nameMarkOf } from './ownership.ts'
 
 /**
  * Applies an object unless the live object already matches it, so that an idle reconciliation writes nothing. A
@@ -18,10 +19,10 @@ export async function applyChanged<Of extends KubeObject>(
 ): Promise<Of> {
   const { apiVersion: _, metadata, ...content } = desired
   const wanted = { ...content, metadata: { ...metadata, resourceVersion: undefined } }
-  const digest = digestOf(wanted)
-  const isApplied = live?.metadata.annotations?.[annotation.appliedHash] === digest
-  if (live !== undefined && isApplied && isWithin(wanted, live)) return live
-  const annotations = { ...metadata.annotations, [annotation.appliedHash]: digest }
+  const marks = { [annotation.appliedHash]: digestOf(wanted), ...nameMarkOf(metadata) }
+  if (live !== undefined && hasAnnotations(live.metadata, marks) && isWithin(wanted, live))
+    return live
+  const annotations = { ...metadata.annotations, ...marks }
   return api.apply(kind, { ...desired, metadata: { ...metadata, annotations } })
 }
 

@@ -18,6 +18,7 @@ import { annotationsOf, ownRecordOf, recordOf, type SyncRecord } from './sync-re
 import type { TopicResources } from './topic-resources.ts'
 import type { TopicResult } from './topic-status.ts'
 import type { TopicWrites } from './topic-writes.ts'
+import { deleteObject } from '../runtime/ownership.ts'
 
 export interface SyncWork {
   readonly context: OperatorContext
@@ -27,6 +28,7 @@ export interface SyncWork {
   readonly resources: TopicResources
 }
 
+const TOPIC_DELETED = 'its topic was deleted in Kafka'
 const RETRY: TopicResult = { problems: [], shouldRetry: true }
 
 /** Brings KafkaTopics with valid specs and their topics into agreement. */
@@ -45,7 +47,8 @@ export async function syncOwners(
   await writes.forEach(owners, async (claim) => {
     const resource = writes.latest(claim.resource)
     const [record, live] = [ownRecordOf(resource), topics.get(claim.topic)]
-    if (record?.isGone === true) await work.context.api.delete(topicKind, resource.metadata)
+    if (record?.isGone === true)
+      await deleteObject(work.context, topicKind, resource.metadata, TOPIC_DELETED)
     else if (live === undefined) return
     else if (!live.ok) results.set(claim.topic, resultOfError(live.failure))
     else if (live.value !== 'absent')
@@ -145,8 +148,7 @@ async function deleteResource(
     annotations: annotationsOf({ ...record, uid, isGone: true }),
   }
   await writes.patch(resource, { metadata })
-  await context.api.delete(topicKind, resource.metadata)
-  context.logger.log('info', 'deleted the KafkaTopic of a deleted topic', { topic: record.topic })
+  await deleteObject(context, topicKind, resource.metadata, TOPIC_DELETED)
 }
 
 /** Deletes the topics of deleted KafkaTopics by ID, which spares a topic that was created again under its name. */

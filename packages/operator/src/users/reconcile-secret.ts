@@ -9,6 +9,7 @@ import type { UserOperatorSettings } from '../runtime/settings-users.ts'
 import type { ClientsCa } from './clients-ca.ts'
 import { certificateData, scramData } from './credentials.ts'
 import { isAdoptable, isSecretOf, secretNameOf, secretOf, secretPatch } from './user-secret.ts'
+import { deleteObject } from '../runtime/ownership.ts'
 
 export interface SecretWork {
   readonly context: OperatorContext
@@ -30,7 +31,8 @@ export async function reconcileSecret(
   const isForeign = live !== undefined && !isSecretOf(user, live)
   const type = user.spec?.authentication?.type
   if (type !== 'tls' && type !== 'scram-sha-512') {
-    if (live !== undefined && !isForeign) await context.api.delete(secretKind, live.metadata)
+    if (live !== undefined && !isForeign)
+      await deleteObject(context, secretKind, live.metadata, 'its KafkaUser needs no credentials')
     return undefined
   }
   if (isForeign && !isAdoptable(user, live)) {

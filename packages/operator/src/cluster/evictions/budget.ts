@@ -16,6 +16,7 @@ import { annotation, label } from '../../resources/labels.ts'
 import type { OperatorContext } from '../../runtime/context.ts'
 import { type ClusterName, clusterOwner } from '../observe.ts'
 import { observedNodesOf } from '../rolling/roll-nodes.ts'
+import { isCopy } from '../../runtime/ownership.ts'
 
 export interface Budget {
   readonly object: KubeObject
@@ -50,7 +51,7 @@ export async function readBudget(api: KubeApi, cluster: ClusterName): Promise<Bu
     api.get(kafkaKind, cluster),
     api.list(podSetKind, { namespace, labels: selectorOf(ownLabels(owner)) }),
   ])
-  const listed = sets.items.flatMap(({ spec }) => spec.pods)
+  const listed = sets.items.filter((set) => !isCopy(set)).flatMap(({ spec }) => spec.pods)
   if (kafka === undefined || listed.length === 0) return undefined
   const unavailableMax = unavailableMaxOf(kafka.spec)
   const isGuarded = unavailableMax > 0 && unavailableMax < listed.length

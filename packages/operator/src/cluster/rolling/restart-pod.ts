@@ -4,6 +4,7 @@ import { digestOf } from '../../runtime/digest.ts'
 import type { ClusterPass } from '../cluster-pass.ts'
 import { recordEvent } from '../events.ts'
 import { claimsOfPod, type RestartReason } from './roll-nodes.ts'
+import { deleteObject } from '../../runtime/ownership.ts'
 
 const NOTES: Readonly<Record<RestartReason, string>> = {
   DeletePodAndPvc: 'an annotation requests empty volumes',
@@ -21,7 +22,7 @@ export async function restartPod(
   pod: Pod,
   reason: RestartReason,
 ): Promise<string> {
-  const { api, logger } = pass.context
+  const { context } = pass
   const note = `Pod ${pod.metadata.name} is being restarted: ${NOTES[reason]}.`
   await recordEvent(pass, {
     name: `${pod.metadata.name}.${digestOf(pod.metadata.uid ?? '')}`,
@@ -35,10 +36,10 @@ export async function restartPod(
     // Delete the PVCs first, because the annotation that requests their deletion is on the pod and disappears with
     // it. Kubernetes keeps the PVCs until the pod is gone, and starts no new pod on them.
     for (const claim of claimsOfPod(pod, pass.inventory.observed(claimKind))) {
-      await api.delete(claimKind, claim.metadata)
+      await deleteObject(context, claimKind, claim.metadata, NOTES[reason])
     }
   }
-  await api.delete(podKind, pod.metadata)
-  logger.log('info', 'restarting a pod', { pod: keyOf(pod.metadata), reason })
+  await deleteObject(context, podKind, pod.metadata, NOTES[reason])
+  context.logger.log('info', 'restarting a pod', { pod: keyOf(pod.metadata), reason })
   return note
 }

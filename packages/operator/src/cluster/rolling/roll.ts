@@ -20,6 +20,7 @@ import { nextRestart, type RollView } from './next-restart.ts'
 import { returnObstacle, youngestBrokers } from './obstacles.ts'
 import { restartPod } from './restart-pod.ts'
 import { observedNodesOf, type RollNode } from './roll-nodes.ts'
+import { isCopy } from '../../runtime/ownership.ts'
 
 /** How long a rolling restart waits for a pending partition leader election (rule 12 in `next-restart.ts`). */
 const RECOVERY_WAIT_MS = 60_000
@@ -156,5 +157,5 @@ async function havePodsChanged(
   })
   const digest = (pods: readonly Pod[]): string =>
     digestOf(pods.map((pod) => [pod.metadata.uid, pod.metadata.deletionTimestamp, isPodReady(pod)]))
-  return digest(items) !== digest(before)
+  return digest(items.filter((pod) => !isCopy(pod))) !== digest(before)
 }
