@@ -25,6 +25,7 @@ import { isAnnotated } from './rolling/roll-nodes.ts'
 import { listRoutes } from './routes.ts'
 import { runSteps } from './steps.ts'
 import { takeOver } from './takeover.ts'
+import { protectData } from './protect-data.ts'
 
 const POLL_MS = 500
 const IN_PROGRESS_POLL_MS = 2000
@@ -47,11 +48,12 @@ export async function reconcileCluster(
   try {
     const { api } = context
     const owner = clusterOwner(cluster)
-    const [pools, own] = await Promise.all([
+    const [pools, listed] = await Promise.all([
       listPools(api, cluster),
       listObjects(api, clusterKinds, cluster.namespace, ownLabels(owner)),
     ])
-    const obstacle = await findOperatorConflict(api, options, cluster, kafka, own.length > 0)
+    const obstacle = await findOperatorConflict(api, options, cluster, kafka, listed.length > 0)
+    const own = obstacle === undefined ? await protectData({ ...start, pools }, listed) : listed
     const { routes, unavailableTypes } = await listRoutes(api, kafka, ownLabels(owner), own)
     const inventory = new Inventory(api, owner, [...own, ...routes])
     const pass = { ...start, pools, schedule, inventory, unavailableTypes }

@@ -37,6 +37,7 @@ import { reconcileNodes } from './reconcile-nodes.ts'
 import { removeStrimziComponents } from './takeover.ts'
 import { warnOfUnmanagedEntities } from './unmanaged-entities.ts'
 import { unregisterBrokers } from './unregister-brokers.ts'
+import { keepProtectedClaims } from './protect-data.ts'
 
 /**
  * Runs the steps of one cluster reconciliation in order. Returns what the cluster is waiting for, or undefined if
@@ -50,7 +51,9 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
   const plans = await step('plan', () => buildGuardedPlan(pass))
   const { plan } = plans
   findings.warnings.push(...plan.warnings)
-  const claims = await step('claim sizes', () => resizeClaims(pass, claimsOf(plan)))
+  const claims = await step('claim sizes', () =>
+    resizeClaims(pass, keepProtectedClaims(pass, claimsOf(plan))),
+  )
   const baseObjects = step('plan', () => buildBaseObjects(plan, claims))
   const wantedRoutes = routesOf(plan)
   const refs = [...listPlannedObjects(plan), ...[...baseObjects, ...wantedRoutes].map(objectRefOf)]

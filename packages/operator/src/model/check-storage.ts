@@ -50,7 +50,7 @@ export function storageInEffect(
       reason: 'KafkaStorage',
       message:
         `All storage changes of pool ${name} are ignored: ${obstacle}. Undo that change, or reassign the ` +
-        'partitions to a new pool.',
+        'partitions to a new pool. Only deleteClaim: false still takes effect.',
     })
     return remembered.storage
   }
