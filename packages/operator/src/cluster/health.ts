@@ -1,4 +1,4 @@
-import { failure, type Result, type TopicPartition } from '@samsa/base'
+import { failure, partitionNameOf, type Result, type TopicPartition } from '@samsa/base'
 import { type PartitionDescription, type QuorumDescription, valueOf } from '@samsa/client'
 import type { QueryCluster, BrokerPod, QueryFailure } from './query-cluster.ts'
 import type { ClusterAdmin } from './cluster-pass.ts'
@@ -6,6 +6,8 @@ import type { ClusterAdmin } from './cluster-pass.ts'
 export interface PartitionHealth extends PartitionDescription, TopicPartition {
   /** `min.insync.replicas` of the partition's topic. */
   readonly inSyncMin: number
+  /** The replicas that a reassignment is adding. */
+  readonly addingReplicas?: readonly number[] | undefined
 }
 
 /** The state of a cluster's quorum, brokers and partitions, as reported by the cluster. */
@@ -48,13 +50,30 @@ export function brokersWithReplicas({ partitions }: ClusterHealth): ReadonlySet<
   return new Set(partitions.flatMap(({ replicas }) => replicas))
 }
 
+/** Lists the replicas that belong in the ISR. A replica that a reassignment is still copying may need days to join it. */
+export function listExpectedReplicas({
+  replicas,
+  inSyncReplicas,
+  addingReplicas = [],
+}: PartitionHealth): number[] {
+  return replicas.filter((id) => inSyncReplicas.includes(id) || !addingReplicas.includes(id))
+}
+
 async function partitionsOf(admin: ClusterAdmin): Promise<PartitionHealth[]> {
   const topics = await admin.listTopics()
   const configs = await admin.describeConfigs(
     topics.map(({ name }) => ({ type: 'topic', name, keys: [IN_SYNC_MIN] })),
   )
+  const moving = new Map(
+    (await admin.listPartitionReassignments()).map((it) => [partitionNameOf(it), it]),
+  )
   return topics.flatMap(({ name: topic, partitions }, at) => {
     const inSyncMin = Number(valueOf(configs[at]!)[0]?.value ?? 1)
-    return partitions.map((partition) => ({ ...partition, topic, inSyncMin }))
+    return partitions.map((partition) => ({
+      ...partition,
+      topic,
+      inSyncMin,
+      addingReplicas: moving.get(partitionNameOf({ ...partition, topic }))?.addingReplicas,
+    }))
   })
 }

@@ -117,8 +117,10 @@ export class SimulatedKafka {
     const broken = topicsOf({ nodes, memory }).filter(({ name: topic, partitions }) => {
       const min = inSyncMinOf(memory, topic)
       return partitions.some(
-        ({ replicas, inSyncReplicas: inSync }) =>
-          replicas.length > min && inSync.length <= min && inSync.includes(node.id),
+        ({ partition, inSyncReplicas: inSync }) =>
+          memory.topics.get(topic)!.replicas[partition]!.length > min &&
+          inSync.length <= min &&
+          inSync.includes(node.id),
       )
     })
     memory.displaced.add(node.id)

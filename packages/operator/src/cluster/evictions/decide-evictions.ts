@@ -9,7 +9,7 @@
  * 4. A pod with no running process can always be evicted: it serves nobody, and moving it may fix it.
  */
 import { partitionNameOf, type Result } from '@samsa/base'
-import type { ClusterHealth } from '../health.ts'
+import { type ClusterHealth, listExpectedReplicas } from '../health.ts'
 import type { QueryFailure } from '../query-cluster.ts'
 import { quorumObstacle, smallQuorumObstacle } from '../rolling/obstacles.ts'
 import type { RollNode } from '../rolling/roll-nodes.ts'
@@ -51,9 +51,10 @@ function obstacleFinderOf(view: EvictionView): (node: RollNode) => string | unde
   // A node that has just stopped may still be listed in the ISR, or as a voter that has caught up.
   const isUp = (id: number): boolean => unready.every((node) => node.id !== id)
   const tight = (health.ok ? health.value.partitions : []).filter(
-    ({ leaderId, replicas, inSyncReplicas, inSyncMin }) =>
-      leaderId >= 0 &&
-      inSyncReplicas.filter(isUp).length <= Math.min(inSyncMin, replicas.length - 1),
+    (one) =>
+      one.leaderId >= 0 &&
+      one.inSyncReplicas.filter(isUp).length <=
+        Math.min(one.inSyncMin, listExpectedReplicas(one).length - 1),
   )
   const clusterObstacleOf = (node: RollNode, state: ClusterHealth): string | undefined => {
     const voters = state.quorum.voters.map((voter) =>

@@ -21,6 +21,7 @@
  * 11. A pod whose PVC was deleted restarts only if its annotation requests empty volumes (`claim-loss.ts`).
  * 12. A partition without a leader blocks no restart, with two exceptions. If all its replicas are back, the
  *    controller gets a minute to elect a leader. And a replica that may still be elected is never deleted.
+ * 13. A replica that a reassignment is still copying does not count in rules 6 and 8.
  */
 import type { Result } from '@samsa/base'
 import type { QueryFailure } from '../query-cluster.ts'

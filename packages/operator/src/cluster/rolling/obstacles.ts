@@ -4,7 +4,7 @@
  */
 import { partitionNameOf, ZERO_UUID } from '@samsa/base'
 import { annotation } from '../../resources/labels.ts'
-import type { ClusterHealth } from '../health.ts'
+import { type ClusterHealth, listExpectedReplicas } from '../health.ts'
 import { caughtUpOf } from '../quorum/caught-up.ts'
 import type { RollNode } from './roll-nodes.ts'
 
@@ -57,8 +57,10 @@ export function partitionObstacle(node: RollNode, health: ClusterHealth): string
   const { partitions } = health
   const held = partitions.filter(({ inSyncReplicas }) => inSyncReplicas.includes(node.id))
   const tight = held.find(
-    ({ leaderId, replicas, inSyncReplicas, inSyncMin }) =>
-      leaderId >= 0 && replicas.length > inSyncMin && inSyncReplicas.length <= inSyncMin,
+    (one) =>
+      one.leaderId >= 0 &&
+      listExpectedReplicas(one).length > one.inSyncMin &&
+      one.inSyncReplicas.length <= one.inSyncMin,
   )
   if (tight !== undefined) {
     return (
@@ -130,11 +132,11 @@ export function youngestBrokers(nodes: readonly RollNode[]): RollNode[] {
 export function returnObstacle({ id }: RollNode, health: ClusterHealth): string | undefined {
   if (!health.unfenced.has(id)) return `broker ${id} is still fenced`
   const behind = health.partitions.find(
-    ({ leaderId, replicas, inSyncReplicas, offlineReplicas }) =>
-      leaderId >= 0 &&
-      replicas.includes(id) &&
-      !inSyncReplicas.includes(id) &&
-      !offlineReplicas.includes(id),
+    (one) =>
+      one.leaderId >= 0 &&
+      listExpectedReplicas(one).includes(id) &&
+      !one.inSyncReplicas.includes(id) &&
+      !one.offlineReplicas.includes(id),
   )
   return behind && `broker ${id} is not in the ISR of partition ${partitionNameOf(behind)} yet`
 }
