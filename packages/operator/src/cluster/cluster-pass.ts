@@ -71,6 +71,8 @@ export interface Plans {
   readonly wanted: ClusterPlan
   /** Brokers that were removed from the spec, but are kept because they still host replicas. */
   readonly occupiedBrokers: ReadonlySet<number>
+  /** Brokers that were removed from the spec and are empty, but are kept until they are cordoned. */
+  readonly uncordonedBrokers: readonly number[]
   /** True if the skip-scaledown-check annotation allows removing brokers and volumes that still hold replicas. */
   readonly skipsScaleDownCheck: boolean
 }
@@ -99,6 +101,8 @@ export interface PassFindings {
    * again soon.
    */
   isInProgress?: boolean
+  /** True while the volumes of a removed broker may hold replicas, so that no PVC may be deleted. */
+  keepsClaims?: boolean
   /** True if a broker has responded to a request during this reconciliation. */
   hasResponse?: boolean
   readonly warnings: Warning[]

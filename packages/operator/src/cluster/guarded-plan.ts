@@ -29,6 +29,15 @@ import { volumeObstacleOf } from './leaving-volumes.ts'
 import { metadataObstaclesOf, quorumHoldOf } from './quorum/quorum-hold.ts'
 import { isAnnotated } from './rolling/roll-nodes.ts'
 import { isCopy } from '../runtime/ownership.ts'
+import { confirmCordons } from './draining/cordons.ts'
+
+/** The brokers that were removed from the spec, but must stay. */
+interface Occupancy {
+  readonly occupied: readonly number[]
+  /** Empty brokers that a new topic could still get a partition on. */
+  readonly uncordoned: readonly number[]
+  readonly doubt?: string
+}
 
 export async function buildGuardedPlan(pass: ClusterPass): Promise<Plans> {
   const { context, inventory, findings } = pass
@@ -41,9 +50,11 @@ export async function buildGuardedPlan(pass: ClusterPass): Promise<Plans> {
   const wanted = planCluster(input)
   const queryCluster = createQueryWithStoredCertificate(pass, wanted)
   const skipsScaleDownCheck = isAnnotated(pass.kafka.metadata, annotation.skipScaleDownCheck)
+  const checked = skipsScaleDownCheck ? [] : wanted.leavingBrokers
+  const occupancy = await fetchOccupancy(checked, queryCluster, readyNodesOf(pass, 'brokerRole'))
   const replicaHold = skipsScaleDownCheck
     ? {}
-    : await replicaHoldOf(pass, input, wanted, queryCluster)
+    : await replicaHoldOf(pass, input, wanted, occupancy, queryCluster)
   const occupiedStorage = new Map([
     ...(replicaHold.occupiedStorage ?? []),
     ...(await metadataObstaclesOf(pass, input, wanted, queryCluster)),
@@ -57,7 +68,13 @@ export async function buildGuardedPlan(pass: ClusterPass): Promise<Plans> {
   const isHeldBack = Object.keys(holds).length > 0
   if (isHeldBack) findings.isHeldBack = true
   const plan = isHeldBack ? planCluster(held) : wanted
-  return { plan, wanted, occupiedBrokers: held.occupiedBrokers, skipsScaleDownCheck }
+  return {
+    plan,
+    wanted,
+    occupiedBrokers: new Set(occupancy.occupied),
+    uncordonedBrokers: occupancy.uncordoned,
+    skipsScaleDownCheck,
+  }
 }
 
 /**
@@ -68,10 +85,10 @@ async function replicaHoldOf(
   pass: ClusterPass,
   input: ClusterInput,
   wanted: ClusterPlan,
+  { occupied, uncordoned, doubt }: Occupancy,
   queryCluster: QueryCluster,
 ): Promise<Partial<ClusterInput>> {
-  const brokers = readyNodesOf(pass, 'brokerRole')
-  const { occupiedBrokers, doubt } = await occupancyOf(wanted, queryCluster, brokers)
+  const occupiedBrokers = new Set([...occupied, ...uncordoned])
   const remembered = rememberedPools(wanted.name, input.podSets, input.records)
   const occupiedStorage = new Map<string, string>()
   for (const pool of wanted.pools) {
@@ -109,16 +126,24 @@ function inputOf(pass: ClusterPass): ClusterInput {
   return { ...input, records: records.filter(({ clusterId }) => clusterId === id) }
 }
 
-async function occupancyOf(
-  { leavingBrokers }: ClusterPlan,
+async function fetchOccupancy(
+  leaving: readonly number[],
   queryCluster: QueryCluster,
   brokers: readonly BrokerPod[],
-): Promise<{ occupiedBrokers: ReadonlySet<number>; doubt?: string }> {
-  if (leavingBrokers.length === 0) return { occupiedBrokers: new Set() }
+): Promise<Occupancy> {
+  if (leaving.length === 0) return { occupied: [], uncordoned: [] }
+  // Read the cordons before the partitions, so that no partition can be placed between the check and the removal.
+  const cordoned = await queryCluster(brokers, (admin) => confirmCordons(admin, leaving))
   const health = await fetchHealth(queryCluster, brokers)
-  if (!health.ok) return { occupiedBrokers: new Set(leavingBrokers), doubt: health.failure.message }
+  if (!health.ok) return { occupied: leaving, uncordoned: [], doubt: health.failure.message }
   const holders = brokersWithReplicas(health.value)
-  return { occupiedBrokers: new Set(leavingBrokers.filter((id) => holders.has(id))) }
+  const occupied = leaving.filter((id) => holders.has(id))
+  // Only a running broker can be cordoned.
+  const uncordoned = leaving
+    .filter((id) => !holders.has(id) && health.value.unfenced.has(id))
+    .filter((id) => !(cordoned.ok && cordoned.value.includes(id)))
+  const doubt = 'They are being cordoned, and are then checked again.'
+  return { occupied, uncordoned, ...(occupied.length === 0 && { doubt }) }
 }
 
 /**

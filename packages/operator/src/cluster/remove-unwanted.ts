@@ -17,11 +17,14 @@ import { deleteObject } from '../runtime/ownership.ts'
  * objects.
  */
 export async function removeUnwanted(
-  { context, inventory }: ClusterPass,
+  { context, inventory, findings }: ClusterPass,
   plan: ClusterPlan,
 ): Promise<PassWait | undefined> {
   const keptSecrets = new Set([...caSecretNames(plan.name), ...givenSecretNames(plan)])
-  const unwanted = inventory.unwanted().filter((one) => isRemovable(one, keptSecrets))
+  const unwanted = inventory
+    .unwanted()
+    .filter((one) => isRemovable(one, keptSecrets))
+    .filter(({ kind }) => kind !== claimKind || findings.keepsClaims !== true)
   // Keep the objects that any pod uses. Also count the pods that a StrimziPodSet listed before this reconciliation,
   // because they may be about to start.
   const listed = inventory.observed(podSetKind).flatMap(({ spec }) => spec.pods)

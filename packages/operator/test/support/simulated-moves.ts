@@ -55,7 +55,12 @@ export function movesAdminOf(reach: () => Promise<View>): MovesAdmin {
           id,
           memory.silent.has(id)
             ? failure(new ClientError('CLIENT_TIMED_OUT', 'DescribeLogDirs timed out.'))
-            : success(pathsOf(id).map((path) => directoryOf(memory, path))),
+            : success(
+                pathsOf(id).map((path) => ({
+                  ...directoryOf(memory, path),
+                  ...(memory.cordons.get(id) === '*' && { isCordoned: true as const }),
+                })),
+              ),
         ]),
       )
     },

@@ -4,6 +4,8 @@ import type { ClusterAdmin } from '../cluster-pass.ts'
 import type { DrainRecord } from './drain-record.ts'
 
 const KEY = 'cordoned.log.dirs'
+/** The level of `metadata.version` 4.3. */
+const CORDON_LEVEL_MIN = 30
 export const WHOLE_BROKER = '*'
 
 /**
@@ -36,6 +38,29 @@ export async function liftCordons(
     if (!outcome.ok && (await cordonOf(admin, id)) !== undefined) throw outcome.failure
   }
   await record.remove('cordoned', ids)
+}
+
+/**
+ * Returns those of the brokers that need no further cordon: the controller has recorded theirs, or the cluster has no
+ * cordons. The config alone does not show that, because a broker reports it to the controller in a later heartbeat.
+ */
+export async function confirmCordons(
+  admin: ClusterAdmin,
+  ids: readonly number[],
+): Promise<readonly number[]> {
+  const version = (await admin.describeFeatures()).find(({ name }) => name === 'metadata.version')
+  if ((version?.level ?? 0) < CORDON_LEVEL_MIN) return ids
+  const { brokers } = await admin.describeCluster()
+  const brokerIds = ids.filter((id) => brokers.some(({ nodeId }) => nodeId === id))
+  if (brokerIds.length === 0) return []
+  const described = await admin.describeLogDirs({ brokerIds })
+  return brokerIds.filter((id) => {
+    const outcome = described.get(id)
+    return (
+      outcome?.ok === true &&
+      outcome.value.every((it) => it.isCordoned === true || it.errorCode !== 0)
+    )
+  })
 }
 
 const brokerOf = (id: number) => ({ type: 'broker', name: String(id) }) as const

@@ -2,7 +2,15 @@
  * Tracks the reassignments and cordons that the operator started. Kafka does not store who started one, so the
  * operator records each before starting it.
  */
-import type { StoredState } from '../stored-state.ts'
+import { loadStoredState, type StoredState } from '../stored-state.ts'
+import { claimKind } from '../../kube/kinds.ts'
+import { claimsOf } from '../../model/claims.ts'
+import type { ClusterPlan } from '../../model/plan.ts'
+import { parsedAnnotation } from '../../model/remembered-pools.ts'
+import { annotation } from '../../resources/labels.ts'
+import type { StrimziPodSet } from '../../resources/pod-set.ts'
+import { canonicalJson } from '../../runtime/digest.ts'
+import type { ClusterPass } from '../cluster-pass.ts'
 
 export interface Drains {
   /** Brokers being drained. If one is no longer to be removed, its reassignments are cancelled. */
@@ -12,13 +20,51 @@ export interface Drains {
    * that remains after the broker is removed, so the operator clears it when a new broker reuses the ID.
    */
   readonly cordoned: readonly number[]
+  /** Brokers that were removed from the spec, until they are unregistered and have no replicas. */
+  readonly leaving: readonly number[]
   /** True while the operator moves replicas in a cluster with a balancer, which must then start no execution. */
   readonly isMoving?: true | undefined
 }
 
-type BrokerList = 'emptied' | 'cordoned'
+type BrokerList = 'emptied' | 'cordoned' | 'leaving'
 
-export const noDrains: Drains = { emptied: [], cordoned: [] }
+const noDrains: Drains = { emptied: [], cordoned: [], leaving: [] }
+
+/**
+ * Loads the record from its StrimziPodSet. The controllers' PVCs have a backup, because cordons and reassignments are
+ * in the metadata log, which outlives a `Kafka` that is deleted and applied again.
+ */
+export async function loadDrainRecord(
+  pass: ClusterPass,
+  plan: ClusterPlan,
+  sets: readonly StrimziPodSet[],
+): Promise<DrainRecord> {
+  const key = annotation.drains
+  const controllers = plan.nodes.filter(({ isController }) => isController)
+  const names = claimsOf({ ...plan, nodes: controllers }).map(({ metadata }) => metadata.name)
+  const backups = new Map(
+    pass.inventory
+      .observed(claimKind)
+      .filter(({ metadata }) => names.includes(metadata.name) && !metadata.deletionTimestamp)
+      .map(({ metadata }) => [metadata, metadata.annotations?.[key]]),
+  )
+  const stored = await loadStoredState<Partial<Drains>>(pass, plan, sets, key, {})
+  const backup = parsedAnnotation(backups.values().find(Boolean)) as Drains | undefined
+  let isBlank = Object.keys(stored.found).length === 0
+  const found = { ...noDrains, ...(isBlank ? backup : stored.found) }
+  const write = async (next: Drains): Promise<void> => {
+    const text = canonicalJson(next)
+    isBlank &&= backup === undefined && text === canonicalJson(noDrains)
+    if (isBlank) return
+    await stored.write(next)
+    for (const [claim, saved] of backups) {
+      if (saved === text) continue
+      await pass.context.api.patch(claimKind, claim, { metadata: { annotations: { [key]: text } } })
+      backups.set(claim, text)
+    }
+  }
+  return new DrainRecord({ found, write })
+}
 
 export class DrainRecord {
   readonly #note: StoredState<Drains>

@@ -5,19 +5,18 @@
 import type { ClusterPlan } from '../../model/plan.ts'
 import { logDirectoriesOf } from '../../model/volumes.ts'
 import { hasFinalizer } from '../../rebalances/rebalance-state.ts'
-import { annotation } from '../../resources/labels.ts'
 import type { StrimziPodSet } from '../../resources/pod-set.ts'
 import { EXECUTION_FINALIZER } from '../../resources/rebalance.ts'
 import { listRebalances, rebalanceOnScaleDown } from '../auto-rebalance.ts'
 import { type QueryCluster, type BrokerPod, brokersOf, readyNodesOf } from '../query-cluster.ts'
-import { loadStoredState } from '../stored-state.ts'
 import type { ClusterPass, Plans, PassWait } from '../cluster-pass.ts'
 import { fetchHealth, brokersWithReplicas } from '../health.ts'
 import { liftCordons } from './cordons.ts'
-import { DrainRecord, noDrains } from './drain-record.ts'
+import { type DrainRecord, loadDrainRecord } from './drain-record.ts'
 import { type DrainContext, MOVING } from './draining.ts'
 import { cancelReassignments, cordonBrokers, drainBrokers } from './drain-brokers.ts'
 import { drainVolumes, type VolumeDrain, findVolumeDrains } from './drain-volumes.ts'
+import { checkRemovedBrokers } from './removed-brokers.ts'
 
 /**
  * Takes the next step in moving replicas off removed brokers and volumes. The cluster stays ready meanwhile.
@@ -25,13 +24,11 @@ import { drainVolumes, type VolumeDrain, findVolumeDrains } from './drain-volume
  */
 export async function drain(
   pass: ClusterPass,
-  { plan, wanted, occupiedBrokers, skipsScaleDownCheck }: Plans,
+  { plan, wanted, occupiedBrokers, uncordonedBrokers, skipsScaleDownCheck }: Plans,
   sets: readonly StrimziPodSet[],
   queryCluster: QueryCluster,
 ): Promise<PassWait | undefined> {
-  const record = new DrainRecord(
-    await loadStoredState(pass, plan, sets, annotation.drains, noDrains),
-  )
+  const record = await loadDrainRecord(pass, plan, sets)
   const brokers = readyNodesOf(pass, 'brokerRole')
   const { context, finish } = openDrain(pass, record, brokers, queryCluster)
   const { attempt, running } = context
@@ -41,8 +38,14 @@ export async function drain(
   // as brokers until the rolling restart reaches them.
   const retiring = plan.nodes.filter(({ id, isBroker }) => !isBroker && running.has(id))
   const present = [...brokersOf(plan), ...retiring].map(({ id }) => id)
-  const gone = record.of('emptied').filter((id) => !present.includes(id))
-  await record.remove('emptied', gone)
+  await record.remove('leaving', staying)
+  await record.add('leaving', wanted.leavingBrokers)
+  const stranded = await checkRemovedBrokers(
+    pass,
+    record,
+    { present, skipsScaleDownCheck },
+    queryCluster,
+  )
   const returned = record.of('emptied').filter((id) => staying.includes(id))
   if (returned.length > 0) await cancelReassignments(context, returned)
   const freed = record
@@ -51,17 +54,16 @@ export async function drain(
     .filter((id) => volumeDrains.every((volumeDrain) => volumeDrain.id !== id))
   if (freed.length > 0) await attempt((admin) => liftCordons(admin, record, freed))
 
-  await cordonBrokers(
-    context,
-    retiring.map(({ id }) => id),
-  )
+  await cordonBrokers(context, [...retiring.map(({ id }) => id), ...uncordonedBrokers])
+  if (uncordonedBrokers.length > 0) pass.findings.isInProgress = true
   const refilled = skipsScaleDownCheck ? [] : await refilledOf(retiring, queryCluster, brokers)
+  const overdue = [...refilled.map(({ id }) => id), ...stranded]
   const leaving =
-    occupiedBrokers.size + refilled.length === 0
+    occupiedBrokers.size + overdue.length === 0
       ? []
-      : [...wanted.leavingBrokers, ...refilled.map(({ id }) => id)]
+      : [...new Set([...wanted.leavingBrokers, ...overdue])]
   // A KafkaRebalance waits for a ready cluster, which it is not until the refilled nodes are empty.
-  const canDelegate = refilled.length === 0
+  const canDelegate = overdue.length === 0
   if ((await rebalanceOnScaleDown(pass, staying, canDelegate ? leaving : [])) && canDelegate) {
     await cordonBrokers(
       context,
