@@ -38,6 +38,7 @@ import { removeStrimziComponents } from './takeover.ts'
 import { warnOfUnmanagedEntities } from './unmanaged-entities.ts'
 import { unregisterBrokers } from './unregister-brokers.ts'
 import { keepProtectedClaims } from './protect-data.ts'
+import { awaitLastExecution } from './await-execution.ts'
 
 /**
  * Runs the steps of one cluster reconciliation in order. Returns what the cluster is waiting for, or undefined if
@@ -48,6 +49,8 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
   const step = createStepRunner(pass)
 
   await step('claims', () => warnOfDeletedClaims(pass))
+  const executionWait = await step('balancer', () => awaitLastExecution(pass))
+  if (executionWait !== undefined) return executionWait
   const plans = await step('plan', () => buildGuardedPlan(pass))
   const { plan } = plans
   findings.warnings.push(...plan.warnings)

@@ -2,7 +2,7 @@
 import { failure, type Result, success } from '@samsa/base'
 import { ownLabels } from '../component/owner.ts'
 import type { KubeApi } from '../kube/api.ts'
-import { podKind, secretKind } from '../kube/kinds.ts'
+import { deploymentKind, podKind, secretKind } from '../kube/kinds.ts'
 import { type Condition, isPodReady } from '../kube/objects.ts'
 import { secretText } from '../kube/secret-data.ts'
 import { selectorOf } from '../kube/selector.ts'
@@ -47,6 +47,27 @@ export async function connectToBalancer(
     const message = `Kafka resource lacks 'cruiseControl' declaration. Add spec.cruiseControl: {} to Kafka ${name}.`
     return failure({ reason: INVALID, message })
   }
+  return openBalancer(api, sendHttp, kafka)
+}
+
+/** Connects to a balancer that the `Kafka` no longer declares. Returns undefined once its Deployment is deleted. */
+export async function connectToRemovedBalancer(
+  api: KubeApi,
+  sendHttp: SendHttp,
+  kafka: Kafka | undefined,
+): Promise<ClusterLookup | undefined> {
+  if (kafka === undefined || kafka.spec?.cruiseControl !== undefined) return undefined
+  const { name, namespace } = kafka.metadata
+  const deployment = await api.get(deploymentKind, { name: balancerName(name), namespace })
+  return deployment && openBalancer(api, sendHttp, kafka)
+}
+
+async function openBalancer(
+  api: KubeApi,
+  sendHttp: SendHttp,
+  kafka: Kafka,
+): Promise<ClusterLookup> {
+  const { name, namespace } = kafka.metadata
   const read = async (secret: string, key: string): Promise<string | undefined> =>
     secretText(await api.get(secretKind, { name: secret, namespace }), key)
   const password = await read(balancerApiSecretName(name), passwordKeyOf(OPERATOR_USER))

@@ -19,6 +19,11 @@ export function isWithdrawn({ resource, request }: TrackedRebalance): boolean {
   return isDeleted || isOutdated(resource) || request === 'stop' || request === 'refresh'
 }
 
+/** Returns the KafkaRebalance in the reason that `requestExecution` gives; undefined for another client's reason. */
+export function requesterOf(reason: string): string | undefined {
+  return /^KafkaRebalance (\S+), proposal /.exec(reason)?.[1]
+}
+
 export async function requestExecution(
   balancer: BalancerApi,
   tracked: TrackedRebalance,
@@ -37,7 +42,7 @@ export async function requestExecution(
 }
 
 export async function followExecution(work: RebalanceWork): Promise<StepResult> {
-  const { cluster, tracked } = work
+  const { deployed: cluster, tracked } = work
   // An approval is valid for one execution.
   await tracked.clearRequest('approve')
   if (!cluster.ok) {
@@ -46,6 +51,7 @@ export async function followExecution(work: RebalanceWork): Promise<StepResult> 
     return fail(tracked, `The rebalance was interrupted. ${message}`)
   }
   const { balancer } = cluster.value
+  const mustStop = (): boolean => isWithdrawn(tracked) || !work.cluster.ok
   const { sessionId = '' } = tracked.resource.status ?? {}
   const executor = await balancer.describeExecutor()
   const tasks = await balancer.listTasks()
@@ -54,7 +60,7 @@ export async function followExecution(work: RebalanceWork): Promise<StepResult> 
   const hasEnded = task?.Status === 'Completed' || task?.Status === 'CompletedWithError'
   const isExecuting = executor.triggeredUserTaskId === taskId
   if (!hasEnded && (task !== undefined || isExecuting)) {
-    const isStopping = isWithdrawn(tracked)
+    const isStopping = mustStop()
     if (isExecuting && isStopping) await balancer.stopExecution()
     if (isExecuting) await tracked.saveProgress(describeProgress(executor))
     const message = isStopping ? 'The execution is stopping.' : executor.waitingFor
@@ -63,7 +69,7 @@ export async function followExecution(work: RebalanceWork): Promise<StepResult> 
   }
   // A balancer that has just started may not have loaded the execution yet.
   if (!hasEnded && executor.error !== undefined) throw new BalancerApiError(executor.error, true)
-  if (isWithdrawn(tracked) || task?.Outcome?.startsWith('Stopped')) return endStopped(tracked, task)
+  if (mustStop() || task?.Outcome?.startsWith('Stopped')) return endStopped(tracked, task)
   if (task?.Status === 'Completed') {
     await tracked.saveProgress(finishedProgress)
     await tracked.setState('Ready', { sessionId: undefined })

@@ -3,14 +3,16 @@ import { nameOfKey } from '../kube/objects.ts'
 import { controllerOf, isWatched, startEventSources } from '../pod-sets/event-sources.ts'
 import { kafkaKind, rebalanceKind } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
-import type { KafkaRebalance } from '../resources/rebalance.ts'
+import { EXECUTION_FINALIZER, type KafkaRebalance } from '../resources/rebalance.ts'
 import type { OperatorContext, ResourceController } from '../runtime/context.ts'
 import { countResources, createPeriodicCounter, measured } from '../runtime/metrics.ts'
 import type { SendHttp } from '../runtime/send-http.ts'
 import { type PassResult, WorkQueue } from '../runtime/work-queue.ts'
-import { connectToBalancer, isManaged } from './balanced-cluster.ts'
+import { connectToBalancer, connectToRemovedBalancer, isManaged } from './balanced-cluster.ts'
 import { reconcileRebalance } from './reconcile-rebalance.ts'
 import { TrackedRebalance } from './tracked-rebalance.ts'
+import { hasFinalizer } from './rebalance-state.ts'
+import { stopOrphanedExecution } from './stop-orphan.ts'
 
 export interface RebalanceOperatorOptions {
   readonly namespaces: readonly (string | undefined)[]
@@ -24,6 +26,7 @@ type ClusterName = ReturnType<typeof nameOfKey>
 
 const PASSES_AT_ONCE_MAX = 5
 const RETRY_MS = 100
+const ORPHAN_POLL_MS = 2000
 
 const clusterOf = ({ metadata }: Pick<KafkaRebalance, 'metadata'>): string =>
   metadata.labels?.[label.cluster] ?? ''
@@ -41,8 +44,9 @@ export function startRebalanceOperator(
     onPeriodic: createPeriodicCounter(context, rebalanceKind.name),
     reconcile: async (key) => {
       const summaries = rebalances.flatMap((source) => [...source.values()])
-      if (summaries.every(({ wakes }) => wakes !== key)) return {}
       const cluster = nameOfKey(key)
+      const hasRebalances = summaries.some(({ wakes }) => wakes === key)
+      if (!hasRebalances && !(await hasBalancer(context, cluster))) return {}
       return reconcileRebalances(context, options, cluster, isWatched(kafkas, cluster))
     },
   })
@@ -70,6 +74,12 @@ export function startRebalanceOperator(
   }
 }
 
+async function hasBalancer({ api }: OperatorContext, cluster: ClusterName): Promise<boolean> {
+  return (
+    cluster.name !== '' && (await api.get(kafkaKind, cluster))?.spec?.cruiseControl !== undefined
+  )
+}
+
 async function reconcileRebalances(
   context: OperatorContext,
   { sendHttp, resyncMs }: RebalanceOperatorOptions,
@@ -81,6 +91,7 @@ async function reconcileRebalances(
   // Leave the rebalances of a cluster that another operator manages to that operator.
   if (kafka !== undefined && !(isSelected && (await isManaged(api, kafka)))) return {}
   const cluster = await connectToBalancer(api, sendHttp, name, kafka)
+  const deployed = (await connectToRemovedBalancer(api, sendHttp, kafka)) ?? cluster
   const { items } = await api.list(rebalanceKind, { namespace: name.namespace })
   const all = items
     .filter((rebalance) => clusterOf(rebalance) === name.name)
@@ -88,7 +99,13 @@ async function reconcileRebalances(
   const delaysMs = [resyncMs]
   const errors: unknown[] = []
   for (const tracked of all) {
-    const work = { context, cluster, tracked, others: all.filter((other) => other !== tracked) }
+    const work = {
+      context,
+      cluster,
+      deployed,
+      tracked,
+      others: all.filter((other) => other !== tracked),
+    }
     try {
       const { againMs = resyncMs } = await measured(
         context,
@@ -103,6 +120,9 @@ async function reconcileRebalances(
       else errors.push(error)
     }
   }
+  const isFollowed = all.some(({ resource }) => hasFinalizer(resource, EXECUTION_FINALIZER))
+  if (cluster.ok && !isFollowed && !(await stopOrphanedExecution(context, cluster.value)))
+    delaysMs.push(ORPHAN_POLL_MS)
   if (errors.length > 0) throw errors[0]
   return { againMs: Math.min(...delaysMs) }
 }

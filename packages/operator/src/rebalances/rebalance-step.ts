@@ -6,6 +6,8 @@ import { noProposal, type TrackedRebalance } from './tracked-rebalance.ts'
 export interface RebalanceWork {
   readonly context: OperatorContext
   readonly cluster: ClusterLookup
+  /** Unlike `cluster`, also finds a balancer that was removed from the spec and still has to stop its execution. */
+  readonly deployed: ClusterLookup
   readonly tracked: TrackedRebalance
   /** The other rebalances of the cluster. */
   readonly others: readonly TrackedRebalance[]

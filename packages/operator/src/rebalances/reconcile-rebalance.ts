@@ -85,7 +85,7 @@ async function release(work: RebalanceWork, mayBeExecuting: boolean): Promise<St
   const { deletionTimestamp = '' } = tracked.resource.metadata
   const isOverdue = deletionTimestamp <= isoTime(context.clock.wallMs() - DELETION_MS_MAX)
   const isHeld = hasFinalizer(tracked.resource, EXECUTION_FINALIZER)
-  if (isHeld && mayBeExecuting && cluster.ok) {
+  if (isHeld && mayBeExecuting && work.deployed.ok) {
     if (!isOverdue) return followExecution(work)
     // Try once more, because the operator may have been down since the deletion.
     await followExecution(work).catch((error: unknown) => {

@@ -82,9 +82,11 @@ export class RebalanceStory extends Story {
     if (url.includes('/user_tasks')) return respond({ userTasks: this.tasks })
     if (url.includes('/stop_')) this.#end('Completed', 'Stopped after 0 of 1 moves.')
     if (!url.includes('dryrun=')) {
-      const triggeredUserTaskId = this.tasks.find((it) => it.Status === 'InExecution')?.UserTaskId
+      const task = this.tasks.find((it) => it.Status === 'InExecution')
+      const triggeredUserTaskId = task?.UserTaskId
+      const triggeredTaskReason = new URLSearchParams(task?.RequestURL).get('reason') ?? undefined
       const state = triggeredUserTaskId ? 'STARTING_EXECUTION' : 'NO_TASK_IN_PROGRESS'
-      return respond({ ExecutorState: { state, triggeredUserTaskId } })
+      return respond({ ExecutorState: { state, triggeredUserTaskId, triggeredTaskReason } })
     }
     const isExecution = url.includes('dryrun=false')
     const loss = isExecution ? this.loss : undefined
