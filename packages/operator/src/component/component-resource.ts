@@ -24,6 +24,8 @@ export interface ComponentDefinition<Of extends ComponentResource> {
    * `InvalidResourceError`.
    */
   plan(owner: Owner<Of>, secrets: readonly Secret[] | undefined): ComponentPlan
+  /** Stops what the resource no longer wants to run, before the spec is validated and rolled out. May reject. */
+  halt?(owner: Owner<Of>): Promise<void>
   /** Works with the API at `url`, once the pods are ready. A rejection counts as an API that is not reachable yet. */
   useApi?(url: string, resource: Of): Promise<ApiOutcome>
 }

@@ -44,6 +44,7 @@ import { isOwn, type Owner, ownerOf, ownLabels } from './owner.ts'
 import { rollPodSet } from './roll-pod-set.ts'
 import { isFromStrimzi, listStrimziObjects, removeStrimziObjects } from './strimzi-objects.ts'
 import { deleteObject } from '../runtime/ownership.ts'
+import type { StrimziPodSet } from '../resources/pod-set.ts'
 
 export interface ReconcileOptions extends OperatorScope {
   /** Interval between reconciliations of a resource in which nothing changes. */
@@ -118,6 +119,9 @@ async function runPass(pass: ComponentPass): Promise<number | undefined> {
     await reportOperatorConflict(context, definition.kind, resource, conflict)
     return RECHECK_MS
   }
+  const { readyPods = 0 } = (workload as StrimziPodSet | undefined)?.status ?? {}
+  // The steps below meet the cause of a failure again, and report it.
+  if (isRunByUs && readyPods > 0) await definition.halt?.(owner).catch(() => {})
   const names = definition.listSecretNames(resource)
   const secrets = await awaitAll(names.map((name) => api.get(secretKind, { name, namespace })))
   const logging = await fetchLogging(api, resource, isRunByUs ? [workload] : [])

@@ -9,6 +9,7 @@ import { WorkQueue } from '../runtime/work-queue.ts'
 import { kafkaConnect } from '../services/kafka-connect.ts'
 import { ConnectApi } from './connect-api.ts'
 import { type ConnectOperatorOptions, reconcileConnectors } from './reconcile-connectors.ts'
+import { SlowJobs } from '../runtime/slow-jobs.ts'
 
 const PASSES_AT_ONCE_MAX = 5
 
@@ -35,12 +36,13 @@ function startConnectorOperator(
   options: ConnectOperatorOptions,
 ): ResourceController {
   const { namespaces, resourceSelector } = options
+  const jobs = new SlowJobs(context.clock)
   const queue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
     resyncMs: options.resyncMs,
     onPeriodic: createPeriodicCounter(context, connectorKind.name),
-    reconcile: (key) => reconcileConnectors(context, options, nameOfKey(key)),
+    reconcile: (key) => reconcileConnectors(context, options, nameOfKey(key), jobs),
   })
   // As in Strimzi, the resource selector applies to a connector's KafkaConnect, not to the connector.
   const connectors = startEventSources(context, queue, namespaces, {
@@ -68,9 +70,10 @@ function startConnectorOperator(
     connectorKind.name,
     () => connectors.flatMap((one) => [...one.values()]).length,
   )
+  const controller = controllerOf(queue, sources)
   // The CRDs and RBAC rules are missing if only the operator's image was upgraded, which must not make it unready.
   return {
-    ...controllerOf(queue, sources),
+    stop: () => controller.stop().then(() => jobs.awaitAll()),
     synced: Promise.all(sources.map(({ attempted }) => attempted)).then(() => {}),
   }
 }

@@ -49,11 +49,13 @@ export function planConnector({ name, spec, path }: ConnectorDefinition): Connec
   const message = `These fields have no effect: ${ignored.join('; ')}.`
   return {
     config: { ...Object.fromEntries(given), ...own },
-    state: (
-      spec.state ?? (spec.pause === true ? 'paused' : 'running')
-    ).toUpperCase() as TargetState,
+    state: targetStateOf(spec),
     warnings: ignored.length === 0 ? [] : [{ reason: 'IgnoredFields', message }],
   }
+}
+
+export function targetStateOf({ state, pause }: ConnectorSpec): TargetState {
+  return (state ?? (pause === true ? 'paused' : 'running')).toUpperCase() as TargetState
 }
 
 function formatValue(path: string, value: unknown): string {

@@ -10,6 +10,7 @@ import type { ConnectApi } from './connect-api.ts'
 import { defineConnector, planConnector } from './plan-connector.ts'
 import {
   conditionOfError,
+  haltConnector,
   isRebalancing,
   syncConnector,
   type WantedConnector,
@@ -32,6 +33,7 @@ export async function reconcileConnector(
   exists: boolean,
 ): Promise<boolean> {
   try {
+    if (exists) await haltConnector(connect, defineConnector(resource))
     const wanted = readConnector(resource)
     const { condition, warnings, status, topics, autoRestart, isChanging } = await syncConnector(
       context,

@@ -23,7 +23,14 @@ import { writeStatus } from '../runtime/write-status.ts'
 import { workersUrlOf } from '../services/connect-workers.ts'
 import { ConnectApi, ConnectApiError } from './connect-api.ts'
 import { reconcileConnector, reportConnector } from './reconcile-connector.ts'
-import { CHANGING_POLL_MS, deleteConnectors, REST_FAILURE } from './sync-connector.ts'
+import {
+  CHANGING_POLL_MS,
+  deleteConnectors,
+  haltConnector,
+  REST_FAILURE,
+} from './sync-connector.ts'
+import { defineConnector } from './plan-connector.ts'
+import type { SlowJobs } from '../runtime/slow-jobs.ts'
 
 export interface ConnectOperatorOptions extends ComponentOperatorOptions {
   readonly sendHttp: SendHttp
@@ -39,6 +46,7 @@ export async function reconcileConnectors(
   context: OperatorContext,
   options: ConnectOperatorOptions,
   cluster: ObjectName,
+  jobs: SlowJobs,
 ): Promise<PassResult> {
   const { api } = context
   const resource = cluster.name === '' ? undefined : await api.get(connectKind, cluster)
@@ -61,7 +69,9 @@ export async function reconcileConnectors(
     return { againMs: options.resyncMs }
   }
   const connect = new ConnectApi(options.sendHttp, workersUrlOf(owner, 'kafka-connect'))
-  return (await syncConnectors(context, connect, cluster)) ? { againMs: CHANGING_POLL_MS } : again
+  return (await syncConnectors(context, connect, cluster, jobs))
+    ? { againMs: CHANGING_POLL_MS }
+    : again
 }
 
 async function listConnectors(
@@ -112,22 +122,37 @@ async function syncConnectors(
   context: OperatorContext,
   connect: ConnectApi,
   cluster: ObjectName,
+  jobs: SlowJobs,
 ): Promise<boolean> {
+  const jobOf = (name: string): string => `${keyOf(cluster)}/${name}`
+  // A job that is running now may outdate the lists below, so its connector waits for the next reconciliation.
+  const busy = jobs.listRunning()
   // Both lists must be complete before anything is deleted, so a failure of either ends the reconciliation.
   const resources = await listConnectors(context, cluster)
   const names = await connect.listConnectors().catch(async (error: unknown) => {
     await reportAll(context, resources, notReady(REST_FAILURE, messageOf(error)))
     throw error
   })
-  let isChanging = false
+  let isChanging = busy.values().some((job) => job.startsWith(jobOf('')))
   // Delete first, because a renamed connector needs the replication slot or server ID of its predecessor.
   const unwanted = names.filter((name) => resources.every(({ metadata }) => metadata.name !== name))
-  await deleteConnectors(context, connect, cluster, unwanted)
-  await forEachActive(context, resources, async (resource) => {
+  await deleteConnectors(
+    context,
+    connect,
+    cluster,
+    unwanted.filter((name) => !busy.has(jobOf(name))),
+  )
+  const sync = async (resource: KafkaConnector): Promise<void> => {
     const reconcile = (): Promise<boolean> =>
       reconcileConnector(context, connect, resource, names.includes(resource.metadata.name))
     if (await measured(context, connectorKind.name, cluster.namespace ?? '', reconcile))
       isChanging = true
+  }
+  const halt = (resource: KafkaConnector) => haltConnector(connect, defineConnector(resource))
+  await forEachLimited(resources, async (resource) => {
+    const job = jobOf(resource.metadata.name)
+    const [key, act] = busy.has(job) ? [`${job}/halt`, halt] : [job, sync]
+    if (!(await jobs.run(key, () => actIfActive(context, resource, act)))) isChanging = true
   })
   return isChanging
 }
@@ -137,33 +162,31 @@ function reportAll(
   resources: readonly KafkaConnector[],
   condition: Condition,
 ): Promise<void> {
-  return forEachActive(context, resources, (resource) =>
-    reportConnector(context, resource, condition),
+  return forEachLimited(resources, (resource) =>
+    actIfActive(context, resource, () => reportConnector(context, resource, condition)),
   )
 }
 
-/** Acts on each connector that is neither paused nor being deleted. A failure of one does not affect the others. */
-function forEachActive(
+/** Acts on a connector that is neither paused nor being deleted. Never rejects, so that others are not affected. */
+async function actIfActive(
   context: OperatorContext,
-  resources: readonly KafkaConnector[],
+  resource: KafkaConnector,
   act: (resource: KafkaConnector) => Promise<void>,
 ): Promise<void> {
-  return forEachLimited(resources, async (resource) => {
-    try {
-      if (resource.metadata.deletionTimestamp !== undefined) return
-      if (isPaused(resource))
-        await writeStatus(context, connectorKind, resource, {
-          ...resource.status,
-          conditions: [paused],
-        })
-      else await act(resource)
-    } catch (error) {
-      // These errors are in the status, and were logged when it changed.
-      if (error instanceof ConnectApiError || error instanceof InvalidResourceError) return
-      context.logger.log('warn', 'reconciliation failed', {
-        resource: keyOf(resource.metadata),
-        reason: messageOf(error),
+  try {
+    if (resource.metadata.deletionTimestamp !== undefined) return
+    if (isPaused(resource))
+      await writeStatus(context, connectorKind, resource, {
+        ...resource.status,
+        conditions: [paused],
       })
-    }
-  })
+    else await act(resource)
+  } catch (error) {
+    // These errors are in the status, and were logged when it changed.
+    if (error instanceof ConnectApiError || error instanceof InvalidResourceError) return
+    context.logger.log('warn', 'reconciliation failed', {
+      resource: keyOf(resource.metadata),
+      reason: messageOf(error),
+    })
+  }
 }

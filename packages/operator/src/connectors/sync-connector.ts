@@ -16,7 +16,7 @@ import { canonicalJson } from '../runtime/digest.ts'
 import { type AnnotatedConnector, runRequests } from './annotation-requests.ts'
 import { planAutoRestart } from './auto-restart.ts'
 import { type ConnectApi, ConnectApiError, type TargetState } from './connect-api.ts'
-import type { ConnectorPlan } from './plan-connector.ts'
+import { type ConnectorDefinition, type ConnectorPlan, targetStateOf } from './plan-connector.ts'
 
 /** No watch event reports a change in a connector's state, so a connector that is changing is polled this often. */
 export const CHANGING_POLL_MS = 2000
@@ -59,6 +59,21 @@ export async function syncConnector(
   if (status !== undefined) return steer(context, connect, wanted, status)
   const condition = notReady(CREATING, 'No worker has started the connector yet.')
   return { condition, warnings: [], autoRestart, isChanging: true }
+}
+
+/**
+ * Stops or pauses a connector if its spec says so, whatever becomes of the rest of the spec. Resuming has to wait for
+ * the new config, because the connector may have been stopped to change what it writes.
+ */
+export async function haltConnector(
+  connect: ConnectApi,
+  { name, spec }: ConnectorDefinition,
+): Promise<void> {
+  const target = targetStateOf(spec)
+  if (target === 'RUNNING') return
+  const status = await connect.getStatus(name)
+  if (status !== undefined && needsStateChange(status.connector.state, target))
+    await connect.setState(name, target)
 }
 
 export function isRebalancing(error: unknown): boolean {

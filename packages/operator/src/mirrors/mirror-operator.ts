@@ -10,6 +10,7 @@ import {
   conditionOfError,
   type ConnectorOutcome,
   deleteConnectors,
+  haltConnector,
   isRebalancing,
   syncConnector,
   type WantedConnector,
@@ -26,12 +27,14 @@ import { GivenSecrets } from '../services/given-secrets.ts'
 import { kafkaMirrorMaker } from './kafka-mirror-maker.ts'
 import { defineMirrorConnectors } from './mirror-connectors.ts'
 import { readLayout } from './mirror-layout.ts'
+import { awaitAll } from '../runtime/await-all.ts'
+import { workersUrlOf } from '../services/connect-workers.ts'
 
 type MirrorRequest = AnnotationRequest & { readonly connector: string }
 type NamedOutcome = ConnectorOutcome & { readonly name: string }
 
 /**
- * Starts the controller for `KafkaMirrorMaker2`. It changes connectors only after a rollout, because their configs
+ * Starts the controller for `KafkaMirrorMaker2`. It configures connectors only after a rollout, because their configs
  * refer to files that the previous pods may lack.
  */
 export function startMirrorOperator(
@@ -40,6 +43,14 @@ export function startMirrorOperator(
 ): ResourceController {
   return startComponentOperator(context, options, {
     ...kafkaMirrorMaker,
+    async halt(owner) {
+      const connect = new ConnectApi(options.sendHttp, workersUrlOf(owner, 'kafka-mirror-maker-2'))
+      const { connectors } = defineMirrorConnectors(
+        readLayout(owner.resource),
+        new GivenSecrets(undefined),
+      )
+      await awaitAll(connectors.map((connector) => haltConnector(connect, connector)))
+    },
     useApi: (url, resource) =>
       syncMirrors(context, new ConnectApi(options.sendHttp, url), resource),
   })
