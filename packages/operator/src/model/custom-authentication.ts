@@ -9,6 +9,7 @@ import { propertiesText, type Property } from './properties.ts'
 import { LOGIN_HANDLER, PRINCIPAL_BUILDER, VALIDATOR_HANDLER } from './strimzi-oauth.ts'
 
 const JWKS_URL_KEY = 'sasl.oauthbearer.jwks.endpoint.url'
+const CLIENT_AUTH_KEY = 'ssl.client.auth'
 const PLACEHOLDER = /\$\{[^{}]*:[^{}]*\}/g
 const TRIAL_PREFIX = 'listener.name.trial.'
 
@@ -67,8 +68,8 @@ export function allowedUrlProperties(properties: readonly Property[]): Property[
 }
 
 /**
- * Validates a listener's `custom` authentication. If it would stop a node from starting, returns the reason, worded
- * to follow the listener's name in an error message.
+ * Validates a listener's `custom` authentication. If it would stop a node from starting or have no effect, returns
+ * the reason, worded to follow the listener's name in an error message.
  */
 export function customFaultOf(listener: KafkaListener, warn: Warn): string | undefined {
   if (listener.authentication?.type !== 'custom') return undefined
@@ -89,10 +90,14 @@ export function customFaultOf(listener: KafkaListener, warn: Warn): string | und
     )
   }
   const jaas = properties.find(([key]) => key === JAAS_KEY)?.[1] ?? ''
-  const hasKeys = properties.some(([key]) => key.endsWith(JWKS_URL_KEY))
+  const hasKeys = properties.some(
+    ([key, url]) => key.replace(/^oauthbearer\./, '') === JWKS_URL_KEY && url.trim() !== '',
+  )
   // Without Strimzi's handler these options would be ignored, and the listener could accept unsigned tokens.
   if (!hasKeys && /\soauth\.(jwks|introspection)\.endpoint\.uri\s*=/.test(jaas))
     return `has oauth.* options in ${JAAS_KEY}, so it needs ${HANDLER_KEY}: ${VALIDATOR_HANDLER}`
+  const idleLogin = describeIdleLogin(listener, properties, hasKeys)
+  if (idleLogin !== undefined) return idleLogin
   const { faults, idle } = tryOnNode(listener, properties)
   if (faults.length > 0) {
     return `has an invalid listenerConfig. ${faults.join(' ').replace(/\.$/, '')}`
@@ -116,6 +121,44 @@ export function customFaultOf(listener: KafkaListener, warn: Warn): string | und
         `Listener ${listener.name} accepts unsigned OAuth tokens, so any client can impersonate any user. ` +
         `Set ${JWKS_URL_KEY} in its listenerConfig.`,
     })
+  }
+  if (!usesSasl(listener) && clientAuthOf(properties) !== 'required') {
+    warn({
+      reason: 'AnonymousClients',
+      message:
+        `Listener ${listener.name} has authentication of type custom, but may accept clients without a login. ` +
+        `Set sasl: true, or tls: true and ${CLIENT_AUTH_KEY}: required in its listenerConfig.`,
+    })
+  }
+  return undefined
+}
+
+function clientAuthOf(properties: readonly Property[]): string {
+  return new Map(properties).get(CLIENT_AUTH_KEY)?.trim().toLowerCase() || 'none'
+}
+
+/** Finds a login setting that the brokers would ignore, so that clients could connect without that check. */
+function describeIdleLogin(
+  listener: KafkaListener,
+  properties: readonly Property[],
+  hasKeys: boolean,
+): string | undefined {
+  const hasSasl = usesSasl(listener)
+  const hasCertificates = listener.tls && clientAuthOf(properties) !== 'none'
+  const needs = [
+    [/sasl/i, hasSasl, 'sasl: true'],
+    [/^ssl\.client\.auth$/, listener.tls || clientAuthOf(properties) === 'none', 'tls: true'],
+    [
+      /ssl\.(truststore|principal)\.|\.ssl\.client\.auth$/i,
+      hasSasl || hasCertificates,
+      `tls: true and ${CLIENT_AUTH_KEY}: required`,
+    ],
+    [/sasl\.oauthbearer\.(expected|jwks)\./, hasKeys, `a URL in ${JWKS_URL_KEY}`],
+  ] as const
+  for (const [pattern, isMet, need] of needs) {
+    const key = Object.keys(listenerConfigOf(listener)).find((one) => pattern.test(one))
+    if (key !== undefined && !isMet)
+      return `sets ${key}, which checks no client without ${need}: add that`
   }
   return undefined
 }
