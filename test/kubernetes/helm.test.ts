@@ -2,7 +2,7 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { installationOf, readManifests } from '@samsa/operator/install'
+import { chartValues, installationOf, readManifests } from '@samsa/operator/install'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { image } from './support/kube-cluster.ts'
 import { runProgram, runSamsa } from './support/run-program.ts'
@@ -155,6 +155,7 @@ describe('helm template', () => {
     [{ image: { tag: 1.1 } }, 'Put it in quotes'],
     [{ kafka: { image: { registry: 'r.example' } } }, 'kafka.image is not supported'],
     [{ logConfiguration: 'rootLogger.level=INFO' }, 'Set logLevel instead'],
+    [{ operationTimeoutMs: '10m' }, 'operationTimeoutMs must be a number of milliseconds'],
     [{ logLevel: 'loud' }, 'logLevel must be'],
     [{ dashboards: { enabled: true } }, 'the chart has no dashboards'],
     [{ featureGates: '-UseKRaft' }, 'featureGates cannot disable'],
@@ -164,6 +165,45 @@ describe('helm template', () => {
   ] as const)('%j fails with an explanation', async ([values, message]) => {
     await expect(templateWithoutCrds(values)).rejects.toThrow(message)
   })
+
+  test.for([
+    [{ watchAnyNamespace: 'false' }, {}],
+    [{ rbac: { create: 'False' } }, { rbac: { create: false } }],
+    [{ hostUsers: 'false' }, { hostUsers: false }],
+    [{ operationTimeoutMs: '0600000' }, { operationTimeoutMs: 600_000 }],
+    [{ revisionHistoryLimit: 0 }, { revisionHistoryLimit: '0' }],
+    [{ watchNamespaces: [''] }, {}],
+    [{ labels: { a: 10_000_000, b: true } }, { labels: { a: '10000000', b: 'true' } }],
+    [{ extraEnvs: [{ name: 'A', value: 1 }] }, { extraEnvs: [{ name: 'A', value: '1' }] }],
+    [{ image: { imagePullSecrets: ['a'] } }, { image: { imagePullSecrets: [{ name: 'a' }] } }],
+    [{ image: { imagePullSecrets: 'a,b' } }, { image: { imagePullSecrets: ['a', 'b'] } }],
+  ] as const)('%j is read as %j', async ([given, meant]) => {
+    expect(await templateWithoutCrds(given)).toEqual(await templateWithoutCrds(meant))
+  })
+
+  test.for(chartValues)(
+    '%s of any type is read, or refused with its name',
+    async ([name, type]) => {
+      for (const value of ['10m', 4711, true, ['10m']]) {
+        const values = name
+          .split('.')
+          .reduceRight<unknown>((inner, key) => ({ [key]: inner }), value)
+        const outcome = await templateWithoutCrds(values as object).then(
+          JSON.stringify,
+          (error: unknown) => error,
+        )
+        // These values show only together with others, or have no effect.
+        const isHidden = /^(dashboards\.|podDisruptionBudget\.|featureGates)/.test(name)
+        const expected =
+          typeof outcome !== 'string'
+            ? `execution error at .*${name}`
+            : isHidden || (type === 'flag' && value === true)
+              ? ''
+              : String(value)
+        expect(String(outcome)).toMatch(new RegExp(expected))
+      }
+    },
+  )
 
   test('the chart is not written over other files', async () => {
     await expect(runSamsa(['operator', 'chart', directory])).rejects.toThrow('is not empty')

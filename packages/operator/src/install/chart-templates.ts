@@ -2,6 +2,7 @@
  * The Helm templates that are the same in every chart. They take the CRDs and the Deployment from the chart's
  * `files/`, and apply the values to them.
  */
+import { COMPONENTS } from './chart-values.ts'
 
 const helpers = `{{- /* As in Strimzi's chart, the release's namespace is always watched. */ -}}
 {{- define "samsa.watched" -}}
@@ -12,8 +13,6 @@ const helpers = `{{- /* As in Strimzi's chart, the release's namespace is always
 {{- $image := .Values.image -}}
 {{- list ($image.registry | default .Values.defaultImageRegistry) ($image.repository | default .Values.defaultImageRepository) $image.name | compact | join "/" -}}
 {{- $tag := $image.tag | default .Values.defaultImageTag -}}
-{{- /* YAML has already turned 1.10 into 1.1, and Helm prints large numbers with an exponent. */ -}}
-{{- if kindIs "float64" $tag }}{{ fail "The image tag is a number. Put it in quotes." }}{{ end -}}
 {{- if $image.digest }}@{{ $image.digest }}{{ else }}:{{ $tag }}{{ end -}}
 {{- end -}}
 
@@ -29,7 +28,7 @@ const checks = `{{- $v := .Values }}
 {{- if regexMatch "(^|/)strimzi/operator[:@]|^quay.io/strimzi/" $image }}
 {{- fail (printf "%s is in Strimzi's repository. Remove the image and defaultImage values, or set them to Samsa's image." $image) }}
 {{- end }}
-{{- range list "kafka" "kafkaConnect" "topicOperator" "userOperator" "kafkaInit" "kafkaBridge" "kafkaExporter" "kafkaMirrorMaker2" "cruiseControl" }}
+{{- range splitList " " "${COMPONENTS}" }}
 {{- $own := get (get $v . | default dict) "image" | default dict }}
 {{- $isRenamed := and $own.name (not (has $own.name (list "kafka" "operator" "kafka-bridge"))) }}
 {{- if or $own.registry $own.repository $own.tagPrefix $own.digest $isRenamed (and $own.tag (ne . "kafkaBridge")) }}
@@ -54,11 +53,14 @@ const checks = `{{- $v := .Values }}
 {{- if and (gt (int $v.replicas) 1) (not $v.leaderElection.enable) }}
 {{- fail "Several replicas need leaderElection.enable, or they would restart different nodes at the same time." }}
 {{- end }}
-{{- if not (kindIs "slice" ($v.watchNamespaces | default list)) }}
-{{- fail "watchNamespaces must be a list, such as --set 'watchNamespaces={a,b}'." }}
-{{- end }}
 {{- if has "*" ($v.watchNamespaces | default list) }}
 {{- fail "watchNamespaces cannot contain *. Set watchAnyNamespace to true instead." }}
+{{- end }}
+{{- range $v.watchNamespaces }}
+{{- if not (regexMatch "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$" .) }}{{ fail (printf "watchNamespaces has %q, which is not the name of a namespace." .) }}{{ end }}
+{{- end }}
+{{- if not (has ($v.image.imagePullPolicy | default "Always") (list "Always" "IfNotPresent" "Never")) }}
+{{- fail (printf "image.imagePullPolicy must be Always, IfNotPresent or Never, but is %q." $v.image.imagePullPolicy) }}
 {{- end }}
 {{- if not (has ($v.crds.storageVersion | default "v1") (list "v1" "v1beta2")) }}
 {{- fail "crds.storageVersion must be v1 or v1beta2." }}
@@ -89,7 +91,6 @@ const deployment = `{{- $v := .Values }}
 {{- $container := first $pod.spec.containers }}
 {{- $image := include "samsa.image" . }}
 {{- $secrets := $v.image.imagePullSecrets | default list }}
-{{- if kindIs "string" $secrets }}{{ $secrets = list (dict "name" $secrets) }}{{ end }}
 {{- $secretNames := list }}
 {{- range $secrets }}{{ $secretNames = append $secretNames .name }}{{ end }}
 
@@ -146,7 +147,7 @@ const deployment = `{{- $v := .Values }}
 {{- with $v.deploymentAnnotations }}{{ $_ := set $deployment.metadata "annotations" . }}{{ end }}
 {{- $_ := set $deployment.spec "replicas" (int $v.replicas) }}
 {{- with $v.deploymentStrategy }}{{ $_ := set $deployment.spec "strategy" . }}{{ end }}
-{{- with $v.revisionHistoryLimit }}{{ $_ := set $deployment.spec "revisionHistoryLimit" (int .) }}{{ end }}
+{{- if hasKey $v "revisionHistoryLimit" }}{{ $_ := set $deployment.spec "revisionHistoryLimit" $v.revisionHistoryLimit }}{{ end }}
 ---
 {{ toYaml $deployment }}
 `

@@ -15,6 +15,7 @@ import { installed, type InstallSettings, OPERATOR_NAME } from './install-settin
 import { operatorObjectsOf } from './installation.ts'
 import { manifestsText } from './manifests-text.ts'
 import { operatorContainerOf, operatorDeploymentOf } from './operator-deployment.ts'
+import { READ_VALUES, valuesTemplate } from './chart-values.ts'
 
 export interface ChartSettings {
   /** The default of the chart's image values. */
@@ -30,6 +31,14 @@ const SERVICE_ACCOUNT = '{{ $.Values.serviceAccount }}'
 export function chartOf({ image, version }: ChartSettings): Record<string, string> {
   const settings = { namespace: RELEASE_NAMESPACE, watch: [WATCHED_NAMESPACE], image }
   const definitions = unpackDefinitions().map((one) => definitionObjectOf(one))
+  const templates = Object.entries({
+    'templates/access.yaml': accessTemplateOf(settings),
+    'templates/aggregate-roles.yaml': guarded(
+      'and $.Values.rbac.create $.Values.createAggregateRoles',
+      manifestsText(aggregateRoles()),
+    ),
+    ...chartTemplates,
+  }).map(([path, text]) => [path, path.endsWith('.tpl') ? text : READ_VALUES + text] as const)
   return {
     'Chart.yaml': stringify({
       apiVersion: 'v2',
@@ -41,12 +50,8 @@ export function chartOf({ image, version }: ChartSettings): Record<string, strin
     'values.yaml': `# Defaults, described in Samsa's docs/operator/helm.md.\n${stringify(valuesOf(settings))}`,
     'files/crds.json': JSON.stringify(definitions),
     'files/deployment.json': JSON.stringify(operatorDeploymentOf(settings).object),
-    'templates/access.yaml': accessTemplateOf(settings),
-    'templates/aggregate-roles.yaml': guarded(
-      'and $.Values.rbac.create $.Values.createAggregateRoles',
-      manifestsText(aggregateRoles()),
-    ),
-    ...chartTemplates,
+    'templates/_values.tpl': valuesTemplate,
+    ...Object.fromEntries(templates),
   }
 }
 

@@ -6,3 +6,8 @@ export function parseQuantity(quantity: unknown): number {
   const power = 'm KMGTPE'.indexOf(prefix.replace('k', 'K')) - 1
   return binary ? Number(digits) * 1024 ** power : Number(`${digits}e${3 * power}`)
 }
+
+/** Whether Kubernetes accepts the text as a quantity that is not negative. `parseQuantity` is more lenient. */
+export function isQuantity(text: string): boolean {
+  return /^\+?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?\d+)?$/.test(text.trim())
+}

@@ -1,4 +1,4 @@
-import { parseQuantity } from '../kube/quantity.ts'
+import { isQuantity, parseQuantity } from '../kube/quantity.ts'
 import type { Storage } from '../resources/shared.ts'
 import { canonicalJson } from '../runtime/digest.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
@@ -19,9 +19,22 @@ function faultOf(storage: Storage): string | undefined {
   if (volumes.length === 0) return 'has no volumes: add one'
   if (storage.type === 'jbod') {
     const ids = new Set(volumes.map(({ spec }) => spec.id))
-    if (ids.has(undefined) || ids.size < volumes.length) return 'needs a unique id for each volume'
+    if (ids.has(undefined)) return 'needs a unique id for each volume'
+    const twice = volumes.find(({ spec }) => !ids.delete(spec.id))
+    if (twice !== undefined)
+      return `has two volumes with the id ${twice.spec.id}: give each a unique id`
   }
-  if (volumes.some((volume) => isPersistent(volume) && !(parseQuantity(volume.spec.size) > 0))) {
+  for (const volume of volumes) {
+    const field = isPersistent(volume) ? 'size' : 'sizeLimit'
+    const size = volume.spec[field]
+    if (
+      size === undefined ||
+      (isQuantity(size) && (field === 'sizeLimit' || parseQuantity(size) > 0))
+    )
+      continue
+    return `has the invalid ${field} "${size}": use a positive Kubernetes quantity, such as 10Gi or 10G`
+  }
+  if (volumes.some((volume) => isPersistent(volume) && volume.spec.size === undefined)) {
     return 'needs a size, such as 100Gi, for each persistent-claim'
   }
   if (volumes.filter(({ spec }) => spec.kraftMetadata === 'shared').length > 1) {

@@ -77,7 +77,8 @@ export function customFaultOf(listener: KafkaListener, warn: Warn): string | und
   const nested = Object.keys(given).find((key) =>
     [given[key]].flat().some((value) => typeof value === 'object'),
   )
-  if (nested !== undefined) return `needs a string, number or boolean for ${nested}`
+  if (nested !== undefined)
+    return `has an invalid value: it needs a string, number or boolean for ${nested}`
   const properties = customProperties(listener)
   const foreign = properties.find(
     ([key, value]) => key.endsWith('.class') && !/^\s*(org\.apache\.kafka\.|$)/.test(value),

@@ -149,7 +149,7 @@ function findUnsupported(oauth: ListenerOauth, nameOf: NameOf): string | undefin
 function checkProvider(oauth: ListenerOauth, nameOf: NameOf): string | undefined {
   const { jwksEndpointUri: url = '', truststore = {} } = oauth
   if (!/^https?:\/\/[^\s/@,]+(\/[^\s,]*)?$/.test(url))
-    return `needs an https:// or http:// URL without a user name or comma in ${nameOf('jwksEndpointUri')}`
+    return `${url && 'has an invalid URL: it '}needs an https:// or http:// URL without a user name or comma in ${nameOf('jwksEndpointUri')}`
   if (url.startsWith('http:') && Object.keys(truststore).length > 0)
     return `has trusted certificates for its OAuth provider, so ${nameOf('jwksEndpointUri')} must be an https:// URL`
   return undefined
@@ -163,7 +163,7 @@ function checkDurations(oauth: ListenerOauth, nameOf: NameOf): string | undefine
   )
   if (long !== undefined) return `needs ${nameOf(long)} to be at most ${TIMEOUT_SECONDS_MAX}`
   const { jwksRefreshSeconds: refresh = JWKS_REFRESH_SECONDS } = oauth
-  if (refresh <= 0) return `needs a positive ${nameOf('jwksRefreshSeconds')}`
+  if (refresh <= 0) return `needs a positive ${nameOf('jwksRefreshSeconds')}, not ${refresh}`
   const { jwksExpirySeconds: expiry = JWKS_EXPIRY_SECONDS } = oauth
   if (expiry >= refresh + JWKS_GRACE_SECONDS_MIN) return undefined
   return (

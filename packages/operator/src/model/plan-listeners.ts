@@ -75,9 +75,10 @@ function identityFaultOf(
   all: readonly KafkaListener[],
 ): string | undefined {
   const { name, port } = listener
-  if (!/^[a-z\d]{1,11}$/.test(name)) return 'needs a name of 1 to 11 lowercase letters and digits'
+  if (!/^[a-z\d]{1,11}$/.test(name))
+    return 'has an invalid name: it needs a name of 1 to 11 lowercase letters and digits'
   if (!(port >= PORT_MIN && port <= PORT_MAX) || port === ports.http || port === JMX_PORT) {
-    return `needs a port from ${PORT_MIN} to ${PORT_MAX}, other than ${ports.http} and ${JMX_PORT}`
+    return `has the invalid port ${port}: it needs a port from ${PORT_MIN} to ${PORT_MAX}, other than ${ports.http} and ${JMX_PORT}`
   }
   const isShared = all.filter((other) => other.name === name || other.port === port).length > 1
   if (isShared) return 'needs a unique name and a unique port'

@@ -80,7 +80,9 @@ export function readOauthOptions<Model extends ProviderConnection>(
     const [field, type] = table[name]
     fields[field] = type === 'text' ? text : type === 'flag' ? parseFlag(text) : parseWhole(text)
     if (fields[field] === undefined)
-      return failure(`needs ${type === 'flag' ? 'true or false' : 'a whole number'} for ${option}`)
+      return failure(
+        `has an invalid value: it needs ${type === 'flag' ? 'true or false' : 'a whole number'} for ${option}`,
+      )
   }
   return success({ fields: fields as Model, own: Object.fromEntries(own) })
 }

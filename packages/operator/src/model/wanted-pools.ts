@@ -69,6 +69,11 @@ function lossOf(
 
 function givenPool(resource: KafkaNodePool): WantedPool {
   const { metadata, spec } = resource
+  if (spec !== undefined && spec.replicas < 0) {
+    throw new InvalidResourceError(
+      `KafkaNodePool ${metadata.name} has the invalid spec.replicas ${spec.replicas}. Use 0 or more.`,
+    )
+  }
   if (spec?.storage === undefined || !(spec.replicas >= 0) || !(spec.roles?.length > 0)) {
     throw new InvalidResourceError(
       `KafkaNodePool ${metadata.name} needs spec.replicas, spec.storage and at least one of spec.roles.`,

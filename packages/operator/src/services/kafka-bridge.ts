@@ -26,6 +26,7 @@ import { buildBridgeConfig, httpPortOf, MANAGEMENT_PORT } from './bridge-config.
 import { bridgeFieldSupport } from './bridge-fields.table.ts'
 import { GivenSecrets } from './given-secrets.ts'
 import { checkBootstrapServers, listConnectionSecrets } from './kafka-connection.ts'
+import { checkOrigins } from './check-origins.ts'
 
 const TYPE = 'kafka-bridge'
 const CONFIG_FILE = 'application.properties'
@@ -105,6 +106,7 @@ function checkBridge(owner: Owner<KafkaBridge>, spec: KafkaBridgeSpec): Warning[
     )
   }
   rejectReservedKeys([spec.template], [owner.resource.metadata.labels], 'the KafkaBridge')
+  checkOrigins(spec.http?.cors?.allowedOrigins ?? [])
   checkRack(spec.rack, 'spec.rack')
   const warnings: Warning[] = []
   const warn = (warning: Warning): void => void warnings.push(warning)
