@@ -3,6 +3,7 @@ import {
   applyMoves,
   brokerLoads,
   type ClusterModel,
+  describeLowFactor,
   type GoalName,
   goalsFor,
   isHardGoal,
@@ -105,6 +106,7 @@ export class Planner {
       request.operation.kind === 'demote-brokers'
         ? limitDemotion(model, step.value, order)
         : step.value
+    checkFactors(model, proposal)
     const { leaderless } = proposal
     const shortfall =
       leaderless.length === 0
@@ -167,6 +169,17 @@ export class Planner {
       'invalid',
       `Missing hard goals [${missing.join(', ')}]. Add them to goals, or set skip_hard_goal_check=true.`,
     )
+  }
+}
+
+/** Rejects a proposal that the execution would refuse, so that a dry run does not approve it. */
+function checkFactors(model: ClusterModel, { moves }: Proposal): void {
+  const lowering = moves.filter(({ from, replicas }) => replicas.length < from.length)
+  if (lowering.length === 0) return
+  const minIsrs = new Map(model.partitions.map(({ topic, minIsr }) => [topic, minIsr]))
+  for (const { topic, replicas } of lowering) {
+    const reason = describeLowFactor(replicas.length, minIsrs.get(topic)!)
+    if (reason !== undefined) throw new BalancerError('invalid', `Topic ${topic}: ${reason}`)
   }
 }
 

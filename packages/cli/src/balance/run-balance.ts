@@ -77,7 +77,8 @@ export async function runBalance(
     if (isText) await terminal.print(text)
     const { moves, leaderless } = proposal
     let results: readonly MoveResult[] = []
-    if (moves.length > 0 && !args['dry-run']) {
+    if (args['dry-run']) await runner.check(moves, limitsOf(args))
+    else if (moves.length > 0) {
       if (!isText && !args.yes) terminal.printMessage(text.trimEnd())
       await confirm(terminal, `Move ${formatCount(moves.length, 'partition')}?`, args.yes)
       const startedAtMs = performance.now()

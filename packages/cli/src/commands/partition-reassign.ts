@@ -242,15 +242,21 @@ async function reassign(context: Context, file: PlanFile | undefined): Promise<R
   // Start nothing if any part of the plan is wrong, because a partial plan may overload some brokers.
   failures.throwAny()
   const planned = await measureReassignments(admin, placement, moves)
-  if (options['dry-run']) return { partitions: planned, directoryMoves }
-  await confirmFewerReplicas(context, planned)
-  if (planned.length > 0) terminal.printMessage(`Moving ${amountText(planned)}.`)
   const allowsReplicationFactorChange =
     options.brokers === undefined || options['replication-factor'] !== undefined
-  const results = await runner.run(job, toMoves(placement, planned), {
-    ...limits,
-    allowsReplicationFactorChange,
-  })
+  const settings = { ...limits, allowsReplicationFactorChange }
+  if (options['dry-run']) {
+    const possible = new Set(
+      (await runner.check(toMoves(placement, planned), settings)).map(partitionNameOf),
+    )
+    // Moves between log directories start from the new replicas, which a dry run does not create.
+    if (directoryMoves.length > 0 && planned.length === 0)
+      await runner.check(await toDirectoryMoves(admin, directoryMoves, targets, failures), limits)
+    return { partitions: planned.filter((it) => possible.has(partitionNameOf(it))), directoryMoves }
+  }
+  await confirmFewerReplicas(context, planned)
+  if (planned.length > 0) terminal.printMessage(`Moving ${amountText(planned)}.`)
+  const results = await runner.run(job, toMoves(placement, planned), settings)
   const ended = [...resumed, ...doneMoves(results)]
   if (failures.count > 0 || directoryMoves.length === 0) return toResult(ended)
   terminal.printMessage(`Moving ${directoryAmountText(directoryMoves)}.`)

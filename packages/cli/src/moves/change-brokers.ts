@@ -39,7 +39,7 @@ export async function changeBrokers(
       return tried.size === 0 ? checkBrokers(change, model) : undefined
     })
     const moves = planRound(model, await listInProgress(admin), change, tried, failures)
-    if (isDryRun) return moves
+    if (isDryRun) return runner.check(moves, options)
     if (moves.length === 0) break
     terminal.printMessage(`Moving ${amountText(moves)}.`)
     for (const move of moves) tried.add(partitionNameOf(move))

@@ -76,6 +76,19 @@ export class MoveRunner {
     )
   }
 
+  /** The dry run of `run`: records the moves that could not start as failures, and returns the others. */
+  async check(moves: readonly Move[], options: ExecutionOptions): Promise<readonly Move[]> {
+    if (moves.length === 0) return []
+    const rejected = await Execution.check(
+      { admin: this.#context.admin, clock: this.clock },
+      moves,
+      options,
+    )
+    await this.#recordFailures(rejected)
+    const blocked = new Set(rejected.map(({ move }) => move))
+    return moves.filter((move) => !blocked.has(move))
+  }
+
   /** A cluster has one set of default rates, and the later command takes the earlier one's for those to restore. */
   async #warnOfSharedThrottle(): Promise<void> {
     const holder = (await this.findOthers()).find(

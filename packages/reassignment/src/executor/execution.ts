@@ -20,12 +20,14 @@ import { type Decision, type Round, Schedule } from './schedule.ts'
 import { sortTasks, usesMinIsr } from './strategies.ts'
 import { createTask, isSameOrder, isSameSet, resultOf, type Task } from './task.ts'
 import { CLUSTER, Throttles } from './throttles.ts'
+import { AWAITING_METADATA, nextAction } from './next-action.ts'
 
 /** The pause after a step in which a move started or ended. It doubles up to `pollMs` while none does. */
 const POLL_MS_MIN = 25
 const MEASURE_MS = 1000
 /** How often one step refills the slots of moves that turned out to be over or blocked. */
 const REFILLS_MAX = 8
+const THROTTLED_ACTIONS: readonly string[] = ['reassign', 'redirect', 'copy']
 
 export interface RunOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined
@@ -98,6 +100,37 @@ export class Execution {
     }
     const tasks = planned.map(({ move, topicId }) => createTask(move, topicId))
     return new Execution(context, survey, tasks, state)
+  }
+
+  /**
+   * A dry run: returns the moves that an execution could not start now, by the execution's own rules. Changes nothing.
+   * Rejects like `start`.
+   */
+  static async check(
+    context: ExecutionContext,
+    moves: readonly Move[],
+    options: ExecutionOptions = {},
+  ): Promise<readonly MoveResult[]> {
+    const settings = withOptions(defaultSettings, options)
+    validateMoves(moves)
+    const { observer, observation } = await surveyCluster(context, moves, settings)
+    const tasks = moves.map((move) => createTask(move, undefined))
+    await observer.extend(observation, tasks)
+    const throttles = new Throttles(context, tasks, [], () => Promise.resolve())
+    const rejections = await throttles.validate(settings.throttleBytesPerSecond, tasks)
+    const findObstacle = (task: Task): string | undefined => {
+      const action = nextAction(task, { observation, settings, stop: undefined, lost: new Set() })
+      if (action.kind === 'end') return action.state === 'done' ? undefined : action.reason
+      if (action.kind === 'wait')
+        return action.reason === AWAITING_METADATA ? undefined : action.reason
+      const rejection = rejections.get(CLUSTER) ?? rejections.get(task.move.topic)
+      return rejection && THROTTLED_ACTIONS.includes(action.kind)
+        ? describeRejection(rejection)
+        : undefined
+    }
+    return tasks
+      .map((task) => resultOf({ ...task, state: 'skipped', reason: findObstacle(task) }))
+      .filter(({ reason }) => reason !== undefined)
   }
 
   /** Continues the execution in the store, if there is one. Call `stop` on it to only clean up. */
@@ -236,10 +269,10 @@ export class Execution {
     const rejections = await this.#throttles.apply(settings.throttleBytesPerSecond, tasks)
     await this.#throttles.checkOverrides(observation.online)
     return decisions.filter(({ task, action }) => {
-      if (!['reassign', 'redirect', 'copy'].includes(action.kind)) return true
+      if (!THROTTLED_ACTIONS.includes(action.kind)) return true
       const rejection = rejections.get(CLUSTER) ?? rejections.get(task.move.topic)
       if (rejection === undefined) return true
-      const reason = `The throttle could not be set: ${rejection.message}`
+      const reason = describeRejection(rejection)
       if (!isRetriable(rejection)) this.#schedule.setState(task, 'failed', reason)
       return false
     })
@@ -311,6 +344,10 @@ export class Execution {
     const elapsedMs = this.#context.clock.monotonicMs() - atMs
     return done > 0 ? Math.round((elapsedMs * left) / done) : undefined
   }
+}
+
+function describeRejection({ message }: ClientError): string {
+  return `The throttle could not be set: ${message}`
 }
 
 interface Survey {

@@ -1,4 +1,5 @@
 export { Execution, type RunOptions } from './execution.ts'
+export { describeLowFactor } from './next-action.ts'
 export {
   type Concurrency,
   defaultConcurrency,

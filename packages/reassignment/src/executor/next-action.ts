@@ -122,10 +122,8 @@ function findObstacle(
       const reason = `Lowering the replication factor needs the permission to describe the topic's configs, to read min.insync.replicas.`
       return giveUp(task, reason)
     }
-    if (replicas.length < minIsr) {
-      const reason = `A replication factor of ${replicas.length} is below the topic's min.insync.replicas of ${minIsr}. Lower that first.`
-      return giveUp(task, reason)
-    }
+    const reason = describeLowFactor(replicas.length, minIsr)
+    if (reason !== undefined) return giveUp(task, reason)
   }
   const giveUpFor = (reason: string): Action => giveUp(task, reason)
   const offline = awaitBrokers(task.adding, situation, giveUpFor)
@@ -136,6 +134,12 @@ function findObstacle(
   if (!isLowering || lagging === undefined) return undefined
   const reason = `The replica on broker ${lagging} would be kept, but is not in the ISR.`
   return awaitGrace(reason, situation, giveUpFor)
+}
+
+/** Returns why the replication factor cannot be lowered to this number, if there is a reason. */
+export function describeLowFactor(factor: number, minIsr: number): string | undefined {
+  if (factor >= minIsr) return undefined
+  return `A replication factor of ${factor} is below the topic's min.insync.replicas of ${minIsr}. Lower that first.`
 }
 
 const NO_LEADER = 'The partition has no leader.'

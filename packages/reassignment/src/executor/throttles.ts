@@ -109,6 +109,23 @@ export class Throttles {
     return rejections
   }
 
+  /** Returns the resources that `apply` could not throttle, without changing any. */
+  async validate(
+    bytesPerSecond: number | null,
+    tasks: readonly Task[],
+  ): Promise<ReadonlyMap<string, ClientError>> {
+    const changes = [...this.#listWanted(bytesPerSecond, tasks)].map(([name, set]) => ({
+      ...resourceOf(name),
+      set,
+    }))
+    const outcomes = await inChunks(changes, (chunk) =>
+      this.#context.admin.alterConfigs(chunk, { validateOnly: true }),
+    )
+    return new Map(
+      outcomes.flatMap((it, index) => (it.ok ? [] : [[changes[index]!.name, it.failure]])),
+    )
+  }
+
   /** Finds the brokers whose own rates take precedence over the execution's. Only the first call reads them. */
   async checkOverrides(brokerIds: ReadonlySet<number>): Promise<void> {
     if (this.#overrides !== undefined || !this.#held.has(CLUSTER)) return
@@ -142,8 +159,11 @@ export class Throttles {
     }
   }
 
-  #listWanted(bytesPerSecond: number | null, tasks: readonly Task[]): Map<string, Values> {
-    const wanted = new Map<string, Values>()
+  #listWanted(
+    bytesPerSecond: number | null,
+    tasks: readonly Task[],
+  ): Map<string, Record<string, string>> {
+    const wanted = new Map<string, Record<string, string>>()
     if (bytesPerSecond === null || this.#rateKeys.length === 0) return wanted
     const rate = `${Math.min(Math.floor(bytesPerSecond), Number.MAX_SAFE_INTEGER)}`
     wanted.set(CLUSTER, Object.fromEntries(this.#rateKeys.map((key) => [key, rate])))
