@@ -20,10 +20,14 @@ export async function unregisterBrokers(
       const resource = `${plan.namespace}/${plan.name}`
       context.logger.log('info', 'unregistered a broker', { resource, nodeId })
     }
-    return gone.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId)
+    return gone
   })
   if (!response.ok) return { message: response.failure.message, isPolled: true }
   if (response.value.length === 0) return undefined
-  const message = `These brokers are not in any pool but are still registered and unfenced: ${response.value.join(', ')}.`
+  const unfenced = response.value.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId)
+  const message =
+    unfenced.length === 0
+      ? 'The unregistered brokers are checked for replicas once more.'
+      : `These brokers are not in any pool but are still registered and unfenced: ${unfenced.join(', ')}.`
   return { message, isPolled: true }
 }
