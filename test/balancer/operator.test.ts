@@ -13,7 +13,7 @@ import {
   strimziExamples,
 } from '@samsa/operator/test-support'
 import { beforeEach, expect, test } from 'vitest'
-import { OperatorWorld } from '../kubernetes/support/simulation/operator-world.ts'
+import { OperatorWorld } from '../sim/operator/operator-world.ts'
 
 const reference = process.env['SAMSA_REFERENCE']
 const SEED = Number(process.env['SAMSA_KILL_SEED'] ?? 1)

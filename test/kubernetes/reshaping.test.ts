@@ -21,7 +21,7 @@ import {
   volumeRemoval,
 } from '@samsa/operator/test-support'
 import { expect, test } from 'vitest'
-import { OperatorWorld } from './support/simulation/operator-world.ts'
+import { OperatorWorld } from '../sim/operator/operator-world.ts'
 
 const SEED = Number(process.env['SAMSA_KILL_SEED'] ?? 1)
 

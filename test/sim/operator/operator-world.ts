@@ -11,15 +11,15 @@ import {
 import { Simulation } from '@samsa/testkit'
 import { checkHistory, describe, type Operation } from '@samsa/testkit/history'
 import { expect } from 'vitest'
-import { ClusterClient, type ClientWorkload } from '../../../sim/cluster/cluster-client.ts'
+import { ClusterClient, type ClientWorkload } from '../cluster/cluster-client.ts'
 import {
   BATCH_BYTES_MAX,
   PARTITIONS,
   producerWorkload,
   TOPIC,
-} from '../../../sim/cluster/producing.ts'
-import { auditWorkload, tailingWorkload } from '../../../sim/cluster/reading.ts'
-import { simulatedTools } from '../../../sim/support/simulated-node.ts'
+} from '../cluster/producing.ts'
+import { auditWorkload, tailingWorkload } from '../cluster/reading.ts'
+import { simulatedTools } from '../support/simulated-node.ts'
 import { SimulationBridge } from './simulation-bridge.ts'
 import { PodBalancer } from './pod-balancer.ts'
 import { PodNodes } from './pod-nodes.ts'

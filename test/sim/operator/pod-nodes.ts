@@ -15,9 +15,9 @@ import {
   SimulatedKubelet,
 } from '@samsa/operator/test-support'
 import type { SimHost, Simulation } from '@samsa/testkit'
-import { getPage } from '../../../support/http-page.ts'
-import { removeRecursively } from '../../../sim/cluster/cluster-node.ts'
-import { simulatedTools } from '../../../sim/support/simulated-node.ts'
+import { getPage } from '../../support/http-page.ts'
+import { removeRecursively } from '../cluster/cluster-node.ts'
+import { simulatedTools } from '../support/simulated-node.ts'
 import type { SimulationBridge } from './simulation-bridge.ts'
 
 const PROBE_PORT = 9404

@@ -3,7 +3,7 @@ import { type Address, addressText, silentLogger } from '@samsa/base'
 import { configMapKind, type MemoryApi, podKind, type SendHttp } from '@samsa/operator/test-support'
 import { createServiceContext, readSettings } from '@samsa/service'
 import type { SimHost, Simulation } from '@samsa/testkit'
-import { simulatedTools } from '../../../sim/support/simulated-node.ts'
+import { simulatedTools } from '../support/simulated-node.ts'
 import type { SimulationBridge } from './simulation-bridge.ts'
 
 interface Instance {
