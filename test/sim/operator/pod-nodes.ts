@@ -32,6 +32,7 @@ interface NodeInstance {
   readonly host: SimHost
   node?: RunningNode
   isEnding?: boolean
+  readyAtMs?: number
 }
 
 /**
@@ -43,6 +44,8 @@ export class PodNodes {
   readonly errors: string[] = []
   /** The names of pods whose node must not start. Tests add and delete entries. */
   readonly pending: Set<string> = new Set()
+  /** How long a node counts as ready without another probe. */
+  probePeriodMs = 0
   readonly #simulation: Simulation
   readonly #bridge: SimulationBridge
   readonly #api: MemoryApi
@@ -70,9 +73,16 @@ export class PodNodes {
     for (const pod of this.#pods()) {
       const instance = this.#instances.get(pod.metadata.name) ?? this.#begin(pod)
       if (instance === undefined || instance.isEnding === true) continue
+      const { nowMs } = this.#simulation
+      if (nowMs < (instance.readyAtMs ?? -Infinity) + this.probePeriodMs) {
+        ready.add(instance.uid)
+        continue
+      }
       const page = getPage(net, { host: instance.host.name, port: PROBE_PORT }, '/readyz')
       const { status } = await this.#bridge.out(page)
-      if (status === 200) ready.add(instance.uid)
+      if (status !== 200) continue
+      instance.readyAtMs = nowMs
+      ready.add(instance.uid)
     }
     for (const { metadata } of this.#pods()) {
       if (ready.has(metadata.uid)) this.#kubelet.release(metadata.name)
@@ -82,7 +92,12 @@ export class PodNodes {
   }
 
   #pods(): Pod[] {
-    return this.#api.all(podKind).filter(({ spec }) => spec['subdomain'] !== undefined)
+    return this.#api
+      .all(podKind)
+      .filter(
+        ({ metadata: { name, labels = {} } }) =>
+          labels['strimzi.io/component-type'] === 'kafka' && labels['strimzi.io/pod-name'] === name,
+      )
   }
 
   #end(name: string, instance: NodeInstance): void {

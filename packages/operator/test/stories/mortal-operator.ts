@@ -12,6 +12,7 @@ import { startRebalanceOperator } from '../../src/rebalances/rebalance-operator.
 import type { SendHttp } from '../../src/runtime/send-http.ts'
 import type { ResourceController, OperatorContext } from '../../src/runtime/context.ts'
 import { type Call, type KillPolicy, neverDies } from './kill-policies.ts'
+import { startConnectOperators } from '../../src/connectors/connect-operators.ts'
 
 type Connect = ClusterOperatorOptions['connect']
 
@@ -32,7 +33,7 @@ export class MortalOperator {
   #controllers: readonly ResourceController[] = []
   #restart: Promise<void> = Promise.resolve()
 
-  /** With `sendHttp`, it also runs the controller for `KafkaRebalance`. */
+  /** With `sendHttp`, it also runs the controllers for `KafkaRebalance` and Kafka Connect. */
   constructor(
     context: OperatorContext,
     namespace: string | readonly string[],
@@ -81,9 +82,13 @@ export class MortalOperator {
     const options = { ...this.#options, connect: mortalConnect(this.#options.connect, incarnation) }
     const sendHttp: SendHttp = (method, url, ...rest) => {
       const call = { text: `${method} ${url.split('?')[0]}`, isWrite: method === 'POST' }
-      return incarnation.send(call, () => this.#sendHttp!(method, url, ...rest))
+      return incarnation.sendSlow(call, () => this.#sendHttp!(method, url, ...rest))
     }
+    const connectors = this.#sendHttp
+      ? startConnectOperators(context, { ...options, sendHttp })
+      : []
     this.#controllers = [
+      ...connectors,
       ...(this.#sendHttp ? [startRebalanceOperator(context, { ...options, sendHttp })] : []),
       startClusterOperator(context, options),
       startPodSetController(context, options),
@@ -93,6 +98,7 @@ export class MortalOperator {
 
 class Incarnation {
   readonly #killPolicy: KillPolicy
+  readonly #slowCalls = new Set<(error: Error) => void>()
   #isOver = false
 
   constructor(killPolicy: KillPolicy) {
@@ -110,8 +116,19 @@ class Incarnation {
     return perform().finally(() => this.#check())
   }
 
+  /** Like `send`, but a crash ends the call at once, so that the next operator does not wait for its response. */
+  sendSlow<Value>(call: Call, perform: () => Promise<Value>): Promise<Value> {
+    const { promise, resolve, reject } = Promise.withResolvers<Value>()
+    this.#slowCalls.add(reject)
+    this.send(call, perform).then(resolve, reject)
+    return promise.finally(() => this.#slowCalls.delete(reject))
+  }
+
   #check(): void {
-    if (this.#isOver) throw new KubeError(httpStatus.none, 'the operator has been killed')
+    if (!this.#isOver) return
+    const error = new KubeError(httpStatus.none, 'the operator has been killed')
+    for (const reject of this.#slowCalls) reject(error)
+    throw error
   }
 }
 
@@ -156,7 +173,7 @@ function mortalConnect(connect: Connect, incarnation: Incarnation): Connect {
         if (method === 'close') return member.bind(admin)
         const isWrite = !/^(describe|list)/.test(method)
         return (...words: unknown[]) =>
-          incarnation.send(
+          incarnation.sendSlow(
             { text: `${method} ${JSON.stringify(words, withoutTimestamps)}`, isWrite },
             () => member.apply(admin, words),
           )

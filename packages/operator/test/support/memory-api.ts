@@ -42,7 +42,7 @@ export class MemoryApi implements KubeApi {
   all<Of extends KubeObject>(kind: Kind<Of>, scope: ListScope = {}): Of[] {
     return [...this.#stored.values()]
       .filter((one) => one.kind.name === kind.name && isIn(one.object, scope))
-      .map(({ object }) => copyOf(object) as Of)
+      .map(({ object }) => object as Of)
       .sort((one, other) => (keyOf(one.metadata) < keyOf(other.metadata) ? -1 : 1))
   }
 
@@ -56,8 +56,7 @@ export class MemoryApi implements KubeApi {
   }
 
   async get<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName): Promise<Of | undefined> {
-    const object = this.#stored.get(placeOf(kind, name))?.object
-    return object === undefined ? undefined : (copyOf(object) as Of)
+    return this.#stored.get(placeOf(kind, name))?.object as Of | undefined
   }
 
   async list<Of extends KubeObject>(kind: Kind<Of>, scope: ListScope): Promise<Listing<Of>> {
@@ -161,9 +160,11 @@ export class MemoryApi implements KubeApi {
       generation: previous === undefined ? 1 : previous.metadata.generation! + Number(isSpecNew),
     }
     if (canonicalJson({ ...next, metadata }) === canonicalJson(previous ?? {}))
-      return copyOf(previous as Of)
+      return previous as Of
     const version = ++this.#version
-    const object = copyOf({ ...next, metadata: { ...metadata, resourceVersion: String(version) } })
+    const object = freeze(
+      copyOf({ ...next, metadata: { ...metadata, resourceVersion: String(version) } }),
+    )
     const isGone = metadata.deletionTimestamp !== undefined && !metadata.finalizers?.length
     if (isGone) this.#stored.delete(place)
     else this.#stored.set(place, { kind, object, applied })
@@ -172,7 +173,7 @@ export class MemoryApi implements KubeApi {
     this.#history.push(change)
     for (const tell of this.#watchers.keys()) tell(change)
     if (isGone) this.#collect(metadata.uid)
-    return copyOf(object)
+    return object
   }
 
   /** Garbage-collects the objects whose only remaining owner was `uid`. */
@@ -188,6 +189,12 @@ export class MemoryApi implements KubeApi {
 
 const placeOf = (kind: Kind, name: ObjectName): string => `${kind.name} ${keyOf(name)}`
 const copyOf = <Value>(value: Value): Value => JSON.parse(JSON.stringify(value)) as Value
+
+/** Lets all readers share a stored object, which is much cheaper than a copy for each. */
+function freeze<Value>(value: Value): Value {
+  if (typeof value === 'object' && value !== null) Object.values(value).forEach(freeze)
+  return Object.freeze(value)
+}
 
 function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
@@ -237,7 +244,7 @@ function eventOf(
 ): WatchEvent<KubeObject> | undefined {
   const wasIn = previous !== undefined && isIn(previous, scope)
   if (current !== undefined && isIn(current, scope)) {
-    return { type: wasIn ? 'MODIFIED' : 'ADDED', object: copyOf(current) }
+    return { type: wasIn ? 'MODIFIED' : 'ADDED', object: current }
   }
   if (!wasIn) return undefined
   const metadata = { ...previous.metadata, resourceVersion: String(version) }
