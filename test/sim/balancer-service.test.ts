@@ -55,7 +55,11 @@ async function startUneven(cluster: RoleCluster) {
     clientId: 'test',
   }
   const admin = new Admin(options)
-  await admin.createTopic({ name: 'orders', assignment: Array.from({ length: 6 }, () => [4, 5]) })
+  await admin.createTopic({
+    name: 'orders',
+    assignment: Array.from({ length: 6 }, () => [4, 5]),
+    configs: { 'min.insync.replicas': '2' },
+  })
   const producer = new Producer({ ...options, tools: simulatedTools() })
   for (let round = 0; round < 2; round++) {
     await producer.sendAll(
@@ -155,6 +159,8 @@ test(
       { UserTaskId: taskId, Status: 'Completed', Outcome: expect.stringMatching(/^Stopped/) },
     ])
 
+    const lowered = await two.send('POST topic_configuration?topic=orders&replication_factor=1')
+    expect(lowered.body).toContain("below the topic's min.insync.replicas of 2")
     const body = { replication_factor: { topic_by_replication_factor: { 3: 'orders|other' } } }
     expect(
       (await two.send('POST topic_configuration?dryrun=false&replication_throttle=1000', { body }))

@@ -114,6 +114,28 @@ test('Ctrl-C cancels reassignments and removes throttles, and rerunning the comm
   await expect.poll(() => replicasOf('orders')).toEqual([[1, 2]])
 })
 
+test('a dry run rejects a replication factor below min.insync.replicas, and sets no throttle', async () => {
+  await admin.createTopic({
+    name: 'safe',
+    assignment: [[1, 2]],
+    configs: { 'min.insync.replicas': '2' },
+  })
+  await expect
+    .poll(() => samsa('partition reassign safe --replication-factor 1 --dry-run'), {
+      timeout: 15_000,
+    })
+    .toMatchObject({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining("below the topic's min.insync.replicas of 2"),
+    })
+  expect(
+    (await samsa('partition reassign safe --replication-factor 3 --throttle 9 --dry-run')).code,
+  ).toBe(0)
+  expect((await samsa('topic describe safe')).stdout).not.toContain('throttled')
+  await admin.deleteTopic('safe')
+})
+
 test('partition reassign runs its own plan from a file, and changes the replication factor', async () => {
   await admin.createTopic({ name: 'placed', assignment: [[1], [2]] })
   const plan = await json('partition reassign placed --brokers 2,3 --dry-run')

@@ -4,12 +4,15 @@ import {
   claimKind,
   configMapKind,
   deploymentKind,
+  type Kind,
   podKind,
   secretKind,
   typeOf,
 } from '../../src/kube/kinds.ts'
-import { nodePoolKind } from '../../src/resources/kinds.ts'
+import { kafkaKind, nodePoolKind, podSetKind } from '../../src/resources/kinds.ts'
 import { cluster, kafka, named, pool, readyStory, Story } from './fixture.ts'
+import type { KubeObject } from '../../src/kube/objects.ts'
+import { until } from '../rolling/fixture.ts'
 
 const brokers = (name: string, deleteClaim: boolean) =>
   pool(name, { roles: ['broker'], storage: { type: 'persistent-claim', size: '1Gi', deleteClaim } })
@@ -49,4 +52,59 @@ test("a CA's Secrets are kept when the user takes them over, and so are users' S
   const before = story.names(secretKind)
   await story.apply(kafka({ clientsCa: { generateCertificateAuthority: false } }))
   expect([story.names(secretKind), story.condition()?.type]).toEqual([before, 'Ready'])
+})
+
+test('copied and restored objects stay as they are, and every deletion is logged', async () => {
+  const story = new Story()
+  await story.apply(pool('dual'), brokers('gone', true), kafka())
+  const restore = (kind: Kind, object: KubeObject, suffix: string) => {
+    const { name, labels, annotations } = object.metadata
+    return story.api.create(kind, {
+      ...object,
+      metadata: { ...named(name + suffix), labels, annotations },
+    })
+  }
+  const claim = story.api.all(claimKind)[1]!
+  const kinds: readonly Kind[] = [secretKind, claimKind, configMapKind, podSetKind, podKind]
+  for (const kind of kinds)
+    for (const object of story.api.all(kind)) await restore(kind, object, '-backup')
+  const writes = await story.writesOf(async () => {
+    await story.remove(nodePoolKind, 'gone')
+    await until(story, () => !story.names(claimKind).includes(claim.metadata.name))
+  })
+  expect(writes.filter((write) => /^(?!status).*-backup$/.test(write))).toEqual([])
+  const deleted = writes.filter((write) => /^delete (?!KafkaNodePool)/.test(write))
+  expect(story.loggedDeletions.toSorted()).toEqual(deleted.toSorted())
+  await restore(claimKind, claim, '')
+  await story.pass(15_000)
+  expect([story.names(claimKind).includes(claim.metadata.name), story.condition()?.type]).toEqual([
+    true,
+    'Ready',
+  ])
+})
+
+test.for([
+  ['a smaller size', { storage: { deleteClaim: false, size: '1Mi' } }],
+  ['an invalid size', { storage: { deleteClaim: null, size: '10GB' } }],
+  [
+    'another type',
+    { storage: { type: 'jbod', volumes: [{ id: 0, type: 'persistent-claim', size: '1Gi' }] } },
+  ],
+  ['a scale-down', { replicas: 0, storage: { deleteClaim: false } }],
+] as const)('turning deleteClaim off together with %s keeps the claim', async ([, spec]) => {
+  const story = new Story()
+  await story.apply(pool('dual'), brokers('kept', true), kafka())
+  await story.change(nodePoolKind, 'kept', { spec })
+  await story.remove(nodePoolKind, 'kept')
+  await story.remove(kafkaKind, cluster.name)
+  expect(story.names(claimKind)).toContain('data-my-kept-1')
+})
+
+test('generateSecretOwnerReference: false keeps the CA even if the spec is invalid', async () => {
+  const story = await readyStory()
+  await story.apply(
+    kafka({ clusterCa: { generateSecretOwnerReference: false }, kafka: { listeners: [] } }),
+  )
+  await story.remove(kafkaKind, cluster.name)
+  expect(story.names(secretKind)).toEqual(['my-cluster-ca', 'my-cluster-ca-cert'])
 })

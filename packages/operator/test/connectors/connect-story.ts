@@ -56,6 +56,8 @@ export class FakeWorkers {
   readonly requests: string[] = []
   /** Requests to fail, with the HTTP status to return. */
   readonly failing: Map<string, number> = new Map()
+  /** Requests whose responses wait for a promise. */
+  readonly delayed: Map<string, Promise<void>> = new Map()
 
   readonly send: SendHttp = async (method, url, body) => {
     const { origin, pathname: encoded, search } = new URL(url)
@@ -64,6 +66,7 @@ export class FakeWorkers {
       throw new Error(`unknown host ${origin}`)
     const request = `${method} ${pathname}${search}`
     this.requests.push(request)
+    await this.delayed.get(request)
     const failure = this.failing.get(request)
     const [status, content] = failure
       ? [failure, { message: 'not now' }]

@@ -233,3 +233,9 @@ test("every KafkaMirrorMaker2 in Strimzi's examples becomes Ready with its conne
     expect(connectors, name).toHaveLength(JSON.stringify(resource).match(/Connector":/g)!.length)
   }
 })
+
+test('a connector is stopped even if its new config is invalid', async () => {
+  const story = await new MirrorStory().start()
+  const sourceConnector = { state: 'stopped', config: { nested: {} } }
+  expect(await story.setMirror({ sourceConnector })).toEqual([`PUT /connectors/${SOURCE}/stop`])
+})

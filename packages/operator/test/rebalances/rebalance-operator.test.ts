@@ -197,3 +197,29 @@ test('a lost request to execute is not repeated while a broker is down', async (
   expect(story.executions).toEqual([])
   expect(story.stateOf('r')).toContain('NotReady: Kafka cluster is not Ready')
 })
+
+test("an execution that outlives its Kafka resource is stopped, but not another client's", async () => {
+  const cruiseControl = { autoRebalance: [{ mode: 'remove-brokers' }] } as const
+  const story = await start(cruiseControl, 1)
+  story.kafka.setTopic(cluster, 'orders', [[1]])
+  await story.change(nodePoolKind, 'b', { spec: { replicas: 0 } })
+  await until(story, () => story.executions.length > 0)
+  await story.remove(kafkaKind, cluster.name)
+  await story.apply(pool('b', { roles: ['broker'] }), kafka({ cruiseControl }))
+  expect(story.tasks.at(-1)!.Outcome).toMatch(/^Stopped/)
+  story.tasks.push({
+    ...story.tasks[0]!,
+    RequestURL: 'dryrun=false&reason=mine',
+    Status: 'InExecution',
+  })
+  await story.pass(120_000)
+  expect(story.tasks.at(-1)!.Status).toBe('InExecution')
+})
+
+test('removing cruiseControl stops the execution before the balancer is deleted', async () => {
+  const story = await start()
+  await story.create('r', {}, automatic)
+  await story.change(kafkaKind, cluster.name, { spec: { cruiseControl: null } })
+  await until(story, () => story.names(podKind).length === 1)
+  expect([story.stateOf('r'), story.tasks.at(-1)!.Status]).toEqual(['Stopped', 'Completed'])
+})

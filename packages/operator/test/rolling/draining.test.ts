@@ -2,7 +2,7 @@ import { brokerLoads, type ClusterModel, type Move } from '@samsa/reassignment'
 import { describe, expect, test } from 'vitest'
 import { selectFittingMoves } from '../../src/cluster/draining/drain-volumes.ts'
 import { COPIES_MAX, REASSIGNMENTS_MAX } from '../../src/cluster/draining/draining.ts'
-import { podKind } from '../../src/kube/kinds.ts'
+import { claimKind, podKind } from '../../src/kube/kinds.ts'
 import { kafkaKind, nodePoolKind } from '../../src/resources/kinds.ts'
 import { annotation } from '../../src/resources/labels.ts'
 import { cluster, kafka, pool, Story } from '../cluster/fixture.ts'
@@ -40,6 +40,45 @@ describe('a broker that is being removed', () => {
     expect(memory.changes.filter((change) => change.startsWith('move'))).toHaveLength(30)
     await scale(2)
     expect([...memory.cordons]).toEqual([])
+  })
+
+  test('is cordoned and checked again even if it is empty', async () => {
+    const { story, memory, scale } = await withTopic([[0]])
+    const cordon = memory.cordons.set.bind(memory.cordons)
+    memory.cordons.set = (id, paths) => {
+      story.kafka.setTopic(cluster, 'late', [[2]])
+      return cordon(id, paths)
+    }
+    expect(await restartsOf(story, () => scale(1))).toEqual([])
+    memory.isCopyingStalled = false
+    await until(story, () => !memory.registered.has(2))
+    expect(memory.topics.get('late')!.replicas).toEqual([[1]])
+  })
+
+  test('is drained and keeps its claim if it gets replicas despite its cordon', async () => {
+    const { story, memory, scale } = await withTopic([[0]])
+    await story.change(nodePoolKind, 'b', { spec: { storage: { deleteClaim: true } } })
+    await story.change(podKind, 'my-b-2', { metadata: { finalizers: ['slow'] } })
+    await scale(1)
+    story.kafka.setTopic(cluster, 'late', [[0, 2], [2]])
+    await story.change(podKind, 'my-b-2', { metadata: { finalizers: null } })
+    expect(story.names(claimKind)).toContain('data-my-b-2')
+    expect(memory.moves.get('late-0')?.to).toEqual([0, 1])
+    expect(warningOf(story, 'PartitionsOnRemovedBrokers')).toContain('late-1 is offline')
+    memory.isCopyingStalled = false
+    await scale(2)
+    await scale(1)
+    await until(story, () => !story.names(claimKind).includes('data-my-b-2'))
+    expect(memory.topics.get('late')!.replicas.flat()).not.toContain(2)
+  })
+
+  test('is uncordoned if it is added back after the Kafka was deleted and applied again', async () => {
+    const { story, memory, scale } = await withTopic([[2]])
+    await scale(1)
+    await story.remove(kafkaKind, cluster.name)
+    await scale(2)
+    await story.apply(kafka())
+    expect([memory.moves.size, memory.cordons.size]).toEqual([0, 0])
   })
 
   test('keeps its partitions and is uncordoned if it is added back, while other reassignments continue', async () => {
@@ -134,6 +173,14 @@ describe('a broker that is being removed', () => {
     await story.change(nodePoolKind, 'b', { spec: { replicas: 1 } })
     expect(memory.moves.get('orders-0')?.to ?? [0]).not.toContain(2)
   })
+})
+
+test('a replica that is being added blocks no rolling restart', async () => {
+  const { story, memory } = await withTopic([[1]])
+  memory.moves.set('orders-0', { topic: 'orders', partition: 0, from: [1], to: [2], endMs: 0 })
+  const spec = { template: { pod: { metadata: { labels: { round: '2' } } } } }
+  const restarts = await restartsOf(story, () => story.change(nodePoolKind, 'b', { spec }))
+  expect([restarts.toSorted(), story.condition()?.type]).toEqual([['my-b-1', 'my-b-2'], 'Ready'])
 })
 
 describe('a volume that is being removed', () => {

@@ -1,3 +1,4 @@
+import type { Logger } from '@samsa/base'
 import { ManualClock, turn } from '@samsa/testkit/by-hand'
 import {
   type ClusterOperatorOptions,
@@ -32,11 +33,24 @@ export class ClusterWorld {
   readonly api: MemoryApi = this.context.api
   readonly kubelet: SimulatedKubelet = new SimulatedKubelet(this.api)
   readonly kafka: SimulatedKafka = new SimulatedKafka(this.api, this.clock)
+  /** The deletions that the operator has logged, in the form of `MemoryApi.writes`. */
+  readonly loggedDeletions: string[] = []
   #controllers: readonly ResourceController[] = []
 
   /** Starts the operator. A test can pass a wrapped Kubernetes API to make calls fail. */
   startOperator({ guardsEvictions, ...options }: WorldOptions = {}, api: KubeApi = this.api): void {
-    const context = { ...this.context, api: this.kafka.guarded(api) }
+    const log: Logger['log'] = (level, message, fields) => {
+      if (message === 'deleting an object')
+        this.loggedDeletions.push(
+          `delete ${String(fields?.['kind'])} ${String(fields?.['object'])}`,
+        )
+      this.context.logger.log(level, message, fields)
+    }
+    const context = {
+      ...this.context,
+      logger: { ...this.context.logger, log },
+      api: this.kafka.guarded(api),
+    }
     const all: ClusterOperatorOptions = {
       namespaces: [undefined],
       resourceSelector: undefined,

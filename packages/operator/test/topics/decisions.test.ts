@@ -52,6 +52,11 @@ test.each<[string, KafkaTopic[], string[]]>([
     [resource('a', deleted), resource('b', { ...older, ...deleted })],
     ['leaver', 'deleter'],
   ],
+  [
+    'an unmanaged resource keeps the topic of a deleted owner',
+    [resource('a', unmanaged), resource('b', deleted)],
+    ['unmanaged', 'leaver'],
+  ],
   ['the loser of a conflict never deletes', [resource('a', deleted, lost)], ['leaver']],
   [
     'one that has lost the finalizer deletes nothing',
@@ -126,4 +131,18 @@ test('a late watch event does not undo a write, and events from a restored API s
   expect([resources.claiming('a'), woken]).toEqual([[at(70)], ['a']])
   resources.watched(at(10), at(60))
   expect([resources.claiming('a'), woken]).toEqual([[at(10)], ['a', 'a']])
+})
+
+test.each([
+  ['0:1', undefined, undefined],
+  ['*', undefined, undefined],
+  ['0:1', '', undefined],
+  ['0:1,1:2', '1:2', undefined],
+  ['0:1', '1:2', '0:1,1:2'],
+  ['0:1', '*', '*'],
+])('the throttled replicas %j stay if the spec has %j', (present, given, sent) => {
+  const key = 'leader.replication.throttled.replicas'
+  const topic = resource('t', {}, { spec: { config: given === undefined ? {} : { [key]: given } } })
+  const live = { topicId: '', replicaCounts: [1], configs: new Map([[key, present]]) }
+  expect(changesOf(topic, live, 'all').configs?.set).toEqual(sent && { [key]: sent })
 })
