@@ -106,10 +106,10 @@ function checkBridge(owner: Owner<KafkaBridge>, spec: KafkaBridgeSpec): Warning[
     )
   }
   rejectReservedKeys([spec.template], [owner.resource.metadata.labels], 'the KafkaBridge')
-  checkOrigins(spec.http?.cors?.allowedOrigins ?? [])
   checkRack(spec.rack, 'spec.rack')
   const warnings: Warning[] = []
   const warn = (warning: Warning): void => void warnings.push(warning)
+  checkOrigins(spec.http?.cors?.allowedOrigins ?? [], warn)
   checkSpecFields(owner, bridgeFieldSupport, warn)
   const images = { 'spec.image': spec.image, 'spec.clientRackInitImage': spec.clientRackInitImage }
   warnOfUnknownImages(images, owner.settings, warn)

@@ -65,8 +65,8 @@ test.for([
   '*.example.com',
   'https://*.example.com',
   'https://.+\\.example\\.com/app',
-])('the allowed origin %s is rejected', (origin) => {
-  expect(() => planBridge(origin)).toThrow(`invalid origin "${origin}"`)
+])('the allowed origin %s causes a warning', (origin) => {
+  expect(planBridge(origin).warnings[0]?.message).toContain(`invalid origin "${origin}"`)
 })
 
 test('allowed origins that can match are accepted', () => {
@@ -76,5 +76,5 @@ test('allowed origins that can match are accepted', () => {
     'http://localhost:\\d{2,4}',
     'https://a.example|https://b.example',
   ]
-  expect(() => planBridge('*', '.*', 'null', 'http://localhost:3000', ...patterns)).not.toThrow()
+  expect(planBridge('*', '.*', 'null', 'http://localhost:3000', ...patterns).warnings).toEqual([])
 })
