@@ -5,6 +5,7 @@ test.each([
   'create-topics',
   'delete-topics',
   'create-partitions',
+  'create-partitions-while-moving',
   'registration',
   'heartbeats',
   'directories',

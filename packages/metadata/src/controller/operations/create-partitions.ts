@@ -101,7 +101,9 @@ function addedReplicas(
   placer: StripedPlacer,
 ): Result<readonly (readonly NodeId[])[], ApiError> {
   const before = topic.partitions.length
-  const factor = topic.partitions[0]!.replicas.length
+  // During a reassignment, a partition lists both its old and its new replicas.
+  const first = topic.partitions[0]!
+  const factor = first.replicas.length - first.removingReplicas.length
   if (assignments === null) return placeAll(count - before, factor, cluster, placer)
   if (assignments.length !== count - before) {
     const message =
