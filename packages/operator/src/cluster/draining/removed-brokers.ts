@@ -29,9 +29,12 @@ export async function checkRemovedBrokers(
   const gone = [...new Set([...record.of('emptied'), ...record.of('leaving'), ...withPods])].filter(
     (id) => !present.includes(id),
   )
-  await record.remove('emptied', gone)
+  const forget = async (ids: readonly number[]): Promise<void> => {
+    await record.remove('emptied', ids)
+    await record.remove('leaving', ids)
+  }
   if (gone.length === 0 || skipsScaleDownCheck) {
-    await record.remove('leaving', gone)
+    await forget(gone)
     return []
   }
   await record.add('leaving', gone)
@@ -46,10 +49,7 @@ export async function checkRemovedBrokers(
   const holders = brokersWithReplicas(health.value)
   const stranded = gone.filter((id) => holders.has(id))
   const open = [...stranded, ...withPods, ...cluster.value.brokers.map(({ nodeId }) => nodeId)]
-  await record.remove(
-    'leaving',
-    gone.filter((id) => !open.includes(id)),
-  )
+  await forget(gone.filter((id) => !open.includes(id)))
   findings.keepsClaims = stranded.length > 0
   const offline = health.value.partitions.find(
     ({ leaderId, replicas }) => leaderId < 0 && replicas.some((id) => stranded.includes(id)),
