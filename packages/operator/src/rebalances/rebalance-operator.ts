@@ -3,7 +3,7 @@ import { nameOfKey } from '../kube/objects.ts'
 import { controllerOf, isWatched, startEventSources } from '../pod-sets/event-sources.ts'
 import { kafkaKind, rebalanceKind } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
-import { EXECUTION_FINALIZER, type KafkaRebalance } from '../resources/rebalance.ts'
+import type { KafkaRebalance } from '../resources/rebalance.ts'
 import type { OperatorContext, ResourceController } from '../runtime/context.ts'
 import { countResources, createPeriodicCounter, measured } from '../runtime/metrics.ts'
 import type { SendHttp } from '../runtime/send-http.ts'
@@ -11,7 +11,7 @@ import { type PassResult, WorkQueue } from '../runtime/work-queue.ts'
 import { connectToBalancer, connectToRemovedBalancer, isManaged } from './balanced-cluster.ts'
 import { reconcileRebalance } from './reconcile-rebalance.ts'
 import { TrackedRebalance } from './tracked-rebalance.ts'
-import { hasFinalizer } from './rebalance-state.ts'
+import { isExecuting } from './rebalance-state.ts'
 import { stopOrphanedExecution } from './stop-orphan.ts'
 
 export interface RebalanceOperatorOptions {
@@ -37,6 +37,7 @@ export function startRebalanceOperator(
   options: RebalanceOperatorOptions,
 ): ResourceController {
   const { namespaces, resourceSelector } = options
+  let isListed = false
   const queue: WorkQueue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
@@ -46,7 +47,7 @@ export function startRebalanceOperator(
       const summaries = rebalances.flatMap((source) => [...source.values()])
       const cluster = nameOfKey(key)
       const hasRebalances = summaries.some(({ wakes }) => wakes === key)
-      if (!hasRebalances && !(await hasBalancer(context, cluster))) return {}
+      if (!hasRebalances && !(isListed && (await hasBalancer(context, cluster)))) return {}
       return reconcileRebalances(context, options, cluster, isWatched(kafkas, cluster))
     },
   })
@@ -60,6 +61,11 @@ export function startRebalanceOperator(
     kind: kafkaKind,
     labels: resourceSelector,
     resourceOf: ({ metadata }) => metadata.name,
+  })
+  // Without the CRD or its RBAC rules, there is no telling whether an execution has lost its KafkaRebalance.
+  void Promise.race(rebalances.map(({ synced }) => synced)).then(() => {
+    isListed = true
+    for (const source of kafkas) for (const { wakes } of source.values()) queue.add(wakes!)
   })
   countResources(
     context,
@@ -120,7 +126,7 @@ async function reconcileRebalances(
       else errors.push(error)
     }
   }
-  const isFollowed = all.some(({ resource }) => hasFinalizer(resource, EXECUTION_FINALIZER))
+  const isFollowed = all.some(({ resource }) => isExecuting(resource))
   if (cluster.ok && !isFollowed && !(await stopOrphanedExecution(context, cluster.value)))
     delaysMs.push(ORPHAN_POLL_MS)
   if (errors.length > 0) throw errors[0]

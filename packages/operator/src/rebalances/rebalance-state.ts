@@ -43,6 +43,12 @@ export function stateOf(rebalance: KafkaRebalance): RebalanceState | undefined {
   return stateConditionOf(rebalance)?.type as RebalanceState | undefined
 }
 
+/** Whether the status says that the balancer may be executing the rebalance. */
+export function isExecuting(rebalance: KafkaRebalance): boolean {
+  const { type, reason } = stateConditionOf(rebalance) ?? {}
+  return type === 'Rebalancing' || (type === 'ReconciliationPaused' && reason === 'Rebalancing')
+}
+
 export function isRetried(rebalance: KafkaRebalance): boolean {
   const { type, reason = '' } = stateConditionOf(rebalance) ?? {}
   return type === 'NotReady' && RETRIED_REASONS.includes(reason)

@@ -23,6 +23,7 @@ import { planRebalance } from './plan-rebalance.ts'
 import {
   CLUSTER_NOT_READY,
   hasFinalizer,
+  isExecuting,
   isOutdated,
   isRebalanceState,
   isRetried,
@@ -56,8 +57,7 @@ async function takeStep(work: RebalanceWork): Promise<StepResult> {
   const { resource, request } = tracked
   const state = stateOf(resource)
   const { reason, message } = stateConditionOf(resource) ?? {}
-  const mayBeExecuting =
-    state === 'Rebalancing' || (state === 'ReconciliationPaused' && reason === 'Rebalancing')
+  const mayBeExecuting = isExecuting(resource)
   if (resource.metadata.deletionTimestamp !== undefined) return release(work, mayBeExecuting)
   if (hasFinalizer(resource, EXECUTION_FINALIZER) !== mayBeExecuting) {
     await tracked.setFinalizer(EXECUTION_FINALIZER, mayBeExecuting)

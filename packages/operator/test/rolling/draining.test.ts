@@ -63,7 +63,7 @@ describe('a broker that is being removed', () => {
     story.kafka.setTopic(cluster, 'late', [[0, 2], [2]])
     await story.change(podKind, 'my-b-2', { metadata: { finalizers: null } })
     expect(story.names(claimKind)).toContain('data-my-b-2')
-    expect(memory.moves.get('late-0')?.to).toEqual([0, 1])
+    expect(memory.moves.get('late-0')?.to).toEqual([1, 0])
     expect(warningOf(story, 'PartitionsOnRemovedBrokers')).toContain('late-1 is offline')
     memory.isCopyingStalled = false
     await scale(2)
