@@ -23,6 +23,7 @@ import {
 import { interceptedApi } from './intercepted-api.ts'
 import { adminOf, inSyncMinOf, topicsOf } from './simulated-admin.ts'
 import { endMoves } from './simulated-moves.ts'
+import { isCopy } from '../../src/runtime/ownership.ts'
 
 export type SimulatedAdmin = ClusterAdmin
 
@@ -169,8 +170,8 @@ export class SimulatedKafka {
   /** Lists the cluster's nodes, each with the roles that its pod was created with. */
   async #nodesOf(cluster: string, namespace: string): Promise<SimulatedNode[]> {
     const scope = { namespace, labels: selectorOf({ [label.cluster]: cluster }) }
-    const sets = (await this.#api.list(podSetKind, scope)).items
-    const live = (await this.#api.list(podKind, scope)).items
+    const sets = (await this.#api.list(podSetKind, scope)).items.filter((set) => !isCopy(set))
+    const live = (await this.#api.list(podKind, scope)).items.filter((pod) => !isCopy(pod))
     const claims = (await this.#api.list(claimKind, scope)).items
     const pods = [...sets.flatMap(({ spec }) => spec.pods), ...live]
     return [...new Map(pods.map((pod) => [pod.metadata.name, pod]))]
