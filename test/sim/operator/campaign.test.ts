@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest'
 import { runSeed } from './campaign.ts'
 
-test.for([1, 2])("the operator's reconcilers lose nothing and converge together, with seed %i", async (seed) => {
-  await expect(runSeed(seed, { steps: 5 })).resolves.toBeUndefined()
-})
+test.for([1, 2])(
+  "the operator's reconcilers lose nothing and converge together, with seed %i",
+  async (seed) => {
+    await expect(runSeed(seed, { steps: 5 })).resolves.toBeUndefined()
+  },
+)

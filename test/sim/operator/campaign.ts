@@ -37,7 +37,11 @@ const CHECK_MS = 2500
 const CONVERGENCE_MS_MAX = 240_000
 const RECORD_BYTES = 20_000
 /** Less idle traffic, which would take most of the CPU time. */
-const QUIET = { 'metadata.max.idle.interval.ms': 0, 'replica.fetch.wait.max.ms': 3000, 'min.insync.replicas': 1 }
+const QUIET = {
+  'metadata.max.idle.interval.ms': 0,
+  'replica.fetch.wait.max.ms': 3000,
+  'min.insync.replicas': 1,
+}
 const FILLED = {
   'filled-one': [[0], [0], [0], [0], [3], [3], [3], [3]],
   'filled-two': Array.from({ length: 6 }, () => [0, 3]),
@@ -48,7 +52,7 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<void>
   await OperatorWorld.run(seed, (world) => play(new User(world, seed), options)).catch(
     (cause: unknown) => {
       const only = options.only ? ` --actions ${options.only.join()}` : ''
-const command = `pnpm sim:operator --seed ${seed} --steps ${options.steps}${only} --trace`
+      const command = `pnpm sim:operator --seed ${seed} --steps ${options.steps}${only} --trace`
       throw new Error(`seed ${seed}: ${messageOf(cause)}\n     ${command}`, { cause })
     },
   )
@@ -123,7 +127,10 @@ async function createCluster(user: User): Promise<void> {
     'strimzi.io/rebalance-template': 'true',
   })
   const components = { entityOperator: { topicOperator: {} }, cruiseControl: chooseBalancer(user) }
-  await api.create(kafkaKind, kafkaOf({ ...components, kafka: { listeners: [PLAIN], config: QUIET } }))
+  await api.create(
+    kafkaKind,
+    kafkaOf({ ...components, kafka: { listeners: [PLAIN], config: QUIET } }),
+  )
   await api.create(connectKind, connectOf())
   await world.until('the cluster is ready', async () => findPendingResource(user) === undefined)
   for (const [name, assignment] of Object.entries(FILLED)) {
@@ -136,9 +143,12 @@ async function createCluster(user: User): Promise<void> {
 
 /** Lets the remaining rebalances end soon. An execution without a KafkaRebalance stays slow, so that it is noticed. */
 async function raiseThrottle({ api, world }: User): Promise<void> {
-  if (api.all(rebalanceKind).every(({ status }) => status?.conditions?.[0]?.type !== 'Rebalancing')) return
+  if (api.all(rebalanceKind).every(({ status }) => status?.conditions?.[0]?.type !== 'Rebalancing'))
+    return
   const query = 'replication_throttle=100000000&concurrent_partition_movements_per_broker=20'
-  await Promise.allSettled([world.balancer.send('POST', `https://balancer/admin?${query}`, undefined)])
+  await Promise.allSettled([
+    world.balancer.send('POST', `https://balancer/admin?${query}`, undefined),
+  ])
 }
 
 /** Follows the advice in the Kafka's status about an automatic rebalance that the user has stopped. */

@@ -22,7 +22,7 @@ function faultOf(storage: Storage): string | undefined {
     if (ids.has(undefined)) return 'needs a unique id for each volume'
     const twice = volumes.find(({ spec }) => !ids.delete(spec.id))
     if (twice !== undefined)
-      return `has two volumes with the id ${twice.spec.id}: give each a unique id`
+      return `has two volumes with the id ${twice.spec.id}: use a unique id for each`
   }
   for (const volume of volumes) {
     const field = isPersistent(volume) ? 'size' : 'sizeLimit'
