@@ -159,8 +159,6 @@ test(
       { UserTaskId: taskId, Status: 'Completed', Outcome: expect.stringMatching(/^Stopped/) },
     ])
 
-    const lowered = await two.send('POST topic_configuration?topic=orders&replication_factor=1')
-    expect(lowered.body).toContain("below the topic's min.insync.replicas of 2")
     const body = { replication_factor: { topic_by_replication_factor: { 3: 'orders|other' } } }
     expect(
       (await two.send('POST topic_configuration?dryrun=false&replication_throttle=1000', { body }))
@@ -178,6 +176,8 @@ test(
     expect(stop.status).toBe(200)
     await waitUntil(cluster, async () => (await two.tasks())[0]?.Status === 'Completed')
     expect([await throttles(), await admin.listPartitionReassignments()]).toEqual([[], []])
+    const lowered = await two.send('POST topic_configuration?topic=orders&replication_factor=1')
+    expect(lowered.body).toContain("below the topic's min.insync.replicas of 2")
     await Promise.all([one.core.stop(), two.core.stop()])
   }),
 )
