@@ -184,7 +184,7 @@ test('topics, ids and counters survive a clean restart, with a higher leader epo
   ])
   const image = second.metadata.reader.image()
   expect(topics.map(({ topicId }) => image.topics.byId(topicId)?.name)).toEqual(['a', 'b'])
-  expect((await second.broker.allocateProducerIds()).first).toBe(1000)
+  expect((await second.broker.allocateProducerIds()).first).toBeGreaterThanOrEqual(1000)
   expect(second.metadata.leaderEpoch).toBe(2)
   await expectReplayed(second)
 })

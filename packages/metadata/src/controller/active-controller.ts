@@ -85,6 +85,7 @@ export class ActiveController implements Controller, LoadedController {
   readonly #sessions: BrokerSessions
   /** The writer of metadata records. It and the fields below are used only while the controller is active. */
   #log: DecisionLog | undefined
+  #hasInheritedLog = false
   #watch: SessionWatch | undefined
   #periodicTasks: PeriodicTasks | undefined
   #recovery: RecoveryRunner | undefined
@@ -126,6 +127,7 @@ export class ActiveController implements Controller, LoadedController {
     const { raft, interner } = this.#options
     this.#log = new DecisionLog({ raft, interner, epoch, image, isInTransaction })
     this.#lastWriteMs = this.#options.clock.monotonicMs()
+    this.#hasInheritedLog = image.features.metadataVersion > 0
     this.#beginSessions(image)
     const records = this.#options.activation(image, isInTransaction)
     if (records.length > 0) {
@@ -214,6 +216,7 @@ export class ActiveController implements Controller, LoadedController {
       sessions: this.#sessions,
       electionConfigs,
       voters: raft.voters(),
+      hasInheritedLog: this.#hasInheritedLog,
       randomInteger: (below) => random.integer(below),
       randomUuid: () => random.uuid(),
     }

@@ -65,6 +65,8 @@ export interface DecisionContext {
   readonly electionConfigs: ElectionConfigs
   /** The node ids of the quorum's voters. */
   readonly voters: readonly NodeId[]
+  /** Whether the metadata log is from before this controller became active, and so may come from a backup. */
+  readonly hasInheritedLog?: boolean
   randomInteger(below: number): number
   randomUuid(): Uuid
 }
