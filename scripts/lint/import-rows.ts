@@ -192,7 +192,7 @@ export const importRows: readonly ImportRow[] = [
     files: /^packages\/cli\/src\//,
     may: only(
       'base security client service serde bridge exporter connect connectors mirror reassignment balancer',
-      `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators))? @samsa/operator/(install|node|start-node)`,
+      `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators|inspect))? @samsa/operator/(install|node|start-node)`,
     ),
   },
 

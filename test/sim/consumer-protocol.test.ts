@@ -394,7 +394,7 @@ test(
       await until(
         world.clock,
         async () =>
-          (await describeGroup(world.admin)).state === 'Stable' && sharesEvenly(...active),
+          sharesEvenly(...active) && (await describeGroup(world.admin)).state === 'Stable',
       )
       written.push(...(await write(world.options(), `${written.length}-`)))
       await until(world.clock, () => valuesOf(...readers).length >= written.length)

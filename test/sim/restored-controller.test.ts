@@ -120,7 +120,7 @@ describe('a voter with metadata that the restored majority has lost', () => {
       return it.play(async () => {
         const { stale } = await it.fork(role)
         const message =
-          /recorded node \d as the leader.*restored from an older backup.*move this directory/
+          /(recorded node \d as the leader|is committed).*restored from an older backup.*move this directory/
         expect(await it.failureOfStart(stale)).toMatch(message)
         expect(await it.failureOfStart(stale)).toMatch(message)
         await it.diskOf(stale).rename(METADATA, '/saved')
@@ -142,6 +142,9 @@ describe('a voter with metadata that the restored majority has lost', () => {
       expect(await it.failureOfStart(stale)).toMatch(
         /and this node have different records at offset/,
       )
+      await it.diskOf(stale).rename(METADATA, '/saved')
+      await it.serve(stale)
+      expect(it.logged).toContainEqual(expect.stringContaining('committed metadata is lost'))
     })
   })
 

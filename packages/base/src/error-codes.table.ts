@@ -272,9 +272,9 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     remedy: "Delete the earlier topic's partition first.",
   },
   METADATA_LOG_DAMAGED: {
-    meaning: 'The metadata log has a corrupt batch that is followed by committed batches.',
+    meaning: 'Committed batches of the metadata log are corrupt or missing.',
     remedy:
-      'Restore the corrupt metadata log file from a backup, or truncate it at the byte position in the error message. Truncating loses all later metadata.',
+      'If another voter has the metadata log, move `__cluster_metadata-0` out of the log directory and start the node. Otherwise restore that directory, or discard all later metadata as the error message describes.',
   },
 
   METADATA_BATCH: {
@@ -401,8 +401,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   RAFT_FILE_FORMAT: {
     meaning: 'A KRaft file (`quorum-state` or a checkpoint) is malformed.',
-    remedy:
-      'Before you restore the malformed file from a backup, read "A restored controller" in docs/operations/disaster-recovery.md.',
+    remedy: 'See "Damaged metadata files" in docs/operations/disaster-recovery.md.',
   },
   RAFT_LOG_FAILED: {
     meaning: 'The metadata log can no longer be written. The node stops.',

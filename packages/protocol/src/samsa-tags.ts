@@ -52,12 +52,21 @@ const LEADERLESS_LOG_BYTES = 24 + LOG_END_BYTES
 const TRUNCATION_BYTES_MIN = 26
 
 /**
- * Tagged field in a ListOffsets or DescribeLogDirs request that says the client understands Samsa's tagged fields
+ * Tagged field in a ListOffsets, DescribeLogDirs or DescribeQuorum request that says the client understands Samsa's tagged fields
  * in the response.
  */
 export const detailsRequestTag: SamsaTag<true> = samsaTag<true>(
   () => {},
   () => true,
+)
+
+/**
+ * Tagged field at the top level of a DescribeQuorum or DescribeLogDirs response. It describes committed metadata
+ * that the responding node had and the KRaft quorum has lost.
+ */
+export const metadataLossTag: SamsaTag<string> = samsaTag<string>(
+  (writer, loss) => writer.compactString(loss),
+  (reader) => reader.compactString(),
 )
 
 /** Tagged field in each partition of a ListOffsets response that reports where the replica's log ends. */

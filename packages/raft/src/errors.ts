@@ -3,6 +3,10 @@ import { BrokerError } from '@samsa/base'
 /** Strips trailing punctuation, so that another error's message can be embedded in a sentence. */
 const reason = (why: string): string => why.replace(/[.?]$/, '')
 
+const REPLACE_LOG =
+  'If another voter has the metadata log, move __cluster_metadata-0 out of the log directory and start the node: ' +
+  'it fetches the log again. Otherwise restore that directory from a broker or a backup.'
+
 /** A record of the metadata log that this release cannot read or write. */
 export class MetadataRecordError extends BrokerError {
   override readonly name = 'MetadataRecordError'
@@ -64,8 +68,8 @@ export class RaftFileFormatError extends BrokerError {
 
   constructor(path: string, why: string, options?: ErrorOptions) {
     super(
-      `${path} cannot be read: ${reason(why)}. Before you restore the file from a backup, read "A restored ` +
-        'controller" in docs/operations/disaster-recovery.md.',
+      `${path} cannot be read: ${reason(why)}. See "Damaged metadata files" ` +
+        'in docs/operations/disaster-recovery.md.',
       options,
     )
     this.path = path
@@ -111,6 +115,20 @@ export class RaftDataLostError extends BrokerError {
         'every other node with a copy of this one.',
       options,
     )
+  }
+}
+
+/** The metadata log lacks committed records, and the node cannot start without losing metadata. */
+export class RaftLogIncompleteError extends BrokerError {
+  override readonly name = 'RaftLogIncompleteError'
+  readonly code = 'METADATA_LOG_DAMAGED'
+
+  constructor(path: string, why: string, howToDiscard: string | undefined) {
+    const discard =
+      howToDiscard === undefined
+        ? ''
+        : ` To discard the unreadable metadata and all later changes instead, ${howToDiscard}`
+    super(`${path}: ${why}. ${REPLACE_LOG}${discard}`)
   }
 }
 

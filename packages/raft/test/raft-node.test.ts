@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { AssertionError, type Disk, leaderEpoch, nodeId, offset, uuid } from '@samsa/base'
 import { defaultLogConfig, type LogRead, type PartitionLog } from '@samsa/log'
 import {
@@ -217,7 +217,7 @@ test('a listener that throws fails the node', async () => {
   await expect.poll(() => failures).toEqual([reason])
 })
 
-test('a torn tail is truncated after a crash, and earlier records are kept', async () => {
+test('a torn committed batch fails the start with METADATA_LOG_DAMAGED until its loss is accepted', async () => {
   await using workshop = new Workshop()
   const first = await workshop.lead()
   const { epoch } = first.raft.leaderAndEpoch()
@@ -228,6 +228,8 @@ test('a torn tail is truncated after a crash, and earlier records are kept', asy
   await first.log.abandon()
   const segment = `${workshop.logDirectory}/00000000000000000000.log`
   truncateSync(segment, statSync(segment).size - 7)
+  await expect(workshop.lead()).rejects.toMatchObject({ code: 'METADATA_LOG_DAMAGED' })
+  rmSync(`${workshop.logDirectory}/quorum-checkpoint`)
 
   const second = await workshop.lead()
   expect(namesOf(second.listener.records)).toEqual(['a'])

@@ -6,6 +6,7 @@
 import { parseArgs } from 'node:util'
 import { fileKinds, listCases } from './cases.ts'
 import { damages } from './damages.ts'
+import { listMetadataCases, metadataSetups } from './metadata/cases.ts'
 import { runCase } from './run-case.ts'
 import { prepareCluster, roles, stops } from './stopped-cluster.ts'
 
@@ -36,6 +37,17 @@ for (const setup of roles.flatMap((role) => stops.map((stop) => ({ role, stop })
       return 'failed' as const
     })
     results.push({ kind: one.kind.name, damage: one.damage, outcome })
+  }
+}
+
+for (const setup of wanted === undefined ? metadataSetups : []) {
+  for (const one of await listMetadataCases(setup, seed)) {
+    if (!only.test(one.name) || count++ % stride !== 0) continue
+    const outcome = await one.run(values.trace ? say : undefined).catch((error: Error) => {
+      say(`FAIL ${one.name}: ${error.message.split('\n')[0]}`)
+      return 'failed' as const
+    })
+    results.push({ kind: one.kind, damage: one.damage, outcome })
   }
 }
 

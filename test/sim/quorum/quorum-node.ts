@@ -168,7 +168,15 @@ export class QuorumNode {
     const transport = transportOf(doors, nodeId(this.id), defaultTimeouts.requestTimeoutMs)
     const raft = new RaftNode({
       ...doors,
-      logger: silentLogger,
+      logger: {
+        ...silentLogger,
+        // No scenario damages files, so a node that reports a loss raises a false alarm.
+        log: (_level, message) => {
+          if (/has lost records|metadata is lost|missing or outdated/.test(message)) {
+            this.options.onFailure(this, new Error(`false alarm: ${message}`))
+          }
+        },
+      },
       tools,
       config: this.config(),
       log,

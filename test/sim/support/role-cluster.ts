@@ -27,11 +27,15 @@ const isController = (name: string): boolean => name.startsWith('c')
  * `b4` a broker, and `b4-twin` another process with the same ID.
  */
 export class RoleCluster {
-  readonly simulation: Simulation = new Simulation({ seed: 1 })
+  readonly simulation: Simulation
   /** Log messages of all nodes, each prefixed with its host's name. */
   readonly logged: string[] = []
   /** The SCRAM users that nodes are formatted with. */
   readonly scramUsers: ScramUser[] = []
+
+  constructor(seed = 1) {
+    this.simulation = new Simulation({ seed })
+  }
 
   /** Formats the node if necessary and starts it. Resolves when it is serving. */
   async start(
@@ -82,10 +86,11 @@ export class RoleCluster {
     host: string,
     api: Api<Request, Response>,
     request: Request,
+    port: number = isController(host) ? 9093 : 9092,
   ): Promise<Response> {
     const { clock, net } = this.simulation.host('client').doors
     const connection = await ClientConnection.open(
-      { host, port: isController(host) ? 9093 : 9092 },
+      { host, port },
       { net, clock, clientId: 'test', requestMsMax: 60_000, responseBytesMax: 1_000_000 },
     )
     try {

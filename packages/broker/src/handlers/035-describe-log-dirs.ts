@@ -15,6 +15,7 @@ import {
 import type { NodeContext, NodeHandler } from './services.ts'
 import { isCordoned } from '@samsa/metadata'
 import { ResponseCollector } from '@samsa/replica'
+import { addMetadataLoss } from '../handler-support/metadata-loss.ts'
 import { CLUSTER } from '../security/authorizer.ts'
 
 /** First DescribeLogDirs version whose response includes the volume's size (KIP-827). */
@@ -57,6 +58,7 @@ export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, Describ
       }
       if (detailsRequestTag.decode(request.unknownTaggedFields) === true) {
         gathering.wait(addTruncations(response, context))
+        gathering.wait(addMetadataLoss(response, context.services))
       }
       return respondWith(gathering.finish())
     },

@@ -9,11 +9,14 @@ import {
   type DescribeQuorumResponseReplicaState,
   describeQuorumResponseTopicPartition,
   type DescribeQuorumResponseTopicPartition,
+  detailsRequestTag,
   ErrorCode,
 } from '@samsa/protocol'
 import type { ReplicaState } from '@samsa/raft'
+import { ResponseCollector } from '@samsa/replica'
 import type { SharedContext, SharedHandler } from './services.ts'
 import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
+import { addMetadataLoss } from '../handler-support/metadata-loss.ts'
 import { hasForwardingTimedOut } from '../handler-support/remote-controller.ts'
 
 /** First DescribeQuorum version that includes the voters' directory IDs and addresses (KIP-853). */
@@ -44,13 +47,15 @@ export const describeQuorumHandler: SharedHandler<DescribeQuorumRequest, Describ
     // Only the KRaft leader knows the replicas' progress. The error makes the client retry with that node.
     if (quorum.leaderAndEpoch().leaderId !== quorum.nodeId) return respondWith(notLeaderResponse())
     const partitions = [quorumOf(context)]
-    return respondWith(
-      describeQuorumResponse({
-        errorMessage: '',
-        topics: [{ topicName: CLUSTER_METADATA, partitions, unknownTaggedFields: null }],
-        nodes: context.version >= DIRECTORY_VERSION ? nodesOf(context) : [],
-      }),
-    )
+    const response = describeQuorumResponse({
+      errorMessage: '',
+      topics: [{ topicName: CLUSTER_METADATA, partitions, unknownTaggedFields: null }],
+      nodes: context.version >= DIRECTORY_VERSION ? nodesOf(context) : [],
+    })
+    if (detailsRequestTag.decode(request.unknownTaggedFields) !== true) return respondWith(response)
+    const collector = new ResponseCollector(response)
+    collector.wait(addMetadataLoss(response, context.services))
+    return respondWith(collector.finish())
   },
 }
 

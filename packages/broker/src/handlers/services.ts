@@ -1,6 +1,6 @@
 import type { Address, Clock, Logger, NamedLoggers, NodeId, Random } from '@samsa/base'
 import type { LogManager } from '@samsa/log'
-import type { RaftClient, RaftService } from '@samsa/raft'
+import type { RaftClient, RaftNode, RaftService } from '@samsa/raft'
 import type {
   ApiVersionsSource,
   Authorizer,
@@ -65,7 +65,8 @@ export interface ControllerServices {
     | 'nodeId'
     | 'observerStates'
     | 'voterStates'
-  >
+  > &
+    Partial<Pick<RaftNode, 'describeLoss'>>
   /** Serves Raft requests from other replicas of the metadata log. */
   readonly raft: RaftService
   readonly replicas: Pick<ReplicaManager, 'whenOpened'>

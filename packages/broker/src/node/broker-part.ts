@@ -43,6 +43,8 @@ export class BrokerPart {
   readonly #lifecycle: BrokerLifecycle
   readonly #reports: DirectoryReports
   readonly #recovery: ReplicaRecovery
+  /** After a loss of metadata the ISRs are outdated, so a clean shutdown does not prove that a replica is complete. */
+  #hasLostMetadata = false
   #serving: BrokerServing | undefined
   #leaderless: LeaderlessReplicas | undefined
 
@@ -87,6 +89,7 @@ export class BrokerPart {
     watched.stage = 'loading logs'
     const isReplaced = await this.#load()
     await this.#recovery.load()
+    this.#hasLostMetadata = (await metadata.raft.describeLoss()) !== undefined
     this.#parts.dynamicListeners.dropReplaced()
     const serving = new BrokerServing(this.#parts, {
       logs,
@@ -221,7 +224,7 @@ export class BrokerPart {
         endpoints: () => registeredEndpoints(this.#parts, false, this.addresses),
         rack: config.rack,
         previousBrokerEpoch: () =>
-          this.#recovery.incomplete.isAnyElectable(metadata.reader.image())
+          this.#hasLostMetadata || this.#recovery.incomplete.isAnyElectable(metadata.reader.image())
             ? -1
             : epochOfCleanStop(logs.directories),
         leaderlessLogs: () => this.#leaderless?.logs() ?? [],

@@ -28,6 +28,7 @@ import {
 import type { ProcessStats } from '@samsa/monitor'
 import { type Interceptor, RequestMetrics } from '@samsa/network'
 import type { NodeMetadata } from './node-metadata.ts'
+import { openMetadataLog } from './open-metadata-log.ts'
 import { openMetadata } from './open-metadata.ts'
 import { WatchedNode } from '../metrics/watched-node.ts'
 import { LeaderChannel } from '../quorum/leader-channel.ts'
@@ -437,7 +438,8 @@ export class NodeAssembly implements RunningNode {
   async #openMetadata(logs: LogManager): Promise<NodeMetadata> {
     const { config, doors, tools, wheel } = this.#options
     const logger = this.#loggers.get('kafka.controller')
-    const log = await logs.openMetadataLog(metadataLogConfigOf(this.#config))
+    const logConfig = metadataLogConfigOf(this.#config)
+    const log = await openMetadataLog(logs, logConfig, { disk: doors.disk, logger, tools })
     this.#watched.metadataLog = log
     const listenerName = config.controllerListenerNames[0] ?? ''
     const { appendLingerMs, ...timeouts } = quorumTimesOf(this.#config)

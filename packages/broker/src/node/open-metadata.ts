@@ -36,9 +36,11 @@ import {
   readBootstrap,
   recoveryRules,
   sessionExpiryRules,
+  skipLostEpochs,
   SnapshotGenerator,
   type SnapshotLimits,
   UncleanElections,
+  watchLeaderEpochs,
 } from '@samsa/metadata'
 import { LeaderWatch } from '../quorum/leader-watch.ts'
 import { FailureLatch } from './failure-latch.ts'
@@ -140,10 +142,15 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
     ...(options.startup.isController && { failureDetector: missingBrokers }),
     periodicTasks: periodicTaskRules(options.config),
     recovery: recoveryRules(options.config, logger),
-    activation: ({ features: { metadataVersion } }, isInTransaction) =>
-      activationRecords({ metadataVersion, isInTransaction, bootstrapRecords, electionConfigs }),
+    activation(image, isInTransaction) {
+      const { metadataVersion } = image.features
+      const input = { metadataVersion, isInTransaction, bootstrapRecords, electionConfigs }
+      const lostEpoch = raft.losses.lostPartitionLeaderEpoch
+      return activationRecords(input).concat(skipLostEpochs(image, lostEpoch))
+    },
   })
   loader.setController(controller)
+  loader.subscribe(watchLeaderEpochs((epoch) => raft.losses.recordPartitionLeaderEpoch(epoch)))
   return new NodeMetadata({
     raft,
     loader,

@@ -34,12 +34,19 @@ export function explainQuorumWait(
         'controller.quorum.bootstrap.servers on every node'
   if (raft.awaitedVoters.length > 0) {
     const awaited = raft.awaitedVoters.map(nameOf).join(', ')
-    return `this node's metadata log is new, so it cannot vote until it has had contact with ${awaited}${ifMoved}`
+    return `this node's metadata log is new or incomplete, so it cannot vote until it has had contact with ${awaited}${ifMoved}`
   }
   if (raft.needsCopyOfLog) {
     return (
       'this node has lost its metadata log, and no known voter has a copy: start the other controllers, or ' +
       'restore __cluster_metadata-0 on one voter from a broker or a backup'
+    )
+  }
+  if (raft.awaitedOffset !== undefined) {
+    return (
+      `this node has lost committed metadata below offset ${raft.awaitedOffset}, and votes only for a voter that ` +
+      'has it: start the other controllers. If none has it, see "Damaged metadata files" in ' +
+      'docs/operations/disaster-recovery.md'
     )
   }
   if (raft.state.newLog !== null && voters.every(({ id }) => id === raft.nodeId)) {

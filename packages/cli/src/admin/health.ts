@@ -120,7 +120,7 @@ export async function checkHealth(admin: Admin): Promise<ClusterHealth> {
   // delay every request behind it.
   const quorum = await orReport(
     'no controller responds (a majority of the KRaft voters must be running)',
-    admin.describeQuorum(),
+    admin.describeQuorum({ includesLoss: true }),
   )
   const voters = quorum === undefined ? [] : describeVoters(quorum)
   const alive = new Set(cluster.brokers.map(({ nodeId }) => nodeId))
@@ -156,7 +156,8 @@ export async function checkHealth(admin: Admin): Promise<ClusterHealth> {
       ...offlineProblems(withoutLeader, alive),
       ...underReplicatedProblems(underReplicated),
       ...hangingProblems(hangingTransactions),
-      ...directories.problems,
+      // A combined node reports a loss of metadata both as the KRaft leader and as a broker.
+      ...new Set([...metadataLossProblems(quorum?.leaderId, quorum), ...directories.problems]),
       ...directories.found.flatMap(directoryProblems),
       ...requestFailures,
     ],
@@ -171,6 +172,13 @@ export function describeVoters(quorum: QuorumDescription): readonly VoterHealth[
       isAway: replicaId !== quorum.leaderId && nowMs - lastFetchTimestamp > VOTER_SILENCE_MS_MAX,
     }))
     .sort((one, other) => one.nodeId - other.nodeId)
+}
+
+function metadataLossProblems(
+  nodeId: number | undefined,
+  reported: { readonly metadataLoss?: string } | undefined,
+): readonly string[] {
+  return reported?.metadataLoss === undefined ? [] : [`node ${nodeId}: ${reported.metadataLoss}`]
 }
 
 /** Shortens an error for the status screen, which already lists offline nodes: omits addresses and retry details. */
@@ -324,6 +332,7 @@ async function fetchDirectories(admin: Admin): Promise<{
   for (const [nodeId, outcome] of await admin.describeLogDirs({ includesTruncations: true })) {
     const kept = outcome.ok ? outcome.value.flatMap((directory) => directory.truncations ?? []) : []
     truncations.push(...kept.map((truncation) => ({ nodeId, ...truncation })))
+    if (outcome.ok) problems.push(...metadataLossProblems(nodeId, outcome.value[0]))
     if (outcome.ok)
       found.push(...outcome.value.map((directory) => toDirectoryUse(nodeId, directory)))
     else problems.push(`broker ${nodeId}: DescribeLogDirs failed: ${shortReason(outcome.failure)}`)

@@ -1,6 +1,7 @@
 import { createNodeDoors } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
 import { type Finding, verifyDirectory } from '@samsa/log/inspect'
+import { verifyMetadata } from '@samsa/broker/inspect'
 import { jsonLine } from '../fact-text.ts'
 import { findingShape, findingText } from '../finding-text.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -30,6 +31,7 @@ the log. Writes nothing. Exits with 1 if it finds corruption that startup recove
       }
       const tools = createBatchTools(loadNodeAccelerators())
       const found = await verifyDirectory(disk, tools, partitions, report)
+      await verifyMetadata(disk, tools, partitions, report)
       const read = `${formatCount(found.partitions, 'partition')}, ${formatCount(found.batches, 'batch')}`
       const result = damaged === 0 ? 'OK' : formatCount(damaged, 'problem')
       terminal.printMessage(`${read}: ${result}`)

@@ -508,8 +508,8 @@ export class Admin {
     return describeVersions(this.#cluster, node)
   }
 
-  describeQuorum(): Promise<QuorumDescription> {
-    return describeQuorum(this.#cluster)
+  describeQuorum(query: { readonly includesLoss?: boolean } = {}): Promise<QuorumDescription> {
+    return describeQuorum(this.#cluster, query.includesLoss)
   }
 
   /** Adds a caught-up controller to the KRaft voters. Resolves once the change is committed. */

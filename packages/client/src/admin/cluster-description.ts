@@ -9,6 +9,8 @@ import {
   describeQuorumRequestTopic,
   describeQuorumRequestTopicPartition,
   type DescribeQuorumResponseTopicPartition,
+  detailsRequestTag,
+  metadataLossTag,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { ensureNoError, withRetries } from '../cluster/retry.ts'
@@ -85,23 +87,27 @@ export interface QuorumDescription {
   readonly highWatermark: number
   readonly voters: readonly QuorumReplica[]
   readonly observers: readonly QuorumReplica[]
+  /** Describes committed metadata that the quorum has lost. Only Samsa reports it, and only on request. */
+  readonly metadataLoss?: string
   /** The voters' controller listeners, by node ID. Kafka reports them from 3.9. */
   readonly listeners?: ReadonlyMap<number, readonly (Address & { readonly name: string })[]>
 }
 
 const METADATA_TOPIC = '__cluster_metadata'
 
-export function describeQuorum(cluster: Cluster): Promise<QuorumDescription> {
+export function describeQuorum(cluster: Cluster, includesLoss = false): Promise<QuorumDescription> {
   return withRetries('DescribeQuorum', cluster.settings, async () => {
     const connection = await cluster.anyBroker()
     const version = connection.versionOf(describeQuorumApi)
     const partitions = [describeQuorumRequestTopicPartition({ partitionIndex: 0 })]
     const topics = [describeQuorumRequestTopic({ topicName: METADATA_TOPIC, partitions })]
-    const request = describeQuorumRequest({ topics })
+    const unknownTaggedFields = includesLoss ? detailsRequestTag.encode(true) : null
+    const request = describeQuorumRequest({ topics, unknownTaggedFields })
     const response = await connection.send(describeQuorumApi, version, request)
     const state = response.topics[0]?.partitions[0]
     ensureNoError('DescribeQuorum', response.errorCode || (state?.errorCode ?? -1))
     const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = state!
+    const metadataLoss = metadataLossTag.decode(response.unknownTaggedFields)
     return {
       leaderId,
       leaderEpoch,
@@ -109,6 +115,7 @@ export function describeQuorum(cluster: Cluster): Promise<QuorumDescription> {
       voters: currentVoters.map(replicaOf),
       observers: observers.map(replicaOf),
       listeners: new Map(response.nodes.map(({ nodeId, listeners }) => [nodeId, listeners])),
+      ...(metadataLoss !== undefined && { metadataLoss }),
     }
   })
 }

@@ -9,6 +9,7 @@ import {
   detailsRequestTag,
   ErrorCode,
   type KeptTruncation,
+  metadataLossTag,
   truncationsTag,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
@@ -37,6 +38,8 @@ export interface LogDirectory {
   /** Set if the directory gets no new replicas (KIP-1066); otherwise absent. */
   readonly isCordoned?: true
   readonly replicas: readonly ReplicaSize[]
+  /** Describes committed metadata that the broker had and the quorum has lost. Reported like `truncations`. */
+  readonly metadataLoss?: string
   /**
    * Log truncations that may have removed acknowledged records. Only Samsa brokers report them, and only if the
    * query asks for them.
@@ -80,7 +83,12 @@ export async function describeLogDirs(
         const version = connection.versionOf(describeLogDirsApi)
         const request = describeLogDirsRequest({ topics, unknownTaggedFields })
         const response = await connection.send(describeLogDirsApi, version, request)
-        return [toOutcome('DescribeLogDirs', response, () => response.results.map(directoryOf))]
+        const metadataLoss = metadataLossTag.decode(response.unknownTaggedFields)
+        const directories = response.results.map((result) => ({
+          ...directoryOf(result),
+          ...(metadataLoss !== undefined && { metadataLoss }),
+        }))
+        return [toOutcome('DescribeLogDirs', response, () => directories)]
       },
     },
     brokers,

@@ -202,7 +202,8 @@ export class LocalLogManager implements LogManager, LogOwner {
     const spec = { topic: CLUSTER_METADATA, partition: 0, topicId: METADATA_TOPIC_ID, config }
     const hints = {
       isContiguous: true,
-      isCleanStop: directory.cleanShutdown !== null,
+      // Always rebuild the indexes and leader epochs, because votes and truncations depend on them.
+      isCleanStop: false,
       recoveryPoint: offset(0),
       logStartOffset: offset(0),
     }

@@ -1,5 +1,6 @@
-import { BrokerError, type Disk, isoTime, ZERO_UUID } from '@samsa/base'
+import { BrokerError, type Disk, isoTime, type Uuid, ZERO_UUID } from '@samsa/base'
 import { partitionsIn } from '@samsa/log'
+import { readQuorumCheckpoints } from '@samsa/raft'
 import { METADATA_LOG_DIRECTORY, type MetadataLogInfo, type StorageInfo } from './storage-info.ts'
 
 /** Thrown if the node's config does not point to its existing metadata log, so that starting would orphan its data. */
@@ -116,13 +117,28 @@ function rejectDuplicateIds(sameNode: readonly StorageInfo[]): void {
 }
 
 /** Whether a node has run with this directory, which implies that it had a metadata log. */
-export async function wasUsed(disk: Disk, { path, known }: StorageInfo): Promise<boolean> {
+export async function wasUsed(disk: Disk, { path, known, meta }: StorageInfo): Promise<boolean> {
   if (known !== undefined) return true
+  if (await hadMetadataLog(disk, `${path}/${METADATA_LOG_DIRECTORY}`, meta?.directoryId))
+    return true
   const partitions = await partitionsIn(disk, path)
   if (partitions?.names.some((name) => name !== METADATA_LOG_DIRECTORY) === true) return true
   // An offset checkpoint file also proves that a node has used this directory. A node writes the first one five
   // seconds after startup.
   return (await disk.list(path)).some((name) => name.endsWith('-offset-checkpoint'))
+}
+
+async function hadMetadataLog(
+  disk: Disk,
+  logPath: string,
+  directoryId: Uuid | undefined,
+): Promise<boolean> {
+  const { inside, outside } = await readQuorumCheckpoints(disk, logPath, directoryId)
+  const copies = [inside, outside].filter((copy) => copy !== undefined)
+  if (copies.length > 0) return copies.some(({ committed }) => committed.offset > 0)
+  // Apache Kafka and older releases write no checkpoint, but they create the first segment before `quorum-state`.
+  if ((await disk.status(`${logPath}/quorum-state`)) === undefined) return false
+  return !(await disk.list(logPath)).some((name) => name.endsWith('.log'))
 }
 
 function misplacedLogError(

@@ -124,7 +124,7 @@ function* topicRecords(topic: TopicImage, level: number): Generator<MetadataReco
   }
 }
 
-function partitionRecordOf(
+export function partitionRecordOf(
   { id }: TopicImage,
   partitionId: number,
   partition: PartitionImage,

@@ -1,4 +1,5 @@
-import type { NodeId } from '@samsa/base'
+import type { NodeId, Offset } from '@samsa/base'
+import type { OffsetAndEpoch } from './log-view.ts'
 import type { ReplicaKey } from './replica-key.ts'
 import type { VoterEndpoint } from './voter-set.ts'
 
@@ -30,6 +31,13 @@ export interface RaftConfig {
    * because that would restart the cluster with no metadata.
    */
   readonly hasLostLog?: boolean
+  /**
+   * Set if the log has lost committed records, up to this end, that the quorum must not continue without. The
+   * replica then votes for no candidate, including itself, whose log ends earlier.
+   */
+  readonly candidateEndMin?: OffsetAndEpoch | undefined
+  /** The log's records below this offset were known to be committed before the restart. */
+  readonly committedAtStart?: Offset
   /** Whether this controller asks the KRaft leader to add it as a voter (`controller.quorum.auto.join.enable`). */
   readonly isJoining: boolean
   /**

@@ -120,10 +120,14 @@ export function followHighWatermark(context: StepContext): void {
   if (known > highWatermark) context.update({ highWatermark: offset(known) })
 }
 
+function committedEndOf({ config, state }: StepContext): number {
+  return Math.max(state.highWatermark, config.committedAtStart ?? -1)
+}
+
 function truncate(context: StepContext, end: OffsetAndEpoch): void {
-  const { highWatermark, leaderId, log, voters } = context.state
+  const { leaderId, log, voters } = context.state
   const endOffset = truncationOffset(log, end)
-  if (endOffset < highWatermark || isBefore(end, log.newestSnapshot)) {
+  if (endOffset < committedEndOf(context) || isBefore(end, log.newestSnapshot)) {
     const what = `the KRaft leader's metadata log matches this node's log only up to offset ${end.offset}`
     return failOnDataLoss(context, `${what} of epoch ${end.epoch}`)
   }
@@ -151,7 +155,7 @@ function isBefore(end: OffsetAndEpoch, snapshot: OffsetAndEpoch | null): boolean
  * their last copy.
  */
 function failOnDataLoss(context: StepContext, why: string): void {
-  const committed = `everything below offset ${context.state.highWatermark} is committed`
+  const committed = `everything below offset ${committedEndOf(context)} is committed`
   const reason = `${why}, but ${committed}: a majority of the voters has lost committed records`
   context.emit({ kind: 'fail', reason })
 }
@@ -161,7 +165,7 @@ function failOnDataLoss(context: StepContext, why: string): void {
  * epoch.
  */
 function beginSnapshot(context: StepContext, id: OffsetAndEpoch): void {
-  const { highWatermark, leaderId, log, role } = context.state
+  const { leaderId, log, role } = context.state
   if (role.name !== 'follower') return
   if (id.offset <= log.endOffset && isAtLeast(endOf(log), id)) {
     // An Apache Kafka leader sends a snapshot ID instead of a diverging epoch in one case: this log ends exactly at
@@ -170,7 +174,8 @@ function beginSnapshot(context: StepContext, id: OffsetAndEpoch): void {
     // Loading this snapshot would move the log backward. Retry later, when the leader may respond differently.
     return backOff(context, leaderId)
   }
-  const isCommittedShared = truncationOffset(log, id) >= highWatermark && id.offset > highWatermark
+  const committed = committedEndOf(context)
+  const isCommittedShared = truncationOffset(log, id) >= committed && id.offset > committed
   if (!isCommittedShared || isBefore(id, log.newestSnapshot)) {
     return failOnDataLoss(
       context,

@@ -7,6 +7,7 @@ export {
   emptyLog,
   endOf,
   type EpochStart,
+  isAtLeast,
   lastEpochOf,
   type LogBeginning,
   type LogView,
@@ -35,6 +36,7 @@ export {
 export {
   areValidEndpoints,
   isOnlyVoter,
+  isVoter,
   type Voter,
   type VoterEndpoint,
   type VoterSet,

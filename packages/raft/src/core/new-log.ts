@@ -13,6 +13,8 @@ import { isOnlyVoter, isVoter } from './voter-set.ts'
  * has reported where its log ends, all in the same epoch, and the candidate's log is at least as up to date as each
  * of those logs. Such a candidate has every committed record that survives on any disk.
  *
+ * The same holds for a voter that finds at startup that it has lost records or its `quorum-state`.
+ *
  * Voters report where their logs end in pre-vote requests. A report stays valid, because a voter that requests
  * pre-votes in an epoch no longer acknowledges records of earlier epochs, and never leads that epoch.
  */
@@ -44,6 +46,7 @@ export function isKnownOnlyVoter(history: VoterHistory, self: ReplicaKey, isNew:
 export function mayVoteForLog({ config, state }: StepContext, end: OffsetAndEpoch): boolean {
   const { newLog, voters } = state
   if (config.hasLostLog === true && end.offset === 0) return false
+  if (config.candidateEndMin !== undefined && !isAtLeast(end, config.candidateEndMin)) return false
   if (newLog === null || isKnownOnlyVoter(voters, config.self, true)) return true
   return newLog.furthest !== null && isAtLeast(end, newLog.furthest)
 }

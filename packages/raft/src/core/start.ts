@@ -13,7 +13,7 @@ export interface StoredReplicaState {
   readonly election: Election | undefined
   /** The metadata log as found at startup. All of it is synced to disk. */
   readonly log: LogView
-  /** True if the metadata log started empty and has not caught up with a KRaft leader yet. */
+  /** True if the metadata log started empty or has lost records or votes, and has not caught up with a KRaft leader yet. */
   readonly isNew: boolean
   readonly voters: VoterHistory
 }

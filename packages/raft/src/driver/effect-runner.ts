@@ -30,6 +30,7 @@ import type { RaftTransport } from '../transport.ts'
 import { QuorumAppendQueue } from './append-queue.ts'
 import type { ListenerFeed } from './listener-feed.ts'
 import { LogComparison } from './log-comparison.ts'
+import type { LossTracker } from './loss-tracker.ts'
 
 export interface EffectRunnerOptions {
   readonly clock: Clock
@@ -38,6 +39,7 @@ export interface EffectRunnerOptions {
   readonly tools: BatchTools
   readonly log: MetadataLog
   readonly feed: ListenerFeed
+  readonly losses: LossTracker
   readonly transport: RaftTransport
   readonly appendLingerMs: number
   /** Returns the Raft core's current state. */
@@ -173,10 +175,7 @@ export class EffectRunner {
       case 'appendFetched':
         return this.#changeLog(() => this.#appendFetched(effect))
       case 'truncate':
-        return this.#changeLog(async () => {
-          await log.truncate(effect.endOffset)
-          this.#settled()
-        })
+        return this.#changeLog(() => this.#truncate(effect))
       case 'storeSnapshot':
         return this.#changeLog(() => this.#storeSnapshot(effect))
       case 'caughtUp':
@@ -203,6 +202,7 @@ export class EffectRunner {
     const ids = voters.map(({ id }) => id)
     this.#persisted = writeQuorumState(disk, log.log.path, stored, kraftVersion, ids)
       .then(() => {
+        this.#options.losses.recordElection(election)
         this.#isPersisting = false
         this.run([])
       })
@@ -262,6 +262,17 @@ export class EffectRunner {
       await log.log.flush('quorum')
       this.#settled()
     })
+  }
+
+  async #truncate({ endOffset }: EffectOf<'truncate'>): Promise<void> {
+    const { log, logger, losses } = this.#options
+    const from = log.view.endOffset
+    await losses.sync()
+    await log.truncate(endOffset)
+    if (endOffset < from) {
+      logger.log('info', 'truncated metadata log to match leader', { from, to: endOffset })
+    }
+    this.#settled()
   }
 
   async #appendFetched({ epoch, records }: EffectOf<'appendFetched'>): Promise<void> {
@@ -371,7 +382,8 @@ export class EffectRunner {
    * after a restart.
    */
   #stopOnDataLoss(why: string): void {
-    const { disk, log, onFailed } = this.#options
+    const { disk, log, losses, onFailed } = this.#options
+    losses.recordDivergence()
     this.stop()
     this.#persisted = this.#persisted
       .then(() => markDataLost(disk, log.log.path, why))

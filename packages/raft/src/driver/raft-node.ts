@@ -52,16 +52,17 @@ import type { MetadataRecord } from '../record/metadata-record.ts'
 import { votersRecordOf } from '../record/voters-record.ts'
 import type { SnapshotStream } from '../snapshot/snapshot.ts'
 import { checkNothingLost } from '../store/data-lost.ts'
-import { isMarkedNew, markNew } from '../store/new-log.ts'
-import { readQuorumState } from '../store/quorum-state.ts'
+import { readMetadataLoss } from '../store/metadata-lost.ts'
 import type { RaftService, RaftTransport } from '../transport.ts'
 import { DeadlineTimer } from './deadline-timer.ts'
 import { EffectRunner } from './effect-runner.ts'
 import { ForeignVoters } from './foreign-voters.ts'
 import { ListenerFeed } from './listener-feed.ts'
+import { LossTracker } from './loss-tracker.ts'
 import { votersOfMoved } from './moved-log.ts'
 import { checkContinuity, readVoters } from './open-raft.ts'
 import { RelocatingTransport } from './relocating-transport.ts'
+import { restoreReplica } from './restore-replica.ts'
 import { type SnapshotRetention, SnapshotStore } from './snapshot-store.ts'
 
 /** Kafka's MAX_BATCH_SIZE_BYTES. Other voters could not fetch a larger batch. */
@@ -109,6 +110,7 @@ export interface RaftNodeOptions {
  */
 export class RaftNode implements RaftClient, RaftService {
   readonly nodeId: NodeId
+  readonly losses: LossTracker
   readonly #options: RaftNodeOptions
   readonly #shortage: FileShortage
   readonly #feed: ListenerFeed
@@ -147,6 +149,14 @@ export class RaftNode implements RaftClient, RaftService {
       isPast: (leader) => this.#isPast(leader),
       onFailed: (error) => this.#fail(error),
     })
+    this.losses = new LossTracker({
+      ...this.#options,
+      logPath: log.path,
+      directoryId: config.self.directoryId,
+      onFailure: (error) => this.#fail(error),
+    })
+    // The tracker is the first listener, so that a commit is in the checkpoint before a client learns of it.
+    this.#feed.register(this.losses)
     this.#snapshots = new SnapshotStore(this.#options)
     this.#foreignVoters = new ForeignVoters(config.self, options.logger)
     this.#timer = new DeadlineTimer(clock, (event) => this.#handle(event))
@@ -221,6 +231,16 @@ export class RaftNode implements RaftClient, RaftService {
     return this.#config.hasLostLog === true && hasAllReports && isEmptyLog(log)
   }
 
+  /** The end of the lost committed records that another voter must supply before this node votes. */
+  get awaitedOffset(): Offset | undefined {
+    return this.#config.candidateEndMin?.offset
+  }
+
+  /** Describes a loss of committed metadata that no administrator has acknowledged yet. Rejects with `DiskError`. */
+  describeLoss(): Promise<string | undefined> {
+    return readMetadataLoss(this.#options.disk, this.#options.log.path)
+  }
+
   highWatermark(): Offset {
     return offset(Math.max(0, this.state.highWatermark))
   }
@@ -261,7 +281,7 @@ export class RaftNode implements RaftClient, RaftService {
 
   /**
    * Loads the metadata log and passes the records known to be committed to the Raft listeners. Rejects with
-   * `RaftDataLostError`, `RaftFileFormatError`, `MetadataBatchError` or `DiskError`.
+   * `RaftDataLostError`, `RaftLogIncompleteError`, `RaftFileFormatError`, `MetadataBatchError` or `DiskError`.
    */
   async load(): Promise<void> {
     const { clock, config, disk, log, random, staticVoters, tools } = this.#options
@@ -287,23 +307,12 @@ export class RaftNode implements RaftClient, RaftService {
     // After a power failure, the log may report an end offset beyond its last batch. Truncate it, or this node
     // would advertise records that no longer exist.
     if (endOffset < log.logEndOffset) await this.#log.truncate(endOffset)
-    const isMarked = await isMarkedNew(disk, log.path)
-    // A node that has lost its metadata log cannot assume that it is the only voter. The snapshot written by
-    // formatting shows only the initial voters, and others may have been added since.
-    const isLone = config.hasLostLog !== true && isKnownOnlyVoter(history, config.self, isMarked)
-    // An empty metadata log normally gets a marker file until it has caught up with the KRaft leader. The only
-    // voter of a quorum needs none, because it has no leader to catch up with.
-    const isFirst = !isMarked && !isLone && isEmptyLog(this.#log.view)
-    if (isFirst) await markNew(disk, log.path)
-    const election = await readQuorumState(disk, log.path)
-    const replica = {
-      election: election && { ...election, epoch: election.leaderEpoch },
-      log: this.#log.view,
-      isNew: isMarked || isFirst,
-      voters: history,
-    }
+    const loaded = { log: this.#log.view, voters: history }
+    const restored = await restoreReplica(this.#options, loaded, this.losses)
+    const { isLone, stored } = restored
+    this.#config = restored.config
     const seed = random.integer(0xffffffff)
-    this.#state = initialState(config, replica, clock.monotonicMs(), seed)
+    this.#state = initialState(this.#config, stored, clock.monotonicMs(), seed)
     this.#runner = this.#newRunner(this.#log)
     // A single voter can replay its whole log now, because every record in it is certain to be committed.
     this.#feed.register({
@@ -341,6 +350,7 @@ export class RaftNode implements RaftClient, RaftService {
    */
   async whenCaughtUp(): Promise<void> {
     await this.#caughtUp.promise
+    await this.losses.whenReported()
     await this.#feed.whenIdle()
   }
 
@@ -424,6 +434,7 @@ export class RaftNode implements RaftClient, RaftService {
     this.#end()
     // Wait for pending writes, so that the directory can be reopened safely.
     await this.#runner?.whenIdle()
+    await this.losses.close()
   }
 
   /** Stops immediately without notifying other replicas, as in a crash. */
@@ -499,12 +510,17 @@ export class RaftNode implements RaftClient, RaftService {
     try {
       const { effects, state: next } = step(this.#config, state, event, nowMs)
       this.#state = next
+      this.losses.recordState(next)
       this.#runner!.run(effects)
     } catch (error) {
       return this.#fail(error as Error)
     }
     if (this.#isOver) return
-    if (isCaughtUp(this.state)) this.#caughtUp.resolve()
+    if (isCaughtUp(this.state)) {
+      if (this.#config.candidateEndMin)
+        this.#config = { ...this.#config, candidateEndMin: undefined }
+      this.#caughtUp.resolve()
+    }
     this.#timer.set(nextDeadlineMs(this.#config, this.state, nowMs))
   }
 
@@ -517,6 +533,7 @@ export class RaftNode implements RaftClient, RaftService {
       tools,
       log,
       feed: this.#feed,
+      losses: this.losses,
       transport,
       appendLingerMs,
       state: () => this.state,
@@ -536,6 +553,7 @@ export class RaftNode implements RaftClient, RaftService {
     this.#timer.cancel()
     this.#feed.stop()
     this.#runner?.stop()
+    void this.losses.close()
     this.#responders.clear()
     this.#options.transport.close()
   }

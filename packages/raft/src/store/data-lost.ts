@@ -7,9 +7,8 @@ const DATA_LOST_FILE = 'data-lost'
 const DATA_LOST_BYTES_MAX = 65_536
 
 /**
- * Throws `RaftDataLostError` while the `data-lost` marker file exists, which an administrator must remove. Without
- * this check, a restarted node would follow the leader and truncate the last copy of committed records, because it
- * no longer knows the high watermark.
+ * Throws `RaftDataLostError` while the `data-lost` marker file exists, which an administrator must remove. The
+ * node may have the last copy of committed records, and a restart would not detect every kind of conflict again.
  */
 export async function checkNothingLost(disk: Disk, directory: string): Promise<void> {
   const why = await readTextFile(disk, `${directory}/${DATA_LOST_FILE}`, DATA_LOST_BYTES_MAX)

@@ -5,7 +5,7 @@ import { replaceFile } from '@samsa/log'
 const NEW_LOG_FILE = 'new-log'
 
 const CONTENT = Buffer.from(
-  'This metadata log started empty and has not caught up with a KRaft leader yet. Until it has, this node\n' +
+  'This metadata log started empty or may be incomplete. Until it has caught up with a KRaft leader, this node\n' +
     'votes only after all other voters have reported their log ends. Samsa deletes this file automatically.\n',
 )
 
