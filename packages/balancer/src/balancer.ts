@@ -35,7 +35,6 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/i
 const limits: HttpLimits = {
   bodyBytesMax: 256 * 1024,
   bodiesBytesMax: 16 * 1024 * 1024,
-  containersMax: 1000,
   valuesMax: 10_000,
   depthMax: 10,
   connectionsMax: 1000,

@@ -80,13 +80,11 @@ export async function readBridgeConfig(context: ServiceContext): Promise<BridgeC
 function readLimits(settings: ServiceSettings): HttpLimits {
   const bodyBytesMax = settings.number('samsa.http.max.body.bytes')
   const connectionsMax = settings.number('samsa.http.max.connections')
-  const scale = Math.ceil(bodyBytesMax / (8 * 1024 * 1024))
   return {
     bodyBytesMax,
     bodiesBytesMax: Math.max(64 * 1024 * 1024, 4 * bodyBytesMax),
     depthMax: 1000,
-    containersMax: 350_000 * scale,
-    valuesMax: 1_000_000 * scale,
+    valuesMax: Math.max(2_000_000, Math.floor(bodyBytesMax / 5)),
     connectionsMax,
     requestsMax: Math.max(10_000, connectionsMax),
     headersMsMax: 10_000,

@@ -39,7 +39,6 @@ const limits: HttpLimits = {
   bodyBytesMax: 8 * MIB,
   bodiesBytesMax: 32 * MIB,
   depthMax: 32,
-  containersMax: 100_000,
   valuesMax: 250_000,
   connectionsMax: 1024,
   requestsMax: 1024,

@@ -23,7 +23,6 @@ beforeAll(async () => {
       bodyBytesMax: 2000,
       bodiesBytesMax: 3000,
       depthMax: 5,
-      containersMax: 20,
       valuesMax: 50,
       connectionsMax: 20,
       requestsMax: 20,
@@ -136,7 +135,7 @@ test('Accept allows wildcards and lists, but not a quality of zero', () => {
 })
 
 test('a body with too many objects or values is rejected, but text in strings does not count', async () => {
-  expect(await post(`[${'{},'.repeat(20)}{}]`)).toBe('tooLarge')
+  expect(await post(`[${'{},'.repeat(50)}{}]`)).toBe('tooLarge')
   expect(await post(`[${'1,'.repeat(50)}1]`)).toBe('tooLarge')
   const text = JSON.stringify('"{},'.repeat(60))
   expect(await post(text)).toBe(text)

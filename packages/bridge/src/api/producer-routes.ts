@@ -23,6 +23,9 @@ import {
 } from './route-parts.ts'
 import * as schemas from './schemas.table.ts'
 
+/** The memory that a header takes besides its text, while its record waits for Kafka. */
+const HEADER_OVERHEAD_BYTES = 256
+
 export function producerRoutes(context: RouteContext): readonly Route[] {
   const asyncParameter = {
     name: 'async',
@@ -108,7 +111,8 @@ function sendRecords(
   { records, ids }: Pick<EncodedRecords, 'records'> & Partial<EncodedRecords>,
 ): HttpResponse | Promise<HttpResponse> {
   const { sender } = callerOf(request).clients
-  const sizeBytes = request.bodyText.length
+  const headersCount = records.reduce((sum, { headers }) => sum + (headers?.length ?? 0), 0)
+  const sizeBytes = request.bodyText.length + headersCount * HEADER_OVERHEAD_BYTES
   if (request.parameters['async'] !== true)
     return sender
       .send(records, sizeBytes)

@@ -1,7 +1,12 @@
 import { isUtf8 } from 'node:buffer'
+import { getHeapStatistics } from 'node:v8'
 import { HttpError } from './http-error.ts'
 import type { HttpLimits } from './options.ts'
 
+/** A parsed value can take several hundred bytes, and one request must leave most of the heap to the others. */
+const HEAP_BYTES_PER_VALUE = 2048
+/** So many values fit into the heap of a container with 256 MiB. */
+const VALUES_ALWAYS_ALLOWED = 250_000
 const QUOTE = 0x22
 const COMMA = 0x2c
 const BACKSLASH = 0x5c
@@ -47,28 +52,28 @@ export function parseBody(text: string, limits: HttpLimits): unknown {
 }
 
 /** Runs before parsing, because the three bytes of `{},` become an object of twenty times their size. */
-function checkCounts(text: string, { containersMax, depthMax, valuesMax }: HttpLimits): void {
-  let [depth, containersCount, commasCount] = [0, 0, 0]
+function checkCounts(text: string, { depthMax, valuesMax }: HttpLimits): void {
+  let depth = 0
+  let valuesCount = 0
   let isInString = false
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at)
     if (code === QUOTE) isInString = !isInString
     else if (isInString) at += code === BACKSLASH ? 1 : 0
-    else if (code === COMMA) commasCount++
+    else if (code === COMMA) valuesCount++
     else if (code === 0x5d || code === 0x7d) depth--
     else if (code === 0x5b || code === 0x7b) {
-      containersCount++
+      valuesCount++
       if (++depth > depthMax)
         throw new HttpError('badBody', `the JSON is nested more than ${depthMax} levels deep.`)
     }
   }
-  if (containersCount > containersMax) throw tooMany(`${containersMax} objects and arrays`)
-  if (containersCount + commasCount > valuesMax) throw tooMany(`${valuesMax} values`)
-}
-
-function tooMany(what: string): HttpError {
-  return new HttpError(
+  if (valuesCount <= Math.min(valuesMax, VALUES_ALWAYS_ALLOWED)) return
+  const fitting = Math.floor(getHeapStatistics().heap_size_limit / HEAP_BYTES_PER_VALUE)
+  const limit = Math.min(valuesMax, Math.max(VALUES_ALWAYS_ALLOWED, fitting))
+  if (valuesCount <= limit) return
+  throw new HttpError(
     'tooLarge',
-    `The request body has more than ${what}. Split it into several requests.`,
+    `The request body has more than ${limit} JSON values. Split it into several requests.`,
   )
 }

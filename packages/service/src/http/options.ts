@@ -9,8 +9,7 @@ export interface HttpLimits {
   readonly bodiesBytesMax: number
   /** How deeply arrays and objects may be nested in a body. */
   readonly depthMax: number
-  /** How many arrays and objects a body may have, and how many values of any kind. */
-  readonly containersMax: number
+  /** How many values a body may have. A process with a small heap allows fewer. */
   readonly valuesMax: number
   readonly connectionsMax: number
   /** The limit for requests in flight. It can exceed the connections, because a client may pipeline requests. */
