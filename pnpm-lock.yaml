@@ -15,9 +15,6 @@ importers:
       ajv:
         specifier: ^8.20.0
         version: 8.20.0
-      avsc:
-        specifier: ^5.7.9
-        version: 5.7.9
       crc-32:
         specifier: ^1.2.2
         version: 1.2.2
@@ -705,9 +702,6 @@ importers:
       ajv:
         specifier: ^8.20.0
         version: 8.20.0
-      avsc:
-        specifier: ^5.7.9
-        version: 5.7.9
       protobufjs:
         specifier: ^8.8.1
         version: 8.8.1
@@ -718,6 +712,9 @@ importers:
       '@samsa/testkit':
         specifier: workspace:*
         version: link:../testkit
+      avsc:
+        specifier: ^5.7.9
+        version: 5.7.9
 
   packages/service:
     dependencies:

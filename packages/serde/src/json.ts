@@ -213,6 +213,14 @@ export function numberTextOf(value: Json | undefined): string | undefined {
   return typeof value === 'number' || typeof value === 'bigint' ? String(value) : undefined
 }
 
+/** Reads a number, or Java's text for NaN or infinity. Returns undefined for a number that would overflow to infinity. */
+export function readFloat(json: Json, bits: 32 | 64): number | undefined {
+  if (json === 'NaN' || json === 'Infinity' || json === '-Infinity') return Number(json)
+  const double = typeof json === 'number' ? json : Number(numberTextOf(json))
+  const value = bits === 32 ? Math.fround(double) : double
+  return Number.isFinite(value) ? value : undefined
+}
+
 /** Writes JSON without whitespace and without rounding numbers. Members that are undefined are left out. */
 export function stringifyJson(value: Json): string {
   if (typeof value === 'bigint') return String(value)

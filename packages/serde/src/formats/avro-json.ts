@@ -7,6 +7,7 @@ import {
   type Json,
   JsonNumber,
   numberTextOf,
+  readFloat,
   shortenFloat,
 } from '../json.ts'
 import { SerdeError } from '../serde-error.ts'
@@ -48,6 +49,7 @@ export function avroToJson(node: AvroNode, value: unknown, isPlain: boolean): Js
     return scale === undefined ? value.toString('latin1') : formatDecimal(value, scale)
   }
   if (typeof value === 'number' && !Number.isFinite(value)) return String(value)
+  if (Object.is(value, -0)) return new JsonNumber('-0.0')
   return node.type === 'float' ? shortenFloat(value as number) : (value as Json)
 }
 
@@ -93,11 +95,7 @@ function readScalar(node: AvroNode, json: Json, isPlain: boolean): unknown {
       typeof json === 'bigint' ? BigInt.asIntN(64, json) === json : Number.isSafeInteger(json)
     return fits ? json : undefined
   }
-  if (type === 'float' || type === 'double') {
-    const isSpecial = json === 'NaN' || json === 'Infinity' || json === '-Infinity'
-    const text = isSpecial ? json : numberTextOf(json)
-    return text === undefined ? undefined : Number(text)
-  }
+  if (type === 'float' || type === 'double') return readFloat(json, type === 'float' ? 32 : 64)
   if (type !== 'bytes' && type !== 'fixed') return undefined
   const scale = scaleOf(node)
   if (scale !== undefined && (isPlain || typeof json !== 'string'))

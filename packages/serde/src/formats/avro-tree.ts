@@ -6,7 +6,7 @@ const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes'
 interface Base {
   /** The full name of a record, enum or fixed, and otherwise the type. It names the node's branch in a union. */
   readonly name: string
-  /** The schema as written. avsc drops attributes such as `logicalType` and `connect.name`. */
+  /** The schema as written, with attributes such as `logicalType` and `connect.name`. */
   readonly attributes: JsonObject
 }
 
@@ -27,73 +27,125 @@ export type AvroNode = Base &
     | { readonly type: 'union'; readonly branches: readonly AvroNode[] }
   )
 
-/** Resolves names only. avsc validates the rest. */
+/**
+ * Accepts at least what Avro for Java does with name validation turned off, as a registry's clients have it: any
+ * names, invalid defaults, comments, and a type that is used before its definition.
+ */
 export function parseAvroTree({ text, references }: SchemaSource): AvroNode {
-  const named = new Map<string, AvroNode>()
-  const parse = (json: Json | undefined, namespace: string): AvroNode => {
+  const documents = [...(references?.values() ?? []), text].map((each) =>
+    parseJson(removeComments(each)),
+  )
+  const parser = new TreeParser()
+  for (const json of documents) parser.declare(json, '')
+  return parser.parse(documents.at(-1), '')
+}
+
+/** Every alternative also matches without its closing characters, which keeps the time linear. */
+function removeComments(text: string): string {
+  return text.replace(
+    /("[^"\\]*(?:\\.[^"\\]*)*"?)|\/\/[^\n]*|\/\*.*?(?:\*\/|$)/gs,
+    (all, quoted?: string) => quoted ?? ' '.repeat(all.length),
+  )
+}
+
+function isNamed({ type }: JsonObject): boolean {
+  return type === 'record' || type === 'error' || type === 'enum' || type === 'fixed'
+}
+
+function fullNameOf({ name, namespace }: JsonObject, outer: string): string {
+  if (typeof name !== 'string') throw new Error('a record, enum or fixed has no name')
+  return qualify(name, typeof namespace === 'string' ? namespace : outer)
+}
+
+function qualify(name: string, namespace: string): string {
+  return (name.includes('.') ? name : `${namespace}.${name}`).replace(/^\./, '')
+}
+
+function namespaceOf(fullName: string): string {
+  return fullName.slice(0, Math.max(0, fullName.lastIndexOf('.')))
+}
+
+function requireDistinct(names: readonly unknown[], subject: string): void {
+  const seen = new Set<string>()
+  for (const name of names) {
+    if (typeof name !== 'string') throw new Error(`${subject} has no name`)
+    if (seen.has(name)) throw new Error(`${subject} occurs twice: ${name}`)
+    seen.add(name)
+  }
+}
+
+class TreeParser {
+  readonly #definitions = new Map<string, JsonObject>()
+  readonly #nodes = new Map<JsonObject, AvroNode>()
+
+  /** Collects the definitions of named types. */
+  declare(json: Json | undefined, outer: string): void {
+    if (isJsonArray(json)) for (const branch of json) this.declare(branch, outer)
+    if (!isJsonObject(json)) return
+    const { type, items, values, fields } = json
+    if (!isNamed(json))
+      return this.declare(type === 'array' ? items : type === 'map' ? values : type, outer)
+    const name = fullNameOf(json, outer)
+    this.#definitions.set(name, json)
+    for (const field of isJsonArray(fields) ? fields.filter(isJsonObject) : [])
+      this.declare(field['type'], namespaceOf(name))
+  }
+
+  parse(json: Json | undefined, namespace: string): AvroNode {
     if (isJsonArray(json)) {
-      const branches = json.map((branch) => parse(branch, namespace))
+      const branches = json.map((branch) => this.parse(branch, namespace))
+      if (branches.some(({ type }) => type === 'union')) throw new Error('a union contains a union')
+      requireDistinct(
+        branches.map(({ name }) => name),
+        'a branch of a union',
+      )
       return { type: 'union', name: 'union', attributes: {}, branches }
     }
     const attributes = isJsonObject(json) ? json : { type: json }
     const { type } = attributes
-    if (type === undefined) throw new Error('a type is missing')
-    if (typeof type === 'object' && type !== null) return parse(type, namespace)
+    if (isJsonArray(type) || isJsonObject(type)) return this.parse(type, namespace)
+    if (typeof type !== 'string') throw new Error('a type is missing')
     const primitive = PRIMITIVES.find((each) => each === type)
     if (primitive !== undefined) return { type: primitive, name: primitive, attributes }
-    if (type === 'array' || type === 'map') {
-      const items = parse(attributes[type === 'array' ? 'items' : 'values'], namespace)
+    // A bare "map" or "record" is the name of a type.
+    if (isJsonObject(json) && (type === 'array' || type === 'map')) {
+      const items = this.parse(json[type === 'array' ? 'items' : 'values'], namespace)
       return { type, name: type, attributes, items }
     }
-    if (type === 'record' || type === 'error' || type === 'enum' || type === 'fixed')
-      return parseNamed(attributes, namespace)
-    const known = named.get(`${namespace}.${String(type)}`) ?? named.get(String(type))
-    if (known === undefined) throw new Error(`the type ${String(type)} is not defined`)
-    return known
+    if (isJsonObject(json) && isNamed(json))
+      return this.#parseNamed(json, fullNameOf(json, namespace))
+    const name = [qualify(type, namespace), type].find((each) => this.#definitions.has(each))
+    if (name === undefined) throw new Error(`the type ${type} is not defined`)
+    return this.#parseNamed(this.#definitions.get(name)!, name)
   }
-  const parseNamed = (attributes: JsonObject, outer: string): AvroNode => {
-    const { type, name: given, namespace = outer, symbols, size, fields: listed } = attributes
-    if (typeof given !== 'string') throw new Error('a record, enum or fixed has no name')
-    const isFull = given.includes('.') || typeof namespace !== 'string' || namespace === ''
-    const name = isFull ? given : `${namespace}.${given}`
-    const fields: AvroField[] = []
-    let node: AvroNode = { type: 'record', name, attributes, fields }
-    if (type === 'enum') node = { type, name, attributes, symbols: symbols as string[] }
-    if (type === 'fixed') node = { type, name, attributes, size: size as number }
-    named.set(name, node)
-    if (node.type !== 'record') return node
+
+  #parseNamed(attributes: JsonObject, name: string): AvroNode {
+    const known = this.#nodes.get(attributes)
+    if (known !== undefined) return known
+    const remember = (node: AvroNode) => this.#nodes.set(attributes, node).get(attributes)!
+    const { type, symbols, size, fields: listed } = attributes
+    if (type === 'enum') {
+      if (!isJsonArray(symbols)) throw new Error(`${name} has no symbols`)
+      requireDistinct(symbols, `a symbol of ${name}`)
+      return remember({ type, name, attributes, symbols: symbols as string[] })
+    }
+    if (type === 'fixed') {
+      if (typeof size !== 'number' || size !== (size | 0) || size < 0)
+        throw new Error(`${name} has no valid size`)
+      return remember({ type, name, attributes, size })
+    }
     if (!isJsonArray(listed) || !listed.every(isJsonObject))
       throw new Error(`${name} has no fields`)
-    const inner = name.slice(0, Math.max(0, name.lastIndexOf('.')))
-    for (const field of listed)
-      fields.push({
-        name: field['name'] as string,
-        node: parse(field['type'], inner),
-        attributes: field,
-      })
-    return node
-  }
-  for (const referenced of references?.values() ?? []) parse(parseJson(referenced), '')
-  return parse(parseJson(text), '')
-}
-
-/** Returns the schema with only what decides its encoding. Registries hold schemas with invalid defaults. */
-export function stripAvroTree(node: AvroNode, defined: Set<AvroNode> = new Set()): Json {
-  const { type } = node
-  // The leading dot keeps avsc from adding the enclosing namespace.
-  const name = `.${node.name}`
-  if (defined.has(node)) return name
-  if (type === 'record' || type === 'enum' || type === 'fixed') defined.add(node)
-  const strip = (child: AvroNode): Json => stripAvroTree(child, defined)
-  if (type === 'union') return node.branches.map(strip)
-  if (type === 'array') return { type, items: strip(node.items) }
-  if (type === 'map') return { type, values: strip(node.items) }
-  if (type === 'enum') return { type, name, symbols: node.symbols }
-  if (type === 'fixed') return { type, name, size: node.size }
-  if (type !== 'record') return type
-  return {
-    type,
-    name,
-    fields: node.fields.map((each) => ({ name: each.name, type: strip(each.node) })),
+    requireDistinct(
+      listed.map((field) => field['name']),
+      `a field of ${name}`,
+    )
+    const fields: AvroField[] = []
+    const record = remember({ type: 'record', name, attributes, fields })
+    for (const field of listed) {
+      const node = this.parse(field['type'], namespaceOf(name))
+      fields.push({ name: field['name'] as string, node, attributes: field })
+    }
+    return record
   }
 }

@@ -1,0 +1,126 @@
+import avsc from 'avsc'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { avroFromJson, AvroSchema, avroToJson } from '../src/formats/avro.ts'
+import { parseJson, stringifyJson } from '../src/json.ts'
+
+const compile = (schema: unknown) =>
+  new AvroSchema({
+    format: 'AVRO',
+    text: typeof schema === 'string' ? schema : JSON.stringify(schema),
+  })
+const record = (name: string, fields: Record<string, unknown>, more = {}) => ({
+  type: 'record',
+  name,
+  fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })),
+  ...more,
+})
+
+test.for<[string, unknown, string, string]>([
+  [
+    'a hyphen in a namespace',
+    record('R', { a: ['null', 'R', 'int'] }, { namespace: 'my-db.1' }),
+    '{"a":{"my-db.1.R":{"a":null}}}',
+    '0200',
+  ],
+  [
+    'names outside ASCII',
+    record('Größe', { 名前: 'int', 'a-b': 'int' }),
+    '{"名前":1,"a-b":2}',
+    '0204',
+  ],
+  ['any symbol', { type: 'enum', name: 'E', symbols: ['é', 'N/A'] }, '"N/A"', '02'],
+  [
+    'a field __proto__',
+    record('class', { ['__proto__']: 'int', constructor: 'int' }),
+    '{"__proto__":1,"constructor":2}',
+    '0204',
+  ],
+  [
+    'a key __proto__',
+    { type: 'map', values: 'int' },
+    '{"__proto__":1}',
+    '02125f5f70726f746f5f5f0200',
+  ],
+  ['comments', '/* a */ {"type": "int", "doc": "http://\\"" // b\n}', '1', '02'],
+  [
+    'a later definition',
+    record('R', { a: 'F', b: { type: 'fixed', name: 'F', size: 0 } }),
+    '{"a":"","b":""}',
+    '',
+  ],
+  [
+    'a null namespace',
+    record('n.R', { a: record('S', {}, { namespace: null }), b: 'n.S' }),
+    '{"a":{},"b":{}}',
+    '',
+  ],
+  ['an empty union', { type: 'array', items: [] }, '[]', '00'],
+  ['the smallest long', '"long"', '-9223372036854775808', 'ffffffffffffffffff01'],
+  ['the largest long', '"long"', '9223372036854775807', 'feffffffffffffffff01'],
+  ['the smallest safe integer', '"long"', '-9007199254740991', 'fdffffffffffff1f'],
+  ['a negative zero', '"float"', '-0.0', '00000080'],
+])('Avro with %s is read and written', ([, given, json, hex]) => {
+  const schema = compile(given)
+  expect(stringifyJson(avroToJson(schema.root, schema.decode(Buffer.from(hex, 'hex')), true))).toBe(
+    json,
+  )
+  expect(schema.encode(avroFromJson(schema.root, parseJson(json), true)).toString('hex')).toBe(hex)
+})
+
+test('zeros after a value are ignored, and other bytes are an error', () => {
+  expect(compile('"int"').decode(Buffer.of(2, 0, 0))).toBe(1)
+  expect(() => compile('"int"').decode(Buffer.of(2, 0, 1))).toThrow('trailing data')
+})
+
+test('a block may have a negative count and a size', () => {
+  expect(compile({ type: 'array', items: 'int' }).decode(Buffer.of(3, 4, 2, 4, 2, 6, 0))).toEqual([
+    1, 2, 3,
+  ])
+})
+
+test('a number that is too large for a float does not become infinity', () => {
+  expect(() => avroFromJson(compile('"float"').root, 1e39, true)).toThrow('not a valid float')
+})
+
+test.for([
+  '["int","int"]',
+  '[["int"]]',
+  '"Missing"',
+  '{"type":"fixed","name":"F","size":-1}',
+  '{"type":"enum","name":"E"}',
+])('the schema %s is invalid', (text) => {
+  expect(() => compile(text)).toThrow('Invalid Avro schema')
+})
+
+test('values have the same bytes as with avsc', () => {
+  const given = record('R', {
+    b: 'boolean',
+    l: 'long',
+    f: 'float',
+    d: 'double',
+    y: 'bytes',
+    s: { type: 'array', items: 'string' },
+    m: { type: 'map', values: ['null', 'int'] },
+  })
+  const [ours, theirs] = [
+    compile(given),
+    avsc.Type.forSchema(given as avsc.Schema, { wrapUnions: true }),
+  ]
+  const values = fc.record({
+    b: fc.boolean(),
+    l: fc.integer({ min: -(2 ** 51), max: 2 ** 51 }),
+    f: fc.float({ noNaN: true }),
+    d: fc.double({ noNaN: true }),
+    y: fc.uint8Array({ size: 'medium' }).map((bytes) => Buffer.from(bytes)),
+    s: fc.array(fc.string({ unit: fc.constantFrom('a', 'é', '😀'), size: 'medium' })),
+    m: fc.dictionary(fc.constantFrom('', 'a', 'é'), fc.option(fc.record({ int: fc.integer() }))),
+  })
+  fc.assert(
+    fc.property(values, (value) => {
+      const bytes = theirs.toBuffer(value)
+      expect(ours.encode(value)).toEqual(bytes)
+      expect(ours.decode(bytes)).toEqual(value)
+    }),
+  )
+})
