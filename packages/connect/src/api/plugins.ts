@@ -122,6 +122,8 @@ export interface SinkContext<Config> extends TaskContext<Config> {
    * goes to the dead-letter topic if there is one. Otherwise this throws, and the task fails.
    */
   reject(record: SinkRecord, error: Error): void
+  /** Logs a problem that does not stop the task, and adds it to the `warnings` of the task's status. */
+  warn(message: string): void
 }
 
 /** The worker calls one method at a time. */

@@ -81,6 +81,7 @@ export async function testSink(plugin: SinkPlugin, properties: Properties): Prom
   const task = await plugin.start({
     ...createTaskContext(plugin, properties, stopping.signal),
     reject: (record, error) => void rejected.push({ record, error }),
+    warn: () => {},
   })
   const ends = new Map<string, SinkRecord['origin']>()
   const partitions = (): { topic: string; partition: number }[] =>

@@ -7,6 +7,7 @@ import {
   type JsonObject,
   narrowInteger,
   numberTextOf,
+  readFloat,
   setMember,
 } from '@samsa/serde'
 import {
@@ -78,9 +79,9 @@ function compilePresent(schema: Schema, compile: CompileReader, fail: Fail): Rea
       }
     }
     case 'float32':
-      return (json) => Math.fround(readDouble(json) ?? fail(json))
+      return (json) => readFloat(json, 32) ?? fail(json)
     case 'float64':
-      return (json) => readDouble(json) ?? fail(json)
+      return (json) => readFloat(json, 64) ?? fail(json)
     case 'boolean':
     case 'string':
       return (json) => (typeof json === schema.type ? (json as Value) : fail(json))
@@ -107,13 +108,6 @@ function readWhole(text: string): number | bigint | undefined {
   } catch {
     return undefined
   }
-}
-
-function readDouble(json: Json): number | undefined {
-  if (typeof json === 'number') return json
-  if (json === 'NaN' || json === 'Infinity' || json === '-Infinity') return Number(json)
-  const text = numberTextOf(json)
-  return text === undefined ? undefined : Number(text)
 }
 
 function readBase64(json: Json): Buffer | undefined {

@@ -22,7 +22,16 @@ import { readParameters, textOf } from '../converters/json-reader.ts'
 import { formatNumber } from '../converters/value-text.ts'
 import { encodeDecimal, entriesOf, isList, scaleOf, toBuffer } from '../converters/values.ts'
 import { AVRO_UNION, isMapEntry, readAvroValue, unionFieldName } from './avro-values.ts'
-import { listSymbols, PRECISION, scrubFullName, scrubName, simpleNameOf } from './names.ts'
+import {
+  chooseTypeName,
+  listChildren,
+  requireDistinctScrubbedNames,
+  listSymbols,
+  PRECISION,
+  scrubFullName,
+  scrubName,
+  simpleNameOf,
+} from './names.ts'
 
 export interface AvroMappingOptions {
   /** `connect.meta.data`: whether attributes such as `connect.name` are written. */
@@ -67,7 +76,7 @@ export function toAvroSchema(schema: Schema, options: AvroMappingOptions): strin
 
 class AvroSchemaWriter {
   readonly #options: AvroMappingOptions
-  readonly #defined = new Set<string>()
+  readonly #defined = new Map<string, readonly Field[]>()
   readonly #generatedNames = new Map<unknown, string>()
 
   constructor(options: AvroMappingOptions) {
@@ -103,7 +112,7 @@ class AvroSchemaWriter {
       ...shape,
       ...(schema.name === logicalTypes.decimal && {
         scale: scaleOf(schema),
-        precision: Number(schema.parameters?.[PRECISION] ?? DEFAULT_PRECISION),
+        precision: choosePrecision(schema),
       }),
       ...(this.#options.hasMetadata && metadata),
       logicalType: LOGICAL_TYPES.get(schema.name),
@@ -117,7 +126,7 @@ class AvroSchemaWriter {
     const { parameters = {} } = schema
     if (schema.type === 'array') return { type: 'array', items: this.write(schema.items, outer) }
     if (schema.type === 'struct')
-      return this.#define('record', this.#nameOf(schema), outer, (namespace) => ({
+      return this.#define(schema, this.#nameOf(schema), outer, (namespace) => ({
         doc: parameters[RECORD_DOC],
         fields: this.#writeFields(schema.fields, namespace, parameters),
       }))
@@ -125,29 +134,21 @@ class AvroSchemaWriter {
       const { keys, values } = schema
       if (keys.type === 'string' && !keys.isOptional)
         return { type: 'map', values: this.write(values, outer) }
-      const fields = [
-        { name: 'key', schema: keys },
-        { name: 'value', schema: values },
-      ]
-      const items = this.#define(
-        'record',
-        schema.name ?? `${NAMESPACE}.MapEntry`,
-        outer,
-        (namespace) => ({
-          fields: this.#writeFields(fields, namespace, {}),
-          'connect.internal.type': schema.name && 'MapEntry',
-        }),
-      )
+      const entryName = `${NAMESPACE}.MapEntry`
+      const items = this.#define(schema, schema.name ?? entryName, outer, (namespace, name) => ({
+        fields: this.#writeFields(listChildren(schema), namespace, {}),
+        'connect.internal.type': name === entryName ? undefined : 'MapEntry',
+      }))
       return { type: 'array', items }
     }
     if (schema.type === 'string' && this.#options.isEnhanced && parameters[ENUM] !== undefined)
-      return this.#define('enum', parameters[ENUM], outer, () => ({
+      return this.#define(schema, parameters[ENUM], outer, () => ({
         symbols: listSymbols(parameters, ENUM).map(([symbol]) => symbol),
         default: parameters[`${NAMESPACE}.enum.default.${simpleNameOf(parameters[ENUM]!)}`],
       }))
     // Decimals of different scales share one name, so they are written as bytes.
     if (parameters[FIXED_SIZE] !== undefined && schema.name !== logicalTypes.decimal)
-      return this.#define('fixed', this.#nameOf(schema), outer, () => ({
+      return this.#define(schema, this.#nameOf(schema), outer, () => ({
         size: Number(parameters[FIXED_SIZE]),
       }))
     return { type: AVRO_TYPES[schema.type] }
@@ -165,22 +166,23 @@ class AvroSchemaWriter {
 
   /** A named type is written out once, and is a name after that. */
   #define(
-    type: string,
+    schema: Schema,
     given: string,
     outer: string,
-    writeBody: (namespace: string) => JsonObject,
+    writeBody: (namespace: string, fullName: string) => JsonObject,
   ): JsonObject | string {
-    const fullName = this.#options.scrubsNames ? scrubFullName(given) : given
-    for (const part of fullName.split('.')) requireValidName(part)
-    const name = simpleNameOf(fullName)
+    const fields = listChildren(schema)
+    const wanted = this.#options.scrubsNames ? scrubFullName(given) : given
+    const fullName = chooseTypeName(wanted, fields, (each) => this.#defined.get(each))
+    const name = requireValidName(simpleNameOf(fullName))
     const namespace = fullName.slice(0, -name.length - 1)
     if (this.#defined.has(fullName)) return namespace === outer ? name : fullName
-    this.#defined.add(fullName)
+    this.#defined.set(fullName, fields)
     return {
-      type,
+      type: schema.type === 'string' ? 'enum' : schema.type === 'bytes' ? 'fixed' : 'record',
       name,
       namespace: namespace === outer ? undefined : namespace,
-      ...writeBody(namespace),
+      ...writeBody(namespace, fullName),
     }
   }
 
@@ -189,6 +191,7 @@ class AvroSchemaWriter {
     namespace: string,
     parameters: Record<string, string>,
   ): Json {
+    if (this.#options.scrubsNames) requireDistinctScrubbedNames(fields)
     return fields.map(({ name, schema }) => ({
       name: this.#fieldName(name),
       type: this.write(schema, namespace),
@@ -235,11 +238,20 @@ class AvroSchemaWriter {
   }
 }
 
+/** Readers reject or ignore a decimal type whose scale exceeds its precision. */
+function choosePrecision(schema: Schema): number {
+  const [declared, scale] = [schema.parameters?.[PRECISION], scaleOf(schema)]
+  return declared === undefined ? defaultPrecisionOf(scale) : Math.max(Number(declared), scale)
+}
+
+function defaultPrecisionOf(scale: number): number {
+  return scale > DEFAULT_PRECISION ? scale + DEFAULT_PRECISION : DEFAULT_PRECISION
+}
+
+/** Avro 1.11 for Java allows the letters and digits of all scripts in a name, and anything in a namespace. */
 function requireValidName(name: string): string {
-  if (/^[A-Za-z_]\w*$/.test(name)) return name
-  throw new DataError(
-    `'${name}' is not a valid name in Avro. Set scrub.invalid.names=true for the converter.`,
-  )
+  if (/^[\p{L}_][\p{L}\p{Nd}_]*$/u.test(name)) return name
+  throw new DataError(`'${name}' is not a valid name in Avro. Set scrub.invalid.names=true.`)
 }
 
 const CONNECT_TYPES = {
@@ -269,8 +281,8 @@ export function fromAvroSchema(root: AvroNode, options: AvroMappingOptions): Sch
   }
   const readShape = (node: AvroNode): Schema => {
     const isOptional = false
-    if (node.type === 'null' || node.type === 'union')
-      throw new DataError('Connect has no type for an Avro schema that can only be null.')
+    // Connect has no type for a value that is always null.
+    if (node.type === 'null' || node.type === 'union') return { type: 'string', isOptional }
     if (node.type === 'record') {
       const known = fieldsByRecord.get(node)
       const fields = known ?? []
@@ -300,11 +312,16 @@ export function fromAvroSchema(root: AvroNode, options: AvroMappingOptions): Sch
   }
   const read = (node: AvroNode, isOptional: boolean): Schema => {
     if (node.type !== 'union') {
-      const schema = { ...readShape(node), ...readMetadata(node, options), isOptional }
+      const schema = {
+        ...readShape(node),
+        ...readMetadata(node, options),
+        isOptional: isOptional || node.type === 'null',
+      }
       return addDefault(schema, node, node.attributes['connect.default'])
     }
     const branches = node.branches.filter(({ type }) => type !== 'null')
     const hasNull = branches.length < node.branches.length
+    if (branches.length === 0) return { type: 'string', isOptional: true }
     if (branches.length === 1) return read(branches[0]!, hasNull)
     const fields = branches.map((branch) => ({
       name: unionFieldName(branch, options.isEnhanced),
@@ -342,8 +359,8 @@ function readMetadata(
       ? [...LOGICAL_TYPES].find(([, each]) => each === logicalType)?.[0]
       : undefined
   const parameters: Record<string, string> = {}
-  if (isDecimal) parameters['scale'] = stringifyJson(scale)
-  if (isDecimal && typeof precision === 'number' && precision !== DEFAULT_PRECISION)
+  if (isDecimal) parameters['scale'] = textOf(scale) ?? stringifyJson(scale)
+  if (isDecimal && typeof precision === 'number' && precision !== defaultPrecisionOf(Number(scale)))
     parameters[PRECISION] = String(precision)
   if (node.type === 'fixed') parameters[FIXED_SIZE] = String(node.size)
   if (node.type === 'enum') {

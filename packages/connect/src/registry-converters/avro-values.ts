@@ -1,4 +1,5 @@
 // Converts values between Connect and the form that `AvroSchema` takes.
+import { setMember } from '@samsa/serde'
 import { avroFromJson, type AvroNode } from '@samsa/serde/avro'
 import {
   DataError,
@@ -172,10 +173,8 @@ function compileRecord(
     const datum: Record<string, unknown> = {}
     for (const { name, child, sourceName, write, fallback } of fields) {
       const member = getField(value, sourceName)
-      datum[name] =
-        member === undefined && fallback !== undefined
-          ? avroFromJson(child, fallback, false)
-          : write(member)
+      const isMissing = member === undefined && fallback !== undefined
+      setMember(datum, name, isMissing ? avroFromJson(child, fallback, false) : write(member))
     }
     return datum
   }

@@ -1,4 +1,4 @@
-// Also exported as `@samsa/connect/avro`, for sinks that write Avro files. It loads avsc, so import it with `import()`.
+// Also exported as `@samsa/connect/avro`, for sinks that write Avro files. Import it with `import()`, so that other sinks do not load it.
 import { AvroSchema } from '@samsa/serde/avro'
 import type { Schema, Value } from '../api/index.ts'
 import { type AvroMappingOptions, fromAvroSchema, toAvroSchema } from './avro-schemas.ts'

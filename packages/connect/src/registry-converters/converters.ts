@@ -17,6 +17,7 @@ import {
   type ConverterPlugin,
   DataError,
   defineConverter,
+  type PluginLogger,
   type Properties,
   type RecordPart,
   RetriableError,
@@ -173,6 +174,24 @@ const jsonSchemaConverter = defineConverter({
     ),
 })
 
+/** A schema that is only looked up must stay the one that Confluent's converter registers by default. */
+function chooseNullables(isOptional: boolean | undefined, registers: boolean) {
+  if (isOptional === undefined && registers) return 'auto'
+  return isOptional ? 'optional' : 'none'
+}
+
+function createNullWarning(logger: PluginLogger): (field: string) => void {
+  const warned = new Set<string>()
+  return (field) => {
+    if (warned.has(field)) return
+    warned.add(field)
+    logger.log(
+      'warn',
+      `a null in the field ${field} is written as zero or empty, because its Protobuf field is repeated or not optional. Use AvroConverter or JsonConverter to keep it`,
+    )
+  }
+}
+
 const protobufConverter = defineConverter({
   name: 'io.confluent.connect.protobuf.ProtobufConverter',
   config: {
@@ -185,8 +204,9 @@ const protobufConverter = defineConverter({
     },
     'optional.for.nullables': {
       type: 'boolean',
-      default: false,
-      about: 'Whether `optional` keeps a null.',
+      default: null,
+      about:
+        'Whether `optional` keeps a null. If unset, it does in the schemas that the converter registers.',
     },
     'wrapper.for.nullables': {
       type: 'boolean',
@@ -195,14 +215,13 @@ const protobufConverter = defineConverter({
     },
   },
   unsupported,
-  create: ({ config, properties }, part) =>
+  create: ({ config, properties, logger }, part) =>
     createConverter('PROTOBUF', properties, part, async () =>
       (await import('./protobuf.ts')).createProtobufMapping({
         nullables: config['wrapper.for.nullables']
           ? 'wrapper'
-          : config['optional.for.nullables']
-            ? 'optional'
-            : 'none',
+          : chooseNullables(config['optional.for.nullables'], config['auto.register.schemas']),
+        onLostNull: createNullWarning(logger),
         isEnhanced: config['enhanced.protobuf.schema.support'],
         scrubsNames: config['scrub.invalid.names'],
         replacesNull: !config['ignore.default.for.nullables'],

@@ -7,14 +7,25 @@ import {
   type PrimitiveSchema,
   type Schema,
 } from '../api/index.ts'
-import { listSymbols, PRECISION, scrubFullName, scrubName, simpleNameOf } from './names.ts'
+import {
+  chooseTypeName,
+  listChildren,
+  requireDistinctScrubbedNames,
+  listSymbols,
+  PRECISION,
+  scrubFullName,
+  scrubName,
+  simpleNameOf,
+} from './names.ts'
 
 export interface ProtobufOptions {
   readonly replacesNull: boolean
   readonly scrubsNames: boolean
   readonly isEnhanced: boolean
-  /** How an optional scalar keeps its null. With `none`, null is written as zero. */
-  readonly nullables: 'none' | 'optional' | 'wrapper'
+  /** How an optional scalar keeps its null. With `none`, null is written as zero. `auto` writes as `optional` and reads as `none`. */
+  readonly nullables: 'none' | 'auto' | 'optional' | 'wrapper'
+  /** Called if a null is written to a field that cannot hold one. */
+  readonly onLostNull?: (field: string) => void
 }
 
 const NAMESPACE = 'io.confluent.connect.protobuf'
@@ -67,10 +78,11 @@ export function isWrapper(message: ProtobufMessage): boolean {
   )
 }
 
-/** The types that are declared inside a message, and the names of the messages that enclose it. */
+/** The types that are declared inside a message, and the fields of the messages that it can refer to by a simple name. */
 interface Scope {
   readonly nested: Map<string, string>
-  readonly enclosing: readonly string[]
+  readonly enclosing: ReadonlyMap<string, readonly Field[]>
+  readonly nestedFields: Map<string, readonly Field[]>
 }
 
 export function toProtobufSchema(schema: Schema, options: ProtobufOptions): string {
@@ -97,7 +109,7 @@ class ProtoWriter {
   writeFile(schema: Schema, fields: readonly Field[]): string {
     const fullName = this.#check(schema.name ?? this.#generateName(), scrubFullName)
     const name = simpleNameOf(fullName)
-    const message = this.#writeMessage(name, fields, [])
+    const message = this.#writeMessage(name, fields, new Map())
     const namespace = name === fullName ? '' : `package ${fullName.slice(0, -name.length - 1)};\n`
     const imports = [...this.#imports].sort().map((file) => `import "${file}.proto";\n`)
     return `syntax = "proto3";\n${namespace}\n${imports.join('')}${imports.length > 0 ? '\n' : ''}${message}\n`
@@ -110,14 +122,21 @@ class ProtoWriter {
   #check(given: string, scrub: (name: string) => string = scrubName): string {
     const name = this.#options.scrubsNames ? scrub(given) : given
     const parts = scrub === scrubName ? [name] : name.split('.')
+    if (parts.includes('__proto__'))
+      throw new DataError('ProtobufConverter cannot write the name __proto__. Rename the field.')
     if (parts.every((part) => /^[A-Za-z_]\w*$/.test(part))) return name
     throw new DataError(
       `'${name}' is not a valid name in Protobuf. Set scrub.invalid.names=true for the converter.`,
     )
   }
 
-  #writeMessage(name: string, fields: readonly Field[], enclosing: readonly string[]): string {
-    const scope: Scope = { nested: new Map(), enclosing: [...enclosing, name] }
+  #writeMessage(name: string, fields: readonly Field[], enclosing: Scope['enclosing']): string {
+    if (this.#options.scrubsNames) requireDistinctScrubbedNames(fields)
+    const scope: Scope = {
+      nested: new Map(),
+      nestedFields: new Map(),
+      enclosing: new Map(enclosing).set(name, fields),
+    }
     const tagOf = (field: Field): number | undefined =>
       Number(field.schema.parameters?.[TAG]) || undefined
     const membersOf = (field: Field): readonly Field[] | undefined =>
@@ -145,7 +164,11 @@ class ProtoWriter {
       throw new DataError(
         `Field ${name} is an array of arrays or maps, which Protobuf does not have.`,
       )
-    const isOptional = this.#options.nullables === 'optional' && schema.isOptional && !isInOneof
+    const { nullables } = this.#options
+    // A message can be absent without the label.
+    const isMessage = item.type === 'struct' || LOGICAL.some((each) => each.name === item.name)
+    const hasLabel = nullables === 'optional' || (nullables === 'auto' && !isMessage)
+    const isOptional = hasLabel && schema.isOptional && !isInOneof
     const label = isRepeated ? 'repeated ' : isOptional ? 'optional ' : ''
     const params = Object.entries({
       ...((item.type === 'int8' || item.type === 'int16') && { 'connect.type': item.type }),
@@ -175,17 +198,19 @@ class ProtoWriter {
     const nameOf = (): string => this.#check(simpleNameOf(schema.name ?? this.#generateName()))
     if (schema.type === 'map') {
       const name = `${capitalize(nameOf())}Entry`
-      const entry = [
-        { name: 'key', schema: schema.keys },
-        { name: 'value', schema: schema.values },
-      ]
-      return declare(name, () => this.#writeMessage(name, entry, scope.enclosing))
+      return declare(name, () => this.#writeMessage(name, listChildren(schema), scope.enclosing))
     }
     if (schema.type === 'struct') {
-      const name = nameOf().replace(/.+/, (given) =>
+      const wanted = nameOf().replace(/.+/, (given) =>
         given === fieldName ? `${given}Message` : given,
       )
-      if (scope.enclosing.includes(name)) return name
+      const name = chooseTypeName(
+        wanted,
+        schema.fields,
+        (each) => scope.enclosing.get(each) ?? scope.nestedFields.get(each),
+      )
+      if (scope.enclosing.has(name)) return name
+      scope.nestedFields.set(name, schema.fields)
       return declare(name, () => this.#writeMessage(name, schema.fields, scope.enclosing))
     }
     const symbols = listSymbols(schema.parameters, ENUM)
@@ -339,7 +364,8 @@ export function fromProtobufSchema(root: ProtobufMessage, options: ProtobufOptio
         items: { ...item, isOptional: true },
         parameters: tag,
       }
-    const isOptional = item.isOptional || options.nullables === 'none' || field.hasPresence
+    const isOptional =
+      item.isOptional || ['none', 'auto'].includes(options.nullables) || field.hasPresence
     return { ...item, isOptional, parameters: { ...item.parameters, ...tag } }
   }
   return isWrapper(root) ? readScalar(root.fields['value']!) : readMessage(root)

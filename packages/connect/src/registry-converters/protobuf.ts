@@ -43,6 +43,9 @@ import {
   toProtobufSchema,
 } from './protobuf-schemas.ts'
 
+/** The range of JavaScript's dates. Sources write infinity as a time beyond it. */
+const TIME_MS_MAX = 8.64e15
+
 type Message = Record<string, unknown>
 
 export function createProtobufMapping(options: ProtobufOptions): Mapping {
@@ -59,7 +62,7 @@ export function createProtobufMapping(options: ProtobufOptions): Mapping {
           : compiled.findMessage(scrubName(simpleNameOf(schema.name)))
       const message = named ?? compiled.findMessage()!
       return (value) => {
-        const written = writeMessage(message, value, schema, options.replacesNull)
+        const written = writeMessage(message, value, schema, options)
         if (written !== undefined) return compiled.encode(message, written)
         throw new DataError(
           `The value is ${describeType(value)}, which is not a Protobuf ${message.name}.`,
@@ -94,31 +97,36 @@ function writeMessage(
   message: ProtobufMessage,
   value: Value,
   schema: Schema | undefined,
-  replacesNull: boolean,
+  options: ProtobufOptions,
 ): Message | undefined {
   if (!isStruct(value))
     return isWrapper(message)
-      ? { value: writeItem(message.fields['value']!, value, schema, replacesNull) }
+      ? { value: writeItem(message.fields['value']!, value, schema, options) }
       : writeLogical(message, value, schema)
   const written: Message = {}
   const add = (struct: Struct, name: string, child: Schema | undefined): void => {
     const member =
       child === undefined
         ? (getField(struct, name) ?? null)
-        : applyDefault(getField(struct, name), child, replacesNull)
-    if (member === null) return
+        : applyDefault(getField(struct, name), child, options.replacesNull)
     if (child !== undefined && isUnion(child) && isStruct(member)) {
       for (const each of child.fields) add(member, each.name, each.schema)
       return
     }
     const target = Object.hasOwn(message.fields, name) ? name : scrubName(name)
-    if (Object.hasOwn(message.fields, target))
-      written[target] = writeField(message.fields[target]!, member, child, replacesNull)
+    if (!Object.hasOwn(message.fields, target)) return
+    const field = message.fields[target]!
+    if (member !== null) written[target] = writeField(field, member, child, options)
+    else if (getField(struct, name) === null && !canBeAbsent(field)) options.onLostNull?.(name)
   }
   if (schema?.type === 'struct')
     for (const field of schema.fields) add(value, field.name, field.schema)
   else for (const name of Object.keys(value)) add(value, name, undefined)
   return written
+}
+
+function canBeAbsent(field: ProtobufField): boolean {
+  return !field.repeated && (field.hasPresence || messageOf(field) !== undefined)
 }
 
 function writeLogical(
@@ -133,7 +141,7 @@ function writeLogical(
       : undefined
   }
   const timeMs = timeMsOf(value, schema)
-  if (timeMs === undefined) return undefined
+  if (timeMs === undefined || Math.abs(timeMs) > TIME_MS_MAX) return undefined
   const date = toDate(timeMs)
   const nanos = date.getUTCMilliseconds() * 1e6
   if (message.name === 'Timestamp') return { seconds: toLong(Math.floor(timeMs / 1000)), nanos }
@@ -147,7 +155,7 @@ function writeLogical(
 
 function failField(field: ProtobufField, value: Value): never {
   throw new DataError(
-    `Field ${field.name} is ${describeType(value)}, which is not valid for the Protobuf type ${field.type}.`,
+    `Field ${field.name} is ${describeType(value)}, which is not valid for the Protobuf type ${field.type}. Correct the value, or use AvroConverter or JsonConverter.`,
   )
 }
 
@@ -155,19 +163,19 @@ function writeField(
   field: ProtobufField,
   value: Value,
   schema: Schema | undefined,
-  replacesNull: boolean,
+  options: ProtobufOptions,
 ): unknown {
-  if (!field.repeated) return writeItem(field, value, schema, replacesNull)
+  if (!field.repeated) return writeItem(field, value, schema, options)
   if (isList(value))
     return value.map((item) =>
-      writeItem(field, item, schema?.type === 'array' ? schema.items : undefined, replacesNull),
+      writeItem(field, item, schema?.type === 'array' ? schema.items : undefined, options),
     )
   const entries = (isMapField(field) ? entriesOf(value) : undefined) ?? failField(field, value)
   const [keyField, valueField] = messageOf(field)!.fieldsArray
   const map = schema?.type === 'map' ? schema : undefined
   return entries.map(([key, item]) => ({
-    key: writeItem(keyField!, key, map?.keys, replacesNull),
-    value: item === null ? undefined : writeField(valueField!, item, map?.values, replacesNull),
+    key: writeItem(keyField!, key, map?.keys, options),
+    value: item === null ? undefined : writeField(valueField!, item, map?.values, options),
   }))
 }
 
@@ -175,13 +183,13 @@ function writeItem(
   field: ProtobufField,
   value: Value,
   schema: Schema | undefined,
-  replacesNull: boolean,
+  options: ProtobufOptions,
 ): unknown {
   const message = messageOf(field)
   const written =
     message === undefined
       ? writeScalar(field, value)
-      : writeMessage(message, value, schema, replacesNull)
+      : writeMessage(message, value, schema, options)
   return written ?? failField(field, value)
 }
 
@@ -248,9 +256,7 @@ function readField(field: ProtobufField, decoded: Message, schema: Schema): Valu
     )
   }
   if (Object.hasOwn(decoded, field.name)) return readItem(field, value, schema)
-  return field.hasPresence || messageOf(field) !== undefined
-    ? null
-    : readItem(field, field.typeDefault, schema)
+  return canBeAbsent(field) ? null : readItem(field, field.typeDefault, schema)
 }
 
 function readItem(field: ProtobufField, value: unknown, schema: Schema): Value {

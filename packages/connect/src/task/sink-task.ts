@@ -116,6 +116,7 @@ class SinkRunner {
     const context = {
       ...scope.createContext(this.#plugin, signal),
       reject: (record: SinkRecord, error: Error): void => this.#reject(record, error),
+      warn: (message: string) => scope.reportWarning(message),
     }
     for (let failuresCount = 1; ; failuresCount++) {
       scope.life.stopping.throwIfAborted()

@@ -141,6 +141,10 @@ const flatten = defineForBothParts(
       for (const [name, member = null] of Object.entries(struct)) {
         if (isStruct(member) || isMap(member))
           addMembers(flat, requireStruct(member, 'Flatten'), prefix + name + delimiter)
+        else if (Object.hasOwn(flat, prefix + name))
+          throw new DataError(
+            `Flatten would create two fields named ${prefix + name}. Set another delimiter.`,
+          )
         else setField(flat, prefix + name, member)
       }
     }
