@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { type CredentialsSource, findCredentials, S3Store } from '@samsa/object-store'
-import { startHttpServer } from './support/http-server.ts'
+import { startHttpServer } from '@samsa/connectors/sink-testing'
 
 const STARTED =
   '<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>'

@@ -1,8 +1,8 @@
 /** The S3 sink against a server that accepts or fails every request. */
 import { expect, test } from 'vitest'
 import { RetriableError } from '@samsa/connect/api'
-import { startHttpServer } from './support/http-server.ts'
-import { findSink, place, runSink } from './support/sink-run.ts'
+import { startHttpServer } from '@samsa/connectors/sink-testing'
+import { findSink, place, runSink } from '@samsa/connectors/sink-testing'
 
 test('a repeated batch is stored once, and records are kept when the offsets of a partition go back', async () => {
   let status = 200

@@ -14,9 +14,9 @@ import {
   type Schema,
 } from '@samsa/connect/api'
 import { ConnectStack } from './support/connect-stack.ts'
-import { startHttpServer } from './support/http-server.ts'
+import { startHttpServer } from '@samsa/connectors/sink-testing'
 import { ecosystemKit, NO_KIT, type Peer, startPeer } from './support/peers.ts'
-import { findSink, place, runSink, type SinkRun } from './support/sink-run.ts'
+import { findSink, place, runSink, type SinkRun } from '@samsa/connectors/sink-testing'
 
 interface Bucket {
   createBucket(): Promise<boolean>

@@ -217,6 +217,63 @@ describe.for(['postgres', 'mysql', 'mariadb'] as const)('%s', (name) => {
     expect(sink.rejected).toHaveLength(1)
   })
 
+  test('of two tasks whose topics lead to one table, only one writes, and the comment keeps its text', async () => {
+    const table = isPostgres ? 'x'.repeat(63) : 'one_table'
+    const topics = isPostgres ? [`${table}a`, `${table}b`] : ['one.table', table]
+    await sql(
+      `CREATE TABLE ${table} (id bigint PRIMARY KEY, title text, body text) ${isPostgres ? `; COMMENT ON TABLE ${table} IS` : 'COMMENT'} 'it''s mine'`,
+    )
+    const sinks = [await startSink(), await startSink()]
+    const results = await Promise.allSettled(
+      sinks.map((sink, id) => sink.write([row(topics[id]!, { id })])),
+    )
+    expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([
+      { reason: { message: expect.stringContaining('would share') } },
+    ])
+    expect(await sql(`SELECT count(*) FROM ${table}`)).toEqual(['1'])
+    const comment = isPostgres
+      ? `obj_description('${table}'::regclass)`
+      : `table_comment FROM information_schema.tables WHERE table_name = '${table}'`
+    expect(String(await sql(`SELECT ${comment}`))).toMatch(/^it's mine.+Samsa/)
+  })
+
+  test('keeps the key 0 in an auto-increment column, and creates a key of five strings', async () => {
+    await sql('CREATE TABLE counted (id serial PRIMARY KEY, title text, body text)')
+    const key = { a: 'a', b: 'b', c: 'c', d: 'd', e: 'e' }
+    const schema = struct(
+      Object.fromEntries(Object.keys(key).map((field) => [field, of('string')])),
+    )
+    await (
+      await startSink()
+    ).write([
+      row('counted', { id: 0 }),
+      { topic: 'wide', key, keySchema: schema, value: key, valueSchema: schema },
+    ])
+    expect(await sql('SELECT id, e FROM counted, wide')).toEqual(['0 e'])
+  })
+
+  test('reads all digits of a float and of a cast BIGINT UNSIGNED in a query', async ({ skip }) => {
+    skip(isPostgres, 'PostgreSQL sends all digits, and has no unsigned types.')
+    await sql(
+      'CREATE TABLE digits (f float, u bigint unsigned); INSERT INTO digits VALUES (16777215, 18446744073709551615)',
+    )
+    const source = await startSource({
+      mode: 'bulk',
+      'topic.prefix': 't',
+      query: 'SELECT f, CAST(u AS DECIMAL(20)) AS u FROM digits',
+    })
+    expect(await source.values(1)).toEqual([{ f: 16_777_215, u: new Decimal(2n ** 64n - 1n, 0) }])
+  })
+
+  test('writes text as text after its column has changed from a number', async () => {
+    await sql('CREATE TABLE altered (id bigint PRIMARY KEY, title integer)')
+    const sink = await startSink()
+    await sink.write([row('altered', { id: 1, title: 1 }, struct({ title: of('int32') }))])
+    await sql(`ALTER TABLE altered ${isPostgres ? 'ALTER title TYPE' : 'MODIFY title'} text`)
+    await sink.write([row('altered', { id: 1, title: '007' }, struct({ title: of('string') }))])
+    expect(await sql('SELECT title FROM altered')).toEqual(['007'])
+  })
+
   test('survives a lost connection, and names a dropped table', async () => {
     const sink = await startSink()
     await sink.write([row('fragile', { id: 1 })])

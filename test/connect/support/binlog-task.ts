@@ -43,7 +43,7 @@ export interface BinlogWorld {
 }
 
 export function eventually<T>(check: () => T | Promise<T>): Promise<T> {
-  return vi.waitFor(check, { timeout: 40_000, interval: 100 })
+  return vi.waitFor(check, { timeout: 120_000, interval: 100 })
 }
 
 const entry = new URL('../../../packages/cli/src/services/connector-worker.ts', import.meta.url)

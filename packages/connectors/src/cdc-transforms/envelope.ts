@@ -16,9 +16,15 @@ export function readChangeEvent({
   value,
   valueSchema: schema,
 }: ConnectRecord): ChangeEvent | undefined {
-  return schema?.type === 'struct' && schema.name?.endsWith('.Envelope') && isStruct(value)
+  return schema?.type === 'struct' && isEnvelope(schema) && isStruct(value)
     ? { value, schema }
     : undefined
+}
+
+/** ProtobufConverter drops the package from a name, so then the fields must show that this is Debezium's envelope. */
+function isEnvelope(schema: StructSchema): boolean {
+  if (schema.name !== 'Envelope') return schema.name?.endsWith('.Envelope') === true
+  return findField(schema, 'after')?.type === 'struct' && findField(schema, 'op') !== undefined
 }
 
 export function findField(schema: Schema | undefined, name: string): Schema | undefined {

@@ -1,5 +1,6 @@
 import {
   ConfigError,
+  DataError,
   defineTransform,
   getField,
   isStruct,
@@ -61,6 +62,7 @@ function createTransform(config: Config): Transform {
       read: (event) => String(!isStruct(event['after'])),
     }
     const added = [...(deletes === 'rewrite' ? [deleted] : []), ...resolve(fields, envelope)]
+    requireNewNames(row, added)
     const schema = {
       ...row,
       isOptional: false,
@@ -111,6 +113,14 @@ function createTransform(config: Config): Transform {
     for (const each of plan.added) setField(value, each.name, each.read(event.value))
     return { ...record, topic, value, valueSchema: plan.schema, headers: allHeaders }
   }
+}
+
+function requireNewNames(row: StructSchema, added: readonly Field[]): void {
+  const taken = added.find(({ name }) => findField(row, name) !== undefined)
+  if (taken !== undefined)
+    throw new DataError(
+      `ExtractNewRecordState would overwrite the column ${taken.name}. Choose another name in add.fields, or exclude the column.`,
+    )
 }
 
 function chooseDeleteHandling(config: Config): {

@@ -8,6 +8,10 @@ export interface Mapping<Input extends unknown[]> {
   readonly convert: (...input: Input) => Value
 }
 
+/** The Gregorian calendar repeats after 400 years. That extends JavaScript's dates, which end before PostgreSQL's. */
+export const CYCLE_SECONDS: number = 146_097 * 86_400
+const DAY_MICROS = 86_400e6
+
 type TimeMode = CdcConfig['time.precision.mode']
 
 export function mapDate(mode: TimeMode): Mapping<[days: number]> {
@@ -25,7 +29,13 @@ export function mapTime(mode: TimeMode, digits: number): Mapping<[micros: number
   if (mode === 'isostring')
     return {
       schema: logical('string', 'io.debezium.time.IsoTime'),
-      convert: (micros) => formatInstant(Math.floor(micros / 1e6), micros % 1e6).slice(11),
+      convert(micros) {
+        if (micros < 0 || micros > DAY_MICROS)
+          throw new RangeError('a time outside a day needs time.precision.mode=microseconds')
+        return micros === DAY_MICROS
+          ? '24:00:00Z'
+          : formatInstant(Math.floor(micros / 1e6), micros % 1e6).slice(11)
+      },
     }
   if (mode === 'nanoseconds')
     return {
@@ -65,15 +75,23 @@ export function mapTimestamp(
         'int64',
         mode === 'connect' ? logicalTypes.timestamp : 'io.debezium.time.Timestamp',
       ),
-      convert: (seconds, micros) => seconds * 1000 + Math.floor(micros / 1000),
+      convert: (seconds, micros) => countMillis(seconds, micros),
     }
   return {
     schema: logical('int64', 'io.debezium.time.MicroTimestamp'),
-    convert: (seconds, micros) =>
-      Math.abs(seconds) < 9e9
-        ? seconds * 1e6 + micros
-        : BigInt(seconds) * 1_000_000n + BigInt(micros),
+    convert(seconds, micros) {
+      if (Math.abs(seconds) < 9e9) return seconds * 1e6 + micros
+      const count = BigInt(seconds) * 1_000_000n + BigInt(micros)
+      if (BigInt.asIntN(64, count) === count) return count
+      throw new RangeError('the timestamp needs time.precision.mode=isostring')
+    },
   }
+}
+
+export function countMillis(seconds: number, micros: number): number | bigint {
+  const rest = Math.floor(micros / 1000)
+  const millis = seconds * 1000 + rest
+  return Number.isSafeInteger(millis) ? millis : BigInt(seconds) * 1000n + BigInt(rest)
 }
 
 /** Formats a time in UTC as ISO 8601, with `digits` fractional digits, or else with as few as possible. */
@@ -83,10 +101,12 @@ export function formatInstant(seconds: number, micros: number, digits?: number):
   return `${formatDateTime(seconds)}${fraction === '' ? '' : '.'}${fraction}Z`
 }
 
-/** Java pads years outside 0 to 9999 to four digits, and JavaScript to six. */
+/** As in Java, a year has at least four digits, and a sign if it is outside 0 to 9999. */
 function formatDateTime(seconds: number): string {
-  const text = new Date(seconds * 1000).toISOString().slice(0, -5)
-  return text.length === 19 ? text : text.replace(/^([+-])0{1,2}/, '$1')
+  const date = new Date((seconds % CYCLE_SECONDS) * 1000)
+  const year = date.getUTCFullYear() + 400 * Math.trunc(seconds / CYCLE_SECONDS)
+  const sign = year < 0 ? '-' : year > 9999 ? '+' : ''
+  return sign + String(Math.abs(year)).padStart(4, '0') + date.toISOString().slice(4, -5)
 }
 
 /** Counts the days since 1970 in the Gregorian calendar. Months start at 1, and year 0 is 1 BC. */

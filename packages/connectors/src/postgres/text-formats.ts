@@ -66,7 +66,7 @@ export function parseInterval(text: string): number[] {
     /^P(?:(-?\d+)Y)?(?:(-?\d+)M)?(?:(-?\d+)D)?(?:T(?:(-?\d+)H)?(?:(-?\d+)M)?(?:(-?[\d.]+)S)?)?$/.exec(
       text,
     )
-  if (parts === null) throw new RangeError('the interval is infinite')
+  if (parts === null) throw new RangeError('the interval is infinite, and needs a text column')
   return parts.slice(1).map((part: string | undefined) => Number(part ?? 0))
 }
 
@@ -87,7 +87,8 @@ export function parseArray(
   const values: Value[] = []
   // The brace follows the bounds, if they do not start at 1.
   for (let at = text.indexOf('{') + 1; at < text.length - 1; at++) {
-    if (text[at] === '{') throw new RangeError('the array has more than one dimension')
+    if (text[at] === '{')
+      throw new RangeError('the array has more than one dimension, and needs a JSON or text column')
     if (text[at] === '"') {
       const end = findClosingQuote(text, at)
       values.push(parse(unescape(text.slice(at + 1, end))))

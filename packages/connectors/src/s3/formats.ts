@@ -85,7 +85,7 @@ async function loadAvroFormat(config: S3Config): Promise<Format> {
   const options = {
     hasMetadata: config['connect.meta.data'],
     isEnhanced: config['enhanced.avro.schema.support'],
-    scrubsNames: false,
+    scrubsNames: config['scrub.invalid.names'],
     replacesNull: false,
   }
   const encoders = new WeakMap<Schema, AvroEncoder>()

@@ -93,6 +93,11 @@ export const s3Keys = {
     default: true,
     about: 'Whether Avro enums stay enums.',
   },
+  'scrub.invalid.names': {
+    type: 'boolean',
+    default: false,
+    about: 'Whether characters that Avro does not allow in names become underscores.',
+  },
   'connect.meta.data': {
     type: 'boolean',
     default: true,

@@ -133,7 +133,7 @@ function createCodec(column: ColumnDefinition, config: MySqlConfig, fail: Fail):
     case 'date':
       return times.createDateCodec(config)
     case 'time':
-      return times.createTimeCodec(column, config)
+      return times.createTimeCodec(column, config, fail)
     case 'datetime':
       return times.createDatetimeCodec(column, config, fail)
     case 'timestamp':

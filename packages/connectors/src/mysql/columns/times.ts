@@ -119,10 +119,21 @@ export function createTimestampCodec({ length = 0 }: ColumnDefinition, config: M
   }
 }
 
-export function createTimeCodec({ length = 0 }: ColumnDefinition, config: MySqlConfig): Codec {
-  const { schema, convert } = mapTime(config['time.precision.mode'], length)
+export function createTimeCodec(
+  { length = 0 }: ColumnDefinition,
+  config: MySqlConfig,
+  fail: Fail,
+): Codec {
+  const mapping = mapTime(config['time.precision.mode'], length)
+  const convert = (micros: number) => {
+    try {
+      return mapping.convert(micros)
+    } catch (error) {
+      return fail((error as Error).message)
+    }
+  }
   return {
-    schema,
+    schema: mapping.schema,
     fromResult(bytes, start, end) {
       const text = bytes.toString('latin1', start, end)
       const [hours = 0, minutes = 0, seconds = 0] = text.split(':').map(Number)

@@ -1,20 +1,22 @@
-import { type ConnectorContext, parseConfig } from '@samsa/connect/api'
+import { type ConnectorContext, parseConfig, RetriableError } from '@samsa/connect/api'
 import { cdcKeys } from '../../cdc/keys.table.ts'
 import { Cursor } from '../../mysql/binlog/cursor.ts'
 import { type Connection, openConnection, quoteName, ServerError } from '../../mysql/connection.ts'
 import { binlogKeys } from '../../mysql/keys.table.ts'
 import type { Dialect, JdbcUrl } from './jdbc-url.ts'
 import { closeStatement, executeStatement, prepareStatement } from './mysql-statements.ts'
-import type {
-  FailureKind,
-  ListedTable,
-  Parameter,
-  ResultColumn,
-  ResultRow,
-  ResultType,
-  Session,
-  TableColumn,
-  TableName,
+import {
+  type FailureKind,
+  type ListedTable,
+  type MySqlTraits,
+  type Parameter,
+  parseColumnType,
+  type ResultColumn,
+  type ResultRow,
+  type ResultType,
+  type Session,
+  type TableColumn,
+  type TableName,
 } from './session.ts'
 
 const PREPARED_COUNT_MAX = 32
@@ -27,7 +29,12 @@ const DATA_ERRORS = new Set([
 ])
 /** In strict mode the server rejects a value that does not fit, instead of changing it. */
 const SESSION = `SET sql_mode = CONCAT_WS(',', 'STRICT_ALL_TABLES',
-  NULLIF(REPLACE(@@global.sql_mode, 'NO_BACKSLASH_ESCAPES', 'STRICT_ALL_TABLES'), ''))`
+  NULLIF(REPLACE(REPLACE(@@global.sql_mode, 'NO_BACKSLASH_ESCAPES', 'STRICT_ALL_TABLES'),
+    'EMPTY_STRING_IS_NULL', 'STRICT_ALL_TABLES'), ''))`
+const READ_TRAITS = `SELECT VERSION(), @@character_set_database, @@lower_case_table_names,
+  (SELECT MAX(collation_name) FROM information_schema.collations
+    WHERE collation_name IN ('utf8mb4_0900_bin', 'utf8mb4_nopad_bin'))`
+const COMMENT_LOCK = "'samsa.table.comment'"
 
 /** By the protocol's type code: the type, and the one for an unsigned column if that differs. */
 const resultTypes: Readonly<Record<number, readonly [ResultType, ResultType?]>> = {
@@ -37,7 +44,7 @@ const resultTypes: Readonly<Record<number, readonly [ResultType, ResultType?]>> 
   4: ['float32'],
   5: ['float64'],
   7: ['timestamptz'],
-  8: ['int64', 'decimal'],
+  8: ['int64'],
   9: ['int32'],
   10: ['date'],
   11: ['time'],
@@ -53,11 +60,13 @@ const FLAG = { notNull: 1, unsigned: 32, autoIncrement: 512 }
 
 export class MySqlSession implements Session {
   readonly dialect: Dialect = 'mysql'
+  readonly mySql: MySqlTraits
   readonly #connection: Connection
   /** Statement IDs by their text, the least recently used first. */
   readonly #prepared = new Map<string, number>()
 
-  private constructor(connection: Connection) {
+  private constructor(connection: Connection, traits: MySqlTraits) {
+    this.mySql = traits
     this.#connection = connection
   }
 
@@ -69,11 +78,17 @@ export class MySqlSession implements Session {
       await connection.query(SESSION)
       if (variables) await connection.query(`SET ${variables}, time_zone = '+00:00'`)
       if (url.database !== '') await connection.query(`USE ${quoteName(url.database)}`)
+      const [version, charset, folding, collation] = (await connection.query(READ_TRAITS))[0]!
+      return new MySqlSession(connection, {
+        exactCollation: collation ?? 'utf8mb4_bin',
+        decimalScaleMax: version!.includes('MariaDB') ? 38 : 30,
+        defaultsToUtf8: charset === 'utf8mb4',
+        foldsTableNames: folding !== '0',
+      })
     } catch (error) {
       connection.close()
       throw error
     }
-    return new MySqlSession(connection)
   }
 
   quote(...name: TableName): string {
@@ -98,12 +113,44 @@ export class MySqlSession implements Session {
   }
 
   async describeTable(table: TableName): Promise<readonly TableColumn[] | undefined> {
+    // The table may have changed, and MySQL would go on converting parameters to the old types of its columns.
+    for (const id of this.#prepared.values()) closeStatement(this.#connection, id)
+    this.#prepared.clear()
     try {
-      const rows = await this.#connection.query(`SHOW COLUMNS FROM ${quoteName(...table)}`)
-      return rows.map(([name, type]) => ({ name: name!, type: /^\w*/.exec(type!)![0] }))
+      const rows = await this.#connection.query(`SHOW FULL COLUMNS FROM ${quoteName(...table)}`)
+      return rows.map(([name, type, collation]) => ({
+        ...parseColumnType(type!),
+        name: name!,
+        collation: collation ?? undefined,
+      }))
     } catch (error) {
       if (this.classify(error) === 'table') return undefined
       throw error
+    }
+  }
+
+  async readComment(table: TableName): Promise<string> {
+    const schema = table.length > 1 ? quoteMySqlText(table[0]!) : 'DATABASE()'
+    const rows = await this.#connection.query(`SELECT table_comment FROM information_schema.tables
+      WHERE table_schema = ${schema} AND table_name = ${quoteMySqlText(table.at(-1)!)}`)
+    return rows[0]?.[0] ?? ''
+  }
+
+  async updateComment(table: TableName, update: (comment: string) => string): Promise<void> {
+    const [row] = await this.#connection.query(
+      `SELECT GET_LOCK(${COMMENT_LOCK}, 10), @@lock_wait_timeout`,
+    )
+    const [isLocked, timeout] = row!
+    if (isLocked !== '1')
+      throw new RetriableError(`Another connection holds the lock ${COMMENT_LOCK}.`)
+    try {
+      // While ALTER TABLE waits for an open transaction, it blocks all other queries of the table.
+      await this.run('SET lock_wait_timeout = 1')
+      const comment = quoteMySqlText(update(await this.readComment(table)))
+      await this.run(`ALTER TABLE ${quoteName(...table)} COMMENT = ${comment}`)
+    } finally {
+      await this.run(`SET lock_wait_timeout = ${Number(timeout)}`)
+      await this.run(`DO RELEASE_LOCK(${COMMENT_LOCK})`)
     }
   }
 
@@ -156,6 +203,11 @@ export class MySqlSession implements Session {
   }
 }
 
+/** The session's `sql_mode` lets a backslash start an escape. */
+export function quoteMySqlText(text: string): string {
+  return `'${text.replaceAll(/['\\]/g, '$&$&').replaceAll('\0', '\\0')}'`
+}
+
 function readRow(payload: Buffer, isBinary: readonly boolean[]): ResultRow {
   const cursor = new Cursor(payload)
   return isBinary.map((isHex) => {
@@ -166,7 +218,7 @@ function readRow(payload: Buffer, isBinary: readonly boolean[]): ResultRow {
 }
 
 /** A definition starts with the catalog, the database, two names of the table and the name, and ends in 12 bytes. */
-function readColumn(payload: Buffer): ResultColumn {
+export function readColumn(payload: Buffer): ResultColumn {
   const cursor = new Cursor(payload)
   const name = Array.from({ length: 5 }, () => cursor.text(cursor.packed()))[4]!
   const tail = payload.subarray(-12)

@@ -4,6 +4,8 @@ import { MySqlSession } from './mysql-session.ts'
 import { PostgresSession } from './postgres-session.ts'
 import type { Session } from './session.ts'
 
+export type OpenSession = (context: ConnectorContext<unknown>) => Promise<Session>
+
 export async function openSession(context: ConnectorContext<unknown>): Promise<Session> {
   const url = parseJdbcUrl(context.properties)
   try {

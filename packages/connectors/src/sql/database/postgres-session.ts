@@ -1,18 +1,19 @@
 import { type ConnectorContext, parseConfig } from '@samsa/connect/api'
 import { cdcKeys } from '../../cdc/keys.table.ts'
-import { Connection, quoteName, sqlStateOf } from '../../postgres/connection.ts'
+import { Connection, quoteName, quoteText, sqlStateOf } from '../../postgres/connection.ts'
 import { postgresKeys } from '../../postgres/keys.table.ts'
 import type { Dialect, JdbcUrl } from './jdbc-url.ts'
-import type {
-  FailureKind,
-  ListedTable,
-  Parameter,
-  ResultColumn,
-  ResultRow,
-  ResultType,
-  Session,
-  TableColumn,
-  TableName,
+import {
+  type FailureKind,
+  type ListedTable,
+  type Parameter,
+  parseColumnType,
+  type ResultColumn,
+  type ResultRow,
+  type ResultType,
+  type Session,
+  type TableColumn,
+  type TableName,
 } from './session.ts'
 
 /** By the type's OID. Every other type is read as text. */
@@ -45,7 +46,8 @@ const ROW_TOO_LARGE = /index row|row is too big/
 const FIXED_SETTINGS =
   /^(timezone|datestyle|intervalstyle|bytea_output|extra_float_digits|client_encoding|standard_conforming_strings)$/i
 
-const DESCRIBE_TABLE = `SELECT a.attname AS name, coalesce(item.typname, base.typname) AS type
+const DESCRIBE_TABLE = `SELECT a.attname, coalesce(item.typname, base.typname),
+    format_type(base.oid, greatest(a.atttypmod, t.typtypmod))
   FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
   JOIN pg_type base ON base.oid = coalesce(nullif(t.typbasetype, 0), t.oid)
   LEFT JOIN pg_type item ON item.oid = base.typelem AND base.typcategory = 'A'
@@ -98,8 +100,32 @@ export class PostgresSession implements Session {
   }
 
   async describeTable(table: TableName): Promise<readonly TableColumn[] | undefined> {
-    const columns = await this.#connection.query<TableColumn>(DESCRIBE_TABLE, [quoteName(...table)])
-    return columns.length === 0 ? undefined : columns
+    const rows = await this.#connection.queryArrays(DESCRIBE_TABLE, [quoteName(...table)])
+    if (rows.length === 0) return undefined
+    return rows.map(([name, type, full]) => ({
+      ...parseColumnType(full!),
+      name: name!,
+      type: type!,
+    }))
+  }
+
+  async readComment(table: TableName): Promise<string> {
+    const sql = "SELECT obj_description(to_regclass($1), 'pg_class')"
+    return (await this.#connection.queryArrays(sql, [quoteName(...table)]))[0]![0] ?? ''
+  }
+
+  async updateComment(table: TableName, update: (comment: string) => string): Promise<void> {
+    const quoted = quoteName(...table)
+    try {
+      // This lock blocks neither readers nor writers.
+      await this.run(`BEGIN; LOCK TABLE ONLY ${quoted} IN SHARE UPDATE EXCLUSIVE MODE`)
+      await this.run(
+        `COMMENT ON TABLE ${quoted} IS ${quoteText(update(await this.readComment(table)))}`,
+      )
+    } finally {
+      // After an error, COMMIT rolls back.
+      await this.run('COMMIT')
+    }
   }
 
   listTables(): Promise<readonly ListedTable[]> {
@@ -155,6 +181,7 @@ export class PostgresSession implements Session {
 /** Returns PostgreSQL's input text for a value. */
 export function formatParameter(value: NonNullable<Parameter>): string {
   if (typeof value === 'string') return value
+  if (Object.is(value, -0)) return '-0'
   if (!(value instanceof Uint8Array)) return value.toString()
   return `\\x${Buffer.from(value.buffer, value.byteOffset, value.length).toString('hex')}`
 }

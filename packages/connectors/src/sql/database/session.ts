@@ -10,6 +10,32 @@ export interface TableColumn {
   readonly name: string
   /** The database's own name without a size, such as `int8` or `datetime`. For an array, that of its items. */
   readonly type: string
+  /** The first number of the type: the characters of text, the digits of a decimal, or those of a second's fraction. */
+  readonly size?: number | undefined
+  /** The digits after the point of a decimal number, if they are limited. */
+  readonly scale?: number | undefined
+  /** Only in MySQL and MariaDB. */
+  readonly collation?: string | undefined
+}
+
+/** Reads a type such as `decimal(10,2) unsigned`. */
+export function parseColumnType(text: string): Omit<TableColumn, 'name'> {
+  const [, size, scale] = /^[\w ]*\((\d+)(?:,(-?\d+))?\)/.exec(text) ?? []
+  return {
+    type: /^\w*/.exec(text)![0],
+    size: size === undefined ? undefined : Number(size),
+    scale: scale === undefined ? undefined : Number(scale),
+  }
+}
+
+/** The differences among MySQL and MariaDB servers that matter for new tables. */
+export interface MySqlTraits {
+  /** A collation in which texts that differ in case, accents or trailing spaces are not equal. */
+  readonly exactCollation: string
+  readonly decimalScaleMax: number
+  readonly defaultsToUtf8: boolean
+  /** Whether `lower_case_table_names` is set. */
+  readonly foldsTableNames: boolean
 }
 
 export interface ListedTable {
@@ -59,6 +85,8 @@ export type FailureKind = 'data' | 'table' | 'other'
 /** One connection. Its methods throw `RetriableError` for a failure that can pass, and it must then be closed. */
 export interface Session {
   readonly dialect: Dialect
+  /** Undefined for PostgreSQL. */
+  readonly mySql?: MySqlTraits | undefined
   quote(...name: TableName): string
   /** Runs statements that have neither parameters nor a result. */
   run(sql: string): Promise<void>
@@ -66,6 +94,9 @@ export interface Session {
   execute(sql: string, parameters: readonly Parameter[]): Promise<number>
   /** Returns undefined if the table does not exist. */
   describeTable(table: TableName): Promise<readonly TableColumn[] | undefined>
+  readComment(table: TableName): Promise<string>
+  /** Replaces a table's comment, under a lock against the same call in other sessions. Call it outside a transaction. */
+  updateComment(table: TableName, update: (comment: string) => string): Promise<void>
   listTables(): Promise<readonly ListedTable[]>
   describeQuery(sql: string): Promise<readonly ResultColumn[]>
   /** Reads only as fast as the caller does. Call it in a transaction, and close the session after stopping early. */

@@ -1,4 +1,5 @@
 import { ConfigError } from '@samsa/connect/api'
+import { CYCLE_SECONDS } from '../../cdc/modes.ts'
 import type { Dialect } from './jdbc-url.ts'
 
 export const DAY_SECONDS = 86_400
@@ -56,8 +57,9 @@ const pad = (value: number, digits: number): string => String(value).padStart(di
 
 /** Throws `RangeError` for a time that the dialect cannot express. */
 export function formatTimestamp(dialect: Dialect, seconds: number, micros: number): string {
-  const date = new Date(seconds * 1000)
-  const year = date.getUTCFullYear()
+  // PostgreSQL's dates reach further than JavaScript's.
+  const date = new Date((seconds % CYCLE_SECONDS) * 1000)
+  const year = date.getUTCFullYear() + 400 * Math.trunc(seconds / CYCLE_SECONDS)
   if (Number.isNaN(year) || (dialect === 'mysql' && (year < 0 || year > 9999)))
     throw new RangeError('the year is out of range')
   const isBc = year < 1 && dialect === 'postgres'

@@ -1,142 +1,107 @@
 // Converts the values of a field to parameters for the column that the table actually has.
-import { Decimal, isStruct, type Schema, type Struct, type Value } from '@samsa/connect/api'
-import { parseMicros, parseZonedClock } from '../../postgres/text-formats.ts'
-import type { Dialect } from '../database/jdbc-url.ts'
+import { Decimal, getField, type Schema, type Struct, type Value } from '@samsa/connect/api'
+import { shortenFloat } from '@samsa/serde'
 import { formatParameter } from '../database/postgres-session.ts'
 import type { Parameter } from '../database/session.ts'
-import {
-  DAY_SECONDS,
-  formatClock,
-  formatTimestamp,
-  splitSeconds,
-  wrapDay,
-} from '../database/time.ts'
+import type { Binder, BoundColumn } from './bound-column.ts'
 import { timeUnits } from './column-types.table.ts'
-import type { SinkSettings } from './settings.ts'
+import {
+  isProtobufScalar,
+  logicalNameOf,
+  readVariableDecimal,
+  VARIABLE_DECIMAL,
+} from './logical-types.ts'
+import { bindNumber, isNumberType, keepsDigits } from './number-binder.ts'
+import { bindIsoTime, bindTime } from './time-binders.ts'
 
-/** Throws if the value does not fit. */
-export type Binder = (value: NonNullable<Value>) => Parameter
-
-const NUMBER_TYPE =
-  /^((tiny|small|medium|big)?int([248]|eger)?|numeric|decimal|float[48]?|double|real|year|boolean)$/
 const TIME_TYPE = /^(date|datetime|time(stamp)?(tz)?|interval)$/
 const GEOMETRY_TYPE = /^(geom\w+|geography|(multi)?(point|linestring|polygon))$/
-/** Debezium writes PostgreSQL's infinite timestamps as numbers beyond this one. */
-const INFINITE = 9_223_372_036_000_000_000n
 
-interface Column {
-  readonly dialect: Dialect
-  readonly settings: SinkSettings
-  readonly type: string
+export function createBinder(column: BoundColumn, schema: Schema): Binder {
+  const { dialect, type } = column
+  const logical = bindLogical(column, schema)
+  if (logical !== undefined) return logical
+  if (schema.type === 'map' && type === 'hstore') return formatHstore
+  if (schema.type === 'array' && dialect === 'postgres')
+    if (!/^(jsonb?|vector|halfvec)$/.test(type) || schema.items.name?.endsWith('.Json'))
+      return bindArray(column, schema.items)
+  const bind = bindPlain(column, schema)
+  const isComposite = schema.type === 'array' || schema.type === 'map' || schema.type === 'struct'
+  return isComposite ? (value) => bind(formatJson(value, schema)) : bind
 }
 
-export function createBinder(
-  dialect: Dialect,
-  settings: SinkSettings,
-  schema: Schema,
-  type: string,
-): Binder {
-  const column = { dialect, settings, type }
-  const name = schema.name ?? ''
+function bindLogical(column: BoundColumn, schema: Schema): Binder | undefined {
+  const { settings, type } = column
+  const name = logicalNameOf(schema)
+  const [isTime, isBits] = [TIME_TYPE.test(type), /^(var)?bit$/.test(type)]
   const isConnectType = name.startsWith('org.apache.')
-  if (Object.hasOwn(timeUnits, name))
-    if (TIME_TYPE.test(type) || (isConnectType && !NUMBER_TYPE.test(type)))
-      return bindTime(column, name, isConnectType && settings.flavor === 'confluent')
-  if (TIME_TYPE.test(type) && /^io\.debezium\.time\.(Zoned|Iso)/.test(name))
-    return bindIsoTime(column, name)
-  if (name === 'io.debezium.data.Bits' && /^(var)?bit$/.test(type)) return bindBits(column, schema)
+  if (Object.hasOwn(timeUnits, name) && (isTime || (isConnectType && !isNumberType(type))))
+    return bindTime(column, name, isConnectType && settings.flavor === 'confluent')
+  if (isTime && /^io\.debezium\.time\.(Zoned|Iso)/.test(name)) return bindIsoTime(column, name)
+  // Debezium writes MySQL's year 0000 as 1900, which is not a value of YEAR.
+  if (name === 'io.debezium.time.Year' && type === 'year')
+    return (value) => (value === 1900 ? 0 : (value as number))
+  if (name === 'io.debezium.data.Bits' && isBits) return bindBits(column, schema)
   if (name.startsWith('io.debezium.data.geometry.') && GEOMETRY_TYPE.test(type))
     return (value) => formatGeometry(column, value as Struct)
-  if (name === 'io.debezium.data.VariableScaleDecimal') {
-    const bind = bindPlain(column)
-    return (value) => {
-      const { value: bytes, scale } = value as Struct
-      if (Math.abs(scale as number) > 200_000) throw new RangeError('the scale is out of range')
-      return bind(Decimal.fromBytes(bytes as Uint8Array, scale as number))
-    }
+  if (name === VARIABLE_DECIMAL) {
+    const bind = bindPlain(column, schema)
+    return (value) => bind(readVariableDecimal(value as Struct))
   }
-  if (schema.type === 'map' && type === 'hstore') return formatHstore
-  if (schema.type === 'array' && dialect === 'postgres' && !/^(jsonb?|vector|halfvec)$/.test(type))
-    return bindArray(column, schema.items)
-  if (schema.type === 'array' && dialect === 'postgres' && schema.items.name?.endsWith('.Json'))
-    return bindArray(column, schema.items)
-  if (schema.type === 'array' || schema.type === 'map' || schema.type === 'struct')
-    return formatJson
-  return bindPlain(column)
+  const needsName = isTime ? schema.type.startsWith('int') : isBits && schema.type === 'bytes'
+  if (!needsName || !isProtobufScalar(schema)) return undefined
+  // MySQL would store 1,000 microseconds as 00:10:00, and bits in the wrong order.
+  return () => {
+    throw new RangeError(
+      `Protobuf does not say how to read its ${schema.type} as ${type}. Use AvroConverter or JsonConverter, or for a time set time.precision.mode=connect in the source`,
+    )
+  }
 }
 
-/** MySQL compares a number with text as floating point, so a key must be sent in the type of its column. */
-function bindPlain({ dialect, type }: Column): Binder {
-  const isNumber = NUMBER_TYPE.test(type) || type === 'bit'
+function bindPlain(column: BoundColumn, schema: Schema): Binder {
+  const { dialect, type, size = Infinity } = column
+  if (isNumberType(type) || (type === 'bit' && dialect === 'mysql'))
+    return bindNumber(column, schema)
+  const lengthMax = type.endsWith('char') ? size : Infinity
   return (value) => {
-    if (typeof value === 'boolean') return isNumber ? Number(value) : String(value)
-    if (dialect === 'postgres' || value instanceof Uint8Array) return value as Parameter
-    if (!isNumber) return formatParameter(value as NonNullable<Parameter>)
-    if (typeof value === 'number' && !Number.isFinite(value))
-      throw new RangeError(`MySQL and MariaDB cannot store ${value}`)
-    return typeof value === 'string' ? Decimal.parse(value.trim()) : (value as Parameter)
+    if (value instanceof Uint8Array) return value
+    if (typeof value === 'boolean') return type.endsWith('bit') ? Number(value) : String(value)
+    const text = formatParameter(
+      schema.type === 'float32' ? shortenFloat(value as number) : (value as NonNullable<Parameter>),
+    )
+    if (!text.isWellFormed()) column.reportChange('UTF-8 cannot hold half of a surrogate pair')
+    if (text.length > lengthMax) checkLength(column, text, lengthMax)
+    if (dialect === 'mysql' && type === 'json') checkJsonNumbers(column, text)
+    return text
   }
 }
 
-/** An instant is a point in time. Otherwise the value is what a clock shows, in no particular zone. */
-function bindTime(column: Column, name: string, isInstant: boolean): Binder {
-  const [kind, perSecond] = timeUnits[name]!
-  const { dialect, settings } = column
-  return (given) => {
-    const value = given as number | bigint
-    if (kind === 'date')
-      return formatTimestamp(dialect, Number(value) * DAY_SECONDS, 0).replace(/ [\d:.]+/, '')
-    if (kind === 'timestamp' && perSecond < 1e9 && (value > INFINITE || value < -INFINITE))
-      return formatInfinity(column, value > 0)
-    const [seconds, micros] = splitSeconds(value, perSecond)
-    if (kind === 'timestamp') return formatMoment(column, seconds, micros, isInstant)
-    const shift = isInstant && column.type !== 'timetz' ? settings.zone.toLocal(0) : 0
-    return formatClock(shift === 0 ? seconds : wrapDay(seconds + shift), micros)
+/** Databases drop the spaces that do not fit, and PostgreSQL's error for other characters does not name the column. */
+function checkLength(column: BoundColumn, text: string, lengthMax: number): void {
+  let end = 0
+  for (let count = 0; count < lengthMax && end < text.length; count++)
+    end += text.codePointAt(end)! > 0xffff ? 2 : 1
+  if (/[^ ]/.test(text.slice(end)))
+    throw new RangeError(`the value is too long for ${column.type}(${lengthMax})`)
+  if (end < text.length && column.type === 'varchar')
+    column.reportChange(`the column drops spaces after ${lengthMax} characters`)
+}
+
+/** MySQL's JSON holds a number as a 64-bit integer or as a double, which keeps any 15 digits. */
+function checkJsonNumbers(column: BoundColumn, json: string): void {
+  if (!/[\d.]{16}/.test(json)) return
+  for (const [token] of json.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|-?[\d.]{16,}(?:e[+-]?\d+)?/gi)) {
+    if (token.startsWith('"')) continue
+    const exact = Decimal.parse(token)
+    const isInteger =
+      exact.scale === 0 && exact.unscaled >= -(2n ** 63n) && exact.unscaled < 2n ** 64n
+    if (!isInteger && !keepsDigits(Number(token), exact))
+      return column.reportChange("MySQL's JSON rounds a number to a double")
   }
-}
-
-function bindIsoTime(column: Column, name: string): Binder {
-  const isInstant = name.includes('Zoned')
-  return (value) => {
-    const text = value as string
-    if (name.endsWith('Date')) return text.replace(/Z$/, '')
-    if (name.endsWith('Time')) {
-      if (column.dialect === 'postgres') return text
-      const seconds = parseZonedClock(text.replace(/Z$/, '+00'))
-      const format = column.type === 'time' ? formatClock : formatTimestamp.bind(null, 'mysql')
-      return format(seconds, parseMicros(text))
-    }
-    if (text.endsWith('infinity')) return formatInfinity(column, text[0] !== '-')
-    // JavaScript wants six digits in a year that has a sign.
-    const padded = text.replace(/^([+-])(\d+)/, (_, sign: string, year: string) => {
-      return sign + year.padStart(6, '0')
-    })
-    const seconds = Date.parse(padded.replace(/\.\d+/, '')) / 1000
-    if (Number.isNaN(seconds)) throw new RangeError('it is not a timestamp in ISO 8601')
-    return formatMoment(column, seconds, parseMicros(text), isInstant)
-  }
-}
-
-function hasZone({ dialect, type }: Column): boolean {
-  return type === (dialect === 'postgres' ? 'timestamptz' : 'timestamp')
-}
-
-/** The session's time zone is UTC. */
-function formatMoment(column: Column, seconds: number, micros: number, isInstant: boolean): string {
-  const { zone } = column.settings
-  if (isInstant === hasZone(column)) return formatTimestamp(column.dialect, seconds, micros)
-  const converted = isInstant ? zone.toLocal(seconds) : zone.toInstant(seconds)
-  return formatTimestamp(column.dialect, converted, micros)
-}
-
-function formatInfinity(column: Column, isPositive: boolean): string {
-  if (column.dialect === 'postgres') return isPositive ? 'infinity' : '-infinity'
-  if (hasZone(column)) return isPositive ? '2038-01-19 03:14:07' : '1970-01-01 00:00:01'
-  return isPositive ? '9999-12-31 23:59:59' : '1000-01-01 00:00:00'
 }
 
 /** The bytes are a little-endian number. */
-function bindBits({ dialect, type }: Column, schema: Schema): Binder {
+function bindBits({ dialect, type }: BoundColumn, schema: Schema): Binder {
   const length = type === 'bit' ? Number(schema.parameters?.['length']) : 0
   return (value) => {
     const bits = BigInt(`0x0${Buffer.from((value as Uint8Array).toReversed()).toString('hex')}`)
@@ -145,8 +110,12 @@ function bindBits({ dialect, type }: Column, schema: Schema): Binder {
   }
 }
 
-function formatGeometry({ dialect, type }: Column, { x, y, wkb, srid }: Struct): Parameter {
-  if (dialect === 'postgres' && type === 'point') return `(${x as number},${y as number})`
+function formatGeometry(column: BoundColumn, { x, y, wkb, srid }: Struct): Parameter {
+  const { dialect, type } = column
+  if (dialect === 'postgres' && type === 'point') {
+    if (srid) column.reportChange('the type point has no SRID')
+    return `(${x as number},${y as number})`
+  }
   if (!(wkb instanceof Uint8Array)) throw new RangeError('the geometry has no wkb')
   const id = Number(srid ?? 0)
   if (dialect === 'postgres') return `SRID=${id};${Buffer.from(wkb).toString('hex')}`
@@ -160,8 +129,8 @@ function quoteItem(item: Parameter): string {
   return item === null ? 'NULL' : `"${formatParameter(item).replaceAll(/["\\]/g, '\\$&')}"`
 }
 
-function bindArray({ dialect, settings, type }: Column, items: Schema): Binder {
-  const bind = createBinder(dialect, settings, items, type)
+function bindArray(column: BoundColumn, items: Schema): Binder {
+  const bind = createBinder(column, items)
   const format = (item: Value): string => {
     if (item === null) return 'NULL'
     return items.type === 'array' ? (bind(item) as string) : quoteItem(bind(item))
@@ -174,17 +143,31 @@ function formatHstore(value: Value): string {
   return entries.map(([key, item]) => `${quoteItem(key)}=>${quoteItem(item)}`).join(',')
 }
 
-/** Unlike `JSON.stringify`, this keeps every digit of 64-bit integers and decimals. */
-function formatJson(value: Value | undefined): string {
+/** Unlike `JSON.stringify`, this keeps every digit of 64-bit integers and decimals, and NaN and infinity as strings. */
+function formatJson(value: Value | undefined, schema: Schema): string {
+  if (value === null || value === undefined) return 'null'
   if (typeof value === 'bigint' || value instanceof Decimal) return value.toString()
+  if (typeof value === 'number' && !Number.isFinite(value)) return `"${value}"`
   if (value instanceof Uint8Array) return `"${Buffer.from(value).toString('base64')}"`
-  if (Array.isArray(value)) return `[${value.map(formatJson).join(',')}]`
-  if (!(value instanceof Map) && !isStruct(value)) return JSON.stringify(value ?? null)
-  const entries: [Value, Value | undefined][] =
-    value instanceof Map ? [...value] : Object.entries(value)
-  const members = entries.map(([key, item]) => {
-    const name = typeof key === 'string' ? key : formatJson(key)
-    return `${JSON.stringify(name)}:${formatJson(item)}`
+  if (schema.type === 'float32') return String(shortenFloat(value as number))
+  if (schema.type === 'array')
+    return `[${(value as readonly Value[]).map((item) => formatJson(item, schema.items)).join(',')}]`
+  if (schema.type === 'map') {
+    const entries: [Value, Value][] = value instanceof Map ? [...value] : Object.entries(value)
+    const members = entries.map(([key, item]) => {
+      const name = typeof key === 'string' ? key : formatJson(key, schema.keys)
+      return `${JSON.stringify(name)}:${formatJson(item, schema.values)}`
+    })
+    return `{${members.join(',')}}`
+  }
+  if (schema.type !== 'struct') return JSON.stringify(value)
+  if (logicalNameOf(schema) === VARIABLE_DECIMAL)
+    return readVariableDecimal(value as Struct).toString()
+  const members = schema.fields.flatMap((field) => {
+    const member = getField(value as Struct, field.name)
+    return member === undefined
+      ? []
+      : `${JSON.stringify(field.name)}:${formatJson(member, field.schema)}`
   })
   return `{${members.join(',')}}`
 }

@@ -1,42 +1,91 @@
 import { DataError, logicalTypes, type Schema } from '@samsa/connect/api'
 import { quoteName, quoteText } from '../../postgres/connection.ts'
 import type { Dialect } from '../database/jdbc-url.ts'
+import { quoteMySqlText } from '../database/mysql-session.ts'
 import { formatParameter } from '../database/postgres-session.ts'
-import type { Parameter } from '../database/session.ts'
+import { type MySqlTraits, parseColumnType } from '../database/session.ts'
 import { createBinder } from './binders.ts'
 import { confluentTypes, debeziumTypes, propagatedTypes } from './column-types.table.ts'
+import { logicalNameOf } from './logical-types.ts'
 import type { SinkSettings } from './settings.ts'
+
+/** InnoDB indexes at most 3,072 bytes, and counts four for a character. */
+const MYSQL_KEY_LENGTH_MAX = 768
+const MYSQL_DIGITS_MAX = 65
 
 export interface Target {
   readonly dialect: Dialect
+  readonly mySql: MySqlTraits | undefined
   readonly settings: SinkSettings
+  /** The fields of the primary key. */
+  readonly keys: readonly { readonly schema: Schema }[]
 }
 
-/** Returns what follows the name in CREATE TABLE. Throws `DataError` if no column type fits. */
-export function defineColumn(target: Target, name: string, schema: Schema, isKey: boolean): string {
-  const type = chooseType(target, schema, isKey)
-  if (type === undefined)
+export interface ColumnDefinition {
+  readonly type: string
+  /** What follows the column's name in CREATE TABLE. */
+  readonly sql: string
+  /** False if the field has no default, or one that the column cannot hold. */
+  readonly hasDefault: boolean
+}
+
+/** Throws `DataError` if no column type fits. */
+export function defineColumn(
+  target: Target,
+  name: string,
+  schema: Schema,
+  isKey: boolean,
+): ColumnDefinition {
+  const chosen = chooseType(target, schema, isKey)
+  if (chosen === undefined)
     throw new DataError(
       `No column type fits the field ${name}, whose type is ${schema.name ?? schema.type}. Flatten or drop it with a transform, or create a JSON column for it.`,
     )
-  const nullability = isKey || !schema.isOptional ? 'NOT NULL' : 'NULL'
-  const { defaultValue = null } = schema
-  if (defaultValue === null || type.endsWith('serial')) return `${type} ${nullability}`
-  const bind = createBinder(target.dialect, target.settings, schema, /^\w*/.exec(type)![0])
-  const literal = formatLiteral(target.dialect, bind(defaultValue))
-  // MySQL takes only an expression as the default of these types.
-  const isExpression = target.dialect === 'mysql' && /^(\w*text|\w*blob|json)$/.test(type)
-  return `${type} ${nullability} DEFAULT ${isExpression ? `(${literal})` : literal}`
+  const type = isKey ? chooseKeyType(target, chosen) : chosen
+  // With MySQL's default collations, the keys `a`, `A` and `á` would be one row.
+  const isCompared = /^(enum|set)\(/.test(type) || (isKey && /^(var)?char/.test(type))
+  const collation = target.mySql && isCompared ? ` COLLATE ${target.mySql.exactCollation}` : ''
+  const sql = `${type}${collation} ${isKey || !schema.isOptional ? 'NOT NULL' : 'NULL'}`
+  if (type.endsWith('serial')) return { type, sql, hasDefault: true }
+  const literal = formatDefault(target, schema, type)
+  return {
+    type,
+    sql: literal ? `${sql} DEFAULT ${literal}` : sql,
+    hasDefault: literal !== undefined,
+  }
 }
 
-/** DDL takes no parameters. The sessions fix the settings that decide what a backslash means. */
-function formatLiteral(dialect: Dialect, value: Parameter): string {
-  if (value === null) return 'NULL'
+function refuseChange(reason: string): never {
+  throw new RangeError(reason)
+}
+
+/** DDL takes no parameters. Every record carries its own value, so a default that does not fit is left out. */
+function formatDefault(target: Target, schema: Schema, type: string): string | undefined {
+  const { defaultValue = null } = schema
+  if (defaultValue === null) return undefined
+  let value
+  try {
+    value = createBinder(
+      { ...target, ...parseColumnType(type), reportChange: refuseChange },
+      schema,
+    )(defaultValue)!
+  } catch {
+    return undefined
+  }
   const text = formatParameter(value)
-  if (text.includes('\0')) throw new DataError('A default or allowed value contains a NUL.')
-  if (dialect === 'postgres') return quoteText(text)
-  if (value instanceof Uint8Array) return `x'${text.slice(2)}'`
-  return typeof value === 'string' ? quoteText(text.replaceAll('\\', '\\\\')) : text
+  if (target.dialect === 'postgres') {
+    const isOutsideDay = /^time(\(|$)/.test(type) && !/^([01]\d|2[0-3]):|^24:00:00\.0+$/.test(text)
+    const isInvalid = text.includes('\0') || isOutsideDay
+    return isInvalid ? undefined : quoteText(text)
+  }
+  if (type.startsWith('enum(') && !type.includes(quoteMySqlText(text))) return undefined
+  // MySQL takes only an expression as the default of these types, and mangles the escapes of a string in one.
+  const isExpression = /^(\w*text|\w*blob|json)$/.test(type)
+  if (value instanceof Uint8Array)
+    return isExpression ? `(x'${text.slice(2)}')` : `x'${text.slice(2)}'`
+  if (!isExpression) return typeof value === 'string' ? quoteMySqlText(text) : text
+  if (!/[^ -~]|['\\]/.test(text)) return `('${text}')`
+  return `(CONVERT(x'${Buffer.from(text).toString('hex')}' USING utf8mb4))`
 }
 
 function chooseType(target: Target, schema: Schema, isKey: boolean): string | undefined {
@@ -46,19 +95,29 @@ function chooseType(target: Target, schema: Schema, isKey: boolean): string | un
   const special = isDebezium ? chooseDebeziumType(dialect, schema, isKey) : undefined
   if (special !== undefined) return special
   const types = isDebezium ? debeziumTypes : confluentTypes
-  const name = schema.name !== undefined && Object.hasOwn(types, schema.name) ? schema.name : ''
-  const type = (types[name] ?? types[schema.type])?.[dialect === 'postgres' ? 0 : 1]
+  const name = logicalNameOf(schema)
+  const isKnown = name.includes('.') && Object.hasOwn(types, name)
+  const type = types[isKnown ? name : schema.type]?.[dialect === 'postgres' ? 0 : 1]
   if (type === undefined && schema.type === 'array') {
     if (dialect === 'mysql') return 'json'
     const item = chooseType(target, schema.items, false)
     return item && `${item}[]`
   }
-  if (type === undefined) return undefined
-  if (dialect === 'postgres')
-    return type.startsWith('geo') ? quoteName(settings.postgisSchema, type) : type
-  // MySQL can index only a limited length.
-  if (isKey && type.endsWith('text')) return isDebezium ? 'varchar(255)' : 'varchar(256)'
-  return isKey && type.endsWith('blob') ? 'varbinary(255)' : type
+  return dialect === 'postgres' && type?.startsWith('geo')
+    ? quoteName(settings.postgisSchema, type)
+    : type
+}
+
+/** Replaces a type that the database cannot index. */
+function chooseKeyType({ dialect, settings, keys }: Target, type: string): string {
+  if (dialect === 'postgres') return type.replace(/^json\b/, 'jsonb')
+  if (type.endsWith('blob')) return 'varbinary(255)'
+  if (!type.endsWith('text') && type !== 'json') return type
+  const count = (kind: RegExp) => keys.filter(({ schema }) => kind.test(schema.type)).length
+  // A binary column takes as much of the index as 64 characters, and a number as two.
+  const free = MYSQL_KEY_LENGTH_MAX - 64 * count(/bytes/) - 2 * count(/int|float|boolean/)
+  const share = Math.floor(free / count(/string|array|map|struct/))
+  return `varchar(${Math.min(share, settings.flavor === 'debezium' ? 255 : 256)})`
 }
 
 /** Parameters come from records, so only whole numbers may pass into a statement. */
@@ -67,14 +126,15 @@ function readCount(schema: Schema, parameter: string): number {
   return Number.isSafeInteger(value) && value > 0 ? value : 0
 }
 
-function chooseDecimal({ dialect, settings }: Target, schema: Schema): string {
+function chooseDecimal({ mySql, settings }: Target, schema: Schema): string {
   const scale = readCount(schema, 'scale')
-  const declared = readCount(schema, 'connect.decimal.precision')
-  const precision = settings.flavor === 'debezium' ? declared || 38 : 65
-  if (dialect === 'mysql') return `decimal(${Math.min(precision, 65)},${Math.min(scale, 30)})`
-  return settings.flavor === 'confluent' || scale > precision
-    ? 'decimal'
-    : `decimal(${precision},${scale})`
+  const precision = readCount(schema, 'connect.decimal.precision') || 38
+  // With a negative scale, or one above the precision, the precision is not the number of digits.
+  const isRegular = Number(schema.parameters?.['scale']) >= 0 && scale <= precision
+  const keepsPrecision = settings.flavor === 'debezium' && isRegular
+  if (mySql === undefined) return keepsPrecision ? `decimal(${precision},${scale})` : 'decimal'
+  const digits = Math.min(keepsPrecision ? precision : Infinity, MYSQL_DIGITS_MAX)
+  return `decimal(${digits},${scale <= mySql.decimalScaleMax ? scale : 30})`
 }
 
 function chooseDebeziumType(dialect: Dialect, schema: Schema, isKey: boolean): string | undefined {
@@ -87,7 +147,13 @@ function chooseDebeziumType(dialect: Dialect, schema: Schema, isKey: boolean): s
   const isEnum = schema.name === 'io.debezium.data.Enum'
   if (dialect === 'mysql' && allowed && (isEnum || schema.name === 'io.debezium.data.EnumSet')) {
     const values = allowed.split(/(?<!\\),/).map((value) => value.replaceAll('\\,', ','))
-    return `${isEnum ? 'enum' : 'set'}(${values.map((value) => formatLiteral(dialect, value)).join(',')})`
+    // MySQL trims members, lists them in three-byte UTF-8, and reads a number that is not one as a position.
+    if (
+      values.some((value) => /^ | $|^\d+$|[\u{10000}-\u{10ffff}]/u.test(value)) ||
+      new Set(values).size < values.length
+    )
+      return undefined
+    return `${isEnum ? 'enum' : 'set'}(${values.map(quoteMySqlText).join(',')})`
   }
   const source = schema.parameters?.['__debezium.source.column.type']?.toLowerCase() ?? ''
   if (propagatedTypes[dialect].test(source) && !(isKey && source.endsWith('blob'))) return source

@@ -8,15 +8,20 @@ const plainTypes: ColumnTypes = {
   int64: ['bigint', 'bigint'],
   float32: ['real', 'float'],
   float64: ['double precision', 'double'],
+  string: ['text', 'longtext'],
+  bytes: ['bytea', 'longblob'],
   'org.apache.kafka.connect.data.Date': ['date', 'date'],
   'io.debezium.data.VariableScaleDecimal': ['numeric', 'decimal(65,30)'],
+  'io.debezium.data.SparseDoubleVector': ['json', 'json'],
+  'io.debezium.data.geometry.Point': ['point', 'point'],
+  'io.debezium.data.geometry.Geometry': ['geometry', 'geometry'],
+  'io.debezium.data.geometry.Geography': ['geography', 'geometry'],
 }
 
 export const confluentTypes: ColumnTypes = {
   ...plainTypes,
   boolean: ['boolean', 'tinyint'],
-  string: ['text', 'text'],
-  bytes: ['bytea', 'varbinary(1024)'],
+  map: ['json', 'json'],
   'org.apache.kafka.connect.data.Time': ['time', 'time(3)'],
   'org.apache.kafka.connect.data.Timestamp': ['timestamp', 'datetime(3)'],
 }
@@ -27,8 +32,6 @@ const timestamp = ['timestamp(6)', 'datetime(6)'] as const
 export const debeziumTypes: ColumnTypes = {
   ...plainTypes,
   boolean: ['boolean', 'boolean'],
-  string: ['text', 'longtext'],
-  bytes: ['bytea', 'longblob'],
   map: ['hstore', 'json'],
   'org.apache.kafka.connect.data.Time': time,
   'org.apache.kafka.connect.data.Timestamp': timestamp,
@@ -39,7 +42,8 @@ export const debeziumTypes: ColumnTypes = {
   'io.debezium.time.Timestamp': timestamp,
   'io.debezium.time.MicroTimestamp': timestamp,
   'io.debezium.time.NanoTimestamp': timestamp,
-  'io.debezium.time.ZonedTimestamp': ['timestamptz(6)', 'timestamp(6)'],
+  // MySQL's TIMESTAMP holds only the years 1970 to 2038.
+  'io.debezium.time.ZonedTimestamp': ['timestamptz(6)', 'datetime(6)'],
   'io.debezium.time.ZonedTime': ['timetz(6)', 'time(6)'],
   'io.debezium.time.MicroDuration': ['interval', 'bigint'],
   'io.debezium.time.Year': ['integer', 'year'],
@@ -48,11 +52,8 @@ export const debeziumTypes: ColumnTypes = {
   'io.debezium.data.Xml': ['xml', 'longtext'],
   'io.debezium.data.Ltree': ['ltree', 'longtext'],
   'io.debezium.data.Tsvector': ['tsvector', 'longtext'],
-  'io.debezium.data.FloatVector': ['halfvec', 'json'],
+  'io.debezium.data.FloatVector': ['vector', 'json'],
   'io.debezium.data.DoubleVector': ['vector', 'json'],
-  'io.debezium.data.geometry.Point': ['point', 'point'],
-  'io.debezium.data.geometry.Geometry': ['geometry', 'geometry'],
-  'io.debezium.data.geometry.Geography': ['geography', 'geometry'],
 }
 
 /** Types of the source's column that are used as they are, if the source propagates them. */

@@ -1,5 +1,5 @@
 import { defineSink, type SinkPlugin } from '@samsa/connect/api'
-import { findProblems } from '../database/open-session.ts'
+import { findProblems, openSession } from '../database/open-session.ts'
 import {
   confluentSinkKeys,
   confluentSinkUnsupported,
@@ -15,7 +15,7 @@ export const confluentSqlSink: SinkPlugin = defineSink({
   config: confluentSinkKeys,
   unsupported: confluentSinkUnsupported,
   check: (context) => findProblems(context, () => readConfluentSettings(context.config)),
-  start: (context) => SqlWriter.start(context, readConfluentSettings(context.config)),
+  start: (context) => SqlWriter.start(context, readConfluentSettings(context.config), openSession),
 })
 
 export const debeziumSqlSink: SinkPlugin = defineSink({
@@ -24,5 +24,5 @@ export const debeziumSqlSink: SinkPlugin = defineSink({
   config: debeziumSinkKeys,
   unsupported: debeziumSinkUnsupported,
   check: (context) => findProblems(context, () => readDebeziumSettings(context.config)),
-  start: (context) => SqlWriter.start(context, readDebeziumSettings(context.config)),
+  start: (context) => SqlWriter.start(context, readDebeziumSettings(context.config), openSession),
 })

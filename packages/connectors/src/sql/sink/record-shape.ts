@@ -40,7 +40,7 @@ export function readChange(settings: SinkSettings, record: SinkRecord): Change |
     throw new DataError(
       'The value must be a struct with a schema. Use Avro, Protobuf, JSON Schema, or JsonConverter with schemas.enable=true.',
     )
-  if (valueSchema.name?.endsWith('.SchemaChangeValue'))
+  if (/(^|\.)SchemaChangeValue$/.test(valueSchema.name ?? ''))
     throw new DataError(
       'The record is a schema change event. Remove its topic from this connector.',
     )

@@ -1,5 +1,6 @@
 import {
   DataError,
+  logicalTypes,
   type Schema,
   type SinkRecord,
   type Struct,
@@ -8,7 +9,9 @@ import {
 import { cacheByName } from '../../cdc-transforms/envelope.ts'
 import { buildPlaceholder } from '../../postgres/columns.ts'
 import type { Parameter, Session, TableColumn } from '../database/session.ts'
-import { type Binder, createBinder } from './binders.ts'
+import { createBinder } from './binders.ts'
+import type { Binder } from './bound-column.ts'
+import { logicalNameOf, VARIABLE_DECIMAL } from './logical-types.ts'
 import type { Change, RecordField } from './record-shape.ts'
 import type { SinkSettings } from './settings.ts'
 import type { Statement } from './statements.ts'
@@ -17,6 +20,18 @@ export interface Row {
   readonly record: SinkRecord
   readonly statement: Statement
   readonly values: readonly Parameter[]
+}
+
+export const COLUMN_ADVICE = 'Give the column a type that holds the value, or leave the field out.'
+
+/** A value does not fit its column, as the column was when the table was last described. */
+export class ColumnError extends Error {}
+
+export interface RowTarget {
+  readonly table: string
+  readonly action: Change['action']
+  readonly columns: readonly TableColumn[]
+  warn(message: string): void
 }
 
 interface Slot {
@@ -36,14 +51,22 @@ export class RowMapper {
   constructor(
     session: Session,
     settings: SinkSettings,
-    target: { table: string; action: Change['action']; columns: readonly TableColumn[] },
+    target: RowTarget,
     fields: readonly RecordField[],
   ) {
     const { table, action, columns } = target
     this.#replacesNull = settings.replacesNull
     this.#slots = fields.map((field, index) => ({
       field,
-      bind: createBinder(session.dialect, settings, field.schema, columns[index]!.type),
+      bind: createBinder(
+        {
+          ...columns[index]!,
+          dialect: session.dialect,
+          settings,
+          reportChange: createChangeHandler(settings, target, field),
+        },
+        field.schema,
+      ),
       placeholders: field.isKey ? [] : listPlaceholders(settings.placeholder, field.schema),
     }))
     const whole = (this.#whole = {
@@ -59,7 +82,7 @@ export class RowMapper {
     }))
   }
 
-  /** Throws `DataError`. */
+  /** Throws `DataError` or `ColumnError`. */
   map(record: SinkRecord, row: Struct | undefined): Row {
     const values: Parameter[] = []
     let omitted = ''
@@ -68,15 +91,18 @@ export class RowMapper {
       let value = field.read(record, row)
       if (value === undefined || (value === null && this.#replacesNull))
         value = field.schema.defaultValue ?? null
+      if (value === null && field.isKey)
+        throw new DataError(
+          `Cannot write the field ${field.name} to ${this.#whole.table}: it is part of the key, and null. Correct the row, or choose another key.`,
+        )
       try {
-        if (value === null && field.isKey) throw new RangeError('it is part of the key, and null')
         if (value === null) values.push(null)
         else if (isAmong(value, placeholders)) omitted += `${index},`
         else values.push(bind(value))
       } catch (error) {
         const reason = (error as Error).message.replace(/\.$/, '')
-        throw new DataError(
-          `Cannot write the field ${field.name} to ${this.#whole.table}: ${reason}.`,
+        throw new ColumnError(
+          `Cannot write the field ${field.name} to ${this.#whole.table}: ${reason}. ${COLUMN_ADVICE}`,
         )
       }
     }
@@ -86,13 +112,40 @@ export class RowMapper {
   }
 }
 
-/** An hstore column has its own placeholder, and arrives as a map or as JSON. */
+/**
+ * Decides what happens if a column would store another value than the record's. A changed key could overwrite another
+ * row, and a sink that chooses the column types must not round decimals. Any other change gets a warning, because the
+ * table's owner may have chosen a coarser type on purpose.
+ */
+function createChangeHandler(
+  settings: SinkSettings,
+  target: RowTarget,
+  field: RecordField,
+): (reason: string) => void {
+  const name = logicalNameOf(field.schema)
+  const isDecimal = name === logicalTypes.decimal || name === VARIABLE_DECIMAL
+  const isRejected = field.isKey || (isDecimal && (settings.createsTables || settings.addsColumns))
+  return (reason) => {
+    if (isRejected) throw new RangeError(reason)
+    target.warn(
+      `Values of the field ${field.name} change in ${target.table}: ${reason}. ${COLUMN_ADVICE}`,
+    )
+  }
+}
+
+/** An hstore and an array of UUIDs have their own placeholders. Protobuf drops the names that identify these types. */
 function listPlaceholders(given: string, schema: Schema): Value[] {
-  const types =
-    schema.type === 'map' || schema.name === 'io.debezium.data.Json' ? ['', 'hstore'] : ['']
-  return types
-    .map((type) => buildPlaceholder(given, type, schema))
-    .filter((each) => each !== undefined)
+  const all = [buildPlaceholder(given, '', schema)]
+  if (schema.type === 'map' || schema.type === 'string')
+    all.push(buildPlaceholder(given, 'hstore', schema))
+  if (schema.type === 'array' && schema.items.type === 'string')
+    all.push(
+      buildPlaceholder(given, '', {
+        ...schema,
+        items: { ...schema.items, name: 'io.debezium.data.Uuid' },
+      }),
+    )
+  return all.filter((each) => each !== undefined)
 }
 
 function isAmong(value: Value, placeholders: readonly Value[]): boolean {

@@ -32,8 +32,14 @@ export interface SinkSettings {
   /** Whether the table depends on the `source` of a change event. */
   readonly routesBySource: boolean
   /** How messages refer to a setting in this connector's keys. */
-  readonly names: Readonly<Record<'keyMode' | 'keyFields' | 'create' | 'evolve', string>>
+  readonly names: Readonly<
+    Record<'keyMode' | 'keyFields' | 'create' | 'evolve' | 'keepCase', string>
+  >
+  /** Whether the config names one table for all records. */
+  readonly hasFixedTable: boolean
   tableOf(topic: string, source: Value | undefined): TableName
+  /** The table's name with the topic unchanged. Records may share a table only if they agree in this name. */
+  requestedNameOf(topic: string, source: Value | undefined): TableName
   includesField(topic: string, field: string): boolean
 }
 
@@ -50,6 +56,8 @@ function readShared(config: ConfluentConfig | DebeziumConfig) {
 /** Throws `ConfigError`. */
 export function readConfluentSettings(config: ConfluentConfig): SinkSettings {
   const fields = config['fields.whitelist']
+  const format = config['table.name.format']
+  const tableOf = (topic: string) => format.replaceAll('${topic}', () => topic).split('.')
   return validate({
     ...readShared(config),
     flavor: 'confluent',
@@ -67,8 +75,11 @@ export function readConfluentSettings(config: ConfluentConfig): SinkSettings {
       keyFields: 'pk.fields',
       create: 'auto.create=true',
       evolve: 'auto.evolve=true',
+      keepCase: 'quote.sql.identifiers=always',
     },
-    tableOf: (topic) => config['table.name.format'].replaceAll('${topic}', () => topic).split('.'),
+    hasFixedTable: !format.includes('${'),
+    tableOf,
+    requestedNameOf: tableOf,
     includesField: (_, field) => fields.length === 0 || fields.includes(field),
   })
 }
@@ -106,8 +117,12 @@ export function readDebeziumSettings(config: DebeziumConfig): SinkSettings {
       keyFields: 'primary.key.fields',
       create: 'schema.evolution=basic',
       evolve: 'schema.evolution=basic',
+      keepCase: 'quote.identifiers=true',
     },
-    tableOf: (topic, source) => parts.map((part) => fillName(part, topic, source)),
+    hasFixedTable: !format.includes('${'),
+    tableOf: (topic, source) =>
+      parts.map((part) => fillName(part, topic.replaceAll('.', '_'), source)),
+    requestedNameOf: (topic, source) => parts.map((part) => fillName(part, topic, source)),
     includesField: (topic, field) =>
       concerns(topic) ? lists(included, topic, field) : !lists(excluded, topic, field),
   })
@@ -115,7 +130,7 @@ export function readDebeziumSettings(config: DebeziumConfig): SinkSettings {
 
 function fillName(format: string, topic: string, source: Value | undefined): string {
   return format.replaceAll(/\$\{(?:topic|source\.(\w+))\}/g, (_, field: string | undefined) => {
-    if (field === undefined) return topic.replaceAll('.', '_')
+    if (field === undefined) return topic
     const value = isStruct(source) ? getField(source, field) : undefined
     if (typeof value === 'string') return value
     throw new DataError(`collection.name.format needs source.${field}, which the record lacks.`)

@@ -1,20 +1,25 @@
 import { DataError, RetriableError } from '@samsa/connect/api'
 import type { Session, TableColumn, TableName } from '../database/session.ts'
-import { defineColumn } from './column-definition.ts'
+import { type ColumnDefinition, defineColumn } from './column-definition.ts'
 import type { RecordField } from './record-shape.ts'
 import type { SinkSettings } from './settings.ts'
+import { type ChosenTable, POSTGRES_NAME_BYTES_MAX, type TableNames } from './table-names.ts'
 
 const TABLE_COUNT_MAX = 10_000
-/** PostgreSQL would shorten a longer name without an error. */
-const POSTGRES_NAME_BYTES_MAX = 63
+const MYSQL_NAME_LENGTH_MAX = 64
+const EXTENSION_TYPE = /^(hstore|ltree|citext|vector)\b|"geo\w+"/
 
 /** Finds the column for each field, and creates tables and columns if the settings allow it. */
 export class Tables {
   readonly #settings: SinkSettings
+  readonly #names: TableNames
   /** By quoted name. Undefined for a table that existed, and must be described again. */
   readonly #known = new Map<string, readonly TableColumn[] | undefined>()
+  /** By quoted name, the fields for which the table was last described. */
+  readonly #shapes = new Map<string, string>()
 
-  constructor(settings: SinkSettings) {
+  constructor(settings: SinkSettings, names: TableNames) {
+    this.#names = names
     this.#settings = settings
   }
 
@@ -25,41 +30,84 @@ export class Tables {
   /** Returns undefined if the table is missing, but would be created by its first row. */
   async resolve(
     session: Session,
-    table: TableName,
+    chosen: ChosenTable,
     fields: readonly RecordField[],
     mayCreate: boolean,
   ): Promise<readonly TableColumn[] | undefined> {
     const { createsTables, addsColumns, names } = this.#settings
+    const table = chosen.stored
     const quoted = session.quote(...table)
+    this.#requireDistinct(session, quoted, fields)
     if (table.some((part) => part === '' || part.includes('\0')))
       throw new DataError(`${JSON.stringify(table.join('.'))} is not a valid table name.`)
+    if (session.dialect === 'mysql' && table.some((part) => part.length > MYSQL_NAME_LENGTH_MAX))
+      throw new Error(
+        `The table name ${quoted} has more than ${MYSQL_NAME_LENGTH_MAX} characters. Shorten the topic with the RegexRouter transform, or set a table name.`,
+      )
     if (table.length > (session.dialect === 'postgres' ? 3 : 2))
       throw new Error(
         `The table name ${quoted} has too many dots. Rename the topic with a transform, or set a table name.`,
       )
     const findMissing = (columns: readonly TableColumn[] | undefined) =>
       fields.filter((field) => this.#find(session, columns ?? [], field) === undefined)
+    // Records with other types often follow a change of the table.
+    const shape = JSON.stringify(
+      fields.map(({ name, schema }) => [name, schema.type, schema.name, schema.parameters]),
+    )
     let columns = this.#known.get(quoted)
-    if (columns === undefined || findMissing(columns).length > 0)
+    if (
+      columns === undefined ||
+      this.#shapes.get(quoted) !== shape ||
+      findMissing(columns).length > 0
+    )
       columns = await this.#describe(session, table)
+    if (this.#shapes.size >= TABLE_COUNT_MAX) this.#shapes.clear()
+    this.#shapes.set(quoted, shape)
     if (columns === undefined) {
       if (!createsTables)
         throw new Error(`Table ${quoted} does not exist. Create it, or set ${names.create}.`)
       if (!mayCreate) return undefined
-      const sql = this.#buildCreate(session, quoted, fields)
-      columns = await this.#alter(session, table, sql, () => true)
+      columns = await this.#create(session, table, fields)
     }
+    await this.#names.claim(session, chosen)
     for (const field of findMissing(columns)) {
       const problem = `Table ${quoted} has no column for the field ${field.name}`
       if (!addsColumns) throw new DataError(`${problem}. Add it, or set ${names.evolve}.`)
-      if (field.isKey || (!field.schema.isOptional && field.schema.defaultValue === undefined))
+      const { sql: definition, hasDefault } = this.#define(session, field, [])
+      const isNullByDefault =
+        field.schema.isOptional && (field.schema.defaultValue ?? null) === null
+      if (field.isKey || !(hasDefault || isNullByDefault))
         throw new DataError(`${problem}. Add it by hand: existing rows would have no value for it.`)
-      const sql = `ALTER TABLE ${quoted} ADD ${this.#define(session, field)}`
-      columns = await this.#alter(session, table, sql, (now) => !findMissing(now).includes(field))
+      const change = {
+        sql: `ALTER TABLE ${quoted} ADD ${definition}`,
+        advice: `Add a column for the field ${field.name} yourself.`,
+      }
+      columns = await this.#alter(
+        session,
+        table,
+        change,
+        (now) => !findMissing(now).includes(field),
+      )
     }
     const resolved = fields.map((field) => this.#find(session, columns, field)!)
     if (new Set(resolved).size === resolved.length) return resolved
     throw new DataError(`Two fields of the record belong to the same column of ${quoted}.`)
+  }
+
+  #requireDistinct(session: Session, quoted: string, fields: readonly RecordField[]): void {
+    const isPostgres = session.dialect === 'postgres'
+    const taken = new Map<string, string>()
+    for (const field of fields) {
+      const name = this.#nameOf(session, field)
+      const column = isPostgres ? name : name.toLowerCase()
+      const other =
+        isPostgres && this.#settings.foldsCase ? `, or set ${this.#settings.names.keepCase}` : ''
+      if (taken.has(column))
+        throw new DataError(
+          `The fields ${taken.get(column)} and ${field.name} would share a column of ${quoted}. Rename one with a transform${other}.`,
+        )
+      taken.set(column, field.name)
+    }
   }
 
   async #describe(session: Session, table: TableName): Promise<readonly TableColumn[] | undefined> {
@@ -80,7 +128,7 @@ export class Tables {
   async #alter(
     session: Session,
     table: TableName,
-    sql: string,
+    { sql, advice }: { sql: string; advice: string },
     isDone: (columns: readonly TableColumn[]) => boolean,
   ): Promise<readonly TableColumn[]> {
     let failure = new Error('the change had no effect')
@@ -92,25 +140,42 @@ export class Tables {
     }
     const columns = await this.#describe(session, table)
     if (columns !== undefined && isDone(columns)) return columns
-    throw explain(session, `Cannot create or alter ${session.quote(...table)}`, failure)
+    throw explain(session, `Cannot create or alter ${session.quote(...table)}`, failure, advice)
   }
 
-  #buildCreate(session: Session, quoted: string, fields: readonly RecordField[]): string {
-    const parts = fields.map((field) => this.#define(session, field))
-    const keys = fields.filter(({ isKey }) => isKey).map((key) => this.#nameOf(session, key))
+  #create(session: Session, table: TableName, fields: readonly RecordField[]) {
+    const keys = fields.filter(({ isKey }) => isKey)
+    const definitions = fields.map((field) => this.#define(session, field, keys))
+    const parts = definitions.map(({ sql }) => sql)
     if (keys.length > 0)
-      parts.push(`PRIMARY KEY (${keys.map((key) => session.quote(key)).join(', ')})`)
-    return `CREATE TABLE ${quoted} (${parts.join(', ')})`
+      parts.push(
+        `PRIMARY KEY (${keys.map((key) => session.quote(this.#nameOf(session, key))).join(', ')})`,
+      )
+    const options = session.mySql?.defaultsToUtf8 === false ? ' CHARACTER SET utf8mb4' : ''
+    const sql = `CREATE TABLE ${session.quote(...table)} (${parts.join(', ')})${options}`
+    const extensions = definitions.flatMap(({ type }, index) =>
+      EXTENSION_TYPE.test(type)
+        ? `The field ${fields[index]!.name} needs the extension for ${type}. `
+        : [],
+    )
+    const advice = `${extensions.join('')}Correct that, or create the table yourself.`
+    return this.#alter(session, table, { sql, advice }, () => true)
   }
 
-  #define(session: Session, field: RecordField): string {
-    const { dialect } = session
+  #define(session: Session, field: RecordField, keys: readonly RecordField[]): ColumnDefinition {
+    const { dialect, mySql } = session
     const name = this.#nameOf(session, field)
-    const isLong = dialect === 'postgres' && Buffer.byteLength(name) > POSTGRES_NAME_BYTES_MAX
-    if (name === '' || name.includes('\0') || isLong)
-      throw new DataError(`${JSON.stringify(name)} is not a valid column name. Rename the field.`)
-    const target = { dialect, settings: this.#settings }
-    return `${session.quote(name)} ${defineColumn(target, name, field.schema, field.isKey)}`
+    const isInvalid =
+      dialect === 'postgres'
+        ? Buffer.byteLength(name) > POSTGRES_NAME_BYTES_MAX
+        : name.length > MYSQL_NAME_LENGTH_MAX || / $|[\u{10000}-\u{10ffff}]/u.test(name)
+    if (name === '' || name.includes('\0') || isInvalid)
+      throw new DataError(
+        `${JSON.stringify(name)} is too long or not valid as a column name. Rename the field with a transform.`,
+      )
+    const target = { dialect, mySql, keys, settings: this.#settings }
+    const definition = defineColumn(target, name, field.schema, field.isKey)
+    return { ...definition, sql: `${session.quote(name)} ${definition.sql}` }
   }
 
   #nameOf({ dialect }: Session, { name, schema }: RecordField): string {
@@ -134,8 +199,9 @@ export class Tables {
 }
 
 /** Adds what was being done to an error of the database. The result is a `DataError` if a record is at fault. */
-export function explain(session: Session, activity: string, error: Error): Error {
+export function explain(session: Session, activity: string, error: Error, advice?: string): Error {
   if (error instanceof RetriableError) return error
   const Kind = session.classify(error) === 'data' ? DataError : Error
-  return new Kind(`${activity}: ${error.message}`, { cause: error })
+  const reason = advice === undefined ? error.message : error.message.replace(/\.?$/, '. ') + advice
+  return new Kind(`${activity}: ${reason}`, { cause: error })
 }

@@ -6,19 +6,21 @@ import {
   type SinkRecord,
   type SinkTask,
 } from '@samsa/connect/api'
-import { openSession } from '../database/open-session.ts'
+import type { OpenSession } from '../database/open-session.ts'
 import { formatParameter } from '../database/postgres-session.ts'
-import type { Session, TableName } from '../database/session.ts'
+import type { Session } from '../database/session.ts'
 import { type Change, listFields, readChange } from './record-shape.ts'
-import { type Row, RowMapper } from './row-mapper.ts'
+import { COLUMN_ADVICE, ColumnError, type Row, RowMapper } from './row-mapper.ts'
 import type { SinkSettings } from './settings.ts'
 import { applyRows, needsDistinctKeys } from './statements.ts'
+import { TableNames } from './table-names.ts'
 import { explain, Tables } from './tables.ts'
 
 /** Both protocols count parameters in 16 bits. */
 const PARAMETER_COUNT_MAX = 30_000
 const STATEMENT_LENGTH_MAX = 1 << 20
 const MAPPER_COUNT_MAX = 10_000
+const WARNING_COUNT_MAX = 10_000
 
 /**
  * How a batch is written. `fast` fails on any bad record. `careful` finds bad records with savepoints. `immediate`
@@ -30,7 +32,10 @@ type Attempt = 'fast' | 'careful' | 'immediate'
 export class SqlWriter implements SinkTask {
   readonly #context: SinkContext<unknown>
   readonly #settings: SinkSettings
+  readonly #open: OpenSession
+  readonly #names: TableNames
   readonly #tables: Tables
+  readonly #warnings = new Set<string>()
   readonly #mappers = new Map<string, RowMapper>()
   readonly #schemaIds = new WeakMap<Schema, number>()
   /** A batch can be written several times, but each record is reported once. */
@@ -38,24 +43,50 @@ export class SqlWriter implements SinkTask {
   #schemaCount = 0
   #session: Session | undefined
 
-  private constructor(context: SinkContext<unknown>, settings: SinkSettings, session: Session) {
+  private constructor(context: SinkContext<unknown>, settings: SinkSettings, open: OpenSession) {
     this.#context = context
     this.#settings = settings
-    this.#tables = new Tables(settings)
-    this.#session = session
+    this.#open = open
+    this.#names = new TableNames(settings)
+    this.#tables = new Tables(settings, this.#names)
   }
 
-  static async start(context: SinkContext<unknown>, settings: SinkSettings): Promise<SqlWriter> {
-    return new SqlWriter(context, settings, await openSession(context))
+  static async start(
+    context: SinkContext<unknown>,
+    settings: SinkSettings,
+    open: OpenSession,
+  ): Promise<SqlWriter> {
+    const writer = new SqlWriter(context, settings, open)
+    const { topics = '', transforms } = context.properties
+    try {
+      const session = await writer.#connect()
+      // Listed topics that would share a table are found before any of them is written.
+      if (!transforms && !settings.routesBySource)
+        for (const topic of topics.match(/[^\s,]+/g) ?? [])
+          writer.#names.choose(session, topic, undefined)
+      return writer
+    } catch (error) {
+      await writer.stop()
+      throw error
+    }
+  }
+
+  async #connect(): Promise<Session> {
+    const session = (this.#session = await this.#open(this.#context))
+    // MySQL would replace the key 0 in an AUTO_INCREMENT column with a new number.
+    if (session.dialect === 'mysql' && this.#settings.keyMode !== 'none')
+      await session.run(
+        "SET sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'NO_AUTO_VALUE_ON_ZERO')",
+      )
+    return session
   }
 
   async write(records: readonly SinkRecord[]): Promise<void> {
     if (records.length === 0) return
     try {
-      const session = (this.#session ??= await openSession(this.#context))
+      const session = this.#session ?? (await this.#connect())
       for (const attempt of ['fast', 'careful', 'immediate'] as const) {
         if (await this.#tryWrite(session, records, attempt)) return
-        await session.run('ROLLBACK')
         // The cause may be that a table has changed.
         this.#tables.invalidate()
         this.#mappers.clear()
@@ -78,7 +109,9 @@ export class SqlWriter implements SinkTask {
     attempt: Attempt,
   ): Promise<boolean> {
     // Tables change before the transaction begins, because MySQL commits at every DDL statement.
-    const groups = groupRows(session, await this.#map(session, records), this.#settings.rowsMax)
+    const mapped = await this.#map(session, records, attempt)
+    if (mapped === undefined) return false
+    const groups = groupRows(session, mapped, this.#settings.rowsMax)
     if (groups.length === 0) return true
     await session.run('BEGIN')
     if (attempt === 'immediate' && session.dialect === 'postgres')
@@ -90,6 +123,7 @@ export class SqlWriter implements SinkTask {
       return true
     } catch (error) {
       if (error instanceof RetriableError || attempt === 'immediate') throw error
+      await session.run('ROLLBACK')
       return false
     }
   }
@@ -98,7 +132,7 @@ export class SqlWriter implements SinkTask {
   async #applyValid(session: Session, rows: readonly Row[]): Promise<void> {
     await session.run('SAVEPOINT samsa')
     const failure = await apply(session, rows).catch((error: Error) =>
-      explain(session, `Cannot write to ${rows[0]!.statement.table}`, error),
+      explainRow(session, rows[0]!, error),
     )
     if (failure && !(failure instanceof DataError)) throw failure
     if (failure) await session.run('ROLLBACK TO SAVEPOINT samsa')
@@ -115,8 +149,21 @@ export class SqlWriter implements SinkTask {
     this.#rejected.add(record)
   }
 
-  async #map(session: Session, records: readonly SinkRecord[]): Promise<Row[]> {
+  #warnOnce(message: string): void {
+    if (this.#warnings.has(message)) return
+    if (this.#warnings.size >= WARNING_COUNT_MAX) this.#warnings.clear()
+    this.#warnings.add(message)
+    this.#context.warn(message)
+  }
+
+  /** Returns undefined if the tables must be described again, because a column that seems too small may have grown. */
+  async #map(
+    session: Session,
+    records: readonly SinkRecord[],
+    attempt: Attempt,
+  ): Promise<Row[] | undefined> {
     const rows: Row[] = []
+    let mayBeStale = false
     for (const record of records) {
       if (this.#rejected.has(record)) continue
       try {
@@ -127,11 +174,13 @@ export class SqlWriter implements SinkTask {
           this.#mappers.get(shape) ?? (await this.#compile(session, record, change, shape))
         if (mapper !== undefined) rows.push(mapper.map(record, change.row))
       } catch (error) {
-        if (!(error instanceof DataError)) throw error
-        this.#reject(record, error)
+        if (error instanceof DataError) this.#reject(record, error)
+        else if (!(error instanceof ColumnError)) throw error
+        else if (attempt === 'fast') mayBeStale = true
+        else this.#reject(record, new DataError(error.message))
       }
     }
-    return rows
+    return mayBeStale ? undefined : rows
   }
 
   /** Records of the same shape share a mapper. A delete event and its tombstone do, and so share a statement. */
@@ -158,18 +207,39 @@ export class SqlWriter implements SinkTask {
   async #compile(session: Session, record: SinkRecord, change: Change, shape: string) {
     const settings = this.#settings
     const { action } = change
-    let name: TableName = settings.tableOf(record.topic, change.source)
-    if (settings.foldsCase && session.dialect === 'postgres')
-      name = name.map((part) => part.toLowerCase())
+    const name = this.#names.choose(session, record.topic, change.source)
     const fields = listFields(settings, record, change)
     const columns = await this.#tables.resolve(session, name, fields, action === 'write')
     if (columns === undefined) return undefined
-    const target = { table: session.quote(...name), action, columns }
+    const table = session.quote(...name.stored)
+    for (const [index, column] of columns.entries())
+      if (fields[index]!.isKey && column.collation?.endsWith('_ci'))
+        this.#warnOnce(
+          `Keys that differ only in case share a row of ${table}. If the source has such keys, give the column ${column.name} the collation ${session.mySql?.exactCollation}.`,
+        )
+    const target = { table, action, columns, warn: (message: string) => this.#warnOnce(message) }
     const mapper = new RowMapper(session, settings, target, fields)
     if (this.#mappers.size >= MAPPER_COUNT_MAX) this.#mappers.clear()
     this.#mappers.set(shape, mapper)
     return mapper
   }
+}
+
+/** For a value that it cannot parse, PostgreSQL names only the number of the parameter. MySQL names the column. */
+function explainRow(session: Session, { statement }: Row, error: Error): Error {
+  const context = (error.cause as { where?: string } | undefined)?.where ?? ''
+  const column = statement.columns[Number(/parameter \$(\d+)/.exec(context)?.[1]) - 1]
+  const subject =
+    column === undefined ? statement.table : `the column ${column} of ${statement.table}`
+  const isAboutValue =
+    session.classify(error) === 'data' &&
+    (column !== undefined || error.message.includes(' for column '))
+  return explain(
+    session,
+    `Cannot write to ${subject}`,
+    error,
+    isAboutValue ? COLUMN_ADVICE : undefined,
+  )
 }
 
 function apply(session: Session, rows: readonly Row[]): Promise<void> {

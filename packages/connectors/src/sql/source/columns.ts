@@ -1,6 +1,7 @@
 // Confluent's mapping from column types to Connect's.
 import { Decimal, logicalTypes, type PrimitiveSchema, type Value } from '@samsa/connect/api'
-import { countDays, formatInstant } from '../../cdc/modes.ts'
+import { shortenFloat } from '@samsa/serde'
+import { countDays, countMillis, formatInstant } from '../../cdc/modes.ts'
 import {
   parseDays,
   parseInt64,
@@ -18,12 +19,16 @@ export interface ColumnReader {
   parse(text: string): Value
 }
 
+/** Reports that a record does not have the column's exact value, with the reason and what to do. */
+export type ReportChange = (reason: string) => void
+
 const named = (type: PrimitiveSchema['type'], name: string) => ({ type, name, version: 1 })
 
 export function mapColumn(
   config: SourceConfig,
   zone: TimeZone,
   column: ResultColumn,
+  reportChange: ReportChange,
 ): ColumnReader {
   const { type } = column
   switch (type) {
@@ -32,11 +37,12 @@ export function mapColumn(
     case 'int8':
     case 'int16':
     case 'int32':
-    case 'float32':
     case 'float64':
       return { schema: { type }, parse: Number }
+    case 'float32':
+      return { schema: { type }, parse: (text) => shortenFloat(Number(text)) }
     case 'int64':
-      return { schema: { type }, parse: parseInt64 }
+      return { schema: { type }, parse: parseSigned }
     case 'string':
       return { schema: { type }, parse: (text) => text }
     case 'bytes':
@@ -50,23 +56,33 @@ export function mapColumn(
     case 'year':
       return {
         schema: named('int32', logicalTypes.date),
-        parse: (text) => countDays(Number(text), 1, 1),
+        parse: (text) => (Number(text) === 0 ? null : countDays(Number(text), 1, 1)),
       }
     case 'date':
       return {
         schema: named('int32', logicalTypes.date),
-        parse: (text) => (isDate(text) ? parseDays(text) : null),
+        parse: (text) => (isDate(text, reportChange) ? parseDays(text) : null),
       }
     case 'time':
     case 'timetz':
       return {
         schema: named('int32', logicalTypes.time),
-        parse: (text) => parseTime(text, type, zone),
+        parse(text) {
+          if (parseMicros(text) % 1000 !== 0)
+            reportChange("Connect's Time has no microseconds. Cast the column to text in a query")
+          return parseTime(text, type, zone)
+        },
       }
     case 'timestamp':
     case 'timestamptz':
-      return mapTimestamp(config, zone, column)
+      return mapTimestamp(config, zone, column, reportChange)
   }
+}
+
+function parseSigned(text: string): number | bigint {
+  const value = parseInt64(text)
+  if (value < 2 ** 63) return value
+  throw new RangeError('the value does not fit int64, and needs DECIMAL(20)')
 }
 
 function mapDecimal({ scale, precision }: ResultColumn): ColumnReader {
@@ -94,17 +110,30 @@ function mapNumeric(config: SourceConfig, column: ResultColumn): ColumnReader | 
 }
 
 /** MySQL's dates with a zero month or day stand for a missing value. */
-function isDate(text: string): boolean {
+function isDate(text: string, reportChange: ReportChange): boolean {
   if (text.endsWith('infinity')) throw new RangeError(`Connect's types cannot hold ${text}`)
-  return !text.includes('-00')
+  if (text.includes('-00')) {
+    if (/[1-9]/.test(text))
+      reportChange(
+        'a date with a zero month or day becomes null. Cast the column to text in a query',
+      )
+    return false
+  }
+  // MySQL's mode ALLOW_INVALID_DATES stores any day up to 31.
+  const [, year, month] = /^(\d+)-(02|04|06|09|11)-(?:29|3)[^B]*$/.exec(text) ?? []
+  if (year !== undefined && parseDays(text) >= countDays(Number(year), Number(month) + 1, 1))
+    throw new RangeError('the month has no such day')
+  return true
 }
 
 function parseTime(text: string, type: 'time' | 'timetz', zone: TimeZone): number {
   const millis = Math.floor(parseMicros(text) / 1000)
+  if (type === 'timetz' && text === '24:00:00+00') return 86_400_000
   if (type === 'timetz') return parseZonedClock(text) * 1000 + millis
   const [hours = 0, minutes = 0, seconds = 0] = text.split(/[:.]/).map(Number)
   const total = hours * 3600 + minutes * 60 + seconds
-  if (text[0] === '-' || total > 86_400) throw new RangeError(`${text} is not a time of day`)
+  if (text[0] === '-' || total * 1000 + millis > 86_400_000)
+    throw new RangeError(`${text} is not a time of day`)
   const shift = zone.toLocal(0)
   return (shift === 0 ? total : wrapDay(total - shift)) * 1000 + millis
 }
@@ -114,7 +143,12 @@ export function parseInstant(text: string, type: ResultColumn['type'], zone: Tim
   return type === 'timestamp' ? zone.toInstant(parseSeconds(text)) : parseSeconds(text)
 }
 
-function mapTimestamp(config: SourceConfig, zone: TimeZone, { type }: ResultColumn): ColumnReader {
+function mapTimestamp(
+  config: SourceConfig,
+  zone: TimeZone,
+  { type }: ResultColumn,
+  reportChange: ReportChange,
+): ColumnReader {
   const form = config['timestamp.granularity']
   const reader = (
     schema: ColumnReader['schema'],
@@ -122,11 +156,17 @@ function mapTimestamp(config: SourceConfig, zone: TimeZone, { type }: ResultColu
   ): ColumnReader => ({
     schema,
     parse: (text) =>
-      isDate(text) ? convert(parseInstant(text, type, zone), parseMicros(text)) : null,
+      isDate(text, reportChange)
+        ? convert(parseInstant(text, type, zone), parseMicros(text))
+        : null,
   })
   if (form === 'connect_logical')
     return reader(named('int64', logicalTypes.timestamp), (seconds, micros) => {
-      return seconds * 1000 + Math.floor(micros / 1000)
+      if (micros % 1000 !== 0)
+        reportChange(
+          "Connect's Timestamp has no microseconds. Set timestamp.granularity to keep them",
+        )
+      return countMillis(seconds, micros)
     })
   const isNanos = form.startsWith('nanos')
   if (form.endsWith('datetime_string'))

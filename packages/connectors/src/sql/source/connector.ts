@@ -12,7 +12,7 @@ import {
   type TaskPlan,
 } from '@samsa/connect/api'
 import { parseJdbcUrl } from '../database/jdbc-url.ts'
-import { findProblems, openSession } from '../database/open-session.ts'
+import { findProblems, type OpenSession, openSession } from '../database/open-session.ts'
 import { TimeZone } from '../database/time.ts'
 import { type SourceConfig, sqlSourceKeys, sqlSourceUnsupported } from './keys.table.ts'
 import { createTableFilter, findTrackedNames, type SourceTable } from './selection.ts'
@@ -37,7 +37,7 @@ export const sqlSource: SourcePlugin = defineSource({
     return problems.length > 0 ? problems : findProblems(context, () => validate(context))
   },
   plan: (context, tasksMax) => (context.config.query === '' ? planTables(context, tasksMax) : [{}]),
-  read,
+  read: (context) => pollTables(context, openSession),
   checkOffsets,
 })
 
@@ -113,14 +113,17 @@ async function* planTables(context: Context, tasksMax: number): AsyncGenerator<T
   }
 }
 
-async function* read(context: SourceContext<SourceConfig>): AsyncGenerator<SourceBatch> {
+export async function* pollTables(
+  context: SourceContext<SourceConfig>,
+  open: OpenSession,
+): AsyncGenerator<SourceBatch> {
   const { config, properties, signal } = context
   const tables =
     config.query === ''
       ? (JSON.parse(properties[TABLES_KEY] ?? '[]') as SourceTable[])
       : [undefined]
   const pollers = tables.map((table) => new TablePoller(context, table))
-  const session = await openSession(context)
+  const session = await open(context)
   try {
     if (pollers.length === 0)
       throw new RetriableError(

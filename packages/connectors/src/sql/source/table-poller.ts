@@ -32,6 +32,7 @@ export class TablePoller {
   readonly #table: SourceTable | undefined
   readonly #names: TrackedNames
   readonly #zone: TimeZone
+  readonly #warnings = new Set<string>()
   #partition: OffsetFields
   #offset: OffsetFields | undefined
   #layout: Layout | undefined
@@ -56,16 +57,28 @@ export class TablePoller {
     if (config.mode !== 'bulk' && this.#offset === undefined) yield* this.#loadOffset(session)
     await session.run('START TRANSACTION READ ONLY')
     const columns = await session.describeQuery(table ? `SELECT * FROM ${from}` : query)
-    const layout = this.#layOut(columns)
+    const layout = this.#layOut(session, columns)
     const tracker =
       config.mode === 'bulk'
         ? undefined
         : new Tracker(config, this.#zone, this.subject, columns, this.#names)
     const clauses = (await tracker?.buildClauses(session, this.#offset!)) ?? ''
-    const names = columns.map(({ name }) => session.quote(name)).join(', ')
+    // MySQL's text for a FLOAT has only six digits, so the query converts it to a double.
+    const floats = columns.filter(({ type }) => type === 'float32' && session.dialect === 'mysql')
+    const names = columns
+      .map((column) => session.quote(column.name) + (floats.includes(column) ? ' + 0e0' : ''))
+      .join(', ')
+    const suffix = config['query.suffix']
+    let sql = `${query}\n${suffix}`
+    if (table || tracker) sql = `SELECT ${names} FROM ${from} ${clauses}\n${suffix}`
     // A subquery would lose the order of a bulk query.
-    const select = table || tracker ? `SELECT ${names} FROM ${from} ${clauses}` : query
-    const sql = `${select}\n${config['query.suffix']}`
+    else if (/\border\s+by\b/i.test(sql))
+      for (const { name } of floats)
+        this.#reportChange(
+          name,
+          'the server sends six digits of a FLOAT. Add 0e0 to it in the query',
+        )
+    else if (floats.length > 0) sql = `SELECT ${names} FROM (${sql}\n) q`
     for await (const rows of session.read(sql, columns, config['batch.max.rows'])) {
       const records = rows.map((row) => this.#toRecord(layout, row))
       yield this.#toBatch(records, tracker?.advance(rows))
@@ -108,7 +121,13 @@ export class TablePoller {
     return { records, offsets: [{ partition: this.#partition, offset }] }
   }
 
-  #layOut(columns: readonly ResultColumn[]): Layout {
+  #reportChange(column: string, reason: string): void {
+    if (this.#warnings.has(column + reason)) return
+    this.#warnings.add(column + reason)
+    this.#context.warn(`Values of the column ${column} of ${this.subject} change: ${reason}.`)
+  }
+
+  #layOut({ dialect }: Session, columns: readonly ResultColumn[]): Layout {
     const signature = JSON.stringify(columns)
     if (this.#layout?.signature === signature) return this.#layout
     const { config } = this.#context
@@ -116,10 +135,17 @@ export class TablePoller {
       throw new Error('Two columns of the query have the same name. Rename one with AS.')
     // PostgreSQL reports a column as NOT NULL even if an outer join or a total can make it null.
     const mayAddNulls = /\b(left|right|full|rollup|cube|grouping)\b/i.test(config.query)
-    const readers = columns.map((column) => mapColumn(config, this.#zone, column))
-    const fields = columns.map(({ name, isOptional }, index) => ({
+    const readers = columns.map((column) =>
+      mapColumn(config, this.#zone, column, (reason) => this.#reportChange(column.name, reason)),
+    )
+    // MySQL's zero dates become null, also in a column that is NOT NULL.
+    const mayBeZero = (type: string) => dialect === 'mysql' && /^(date|year|timestamp)/.test(type)
+    const fields = columns.map(({ name, type, isOptional }, index) => ({
       name,
-      schema: { ...readers[index]!.schema, isOptional: isOptional || mayAddNulls },
+      schema: {
+        ...readers[index]!.schema,
+        isOptional: isOptional || mayAddNulls || mayBeZero(type),
+      },
     }))
     const schema: StructSchema = {
       type: 'struct',

@@ -6,7 +6,7 @@ import {
   type SinkPlugin,
   type SinkRecord,
 } from '@samsa/connect/api'
-import { builtInConnectors } from '@samsa/connectors'
+import { builtInConnectors } from '../../src/index.ts'
 
 export interface SinkRun {
   readonly rejected: readonly string[]
@@ -52,6 +52,7 @@ export async function runSink(
     signal: new AbortController().signal,
     logger: { log: (_level, message) => void logs.push(message) },
     progress: () => {},
+    warn: (message) => void logs.push(message),
     reject: ({ origin }, error) => void rejected.push(`${origin.offset}: ${error.message}`),
   })
   const partitions = Array.from({ length: partitionsCount }, (_, partition) => ({

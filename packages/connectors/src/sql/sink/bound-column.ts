@@ -1,0 +1,15 @@
+import type { Value } from '@samsa/connect/api'
+import type { Dialect } from '../database/jdbc-url.ts'
+import type { Parameter, TableColumn } from '../database/session.ts'
+import type { SinkSettings } from './settings.ts'
+
+/** Converts a field's value to a statement's parameter. Throws if the value does not fit the column. */
+export type Binder = (value: NonNullable<Value>) => Parameter
+
+/** The column that a binder converts values for. */
+export interface BoundColumn extends Omit<TableColumn, 'name'> {
+  readonly dialect: Dialect
+  readonly settings: SinkSettings
+  /** Reports that the database would accept a value, but store another one. Throws if that is not allowed. */
+  reportChange(reason: string): void
+}

@@ -1,0 +1,31 @@
+import { Decimal, type Schema, type Struct } from '@samsa/connect/api'
+
+export const VARIABLE_DECIMAL = 'io.debezium.data.VariableScaleDecimal'
+
+/** By the simple name and the fields, which are all that ProtobufConverter keeps of Debezium's structs. */
+const structNames: ReadonlyMap<string, string> = new Map([
+  ['VariableScaleDecimal scale,value', VARIABLE_DECIMAL],
+  ['SparseDoubleVector dimensions,vector', 'io.debezium.data.SparseDoubleVector'],
+  ['Point x,y,wkb,srid', 'io.debezium.data.geometry.Point'],
+  ['Geometry wkb,srid', 'io.debezium.data.geometry.Geometry'],
+  ['Geometry wkb,srid,extensions', 'io.debezium.data.geometry.Geometry'],
+  ['Geography wkb,srid', 'io.debezium.data.geometry.Geography'],
+])
+
+/** Returns an empty string for a schema without a name. */
+export function logicalNameOf(schema: Schema): string {
+  const { name = '' } = schema
+  if (schema.type !== 'struct') return name
+  const fields = schema.fields.map((field) => field.name).join()
+  return structNames.get(`${name.slice(name.lastIndexOf('.') + 1)} ${fields}`) ?? name
+}
+
+/** Whether the field may have had a logical type such as Debezium's MicroTime, for which Protobuf has no name. */
+export function isProtobufScalar({ name, parameters }: Schema): boolean {
+  return name === undefined && parameters?.['io.confluent.connect.protobuf.Tag'] !== undefined
+}
+
+export function readVariableDecimal({ value, scale }: Struct): Decimal {
+  if (Math.abs(scale as number) > 200_000) throw new RangeError('the scale is out of range')
+  return Decimal.fromBytes(value as Uint8Array, scale as number)
+}

@@ -1,0 +1,119 @@
+// Different names can lead to one table: dots in a topic become underscores, case may be folded, and PostgreSQL
+// truncates. Their rows would overwrite each other, so a table belongs to the first name that is used for it. That name
+// is kept in the table's comment, where other tasks, other connectors and restarted tasks find it.
+import { RetriableError, type Value } from '@samsa/connect/api'
+import type { Session, TableName } from '../database/session.ts'
+import type { SinkSettings } from './settings.ts'
+
+/** PostgreSQL truncates a longer name without an error. */
+export const POSTGRES_NAME_BYTES_MAX = 63
+const TABLE_COUNT_MAX = 10_000
+const COMMENT_START = 'Samsa Connect writes to this table as '
+const COMMENT_LINE = new RegExp(`^${COMMENT_START}(\\S+)$`, 'gm')
+const ADVICE = 'Give each its own table, for example with the RegexRouter transform.'
+
+export interface ChosenTable {
+  readonly requested: TableName
+  /** The name in the database. */
+  readonly stored: TableName
+}
+
+function truncateName(name: string): string {
+  return name.slice(
+    0,
+    new TextEncoder().encodeInto(name, new Uint8Array(POSTGRES_NAME_BYTES_MAX)).read,
+  )
+}
+
+/** A name without its schema matches the same name with one. */
+function isSameName(a: TableName, b: TableName): boolean {
+  return a.toReversed().every((part, index) => part === (b.at(-1 - index) ?? part))
+}
+
+/** A collision is not a `DataError`, with which `errors.tolerance=all` would skip a whole topic. */
+function failCollision(
+  session: Session,
+  table: ChosenTable,
+  other: TableName,
+  advice: string,
+): never {
+  throw new Error(
+    `${other.join('.')} and ${table.requested.join('.')} would share the table ${session.quote(...table.stored)}. ${advice}`,
+  )
+}
+
+export class TableNames {
+  readonly #settings: SinkSettings
+  /** By the stored name, as JSON. */
+  readonly #chosen = new Map<string, ChosenTable>()
+  readonly #claimed = new WeakSet<ChosenTable>()
+
+  constructor(settings: SinkSettings) {
+    this.#settings = settings
+  }
+
+  /** Throws if this task has used the same table for another name. */
+  choose(session: Session, topic: string, source: Value | undefined): ChosenTable {
+    const stored = this.#settings
+      .tableOf(topic, source)
+      .map((part) => this.#toStored(session, part))
+    const table = { stored, requested: this.#settings.requestedNameOf(topic, source) }
+    const known = this.#chosen.get(JSON.stringify(stored)) ?? table
+    if (!isSameName(known.requested, table.requested))
+      failCollision(session, table, known.requested, ADVICE)
+    if (this.#chosen.size >= TABLE_COUNT_MAX) this.#chosen.clear()
+    this.#chosen.set(JSON.stringify(stored), known)
+    return known
+  }
+
+  /** Throws if the comment of an existing table has another name. Otherwise adds this one, if that is needed. */
+  async claim(session: Session, table: ChosenTable): Promise<void> {
+    if (this.#claimed.has(table)) return
+    const { requested, stored } = table
+    const isTruncated = requested.some((part, index) => part.length > stored[index]!.length)
+    if (this.#settings.hasFixedTable && !isTruncated) return
+    const isFolded = requested.some(
+      (part, index) => /\p{Lu}/u.test(part) && !/\p{Lu}/u.test(stored[index]!),
+    )
+    let owner = this.#findOwner(session, table, await session.readComment(stored))
+    if (owner === undefined && (isTruncated || isFolded || this.#settings.createsTables)) {
+      const line =
+        COMMENT_START + requested.map((part) => encodeURIComponent(part.toWellFormed())).join('/')
+      const addLine = (comment: string) => {
+        owner = this.#findOwner(session, table, comment)
+        return owner === undefined ? [comment, line].filter(Boolean).join('\n') : comment
+      }
+      await session.updateComment(stored, addLine).catch((error: Error) => {
+        if (error instanceof RetriableError) throw error
+        // A user who may only write rows cannot change comments.
+        if (isTruncated)
+          throw new Error(
+            `PostgreSQL truncates ${requested.join('.')} to ${session.quote(...stored)}, which other topics could share. Have the table's owner add the line '${line}' to its comment. ${error.message}`,
+            { cause: error },
+          )
+      })
+    }
+    if (owner !== undefined && !isSameName(owner, requested))
+      failCollision(
+        session,
+        table,
+        owner,
+        `${ADVICE} If the second replaces the first, remove Samsa's line from the table's comment.`,
+      )
+    this.#claimed.add(table)
+  }
+
+  #toStored({ dialect, mySql }: Session, part: string): string {
+    const folded = (mySql?.foldsTableNames ?? this.#settings.foldsCase) ? part.toLowerCase() : part
+    return dialect === 'postgres' ? truncateName(folded) : folded
+  }
+
+  /** A table that was renamed or copied has a comment with a name that no longer leads to it. */
+  #findOwner(session: Session, { stored }: ChosenTable, comment: string): TableName | undefined {
+    const simplify = (name: TableName) =>
+      name.map((part) => this.#toStored(session, part.toLowerCase().replaceAll('.', '_')))
+    return [...comment.matchAll(COMMENT_LINE)]
+      .map(([, name]) => name!.split('/').map(decodeURIComponent))
+      .find((name) => isSameName(simplify(name), simplify(stored)))
+  }
+}

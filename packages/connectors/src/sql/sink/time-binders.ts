@@ -1,0 +1,106 @@
+import { CYCLE_SECONDS } from '../../cdc/modes.ts'
+import { parseMicros, parseZonedClock } from '../../postgres/text-formats.ts'
+import {
+  DAY_SECONDS,
+  formatClock,
+  formatTimestamp,
+  splitSeconds,
+  wrapDay,
+} from '../database/time.ts'
+import type { Binder, BoundColumn } from './bound-column.ts'
+import { timeUnits } from './column-types.table.ts'
+
+/** Change capture writes PostgreSQL's infinite timestamps and dates as numbers beyond these. */
+const INFINITE = 9_223_372_036_000_000_000n
+const INFINITE_DAYS = 2 ** 31 - 2
+
+/** An instant is a point in time. Otherwise the value is what a clock shows, in no particular zone. */
+export function bindTime(column: BoundColumn, name: string, isInstant: boolean): Binder {
+  const [kind, perSecond] = timeUnits[name]!
+  const { dialect, settings } = column
+  const finiteMax = kind === 'date' ? INFINITE_DAYS : kind === 'timestamp' ? INFINITE : Infinity
+  return (given) => {
+    const value = given as number | bigint
+    if (value > finiteMax || value < -finiteMax) return formatInfinity(column, value > 0)
+    if (kind === 'date')
+      return formatTimestamp(dialect, Number(value) * DAY_SECONDS, 0).replace(/ [\d:.]+/, '')
+    if (perSecond === 1e9 && BigInt(value) % 1000n !== 0n)
+      column.reportChange('the column has no nanoseconds')
+    const [seconds, micros] = splitSeconds(value, perSecond)
+    checkFraction(column, micros)
+    if (kind === 'timestamp') return formatMoment(column, seconds, micros, isInstant)
+    const shift = isInstant && column.type !== 'timetz' ? settings.zone.toLocal(0) : 0
+    return formatClock(shift === 0 ? seconds : wrapDay(seconds + shift), micros)
+  }
+}
+
+export function bindIsoTime(column: BoundColumn, name: string): Binder {
+  const isInstant = name.includes('Zoned')
+  return (value) => {
+    const text = value as string
+    if (text.endsWith('infinity')) return formatInfinity(column, text[0] !== '-')
+    if (name.endsWith('Date')) return text.replace(/Z$/, '')
+    const exactMicros = parseMicros(text)
+    const micros = Math.floor(exactMicros)
+    if (micros !== exactMicros) column.reportChange('the column has no nanoseconds')
+    checkFraction(column, micros)
+    if (name.endsWith('Time')) {
+      if (column.dialect === 'postgres') return text
+      if (column.type === 'time' && text.endsWith('Z')) return text.slice(0, -1)
+      const seconds = parseZonedClock(text.replace(/Z$/, '+00'))
+      const format = column.type === 'time' ? formatClock : formatTimestamp.bind(null, 'mysql')
+      return format(seconds, micros)
+    }
+    return formatMoment(column, parseIsoSeconds(text), micros, isInstant)
+  }
+}
+
+/** Parses the same day in the years 1601 to 2399, because JavaScript's dates end before PostgreSQL's. */
+function parseIsoSeconds(text: string): number {
+  const year = Number.parseInt(text)
+  const shifted = text.replace(/^[+-]?\d+/, String(2000 + (year % 400))).replace(/\.\d+/, '')
+  const seconds = Date.parse(shifted) / 1000 + (Math.trunc(year / 400) - 5) * CYCLE_SECONDS
+  if (Number.isNaN(seconds)) throw new RangeError('it is not a timestamp in ISO 8601')
+  return seconds
+}
+
+function checkFraction(column: BoundColumn, micros: number): void {
+  if (micros === 0 || !/time|interval/.test(column.type)) return
+  const digits = column.size ?? (column.dialect === 'postgres' ? 6 : 0)
+  if (micros % 10 ** (6 - digits) !== 0)
+    column.reportChange(`the column keeps ${digits} decimal places of a second`)
+}
+
+function hasZone({ dialect, type }: BoundColumn): boolean {
+  return type === (dialect === 'postgres' ? 'timestamptz' : 'timestamp')
+}
+
+/** The session's time zone is UTC. */
+function formatMoment(
+  column: BoundColumn,
+  seconds: number,
+  micros: number,
+  isInstant: boolean,
+): string {
+  const { zone } = column.settings
+  let stored = seconds
+  if (isInstant !== hasZone(column)) {
+    stored = isInstant ? zone.toLocal(seconds) : zone.toInstant(seconds)
+    if ((isInstant ? zone.toInstant(stored) : zone.toLocal(stored)) !== seconds)
+      column.reportChange(
+        "the connector's time zone repeats or skips the hour, which UTC would not",
+      )
+  }
+  if (column.type === 'date' && wrapDay(stored) + micros > 0)
+    column.reportChange('the column has no time of day')
+  return formatTimestamp(column.dialect, stored, micros)
+}
+
+function formatInfinity(column: BoundColumn, isPositive: boolean): string {
+  if (column.dialect === 'postgres' || !/date|time/.test(column.type))
+    return isPositive ? 'infinity' : '-infinity'
+  column.reportChange("infinity becomes the column's first or last value")
+  if (hasZone(column)) return isPositive ? '2038-01-19 03:14:07' : '1970-01-01 00:00:01'
+  if (column.type === 'date') return isPositive ? '9999-12-31' : '1000-01-01'
+  return isPositive ? '9999-12-31 23:59:59' : '1000-01-01 00:00:00'
+}

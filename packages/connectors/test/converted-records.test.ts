@@ -1,0 +1,101 @@
+import {
+  type Properties,
+  type Schema,
+  testTransform,
+  type TransformPlugin,
+  type Value,
+} from '@samsa/connect/api'
+import { corePlugins } from '@samsa/connect/plugins'
+import { expect, test } from 'vitest'
+import { extractNewRecordState } from '../src/cdc-transforms/extract-new-record-state.ts'
+import { converterNames, createConverter, passThrough, startRegistry } from './sinks/converters.ts'
+import { of, struct } from './sinks/schemas.ts'
+
+const pass = async (
+  name: string,
+  valueSchema: Schema,
+  value: Value,
+  more: Properties = {},
+  logs: string[] = [],
+) =>
+  passThrough(createConverter(name, { ...(await startRegistry()), ...more }, logs), {
+    topic: 't',
+    value,
+    valueSchema,
+  })
+const int = of('int32')
+const envelopeOf = (after: Schema) =>
+  struct({ before: after, after, op: of('string') }, 'db.t.Envelope')
+
+test.for(converterNames)(
+  'ExtractNewRecordState unwraps a change event in %s, whose nulls stay null',
+  async (name) => {
+    const after = { a: null, b: 0, c: null, constructor: null, toString: 1 }
+    const schema = envelopeOf(
+      struct({ a: int, b: int, c: of('string'), constructor: int, toString: int }, 'db.t.Value'),
+    )
+    expect(
+      testTransform(extractNewRecordState)(await pass(name, schema, { op: 'c', after }))?.value,
+    ).toEqual(after)
+  },
+)
+
+test.for(converterNames)('structs of one name keep their own fields in %s', async (name) => {
+  const schema = struct(
+    { a: struct({ x: int }, 'n.Value'), b: struct({ y: int }, 'n.Value') },
+    'n.Value',
+  )
+  const value = { a: { x: 1 }, b: { y: 2 } }
+  expect((await pass(name, schema, value)).value).toEqual(value)
+})
+
+test.for(['Avro', 'Protobuf'])(
+  '%s names both fields that scrub.invalid.names would merge',
+  async (name) => {
+    await expect(
+      pass(name, struct({ 'a-b': int, a_b: int }), {}, { 'scrub.invalid.names': 'true' }),
+    ).rejects.toThrow("both 'a-b' and 'a_b'")
+  },
+)
+
+test('Protobuf warns of each field that loses a null', async () => {
+  const logs: string[] = []
+  const schema = struct({ n: int, list: of('array', undefined, { items: int }) })
+  const { value } = await pass(
+    'Protobuf',
+    schema,
+    { n: null, list: null },
+    { 'optional.for.nullables': 'false' },
+    logs,
+  )
+  expect(value).toEqual({ n: 0, list: [] })
+  expect(logs).toEqual([
+    expect.stringContaining('field n '),
+    expect.stringContaining('field list '),
+  ])
+})
+
+test('JsonConverter does not read a large number as infinity', () => {
+  expect(() =>
+    createConverter('Json', {}).decode(
+      't',
+      Buffer.from('{"schema":{"type":"float"},"payload":1e39}'),
+    ),
+  ).toThrow('FLOAT32')
+})
+
+test('a field that a transform creates does not overwrite another', () => {
+  const unwrap = testTransform(extractNewRecordState, { 'add.fields': 'op' })
+  const event = {
+    topic: 't',
+    value: { op: 'c', after: { __op: 1 } },
+    valueSchema: envelopeOf(struct({ __op: int })),
+  }
+  expect(() => unwrap(event)).toThrow('overwrite the column __op')
+  const flatten = testTransform(
+    corePlugins.find(({ name }) => name.endsWith('.Flatten$Value')) as TransformPlugin,
+  )
+  expect(() => flatten({ topic: 't', value: { 'a.b': 1, a: { b: 2 } } })).toThrow(
+    'two fields named a.b',
+  )
+})

@@ -1,0 +1,275 @@
+import {
+  Decimal,
+  logicalTypes,
+  type Properties,
+  RetriableError,
+  type Schema,
+  type Value,
+} from '@samsa/connect/api'
+import { describe, expect, test } from 'vitest'
+import type { Dialect } from '../src/sql/database/jdbc-url.ts'
+import { converterNames, createConverter, passThrough, startRegistry } from './sinks/converters.ts'
+import { FakeSession } from './sinks/fake-session.ts'
+import { of, struct } from './sinks/schemas.ts'
+import { place, runSink } from './sinks/sink-run.ts'
+import { createSqlSink } from './sinks/sql-sink.ts'
+
+const start = (session: FakeSession, more: Properties = {}) =>
+  runSink(createSqlSink(session, 'debezium'), {
+    'connection.url': 'unused',
+    'schema.evolution': 'basic',
+    ...more,
+  })
+const time = (type: Schema['type'], name: string, more?: object) =>
+  of(type, `io.debezium.time.${name}`, more)
+const decimal = (scale: number, precision?: number) =>
+  of('bytes', logicalTypes.decimal, {
+    parameters: { scale: `${scale}`, 'connect.decimal.precision': precision?.toString() },
+  })
+const UPSERT = {
+  'insert.mode': 'upsert',
+  'primary.key.mode': 'record_key',
+  'delete.enabled': 'true',
+}
+const keySchema = struct({ id: of('int32') })
+const note = struct({ id: of('int32'), v: of('string') })
+const row = (id: number, v: string, topic = 't') => ({
+  topic,
+  key: { id },
+  keySchema,
+  value: { id, v },
+  valueSchema: note,
+})
+
+async function writeOne(
+  dialect: Dialect,
+  type: string | undefined,
+  schema: Schema,
+  v: Value,
+  more?: Properties,
+) {
+  const session = new FakeSession(dialect)
+  if (type !== undefined) session.tables.set('t', `v ${type}`)
+  const sink = await start(session, more)
+  await sink.write(place([{ value: { v }, valueSchema: struct({ v: schema }) }]))
+  return { ...sink, column: session.tables.get('t'), stored: session.committed[0]?.[1] }
+}
+
+describe('values', () => {
+  test.for<[Dialect, string, string, Schema, Value]>([
+    ['postgres', 'numeric', '1.1', of('float32'), Math.fround(1.1)],
+    ['postgres', 'text', '1.1', of('float32'), Math.fround(1.1)],
+    ['postgres', 'float8', '-0', of('float64'), -0],
+    ['postgres', 'numeric', '-Infinity', of('string'), 'NEGATIVE_INFINITY'],
+    ['mysql', 'float', '1.100000023841858', of('float32'), 1.1],
+    [
+      'mysql',
+      'json',
+      '[1.1,"NaN"]',
+      of('array', undefined, { items: of('float32') }),
+      [Math.fround(1.1), NaN],
+    ],
+    ['mysql', 'decimal(4,2)', '1.50', decimal(127), Decimal.parse('1.5').withScale(127)],
+    ['mysql', 'year', '0', time('int32', 'Year'), 1900],
+    ['mysql', 'time(6)', '24:00:00', time('string', 'ZonedTime'), '24:00:00Z'],
+    ['mysql', 'datetime(6)', '1969-12-31 23:59:59.999999', time('int64', 'MicroTimestamp'), -1],
+    [
+      'postgres',
+      'timestamptz',
+      '294276-12-31 00:00:00.000000',
+      time('string', 'ZonedTimestamp'),
+      '+294276-12-31T00:00:00Z',
+    ],
+    ['postgres', 'date', 'infinity', time('int32', 'Date'), 2 ** 31 - 1],
+    ['postgres', 'date', '5874897-12-31', time('int32', 'Date'), 2_145_042_905],
+    ['postgres', 'timestamp', '-infinity', time('int64', 'NanoTimestamp'), -(2n ** 63n)],
+  ])('a %s column of the type %s gets %s', async ([dialect, type, stored, schema, value]) => {
+    expect(await writeOne(dialect, type, schema, value)).toMatchObject({
+      stored,
+      rejected: [],
+      logs: [],
+    })
+  })
+
+  test.for<[Dialect, string, Schema, Value]>([
+    ['mysql', 'int', of('float64'), 1.5],
+    ['mysql', 'double', of('int64'), 2n ** 53n + 1n],
+    ['postgres', 'float4', of('float64'), 0.123456789],
+    ['postgres', 'numeric(10,2)', decimal(3), Decimal.parse('1.005')],
+    ['postgres', 'varchar(1)', of('string'), 'a '],
+    ['postgres', 'date', time('int64', 'Timestamp'), 1000],
+    ['mysql', 'datetime', time('int64', 'Timestamp'), 1],
+    ['mysql', 'datetime(6)', time('string', 'ZonedTimestamp'), 'infinity'],
+    ['mysql', 'json', of('string'), '[0.12345678901234567890]'],
+  ])(
+    'a value that %s changes to fit %s gets a warning, and is rejected in a key',
+    async (given) => {
+      const more = { 'schema.evolution': 'none' }
+      const report = [expect.stringMatching(/field v .*Give the column/)]
+      expect(await writeOne(...given, more)).toMatchObject({ logs: report, rejected: [] })
+      expect(
+        await writeOne(...given, { ...more, 'primary.key.mode': 'record_value' }),
+      ).toMatchObject({ stored: undefined, rejected: report })
+    },
+  )
+
+  test('a sink that manages its tables rejects a decimal that would be rounded, until the column is widened', async () => {
+    const session = new FakeSession('postgres')
+    session.tables.set('t', 'v numeric(10,2)')
+    const sink = await start(session)
+    const record = { value: { v: Decimal.parse('1.005') }, valueSchema: struct({ v: decimal(3) }) }
+    await sink.write(place([record]))
+    session.tables.set('t', 'v numeric(10,3)')
+    await sink.write(place([record], 1))
+    expect(sink.rejected).toEqual([expect.stringMatching(/^0: .*2 decimal places/)])
+    expect(session.committed).toEqual([['INSERT', '1.005']])
+  })
+
+  test.for<[Dialect, string, Schema]>([
+    [
+      'mysql',
+      "datetime(6) NULL DEFAULT '1970-01-01 00:00:00.000000'",
+      time('string', 'ZonedTimestamp', { defaultValue: '1970-01-01T00:00:00Z' }),
+    ],
+    ['mysql', 'double NULL', of('float64', undefined, { defaultValue: Infinity })],
+    ['mysql', 'decimal(65,30) NULL', decimal(127)],
+    ['postgres', 'decimal NULL', decimal(-2, 3)],
+    ['postgres', 'decimal(10,2) NULL', decimal(2, 10)],
+    [
+      'mysql',
+      "enum('a','A') COLLATE exact NULL",
+      of('string', 'io.debezium.data.Enum', { parameters: { allowed: 'a,A' } }),
+    ],
+  ])('a new %s column is %s', async ([dialect, column, schema]) => {
+    expect(await writeOne(dialect, undefined, schema, null)).toMatchObject({
+      column: `v ${column}`,
+      rejected: [],
+    })
+  })
+
+  test('keys that differ in case stay apart in a new MySQL table, and get a warning in another', async () => {
+    const more = { 'primary.key.mode': 'record_value' }
+    expect((await writeOne('mysql', undefined, of('string'), 'a', more)).column).toBe(
+      'v varchar(255) COLLATE exact NOT NULL',
+    )
+    expect(
+      (await writeOne('mysql', 'char(1) COLLATE any_ci', of('string'), 'a', more)).logs,
+    ).toEqual([expect.stringContaining('the collation exact')])
+  })
+
+  test.for(converterNames)(
+    'a change event that was written as %s becomes its row',
+    async (name) => {
+      const amount = struct(
+        { scale: of('int32'), value: of('bytes') },
+        'io.debezium.data.VariableScaleDecimal',
+      )
+      const after = struct({ n: of('int32'), amount }, 'db.t.Value')
+      const record = await passThrough(createConverter(name, await startRegistry()), {
+        topic: 't',
+        value: { op: 'c', after: { n: null, amount: { scale: 1, value: Uint8Array.of(15) } } },
+        valueSchema: struct({ before: after, after, op: of('string') }, 'db.t.Envelope'),
+      })
+      const session = new FakeSession('postgres')
+      await (await start(session)).write(place([record]))
+      expect(session.committed).toEqual([['INSERT', null, '1.5']])
+    },
+  )
+})
+
+describe('names', () => {
+  const long = 'x'.repeat(63)
+  const write = async (session: FakeSession, topic: string, more?: Properties) =>
+    (await start(session, more)).write(place([row(1, 'v', topic)]))
+
+  test.for([
+    [`${long}a`, `${long}b`],
+    [long, `${long}b`],
+    ['orders', 'Orders'],
+    ['Orders', 'orders'],
+    ['a.b', 'a_b'],
+  ] as const)(
+    'the topics %s and %s do not share a table, even in different tasks',
+    async ([first, second]) => {
+      const session = new FakeSession('postgres')
+      await expect(start(session, { topics: `${first}, ${second}` })).rejects.toThrow('would share')
+      await write(session, first)
+      await expect(write(session, second)).rejects.toThrow(`${first} and ${second} would share`)
+      await write(session, first)
+      expect(session.committed).toHaveLength(2)
+    },
+  )
+
+  test('topics share a table that the config names, and a renamed table forgets its topic', async () => {
+    const session = new FakeSession('postgres')
+    await write(session, 'A')
+    await write(session, 'b', { 'collection.name.format': 'a' })
+    session.comments.set('c', session.comments.get('a')!)
+    await write(session, 'c')
+    expect(session.committed).toHaveLength(3)
+  })
+
+  test("a user who cannot comment may write under a truncated name after the table's owner has added the line", async () => {
+    const session = new FakeSession('postgres')
+    session.updateComment = () => Promise.reject(new Error('must be owner'))
+    await write(session, 'Orders')
+    const advice = await write(session, `${long}a`).catch((error: Error) => error.message)
+    session.comments.set(long, /line '(.*)' to/.exec(advice!)![1]!)
+    await write(session, `${long}a`)
+    expect(session.committed).toHaveLength(2)
+  })
+
+  test('fields that differ only in case need quote.identifiers', async () => {
+    const session = new FakeSession('postgres')
+    const record = {
+      value: { a: 1, A: 2 },
+      valueSchema: struct({ a: of('int32'), A: of('int32') }),
+    }
+    const sink = await start(session)
+    await sink.write(place([record]))
+    expect(sink.rejected).toEqual([expect.stringMatching(/a and A .*quote.identifiers=true/)])
+    await (await start(session, { 'quote.identifiers': 'true' })).write(place([record]))
+    expect(session.committed).toEqual([['INSERT', '1', '2']])
+  })
+})
+
+describe('batches', () => {
+  test('the changes of a key keep their order, and a placeholder is not written', async () => {
+    const session = new FakeSession('postgres')
+    const records = [
+      row(1, 'a'),
+      row(2, 'b'),
+      row(1, 'c'),
+      { ...row(1, ''), value: null },
+      row(2, '__debezium_unavailable_value'),
+    ]
+    await (await start(session, UPSERT)).write(place(records))
+    expect(session.committed.map(String)).toEqual([
+      'INSERT,1,a,2,b',
+      'INSERT,1,c',
+      'DELETE,1',
+      'UPDATE,2',
+    ])
+  })
+
+  test('each good record is committed once, despite a bad record and a lost connection', async () => {
+    const session = new FakeSession('mysql')
+    let lossesLeft = 1
+    session.onExecute = (cells) => {
+      if (cells.includes('bad')) throw new RangeError('bad value')
+      if (cells.includes('e') && lossesLeft-- > 0) throw new RetriableError('connection lost')
+    }
+    const sink = await start(session, { 'batch.size': '2' })
+    const records = place(['a', 'b', 'bad', 'd', 'e'].map((text, id) => row(id, text)))
+    await expect(sink.write(records)).rejects.toThrow(RetriableError)
+    await sink.write(records)
+    await sink.write(place([row(5, 'f'), row(6, 'g'), row(7, 'bad'), row(8, 'h')], 5))
+    expect(
+      session.committed
+        .flat()
+        .join('')
+        .replaceAll(/[^a-z]/g, ''),
+    ).toBe('abdefgh')
+    expect(sink.rejected.map((text) => text[0])).toEqual(['2', '7'])
+  })
+})
