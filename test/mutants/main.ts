@@ -1,13 +1,14 @@
 /**
  * `pnpm mutants [NAME…]`: injects each bug and runs the suites for its area until one of them fails, one mutant per
  * core. Prints one row per mutant, and exits with 1 if a mutant survives. The names `capture`, `controller`, `replication`,
- * `operations`, `recovery`, `transactions`, `groups`, `threads` and `mirror` select all mutants of that area.
+ * `operations`, `recovery`, `transactions`, `groups`, `connectors`, `threads` and `mirror` select all mutants of that area.
  */
 import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'
 import process from 'node:process'
 import { fileURLToPath } from 'node:url'
 import { captureMutants } from './capture-mutants.ts'
+import { connectorMutants } from './connector-mutants.ts'
 import { controllerMutants } from './controller-mutants.ts'
 import { GROUP_MODEL_SUITE, groupMutants } from './group-mutants.ts'
 import { mirrorMutants } from './mirror-mutants.ts'
@@ -176,6 +177,10 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
   if (mirrorMutants.includes(mutant)) return [simulatedMirror]
   if (groupMutants.includes(mutant))
     return [likeliestSuite === groupModel.name ? groupModel : transactingCluster]
+  if (connectorMutants.includes(mutant)) {
+    const name = /^(sql-source|s3-sink)/.exec(mutant.name)?.[0] ?? 'sql-sink'
+    return [{ name: `${name} tests`, args: vitest(`packages/connectors/test/${name}.test.ts`) }]
+  }
   if (transactionMutants.includes(mutant))
     return [likeliestSuite === markers.name ? markers : transactingCluster]
   if (operationsMutants.includes(mutant))
@@ -232,6 +237,7 @@ const parts = new Map([
   ['operations', operationsMutants],
   ['recovery', recoveryMutants],
   ['transactions', transactionMutants],
+  ['connectors', connectorMutants],
   ['groups', groupMutants],
   ['threads', networkThreadMutants],
   ['mirror', mirrorMutants],

@@ -1,4 +1,5 @@
 import { captureMutants } from './capture-mutants.ts'
+import { connectorMutants } from './connector-mutants.ts'
 import { controllerMutants } from './controller-mutants.ts'
 import { groupMutants } from './group-mutants.ts'
 import { mirrorMutants } from './mirror-mutants.ts'
@@ -20,6 +21,7 @@ export const mutants: readonly Mutant[] = [
   ...operationsMutants,
   ...recoveryMutants,
   ...transactionMutants,
+  ...connectorMutants,
   ...groupMutants,
   ...networkThreadMutants,
   ...mirrorMutants,

@@ -44,6 +44,8 @@ export async function startHttpServer(
     })
   }
   const server = tls === undefined ? createServer(listener) : createHttpsServer(tls, listener)
+  // On a busy machine, closing an idle connection races with the client's next request.
+  server.keepAliveTimeout = 0
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => server.close().closeAllConnections())
   const { port } = server.address() as AddressInfo
