@@ -181,6 +181,8 @@ export const mayBeReported: readonly RegExp[] = [
   /\.999999.*: warned on \d+ paths poll|0\.1234567890.*: warned/,
   // Arrays and maps in Protobuf, and arrays of two dimensions
   /^(\w+\[\]|hstore) .* Protobuf$|'\{\{1/,
+  // PostgreSQL's text cannot hold a NUL
+  /^longtext 'a\\0b': rejected .* postgres$/,
   // Long keys and odd enums in MySQL, and geometries without PostGIS
   /repeat.* key mysql$|^comma_mood 'a,b'|'not a member'|ST_GeomFromText|^geometry/,
 ]
