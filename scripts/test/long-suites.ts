@@ -65,6 +65,7 @@ export const longSuites: readonly LongSuite[] = [
   { name: 'fuzz-codecs', kind: 'simulated', script: ['fuzz:codecs'] },
   { name: 'sim-crash', kind: 'simulated', script: ['crash:log', '--stride', '19'] },
   { name: 'sim-corruption', kind: 'simulated', script: ['sweep:corruption'] },
+  { name: 'sim-damaged-files', kind: 'simulated', script: ['sweep:files'] },
   { name: 'sim-raft', kind: 'simulated', script: ['survive:quorum'] },
   { name: 'sim-quorum', kind: 'simulated', script: ['sim', '--seeds', '50'] },
   { name: 'sim-cluster', kind: 'simulated', script: ['sim:cluster', '--seeds', '50'] },

@@ -6,7 +6,8 @@ const remedies: Readonly<Record<Remedy, string>> = {
   start: 'the next start fixes this',
   repair: 'samsa log repair fixes this, discarding any unreadable batches',
   restore: 'restore the file from a backup or from another node',
-  fetch: 'the lost data can only come from another replica',
+  fetch:
+    'the lost data can only come from another replica or a backup; samsa log repair accepts the loss',
 }
 
 /** The JSON output for one problem found in log files. */

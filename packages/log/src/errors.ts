@@ -297,6 +297,20 @@ export class LogRepairError extends BrokerError {
   }
 }
 
+/** A repair cannot end every transaction whose marker may be lost, because the gap has too few offsets for that. */
+export class LogMarkersLostError extends BrokerError {
+  override readonly name = 'LogMarkersLostError'
+  readonly code = 'LOG_CORRUPT_BATCH'
+
+  constructor(path: string, endOffset: number) {
+    super(
+      `cannot repair ${path}: nothing shows which transactions ended in the lost batches before offset ${endOffset}, ` +
+        'so aborted records could be read as committed. Restore the partition from another replica or a backup, or ' +
+        'start the node, delete the records before that offset, and repair the partition then.',
+    )
+  }
+}
+
 /** The metadata log has a corrupt batch followed by complete ones. Truncating there would lose committed metadata. */
 export class MetadataLogDamagedError extends BrokerError {
   override readonly name = 'MetadataLogDamagedError'

@@ -9,6 +9,8 @@ import type {
   VolumeStatus,
 } from '@samsa/base'
 import type { CorruptBatch } from './check/corrupt-batches.ts'
+import type { LostRange } from './checkpoint/lost-records-file.ts'
+import type { UndecidedGap } from './manifest/offset-range.ts'
 import type { LogConfig } from './config.ts'
 import type { LogDirectoriesLostError } from './errors.ts'
 import type { AbortedTransaction } from './index/aborted-transaction.ts'
@@ -183,6 +185,8 @@ export interface PartitionLog {
   readonly isOffline: boolean
   /** The first few corrupt batches found since the log was opened. */
   readonly corruptBatches: readonly CorruptBatch[]
+  /** Lost offsets that may have held transaction markers, and so hold back the last stable offset. */
+  readonly undecidedGaps: readonly UndecidedGap[]
 
   /** Bytes passed to `append` that have not completed yet. */
   readonly appendQueueBytes: number
@@ -305,8 +309,6 @@ export interface LogPlacement {
    * offline, because its real log may be in that directory.
    */
   readonly isNew: boolean
-  /** Whether the partition has replicas on other brokers. */
-  readonly isReplicated?: boolean
   /**
    * Whether other brokers have all of this replica's records, so that it may be recreated empty after its log
    * directory was replaced. Even then, it is not recreated while a configured log directory is offline, because
@@ -378,6 +380,15 @@ export interface LogLoss {
   readonly logEndOffset: Offset | undefined
 }
 
+export interface LostRecordList {
+  /** Returns the lost offsets of a partition, such as `orders-0`, that another replica may still restore. */
+  pending(partition: string): readonly LostRange[]
+  /** Replaces each range of a partition, or removes it if the callback returns undefined. Resolves once saved. */
+  update(partition: string, change: (range: LostRange) => LostRange | undefined): Promise<void>
+  /** Returns the losses in a log directory that no replica will restore, and that no administrator has accepted. */
+  list(directory: string): Promise<readonly LostRange[]>
+}
+
 /** Node state that the log manager writes to its checkpoints and markers. */
 export interface LogSources {
   /** The broker epoch for the clean shutdown marker; −1 if the broker never registered. */
@@ -430,6 +441,8 @@ export interface LogManager {
    * afterwards, so the next start does not report them again.
    */
   readonly lossesAtLoad: readonly LogLoss[]
+  /** The lost offsets of this and earlier starts that are neither restored nor accepted yet. */
+  readonly lostRecords: LostRecordList
 
   get(topic: string, partition: number): PartitionLog | undefined
   /**

@@ -27,7 +27,7 @@ const vectors = readFileSync(fileURLToPath(new URL('golden/files.jsonl', import.
   .filter((vector) => vector.kind === 'log')
 
 for (const vector of vectors) {
-  test(`a closed log has exactly the files that Apache Kafka writes: ${vector.case}`, async () => {
+  test(`a closed log has, besides its manifest, exactly the files that Apache Kafka writes: ${vector.case}`, async () => {
     const config = vector.topicConfig
     await using fixture = new LogFixture({
       config: {
@@ -68,6 +68,7 @@ function stampedTime(vector: LogVector, hex: string): Uint8Array {
 function filesOf(path: string): Record<string, string> {
   const files: Record<string, string> = {}
   for (const name of readdirSync(path).sort()) {
+    if (name === 'segment-manifest') continue
     files[name] = comparable(name, readFileSync(join(path, name)))
   }
   return files

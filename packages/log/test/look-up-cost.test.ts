@@ -1,9 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { offset } from '@samsa/base'
 import { expect, test } from 'vitest'
+import { encodeProducerSnapshot } from '../src/producer/snapshot-format.ts'
 import { HugeSegmentDisk } from './support/huge-segment.ts'
 import { batchRanges, read } from './support/log-calls.ts'
-import { LogFixture } from './support/log-fixture.ts'
+import { LogFixture, tools } from './support/log-fixture.ts'
 
 const GIBIBYTE = 1_073_741_824
 const INTERVAL_BYTES = 4096
@@ -18,6 +19,8 @@ async function openHuge(fixture: LogFixture) {
   last.writeBigInt64BE(1000n)
   writeFileSync(fixture.path('00000000000000000000.timeindex'), last)
   writeFileSync(fixture.path('leader-epoch-checkpoint'), '0\n1\n0 0\n')
+  const snapshot = `${String(disk.batchCount).padStart(20, '0')}.snapshot`
+  writeFileSync(fixture.path(snapshot), encodeProducerSnapshot([], tools.checksum))
   disk.reset()
   const log = await fixture.open({ isCleanStop: true })
   return { log, disk }

@@ -4,6 +4,7 @@ import { offset, uuid, Wheel } from '@samsa/base'
 import { defaultLogConfig, writeMetaProperties } from '@samsa/log'
 import type { LogManager } from '@samsa/log'
 import { expect, test } from 'vitest'
+import { checkpointText } from './support/checkpoint-text.ts'
 import { batchOf, sequenced } from './support/batches.ts'
 import { append, batchRanges, read, readAll } from './support/log-calls.ts'
 import { CLUSTER_ID, DIRECTORY_ID, TOPIC_ID, LogFixture } from './support/log-fixture.ts'
@@ -69,7 +70,7 @@ test('a clean shutdown writes the marker and checkpoints, and the next start rem
   for (let index = 0; index < 4; index += 1) await append(log, sequenced(index))
   await log.deleteRecordsBefore(offset(1))
   await manager.close()
-  const text = (name: string): string => readFileSync(join(fixture.directory, name), 'utf8')
+  const text = (name: string): string => checkpointText(join(fixture.directory, name))
   expect(JSON.parse(text(MARKER))).toEqual({ version: 0, brokerEpoch: 42 })
   expect(text('recovery-point-offset-checkpoint')).toBe('0\n1\norders 3 4\n')
   expect(text('log-start-offset-checkpoint')).toBe('0\n1\norders 3 1\n')

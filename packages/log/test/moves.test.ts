@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { offset } from '@samsa/base'
 import {
@@ -8,6 +8,7 @@ import {
   type PartitionAssignments,
 } from '@samsa/log'
 import { expect, test } from 'vitest'
+import { checkpointText } from './support/checkpoint-text.ts'
 import { commonEnd } from '../src/move/common-end.ts'
 import { LogCopier } from '../src/move/log-copier.ts'
 import type { Log } from '../src/partition/log.ts'
@@ -354,7 +355,7 @@ test('a partition is not cleaned while it is being moved', async () => {
   await expect.poll(cleaned).toEqual([['78 a', '79 b']])
   const checkpoints = directories.paths
     .slice(0, 2)
-    .map((path) => readFileSync(join(path, 'cleaner-offset-checkpoint'), 'utf8'))
+    .map((path) => checkpointText(join(path, 'cleaner-offset-checkpoint')))
   expect(checkpoints).toEqual(['0\n0\n', '0\n1\nt 0 80\n'])
 })
 

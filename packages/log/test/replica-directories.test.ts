@@ -349,6 +349,8 @@ test('a partition copied from a crashed node is recovered, whichever log directo
   const bytes = readFileSync(firstSegment)
   bytes[bytes.length - 1]! ^= 1
   writeFileSync(firstSegment, bytes)
+  // The crash came before any flush, so no manifest lists the segment as synced.
+  rmSync(join(a, 't-0', 'segment-manifest'), { force: true })
   renameSync(join(a, 't-0'), join(directories.fixture.directory, 't-0'))
   await (await directories.open()).close()
   renameSync(join(directories.fixture.directory, 't-0'), join(b, 't-0'))

@@ -4,6 +4,7 @@ import { offset, uuid } from '@samsa/base'
 import { defaultLogConfig, writeMetaProperties } from '@samsa/log'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import { expect, test } from 'vitest'
+import { checkpointText } from './support/checkpoint-text.ts'
 import { batchOf, sequenced } from './support/batches.ts'
 import { append, batchRanges, readAll } from './support/log-calls.ts'
 import { CLUSTER_ID, DIRECTORY_ID, TOPIC_ID, LogFixture } from './support/log-fixture.ts'
@@ -34,7 +35,7 @@ async function fill(log: PartitionLog, count: number): Promise<void> {
 }
 
 function entriesOf(fixture: LogFixture, name: string): string[] {
-  const text = readFileSync(join(fixture.directory, name), 'utf8')
+  const text = checkpointText(join(fixture.directory, name))
   return text.trim().split('\n').slice(2)
 }
 

@@ -1,7 +1,8 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { leaderEpoch, offset, type ProducerId, uuid, ZERO_UUID } from '@samsa/base'
 import { describe, expect, test } from 'vitest'
+import { checkpointText } from './support/checkpoint-text.ts'
 import { formatLeaderEpochs, parseLeaderEpochs } from '../src/checkpoint/leader-epoch-checkpoint.ts'
 import {
   formatOffsetCheckpoint,
@@ -33,9 +34,12 @@ const entries = [
 ]
 
 describe('checkpoint files', () => {
-  test('are written and read as Apache Kafka writes them', () => {
+  test("are written in Apache Kafka's format, with a checksum as the last entry", () => {
     const content = '0\n2\norders 0 42\na.b_c-d 11 0\n'
-    expect(text(formatOffsetCheckpoint(entries))).toBe(content)
+    const written = text(formatOffsetCheckpoint(entries))
+    expect(written).toMatch(/^0\n3\norders 0 42\na.b_c-d 11 0\n@checksum 0 \d+\n$/)
+    expect(parseOffsetCheckpoint(written, 'f')).toEqual(parseOffsetCheckpoint(content, 'f'))
+    expect(() => parseOffsetCheckpoint(written.replace('42', '43'), 'f')).toThrow(/checksum/)
     expect([...parseOffsetCheckpoint(content, 'f')]).toEqual([
       ['orders-0', 42],
       ['a.b_c-d-11', 0],
@@ -62,7 +66,7 @@ describe('checkpoint files', () => {
     const { disk, directory } = fixture
     writeFileSync(join(directory, 'f.tmp'), 'longer than what is written after it, and nonsense')
     await replaceFile(disk, directory, 'f', formatOffsetCheckpoint(entries))
-    expect(readFileSync(join(directory, 'f'), 'utf8')).toBe('0\n2\norders 0 42\na.b_c-d 11 0\n')
+    expect(checkpointText(join(directory, 'f'))).toBe('0\n2\norders 0 42\na.b_c-d 11 0\n')
     expect((await readOffsetCheckpoint(disk, directory, 'f')).get('orders-0')).toBe(42)
     expect((await readOffsetCheckpoint(disk, directory, 'absent')).size).toBe(0)
   })

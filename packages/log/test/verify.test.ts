@@ -82,7 +82,13 @@ test('an undamaged partition passes verification, and a repair changes none of i
   const before = await batchesOf(fixture)
   expect(before).toHaveLength(BATCHES + 3)
   const repaired = await repairPartition(fixture.dependencies, fixture.directory, 't-0')
-  expect(repaired).toEqual({ faults: 0, lostBytes: 0, endOffset: BATCHES + 3 })
+  expect(repaired).toEqual({
+    faults: 0,
+    lostBytes: 0,
+    lostOffsets: [],
+    transactions: [],
+    endOffset: BATCHES + 3,
+  })
   expect(await batchesOf(fixture)).toEqual(before)
   expect(await verify(fixture)).toEqual([])
 })
@@ -144,4 +150,21 @@ test('a torn tail is left for the next start after a crash, but is damage after 
   expect((await verify(fixture)).map(({ remedy }) => remedy)).toContain('start')
   closeSync(openSync(`${fixture.directory}/.kafka_cleanshutdown`, 'w'))
   expect((await verify(fixture)).map(({ remedy }) => remedy)).not.toContain('start')
+})
+
+test.each([
+  ['abort', 'commit', [[0, 1]]],
+  ['commit', 'abort', [[2, 3]]],
+] as const)('a repair keeps the outcome of a corrupt %s marker', async (first, second, aborted) => {
+  await using fixture = new LogFixture(fixtureOptions)
+  const log = await fixture.open()
+  const batches = [transactional(9), markerOf(9, first), transactional(9), markerOf(9, second)]
+  for (const batch of batches) await appendAsCoordinator(log, batch)
+  await log.close()
+  writeFileSync(`${fixture.directory}/.kafka_cleanshutdown`, '')
+  invert(fixture.path(`${SEGMENT}.log`), batches[0]!.length + batches[1]!.length - 3)
+  await repairPartition(fixture.dependencies, fixture.directory, 't-0')
+  const repaired = await fixture.open()
+  const found = await repaired.abortedTransactions(offset(0), repaired.logEndOffset)
+  expect(found.map(({ firstOffset, lastOffset }) => [firstOffset, lastOffset])).toEqual(aborted)
 })

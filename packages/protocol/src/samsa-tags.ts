@@ -114,6 +114,17 @@ export const truncationsTag: SamsaTag<readonly KeptTruncation[]> = samsaListTag<
   }),
 )
 
+/**
+ * Second tagged field in each directory entry of a DescribeLogDirs response. It describes, one sentence each, the lost
+ * records, corrupt batches and coordinator partitions that cannot be loaded.
+ */
+export const logProblemsTag: SamsaTag<readonly string[]> = samsaListTag<string>(
+  1,
+  (writer, problem) => writer.compactString(problem),
+  (reader) => reader.compactString(),
+  SAMSA_TAG + 1,
+)
+
 function writeLogEnd(writer: Writer, { lastEpoch, logEndOffset, isIntact }: ReplicaLogEnd): void {
   writer.int32(lastEpoch)
   writer.int64(logEndOffset)
@@ -132,6 +143,7 @@ function samsaListTag<Item>(
   itemBytesMin: number,
   write: (writer: Writer, item: Item) => void,
   read: (reader: Reader) => Item,
+  tag: number = SAMSA_TAG,
 ): SamsaTag<readonly Item[]> {
   return samsaTag<readonly Item[]>(
     (writer, items) => {
@@ -139,21 +151,23 @@ function samsaListTag<Item>(
       for (const item of items) write(writer, item)
     },
     (reader) => Array.from({ length: reader.compactArray(itemBytesMin) }, () => read(reader)),
+    tag,
   )
 }
 
 function samsaTag<Value>(
   write: (writer: Writer, value: Value) => void,
   read: (reader: Reader) => Value,
+  tag: number = SAMSA_TAG,
 ): SamsaTag<Value> {
   return {
     encode(value) {
       const writer = recordWriter()
       write(writer, value)
-      return [{ tag: SAMSA_TAG, bytes: writer.finishBytes() }]
+      return [{ tag, bytes: writer.finishBytes() }]
     },
     decode(fields) {
-      const field = fields?.find(({ tag }) => tag === SAMSA_TAG)
+      const field = fields?.find((it) => it.tag === tag)
       if (field === undefined) return undefined
       try {
         return read(new Reader(field.bytes))

@@ -8,7 +8,7 @@ export interface FileKind {
   readonly pattern: RegExp
   /** Whether the row combines files of other kinds. Such a row does not make a file known to the sweep. */
   readonly isCombination?: boolean
-  /** Whether the node may refuse to start, provided that `samsa log verify` fails too. */
+  /** Whether the node may refuse to start. `samsa log verify` cannot tell a damaged ID from another node's. */
   readonly mayRefuseStart?: boolean
   /** The names of the damages that apply; all by default. */
   readonly damages?: readonly string[]

@@ -9,6 +9,8 @@ export interface Missing {
   readonly partition: string
   /** The record's offset, if consumers skipped it without an error. */
   readonly skippedOffset?: number
+  /** Whether it is the newest record of its partition. */
+  readonly isLast?: boolean
 }
 
 /** Reads all records, offsets and transactional IDs. Throws if a consumer gets an aborted or deleted record. */
@@ -67,6 +69,7 @@ async function readTopic(
     .filter(({ offset, value }) => read.get(offset) !== value)
     .map(({ offset }) => ({
       partition: `${topic}-0`,
+      isLast: offset === written.at(-1)!.offset && !read.has(offset),
       ...(offset < readUpTo && { skippedOffset: offset }),
     }))
 }

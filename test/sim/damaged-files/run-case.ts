@@ -1,7 +1,7 @@
-import { BrokerError } from '@samsa/base'
+import { BrokerError, createMemoryPool, createMetrics, silentLogger } from '@samsa/base'
 import { checkHealth } from '@samsa/cli/health'
 import { Producer } from '@samsa/client'
-import { type Finding, partitionsIn, verifyDirectory } from '@samsa/log/inspect'
+import { type Finding, partitionsIn, repairPartition, verifyDirectory } from '@samsa/log/inspect'
 import type { ClusterNode } from '../cluster/cluster-node.ts'
 import type { ClusterWorld } from '../cluster/cluster-world.ts'
 import { simulatedTools } from '../support/simulated-node.ts'
@@ -18,25 +18,39 @@ import {
 
 /**
  * `intact`: clients read everything. `reported`: `samsa status` names what is lost. `refused`: the node does not
- * start. `samsa log verify` fails whenever something is lost or the node refuses.
+ * start. `samsa log verify` fails whenever something is lost.
  */
 export type Outcome = 'intact' | 'reported' | 'refused'
 
 const tools = simulatedTools()
 
 /** Damages the files of node 1, starts the cluster and checks it. Rejects if a guarantee is broken. */
-export function runCase(one: DamageCase, say?: (line: string) => void): Promise<Outcome> {
-  const { cluster, kind } = one
+export async function runCase(one: DamageCase, say?: (line: string) => void): Promise<Outcome> {
+  const outcome = await startDamaged(createDamagedWorld(one, say), one)
+  if (outcome === 'reported' && one.cluster.role === 'single') {
+    // An administrator may also repair the directory before the node has seen the damage.
+    const world = createDamagedWorld(one, say)
+    await world.simulation.complete(() => checkRepair(world, [...one.cluster.written]))
+  }
+  return outcome
+}
+
+function createDamagedWorld(one: DamageCase, say?: (line: string) => void): ClusterWorld {
+  const { cluster } = one
   const world = createWorld(cluster, cluster.stoppedAtMs, say)
-  const victim = world.nodes[0]!
   for (const [index, { host }] of world.nodes.entries()) host.volume.restore(cluster.images[index]!)
-  applyDamage(victim, one)
+  applyDamage(world.nodes[0]!, one)
+  return world
+}
+
+function startDamaged(world: ClusterWorld, one: DamageCase): Promise<Outcome> {
+  const { changes, cluster, kind } = one
+  const victim = world.nodes[0]!
   return world.simulation.complete(async () => {
     const findings = await verify(world)
     const refusal = await startNodes(world, one)
     if (refusal !== undefined) {
       if (kind.mayRefuseStart !== true) throw refusal
-      if (findings.length === 0) throw new Error(`verify passes, but: ${refusal.message}`)
       return 'refused'
     }
     await world.awaitHealthy('after the damage', WITHIN_MS)
@@ -48,6 +62,9 @@ export function runCase(one: DamageCase, say?: (line: string) => void): Promise<
     world.trace(JSON.stringify({ missing, problems }))
     checkReported(missing, problems)
     if (missing.length > 0 && findings.length === 0) throw new Error('verify missed the loss')
+    if (problems.length > 0 && !changes.some(([path]) => path.endsWith('.log'))) {
+      throw new Error(`no segment is damaged, but status reports: ${problems[0]}`)
+    }
     await victim.stop()
     if (missing.length > 0 && (await verify(world)).length === 0) {
       throw new Error('verify passes once the node has run')
@@ -55,9 +72,34 @@ export function runCase(one: DamageCase, say?: (line: string) => void): Promise<
     if (cluster.role !== 'single') {
       const [lost] = await readBack(world, written)
       if (lost !== undefined) throw new Error(`healthy replicas lack ${JSON.stringify(lost)}`)
-    }
+    } else if (problems.length > 0) await checkRepair(world, written)
     return problems.length === 0 ? 'intact' : 'reported'
   })
+}
+
+/** Accepts the loss as the messages advise. The node must then be healthy, and still expose nothing. */
+async function checkRepair(world: ClusterWorld, written: WrittenRecord[]): Promise<void> {
+  const node = world.nodes[0]!
+  const { doors, volume } = node.host
+  const shared = { memory: createMemoryPool(), logger: silentLogger, metrics: createMetrics() }
+  const damaged = new Set((await verify(world)).map(({ path }) => path.split('/', 3).join('/')))
+  for (const [, directory, name] of [...damaged].map((path) => path.split('/'))) {
+    const repaired = await repairPartition({ doors, ...tools, ...shared }, `/${directory}`, name!)
+    world.trace(`repair: ${JSON.stringify(repaired)}`)
+  }
+  for (const path of volume.filePaths()) if (path.endsWith('.truncated')) volume.removeFile(path)
+  const [finding] = await verify(world)
+  if (finding !== undefined) throw new Error(`after a repair: ${finding.path}: ${finding.what}`)
+  node.start()
+  await world.awaitHealthy('after the repair', WITHIN_MS)
+  await writeAndCompact(world, written)
+  const missing = await readBack(world, written)
+  const [problem] = (await checkHealth(world.admin)).problems
+  if (problem !== undefined) throw new Error(`after a repair: ${problem}`)
+  // A transaction that its coordinator has lost hangs until an administrator aborts it.
+  if (damaged.values().some((path) => path.includes('__transaction_state'))) return
+  const blocked = missing.find((it) => it.isLast === true)
+  if (blocked !== undefined) throw new Error(`after a repair, ${blocked.partition} is blocked`)
 }
 
 function applyDamage({ host: { volume } }: ClusterNode, { changes, directory }: DamageCase): void {

@@ -1,9 +1,10 @@
+import { partitionsIn, verifyDirectory } from '@samsa/log/inspect'
 import { type SimHost, Simulation } from '@samsa/testkit'
 import type { CrashKind, CrashPoint } from './crash-points.ts'
 import { checkRecoveredLog } from './check-recovered-log.ts'
 import { checkLookUps, type LogView, fingerprintOf, viewOf } from './log-view.ts'
 import type { TopicGuarantees } from './guarantees.ts'
-import { configOf, DIRECTORIES, openNode, type StorageNode } from './storage-node.ts'
+import { configOf, DIRECTORIES, openNode, type StorageNode, tools } from './storage-node.ts'
 import { appendTo, batchAt, nextPosition } from './writer.ts'
 
 /** How long the test waits for deleted files and directories to be removed. Longer than the log's deletion delay. */
@@ -20,6 +21,7 @@ export async function crashAt(point: CrashPoint, kind: CrashKind, seed: number):
   host.volume.restore(point.image)
   host.kill(kind)
   host.restart()
+  if (kind === 'process') await simulation.complete(() => checkNoLossIsFound(host))
   const first = await simulation.complete(() => startAndInspect(host))
   for (const topic of point.topics) {
     const view = first.views.find(({ name }) => name === `${topic.name}-0`)
@@ -35,8 +37,19 @@ export async function crashAt(point: CrashPoint, kind: CrashKind, seed: number):
     await again.node.manager.close()
     return views
   })
+  if (kind === 'process') await simulation.complete(() => checkNoLossIsFound(host))
   const last = await simulation.complete(() => startAndInspect(host))
   expectSameLogs('after a clean shutdown', last.views, written)
+}
+
+/** A killed process loses nothing, so the manifests and checkpoints must not list more than the directories hold. */
+async function checkNoLossIsFound({ doors: { disk } }: SimHost): Promise<void> {
+  for (const directory of DIRECTORIES) {
+    await verifyDirectory(disk, tools, (await partitionsIn(disk, directory))!, (finding) => {
+      if (finding.remedy === 'fetch')
+        throw new Error(`false alarm: ${finding.path}: ${finding.what}`)
+    })
+  }
 }
 
 interface InspectedNode {

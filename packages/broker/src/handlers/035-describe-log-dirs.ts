@@ -10,8 +10,10 @@ import {
   type DescribeLogDirsResponseResultTopic,
   detailsRequestTag,
   ErrorCode,
+  logProblemsTag,
   truncationsTag,
 } from '@samsa/protocol'
+import { describeLogProblems } from '../handler-support/log-problems.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { isCordoned } from '@samsa/metadata'
 import { ResponseCollector } from '@samsa/replica'
@@ -28,7 +30,7 @@ const UNKNOWN_LAG = -1
  * replica that is being moved between directories appears twice, once as a future replica with its lag. An offline
  * directory has KAFKA_STORAGE_ERROR. v4 adds the volume's size and free space, and v5 adds whether the directory is
  * cordoned (KIP-1066). For `samsa status`, the response also lists log truncations that may have removed
- * acknowledged records.
+ * acknowledged records, and the problems of each directory's logs.
  */
 export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, DescribeLogDirsResponse> =
   {
@@ -57,8 +59,8 @@ export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, Describ
         if (context.version >= VOLUME_VERSION) gathering.wait(addVolume(result, directory, context))
       }
       if (detailsRequestTag.decode(request.unknownTaggedFields) === true) {
-        gathering.wait(addTruncations(response, context))
         gathering.wait(addMetadataLoss(response, context.services))
+        gathering.wait(addDetails(response, context))
       }
       return respondWith(gathering.finish())
     },
@@ -119,18 +121,18 @@ function lagOf(
   return Math.max(end - log.logEndOffset, 0)
 }
 
-async function addTruncations(
-  response: DescribeLogDirsResponse,
-  { services }: NodeContext,
-): Promise<void> {
+async function addDetails(response: DescribeLogDirsResponse, context: NodeContext): Promise<void> {
+  const { services } = context
   const truncations = await services.recovery.truncated.list()
   // Log truncations are listed under the log directory that holds the saved copy of their removed records. Those
   // without a saved copy are listed under the first log directory.
   const byDirectory = Map.groupBy(truncations, ({ path }) =>
     path === '' ? response.results[0]!.logDir : path.slice(0, path.lastIndexOf('/')),
   )
-  for (const result of response.results) {
+  for (const [index, result] of response.results.entries()) {
+    const problems = await describeLogProblems(services.logs.directories[index]!, context)
     result.unknownTaggedFields = truncationsTag.encode(byDirectory.get(result.logDir) ?? [])
+    if (problems.length > 0) result.unknownTaggedFields.push(...logProblemsTag.encode(problems))
   }
 }
 

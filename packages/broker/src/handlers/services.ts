@@ -80,9 +80,12 @@ export interface ControllerServices {
 export interface NodeServices extends Omit<ControllerServices, 'innerRequests' | 'missingBrokers'> {
   readonly replicas: ReplicaManager
   /** The log manager, for admin APIs only. Partition reads and writes go through the replica manager. */
-  readonly logs: Pick<LogManager, 'all' | 'directories' | 'futures' | 'move' | 'volumeOf'>
+  readonly logs: Pick<
+    LogManager,
+    'all' | 'directories' | 'futures' | 'lostRecords' | 'move' | 'volumeOf'
+  >
   readonly recovery: {
-    readonly incomplete: Pick<IncompleteReplicas, 'has'>
+    readonly incomplete: Pick<IncompleteReplicas, 'has' | 'hasGap'>
     readonly truncated: Pick<TruncatedRecords, 'list'>
   }
   readonly fetchSessions: FetchSessions

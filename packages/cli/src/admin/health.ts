@@ -87,6 +87,17 @@ export interface ClusterHealth {
 }
 
 const CLUSTER_AUTHORIZATION_FAILED = 31
+/** Errors that show what this user may do or this broker supports, and nothing about the cluster's health. */
+const HARMLESS_ERRORS: ReadonlySet<unknown> = new Set(
+  Object.values({
+    TOPIC_AUTHORIZATION_FAILED: 29,
+    GROUP_AUTHORIZATION_FAILED: 30,
+    CLUSTER_AUTHORIZATION_FAILED,
+    UNSUPPORTED_VERSION: 35,
+    TRANSACTIONAL_ID_AUTHORIZATION_FAILED: 53,
+    GROUP_ID_NOT_FOUND: 69,
+  }),
+)
 const SEE_BROKER_LOG = "The broker's log names the affected directory and the fix"
 const UNCLEAN_ELECTION_ADVICE =
   '"samsa partition elect --all --unclean" elects leaders now and can lose records; try it with --dry-run first'
@@ -109,10 +120,12 @@ export async function checkHealth(admin: Admin): Promise<ClusterHealth> {
     }
   }
   const listingTopics = admin.listTopics()
-  const [cluster, topics, hangingTransactions, groups, directories] = await Promise.all([
+  const [cluster, topics, hangingTransactions = [], groups, directories] = await Promise.all([
     admin.describeCluster(),
     listingTopics,
-    listingTopics.then((all) => fetchHangingTransactions(admin, all)),
+    listingTopics.then((all) =>
+      orReport('cannot check transactions', fetchHangingTransactions(admin, all)),
+    ),
     orReport('cannot list consumer groups', fetchGroupLags(admin)),
     fetchDirectories(admin),
   ])
@@ -145,7 +158,7 @@ export async function checkHealth(admin: Admin): Promise<ClusterHealth> {
     underReplicated: underReplicated.map(({ name }) => name),
     directories: directories.found,
     truncations: directories.truncations,
-    groups: groups ?? [],
+    groups: groups?.lags ?? [],
     hangingTransactions,
     problems: [
       ...truncationProblems(directories.truncations),
@@ -159,6 +172,7 @@ export async function checkHealth(admin: Admin): Promise<ClusterHealth> {
       // A combined node reports a loss of metadata both as the KRaft leader and as a broker.
       ...new Set([...metadataLossProblems(quorum?.leaderId, quorum), ...directories.problems]),
       ...directories.found.flatMap(directoryProblems),
+      ...(groups?.problems ?? []),
       ...requestFailures,
     ],
   }
@@ -277,8 +291,8 @@ function offlineBrokerProblems(
 }
 
 /**
- * Searches the online partitions for hanging transactions. Failed requests are ignored: a missing ACL or API says
- * nothing about the cluster's health, and unreachable brokers are reported separately.
+ * Searches the online partitions for hanging transactions. Rejects if a transaction coordinator does not respond,
+ * whether or not a transaction is open.
  */
 async function fetchHangingTransactions(
   admin: Admin,
@@ -290,11 +304,20 @@ async function fetchHangingTransactions(
       .map(({ partition }) => ({ topic, partition })),
   )
   try {
+    if (topics.some(({ name }) => name === '__transaction_state'))
+      await admin.listTransactions({ states: ['Ongoing'] })
     return (await admin.findHangingTransactions(online)).hanging.map(toHangingTransaction)
   } catch (error) {
-    if (!(error instanceof BrokerError)) throw error
+    if (!(error instanceof BrokerError) || !isHarmless(error)) throw error
     return []
   }
+}
+
+function isHarmless(error: BrokerError): boolean {
+  return (
+    error.code === 'CLIENT_UNSUPPORTED' ||
+    ('errorCode' in error && HARMLESS_ERRORS.has(error.errorCode))
+  )
 }
 
 function hangingProblems(hanging: readonly HangingTransaction[]): readonly string[] {
@@ -308,17 +331,25 @@ function hangingProblems(hanging: readonly HangingTransaction[]): readonly strin
   return [`${formatPartitions(named, 'hanging transaction')} ${advice}`]
 }
 
-/** Returns each group's total lag, highest first. */
-async function fetchGroupLags(admin: Admin): Promise<readonly GroupLagSum[]> {
+/** Returns each group's total lag, highest first, and names the groups whose offsets cannot be fetched. */
+async function fetchGroupLags(
+  admin: Admin,
+): Promise<{ readonly lags: readonly GroupLagSum[]; readonly problems: readonly string[] }> {
   const listed = await admin.listGroups()
   const lags = await admin.groupLag(listed.map(({ groupId }) => groupId))
-  return listed
+  const problems = [...lags].flatMap(([groupId, lag]) =>
+    lag.ok || isHarmless(lag.failure)
+      ? []
+      : `cannot fetch the offsets of group ${groupId}: ${shortReason(lag.failure)}`,
+  )
+  const sums = listed
     .map(({ groupId, type, state }) => {
       const lag = lags.get(groupId)
       const partitions = lag?.ok === true ? lag.value : []
       return { groupId, type, state, lag: partitions.reduce((sum, it) => sum + (it.lag ?? 0), 0) }
     })
     .sort((one, other) => other.lag - one.lag)
+  return { lags: sums, problems }
 }
 
 async function fetchDirectories(admin: Admin): Promise<{
@@ -333,6 +364,10 @@ async function fetchDirectories(admin: Admin): Promise<{
     const kept = outcome.ok ? outcome.value.flatMap((directory) => directory.truncations ?? []) : []
     truncations.push(...kept.map((truncation) => ({ nodeId, ...truncation })))
     if (outcome.ok) problems.push(...metadataLossProblems(nodeId, outcome.value[0]))
+    const reported = outcome.ok
+      ? outcome.value.flatMap((directory) => directory.problems ?? [])
+      : []
+    problems.push(...reported.map((problem) => `broker ${nodeId}: ${problem}`))
     if (outcome.ok)
       found.push(...outcome.value.map((directory) => toDirectoryUse(nodeId, directory)))
     else problems.push(`broker ${nodeId}: DescribeLogDirs failed: ${shortReason(outcome.failure)}`)

@@ -2,7 +2,10 @@ import { createMemoryPool, createMetrics } from '@samsa/base'
 import { createNodeDoors, type NodeDoors } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
 import {
+  type EndedTransaction,
   type Finding,
+  formatOffsetRange,
+  previewRepair,
   type FoundPartitions,
   type LogDependencies,
   repairPartition,
@@ -42,13 +45,12 @@ export const logRepairCommand: Command = command({
     }),
   },
   json,
-  notes: `Removes unreadable batches from the log. The other batches keep their offsets, and consumers skip the gap.
-Indexes, leader epochs and producer state are rebuilt. If records are lost, the next start is treated as unclean.
-Make a backup first.
+  notes: `Removes unreadable batches from the log, and accepts the loss of missing segments. The other batches keep their
+offsets, and consumers skip the gap. Lost transaction markers are written again; a transaction whose outcome is
+unknown is aborted. Indexes, leader epochs and producer state are rebuilt. Make a backup first.
 
-Repair a partition only if no other broker has an intact copy: a repaired replica keeps its gap, even as leader.
-If another broker leads the partition, move the corrupt partition directory out of the log directory instead and
-start the node, which then replicates the partition from the leader.`,
+Repair a partition only if no other broker has an intact copy. If another broker leads the partition, move the corrupt
+partition directory out of the log directory instead and start the node, which then replicates it from the leader.`,
 
   async run({ words, options, terminal }) {
     const doors = createNodeDoors()
@@ -60,12 +62,19 @@ start the node, which then replicates the partition from the leader.`,
       const print = (text: string): void => {
         if (!isJson) void terminal.print(text)
       }
-      const { findings, repaired, damaged } = await repair(doors, partitions, isConfirmed, print)
+      const warn = (text: string): void => terminal.printMessage(text)
+      const { findings, repaired, damaged } = await repair(
+        doors,
+        partitions,
+        isConfirmed,
+        print,
+        warn,
+      )
       if (isJson) await show(terminal, 'json', json, { findings, repaired }, () => '')
       if (damaged.length === 0) terminal.printMessage('Nothing to repair.')
       else if (!isConfirmed)
         terminal.printMessage(`Nothing was written. Use --yes to repair: ${damaged.join(', ')}`)
-      const hasUnrepairable = findings.some(({ remedy }) => remedy !== 'repair')
+      const hasUnrepairable = findings.some(({ remedy }) => remedy === 'restore')
       return hasUnrepairable || repaired.length < damaged.length ? ExitCode.failed : ExitCode.done
     } finally {
       await stopped.release()
@@ -83,8 +92,9 @@ async function repair(
   partitions: FoundPartitions,
   isConfirmed: boolean,
   print: (text: string) => void,
+  warn: (text: string) => void,
 ): Promise<Repair & { readonly damaged: readonly string[] }> {
-  const { directory, names } = partitions
+  const { directory } = partitions
   const tools = createBatchTools(loadNodeAccelerators())
   const findings: Finding[] = []
   await verifyDirectory(doors.disk, tools, partitions, (finding) => {
@@ -92,11 +102,10 @@ async function repair(
     findings.push(finding)
     print(findingText(finding, directory))
   })
-  const damaged = names.filter((name) =>
-    findings.some(
-      ({ path, remedy }) => remedy === 'repair' && path.startsWith(`${directory}/${name}/`),
-    ),
-  )
+  const repairable = findings.filter(({ remedy }) => remedy !== 'restore')
+  const damaged = [
+    ...new Set(repairable.map(({ path }) => path.slice(directory.length + 1).split('/')[0]!)),
+  ]
   const dependencies: LogDependencies = {
     doors,
     ...tools,
@@ -105,11 +114,33 @@ async function repair(
     metrics: createMetrics(),
   }
   const repaired: Repair['repaired'][number][] = []
-  for (const name of isConfirmed ? damaged : []) {
-    const { lostBytes, endOffset } = await repairPartition(dependencies, directory, name)
-    const loss = lostBytes === 0 ? 'no data lost' : `${lostBytes} bytes removed`
+  for (const name of damaged) {
+    if (!isConfirmed) {
+      for (const it of await previewRepair(dependencies, directory, name))
+        warn(transactionText(name, it))
+      continue
+    }
+    const { lostBytes, lostOffsets, transactions, endOffset } = await repairPartition(
+      dependencies,
+      directory,
+      name,
+    )
+    for (const it of transactions) warn(transactionText(name, it))
+    const missing = lostOffsets.map((range) => `${formatOffsetRange(range)} lost`).join(', ')
+    const loss = lostBytes > 0 ? `${lostBytes} bytes removed` : missing || 'no data lost'
     print(`${name}: repaired, ${loss}; log end offset ${endOffset}.\n`)
     repaired.push({ partition: name, lostBytes, endOffset })
   }
   return { findings, repaired, damaged }
+}
+
+function transactionText(
+  name: string,
+  { firstOffset, outcome, producerId }: EndedTransaction,
+): string {
+  const effect =
+    outcome === 'unknown'
+      ? 'may have lost its marker, and its outcome is unknown. The repair aborts its records before the gap'
+      : `has lost its ${outcome} marker. The repair writes it again`
+  return `${name}: the transaction of producer ${producerId} at offset ${firstOffset} ${effect}.`
 }

@@ -10,6 +10,7 @@ import {
   ErrorCode,
   type KeptTruncation,
   metadataLossTag,
+  logProblemsTag,
   truncationsTag,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
@@ -45,6 +46,8 @@ export interface LogDirectory {
    * query asks for them.
    */
   readonly truncations?: readonly KeptTruncation[]
+  /** Lost records, corrupt batches and coordinator partitions that cannot be loaded. Reported with `truncations`. */
+  readonly problems?: readonly string[]
 }
 
 export interface LogDirsQuery {
@@ -107,6 +110,7 @@ function directoryOf(result: DescribeLogDirsResponseResult): LogDirectory {
       isFuture: replica.isFutureKey,
     })),
   )
+  const problems = logProblemsTag.decode(result.unknownTaggedFields)
   const truncations = truncationsTag.decode(result.unknownTaggedFields)
   return {
     path,
@@ -116,6 +120,7 @@ function directoryOf(result: DescribeLogDirsResponseResult): LogDirectory {
     replicas,
     ...(isCordoned && { isCordoned }),
     ...(truncations && { truncations }),
+    ...(problems && { problems }),
   }
 }
 

@@ -50,6 +50,8 @@ export interface GroupClient {
 export interface GroupCoordinator extends MetadataPublisher {
   /** Returns the `__consumer_offsets` partition that stores the group. */
   partitionFor(groupId: string): number
+  /** Returns why partitions that this node leads could not be loaded, by partition name. */
+  loadFailures(): ReadonlyMap<string, string>
 
   joinGroup(request: JoinGroupRequest, client: GroupClient): Admission<JoinGroupResponse>
   syncGroup(request: SyncGroupRequest): Admission<SyncGroupResponse>

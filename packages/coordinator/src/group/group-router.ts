@@ -156,6 +156,10 @@ export class GroupRouter implements RunningGroupCoordinator {
     this.#runtime.onResigned(partition)
   }
 
+  loadFailures(): ReadonlyMap<string, string> {
+    return this.#runtime.loadFailures
+  }
+
   counts(): GroupCounts {
     const shards = this.#runtime.activeShards().map(({ state }) => state)
     return { ...countGroups(shards), rebalances: { ...this.#rebalances } }

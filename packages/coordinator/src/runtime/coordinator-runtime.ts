@@ -50,6 +50,8 @@ interface ShardEntry<State extends ShardState> {
  */
 export class CoordinatorRuntime<State extends ShardState> {
   readonly loadTimes: LoadTimes
+  /** Why the last load of a partition that this node leads failed, by partition name. */
+  readonly loadFailures: Map<string, string> = new Map()
   readonly #options: CoordinatorRuntimeOptions<State>
   readonly #shards: Map<number, ShardEntry<State>>
 
@@ -148,6 +150,7 @@ export class CoordinatorRuntime<State extends ShardState> {
     const entry = this.#shards.get(partition)
     if (entry === undefined) return
     this.#shards.delete(partition)
+    this.loadFailures.delete(this.#nameOf(partition))
     entry.retry?.cancel()
     entry.shard.close()
   }
@@ -218,9 +221,11 @@ export class CoordinatorRuntime<State extends ShardState> {
   #loaded(entry: ShardEntry<State>, outcome: LoadOutcome, retryMs: number): void {
     const { log, shard } = entry
     if (shard.isClosed) return
+    this.loadFailures.delete(this.#nameOf(shard.partition))
     if (outcome.kind === 'loaded') return this.#start(shard, shard.start(outcome.endOffset))
     if (outcome.kind === 'abandoned') return this.onResigned(shard.partition)
     const { clock, logger, wheel } = this.#options
+    this.loadFailures.set(this.#nameOf(shard.partition), outcome.error.message)
     logger.log('error', 'failed to load coordinator partition', {
       partition: this.#nameOf(shard.partition),
       error: outcome.error.message,

@@ -263,6 +263,11 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
     return this.#runtime.activeShards().reduce((sum, { state }) => sum + state.retrying.size, 0)
   }
 
+  /** Returns why partitions that this node leads could not be loaded, by partition name. */
+  loadFailures(): ReadonlyMap<string, string> {
+    return this.#runtime.loadFailures
+  }
+
   counts(): TransactionCounts {
     const shards = this.#runtime.activeShards().map(({ state }) => state)
     const open = shards.flatMap((shard) => shard.openTransactions())

@@ -20,6 +20,9 @@ import {
 } from './transaction.ts'
 import { completeTransaction } from './transitions.ts'
 
+/** An error message lists at most this many characters of transactional IDs. */
+const IDS_LENGTH_MAX = 2000
+
 /** The commit or abort marker that ends a transaction in each of its partitions. */
 export interface TransactionMarker extends ProducerIdAndEpoch {
   readonly transactionalId: string
@@ -142,8 +145,12 @@ export class TransactionShard implements ShardState {
    * would time out and be aborted, although some partitions may have committed it.
    */
   checkLoaded(): Error | undefined {
-    const [id] = this.#inDoubt
-    if (id === undefined) return undefined
+    if (this.#inDoubt.size === 0) return undefined
+    const all = [...this.#inDoubt].join(', ')
+    const id =
+      all.length > IDS_LENGTH_MAX
+        ? `${all.slice(0, IDS_LENGTH_MAX)}… (${this.#inDoubt.size} in all)`
+        : all
     return new Error(
       `a corrupt batch may hold the commit or abort decision for transactional ID ${id}. Stop this broker. If another ` +
         'broker then leads the partition, replace this replica as docs/looking-into-files.md describes. If no ' +

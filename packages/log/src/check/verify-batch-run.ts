@@ -1,6 +1,6 @@
 import { NO_OFFSET } from '@samsa/base'
 import { BatchView, MAGIC_V2, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
-import type { LogEnvironment } from '../environment.ts'
+import type { LogCore } from '../partition/log-core.ts'
 import type { BatchRun } from '../partition/batch-run.ts'
 import type { Segment } from '../segment/segment.ts'
 
@@ -12,7 +12,7 @@ import type { Segment } from '../segment/segment.ts'
  * verified too, because a corrupt header may have made the read skip them.
  */
 export function verifyBatchRun(
-  { checks, checksum, metrics }: LogEnvironment,
+  { environment: { checks, checksum, metrics }, segments }: LogCore,
   segment: Segment,
   position: number,
   bytes: Uint8Array,
@@ -21,7 +21,17 @@ export function verifyBatchRun(
   if (!checks().isOnRead || segment.isChecked(position, position + run.end)) return run
   const batch = new BatchView(bytes)
   let nextOffset = NO_OFFSET
+  const next = new BatchView(bytes)
+  const following = segment.isDeleted
+    ? undefined
+    : segments.at(segments.floorIndex(segment.baseOffset) + 1)
   while (batch.position < run.end && batch.isValid(checksum)) {
+    // The CRC covers neither the magic byte nor the base offset. If two batches overlap, either may be the damaged
+    // one, and a consumer that got the first would skip records.
+    next.position = batch.endPosition
+    const hasNext = next.position + RECORD_BATCH_OVERHEAD <= bytes.length && next.magic === MAGIC_V2
+    const limit = hasNext ? next.baseOffset : (following?.baseOffset ?? Infinity)
+    if (batch.magic !== MAGIC_V2 || batch.nextOffset > limit) break
     if (batch.position >= run.start) ({ nextOffset } = batch)
     batch.position = batch.endPosition
   }

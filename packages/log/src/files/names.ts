@@ -16,6 +16,8 @@ export const SWAP_SUFFIX = '.swap'
 
 export const LEADER_EPOCH_FILE = 'leader-epoch-checkpoint'
 export const PARTITION_METADATA_FILE = 'partition.metadata'
+export const MANIFEST_FILE = 'segment-manifest'
+export const LOST_RECORDS_FILE = 'lost-records'
 export const META_PROPERTIES_FILE = 'meta.properties'
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown'
 export const RECOVERY_POINT_FILE = 'recovery-point-offset-checkpoint'

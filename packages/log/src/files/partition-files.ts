@@ -1,18 +1,13 @@
 import type { Disk } from '@samsa/base'
 import { isNotFound } from './atomic-file.ts'
-import {
-  LEADER_EPOCH_FILE,
-  PARTITION_METADATA_FILE,
-  LOG_SUFFIX,
-  offsetOfFileName,
-} from './names.ts'
+import { LEADER_EPOCH_FILE, PARTITION_METADATA_FILE, MANIFEST_FILE } from './names.ts'
 
 /**
  * Matches a partition's own files: names that start with an offset, a few fixed names, and the KRaft quorum state
  * file.
  */
 const OWN_FILE = new RegExp(
-  `^(\\d{20}[.-]|(${PARTITION_METADATA_FILE}|${LEADER_EPOCH_FILE}|quorum-state)(\\.tmp)?$)`,
+  `^(\\d{20}[.-]|(${PARTITION_METADATA_FILE}|${LEADER_EPOCH_FILE}|${MANIFEST_FILE}|quorum-state)(\\.tmp)?$)`,
 )
 
 /**
@@ -31,23 +26,4 @@ export async function listPartitionFiles(
     if (isNotFound(error)) return undefined
     throw error
   }
-}
-
-/**
- * Returns the base offsets of the segments among the file names of a partition directory. Subdirectories are
- * ignored, whatever their names.
- */
-export async function findSegmentBaseOffsets(
-  disk: Disk,
-  path: string,
-  names: readonly string[],
-): Promise<readonly number[]> {
-  const bases: number[] = []
-  for (const name of names) {
-    const base = offsetOfFileName(name, LOG_SUFFIX)
-    if (base < 0) continue
-    const status = await disk.status(`${path}/${name}`)
-    if (status?.isDirectory !== true) bases.push(base)
-  }
-  return bases
 }

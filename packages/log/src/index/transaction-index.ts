@@ -1,4 +1,5 @@
 import { type Offset, offset as asOffset, producerId } from '@samsa/base'
+import { xxh32 } from '@samsa/protocol'
 import { readInt16, readInt64, writeInt64 } from '../bytes.ts'
 import type { LogEnvironment } from '../environment.ts'
 import type { Job } from '../job/job-runner.ts'
@@ -14,6 +15,20 @@ const LAST_STABLE_OFFSET = 26
 
 /** Index entries examined before yielding to other work. */
 const STEP_ENTRIES = 4096
+
+/** Adds the entry at byte `at` to an index's checksum, or removes it again. An empty index has the checksum 0. */
+function toggleEntry(checksum: number, bytes: Uint8Array, at: number): number {
+  return checksum ^ xxh32(bytes, at, at + TRANSACTION_ENTRY_BYTES)
+}
+
+/** Returns the checksum of a `.txnindex` file's complete entries. */
+export function checksumOfEntries(bytes: Uint8Array): number {
+  let checksum = 0
+  for (let at = 0; at + TRANSACTION_ENTRY_BYTES <= bytes.length; at += TRANSACTION_ENTRY_BYTES) {
+    checksum = toggleEntry(checksum, bytes, at)
+  }
+  return checksum
+}
 
 /** Decodes the transaction index entry at byte `at`. */
 export function abortedTransactionAt(bytes: Uint8Array, at: number): AbortedTransaction {
@@ -33,10 +48,13 @@ export function abortedTransactionAt(bytes: Uint8Array, at: number): AbortedTran
 export class TransactionIndex {
   readonly entries: EntryFile
   readonly baseOffset: Offset
+  /** A checksum of all entries, which the segment manifest records. */
+  checksum: number
 
   constructor(environment: LogEnvironment, path: string, baseOffset: Offset) {
     this.entries = new EntryFile(environment, path, TRANSACTION_ENTRY_BYTES)
     this.baseOffset = baseOffset
+    this.checksum = 0
   }
 
   get isEmpty(): boolean {
@@ -52,6 +70,7 @@ export class TransactionIndex {
     writeInt64(view, at + FIRST_OFFSET, transaction.firstOffset)
     writeInt64(view, at + LAST_OFFSET, transaction.lastOffset)
     writeInt64(view, at + LAST_STABLE_OFFSET, transaction.lastStableOffset)
+    this.checksum = toggleEntry(this.checksum, view, at)
   }
 
   /** Reads the aborted transaction at `index`. Throws `DiskError`, like every method that reads entries. */
@@ -81,12 +100,18 @@ export class TransactionIndex {
   async truncateTo(offset: number): Promise<void> {
     if (this.isEmpty) return
     if (!this.entries.isReadable) await this.entries.open()
-    await this.entries.truncate(this.ceilingOf(offset))
+    const { entries } = this
+    const count = this.ceilingOf(offset)
+    for (let index = count; index < entries.count; index += 1) {
+      entries.seek(index)
+      this.checksum = toggleEntry(this.checksum, entries.view, entries.at)
+    }
+    await entries.truncate(count)
   }
 
   /**
    * Sanity-checks the entries on disk: they must have the supported version and increasing marker offsets within
-   * the segment, which ends at `endOffset`.
+   * the segment, which ends at `endOffset`. Also computes their checksum.
    */
   *check(endOffset: number): Job<boolean> {
     const { entries } = this
@@ -97,6 +122,7 @@ export class TransactionIndex {
       if (lastOffset <= last || lastOffset >= endOffset) return false
       if (firstOffset < 0 || firstOffset >= lastOffset) return false
       last = lastOffset
+      this.checksum = toggleEntry(this.checksum, entries.view, entries.at)
       if (index % STEP_ENTRIES === STEP_ENTRIES - 1) yield
     }
     return true

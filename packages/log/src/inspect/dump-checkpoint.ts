@@ -7,10 +7,12 @@ import { LogFileFormatError, MetaPropertiesError } from '../errors.ts'
 import {
   CLEAN_SHUTDOWN_FILE,
   LEADER_EPOCH_FILE,
+  MANIFEST_FILE,
   META_PROPERTIES_FILE,
   PARTITION_METADATA_FILE,
   partitionOfDirectoryName,
 } from '../files/names.ts'
+import { parseManifest } from '../manifest/manifest-file.ts'
 import { parseCleanShutdown } from '../meta/clean-shutdown.ts'
 import { parsePartitionMetadata } from '../meta/partition-metadata.ts'
 import type { DumpItem } from './dump-item.ts'
@@ -26,6 +28,8 @@ export function dumpCheckpoint(name: string, text: string, path: string): DumpIt
   if (name.startsWith(PARTITION_METADATA_FILE)) {
     return [{ version: 0, topicId: parsePartitionMetadata(text, path) }]
   }
+  if (name.startsWith(MANIFEST_FILE))
+    return parseManifest(text, path).segments.map((listed) => ({ ...listed }))
   if (name.startsWith(META_PROPERTIES_FILE)) return [propertiesIn(text, path)]
   if (name.startsWith(CLEAN_SHUTDOWN_FILE)) return [{ ...parseCleanShutdown(text) }]
   if (name.startsWith('quorum-state')) return [quorumStateIn(text, path)]

@@ -27,6 +27,7 @@ const kindsByEnd: readonly (readonly [end: string, kind: FileKind])[] = [
   ['.checkpoint', 'metadata'],
   ['-checkpoint', 'checkpoint'],
   ['partition.metadata', 'checkpoint'],
+  ['segment-manifest', 'checkpoint'],
   ['meta.properties', 'checkpoint'],
   ['quorum-state', 'checkpoint'],
   ['.kafka_cleanshutdown', 'checkpoint'],

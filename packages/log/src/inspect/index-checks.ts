@@ -120,21 +120,26 @@ export class EpochCheck implements BatchCheck {
 
 /**
  * Checks that every `.txnindex` entry refers to an abort marker, and that every aborted transaction with records in
- * the segment has an entry. Without the entry, read_committed consumers would see aborted records.
+ * the log has an entry. Without the entry, read_committed consumers would see aborted records.
  */
 export class TransactionIndexCheck implements BatchCheck {
   fault: string
   readonly #entries: readonly AbortedTransaction[]
   readonly #isAbort: (batch: BatchView) => boolean
-  /** Producers that have records of an open transaction in this segment. */
+  /** Producers that have records of an open transaction in this segment or an earlier one. */
   readonly #open: Set<number>
+  #hasSkipped = false
   #next: number
 
-  constructor(entries: readonly AbortedTransaction[], isAbort: (batch: BatchView) => boolean) {
+  constructor(
+    entries: readonly AbortedTransaction[],
+    isAbort: (batch: BatchView) => boolean,
+    open: Set<number>,
+  ) {
     this.fault = ''
     this.#entries = entries
     this.#isAbort = isAbort
-    this.#open = new Set()
+    this.#open = open
     this.#next = 0
   }
 
@@ -143,7 +148,7 @@ export class TransactionIndexCheck implements BatchCheck {
     const { producerId, lastOffset } = batch
     if (!batch.isControl) return void this.#open.add(producerId)
     const hadRecords = this.#open.delete(producerId)
-    if (!this.#isAbort(batch)) return
+    if (this.#hasSkipped || !this.#isAbort(batch)) return
     const entry = this.#entries[this.#next]
     if (entry?.lastOffset === lastOffset && entry.producerId === producerId) this.#next += 1
     else if (entry !== undefined && entry.lastOffset <= lastOffset) this.#reportMismatch(entry)
@@ -153,6 +158,7 @@ export class TransactionIndexCheck implements BatchCheck {
   skip(): void {
     this.#next = this.#entries.length
     this.#open.clear()
+    this.#hasSkipped = true
   }
 
   finish(): void {

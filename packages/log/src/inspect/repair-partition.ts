@@ -1,41 +1,66 @@
 import { type Disk, offset, type Offset, ZERO_UUID } from '@samsa/base'
-import type { Checksum } from '@samsa/protocol'
-import { readOffsetCheckpoint } from '../checkpoint/offset-checkpoint.ts'
+import { type LostRange, writeLostRanges } from '../checkpoint/lost-records-file.ts'
 import { defaultLogConfig } from '../config.ts'
-import { LogFileFormatError, LogOldFormatError } from '../errors.ts'
-import { syncFile, transferred, unlinkIfThere, writeFully } from '../files/atomic-file.ts'
+import {
+  syncFile,
+  transferred,
+  unlinkIfThere,
+  writeFully,
+  writeNewFile,
+} from '../files/atomic-file.ts'
 import {
   CLEANED_SUFFIX,
-  LOG_START_OFFSET_FILE,
+  INDEX_SUFFIX,
   LOG_SUFFIX,
   offsetFileName,
   partitionOfDirectoryName,
-  SEGMENT_SUFFIXES,
+  TIME_INDEX_SUFFIX,
 } from '../files/names.ts'
-import { findSegmentBaseOffsets } from '../files/partition-files.ts'
 import { openPartitionLog } from '../manager/open-partition-log.ts'
+import { mergeRanges } from '../manifest/compare-segments.ts'
+import { removeManifest } from '../manifest/manifest-file.ts'
+import type { OffsetRange } from '../manifest/offset-range.ts'
 import { takeCleanShutdown } from '../meta/clean-shutdown.ts'
 import type { LogDependencies } from '../options.ts'
-import { segmentParts } from './segment-parts.ts'
+import {
+  type EndedTransaction,
+  planRepair,
+  type RepairPlan,
+  type SegmentPlan,
+} from './plan-repair.ts'
+import { type PartitionSurvey, surveyDirectory, surveyPartition } from './survey.ts'
 
 /** The result of repairing a partition: how much data was discarded, and the new log end offset. */
 export interface RepairedPartition {
   /** Number of unreadable byte ranges. */
   readonly faults: number
   readonly lostBytes: number
+  /** The offsets whose loss the repair has accepted. */
+  readonly lostOffsets: readonly OffsetRange[]
+  readonly transactions: readonly EndedTransaction[]
   readonly endOffset: Offset
 }
 
-/** A byte range in a segment file that contains only valid batches. */
-interface Run {
-  readonly from: number
-  to: number
+const COPY_BYTES = 1_048_576
+const ignore = (): void => {}
+
+/** Returns the transactions whose markers `repairPartition` would write. Writes nothing, and rejects like it. */
+export async function previewRepair(
+  dependencies: LogDependencies,
+  directory: string,
+  name: string,
+): Promise<readonly EndedTransaction[]> {
+  const { disk } = dependencies.doors
+  const found = await surveyDirectory(disk, directory, ignore)
+  const survey = await surveyPartition(disk, found, name, ignore)
+  return (await planRepair(disk, dependencies, survey)).transactions
 }
 
 /**
- * Repairs a partition: removes unreadable bytes from its segments, then scans the whole log to rebuild the indexes,
- * leader epochs and producer state. No other process may use the directory. After a crash midway, the repair can be
- * run again. Rejects with `DiskError` or `LogOldFormatError`.
+ * Repairs a partition and accepts what it has lost: removes unreadable bytes from its segments, writes lost
+ * transaction markers again, then scans the whole log to rebuild the indexes, leader epochs, producer state and
+ * manifest. No other process may use the directory. After a crash midway, the repair can be run again. Rejects with
+ * `DiskError`, `LogOldFormatError` or `LogMarkersLostError`.
  */
 export async function repairPartition(
   dependencies: LogDependencies,
@@ -43,78 +68,66 @@ export async function repairPartition(
   name: string,
 ): Promise<RepairedPartition> {
   const { disk } = dependencies.doors
-  const path = `${directory}/${name}`
-  const names = await disk.list(path)
-  const bases = await findSegmentBaseOffsets(disk, path, names)
-  let firstOffset = 0
-  let [faults, lostBytes] = [0, 0]
-  for (const baseOffset of bases) {
-    const log = `${path}/${offsetFileName(baseOffset, LOG_SUFFIX)}`
-    const from = Math.max(baseOffset, firstOffset)
-    const found = await goodRuns(dependencies, log, baseOffset, from)
-    firstOffset = found.nextOffset
-    if (found.lostBytes === 0) continue
-    faults += found.faults
-    lostBytes += found.lostBytes
-    // Remove the clean shutdown marker, because records are being dropped. Otherwise this replica could be elected
-    // leader as if it had all the data.
-    await takeCleanShutdown(disk, directory)
-    // Delete the old indexes first, so that they are never used with the rewritten segment.
-    for (const suffix of SEGMENT_SUFFIXES.slice(1)) {
-      await unlinkIfThere(disk, `${path}/${offsetFileName(baseOffset, suffix)}`)
+  const found = await surveyDirectory(disk, directory, ignore)
+  const survey = await surveyPartition(disk, found, name, ignore)
+  const plan = await planRepair(disk, dependencies, survey)
+  const known = found.lost.filter(({ partition }) => partition === name)
+  const lostOffsets = mergeRanges([...known, ...survey.gaps, ...plan.gaps], survey.logStartOffset)
+  // Record the loss before its evidence is removed. If the partition has other replicas, the next start then copies
+  // it from the leader.
+  const accepted = lostOffsets.map((range): LostRange => ({
+    ...range,
+    partition: name,
+    isGap: true,
+    state: 'repaired',
+  }))
+  const others = found.lost.filter(({ partition }) => partition !== name)
+  await writeLostRanges(disk, directory, [...others, ...accepted])
+  const lostBytes = plan.segments.reduce((sum, segment) => sum + segment.lostBytes, 0)
+  // Apache Kafka does not read the list of lost records. Without the clean shutdown marker, its controller does not
+  // assume that this replica is complete either.
+  if (lostBytes > 0) await takeCleanShutdown(disk, directory)
+  const { faults, transactions } = plan
+  const result = { faults, lostBytes, lostOffsets, transactions }
+  if (!survey.exists) return { ...result, endOffset: offset(0) }
+  await rewriteSegments(disk, survey, plan)
+  await removeManifest(disk, survey.path)
+  return { ...result, endOffset: await recover(dependencies, directory, survey) }
+}
+
+async function rewriteSegments(
+  disk: Disk,
+  { gaps: [firstGap], path }: PartitionSurvey,
+  { segments }: RepairPlan,
+): Promise<void> {
+  const fileOf = (base: number, suffix: string): string => `${path}/${offsetFileName(base, suffix)}`
+  // An empty first segment keeps the log start offset, which followers would otherwise raise too.
+  if (firstGap !== undefined && firstGap.from < (segments[0]?.baseOffset ?? 0)) {
+    await writeNewFile(disk, fileOf(firstGap.from, LOG_SUFFIX), [])
+  }
+  for (const { baseOffset, lostBytes, pieces: all } of segments) {
+    const pieces = all.filter((piece) => 'end' in piece || piece.markers.length > 0)
+    if (lostBytes === 0 && pieces.every((piece) => 'end' in piece)) continue
+    // Delete the indexes that refer to positions first, so that they are never used with the rewritten segment. The
+    // transaction index stays, because a repair that is run again needs it.
+    for (const suffix of [INDEX_SUFFIX, TIME_INDEX_SUFFIX]) {
+      await unlinkIfThere(disk, fileOf(baseOffset, suffix))
     }
-    await keepOnly(dependencies, log, found.runs)
+    await rewriteLogFile(disk, fileOf(baseOffset, LOG_SUFFIX), pieces)
     await disk.syncDirectory(path)
   }
-  return { faults, lostBytes, endOffset: await recover(dependencies, directory, name) }
 }
 
-async function goodRuns(
-  { doors, checksum }: { readonly doors: LogDependencies['doors']; readonly checksum: Checksum },
+/** Replaces the content of a segment's `.log` file. If only its tail is removed, the file is truncated in place. */
+async function rewriteLogFile(
+  disk: Disk,
   log: string,
-  baseOffset: number,
-  firstOffset: number,
-): Promise<{ runs: Run[]; faults: number; lostBytes: number; nextOffset: number }> {
-  const { disk } = doors
-  const file = await disk.open(log, 'read')
-  try {
-    const sizeBytes = await disk.sizeOf(file)
-    const runs: Run[] = []
-    let [faults, lostBytes, nextOffset] = [0, 0, firstOffset]
-    for (const part of segmentParts(disk, file, sizeBytes, baseOffset, checksum, firstOffset)) {
-      const { batch, position, end, fault } = part
-      if (fault === 'format') throw new LogOldFormatError(log, position, batch.magic)
-      if (fault !== undefined) {
-        faults += 1
-        lostBytes += end - position
-        continue
-      }
-      nextOffset = batch.nextOffset
-      const last = runs.at(-1)
-      if (last?.to === position) last.to = end
-      else runs.push({ from: position, to: end })
-    }
-    return { runs, faults, lostBytes, nextOffset }
-  } finally {
-    await disk.close(file)
-  }
-}
-
-const COPY_BYTES = 1_048_576
-
-/**
- * Rewrites a segment's `.log` file with only the given byte ranges. If only its tail is removed, the file is
- * truncated in place.
- */
-async function keepOnly(
-  { doors: { disk } }: LogDependencies,
-  log: string,
-  runs: readonly Run[],
+  pieces: SegmentPlan['pieces'],
 ): Promise<void> {
-  const [first = { from: 0, to: 0 }] = runs
-  if (runs.length < 2 && first.from === 0) {
+  const [first = { position: 0, end: 0 }] = pieces
+  if (pieces.length < 2 && 'end' in first && first.position === 0) {
     const file = await disk.open(log, 'write')
-    await disk.truncate(file, first.to)
+    await disk.truncate(file, first.end)
     await syncFile(disk, file)
     return disk.close(file)
   }
@@ -123,13 +136,20 @@ async function keepOnly(
   await disk.truncate(target, 0)
   const buffer = new Uint8Array(COPY_BYTES)
   let written = 0
-  for (const { from, to } of runs) {
-    for (let at = from; at < to;) {
-      const into = buffer.subarray(0, Math.min(COPY_BYTES, to - at))
+  const append = async (bytes: Uint8Array): Promise<void> => {
+    await writeFully(disk, target, bytes, written)
+    written += bytes.length
+  }
+  for (const piece of pieces) {
+    if (!('end' in piece)) {
+      await append(Buffer.concat(piece.markers))
+      continue
+    }
+    for (let at = piece.position; at < piece.end;) {
+      const into = buffer.subarray(0, Math.min(COPY_BYTES, piece.end - at))
       const count = await transferred((done) => disk.read(source, into, at, done))
-      await writeFully(disk, target, into.subarray(0, count), written)
+      await append(into.subarray(0, count))
       at += count
-      written += count
     }
   }
   await syncFile(disk, target)
@@ -142,29 +162,18 @@ async function keepOnly(
 async function recover(
   dependencies: LogDependencies,
   directory: string,
-  name: string,
+  { logStartOffset, manifest, name }: PartitionSurvey,
 ): Promise<Offset> {
   const log = await openPartitionLog({
     ...dependencies,
     ...partitionOfDirectoryName(name)!,
     directory,
     topicId: ZERO_UUID,
-    config: defaultLogConfig,
+    config: { ...defaultLogConfig, isCompacted: manifest?.isCompacted ?? true },
     recoveryPoint: offset(0),
-    logStartOffset: await startOffsetOf(dependencies.doors.disk, directory, name),
+    logStartOffset: offset(logStartOffset),
   })
   const { logEndOffset } = log
   await log.close()
   return logEndOffset
-}
-
-async function startOffsetOf(disk: Disk, directory: string, name: string): Promise<Offset> {
-  try {
-    const starts = await readOffsetCheckpoint(disk, directory, LOG_START_OFFSET_FILE)
-    return starts.get(name) ?? offset(0)
-  } catch (error) {
-    // Treat a malformed checkpoint file as empty, as a node does at startup.
-    if (error instanceof LogFileFormatError) return offset(0)
-    throw error
-  }
 }

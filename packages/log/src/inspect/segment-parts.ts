@@ -7,10 +7,13 @@ import {
   MAGIC_V2,
   RECORD_BATCH_OVERHEAD,
 } from '@samsa/protocol'
+import { isDisplaced } from '../check/displaced-batch.ts'
+import type { OffsetRange } from '../manifest/offset-range.ts'
 import { FileWindow } from './file-window.ts'
 
 /** An index stores offsets relative to the segment's base offset, up to this value. */
 const RELATIVE_OFFSET_MAX = 0x7fffffff
+const MAGIC_CHECK_BYTES_MAX = 16_777_216
 
 /**
  * What is wrong with a byte range of a segment:
@@ -41,7 +44,7 @@ export interface SegmentPart {
 
 /**
  * Scans a whole open `.log` file in order, without using its index. After a corrupt range, the scan resumes at the
- * next valid batch with plausible offsets. Batches below `firstOffset` count as a fault. Reads synchronously, one
+ * next valid batch with plausible offsets. Batches outside `offsets` count as a fault. Reads synchronously, one
  * window at a time. Throws `DiskError`.
  */
 export function* segmentParts(
@@ -50,10 +53,11 @@ export function* segmentParts(
   sizeBytes: number,
   baseOffset: number,
   checksum: Checksum,
-  firstOffset: number = baseOffset,
+  offsets: OffsetRange = { from: baseOffset, to: Infinity },
 ): Generator<SegmentPart, void, void> {
   const walk = new SegmentWalk(new FileWindow(disk, file, sizeBytes), baseOffset, checksum)
-  walk.nextOffset = firstOffset
+  walk.nextOffset = offsets.from
+  walk.endOffset = offsets.to
   for (let position = 0; position < sizeBytes;) {
     const fault = walk.checkBatchAt(position)
     const end = fault === undefined ? position + walk.batch.sizeBytes : walk.endOfFault(position)
@@ -70,6 +74,7 @@ class SegmentWalk {
   readonly batch: BatchView
   /** Lowest base offset that the next batch may have. */
   nextOffset: number
+  endOffset = Infinity
   readonly #window: FileWindow
   readonly #baseOffset: number
   readonly #checksum: Checksum
@@ -88,11 +93,14 @@ class SegmentWalk {
     const fault = this.#checkHeaderAt(position)
     if (fault !== undefined) return fault
     const { sizeBytes } = batch
-    const at = this.#window.load(position, sizeBytes)
+    const wanted = Math.min(sizeBytes + RECORD_BATCH_OVERHEAD, this.#window.sizeBytes - position)
+    const at = this.#window.load(position, wanted)
     if (at < 0) return 'torn'
     batch.reset(this.#window.bytes, at)
     if (!batch.isValid(this.#checksum)) return 'crc'
-    return this.#hasOffsets() ? undefined : 'offsets'
+    return this.#hasOffsets() && !isDisplaced(batch, this.nextOffset, at + wanted)
+      ? undefined
+      : 'offsets'
   }
 
   #checkHeaderAt(position: number): SegmentFault | undefined {
@@ -103,14 +111,24 @@ class SegmentWalk {
     batch.reset(bytes, at)
     const batchBytes = batch.sizeBytes
     const magic = bytes[at + MAGIC_OFFSET]!
-    if (magic < MAGIC_V2 && batchBytes > LOG_OVERHEAD + 1) return 'format'
+    if (magic < MAGIC_V2 && batchBytes > LOG_OVERHEAD + 1)
+      return this.#hasValidCrc(position, batchBytes) ? 'header' : 'format'
     if (magic !== MAGIC_V2 || batchBytes < RECORD_BATCH_OVERHEAD) return 'header'
     return position + batchBytes > sizeBytes ? 'torn' : undefined
+  }
+
+  /** A valid CRC in the place that format 2 has for it shows that only the magic byte is damaged. */
+  #hasValidCrc(position: number, batchBytes: number): boolean {
+    if (batchBytes < RECORD_BATCH_OVERHEAD || batchBytes > MAGIC_CHECK_BYTES_MAX) return false
+    const at = this.#window.load(position, batchBytes)
+    return at >= 0 && this.batch.reset(this.#window.bytes, at).isValid(this.#checksum)
   }
 
   #hasOffsets(): boolean {
     const { baseOffset, lastOffset, lastOffsetDelta } = this.batch
     if (baseOffset < this.nextOffset || lastOffsetDelta < 0) return false
+    // A batch that continues the previous one is in the right place, even if a later segment overlaps it.
+    if (baseOffset > this.nextOffset && lastOffset >= this.endOffset) return false
     return lastOffset - this.#baseOffset <= RELATIVE_OFFSET_MAX
   }
 

@@ -1,17 +1,18 @@
 import type { Disk } from '@samsa/base'
 import type { BatchTools } from '@samsa/protocol'
-import { type OffsetsByPartition, parseOffsetCheckpoint } from '../checkpoint/offset-checkpoint.ts'
-import {
-  CLEAN_SHUTDOWN_FILE,
-  HIGH_WATERMARK_FILE,
-  LOG_START_OFFSET_FILE,
-  META_PROPERTIES_FILE,
-  RECOVERY_POINT_FILE,
-} from '../files/names.ts'
+import { covers, formatOffsetRange } from '../checkpoint/lost-records-file.ts'
+import { META_PROPERTIES_FILE } from '../files/names.ts'
+import type { OffsetRange } from '../manifest/offset-range.ts'
 import { parseMetaProperties } from '../meta/meta-properties.ts'
 import type { Report } from './finding.ts'
 import type { FoundPartitions } from './partitions-in.ts'
 import { readAndParseFile } from './read-and-parse-file.ts'
+import {
+  type DirectorySurvey,
+  type PartitionSurvey,
+  surveyDirectory,
+  surveyPartition,
+} from './survey.ts'
 import { verifyPartition } from './verify-partition.ts'
 
 export interface VerifiedDirectory {
@@ -30,27 +31,73 @@ export async function verifyDirectory(
   { directory, names, isAll }: FoundPartitions,
   report: Report,
 ): Promise<VerifiedDirectory> {
-  const small = { disk, directory, report }
+  const found = await surveyDirectory(disk, directory, report)
   if (isAll) {
-    await readAndParseFile(small, META_PROPERTIES_FILE, 'restore', parseMetaProperties)
-    for (const name of [LOG_START_OFFSET_FILE, HIGH_WATERMARK_FILE]) {
-      await readAndParseFile(small, name, 'start', parseOffsetCheckpoint)
+    await readAndParseFile(
+      { disk, directory, report },
+      META_PROPERTIES_FILE,
+      'restore',
+      parseMetaProperties,
+    )
+    if (!found.names.includes(META_PROPERTIES_FILE) && found.checkpoints.recoveryPoints.size > 0) {
+      const path = `${directory}/${META_PROPERTIES_FILE}`
+      report({ path, position: null, what: 'the file is missing', remedy: 'restore' })
     }
   }
-  const recoveryPoints =
-    (await readAndParseFile(small, RECOVERY_POINT_FILE, 'start', parseOffsetCheckpoint)) ??
-    (new Map() as OffsetsByPartition)
-  const isCleanStop = (await disk.status(`${directory}/${CLEAN_SHUTDOWN_FILE}`)) !== undefined
   let [batches, sizeBytes] = [0, 0]
-  for (const name of names) {
-    const path = `${directory}/${name}`
-    const found = await verifyPartition(disk, tools, path, isCleanStop, report)
-    batches += found.batches
-    sizeBytes += found.sizeBytes
-    const recoveryPoint = recoveryPoints.get(name) ?? 0
-    if (recoveryPoint <= found.endOffset) continue
-    const what = `the log ends at offset ${found.endOffset}, but was synced up to ${recoveryPoint}`
-    report({ path, position: null, what, remedy: 'fetch' })
+  for (const name of [...names, ...(isAll ? findMissingPartitions(found) : [])]) {
+    const survey = await surveyPartition(disk, found, name, report)
+    const verified = survey.exists ? await verifyPartition(disk, tools, survey, report) : undefined
+    batches += verified?.batches ?? 0
+    sizeBytes += verified?.sizeBytes ?? 0
+    for (const what of describeLosses(found, survey, verified?.endOffset ?? 0)) {
+      report({ path: survey.path, position: null, what, remedy: 'fetch' })
+    }
   }
   return { partitions: names.length, batches, sizeBytes }
+}
+
+/** Lists the partitions that the log directory's files name, and that have no directory under any suffix. */
+function findMissingPartitions({ checkpoints, lost, names }: DirectorySurvey): readonly string[] {
+  const present = new Set(names.map((name) => name.replace(/\.[0-9a-f]{32}-(delete|future)$/, '')))
+  const named = [
+    ...checkpoints.recoveryPoints.keys(),
+    ...checkpoints.highWatermarks.keys(),
+    ...lost.map(({ partition }) => partition),
+  ]
+  return [...new Set(named)].filter((name) => !present.has(name))
+}
+
+/** Describes the offsets that a partition has lost, except those whose loss a repair has accepted. */
+function* describeLosses(
+  { checkpoints, lost }: DirectorySurvey,
+  survey: PartitionSurvey,
+  endOffset: number,
+): Generator<string> {
+  const { exists, expectedEndOffset, isEndUnknown, logStartOffset, manifest, name } = survey
+  const known = lost.filter(({ partition }) => partition === name)
+  const isNew = (range: OffsetRange): boolean =>
+    range.from < range.to && !known.some((it) => covers(it, range))
+  for (const range of known.filter(({ state }) => state !== 'repaired')) {
+    yield `an earlier start found that ${formatOffsetRange(range)} are lost`
+  }
+  for (const gap of survey.gaps.filter(isNew)) {
+    yield `${formatOffsetRange(gap)} are lost, because a segment is missing, cut short or an older copy`
+  }
+  for (const gap of manifest?.undecided.filter(({ from }) => from > logStartOffset) ?? []) {
+    yield `the marker of the transaction that begins at offset ${gap.stableOffset} may be in the lost ${formatOffsetRange(gap)}`
+  }
+  const isListed = checkpoints.recoveryPoints.has(name) || checkpoints.highWatermarks.has(name)
+  const end = {
+    from: Math.max(endOffset, logStartOffset),
+    to: isEndUnknown ? Infinity : expectedEndOffset,
+  }
+  if (!isNew(end) || !(exists || isListed)) return
+  if (!exists)
+    yield `the directory is missing; unless it was moved to another log directory, ${formatOffsetRange(end)} are lost`
+  else if (isEndUnknown) yield `the last segment is missing, so ${formatOffsetRange(end)} are lost`
+  else {
+    const how = expectedEndOffset > survey.recoveryPoint ? 'had reached' : 'was synced up to'
+    yield `the log ends at offset ${endOffset}, but ${how} ${expectedEndOffset}`
+  }
 }

@@ -20,7 +20,6 @@ import {
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/names.ts'
-import { findSegmentBaseOffsets } from '../files/partition-files.ts'
 import { parsePartitionMetadata } from '../meta/partition-metadata.ts'
 import { endTransactionMarkerOf } from '../producer/control-marker.ts'
 import { decodeProducerSnapshot } from '../producer/snapshot-format.ts'
@@ -34,6 +33,7 @@ import {
 } from './index-checks.ts'
 import { offsetIndexEntries, timeIndexEntries, transactionIndexEntries } from './index-entries.ts'
 import { parseOrReport, readAndParseFile, smallFileBytes } from './read-and-parse-file.ts'
+import type { PartitionSurvey } from './survey.ts'
 import { type VerifiedSegment, verifySegment } from './verify-segment.ts'
 
 export interface VerifiedPartition {
@@ -46,17 +46,16 @@ export interface VerifiedPartition {
 const QUORUM_SNAPSHOT = /^\d{20}-\d{10}\.checkpoint$/
 
 /**
- * Verifies all files of a partition directory and reports the problems found. Writes nothing. `isCleanStop` means
- * that the node's last shutdown was clean, so a torn write is not expected. Rejects with `DiskError`.
+ * Verifies all files of a partition directory and reports the problems found. Writes nothing. Rejects
+ * with `DiskError`.
  */
 export function verifyPartition(
   disk: Disk,
   tools: BatchTools,
-  path: string,
-  isCleanStop: boolean,
+  survey: PartitionSurvey,
   report: Report,
 ): Promise<VerifiedPartition> {
-  return new PartitionCheck(disk, tools, path, report).run(!isCleanStop)
+  return new PartitionCheck(disk, tools, survey, report).run(!survey.isCleanStop)
 }
 
 class PartitionCheck {
@@ -65,8 +64,13 @@ class PartitionCheck {
   readonly #path: string
   readonly #report: Report
   readonly #isMetadata: boolean
+  readonly #survey: PartitionSurvey
+  /** The producers that have records of an open transaction in the segments checked so far. */
+  readonly #openTransactions = new Set<number>()
 
-  constructor(disk: Disk, tools: BatchTools, path: string, report: Report) {
+  constructor(disk: Disk, tools: BatchTools, survey: PartitionSurvey, report: Report) {
+    const { path } = survey
+    this.#survey = survey
     this.#disk = disk
     this.#tools = tools
     this.#path = path
@@ -75,12 +79,12 @@ class PartitionCheck {
   }
 
   async run(mayBeTorn: boolean): Promise<VerifiedPartition> {
-    const names = await this.#disk.list(this.#path)
+    const { names, sizes } = this.#survey
     const small = { disk: this.#disk, directory: this.#path, report: this.#report }
     await readAndParseFile(small, PARTITION_METADATA_FILE, 'start', parsePartitionMetadata)
     const epochs = await readAndParseFile(small, LEADER_EPOCH_FILE, 'repair', parseEpochs)
     const epochCheck = new EpochCheck(epochs ?? [])
-    const bases = await findSegmentBaseOffsets(this.#disk, this.#path, names)
+    const bases = [...sizes.keys()]
     let [batches, sizeBytes, endOffset] = [0, 0, 0]
     for (const [index, baseOffset] of bases.entries()) {
       this.#checkBoundary(baseOffset, index === 0 ? baseOffset : endOffset)
@@ -125,13 +129,25 @@ class PartitionCheck {
   ): Promise<VerifiedSegment> {
     const path = `${this.#path}/${offsetFileName(baseOffset, LOG_SUFFIX)}`
     const indexes = await this.#indexesOf(baseOffset)
-    const checks = [...indexes.values(), epochCheck]
+    // After a crash, the files that describe the unsynced segments are behind, and recovery rebuilds them.
+    const listed = this.#survey.manifest?.segments.find((it) => it.baseOffset === baseOffset)
+    const isSynced = listed?.sizeBytes === this.#survey.sizes.get(baseOffset)
+    const isRecovered =
+      mayBeTorn && !isSynced && (nextBaseOffset ?? Infinity) > this.#survey.recoveryPoint
+    const checks = [...indexes.values(), ...(isRecovered ? [] : [epochCheck])]
     const place = { path, baseOffset, nextBaseOffset }
     const rules = { checks, remedy: this.#lossRemedy, mayBeTorn }
     const found = await verifySegment(this.#disk, this.#tools, place, rules, this.#report)
     for (const [name, check] of indexes) {
       check.finish()
-      this.#reportFault(name, check)
+      if (check.fault === '') continue
+      // Startup notices a missing transaction index from the manifest, or from the offset index being gone too.
+      const has = (file: string): boolean => this.#survey.names.includes(file)
+      const isNoticed =
+        (listed?.abortsChecksum ?? 0) !== 0 ||
+        (!isSynced && !has(offsetFileName(baseOffset, INDEX_SUFFIX)))
+      const isRebuilt = isRecovered || (!has(name) && isNoticed)
+      this.#reportFinding(name, check.fault, isRebuilt ? 'start' : 'repair')
     }
     return found
   }
@@ -145,21 +161,21 @@ class PartitionCheck {
   }
 
   /**
-   * Creates a check for each existing index of a segment, keyed by file name. A missing index is rebuilt at the
-   * next start.
+   * Creates a check for each index of a segment, keyed by file name. A missing index counts as empty.
    */
   async #indexesOf(baseOffset: number): Promise<ReadonlyMap<string, BatchCheck>> {
     const checks = new Map<string, BatchCheck>()
     const add = async (suffix: string, check: (bytes: Uint8Array) => BatchCheck): Promise<void> => {
       const name = offsetFileName(baseOffset, suffix)
       const bytes = await smallFileBytes(this.#disk, `${this.#path}/${name}`)
-      if (bytes !== undefined) checks.set(name, check(bytes))
+      checks.set(name, check(bytes ?? new Uint8Array(0)))
     }
     await add(INDEX_SUFFIX, (bytes) => new OffsetIndexCheck(offsetIndexEntries(bytes, baseOffset)))
     await add(TIME_INDEX_SUFFIX, (bytes) => new TimeIndexCheck(timeIndexEntries(bytes, baseOffset)))
     await add(
       TRANSACTION_INDEX_SUFFIX,
-      (bytes) => new TransactionIndexCheck(transactionIndexEntries(bytes), isAbort),
+      (bytes) =>
+        new TransactionIndexCheck(transactionIndexEntries(bytes), isAbort, this.#openTransactions),
     )
     return checks
   }

@@ -1,6 +1,5 @@
-import type { Offset } from '@samsa/base'
+import type { Disk, Offset } from '@samsa/base'
 import { type OffsetsByPartition, readOffsetCheckpoint } from '../checkpoint/offset-checkpoint.ts'
-import type { LogEnvironment } from '../environment.ts'
 import { LogFileFormatError } from '../errors.ts'
 import {
   FIRST_DIRTY_OFFSET_FILE,
@@ -15,6 +14,11 @@ export interface DirectoryCheckpoints {
   readonly logStartOffsets: OffsetsByPartition
   readonly highWatermarks: OffsetsByPartition
   readonly firstDirtyOffsets: OffsetsByPartition
+  /**
+   * Whether Apache Kafka or an older Samsa has used the log directory last. They delete and replace segments without
+   * updating the segment manifests.
+   */
+  readonly isForeign: boolean
 }
 
 /**
@@ -22,15 +26,17 @@ export interface DirectoryCheckpoints {
  * start.
  */
 export async function readCheckpoints(
-  environment: LogEnvironment,
+  disk: Disk,
   path: string,
+  onMalformed: (error: LogFileFormatError, name: string) => void,
 ): Promise<DirectoryCheckpoints> {
+  let isForeign = false
   const read = async (name: string): Promise<OffsetsByPartition> => {
     try {
-      return await readOffsetCheckpoint(environment.disk, path, name)
+      return await readOffsetCheckpoint(disk, path, name, () => (isForeign = true))
     } catch (error) {
       if (!(error instanceof LogFileFormatError)) throw error
-      environment.logger.log('warn', 'ignoring malformed checkpoint file', { error })
+      onMalformed(error, name)
       return new Map<string, Offset>()
     }
   }
@@ -39,6 +45,7 @@ export async function readCheckpoints(
     logStartOffsets: await read(LOG_START_OFFSET_FILE),
     highWatermarks: await read(HIGH_WATERMARK_FILE),
     firstDirtyOffsets: await read(FIRST_DIRTY_OFFSET_FILE),
+    isForeign,
   }
 }
 

@@ -58,6 +58,7 @@ export interface LoadedPartition {
 export interface LoadedDirectory {
   readonly state: DirectoryState
   readonly checkpoints: DirectoryCheckpoints
+  readonly isCleanStop: boolean
   readonly partitions: readonly LoadedPartition[]
   /** Names of the partition directories that were not loaded because they belong to another topic or broker. */
   readonly unassigned: readonly string[]
@@ -95,10 +96,9 @@ async function loadDirectory(
 ): Promise<LoadedDirectory> {
   const { loadConcurrencyMax } = environment.limits
   const { assignments, progress } = target
-  const checkpoints = await readCheckpoints(environment, directory.path)
+  const checkpoints = await loadCheckpoints(environment, directory.path)
   const names = await environment.disk.list(directory.path)
-  const needsTopicIds = assignments !== undefined
-  const found = await findPartitionDirectories(environment, directory, names, needsTopicIds)
+  const found = await findPartitionDirectories(environment, directory, names, assignments)
   const toLoad = found.filter((it) => assignments === undefined || isAssigned(it, assignments))
   progress.addFound(toLoad.length)
   // A broker always registers the ID of its metadata log directory. If the cluster metadata does not know that ID,
@@ -115,11 +115,14 @@ async function loadDirectory(
     // A clean shutdown writes a checkpoint entry for every partition, so a partition without an entry was added
     // while the broker was stopped.
     const wasHere = parsedName.isFuture || checkpoints.recoveryPoints.has(name)
-    const isReplicated = assignments?.byName(topic, partition)?.isOnlyReplica === false
+    const isOnlyReplica = assignments?.byName(topic, partition)?.isOnlyReplica
     const hints = {
       files,
       isContiguous: false,
-      contiguousFrom: isReplicated && wasRunning ? contiguousFrom(checkpoints, name) : undefined,
+      contiguousFrom:
+        isOnlyReplica === false && wasRunning ? contiguousFrom(checkpoints, name) : undefined,
+      isOnlyReplica: isOnlyReplica === true && !parsedName.isFuture,
+      isForeign: checkpoints.isForeign,
       isCleanStop: directory.cleanShutdown !== null && wasHere,
       recoveryPoint: checkpoints.recoveryPoints.get(name) ?? offset(0),
       logStartOffset: checkpoints.logStartOffsets.get(name) ?? offset(0),
@@ -127,9 +130,7 @@ async function loadDirectory(
     }
     const specWithId = foundId === undefined ? spec : { ...spec, foundId }
     const log = await openInDirectory(environment, directory.state, specWithId, hints, target.owner)
-    log.core.firstDirtyOffset = checkpoints.firstDirtyOffsets.get(name) ?? NO_OFFSET
-    log.core.loadedHighWatermark = checkpoints.highWatermarks.get(name) ?? NO_OFFSET
-    log.core.checkpointedEndMax = checkpointedEnd(checkpoints, name)
+    applyCheckpoints(log, checkpoints)
     // The log has records but no checkpoint entry, so do not trust the clean shutdown marker. The checkpoint file
     // was deleted or replaced, or the partition was added, after the shutdown.
     if (!wasHere && log.logEndOffset > 0) directory.distrustCleanShutdown()
@@ -159,12 +160,28 @@ async function loadDirectory(
     state: directory.state,
     checkpoints,
     partitions,
+    isCleanStop: directory.cleanShutdown !== null,
     unassigned: unassigned.map(({ name }) => name),
     strays: await collectStrays(environment, directory, names, unassigned, assignments),
     pendingDeletion: names
       .filter((name) => hasDirectorySuffix(name, DELETE_DIRECTORY_SUFFIX))
       .map((name) => `${directory.path}/${name}`),
   }
+}
+
+function loadCheckpoints(
+  { disk, logger }: LogEnvironment,
+  path: string,
+): Promise<DirectoryCheckpoints> {
+  return readCheckpoints(disk, path, (error) =>
+    logger.log('warn', 'ignoring malformed checkpoint file', { error }),
+  )
+}
+
+function applyCheckpoints({ core, name }: Log, checkpoints: DirectoryCheckpoints): void {
+  core.firstDirtyOffset = checkpoints.firstDirtyOffsets.get(name) ?? NO_OFFSET
+  core.loadedHighWatermark = checkpoints.highWatermarks.get(name) ?? NO_OFFSET
+  core.checkpointedEndMax = checkpointedEnd(checkpoints, name)
 }
 
 /**
@@ -203,7 +220,7 @@ async function findPartitionDirectories(
   environment: LogEnvironment,
   { path }: OpenDirectory,
   names: readonly string[],
-  areIdsWanted: boolean,
+  assignments: PartitionAssignments | undefined,
 ): Promise<readonly FoundPartition[]> {
   const found: FoundPartition[] = []
   const partitions = names
@@ -217,7 +234,8 @@ async function findPartitionDirectories(
       const at = `${path}/${parsedName.name}`
       const files = await listPartitionFiles(environment.disk, at)
       if (files === undefined) return
-      const foundId = areIdsWanted ? await readTopicId(environment, at) : undefined
+      const assignedId = assignments?.byName(parsedName.topic, parsedName.partition)?.topicId
+      const foundId = assignments && (await readTopicId(environment, at, assignedId))
       found.push({ parsedName, files, foundId })
     },
   )

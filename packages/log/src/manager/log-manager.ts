@@ -46,7 +46,9 @@ import { runOrFailDirectory, logDirectoryFailure } from './fail-directory.ts'
 import { finishLoading, loadDirectories, type LoadedDirectory } from './load-directory.ts'
 import { LoadProgress } from './load-progress.ts'
 import { PartitionDirectories } from './partition-directories.ts'
-import { findLosses, logLosses, resetCleanerCheckpoints } from './log-losses.ts'
+import { completeManifests, expireProducers } from './log-upkeep.ts'
+import { LostRecords } from './lost-records.ts'
+import { settleLosses } from './settle-losses.ts'
 import type { OpenDirectory } from './open-directory.ts'
 import { NewLogs } from './new-logs.ts'
 import { openInDirectory, type PartitionSpec } from './open-partition-log.ts'
@@ -58,8 +60,6 @@ import { runRetentionRounds } from './retention-rounds.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
 import { Volumes } from './volumes.ts'
 
-/** The scan for expired producers yields to the event loop after this many producers. */
-const PRODUCERS_PER_TURN = 10_000
 /** Logs created within this interval share one checkpoint write. */
 const LIST_NEW_LOGS_MS = 250
 
@@ -67,6 +67,7 @@ export class LocalLogManager implements LogManager, LogOwner {
   readonly directories: readonly LogDirectory[]
   readonly metadataDirectory: LogDirectory
   lossesAtLoad: readonly LogLoss[]
+  readonly lostRecords: LostRecords
   readonly #environment: LogEnvironment
   readonly #open: readonly OpenDirectory[]
   /** The directory of the metadata log: either one of the log directories, or a dedicated directory. */
@@ -89,7 +90,7 @@ export class LocalLogManager implements LogManager, LogOwner {
   readonly #work: PeriodicWork
   /**
    * Schedules a write of the recovery point checkpoint, to add newly created logs to it. Crash recovery detects
-   * offset gaps only in logs that the checkpoint lists.
+   * offset gaps and missing partition directories only for logs that the checkpoint lists.
    */
   readonly #listNewLogs: () => void
   readonly #cleaner: LogCleaner
@@ -107,6 +108,7 @@ export class LocalLogManager implements LogManager, LogOwner {
     this.directories = directories
     this.metadataDirectory = metadata
     this.lossesAtLoad = []
+    this.lostRecords = new LostRecords(environment)
     this.#environment = environment
     this.#open = directories
     this.#metadata = metadata
@@ -253,18 +255,17 @@ export class LocalLogManager implements LogManager, LogOwner {
     assignments?: PartitionAssignments,
   ): Promise<void> {
     await this.#replicas.settle(loaded, assignments)
-    const partitions = [...(assignments?.all() ?? [])].filter(
-      ({ topic, partition }) => !this.#replicas.mayBeIntact(partitionName(topic, partition)),
-    )
-    this.lossesAtLoad = findLosses(loaded, this.#logs, partitions)
-    logLosses(this.#environment.logger, this.lossesAtLoad)
-    for (const { state, checkpoints } of loaded) {
-      await runOrFailDirectory(state, () =>
-        this.#partitionDirectories.purgeAbsentPartitions(state, checkpoints, this.#all()),
-      )
-    }
     const open = new Set(this.#all())
-    await resetCleanerCheckpoints(loaded, open)
+    this.lossesAtLoad = await settleLosses({
+      environment: this.#environment,
+      loaded,
+      assignments,
+      open,
+      logs: this.#logs,
+      replicas: this.#replicas,
+      partitionDirectories: this.#partitionDirectories,
+      lostRecords: this.lostRecords,
+    })
     for (const directory of loaded) {
       const finish = (): Promise<void> =>
         finishLoading(this.#environment, directory, this.#partitionDirectories, open)
@@ -342,7 +343,7 @@ export class LocalLogManager implements LogManager, LogOwner {
     if (found !== undefined) return this.#claim(found, spec.topicId)
     const log = await this.#newLogs.create(spec, placement, () => this.#all())
     this.#logs.set(log)
-    if (placement.isReplicated === true) this.#listNewLogs()
+    this.#listNewLogs()
     return log
   }
 
@@ -375,6 +376,7 @@ export class LocalLogManager implements LogManager, LogOwner {
   async #removeLog(log: Log, suffix: PartitionDirectorySuffix): Promise<string> {
     const { name, topic, partition } = log
     this.#logs.delete(topic, partition)
+    void this.lostRecords.update(name, () => undefined)
     const leaving = this.#moves
       .cancel(name)
       .then(() => this.#partitionDirectories.moveAside(log, suffix))
@@ -414,7 +416,11 @@ export class LocalLogManager implements LogManager, LogOwner {
       initialDelayMs,
     )
     work.every(intervals.highWatermarkCheckpointMs, () => this.#write('highWatermarks'))
-    work.every(intervals.producerExpiryCheckMs, () => this.#expireProducers())
+    work.every(intervals.producerExpiryCheckMs, () =>
+      expireProducers(this.#environment.clock, this.#logs.all()),
+    )
+    const complete = (): Promise<void> => completeManifests(this.#logs.all(), () => work.isStopped)
+    work.every(intervals.recoveryPointCheckpointMs, complete, 0)
     this.#cleaner.start()
     this.#checker.start()
   }
@@ -436,18 +442,6 @@ export class LocalLogManager implements LogManager, LogOwner {
 
   wakeCleaner(): void {
     this.#cleaner.wake()
-  }
-
-  async #expireProducers(): Promise<void> {
-    const { clock } = this.#environment
-    let count = 0
-    for (const log of [...this.#logs.all()]) {
-      log.removeExpiredProducers(clock.wallMs())
-      count += log.core.producers.size
-      if (count < PRODUCERS_PER_TURN) continue
-      count = 0
-      await new Promise<void>((next) => clock.afterIo(next))
-    }
   }
 
   async writeCheckpoints(): Promise<void> {
@@ -513,6 +507,8 @@ export class LocalLogManager implements LogManager, LogOwner {
     // Periodic work must finish writing before the directory lock is released.
     await this.#work.idle()
     await this.#moves.stop()
+    await this.lostRecords.save()
+    await this.lostRecords.close()
     const { limits } = this.#environment
     const logs = [...this.#all()]
     if (this.#metadataLog !== undefined) logs.push(this.#metadataLog)
@@ -553,6 +549,7 @@ export class LocalLogManager implements LogManager, LogOwner {
     await this.#checker.close()
     for (const log of this.#all()) await log.abandon()
     await this.#metadataLog?.abandon()
+    await this.lostRecords.close()
     for (const directory of new Set([...this.#open, this.#metadata])) await directory.unlock()
     this.#closeWheel()
   }

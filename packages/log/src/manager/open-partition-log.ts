@@ -116,16 +116,30 @@ async function claimTopicId(
 
 /**
  * Reads the topic ID from `partition.metadata`. Returns zero if the file is missing or malformed, for example left
- * empty by a crash.
+ * empty by a crash. Topic IDs are random, so an ID that differs from `assignedId` in one character is a damaged
+ * copy of that ID, and counts as malformed.
  */
-export async function readTopicId(environment: LogEnvironment, path: string): Promise<Uuid> {
+export async function readTopicId(
+  environment: LogEnvironment,
+  path: string,
+  assignedId?: Uuid,
+): Promise<Uuid> {
   try {
-    return (await readPartitionMetadata(environment.disk, path)) ?? ZERO_UUID
+    const found = (await readPartitionMetadata(environment.disk, path)) ?? ZERO_UUID
+    if (assignedId === undefined || !differsInOneCharacter(found, assignedId)) return found
+    throw new LogFileFormatError(path, `topic ID ${found} is a damaged copy of ${assignedId}`)
   } catch (error) {
     if (!(error instanceof LogFileFormatError)) throw error
     environment.logger.log('warn', 'ignoring malformed partition.metadata', { error })
     return ZERO_UUID
   }
+}
+
+function differsInOneCharacter(one: Uuid, other: Uuid): boolean {
+  return (
+    one !== other &&
+    Buffer.from(one).filter((byte, at) => byte !== other.charCodeAt(at)).length === 1
+  )
 }
 
 export interface OpenPartitionLogOptions extends LogDependencies {

@@ -87,11 +87,13 @@ export class PartitionDirectories {
   /**
    * Removes checkpoint entries of partitions that no longer exist, as left by a crash between renaming a deleted
    * partition and writing the checkpoints. They must not be applied to a later topic with the same name.
+   * With `isStale`, the checkpoints are rewritten in any case.
    */
-  async purgeAbsentPartitions(
+  async refreshCheckpoints(
     directory: DirectoryState,
     checkpoints: DirectoryCheckpoints,
     logs: Iterable<Log>,
+    isStale: boolean,
   ): Promise<void> {
     const present = new Set<string>()
     for (const log of logs) {
@@ -100,7 +102,8 @@ export class PartitionDirectories {
     const { recoveryPoints, logStartOffsets, firstDirtyOffsets, highWatermarks } = checkpoints
     const files = [recoveryPoints, logStartOffsets, firstDirtyOffsets, highWatermarks]
     const names = files.flatMap((at) => [...at.keys()])
-    if (!names.every((name) => present.has(name))) await this.#onPartitionRemoved(directory)
+    if (isStale || !names.every((name) => present.has(name)))
+      await this.#onPartitionRemoved(directory)
   }
 
   /**

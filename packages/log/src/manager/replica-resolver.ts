@@ -150,6 +150,10 @@ export class ReplicaResolver {
     return outcome === 'rivals' || outcome === 'away'
   }
 
+  isWithheld(name: string): boolean {
+    return this.#withheld.has(name)
+  }
+
   *withheldLogs(): Generator<Log> {
     for (const { partitionDirectories } of this.#withheld.values())
       for (const { log } of partitionDirectories) yield log
@@ -257,7 +261,11 @@ export class ReplicaResolver {
 
   async #resumeMove(log: Log, future: Log): Promise<void> {
     const { futureLogs, moves } = this.#options
-    if (moves.has(log.name) || log.directoryId === future.directoryId)
+    if (
+      moves.has(log.name) ||
+      log.directoryId === future.directoryId ||
+      future.core.damage.gaps.length > 0
+    )
       return futureLogs.drop(future)
     // A power failure may have left gaps in the unsynced part of the future log, so copy that part again.
     await future.truncateTo(future.recoveryPoint)

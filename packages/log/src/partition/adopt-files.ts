@@ -26,6 +26,8 @@ export function adoptFiles(core: LogCore, copy: LogCore): readonly Segment[] {
   core.sizeBytes = copy.sizeBytes
   core.recoveryPoint = copy.recoveryPoint
   core.isDirectoryDirty = true
+  core.manifest = copy.manifest
+  core.isManifestStale = true
   // Force a rewrite of `leader-epoch-checkpoint`. The future log's copy of that file may disagree about epochs that
   // have no records yet.
   core.epochs.noteWritten([])

@@ -22,6 +22,7 @@ export async function deleteSegments(
   const gone = segments.filter(({ baseOffset }) => keptOffsets?.has(baseOffset) !== true)
   for (const segment of segments) {
     segment.isDeleted = true
+    core.corruptBatches.forget(segment.log.path)
     for (const file of segment.files) paths.push(await renameFile(core, file))
     if (!gone.includes(segment)) continue
     const snapshot = offsetFileName(segment.baseOffset, SNAPSHOT_SUFFIX)

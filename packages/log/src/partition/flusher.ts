@@ -4,12 +4,13 @@ import type { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
 import type { SerialExecutor } from './serial-executor.ts'
 import { undoOnFailure, syncEntries, syncIndexes, syncLogFile } from './sync-files.ts'
+import { describeLog, needsManifest, writeManifest } from './update-manifest.ts'
 
 /**
  * Flushes a log to disk and advances its recovery point. These must be durable before the recovery point passes
  * them: the batches; the transaction indexes, which are the only record of aborted transactions below it; the
  * indexes of closed segments, which startup trusts below it; the producer snapshots from rolls; the directory
- * entries of new files; and the leader epochs.
+ * entries of new files; the leader epochs; and, after all that it lists, the segment manifest.
  *
  * A failed fsync takes the log directory offline: the kernel may have dropped the pages, so a retry would report
  * success for lost data. If only file descriptors or the space for an index, snapshot or epoch file are lacking,
@@ -54,11 +55,18 @@ export class Flusher {
     const target = core.logEndOffset
     if (!this.#isNeeded(target)) return core.recoveryPoint
     const startMs = core.environment.clock.monotonicMs()
+    const manifest = needsManifest(core) ? describeLog(core) : undefined
+    // If the flush fails after writing the leader epochs, the next one must still write the manifest.
+    core.isManifestStale ||= manifest !== undefined
     try {
       await this.#writeSnapshots()
       await this.#syncSegments(target, syncClass)
       if (core.epochs.needsWrite(target)) await this.#writeEpochs()
       await this.#syncDirectories()
+      if (manifest !== undefined) {
+        await writeManifest(core, manifest)
+        await this.#syncDirectories()
+      }
     } catch (error) {
       throw core.failOrPostpone('flush', error)
     }
@@ -75,7 +83,8 @@ export class Flusher {
       isDirectoryDirty ||
       this.#closedWithUnsyncedIndexes().length > 0 ||
       pendingSnapshots.length > 0 ||
-      epochs.needsWrite(target)
+      epochs.needsWrite(target) ||
+      needsManifest(this.#core)
     )
   }
 

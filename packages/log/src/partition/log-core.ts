@@ -14,6 +14,8 @@ import type { LogEnvironment } from '../environment.ts'
 import type { LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
 import { LogCorruptBatchError, LogOfflineError, LogPostponedError } from '../errors.ts'
 import { offlineError, toPostponedError } from '../files/disk-faults.ts'
+import type { SegmentManifest } from '../manifest/manifest-file.ts'
+import type { OffsetRange, UndecidedGap } from '../manifest/offset-range.ts'
 import type { ProducerEntry } from '../producer/producer-entry.ts'
 import type { ProducerState } from '../producer/producer-state.ts'
 import type { ProducerSnapshots } from '../producer/snapshots.ts'
@@ -34,8 +36,24 @@ export interface LogIdentity {
   directory: DirectoryState
 }
 
+/** How a log that was loaded differs from the log that its files were known to hold. */
+export interface LogDamage {
+  /** Lost offsets below the log end offset. */
+  readonly gaps: readonly OffsetRange[]
+  /** An offset that the log is known to have reached. */
+  readonly endOffset: number
+  /** Whether the log may have gone on to any later offset. */
+  readonly isEndUnknown: boolean
+  /** Whether the manifest lists something that is no longer true. */
+  readonly hasChanged: boolean
+}
+
 /** A log's state as loaded from disk. */
 export interface LoadedLog {
+  readonly manifest: SegmentManifest | undefined
+  /** Whether an index was rebuilt, so that the manifest has an outdated checksum. */
+  readonly isManifestStale: boolean
+  readonly damage: LogDamage
   readonly segments: SegmentList
   readonly epochs: LeaderEpochCache
   readonly producers: ProducerState
@@ -116,6 +134,13 @@ export class LogCore implements AppendState {
    */
   deletions: number
   readonly corruptBatches: CorruptBatches
+  /** The content of the manifest file; undefined if there is none. */
+  manifest: SegmentManifest | undefined
+  /** Whether the next flush must write the manifest even if it lists every segment. */
+  isManifestStale: boolean
+  readonly damage: LogDamage
+  /** Includes gaps that the log start offset has passed; `undecidedGaps` does not. */
+  undecided: readonly UndecidedGap[]
 
   constructor(
     environment: LogEnvironment,
@@ -152,6 +177,11 @@ export class LogCore implements AppendState {
     this.truncations = 0
     this.deletions = 0
     this.corruptBatches = new CorruptBatches()
+    this.manifest = loaded.manifest
+    this.isManifestStale = loaded.isManifestStale
+    this.damage = loaded.damage
+    this.undecided =
+      loaded.manifest?.undecided.filter(({ from }) => from <= loaded.logEndOffset) ?? []
     const { active } = loaded.segments
     active.writtenFrom = Math.min(active.writtenFrom, active.sizeBytes)
   }
@@ -170,6 +200,19 @@ export class LogCore implements AppendState {
 
   get isOffline(): boolean {
     return this.isClosed || this.identity.directory.isOffline
+  }
+
+  get undecidedGaps(): readonly UndecidedGap[] {
+    return this.undecided.filter(({ from }) => from > this.logStartOffset)
+  }
+
+  lastStableOffset(highWatermark: Offset): Offset {
+    const { producerState, logStartOffset } = this
+    const stable = producerState.transactions.lastStableOffset(highWatermark, logStartOffset)
+    if (this.undecided.length === 0) return stable
+    let heldAt = Infinity
+    for (const gap of this.undecidedGaps) heldAt = Math.min(heldAt, gap.stableOffset)
+    return offset(Math.min(stable, Math.max(heldAt, logStartOffset)))
   }
 
   get firstDamaged(): Segment | undefined {

@@ -48,6 +48,7 @@ import type { Segment } from '../segment/segment.ts'
 import { SerialExecutor } from './serial-executor.ts'
 import { syncIndexes } from './sync-files.ts'
 import { restartLog, truncateLog } from './truncate.ts'
+import { listStartOffset } from './update-manifest.ts'
 
 /** A `flush.ms` of at least this value means never, because a timer cannot be set that far ahead. */
 const FLUSH_NEVER_MS = 31_536_000_000
@@ -174,6 +175,10 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     return this.core.corruptBatches.all
   }
 
+  get undecidedGaps(): PartitionLog['undecidedGaps'] {
+    return this.core.undecidedGaps
+  }
+
   get isOffline(): boolean {
     return this.core.isOffline
   }
@@ -254,6 +259,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     // could end below its checkpointed start.
     if (core.logStartOffset > core.recoveryPoint) await this.#flusher.flush('flush')
     await this.#serial.run(() => this.#owner.checkpointStartOffset(this))
+    await this.#serial.run(() => listStartOffset(core))
     // Drop the leader epochs below the new log start offset only after that offset is checkpointed. Otherwise a
     // crash could restore the old log start offset without its epochs.
     core.epochs.truncateFromStart(core.logStartOffset)
@@ -398,6 +404,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
       } catch (error) {
         throw core.fail('compaction', error)
       }
+      // The flush adds the new segments to the manifest.
+      this.#flushInBackground()
       return true
     })
   }
@@ -456,8 +464,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   lastStableOffset(highWatermark: Offset): Offset {
-    const { producerState, logStartOffset } = this.core
-    return producerState.transactions.lastStableOffset(highWatermark, logStartOffset)
+    return this.core.lastStableOffset(highWatermark)
   }
 
   abortedTransactions(
@@ -566,6 +573,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
           pendingSnapshots.push({ at: endOffset, bytes })
           producerState.snapshotOffset = endOffset
         }
+        core.isManifestStale ||= core.manifest?.logEndOffset !== core.logEndOffset
         await core.withRetries(async () => {
           await this.#flusher.flushNow('flush')
           await this.#closeActive()

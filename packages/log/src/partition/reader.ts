@@ -93,6 +93,7 @@ export class LogReader {
   #rebuild(segment: Segment, startOffset: Offset, options: ReadOptions, done: ReadDone): void {
     const core = this.core
     if (segment.isIndexRebuilt) {
+      if (!segment.isDamaged) core.noteCorrupt(segment, 0, startOffset)
       return done(failedRead(core, ErrorCode.CORRUPT_MESSAGE, startOffset))
     }
     segment.isIndexRebuilt = true
@@ -210,10 +211,10 @@ class FileRead {
     const run = findBatchRun(bytes, 0, count, this.#startOffset, limit, maxBytes, minOneBatch)
     if (run.missingBytes > count && minOneBatch) return this.#readLarger(run.missingBytes)
     const verified = verifyBatchRun(
-      this.#core.environment,
+      this.#core,
       this.#segment,
       this.#position,
-      bytes,
+      count === bytes.length ? bytes : bytes.subarray(0, count),
       run,
     )
     if (verified.isCorrupt) this.#noteCorrupt(verified.end, verified.nextOffset)

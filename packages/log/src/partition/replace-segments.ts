@@ -2,6 +2,7 @@ import { CLEANED_SUFFIX, SWAP_SUFFIX } from '../files/names.ts'
 import type { Segment } from '../segment/segment.ts'
 import { deleteSegments } from './delete-segments.ts'
 import type { LogCore } from './log-core.ts'
+import { unlistSegments } from './update-manifest.ts'
 
 /**
  * Atomically replaces the segments in `replaced`, which must be adjacent and closed. The new files must be
@@ -26,6 +27,7 @@ export async function replaceSegments(
 ): Promise<void> {
   const { environment, identity, segments } = core
   const syncNames = (): Promise<void> => environment.disk.syncDirectory(identity.path)
+  await unlistSegments(core, replaced[0]!.baseOffset, replaced.at(-1)!.baseOffset + 1)
   await syncNames()
   for (const segment of cleaned.slice(1))
     await changeSuffix(core, segment, CLEANED_SUFFIX, SWAP_SUFFIX)
@@ -44,7 +46,6 @@ export async function replaceSegments(
     core,
     replaced.filter(({ baseOffset }) => !keptOffsets.has(baseOffset)),
   )
-  for (const { log } of replaced) core.corruptBatches.forget(log.path)
   await deleteSegments(core, replaced, keptOffsets)
   // Sync the directory, or a crash could bring back an old segment next to its replacement.
   await syncNames()

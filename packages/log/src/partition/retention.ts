@@ -3,6 +3,7 @@ import type { Segment } from '../segment/segment.ts'
 import { deleteSegments } from './delete-segments.ts'
 import type { LogCore } from './log-core.ts'
 import { verifyTimeIndex } from './segment-readiness.ts'
+import { unlistSegments } from './update-manifest.ts'
 
 /** Segments deleted per retention step. Each needs five renames, which delay the flushes of this log and others. */
 export const STEP_SEGMENTS = 16
@@ -65,6 +66,7 @@ export async function dropFirstSegments(core: LogCore, count: number): Promise<v
   if (count === 0) return
   const { segments, epochs } = core
   const startOffset = segments.at(count)!.baseOffset
+  await unlistSegments(core, 0, startOffset)
   const dropped = segments.remove(0, count)
   core.hints.clear()
   core.logStartOffset = offset(Math.max(core.logStartOffset, startOffset))

@@ -8,6 +8,7 @@ import type { LogCore } from './log-core.ts'
 import { createSegmentFiles } from './roll.ts'
 import { makeAppendable, makeSearchable } from './segment-readiness.ts'
 import { syncIndexes, syncLogFile } from './sync-files.ts'
+import { discardManifest, unlistFrom } from './update-manifest.ts'
 
 /**
  * Truncates the log at the given offset and syncs the truncated segment. The sync cannot be left to a later flush,
@@ -21,6 +22,8 @@ export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
   const index = core.segments.floorIndex(to)
   if (index < 0) return restartLog(core, to)
   const { environment, segments, config } = core
+  await unlistFrom(core, to)
+  core.undecided = core.undecided.filter(({ from }) => from < to)
   core.forgetPositions()
   await deleteSegments(core, segments.remove(index + 1, segments.length).toReversed())
   // Make the deletion of the later segments durable before truncating this one. Otherwise a crash could bring them
@@ -53,6 +56,7 @@ async function truncateSegment(core: LogCore, segment: Segment, to: Offset): Pro
   segment.sizeBytes = position
   // Clear the corruption flag. Any corrupt batch that survived the truncation will be detected again.
   segment.isDamaged = false
+  core.corruptBatches.forget(segment.log.path)
   await segment.offsetIndex.truncateTo(to)
   await segment.timeIndex.truncateTo(to)
   await segment.transactionIndex.truncateTo(to)
@@ -94,6 +98,8 @@ async function rewindProducers(core: LogCore, to: Offset): Promise<void> {
  */
 export async function restartLog(core: LogCore, at: Offset): Promise<void> {
   const { environment, segments, identity, config } = core
+  if (core.manifest !== undefined) await discardManifest(core)
+  core.undecided = []
   core.forgetPositions()
   await deleteSegments(core, segments.remove(0, segments.length).toReversed())
   await environment.disk.syncDirectory(identity.path)

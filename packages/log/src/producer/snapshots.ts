@@ -1,5 +1,5 @@
 import { type Disk, type Offset, offset } from '@samsa/base'
-import type { Checksum } from '@samsa/protocol'
+import { type Checksum, xxh32 } from '@samsa/protocol'
 import { LogFileFormatError } from '../errors.ts'
 import { readSmallFile, unlinkIfThere, writeNewFile } from '../files/atomic-file.ts'
 import { offsetFileName, offsetOfFileName, SNAPSHOT_SUFFIX } from '../files/names.ts'
@@ -12,6 +12,11 @@ import { decodeProducerSnapshot } from './snapshot-format.ts'
  */
 const SNAPSHOT_BYTES_MAX = 1_073_741_824
 
+/** A snapshot starts with its version and the CRC of the rest, so these bytes identify its content. */
+const HEAD_BYTES = 6
+
+const checksumOf = (bytes: Uint8Array): number => xxh32(bytes, 0, HEAD_BYTES)
+
 /** The producer snapshot files of one partition. */
 export class ProducerSnapshots {
   readonly #disk: Disk
@@ -19,8 +24,17 @@ export class ProducerSnapshots {
   #directory: string
   /** Offsets of the producer snapshots, ascending. */
   #offsets: Offset[]
+  /** Checksums by offset. A snapshot's own CRC does not show whether it is an older snapshot under another name. */
+  readonly #checksums: Map<number, number>
 
-  constructor(disk: Disk, checksum: Checksum, directory: string, names: readonly string[]) {
+  constructor(
+    disk: Disk,
+    checksum: Checksum,
+    directory: string,
+    names: readonly string[],
+    checksums: Iterable<readonly [number, number]> = [],
+  ) {
+    this.#checksums = new Map(checksums)
     this.#disk = disk
     this.#checksum = checksum
     this.#directory = directory
@@ -35,6 +49,13 @@ export class ProducerSnapshots {
     return this.#offsets
   }
 
+  /** The known checksums of the existing snapshots, for the segment manifest. */
+  get checksums(): readonly (readonly [offset: number, checksum: number])[] {
+    const offsets = new Set<number>(this.#offsets)
+    for (const at of this.#checksums.keys()) if (!offsets.has(at)) this.#checksums.delete(at)
+    return [...this.#checksums]
+  }
+
   path(at: Offset): string {
     return `${this.#directory}/${offsetFileName(at, SNAPSHOT_SUFFIX)}`
   }
@@ -47,6 +68,7 @@ export class ProducerSnapshots {
   /** Writes and syncs a producer snapshot. The caller must sync the directory. */
   async write(at: Offset, bytes: Uint8Array): Promise<void> {
     await writeNewFile(this.#disk, this.path(at), bytes)
+    this.#checksums.set(at, checksumOf(bytes))
     if (this.#offsets.includes(at)) return
     this.#offsets.push(at)
     this.#offsets.sort((a, b) => a - b)
@@ -67,7 +89,10 @@ export class ProducerSnapshots {
       try {
         const bytes = await readSmallFile(this.#disk, path, SNAPSHOT_BYTES_MAX)
         if (bytes !== undefined) {
-          return { at, producers: decodeProducerSnapshot(bytes, this.#checksum, path) }
+          const producers = decodeProducerSnapshot(bytes, this.#checksum, path)
+          const listed = this.#checksums.get(at)
+          if (listed === undefined || listed === checksumOf(bytes)) return { at, producers }
+          throw new LogFileFormatError(path, 'it is not the snapshot that was taken at this offset')
         }
       } catch (error) {
         if (!(error instanceof LogFileFormatError)) throw error

@@ -1,30 +1,38 @@
 import { offset, type Offset } from '@samsa/base'
 import { BatchView } from '@samsa/protocol'
-import { readLeaderEpochs } from '../checkpoint/leader-epoch-checkpoint.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
-import { LogFileFormatError, MetadataLogDamagedError } from '../errors.ts'
+import { MetadataLogDamagedError } from '../errors.ts'
 import { unlinkIfThere } from '../files/atomic-file.ts'
 import {
   INDEX_SUFFIX,
   LEADER_EPOCH_FILE,
   LOG_SUFFIX,
+  MANIFEST_FILE,
   offsetFileName,
   offsetOfFileName,
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/names.ts'
 import type { ConcurrencyLimiter } from '../job/concurrency-limiter.ts'
-import type { LoadedLog, PendingSnapshot } from '../partition/log-core.ts'
+import { compareSegments, type SegmentComparison } from '../manifest/compare-segments.ts'
+import { readManifest, removeManifest, type SegmentManifest } from '../manifest/manifest-file.ts'
+import type { LoadedLog, LogDamage, PendingSnapshot } from '../partition/log-core.ts'
 import { makeReadable } from '../partition/segment-readiness.ts'
 import { encodeProducerSnapshot } from '../producer/snapshot-format.ts'
 import { ProducerState } from '../producer/producer-state.ts'
 import { ProducerSnapshots } from '../producer/snapshots.ts'
-import type { HeaderCursor } from '../segment/header-cursor.ts'
 import { SegmentList } from '../segment/list.ts'
 import { cursorFrom } from '../segment/locate.ts'
 import { Segment } from '../segment/segment.ts'
-import { INCOMPLETE_BATCH, rebuildIndexes, recoverSegment } from './recover-segment.ts'
+import { findCorruptTail, saveCorruptTail } from './corrupt-tail.ts'
+import { readStoredEpochs, rebuildEpochs } from './load-epochs.ts'
+import {
+  INCOMPLETE_BATCH,
+  rebuildIndexes,
+  recoverSegment,
+  type RecoveryVisitor,
+} from './recover-segment.ts'
 import { replayProducers } from './replay-producers.ts'
 import { tidyDirectory } from './tidy-directory.ts'
 import { TransactionIndexes } from './transaction-indexes.ts'
@@ -41,6 +49,10 @@ export interface LoadHints {
    * at the gap. Absent if compaction may have left gaps anywhere, or if no other replica could restore the records.
    */
   readonly contiguousFrom?: number | undefined
+  /** Whether no other broker has the partition, so that records which recovery truncates cannot be fetched again. */
+  readonly isOnlyReplica?: boolean
+  /** Whether a program that does not update segment manifests has used the log directory last. */
+  readonly isForeign?: boolean
   /** Whether the log directory had a clean shutdown marker. */
   readonly isCleanStop: boolean
   /** The checkpointed recovery point; 0 if unknown. */
@@ -62,7 +74,22 @@ export async function loadLog(
   config: LogConfig,
   hints: LoadHints,
 ): Promise<LoadedLog> {
-  return new LogLoader(environment, path, config, hints).load()
+  const { disk, logger } = environment
+  const files = hints.files ?? (await disk.list(path))
+  let manifest: SegmentManifest | undefined
+  if (files.includes(MANIFEST_FILE)) {
+    if (hints.isForeign === true) await removeManifest(disk, path)
+    manifest = await readManifest(disk, path, (error) =>
+      logger.log('warn', 'ignoring malformed segment manifest', { error }),
+    )
+  }
+  const logStartOffset = offset(Math.max(hints.logStartOffset, manifest?.logStartOffset ?? 0))
+  // Recovery truncates everything after a corrupt batch, so it skips the only replica's synced segments even if the
+  // checkpoint is behind.
+  const syncedTo = hints.isOnlyReplica === true ? manifest?.segments.at(-1)?.baseOffset : undefined
+  const recoveryPoint = offset(Math.max(hints.recoveryPoint, syncedTo ?? 0))
+  const known = { ...hints, logStartOffset, recoveryPoint }
+  return new LogLoader(environment, path, config, known, manifest).load(files)
 }
 
 /** A last segment up to this size is scanned from its start, which costs less than opening its index. */
@@ -76,8 +103,20 @@ class LogLoader {
   readonly #segments: SegmentList
   readonly #transactionIndexes: TransactionIndexes
   readonly #pendingSnapshots: PendingSnapshot[]
+  readonly #manifest: SegmentManifest | undefined
+  /** An offset that the log is known to have reached. */
+  #knownEndOffset: number
+  #isManifestBehind = false
 
-  constructor(environment: LogEnvironment, path: string, config: LogConfig, hints: LoadHints) {
+  constructor(
+    environment: LogEnvironment,
+    path: string,
+    config: LogConfig,
+    hints: LoadHints,
+    manifest: SegmentManifest | undefined,
+  ) {
+    this.#manifest = manifest
+    this.#knownEndOffset = manifest?.logEndOffset ?? 0
     this.#environment = environment
     this.#path = path
     this.#config = config
@@ -87,27 +126,34 @@ class LogLoader {
     this.#pendingSnapshots = []
   }
 
-  async load(): Promise<LoadedLog> {
+  async load(found: readonly string[]): Promise<LoadedLog> {
     const { disk, logger, checksum } = this.#environment
-    const found = this.#hints.files ?? (await disk.list(this.#path))
     const swapEnd = (name: string): Promise<number> => this.#swapEnd(name)
     const names = await tidyDirectory(disk, logger, this.#path, found, swapEnd)
     await this.#findSegments(names)
-    const epochs = await this.#loadEpochs(names)
-    const snapshots = new ProducerSnapshots(disk, checksum, this.#path, names)
+    const comparison = await this.#compare(found)
+    const epochs = await this.#loadEpochs(names, comparison)
+    const snapshots = new ProducerSnapshots(
+      disk,
+      checksum,
+      this.#path,
+      names,
+      this.#manifest?.snapshots,
+    )
     const hadSnapshots = snapshots.offsets.length > 0
+    this.#expectTransactionIndexes(names, comparison)
     await snapshots.removeStray(this.#segments.baseOffsets)
     const hasSegments = this.#segments.length > 0
     if (!hasSegments) await this.#begin(this.#hints.logStartOffset)
 
     const producers = new ProducerState(this.#segments.first.baseOffset)
-    if (this.#hints.isCleanStop) await this.#rebuildMissing(names)
     let logEndOffset = this.#hints.isCleanStop ? await this.#readTail() : -1
     const isRecovered = logEndOffset < 0
     if (isRecovered) {
       const recover = (): Promise<number> => this.#recoverAll(epochs, producers, snapshots)
       logEndOffset = await (this.#hints.slots?.run(recover) ?? recover())
     }
+    await this.#keepStart(comparison)
     const logStartOffset = this.#startOffset(logEndOffset)
     if (logEndOffset < logStartOffset) {
       await this.#restart(logStartOffset, epochs, producers, snapshots)
@@ -116,18 +162,19 @@ class LogLoader {
     epochs.truncateFromEnd(offset(logEndOffset))
     epochs.truncateFromStart(offset(logStartOffset))
     await snapshots.remove((at) => at > logEndOffset)
-    await this.#transactionIndexes.adopt(logEndOffset, async (at) => {
-      const before = new ProducerState(at)
-      await this.#loadProducers(before, snapshots, at)
-      return before
-    })
-    // A log that was closed cleanly and has no producer snapshot has never had an idempotent producer, so there is
-    // no producer state to load.
-    if (!isRecovered && !hadSnapshots) producers.endOffset = offset(logEndOffset)
+    const isRebuilt = await this.#adoptTransactionIndexes(snapshots, logEndOffset)
+    if (this.#hints.isCleanStop) await this.#rebuildMissing(names)
+    // The metadata log has no producers, so it is not replayed for their state.
+    if (!isRecovered && !hadSnapshots && this.#hints.isContiguous)
+      producers.endOffset = offset(logEndOffset)
     else if (!isRecovered) await this.#loadProducers(producers, snapshots, offset(logEndOffset))
     producers.removeExpired(this.#environment.clock.wallMs(), this.#config.producerIdExpirationMs)
+    const damage = this.#describeDamage(comparison, logEndOffset)
     return {
       segments: this.#segments,
+      manifest: this.#manifest,
+      isManifestStale: isRebuilt || isRecovered || damage.hasChanged,
+      damage,
       epochs,
       producers,
       snapshots,
@@ -142,6 +189,69 @@ class LogLoader {
           ? Math.max(logStartOffset, Math.min(this.#hints.recoveryPoint, logEndOffset))
           : logEndOffset,
       ),
+    }
+  }
+
+  async #compare(names: readonly string[]): Promise<SegmentComparison> {
+    const sizes = new Map(this.#segments.all.map((it) => [it.baseOffset, it.sizeBytes]))
+    const found = { ...this.#hints, path: this.#path, names, sizes }
+    const comparison = await compareSegments(this.#environment.disk, this.#manifest, found)
+    this.#isManifestBehind = comparison.isBehind
+    return comparison
+  }
+
+  #adoptTransactionIndexes(snapshots: ProducerSnapshots, logEndOffset: number): Promise<boolean> {
+    return this.#transactionIndexes.adopt(logEndOffset, async (at, earlier) => {
+      if (earlier?.endOffset === at && !snapshots.offsets.includes(at)) return earlier
+      const before = new ProducerState(at)
+      await this.#loadProducers(before, snapshots, at)
+      return before
+    })
+  }
+
+  #describeDamage(comparison: SegmentComparison, logEndOffset: number): LogDamage {
+    const { hasChanged, isBehind, isEndUnknown } = comparison
+    const gaps = comparison.gaps
+      .map(({ from, to }) => ({ from, to: Math.min(to, logEndOffset) }))
+      .filter(({ from, to }) => from < to)
+    const endOffset = this.#knownEndOffset
+    return {
+      gaps,
+      endOffset,
+      isEndUnknown,
+      hasChanged: hasChanged || isBehind || logEndOffset < endOffset,
+    }
+  }
+
+  /**
+   * Puts an empty segment in place of lost first segments. Otherwise the log start offset would rise, and if this
+   * replica became the leader, its followers would delete their copies of the lost records.
+   */
+  async #keepStart({ gaps: [gap] }: SegmentComparison): Promise<void> {
+    if (gap === undefined || gap.from >= this.#segments.first.baseOffset) return
+    const listed = this.#manifest!.segments.findLast(({ baseOffset }) => baseOffset <= gap.from)!
+    const later = this.#segments.remove(0, this.#segments.length)
+    await (await this.#begin(listed.baseOffset)).trimPreallocation()
+    for (const segment of later) this.#segments.add(segment)
+    await this.#environment.disk.syncDirectory(this.#path)
+  }
+
+  /**
+   * Decides what each segment's transaction index must contain. For a segment that the manifest does not list, a
+   * missing offset index is the only sign that its transaction index may have been deleted too.
+   */
+  #expectTransactionIndexes(names: readonly string[], { isBehind }: SegmentComparison): void {
+    if (this.#hints.isContiguous) return
+    const present = new Set(names)
+    const byBase = new Map(this.#manifest?.segments.map((listed) => [listed.baseOffset, listed]))
+    for (const segment of this.#segments.all) {
+      const listed = byBase.get(segment.baseOffset)
+      const hasIndex = present.has(offsetFileName(segment.baseOffset, INDEX_SUFFIX))
+      if (listed?.sizeBytes === segment.sizeBytes) {
+        this.#transactionIndexes.expect(segment, listed.abortsChecksum)
+      } else if (listed !== undefined || isBehind || !hasIndex) {
+        this.#transactionIndexes.expect(segment, null)
+      }
     }
   }
 
@@ -204,48 +314,22 @@ class LogLoader {
     return segment
   }
 
-  async #loadEpochs(names: readonly string[]): Promise<LeaderEpochCache> {
-    if (!names.includes(LEADER_EPOCH_FILE)) return this.#rebuildEpochs()
-    try {
-      const entries = await readLeaderEpochs(this.#environment.disk, this.#path)
-      return new LeaderEpochCache(entries)
-    } catch (error) {
-      if (!(error instanceof LogFileFormatError)) throw error
-      this.#environment.logger.log(
-        'warn',
-        'leader epoch checkpoint is malformed; rebuilding it from the log',
-        {
-          error,
-        },
-      )
-      return this.#rebuildEpochs()
+  /** Loads the leader epochs from the manifest if there is one, because only that copy has a checksum. */
+  async #loadEpochs(
+    names: readonly string[],
+    { isBehind }: SegmentComparison,
+  ): Promise<LeaderEpochCache> {
+    const hasFile = names.includes(LEADER_EPOCH_FILE)
+    const stored = hasFile ? await readStoredEpochs(this.#environment, this.#path) : undefined
+    const entries = this.#manifest?.epochs ?? stored
+    if (entries === undefined || isBehind) {
+      // After a crash, skip the segments from the recovery point on, because recovery rebuilds their leader epochs
+      // anyway.
+      const count = this.#hints.isCleanStop ? Infinity : this.#firstToRecover()
+      return rebuildEpochs(this.#environment, this.#segments.all.slice(0, count), this.#config)
     }
-  }
-
-  /**
-   * Rebuilds the leader epochs from the batch headers. Without them, a log cannot be compared with other replicas,
-   * and a leader cannot find where followers diverge. A segment that starts in the same epoch as the next one has
-   * no other epoch, and is skipped.
-   */
-  async #rebuildEpochs(): Promise<LeaderEpochCache> {
-    const epochs = new LeaderEpochCache()
-    // After a crash, skip the segments from the recovery point on, because recovery rebuilds their leader epochs
-    // anyway.
-    const count = this.#hints.isCleanStop ? Infinity : this.#firstToRecover()
-    const segments = this.#segments.all.slice(0, count).filter(({ sizeBytes }) => sizeBytes > 0)
-    const cursorOf = async (segment: Segment): Promise<HeaderCursor> => {
-      await this.#environment.files.open(segment.log, 'write')
-      return cursorFrom(this.#environment, segment, 0, this.#config.indexIntervalBytes)
-    }
-    for (const [index, segment] of segments.entries()) {
-      const next = segments[index + 1] && (await cursorOf(segments[index + 1]!))
-      const nextEpoch = next?.next() === true ? next.batch.leaderEpoch : undefined
-      for (const cursor = await cursorOf(segment); cursor.next();) {
-        const { leaderEpoch, baseOffset } = cursor.batch
-        if (leaderEpoch > epochs.latestEpoch) epochs.assign(leaderEpoch, baseOffset)
-        if (leaderEpoch === nextEpoch) break
-      }
-    }
+    const epochs = new LeaderEpochCache(entries)
+    epochs.noteWritten(stored ?? [])
     return epochs
   }
 
@@ -285,7 +369,19 @@ class LogLoader {
       active.noteTimestamp(batch.maxTimestamp, batch.lastOffset)
     }
     const isValid = cursor.stopped === 'end' && this.#isLastBatchValid(active, cursor.position)
-    return isValid ? nextOffset : -1
+    const listed = this.#listedExtent(active)
+    const isBeyondListed = listed?.sizeBytes === active.sizeBytes && nextOffset > listed.endOffset
+    return isValid && !isBeyondListed ? nextOffset : -1
+  }
+
+  #listedExtent({ baseOffset, sizeBytes }: Segment): RecoveryVisitor['listed'] {
+    const listed = this.#manifest?.segments.findLast((it) => it.baseOffset === baseOffset)
+    if (listed === undefined || this.#isManifestBehind) return undefined
+    if (listed.endOffset !== null && listed.sizeBytes !== sizeBytes) return undefined
+    return {
+      sizeBytes: listed.sizeBytes,
+      endOffset: listed.endOffset ?? this.#manifest!.logEndOffset,
+    }
   }
 
   /**
@@ -314,6 +410,8 @@ class LogLoader {
     const logEndOffset = await this.#recover(first, epochs, producers, snapshots)
     const { recoveryPoint, isCleanStop } = this.#hints
     if (first === 0 || isCleanStop || logEndOffset >= recoveryPoint) return logEndOffset
+    // The manifest shows that the recovery point is this log's own, and that the earlier segments are synced.
+    if ((this.#manifest?.logEndOffset ?? 0) > logEndOffset) return logEndOffset
     this.#environment.logger.log(
       'warn',
       'log ends before its recovery point; recovering the whole log',
@@ -354,7 +452,11 @@ class LogLoader {
           if (aborted !== undefined) segment.transactionIndex.append(aborted)
         },
         isContiguous: this.#hints.isContiguous,
-        beforeTruncate: (bad, why) => this.#guardCommittedMetadata(index, bad, why),
+        listed: this.#listedExtent(segment),
+        beforeTruncate: (bad, why) =>
+          this.#hints.isContiguous
+            ? this.#guardCommittedMetadata(index, bad, why)
+            : this.#recordCorruptTail(segment, bad, why),
       })
       logEndOffset = recovered.nextOffset
       const reason = recovered.reason || this.#gapAfter(index, logEndOffset)
@@ -375,6 +477,17 @@ class LogLoader {
     if (next === undefined || next.baseOffset === nextOffset) return ''
     if (!isContiguous && (nextOffset < contiguousFrom || next.baseOffset < nextOffset)) return ''
     return `the next segment starts at offset ${next.baseOffset}, but this one ends at ${nextOffset}`
+  }
+
+  /** Records that recovery truncates corrupt data, not a write that a crash interrupted. */
+  async #recordCorruptTail(segment: Segment, bad: BadBatch, reason: string): Promise<void> {
+    if (this.#hints.isOnlyReplica !== true) return
+    await this.#environment.files.open(segment.log, 'write')
+    const tail = await findCorruptTail(this.#environment, segment, bad, reason)
+    if (tail === undefined) return
+    const { baseOffset } = this.#segments.active
+    this.#knownEndOffset = Math.max(this.#knownEndOffset, tail.endOffset, baseOffset)
+    if (tail.hasValidBatches) await saveCorruptTail(this.#environment, this.#path, segment, tail)
   }
 
   /**

@@ -7,6 +7,7 @@ import {
   MAGIC_V2,
   RECORD_BATCH_OVERHEAD,
 } from '@samsa/protocol'
+import { isDisplaced } from '../check/displaced-batch.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { LogOldFormatError } from '../errors.ts'
@@ -34,6 +35,8 @@ export interface RecoveryVisitor {
    * does not cover.
    */
   readonly isContiguous?: boolean
+  /** The segment's first `sizeBytes` bytes are known to end at `endOffset` or below. */
+  readonly listed?: { readonly sizeBytes: number; readonly endOffset: number } | undefined
   /** Called for every valid batch, in order. The batch must not be used after the call returns. */
   onBatch(batch: BatchView): void
   /** Hook that runs before the log is truncated at an invalid batch. It can reject to prevent the truncation. */
@@ -273,6 +276,13 @@ class SegmentScan {
     if (this.#visitor.isContiguous === true && batch.baseOffset > this.nextOffset) {
       return 'there is a gap in the offsets'
     }
+    const { listed } = this.#visitor
+    const isBeyondListed =
+      listed !== undefined &&
+      this.validBytes < listed.sizeBytes &&
+      batch.nextOffset > listed.endOffset
+    if (isBeyondListed || isDisplaced(batch, this.nextOffset, batch.bytes.length))
+      return 'the base offset is wrong'
     if (!this.#segment.offsetIndex.canHold(batch.lastOffset)) return 'the offset is out of range'
     return ''
   }

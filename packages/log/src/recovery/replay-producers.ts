@@ -66,22 +66,24 @@ function* replay(
   for (let count = 0; cursor.next(); count += 1) {
     if (cursor.batch.baseOffset >= upTo) return
     if (cursor.batch.baseOffset >= from) {
-      const aborted = state.replay(wholeBatch(environment, descriptor, cursor))
+      const batch = wholeBatch(environment, descriptor, cursor)
+      const aborted = batch && state.replay(batch)
       if (aborted !== undefined) onAborted(aborted)
     }
     if (count % STEP_BATCHES === STEP_BATCHES - 1) yield
   }
 }
 
-/** Reads the full batch for a transaction marker. For other batches the header is enough. */
+/** Reads the full batch for a transaction marker; undefined if it is corrupt. For other batches the header is enough. */
 function wholeBatch(
   environment: LogEnvironment,
   descriptor: FileDescriptor,
   cursor: HeaderCursor,
-): BatchView {
+): BatchView | undefined {
   const { batch } = cursor
   if (!batch.isControl || !batch.hasProducerId) return batch
   const bytes = new Uint8Array(batch.sizeBytes)
   environment.disk.readNow(descriptor, bytes, cursor.position)
-  return new BatchView(bytes)
+  const marker = new BatchView(bytes)
+  return marker.isValid(environment.checksum) ? marker : undefined
 }

@@ -64,8 +64,13 @@ export function positionOf(
 ): number {
   const cursor = cursorAtEntry(environment, segment, offset, indexIntervalBytes)
   if (cursor === undefined) return -1
-  while (cursor.next()) {
+  for (
+    let nextOffset: number = segment.baseOffset;
+    cursor.next();
+    nextOffset = cursor.batch.nextOffset
+  ) {
+    if (cursor.batch.baseOffset < nextOffset) return -1
     if (cursor.batch.lastOffset >= offset) return cursor.position
   }
-  return cursor.stopped === 'corrupt' ? -1 : segment.sizeBytes
+  return cursor.stopped === 'end' ? segment.sizeBytes : -1
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { createMetrics, offset } from '@samsa/base'
 import type { LogRead } from '@samsa/log'
 import { expect, test } from 'vitest'
+import { checkpointText } from '../support/checkpoint-text.ts'
 import type { Log } from '../../src/partition/log.ts'
 import { compactedConfig, contentOf, logOf, openCompacted, write } from '../support/compacted.ts'
 import { Directories } from '../support/directories.ts'
@@ -15,7 +16,7 @@ const abc = ['a', 'b', 'c']
 
 /** Returns the content of the cleaner checkpoint file. */
 function checkpointOf(fixture: LogFixture): string {
-  return readFileSync(join(fixture.directory, 'cleaner-offset-checkpoint'), 'utf8')
+  return checkpointText(join(fixture.directory, 'cleaner-offset-checkpoint'))
 }
 
 test('only closed segments below the last stable offset are cleaned', async () => {

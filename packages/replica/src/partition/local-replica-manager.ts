@@ -319,8 +319,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       const isAwaitedNoMore = isHeldElsewhere && this.#awaited.delete(partition)
       if (current === undefined || isAwaitedNoMore) {
         const isNew = isLater && current === undefined
-        const isReplicated = image.replicas.length > 1
-        this.#open(partition, { isNew, isReplicated, isHeldElsewhere, directoryId })
+        this.#open(partition, { isNew, isHeldElsewhere, directoryId })
       } else if (directoryId === UNASSIGNED_DIRECTORY && partition.isOpen) {
         // Report the replica's log directory to the controller again. A replica that was removed and added back
         // within one metadata update keeps its log, but loses its directory assignment.

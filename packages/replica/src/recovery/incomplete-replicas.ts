@@ -1,4 +1,11 @@
-import { type Disk, DiskError, type Logger, type NodeId, type Uuid } from '@samsa/base'
+import {
+  type Disk,
+  DiskError,
+  type Logger,
+  type NodeId,
+  partitionName,
+  type Uuid,
+} from '@samsa/base'
 import {
   type LogManager,
   readTextFile,
@@ -30,7 +37,7 @@ export interface IncompleteReplicasOptions {
   readonly disk: Disk
   readonly logger: Logger
   readonly nodeId: NodeId
-  readonly logs: Pick<LogManager, 'directories' | 'get' | 'lossesAtLoad'>
+  readonly logs: Pick<LogManager, 'directories' | 'get' | 'lossesAtLoad' | 'lostRecords'>
 }
 
 interface IncompleteReplica {
@@ -51,6 +58,8 @@ interface IncompleteReplica {
    * must be copied again from the leader.
    */
   readonly hasUnknownEpochs?: boolean
+  /** The partition's name, if its log has lost records before its end and has not been discarded yet. */
+  readonly gapIn?: string | undefined
 }
 
 /**
@@ -58,7 +67,7 @@ interface IncompleteReplica {
  * persisted because the evidence (a missing directory, a checkpoint past the log end) disappears once the broker
  * runs.
  *
- * A replica is added if at startup it has no log, a log that ends before its checkpoints, or a leader epoch that
+ * A replica is added if at startup it has no log, a log with lost records, or a leader epoch that
  * the metadata has not reached. It is also added when the follower discards its log to copy it again.
  *
  * A replica is removed when it rejoins the ISR, is no longer assigned to this broker, or its missing directory is
@@ -96,6 +105,11 @@ export class IncompleteReplicas implements MetadataPublisher {
     return this.#replicas.get(keyOf(topicId, partition))?.needsRecopy === true
   }
 
+  /** Whether the log has lost records before its end. */
+  hasGap(topicId: Uuid, partition: number): boolean {
+    return this.#replicas.get(keyOf(topicId, partition))?.gapIn !== undefined
+  }
+
   hasUnknownEpochs(topicId: Uuid, partition: number): boolean {
     return this.#replicas.get(keyOf(topicId, partition))?.hasUnknownEpochs === true
   }
@@ -113,8 +127,19 @@ export class IncompleteReplicas implements MetadataPublisher {
         if (replicas.length < 2 || !replicas.includes(nodeId)) continue
         const key = keyOf(topic.id, partition)
         const isShortened = shortened.has(keyOf(topic.name, partition))
-        const replica = this.#check(topic, partition, stored.get(key), isShortened)
-        if (replica !== undefined) this.#replicas.set(key, replica)
+        const lost = logs.lostRecords.pending(partitionName(topic.name, partition))
+        const replica = this.#check(
+          topic,
+          partition,
+          stored.get(key),
+          isShortened || lost.length > 0,
+        )
+        if (replica === undefined) continue
+        const hasGap = lost.some(({ isGap }) => isGap)
+        this.#replicas.set(
+          key,
+          hasGap ? { ...replica, needsRecopy: true, gapIn: lost[0]!.partition } : replica,
+        )
       }
     }
     if (stored.size > 0 || this.#replicas.size > 0) await this.#save()
@@ -134,7 +159,8 @@ export class IncompleteReplicas implements MetadataPublisher {
   }
 
   /** Marks a replica as possibly lacking committed records. Resolves once that is recorded on disk. */
-  add(topicId: Uuid, partition: number, needsRecopy: boolean): Promise<void> {
+  async add(topicId: Uuid, partition: number, needsRecopy: boolean): Promise<void> {
+    const gapIn = this.#replicas.get(keyOf(topicId, partition))?.gapIn
     const hasUnknownEpochs = needsRecopy && this.hasUnknownEpochs(topicId, partition)
     const replica = {
       topicId,
@@ -142,9 +168,13 @@ export class IncompleteReplicas implements MetadataPublisher {
       missingDirectoryId: undefined,
       needsRecopy,
       hasUnknownEpochs,
+      gapIn: needsRecopy ? gapIn : undefined,
     }
     this.#replicas.set(keyOf(topicId, partition), replica)
-    return this.#save()
+    await this.#save()
+    // The log with the gap has been discarded, so a restart can resume the new copy.
+    if (needsRecopy || gapIn === undefined) return
+    await this.#options.logs.lostRecords.update(gapIn, (range) => ({ ...range, isGap: false }))
   }
 
   /**
@@ -159,7 +189,9 @@ export class IncompleteReplicas implements MetadataPublisher {
       for (const partition of partitions) {
         const { isr, leader, replicas } = topic.partitions[partition]!
         const isOver = !replicas.includes(nodeId) || (leader >= 0 && isr.includes(nodeId))
-        if (isOver) this.#replicas.delete(keyOf(topic.id, partition))
+        if (isOver && this.#replicas.delete(keyOf(topic.id, partition))) {
+          this.#settleLostRecords(topic.name, partition, leader === nodeId)
+        }
       }
     }
     if (changes.deleted.length > 0) {
@@ -174,6 +206,17 @@ export class IncompleteReplicas implements MetadataPublisher {
   close(): Promise<void> {
     this.#isClosed = true
     return this.#writes.idle()
+  }
+
+  /** A follower that joins the ISR has fetched its lost records again. A leader has no replica to fetch them from. */
+  #settleLostRecords(topic: string, partition: number, isLeader: boolean): void {
+    const { logs } = this.#options
+    const endOffset = logs.get(topic, partition)?.logEndOffset ?? 0
+    void logs.lostRecords.update(partitionName(topic, partition), (range) => {
+      if (range.state !== 'pending') return range
+      const from = range.isGap ? range.from : Math.max(range.from, endOffset)
+      return isLeader && from < range.to ? { ...range, from, state: 'lost' } : undefined
+    })
   }
 
   #check(

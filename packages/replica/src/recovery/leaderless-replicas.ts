@@ -4,6 +4,7 @@ import {
   NO_NODE_ID,
   NO_OFFSET,
   type NodeId,
+  offset,
   type Timer,
   type Uuid,
 } from '@samsa/base'
@@ -18,7 +19,7 @@ export interface LeaderlessReplicasOptions {
   readonly clock: Clock
   readonly nodeId: NodeId
   readonly replicas: Pick<ReplicaManager, 'topicById'>
-  readonly incomplete: Pick<IncompleteReplicas, 'has'>
+  readonly incomplete: Pick<IncompleteReplicas, 'has' | 'hasGap'>
   /** Whether this log directory was replaced by a new disk, as opposed to being temporarily unavailable. */
   isReplaced(directoryId: Uuid): boolean
   /** The replicas that the log manager left offline at startup. */
@@ -38,9 +39,14 @@ const NO_LOG: ReplicaLogEnd = {
 
 /** Returns a replica's last leader epoch and log end offset, for unclean recovery and `samsa partition elect`. */
 export function replicaLogEnd(
-  { log, topicId, partition }: LocalPartition,
-  incomplete: Pick<IncompleteReplicas, 'has'>,
+  { highWatermark, log, topicId, partition }: LocalPartition,
+  incomplete: Pick<IncompleteReplicas, 'has' | 'hasGap'>,
 ): ReplicaLogEnd {
+  // A log with a gap must not beat an intact log by records that may never have been committed.
+  if (incomplete.hasGap(topicId, partition)) {
+    const lastEpoch = log.epochForOffset(offset(highWatermark - 1))
+    return { lastEpoch, logEndOffset: highWatermark, isIntact: false }
+  }
   const { latestLeaderEpoch: lastEpoch, logEndOffset } = log
   return { lastEpoch, logEndOffset, isIntact: !incomplete.has(topicId, partition) }
 }

@@ -171,6 +171,7 @@ export class TestBroker {
     // rebuilt at load.
     const noEntries = Buffer.from('0\n0\n')
     await replaceFile(this.host.doors.disk, this.log.path, 'leader-epoch-checkpoint', noEntries)
+    await this.host.doors.disk.unlink(`${this.log.path}/segment-manifest`)
     this.host.kill()
     this.host.restart()
     await this.start(true)

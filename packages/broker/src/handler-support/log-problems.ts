@@ -1,0 +1,68 @@
+import {
+  formatOffsetRange,
+  type LogDirectory,
+  LOST_RECORDS_FILE,
+  type PartitionLog,
+} from '@samsa/log'
+import type { NodeContext } from '../handlers/services.ts'
+import { CLUSTER } from '../security/authorizer.ts'
+
+const RANGES_NAMED_MAX = 20
+const PROBLEMS_MAX = 200
+
+/** Describes what is wrong with the logs in one log directory, for `samsa status`. */
+export async function describeLogProblems(
+  directory: LogDirectory,
+  context: NodeContext,
+): Promise<readonly string[]> {
+  const { groups, logs, transactions } = context.services
+  const { absolutePath, meta, path } = directory
+  const problems: string[] = []
+  const lost = await logs.lostRecords.list(path)
+  if (lost.length > 0) {
+    const named = lost
+      .slice(0, RANGES_NAMED_MAX)
+      .map((it) => `${formatOffsetRange(it)} of ${it.partition}`)
+    if (lost.length > named.length) named.push(`and ${lost.length - named.length} more ranges`)
+    problems.push(
+      `records are lost: ${named.join(', ')}. Restore them as docs/damaged-files.md describes, or accept the loss; ` +
+        `then delete ${absolutePath}/${LOST_RECORDS_FILE} to clear this problem`,
+    )
+  }
+  const failures = new Map([...groups.loadFailures(), ...transactions.loadFailures()])
+  for (const log of logs.all()) {
+    if (log.directoryId !== meta.directoryId) continue
+    const failure = failures.get(log.name)
+    if (failure !== undefined) {
+      // The cause can name transactional IDs, which the right to describe the cluster does not reveal.
+      const cause = context.may('alter', CLUSTER)
+        ? failure.replace(/\.$/, '')
+        : "see the broker's log"
+      problems.push(
+        `coordinator partition ${log.name} cannot be loaded, so none of its groups or transactional IDs is served: ${cause}`,
+      )
+    }
+    problems.push(...describeDamage(log, absolutePath))
+  }
+  if (problems.length <= PROBLEMS_MAX) return problems
+  return [
+    ...problems.slice(0, PROBLEMS_MAX),
+    `${problems.length - PROBLEMS_MAX} more problems in ${absolutePath}`,
+  ]
+}
+
+function* describeDamage(log: PartitionLog, directory: string): Generator<string> {
+  const { name } = log
+  const advice = (): string =>
+    'If another broker has an intact replica, replace this one as docs/looking-into-files.md describes. Otherwise ' +
+    `stop the broker and run "samsa log repair ${directory} --partition ${name}"`
+  const [batch] = log.corruptBatches
+  if (batch !== undefined)
+    yield `${name} has a corrupt batch at offset ${batch.offset}. ${advice()}`
+  for (const gap of log.undecidedGaps) {
+    yield (
+      `read_committed consumers of ${name} stop at offset ${gap.stableOffset}, because the marker of the ` +
+      `transaction that begins there may be in the lost ${formatOffsetRange(gap)}. ${advice()}`
+    )
+  }
+}

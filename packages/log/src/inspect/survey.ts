@@ -1,0 +1,95 @@
+import type { Disk } from '@samsa/base'
+import { type LostRange, readLostRanges } from '../checkpoint/lost-records-file.ts'
+import {
+  CLEAN_SHUTDOWN_FILE,
+  LOG_SUFFIX,
+  MANIFEST_FILE,
+  offsetFileName,
+  offsetOfFileName,
+} from '../files/names.ts'
+import { listPartitionFiles } from '../files/partition-files.ts'
+import {
+  checkpointedEnd,
+  type DirectoryCheckpoints,
+  readCheckpoints,
+} from '../manager/directory-checkpoints.ts'
+import {
+  compareSegments,
+  type FoundSegments,
+  type SegmentComparison,
+} from '../manifest/compare-segments.ts'
+import { readManifest, type SegmentManifest } from '../manifest/manifest-file.ts'
+import { RUNNING_FILE } from '../meta/clean-shutdown.ts'
+import type { Report } from './finding.ts'
+
+/** What the files at the top of a log directory say about its partitions. */
+export interface DirectorySurvey {
+  readonly directory: string
+  readonly names: readonly string[]
+  readonly checkpoints: DirectoryCheckpoints
+  readonly isCleanStop: boolean
+  readonly lost: readonly LostRange[]
+}
+
+/** What a starting node would know about a partition before it reads any batch. */
+export interface PartitionSurvey extends FoundSegments, SegmentComparison {
+  readonly name: string
+  readonly exists: boolean
+  readonly manifest: SegmentManifest | undefined
+  /** An offset that the log is known to have reached. */
+  readonly expectedEndOffset: number
+}
+
+/** Reads a log directory's own files, and reports those that are malformed. Rejects with `DiskError`. */
+export async function surveyDirectory(
+  disk: Disk,
+  directory: string,
+  report: Report,
+): Promise<DirectorySurvey> {
+  const names = await disk.list(directory)
+  const checkpoints = await readCheckpoints(disk, directory, ({ why }, name) =>
+    report({ path: `${directory}/${name}`, position: null, what: why, remedy: 'start' }),
+  )
+  const isCleanStop = names.includes(CLEAN_SHUTDOWN_FILE) && !names.includes(RUNNING_FILE)
+  return { directory, names, checkpoints, isCleanStop, lost: await readLostRanges(disk, directory) }
+}
+
+/** Compares a partition's directory, which may be missing, with its manifest. Rejects with `DiskError`. */
+export async function surveyPartition(
+  disk: Disk,
+  { checkpoints, directory, isCleanStop }: DirectorySurvey,
+  name: string,
+  report: Report,
+): Promise<PartitionSurvey> {
+  const path = `${directory}/${name}`
+  const files = await listPartitionFiles(disk, path)
+  const names = files ?? []
+  const manifest =
+    checkpoints.isForeign || !names.includes(MANIFEST_FILE)
+      ? undefined
+      : await readManifest(disk, path, ({ why }) =>
+          report({ path: `${path}/${MANIFEST_FILE}`, position: null, what: why, remedy: 'start' }),
+        )
+  const sizes = new Map<number, number>()
+  for (const base of names.toSorted().map((file) => offsetOfFileName(file, LOG_SUFFIX))) {
+    if (base < 0) continue
+    const status = await disk.status(`${path}/${offsetFileName(base, LOG_SUFFIX)}`)
+    if (status?.isDirectory === false) sizes.set(base, status.sizeBytes)
+  }
+  const recoveryPoint = checkpoints.recoveryPoints.get(name) ?? 0
+  const logStartOffset = Math.max(
+    checkpoints.logStartOffsets.get(name) ?? 0,
+    manifest?.logStartOffset ?? 0,
+  )
+  const found = { path, names, sizes, isCleanStop, recoveryPoint, logStartOffset }
+  const comparison = await compareSegments(disk, manifest, found)
+  return {
+    ...found,
+    ...comparison,
+    name,
+    manifest,
+    exists: files !== undefined,
+    isEndUnknown: files === undefined ? !isCleanStop : comparison.isEndUnknown,
+    expectedEndOffset: Math.max(checkpointedEnd(checkpoints, name), manifest?.logEndOffset ?? 0),
+  }
+}

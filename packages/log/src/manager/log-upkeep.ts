@@ -1,0 +1,36 @@
+import type { Clock } from '@samsa/base'
+import { LogPostponedError } from '../errors.ts'
+import type { Log } from '../partition/log.ts'
+import { needsManifest } from '../partition/update-manifest.ts'
+
+/** The scan for expired producers yields to the event loop after this many producers. */
+const PRODUCERS_PER_TURN = 10_000
+
+export async function expireProducers(clock: Clock, logs: Iterable<Log>): Promise<void> {
+  let count = 0
+  for (const log of [...logs]) {
+    log.removeExpiredProducers(clock.wallMs())
+    count += log.core.producers.size
+    if (count < PRODUCERS_PER_TURN) continue
+    count = 0
+    await new Promise<void>((next) => clock.afterIo(next))
+  }
+}
+
+/**
+ * Flushes, one at a time, the logs whose manifests do not list all their segments: logs written by Apache Kafka, and
+ * logs that were truncated or recovered and have not rolled since.
+ */
+export async function completeManifests(
+  logs: Iterable<Log>,
+  isStopped: () => boolean,
+): Promise<void> {
+  for (const log of [...logs]) {
+    const { core, isOffline, segmentCount } = log
+    const isListed = segmentCount === 1 || core.manifest?.segments.length === segmentCount
+    if (isStopped() || isOffline || isListed || !needsManifest(core)) continue
+    await log.flush('flush').catch((error: unknown) => {
+      if (!(error instanceof LogPostponedError)) throw error
+    })
+  }
+}

@@ -1,0 +1,141 @@
+import { DiskError } from '@samsa/base'
+import {
+  covers,
+  type LostRange,
+  readLostRanges,
+  writeLostRanges,
+} from '../checkpoint/lost-records-file.ts'
+import type { LogEnvironment } from '../environment.ts'
+import { LOST_RECORDS_FILE } from '../files/names.ts'
+import { SerialExecutor } from '../partition/serial-executor.ts'
+
+interface StoredRange extends LostRange {
+  /** Path of the log directory in whose file the range is listed. */
+  readonly directory: string
+}
+
+/**
+ * The offsets that this broker's replicas have lost. They are kept in each log directory's `lost-records` file,
+ * because the evidence of a loss disappears once the broker runs.
+ *
+ * | state | event | next state |
+ * | --- | --- | --- |
+ * | none | startup finds a loss in a partition's only replica | `lost` |
+ * | none | startup finds a loss in one of several replicas | `pending` |
+ * | `repaired` | startup | `pending`, or none for the only replica |
+ * | `pending` | the replica joins the ISR as a follower | none |
+ * | `pending` | the replica becomes the leader without the records | `lost` |
+ * | `lost` | an administrator deletes the file | none |
+ * | any | the replica is deleted | none |
+ */
+export class LostRecords {
+  readonly #environment: Pick<LogEnvironment, 'disk' | 'logger'>
+  readonly #byPartition: Map<string, readonly StoredRange[]>
+  /** Log directories whose file differs from the ranges in memory. */
+  readonly #unsaved: Set<string>
+  readonly #work: SerialExecutor
+  #isClosed: boolean
+
+  constructor(environment: Pick<LogEnvironment, 'disk' | 'logger'>) {
+    this.#environment = environment
+    this.#byPartition = new Map()
+    this.#unsaved = new Set()
+    this.#work = new SerialExecutor()
+    this.#isClosed = false
+  }
+
+  get partitions(): readonly string[] {
+    return [...this.#byPartition.keys()]
+  }
+
+  /** Returns the lost offsets of a partition that another replica may still restore. */
+  pending(partition: string): readonly LostRange[] {
+    return this.#byPartition.get(partition)?.filter(({ state }) => state === 'pending') ?? []
+  }
+
+  /** Reads a log directory's file. Rejects with `DiskError`. */
+  async load(directory: string): Promise<void> {
+    for (const range of await readLostRanges(this.#environment.disk, directory)) {
+      this.#append({ ...range, directory })
+    }
+  }
+
+  /** Adds a loss. Returns false if `samsa log repair` has accepted it already. */
+  add(directory: string, range: LostRange): boolean {
+    const known = (this.#byPartition.get(range.partition) ?? []).filter((it) => covers(it, range))
+    if (known.some(({ state }) => state === 'repaired')) return false
+    if (known.some(({ state, isGap }) => state === range.state && isGap === range.isGap))
+      return true
+    this.#append({ ...range, directory })
+    this.#unsaved.add(directory)
+    return true
+  }
+
+  /** Replaces each range of a partition, or removes it if the callback returns undefined. Resolves once saved. */
+  update(partition: string, change: (range: LostRange) => LostRange | undefined): Promise<void> {
+    const ranges = this.#byPartition.get(partition)
+    if (ranges === undefined) return Promise.resolve()
+    this.#byPartition.delete(partition)
+    for (const range of ranges) {
+      const changed = change(range)
+      if (changed !== range) this.#unsaved.add(range.directory)
+      if (changed !== undefined) this.#append({ ...changed, directory: range.directory })
+    }
+    return this.save()
+  }
+
+  /** Returns the losses in a log directory that no replica will restore, and that no administrator has accepted. */
+  async list(directory: string): Promise<readonly LostRange[]> {
+    await this.save()
+    await this.#work.run(() => this.#logDiskError(directory, () => this.#dropAccepted(directory)))
+    return this.#rangesIn(directory).filter(({ state }) => state === 'lost')
+  }
+
+  /** Writes the files that have changed. After a disk error, which is only logged, the next call tries again. */
+  save(): Promise<void> {
+    if (this.#isClosed) return Promise.resolve()
+    return this.#work.run(async () => {
+      for (const directory of [...this.#unsaved]) {
+        this.#unsaved.delete(directory)
+        await this.#logDiskError(directory, () =>
+          writeLostRanges(this.#environment.disk, directory, this.#rangesIn(directory)),
+        )
+      }
+    })
+  }
+
+  /** Resolves once no write is in flight. */
+  close(): Promise<void> {
+    this.#isClosed = true
+    return this.#work.idle()
+  }
+
+  async #dropAccepted(directory: string): Promise<void> {
+    const ranges = new Set<LostRange>(this.#rangesIn(directory))
+    if (ranges.size === 0 || this.#unsaved.has(directory)) return
+    const path = `${directory}/${LOST_RECORDS_FILE}`
+    if ((await this.#environment.disk.status(path)) !== undefined) return
+    for (const partition of this.partitions) {
+      void this.update(partition, (it) => (ranges.has(it) && it.state === 'lost' ? undefined : it))
+    }
+  }
+
+  async #logDiskError(directory: string, work: () => Promise<void>): Promise<void> {
+    try {
+      await work()
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error
+      this.#unsaved.add(directory)
+      this.#environment.logger.log('warn', 'failed to update the list of lost records', { error })
+    }
+  }
+
+  #rangesIn(directory: string): readonly StoredRange[] {
+    return [...this.#byPartition.values()].flat().filter((range) => range.directory === directory)
+  }
+
+  #append(range: StoredRange): void {
+    const { partition } = range
+    this.#byPartition.set(partition, [...(this.#byPartition.get(partition) ?? []), range])
+  }
+}

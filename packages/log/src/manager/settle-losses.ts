@@ -1,0 +1,99 @@
+import { offset, partitionName } from '@samsa/base'
+import type { LogEnvironment } from '../environment.ts'
+import { LogPostponedError } from '../errors.ts'
+import type { Log } from '../partition/log.ts'
+import { discardManifest } from '../partition/update-manifest.ts'
+import { findUndecidedGaps, firstOffsetsOf } from '../recovery/undecided-gaps.ts'
+import type { LogLoss, PartitionAssignments } from '../types.ts'
+import { runOrFailDirectory } from './fail-directory.ts'
+import type { LoadedDirectory } from './load-directory.ts'
+import { findLosses, type FoundLoss, logLosses, resetCleanerCheckpoints } from './log-losses.ts'
+import type { LostRecords } from './lost-records.ts'
+import type { PartitionDirectories } from './partition-directories.ts'
+import type { PartitionMap } from './partition-map.ts'
+import type { ReplicaResolver } from './replica-resolver.ts'
+
+export interface LossSettlement {
+  readonly environment: LogEnvironment
+  readonly loaded: readonly LoadedDirectory[]
+  readonly assignments: PartitionAssignments | undefined
+  readonly logs: PartitionMap
+  /** All logs that stay open, including future logs and those of offline replicas. */
+  readonly open: ReadonlySet<Log>
+  readonly replicas: ReplicaResolver
+  readonly partitionDirectories: PartitionDirectories
+  readonly lostRecords: LostRecords
+}
+
+/**
+ * Records what the loaded logs have lost, and only then brings the manifests and checkpoints, which are the evidence,
+ * in line with the logs. Returns the logs that end too early.
+ */
+export async function settleLosses(settlement: LossSettlement): Promise<readonly LogLoss[]> {
+  const { assignments, environment, loaded, logs, lostRecords, open, replicas } = settlement
+  for (const { state } of loaded)
+    await runOrFailDirectory(state, () => lostRecords.load(state.path))
+  const assigned = [...(assignments?.all() ?? [])]
+  const found = findLosses(loaded, logs, assigned, replicas)
+  const losses = found.filter((loss) => record(settlement, loss))
+  await lostRecords.save()
+  logLosses(environment.logger, losses)
+  await resetCleanerCheckpoints(loaded, open)
+  const byLog = new Map(losses.map((loss) => [loss.log, loss]))
+  for (const log of open) {
+    if (!byLog.has(log) && !log.core.damage.hasChanged && log.undecidedGaps.length === 0) continue
+    await runOrFailDirectory(log.core.identity.directory, () => relist(log, byLog.get(log)))
+  }
+  for (const { checkpoints, state } of loaded) {
+    const isStale = checkpoints.isForeign || found.length > 0
+    await runOrFailDirectory(state, () =>
+      settlement.partitionDirectories.refreshCheckpoints(state, checkpoints, open, isStale),
+    )
+  }
+  const byName = new Map(assigned.map((it) => [partitionName(it.topic, it.partition), it]))
+  const updates = lostRecords.partitions.map((name) =>
+    lostRecords.update(name, (range) => {
+      const replica = byName.get(name)
+      if (replica === undefined) return undefined
+      if (range.state !== 'repaired') return range
+      return replica.isOnlyReplica ? undefined : { ...range, state: 'pending' }
+    }),
+  )
+  await Promise.all(updates)
+  return found.flatMap(({ shortened }) => shortened ?? [])
+}
+
+/** Adds a loss to the lost records. Returns false if `samsa log repair` has accepted all of it. */
+function record({ lostRecords, replicas }: LossSettlement, loss: FoundLoss): boolean {
+  const { directory, end, gaps, isOnlyReplica, log, name: partition } = loss
+  // The replica is offline until its stray directory is renamed or removed, and that directory may have every record.
+  if (log === undefined && replicas.isWithheld(partition)) return true
+  const state = isOnlyReplica ? 'lost' : 'pending'
+  return [...gaps, ...(end === undefined ? [] : [end])]
+    .map((range) =>
+      lostRecords.add(directory, { ...range, partition, isGap: range !== end, state }),
+    )
+    .includes(true)
+}
+
+/** Holds back the transactions whose markers may be lost, and writes a manifest that describes the log as it is. */
+async function relist(log: Log, loss: FoundLoss | undefined): Promise<void> {
+  const { core } = log
+  const gaps = [...core.damage.gaps]
+  const openCount = firstOffsetsOf(core.producers.values()).length
+  if (loss?.isOnlyReplica === true && loss.end !== undefined && openCount > 0) {
+    // The lost offsets are not assigned again, because `samsa log repair` needs them for the missing markers.
+    const { from, to } = loss.end
+    gaps.push({ from, to: Math.max(to === Infinity ? 0 : to, from + openCount) })
+  }
+  core.undecided = await findUndecidedGaps(core, gaps)
+  core.isManifestStale = true
+  try {
+    await log.extendTo(offset(gaps.at(-1)?.to ?? 0))
+    if (log.logEndOffset === 0) await discardManifest(core)
+    else await log.flush('flush')
+  } catch (error) {
+    // On a full disk the old manifest stays, and the next start finds the same loss.
+    if (!(error instanceof LogPostponedError)) throw error
+  }
+}

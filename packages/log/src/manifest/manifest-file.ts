@@ -1,0 +1,71 @@
+import type { Disk } from '@samsa/base'
+import { xxh32 } from '@samsa/protocol'
+import type { EpochEntry } from '../epoch/leader-epoch-cache.ts'
+import { LogFileFormatError } from '../errors.ts'
+import { readTextFile, unlinkIfThere } from '../files/atomic-file.ts'
+import { MANIFEST_FILE } from '../files/names.ts'
+import type { UndecidedGap } from './offset-range.ts'
+
+export interface ListedSegment {
+  readonly baseOffset: number
+  /** The next segment's base offset; null for the active segment, which may have grown since it was listed. */
+  readonly endOffset: number | null
+  readonly sizeBytes: number
+  /** The `checksum` of the segment's transaction index. */
+  readonly abortsChecksum: number
+}
+
+/**
+ * What a partition directory is known to contain. A manifest lists only what is durable, and a segment is removed
+ * from it before the segment is deleted, truncated or replaced. No crash can therefore leave the directory with less
+ * than its manifest lists. See docs/formats/segment-manifest.md.
+ */
+export interface SegmentManifest {
+  readonly logStartOffset: number
+  readonly logEndOffset: number
+  readonly isCompacted: boolean
+  readonly segments: readonly ListedSegment[]
+  readonly epochs: readonly EpochEntry[]
+  readonly snapshots: readonly (readonly [offset: number, checksum: number])[]
+  readonly undecided: readonly UndecidedGap[]
+}
+
+const VERSION = 0
+const MANIFEST_BYTES_MAX = 268_435_456
+
+const headOf = (json: string): string => `${VERSION} ${xxh32(Buffer.from(json))}`
+
+export function formatManifest(manifest: SegmentManifest): Uint8Array {
+  const json = JSON.stringify(manifest)
+  return Buffer.from(`${headOf(json)}\n${json}\n`)
+}
+
+/** Throws `LogFileFormatError`. */
+export function parseManifest(text: string, path: string): SegmentManifest {
+  const [head, json = ''] = text.split('\n', 2)
+  if (head !== headOf(json)) throw new LogFileFormatError(path, 'the version or checksum is wrong')
+  return JSON.parse(json) as SegmentManifest
+}
+
+/** Reads a partition's manifest; undefined if it is missing or malformed. Rejects with `DiskError`. */
+export async function readManifest(
+  disk: Disk,
+  directory: string,
+  onMalformed: (error: LogFileFormatError) => void,
+): Promise<SegmentManifest | undefined> {
+  const path = `${directory}/${MANIFEST_FILE}`
+  const text = await readTextFile(disk, path, MANIFEST_BYTES_MAX)
+  try {
+    return text === undefined ? undefined : parseManifest(text, path)
+  } catch (error) {
+    if (!(error instanceof LogFileFormatError)) throw error
+    onMalformed(error)
+    return undefined
+  }
+}
+
+/** Durably deletes a partition's manifest. Rejects with `DiskError`. */
+export async function removeManifest(disk: Disk, directory: string): Promise<void> {
+  await unlinkIfThere(disk, `${directory}/${MANIFEST_FILE}`)
+  await disk.syncDirectory(directory)
+}

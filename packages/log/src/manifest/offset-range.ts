@@ -1,0 +1,13 @@
+/** The offsets from `from` up to, but not including, `to`. */
+export interface OffsetRange {
+  readonly from: number
+  readonly to: number
+}
+
+/** Lost offsets that may have held the markers of transactions whose earlier records are still in the log. */
+export interface UndecidedGap extends OffsetRange {
+  /** The first offset of the oldest of those transactions. The last stable offset does not pass it. */
+  readonly stableOffset: number
+  /** The producers of those transactions. */
+  readonly producerIds: readonly number[]
+}

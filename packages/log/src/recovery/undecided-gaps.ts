@@ -1,0 +1,52 @@
+import { NO_OFFSET, offset } from '@samsa/base'
+import type { OffsetRange, UndecidedGap } from '../manifest/offset-range.ts'
+import type { LogCore } from '../partition/log-core.ts'
+import type { ProducerEntry } from '../producer/producer-entry.ts'
+import { ProducerState } from '../producer/producer-state.ts'
+import { replayProducers } from './replay-producers.ts'
+
+/**
+ * Finds the gaps in a loaded log that may have held a transaction's marker. Without its abort marker, an aborted
+ * transaction would be committed by its producer's next commit marker. Gaps found by an earlier start are checked
+ * again, because their segments may have been restored. Rejects with `DiskError`.
+ */
+export async function findUndecidedGaps(
+  core: LogCore,
+  gaps: readonly OffsetRange[],
+): Promise<UndecidedGap[]> {
+  const undecided: UndecidedGap[] = []
+  for (const gap of core.undecidedGaps) {
+    const open = await findOpenAcross(core, gap)
+    if (open.some(({ producerId }) => gap.producerIds.includes(producerId))) undecided.push(gap)
+  }
+  for (const gap of gaps) {
+    const after = await core.snapshots.loadNewest(offset(gap.to), () => {})
+    const stillOpen = after?.at === gap.to ? firstOffsetsOf(after.producers) : []
+    const ended = (await findOpenAcross(core, gap)).filter(
+      (it) => !stillOpen.includes(it.currentTransactionFirstOffset),
+    )
+    if (ended.length === 0) continue
+    const producerIds = ended.map(({ producerId }) => producerId)
+    undecided.push({ ...gap, stableOffset: Math.min(...firstOffsetsOf(ended)), producerIds })
+  }
+  return undecided
+}
+
+/** Returns the producers whose transactions begin before a gap, and have no marker up to its end. */
+async function findOpenAcross(core: LogCore, { from, to }: OffsetRange): Promise<ProducerEntry[]> {
+  const { config, environment, segments, snapshots } = core
+  if (from <= core.logStartOffset) return []
+  const loaded = await snapshots.loadNewest(offset(from), () => {})
+  const state = new ProducerState(loaded?.at ?? segments.first.baseOffset)
+  state.load(loaded?.producers ?? [])
+  await replayProducers(environment, segments, config, state, offset(to))
+  return [...state.producers.values()].filter(
+    ({ currentTransactionFirstOffset: at }) => at !== NO_OFFSET && at < from,
+  )
+}
+
+export function firstOffsetsOf(producers: Iterable<ProducerEntry>): number[] {
+  return [...producers]
+    .map(({ currentTransactionFirstOffset }) => currentTransactionFirstOffset)
+    .filter((at) => at !== NO_OFFSET)
+}

@@ -1,0 +1,41 @@
+import { readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { batchOf } from './support/batches.ts'
+import { checkpointText } from './support/checkpoint-text.ts'
+import { assignmentsOf, Directories } from './support/directories.ts'
+import { append } from './support/log-calls.ts'
+
+/** Writes `t-0` with the offsets 0 and 1 in a segment each, stops, and deletes the first segment. */
+async function deleteFirstSegment(directories: Directories): Promise<string> {
+  const manager = await directories.open()
+  const log = await directories.make(manager)
+  await append(log, batchOf())
+  await log.roll()
+  await append(log, batchOf())
+  await manager.close()
+  rmSync(join(log.path, `${'0'.repeat(20)}.log`))
+  return directories.paths[0]!
+}
+
+test('a loss is listed over restarts until its file is deleted, and does not raise the log start offset', async () => {
+  await using directories = await Directories.make()
+  const path = await deleteFirstSegment(directories)
+  await (await directories.open({}, {}, assignmentsOf())).close()
+  const manager = await directories.open({}, {}, assignmentsOf())
+  expect(await manager.lostRecords.list(path)).toMatchObject([{ partition: 't-0', from: 0, to: 1 }])
+  expect(manager.get('t', 0)!.logStartOffset).toBe(0)
+  rmSync(join(path, 'lost-records'))
+  expect(await manager.lostRecords.list(path)).toEqual([])
+})
+
+test('a segment that Apache Kafka has deleted is no loss, at this start or the next', async () => {
+  await using directories = await Directories.make()
+  const path = await deleteFirstSegment(directories)
+  const highWatermarks = join(path, 'replication-offset-checkpoint')
+  writeFileSync(highWatermarks, checkpointText(highWatermarks))
+  await (await directories.open({}, {}, assignmentsOf())).abandon()
+  const manager = await directories.open({}, {}, assignmentsOf())
+  expect(manager.get('t', 0)!.logStartOffset).toBe(1)
+  expect(readdirSync(path)).not.toContain('lost-records')
+})
