@@ -164,6 +164,8 @@ test('voters that have all lost committed records wait until the loss is accepte
       deleteFiles(cluster, name, /-0\/quorum-checkpoint/)
     }
     await cluster.launch(...names)
-    expect(await cluster.status()).toHaveLength(3)
+    // A replica whose leader epochs the metadata has lost is copied again, which the status may show already.
+    const problems = await cluster.status()
+    expect(problems.filter((it) => it.includes('committed metadata is lost'))).toHaveLength(3)
     expect(await cluster.read('t')).toEqual(['t', 'later'])
   }))
