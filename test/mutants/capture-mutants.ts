@@ -1,6 +1,9 @@
 import type { Mutant } from './mutant.ts'
 
-const rows: readonly (readonly [name: string, file: string, find: string, replace: string])[] = [
+/** `suite` names the file in packages/connectors/test/capture that catches the bug, if it is not `events`. */
+type Row = readonly [name: string, file: string, find: string, replace: string, suite?: string]
+
+const rows: readonly Row[] = [
   [
     'pg-resume-repeats-rows-of-one-lsn',
     'postgres/pgoutput',
@@ -29,28 +32,24 @@ const rows: readonly (readonly [name: string, file: string, find: string, replac
     'pg-confirms-before-the-commit',
     'postgres/replication',
     'reader.records = []',
-    'reader.records = []; this.#confirm(commitLsn)',
-  ],
+    'reader.records = []; this.#confirm(commitLsn)', 'postgres'],
   [
     'pg-confirms-the-latest-lsn',
     'postgres/replication',
     'this.#confirm(commitLsn)',
-    'this.#confirm(this.#position.commitLsn)',
-  ],
+    'this.#confirm(this.#position.commitLsn)', 'postgres'],
   [
     'pg-ignores-an-advanced-slot',
     'postgres/replication',
     'await this.#checkSlot()',
-    'await readSlot(this.#task)',
-  ],
+    'await readSlot(this.#task)', 'postgres'],
   ['pg-integer-loses-its-sign', 'postgres/table-decoder', 'isNegative ? -value : value', 'value'],
-  ['pg-drops-changes-of-partitions', 'postgres/tables', '[relation, ...ancestors]', '[relation]'],
+  ['pg-drops-changes-of-partitions', 'postgres/tables', '[relation, ...ancestors]', '[relation]', 'postgres'],
   [
     'capture-masks-the-placeholder',
     'cdc/captured-table',
     '= slot.unavailable',
-    '= slot.mask?.(slot.unavailable) ?? slot.unavailable',
-  ],
+    '= slot.mask?.(slot.unavailable) ?? slot.unavailable', 'postgres'],
   [
     'binlog-resume-skips-one-event-more',
     'mysql/binlog-follower',
@@ -68,14 +67,12 @@ const rows: readonly (readonly [name: string, file: string, find: string, replac
     'binlog-history-lacks-a-renamed-table',
     'mysql/binlog-follower',
     '...capture.describeSources(before),',
-    '',
-  ],
+    '', 'mysql'],
   [
     'binlog-stops-at-a-table-that-is-read',
     'mysql/lost-rows',
     'tables.find((each) => capture.isCaptured(each))',
-    'capture.catalog.tables().find((each) => capture.isCaptured(each) && sql.includes(` ${each.name}`))',
-  ],
+    'capture.catalog.tables().find((each) => capture.isCaptured(each) && sql.includes(` ${each.name}`))', 'mysql'],
   [
     'binlog-reads-unsigned-as-signed',
     'mysql/columns/numbers',
@@ -85,9 +82,10 @@ const rows: readonly (readonly [name: string, file: string, find: string, replac
 ]
 
 /** Deliberate bugs for mutation testing, in change capture from PostgreSQL, MySQL and MariaDB. */
-export const captureMutants: readonly Mutant[] = rows.map(([name, file, find, replace]) => ({
+export const captureMutants: readonly Mutant[] = rows.map(([name, file, find, replace, suite = 'events']) => ({
   name,
   file: `packages/connectors/src/${file}.ts`,
   find,
   replace,
+  likeliestSuite: `recorded ${suite}`,
 }))

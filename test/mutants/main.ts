@@ -128,10 +128,7 @@ const recoverySuites: readonly Suite[] = [
   { name: 'simulated outages', args: vitest('test/sim/outage.test.ts') },
 ]
 
-const recordedDatabases: Suite = {
-  name: 'recorded databases',
-  args: [...vitest('packages/connectors/test/capture/'), '--no-file-parallelism'],
-}
+const recordedDatabases: readonly Suite[] = ['events', 'postgres', 'mysql'].map((name) => ({ name: `recorded ${name}`, args: vitest(`packages/connectors/test/capture/${name}.test.ts`) }))
 
 const markers: Suite = { name: MARKERS_SUITE, args: vitest('test/sim/transaction-markers.test.ts') }
 
@@ -171,7 +168,7 @@ const modelSuites = models.map(([pathPattern, name, file]) => ({
 /** Returns the test suites that cover the code with the injected bug, in the order to run them. */
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
-  if (captureMutants.includes(mutant)) return [recordedDatabases]
+  if (captureMutants.includes(mutant)) return recordedDatabases
   if (recoveryMutants.includes(mutant)) return recoverySuites
   if (networkThreadMutants.includes(mutant)) return threadSuites
   if (mirrorMutants.includes(mutant)) return [simulatedMirror]

@@ -33,6 +33,8 @@ test.for([
   ['CONVERT TO CHARSET gbk, DEFAULT CHARSET koi8r', 'a INT, b TEXT gbk [a]'],
   ['DROP PRIMARY KEY, ADD c int AUTO_INCREMENT UNIQUE', 'a INT, b TEXT latin1, c INT [c]'],
   ['DROP b, ADD b int, MODIFY b date', 'a INT, b DATE [a]'],
+  ['DROP b, ADD c int, CHANGE b c date', 'a INT, c DATE [a]'],
+  ['MODIFY b json, CONVERT TO CHARSET gbk', 'a INT, b LONGTEXT gbk [a]'],
   ['DROP a, ADD a date', 'b TEXT latin1, a DATE [a]'],
   ['ADD c hologram', 'column c has the unknown type hologram'],
   ['SHUFFLE COLUMNS', 'unexpected "SHUFFLE"'],

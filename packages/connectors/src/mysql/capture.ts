@@ -168,12 +168,19 @@ export class Capture {
       collation = 0,
       serverCollation = 0,
       hasEscapes,
+      errorCode,
       statement,
     } = parseQuery(event)
     const { charsets } = this.server
     const decode = createTextDecode(charsets.get(collation) ?? '') ?? decodeUtf8
     const session = { hasEscapes, serverCharset: charsets.get(serverCollation) }
-    return { thread, database, session, sql: decode(statement, 0, statement.length).trim() }
+    let sql = decode(statement, 0, statement.length).trim()
+    // MariaDB logs a CREATE OR REPLACE TABLE that failed after it dropped the old table.
+    if (errorCode !== 0 && /\bCREATE\s+OR\s+REPLACE\s+TABLE\b/i.test(sql)) {
+      const [table] = this.createCatalog().apply(sql, database, session).flatMap(listChangedTables)
+      if (table) sql = `DROP TABLE IF EXISTS ${quoteName(table.database, table.name)}`
+    }
+    return { thread, database, session, sql }
   }
 
   /** Returns the captured table of which a table is, by its name, the copy of an online schema change. */

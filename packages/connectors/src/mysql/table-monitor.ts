@@ -108,7 +108,8 @@ export class TableMonitor {
     for (const [name, table] of [...unchecked].slice(0, ROUND_TABLES_MAX)) {
       unchecked.delete(name)
       const shown = await this.#show(table)
-      if (shown !== undefined) this.#shown.set(name, shown)
+      // With lower_case_table_names=2, only the parsed name is spelled like the names in parsed DDL.
+      if (shown !== undefined) this.#shown.set(formatName(shown.table), shown)
       const problem = shown && this.#findProblem(shown)
       if (problem === undefined) this.#blocked.delete(name)
       else {
@@ -156,7 +157,7 @@ export class TableMonitor {
   /** Gives a table whose rows come next the server's definition, unless it has been altered since. */
   async define(name: TableName): Promise<void> {
     const shown = await this.#show(name)
-    if (shown !== undefined && !(await this.#isAlteredLater(name))) await this.#adopt(shown)
+    if (shown !== undefined && !(await this.#isAlteredLater(shown.table))) await this.#adopt(shown)
   }
 
   async #isAlteredLater(table: TableName): Promise<boolean> {

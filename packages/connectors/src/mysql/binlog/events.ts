@@ -134,6 +134,8 @@ export interface QueryEvent {
   readonly serverCollation?: number
   /** False with NO_BACKSLASH_ESCAPES. */
   readonly hasEscapes: boolean
+  /** Not 0 if the statement failed after it had changed something. */
+  readonly errorCode: number
   readonly statement: Buffer
 }
 
@@ -142,8 +144,7 @@ export function parseQuery({ type, body }: BinlogEvent): QueryEvent {
   // The execution time.
   body.skip(4)
   const databaseLength = body.byte()
-  // The error code.
-  body.skip(2)
+  const errorCode = body.uint(2)
   const variablesLength = body.uint(2)
   // The file's ID, where its name is in the statement, and the handling of duplicates.
   if (type === EventType.executeLoadQuery) body.skip(13)
@@ -151,7 +152,7 @@ export function parseQuery({ type, body }: BinlogEvent): QueryEvent {
   const database = body.text(databaseLength)
   body.skip(1)
   const statement = type === EventType.compressedQuery ? inflate(body) : body.rest()
-  return { thread, database, ...session, statement }
+  return { thread, database, errorCode, ...session, statement }
 }
 
 /** Only flags (0), the SQL mode (1), the catalog (6) and auto-increment settings (3) precede the character sets (4). */

@@ -210,7 +210,7 @@ export class Catalog {
       if (other && clause === 'CONVERT TABLE') others.push(this.#dropTable(other))
     }
     const change = attempt(name, () => {
-      const editor = old && new TableEditor(old, this.#charsetOf(name.database))
+      const editor = old && new TableEditor(old, this.#charsetOf(name.database), !this.#isMySql)
       for (const clause of clauses) if (!editor?.alter(clause)) break
       const table = editor?.finish()
       return newName === undefined

@@ -7,6 +7,7 @@ import {
 } from './column-definition.ts'
 import { type Index, IndexEditor, PRIMARY } from './indexes.ts'
 import { DdlError, type Tokens } from './tokens.ts'
+import { sqlTypes } from './types.table.ts'
 
 export interface TableName {
   readonly database: string
@@ -63,6 +64,8 @@ export class TableEditor {
   readonly indexes: IndexEditor = new IndexEditor()
   readonly #table: TableDefinition
   readonly #databaseCharset: string
+  /** MariaDB's JSON is LONGTEXT, so CONVERT TO applies to it. */
+  readonly #isJsonText: boolean
   readonly #edits: ColumnEdit[] = []
   readonly #dropped = new Set<ColumnDefinition>()
   readonly #defaults = new Map<string, ColumnDefinition['default']>()
@@ -71,7 +74,8 @@ export class TableEditor {
   #charset: string | undefined
   #comment: string | undefined
 
-  constructor(table: TableDefinition, databaseCharset: string) {
+  constructor(table: TableDefinition, databaseCharset: string, isJsonText = false) {
+    this.#isJsonText = isJsonText
     this.#table = table
     this.#databaseCharset = databaseCharset
     this.#comment = table.comment
@@ -140,12 +144,14 @@ export class TableEditor {
     const mayBeMissing = tokens.accept('IF EXISTS')
     const name = verb === 'MODIFY' ? (tokens.peek()?.text ?? '') : tokens.name()
     const old = this.#find(name)
-    const added = this.#edits.findIndex((edit) => isSameName(edit.column.name, name))
+    // If the old column is gone, MariaDB redefines the column that the statement adds under the new name.
+    const newName = verb === 'MODIFY' || verb === 'CHANGE' ? tokens.peek()?.text : undefined
+    const added = this.#edits.findIndex((edit) => isSameName(newName, edit.column.name))
     if (verb === 'ALTER') {
       const key = name.toLowerCase()
       if (tokens.accept('SET DEFAULT')) this.#defaults.set(key, parseDefault(tokens))
       else if (tokens.accept('DROP DEFAULT')) this.#defaults.set(key, undefined)
-    } else if (verb === 'MODIFY' && added >= 0 && (old ? this.#dropped.has(old) : !mayBeMissing)) {
+    } else if (added >= 0 && (old ? this.#dropped.has(old) : !mayBeMissing)) {
       this.#defineColumn(tokens, this.#edits.splice(added, 1)[0]!.replaces)
     } else if (old === undefined) {
       if (!mayBeMissing) throw new DdlError(`the known definition has no column ${name}`)
@@ -230,6 +236,10 @@ export class TableEditor {
   }
 
   #complete(column: ColumnDefinition, key: readonly string[]): ColumnDefinition {
+    if (this.#isJsonText && column.type.kind === 'json' && this.#converted?.startsWith('utf8') === false) {
+      const type = sqlTypes.find(({ names }) => names.includes('LONGTEXT'))!
+      return this.#complete({ ...column, type, typeName: 'LONGTEXT' }, key)
+    }
     const name = column.name.toLowerCase()
     const hasCharset = ['text', 'enum', 'set'].includes(column.type.kind)
     const converted = column.charset === 'binary' ? undefined : this.#converted
