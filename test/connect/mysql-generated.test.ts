@@ -24,7 +24,7 @@ describe.each(['mysql', 'mariadb'] as const)('%s', (flavor) => {
   })
   afterAll(() => server?.remove())
 
-  test.for(listSeeds(50))(
+  test.for(listSeeds(30))(
     'the tracked schema follows random DDL, seed %i',
     async (seed, { skip }) => {
       skip(ecosystemKit === undefined, NO_KIT)

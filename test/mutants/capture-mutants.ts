@@ -32,24 +32,38 @@ const rows: readonly Row[] = [
     'pg-confirms-before-the-commit',
     'postgres/replication',
     'reader.records = []',
-    'reader.records = []; this.#confirm(commitLsn)', 'postgres'],
+    'reader.records = []; this.#confirm(commitLsn)',
+    'postgres',
+  ],
   [
     'pg-confirms-the-latest-lsn',
     'postgres/replication',
     'this.#confirm(commitLsn)',
-    'this.#confirm(this.#position.commitLsn)', 'postgres'],
+    'this.#confirm(this.#position.commitLsn)',
+    'postgres',
+  ],
   [
     'pg-ignores-an-advanced-slot',
     'postgres/replication',
     'await this.#checkSlot()',
-    'await readSlot(this.#task)', 'postgres'],
+    'await readSlot(this.#task)',
+    'postgres',
+  ],
   ['pg-integer-loses-its-sign', 'postgres/table-decoder', 'isNegative ? -value : value', 'value'],
-  ['pg-drops-changes-of-partitions', 'postgres/tables', '[relation, ...ancestors]', '[relation]', 'postgres'],
+  [
+    'pg-drops-changes-of-partitions',
+    'postgres/tables',
+    '[relation, ...ancestors]',
+    '[relation]',
+    'postgres',
+  ],
   [
     'capture-masks-the-placeholder',
     'cdc/captured-table',
     '= slot.unavailable',
-    '= slot.mask?.(slot.unavailable) ?? slot.unavailable', 'postgres'],
+    '= slot.mask?.(slot.unavailable) ?? slot.unavailable',
+    'postgres',
+  ],
   [
     'binlog-resume-skips-one-event-more',
     'mysql/binlog-follower',
@@ -67,12 +81,16 @@ const rows: readonly Row[] = [
     'binlog-history-lacks-a-renamed-table',
     'mysql/binlog-follower',
     '...capture.describeSources(before),',
-    '', 'mysql'],
+    '',
+    'mysql',
+  ],
   [
     'binlog-stops-at-a-table-that-is-read',
     'mysql/lost-rows',
     'tables.find((each) => capture.isCaptured(each))',
-    'capture.catalog.tables().find((each) => capture.isCaptured(each) && sql.includes(` ${each.name}`))', 'mysql'],
+    'capture.catalog.tables().find((each) => capture.isCaptured(each) && sql.includes(` ${each.name}`))',
+    'mysql',
+  ],
   [
     'binlog-reads-unsigned-as-signed',
     'mysql/columns/numbers',
@@ -82,10 +100,12 @@ const rows: readonly Row[] = [
 ]
 
 /** Deliberate bugs for mutation testing, in change capture from PostgreSQL, MySQL and MariaDB. */
-export const captureMutants: readonly Mutant[] = rows.map(([name, file, find, replace, suite = 'events']) => ({
-  name,
-  file: `packages/connectors/src/${file}.ts`,
-  find,
-  replace,
-  likeliestSuite: `recorded ${suite}`,
-}))
+export const captureMutants: readonly Mutant[] = rows.map(
+  ([name, file, find, replace, suite = 'events']) => ({
+    name,
+    file: `packages/connectors/src/${file}.ts`,
+    find,
+    replace,
+    likeliestSuite: `recorded ${suite}`,
+  }),
+)

@@ -128,7 +128,10 @@ const recoverySuites: readonly Suite[] = [
   { name: 'simulated outages', args: vitest('test/sim/outage.test.ts') },
 ]
 
-const recordedDatabases: readonly Suite[] = ['events', 'postgres', 'mysql'].map((name) => ({ name: `recorded ${name}`, args: vitest(`packages/connectors/test/capture/${name}.test.ts`) }))
+const recordedDatabases: readonly Suite[] = ['events', 'postgres', 'mysql'].map((name) => ({
+  name: `recorded ${name}`,
+  args: vitest(`packages/connectors/test/capture/${name}.test.ts`),
+}))
 
 const markers: Suite = { name: MARKERS_SUITE, args: vitest('test/sim/transaction-markers.test.ts') }
 

@@ -29,3 +29,13 @@ test('a formatted table is parsed into the same definition', () => {
     d nchar(2) COMMENT 'x', e bit(3) DEFAULT b'101', f timestamp(3) DEFAULT now(3), g bool, KEY (g, (a + 1))) COMMENT 'y'`)
   expect(change.type === 'CREATE' && define(formatTable(change.table))).toEqual(change)
 })
+
+test("MySQL's generated invisible primary key stays the first column", () => {
+  const catalog = new Catalog('latin1', false, true)
+  catalog.apply(
+    'CREATE TABLE t (my_row_id bigint unsigned AUTO_INCREMENT INVISIBLE KEY, a int)',
+    'd',
+  )
+  catalog.apply('ALTER TABLE t ADD b int FIRST', 'd')
+  expect(catalog.tables()[0]!.columns.map(({ name }) => name)).toEqual(['my_row_id', 'b', 'a'])
+})

@@ -7,7 +7,7 @@ export const CAPTURED: readonly string[] = ['t', 'u', '1t']
 const NAMES = [...CAPTURED, 'other', 'staging']
 const COLUMNS =
   'a b c d e A é 1st key first after period vector comment system type x`y x.y _x'.split(' ')
-const CHARSETS = ['latin1', 'utf8mb4', 'utf8', 'cp1250', 'utf16', 'binary']
+const CHARSETS = ['latin1', 'utf8mb4', 'utf8', 'cp1250', 'cp1257', 'binary']
 const split = (text: string) => text.split(/\s*\|\s*/)
 const TEXTS =
   split(`char(9) | varchar(20) | character varying(300) | text | text(70) | tinytext | long | long varchar |
@@ -114,8 +114,8 @@ export class RandomDdl {
       `DROP ${this.#pick(['INDEX', 'KEY', 'CONSTRAINT'])} ${ifExists} ${this.#index()}`,
       'DROP PRIMARY KEY',
       `RENAME INDEX ${this.#index()} TO ${this.#index()}`,
-      // MySQL garbles the members of an ENUM when it converts them to UTF-16.
-      `CONVERT TO CHARACTER SET ${this.#pick(CHARSETS).replace('utf16', 'DEFAULT')}`,
+      // The servers garble the members of an ENUM when they convert them to binary, or to or from UTF-16.
+      `CONVERT TO CHARACTER SET ${this.#pick(CHARSETS).replace('binary', 'DEFAULT')}`,
       `${this.#maybe('DEFAULT')} ${this.#charset()}`,
       `RENAME ${this.#maybe('TO')} ${this.#table(this.#pick(NAMES))}`,
       this.#pick([

@@ -64,8 +64,7 @@ export class TableEditor {
   readonly indexes: IndexEditor = new IndexEditor()
   readonly #table: TableDefinition
   readonly #databaseCharset: string
-  /** MariaDB's JSON is LONGTEXT, so CONVERT TO applies to it. */
-  readonly #isJsonText: boolean
+  readonly #isMariaDb: boolean
   readonly #edits: ColumnEdit[] = []
   readonly #dropped = new Set<ColumnDefinition>()
   readonly #defaults = new Map<string, ColumnDefinition['default']>()
@@ -74,8 +73,8 @@ export class TableEditor {
   #charset: string | undefined
   #comment: string | undefined
 
-  constructor(table: TableDefinition, databaseCharset: string, isJsonText = false) {
-    this.#isJsonText = isJsonText
+  constructor(table: TableDefinition, databaseCharset: string, isMariaDb = false) {
+    this.#isMariaDb = isMariaDb
     this.#table = table
     this.#databaseCharset = databaseCharset
     this.#comment = table.comment
@@ -230,13 +229,24 @@ export class TableEditor {
         throw new DdlError(`the known definition has no column ${after}`)
       columns.splice(index + 1, 0, column)
     }
+    // MySQL keeps a generated invisible primary key in front of a column that is placed FIRST.
+    const [first] = this.#table.columns
+    const isGeneratedKey =
+      !this.#isMariaDb && first?.name === 'my_row_id' && first.isAutoIncremented
+    if (isGeneratedKey && columns.includes(first))
+      columns.unshift(...columns.splice(columns.indexOf(first), 1))
     if (new Set(columns.map(({ name }) => name.toLowerCase())).size < columns.length)
       throw new DdlError('it adds a column that the known definition already has')
     return columns
   }
 
   #complete(column: ColumnDefinition, key: readonly string[]): ColumnDefinition {
-    if (this.#isJsonText && column.type.kind === 'json' && this.#converted?.startsWith('utf8') === false) {
+    // MariaDB's JSON is LONGTEXT, so CONVERT TO applies to it.
+    if (
+      this.#isMariaDb &&
+      column.type.kind === 'json' &&
+      this.#converted?.startsWith('utf8') === false
+    ) {
       const type = sqlTypes.find(({ names }) => names.includes('LONGTEXT'))!
       return this.#complete({ ...column, type, typeName: 'LONGTEXT' }, key)
     }
