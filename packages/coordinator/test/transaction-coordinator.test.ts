@@ -381,3 +381,15 @@ test('ListTransactions filters by state, producer id, duration and pattern', asy
     expect(list({ transactionalIdPattern }).errorCode).toBe(ErrorCode.INVALID_REGULAR_EXPRESSION)
   }
 })
+
+test('a transaction is listed and times out although the clock was set back', async () => {
+  const bench = await TransactionBench.start(2)
+  bench.begin()
+  const wallMs = bench.clock.wallMs.bind(bench.clock)
+  bench.clock.wallMs = () => wallMs() - 86_400_000
+  await bench.clock.advance(TIMEOUT_MS - 1)
+  expect(bench.state()).toContain('Ongoing')
+  expect(bench.list({ durationFilter: 1000 })).toHaveLength(1)
+  await bench.clock.advance(30_000)
+  expect(bench.state()).toContain('PrepareAbort')
+})

@@ -59,7 +59,8 @@ export function listTransactions(
   for (const [transactionalId, { state, producerId, startMs }] of transactions) {
     if (states.size > 0 && !states.has(state)) continue
     if (producerIds.size > 0 && !producerIds.has(producerId)) continue
-    if (durationFilter >= 0 && nowMs - startMs <= durationFilter) continue
+    // A start in the future means that the clock was set back, which must not hide an old transaction.
+    if (durationFilter >= 0 && Math.abs(nowMs - startMs) <= durationFilter) continue
     if (regex?.matches(transactionalId) === false) continue
     const listed = { transactionalId, producerId, transactionState: state }
     response.transactionStates.push(listTransactionsResponseTransactionState(listed))

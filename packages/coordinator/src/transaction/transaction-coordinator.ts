@@ -121,8 +121,8 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
           ),
           expirationMs: config.number('transactional.id.expiration.ms'),
           featureLevel: () => this.#featureLevel,
-          abortIfTimedOut: (id, transaction) =>
-            this.#abortIfTimedOut(context.partition, id, transaction),
+          abortIfTimedOut: (id, transaction, openMsMin) =>
+            this.#abortIfTimedOut(context.partition, id, transaction, openMsMin),
         }),
     })
     this.#partitionsCount = config.number('transaction.state.log.num.partitions')
@@ -283,10 +283,16 @@ export class TransactionCoordinator implements MetadataPublisher, CoordinatorLea
    * Aborts a transaction that has exceeded its timeout. The caller passes the `__transaction_state` partition that
    * holds it, because the transactional id hashes to a different one if that topic has since gained partitions.
    */
-  #abortIfTimedOut(partition: number, transactionalId: string, ongoing: Transaction): void {
+  #abortIfTimedOut(
+    partition: number,
+    transactionalId: string,
+    ongoing: Transaction,
+    openMsMin: number,
+  ): void {
     const { clock, logger } = this.#options
     const { producerId, startMs, timeoutMs } = ongoing
-    if (timeoutMs === NO_TIMEOUT_MS || startMs + timeoutMs >= clock.wallMs()) return
+    if (timeoutMs === NO_TIMEOUT_MS || Math.max(clock.wallMs() - startMs, openMsMin) <= timeoutMs)
+      return
     // If this abort fails, or the transaction changes before it runs, the next periodic timeout check looks at the
     // transaction again.
     const abort: Transition = (current, context) =>

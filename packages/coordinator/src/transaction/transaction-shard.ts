@@ -54,7 +54,7 @@ export interface TransactionShardOptions {
   /** Returns the cluster's `transaction.version`. */
   readonly featureLevel: () => number
   /** Aborts an ongoing transaction if it has timed out. */
-  abortIfTimedOut(transactionalId: string, transaction: Transaction): void
+  abortIfTimedOut(transactionalId: string, transaction: Transaction, openMsMin: number): void
 }
 
 /** Backoff before continuing to complete a transaction after a write to `__transaction_state` has failed. */
@@ -100,6 +100,8 @@ export class TransactionShard implements ShardState {
    * may have held their commit or abort decision.
    */
   readonly #inDoubt: Set<string>
+  /** For how long the timeout checks have seen each ongoing transaction. Setting the wall clock back does not change that. */
+  #ages: Map<string, { readonly startMs: number; readonly openMsMin: number }>
   readonly #endings: Map<Transaction, Ending>
   readonly #waiting: Map<string, Completion<void>[]>
   /**
@@ -115,6 +117,7 @@ export class TransactionShard implements ShardState {
     this.#options = options
     this.#open = new Set()
     this.#inDoubt = new Set()
+    this.#ages = new Map()
     this.#endings = new Map()
     this.#waiting = new Map()
     this.#written = undefined
@@ -215,7 +218,7 @@ export class TransactionShard implements ShardState {
    * passed.
    */
   whenCompleted(id: string, nowMs: number): Completion<void> | undefined {
-    const leftMs = (this.transactions.get(id)?.updatedMs ?? 0) + WAIT_MS_MAX - nowMs
+    const leftMs = Math.min(this.transactions.get(id)?.updatedMs ?? 0, nowMs) + WAIT_MS_MAX - nowMs
     if (leftMs <= 0) return undefined
     const completed = new Completion<void>()
     const waiting = this.#waiting.get(id)
@@ -320,8 +323,16 @@ export class TransactionShard implements ShardState {
     const { timers } = this.#context
     if (this.#open.size === 0 || timers.has(TIMEOUT_TIMER)) return
     timers.set(TIMEOUT_TIMER, this.#options.timeoutCheckMs, () => {
+      const previous = this.#ages
+      this.#ages = new Map()
       for (const [id, transaction] of this.openTransactions()) {
-        if (transaction.state === 'Ongoing') this.#options.abortIfTimedOut(id, transaction)
+        if (transaction.state !== 'Ongoing') continue
+        const { startMs } = transaction
+        const known = previous.get(id)
+        const openMsMin =
+          known?.startMs === startMs ? known.openMsMin + this.#options.timeoutCheckMs : 0
+        this.#ages.set(id, { startMs, openMsMin })
+        this.#options.abortIfTimedOut(id, transaction, openMsMin)
       }
       this.#scheduleTimeoutCheck()
     })
