@@ -8,6 +8,7 @@ import type { BatchPart } from './batch-parts.ts'
 export interface BatchLog {
   /** Largest batch that the log accepts (`max.message.bytes`). */
   readonly batchBytesMax: number
+  readonly isCompressed?: boolean
   /** Builds a batch that holds either the records or a transaction's commit or abort marker. */
   buildBatch(
     records: readonly CoordinatorRecord[],

@@ -121,4 +121,6 @@ export interface ShardContext<State extends ShardState> {
   leaderEpoch(): LeaderEpoch
   /** Runs an internally triggered write operation, such as a session expiry or rebalance timeout. */
   submit<Response>(operation: WriteOperation<State, Response>): void
+  /** Whether the log would accept these records in one batch. */
+  fitsInBatch(records: readonly CoordinatorRecord[]): boolean
 }

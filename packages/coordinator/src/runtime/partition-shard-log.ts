@@ -33,6 +33,10 @@ export class PartitionShardLog implements ShardLog {
     return this.#batchBytesMaxNow()
   }
 
+  get isCompressed(): boolean {
+    return this.#codec !== 0
+  }
+
   get highWatermark(): Offset {
     return this.#partition.highWatermark
   }

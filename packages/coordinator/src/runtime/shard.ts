@@ -5,6 +5,7 @@ import {
   Completion,
   type LeaderEpoch,
   type Logger,
+  LogThrottle,
   offset,
   type Offset,
   type Wheel,
@@ -28,6 +29,10 @@ import { SnapshotRegistry } from './snapshot-registry.ts'
 import { KeyedTimers } from './keyed-timers.ts'
 import { PendingOperations } from './pending-operations.ts'
 import { ShardProducers } from './shard-producers.ts'
+
+/** Batches are compressed on the event loop, and must be decompressed again when the partition loads. */
+const UNCOMPRESSED_BYTES_MAX = 16 * 1024 * 1024
+const LOG_INTERVAL_MS = 60_000
 
 export interface ShardLog extends BatchLog, Pick<PartitionLog, 'activeProducer'> {
   readonly highWatermark: Offset
@@ -75,6 +80,8 @@ export class Shard<State extends ShardState> {
   readonly registry: SnapshotRegistry
   readonly #clock: Clock
   readonly #log: ShardLog
+  readonly #logger: Logger
+  readonly #logThrottle: LogThrottle
   readonly #writer: BatchWriter
   readonly #waiting: PendingOperations
   readonly #producers: ShardProducers
@@ -100,6 +107,8 @@ export class Shard<State extends ShardState> {
     this.registry = new SnapshotRegistry(0)
     this.#clock = clock
     this.#log = log
+    this.#logger = services.logger
+    this.#logThrottle = new LogThrottle(clock, LOG_INTERVAL_MS)
     this.#writer = new BatchWriter(log, leaderEpoch, services, {
       onWritten: (epoch) => this.#written(epoch),
       onRejected: (errorCode, transaction) => this.#onRejected(errorCode, transaction),
@@ -128,6 +137,7 @@ export class Shard<State extends ShardState> {
       partition,
       timers: this.#timers,
       leaderEpoch: () => this.leaderEpoch,
+      fitsInBatch: (records) => this.#split({ records, response: undefined }) !== undefined,
       submit: (operation) => void this.write(operation),
     })
   }
@@ -229,13 +239,39 @@ export class Shard<State extends ShardState> {
       if (producerError !== ErrorCode.NONE)
         return rejectUnapplied(operation, decided, producerError)
     }
-    const parts = splitIntoParts(decided, this.#log.batchBytesMax)
-    if (parts === undefined) return rejectUnapplied(operation, decided, ErrorCode.MESSAGE_TOO_LARGE)
+    const parts = this.#split(decided)
+    if (parts === undefined) {
+      this.#logTooLarge(operation.name)
+      return rejectUnapplied(operation, decided, ErrorCode.MESSAGE_TOO_LARGE)
+    }
     for (const part of parts) this.#apply(part)
     const written = this.#admit(operation, decided)
     decided.onDecided?.()
     this.#writer.flush()
     return written
+  }
+
+  /** As in Apache Kafka, the size limit applies after compression. */
+  #split(decided: WriteResult<unknown>): BatchPart[] | undefined {
+    const log = this.#log
+    const parts = splitIntoParts(decided, log.batchBytesMax)
+    if (parts !== undefined || log.isCompressed !== true) return parts
+    const larger = splitIntoParts(decided, UNCOMPRESSED_BYTES_MAX)
+    const fits = ({ records, transaction }: BatchPart): boolean =>
+      log.buildBatch(records, 0, transaction).length <= log.batchBytesMax
+    return larger?.every(fits) === true ? larger : undefined
+  }
+
+  /** Clients get only UNKNOWN_SERVER_ERROR, and the coordinator's own writes have no client. */
+  #logTooLarge(operation: string): void {
+    if (!this.#logThrottle.take(operation)) return
+    const message =
+      "a coordinator's write is too large; raise max.message.bytes of __consumer_offsets for a group, or of __transaction_state for a transaction"
+    this.#logger.log('error', message, {
+      operation,
+      partition: this.partition,
+      limit: this.#log.batchBytesMax,
+    })
   }
 
   #apply(part: BatchPart): void {
