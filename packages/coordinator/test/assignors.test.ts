@@ -4,13 +4,22 @@ import process from 'node:process'
 import { type Logger, silentLogger, type Uuid } from '@samsa/base'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { AssignorMember } from '../src/group/consumer/assignors/assignor.ts'
+import type { Assignor, AssignorMember } from '../src/group/consumer/assignors/assignor.ts'
 import { findAssignors } from '../src/group/consumer/assignors/assignors.ts'
 import { type Assignment, partitionsOf, toTopicPartitions } from '../src/group/consumer/member.ts'
 import { topicIdOf } from './support/group-bench.ts'
 
 const reference = process.env['SAMSA_REFERENCE'] || undefined
 const assignors = findAssignors(['uniform', 'range'], silentLogger)
+
+const assignorOf =
+  (name: string) =>
+  (...input: Parameters<Assignor>): Map<string, Assignment> => {
+    for (const steps = assignors.get(name)!(...input); ;) {
+      const step = steps.next()
+      if (step.done === true) return step.value
+    }
+  }
 
 type PartitionsById = Record<Uuid, number[]>
 
@@ -52,11 +61,7 @@ test("assignments equal Apache Kafka's", ({ skip }) => {
     )
     const counts = new Map(subscribed.map(({ id, partitions }) => [id, partitions]))
     const result = [
-      ...assignors.get(vector.assignor)!(
-        members,
-        counts,
-        vector.subscriptionType === 'HOMOGENEOUS',
-      ),
+      ...assignorOf(vector.assignor)(members, counts, vector.subscriptionType === 'HOMOGENEOUS'),
     ]
     expect
       .soft(
@@ -85,7 +90,7 @@ const groups = fc.record({
 test.for(['uniform', 'range'])(
   '%s gives each partition to one subscriber, and is stable',
   (name) => {
-    const assign = assignors.get(name)!
+    const assign = assignorOf(name)
     fc.assert(
       fc.property(groups, (group) => {
         const members = group.members.map(([own, held, partitions], index): AssignorMember => ({

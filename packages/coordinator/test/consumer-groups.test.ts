@@ -333,3 +333,10 @@ describe('descriptions and lists', () => {
     })
   })
 })
+
+test('a static member that restarts with another assignor starts a new group epoch', async () => {
+  const bench = await startBench()
+  expect(join(bench, 'a', { instanceId: 'one', serverAssignor: 'uniform' })).toBe('2 [t-0 t-1]')
+  beat(bench, 'a', -2, { instanceId: 'one' })
+  expect(join(bench, 'b', { instanceId: 'one', serverAssignor: 'range' })).toBe('3 [t-0 t-1]')
+})

@@ -23,10 +23,6 @@ class HashInput {
     for (let shift = 0; shift < 32; shift += 8) this.byte(value >> shift)
   }
 
-  int64(value: bigint): void {
-    for (let shift = 0n; shift < 64n; shift += 8n) this.byte(Number((value >> shift) & 0xffn))
-  }
-
   /** Appends 8 bytes in reverse order, converting big endian to little endian. */
   reversed(bytes: Uint8Array, at: number): void {
     for (let byte = 7; byte >= 0; byte--) this.byte(bytes[at + byte]!)
@@ -70,11 +66,11 @@ export function topicHash(topic: HashedTopic): bigint {
  */
 export function groupMetadataHash(topicHashes: ReadonlyMap<string, bigint>): bigint {
   if (topicHashes.size === 0) return 0n
-  const input = new HashInput()
-  for (const name of [...topicHashes.keys()].toSorted(inCodeUnitOrder)) {
-    input.int64(topicHashes.get(name)!)
+  const input = new DataView(new ArrayBuffer(8 * topicHashes.size))
+  for (const [index, name] of [...topicHashes.keys()].sort(inCodeUnitOrder).entries()) {
+    input.setBigInt64(8 * index, topicHashes.get(name)!, true)
   }
-  return input.hash()
+  return BigInt.asIntN(64, xxh3(new Uint8Array(input.buffer)))
 }
 
 /** Compares strings like Java's `String.compareTo`. */

@@ -134,13 +134,11 @@ export function parseUuid(text: string): Uuid | null {
   return uuid(Buffer.from(text, 'base64url').toString('base64url'))
 }
 
-/** Compares UUIDs as Kafka does, by their two signed 64-bit halves. Negative if the first argument sorts first. */
-export function compareUuids(one: Uuid, other: Uuid): number {
-  const [high, low] = halvesOf(one)
-  const [otherHigh, otherLow] = halvesOf(other)
-  if (high !== otherHigh) return high < otherHigh ? -1 : 1
-  if (low !== otherLow) return low < otherLow ? -1 : 1
-  return 0
+/** Returns a text that sorts like Kafka's `Uuid`, which compares two signed 64-bit halves. */
+export function uuidSortKey(id: Uuid): string {
+  const bytes = Buffer.from(id, 'base64url')
+  for (const at of [0, 8]) bytes[at]! ^= 0x80
+  return bytes.toString('latin1')
 }
 
 /** Kafka's `Uuid.hashCode`, on which some of Kafka's iteration orders depend. */

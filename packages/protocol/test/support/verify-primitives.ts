@@ -1,6 +1,6 @@
-import { uuid } from '@samsa/base'
+import { uuid, type Uuid } from '@samsa/base'
 import {
-  compareUuids,
+  uuidSortKey,
   DecodeError,
   DirectoryId,
   hasCollisionCharacter,
@@ -199,4 +199,9 @@ export const ownPrimitives: Readonly<Record<string, (content: Json) => string[]>
       .filter(([name, id]) => (DirectoryId as Readonly<Record<string, string>>)[name] !== id)
       .map(([name, id]) => `${name} is ${textOf(id)}`),
   topicNames: each(topicName),
+}
+
+function compareUuids(one: Uuid, other: Uuid): number {
+  if (one === other) return 0
+  return uuidSortKey(one) < uuidSortKey(other) ? -1 : 1
 }

@@ -29,6 +29,7 @@ export interface GroupEpochs {
 
 /** The topics that a regular expression matched. */
 export interface ResolvedRegex {
+  /** Sorted. */
   readonly topics: readonly string[]
   /** The metadata log offset at which the regular expression was matched against the topic names. */
   readonly metadataOffset: number
@@ -63,12 +64,13 @@ export class ConsumerGroup {
   readonly resolvedRegexes: TimelineMap<string, ResolvedRegex>
   /** Number of members that subscribe to each regular expression. */
   readonly regexCounts: TimelineMap<string, number>
-  /**
-   * The group epoch and topic metadata version at which the group's metadata hash was last checked. The hash need not
-   * be recomputed until one of them changes.
-   */
-  hashCheck: { readonly groupEpoch: number; readonly topicsVersion: number } | undefined
-  /** Number of members that subscribe to each topic by name. */
+  /** Replaced whenever the set of subscribed topics changes. A counter would repeat its values after a rollback. */
+  readonly subscriptionVersion: TimelineValue<object>
+  /** The metadata hash that was computed last, with the versions of its inputs. */
+  lastHash:
+    | { readonly subscription: object; readonly topicsVersion: number; readonly hash: bigint }
+    | undefined
+  /** For each topic, the number of members that name it and of regular expressions that match it. */
   readonly #topicCounts: TimelineMap<string, number>
   /** Member ids by instance id. */
   readonly #staticMembers: TimelineMap<string, string>
@@ -82,7 +84,8 @@ export class ConsumerGroup {
     this.targets = new TimelineMap(registry)
     this.resolvedRegexes = new TimelineMap(registry)
     this.regexCounts = new TimelineMap(registry)
-    this.hashCheck = undefined
+    this.subscriptionVersion = new TimelineValue(registry, {})
+    this.lastHash = undefined
     this.#topicCounts = new TimelineMap(registry)
     this.#staticMembers = new TimelineMap(registry)
     this.#owners = new TimelineMap(registry)
@@ -115,18 +118,21 @@ export class ConsumerGroup {
 
   /** Returns the topics that any member subscribes to, by name or by regular expression. */
   subscribedTopics(): Set<string> {
-    const topics = new Set(this.#topicCounts.keys())
-    for (const resolved of this.resolvedRegexes.values()) {
-      for (const topic of resolved.topics) topics.add(topic)
-    }
-    return topics
+    return new Set(this.#topicCounts.keys())
   }
 
-  /** Returns a member's topics, possibly with duplicates. A regular expression has none until it is resolved. */
-  topicsOf({ topics, regex }: MemberMetadata): readonly string[] {
-    const matched = this.resolvedRegexes.get(regex)?.topics
-    if (matched === undefined) return topics
-    return topics.length === 0 ? matched : [...topics, ...matched]
+  /** A regular expression matches no topic until it is resolved. */
+  isSubscribed({ topics, regex }: MemberMetadata, topic: string): boolean {
+    return (
+      includesSorted(topics, topic) ||
+      includesSorted(this.resolvedRegexes.get(regex)?.topics ?? [], topic)
+    )
+  }
+
+  setResolvedRegex(regex: string, resolved: ResolvedRegex | undefined): void {
+    this.#countTopics(this.resolvedRegexes.get(regex)?.topics ?? [], resolved?.topics ?? [])
+    if (resolved === undefined) this.resolvedRegexes.delete(regex)
+    else this.resolvedRegexes.set(regex, resolved)
   }
 
   changeEpochs(changes: Partial<GroupEpochs>): void {
@@ -139,6 +145,7 @@ export class ConsumerGroup {
     this.#index(member, -1)
     this.members.set(id, { ...member, metadata })
     this.#index({ id, metadata }, 1)
+    this.#countTopics(member.metadata.topics, metadata.topics)
   }
 
   setCurrent(id: string, current: CurrentAssignment): void {
@@ -153,7 +160,23 @@ export class ConsumerGroup {
     if (member === undefined) return
     this.#release(member)
     this.#index(member, -1)
+    this.#countTopics(member.metadata.topics, [])
     this.members.delete(id)
+  }
+
+  /** Counts only the differences between two sorted lists, which are few when a large subscription changes. */
+  #countTopics(before: readonly string[], after: readonly string[]): void {
+    const counts = this.#topicCounts
+    let hasChanged = false
+    for (let [old, next] = [0, 0]; old < before.length || next < after.length;) {
+      const { size } = counts
+      if (before[old] === after[next]) [old, next] = [old + 1, next + 1]
+      else if (next === after.length || (old < before.length && before[old]! < after[next]!))
+        count(counts, before[old++]!, -1)
+      else count(counts, after[next++]!, 1)
+      hasChanged ||= counts.size !== size
+    }
+    if (hasChanged) this.subscriptionVersion.set({})
   }
 
   #release({ id, current }: ConsumerMember): void {
@@ -161,13 +184,22 @@ export class ConsumerGroup {
   }
 
   #index({ id, metadata }: Pick<ConsumerMember, 'id' | 'metadata'>, change: 1 | -1): void {
-    const { topics, regex, instanceId } = metadata
-    for (const topic of topics) count(this.#topicCounts, topic, change)
+    const { regex, instanceId } = metadata
     if (regex !== '') count(this.regexCounts, regex, change)
     if (instanceId === null) return
     if (change === 1) this.#staticMembers.set(instanceId, id)
     else if (this.#staticMembers.get(instanceId) === id) this.#staticMembers.delete(instanceId)
   }
+}
+
+function includesSorted(names: readonly string[], name: string): boolean {
+  let low = 0
+  for (let high = names.length; low < high;) {
+    const middle = (low + high) >>> 1
+    if (names[middle]! < name) low = middle + 1
+    else high = middle
+  }
+  return names[low] === name
 }
 
 function count(counts: TimelineMap<string, number>, key: string, change: number): void {

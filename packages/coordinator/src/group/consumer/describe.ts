@@ -6,7 +6,7 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import type { GroupShard } from '../shard/group-shard.ts'
-import { preferredAssignor } from './group-draft.ts'
+import { preferredAssignor } from './target-assignment.ts'
 import {
   type CurrentAssignment,
   NO_PARTITIONS,

@@ -1,4 +1,4 @@
-import type { Logger, Uuid } from '@samsa/base'
+import type { Logger } from '@samsa/base'
 import { GROUP_VERSION, type NodeConfig, resourceType } from '@samsa/config'
 import {
   emptyImage,
@@ -103,26 +103,16 @@ export class ConsumerEnvironment {
     return Math.min(Math.max(Number(own), config.number(min)), config.number(max))
   }
 
-  /** Returns the ids of the topics that exist. */
-  topicIdsOf(names: Iterable<string>): Set<Uuid> {
-    const ids = new Set<Uuid>()
-    for (const name of names) {
-      const topic = this.image.topics.byName(name)
-      if (topic !== undefined) ids.add(topic.id)
-    }
-    return ids
-  }
-
   metadataHash(names: Iterable<string>): bigint {
     const hashes = new Map<string, bigint>()
     for (const name of names) {
       const topic = this.image.topics.byName(name)
-      if (topic !== undefined) hashes.set(name, this.#hashOf(topic))
+      if (topic !== undefined) hashes.set(name, this.hashOf(topic))
     }
     return groupMetadataHash(hashes)
   }
 
-  #hashOf(topic: TopicImage): bigint {
+  hashOf(topic: TopicImage): bigint {
     let hash = this.#topicHashes.get(topic)
     if (hash === undefined) {
       const { brokers } = this.image.cluster

@@ -1,13 +1,9 @@
-import type { Uuid } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import type { CoordinatorRecord, WriteResult } from '../../runtime/operation.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 import { ConsumerGroup } from './consumer-group.ts'
-import type { ConsumerEnvironment } from './environment.ts'
 import {
-  type Assignment,
   type ConsumerMember,
-  hasSamePartitions,
   hasSameTopics,
   isReconciled,
   isSameMetadata,
@@ -17,6 +13,13 @@ import {
 } from './member.ts'
 import { reconcile } from './reconcile.ts'
 import { ConsumerRecords } from './records.ts'
+import { runLater, runTurn, type Steps } from './steps.ts'
+import {
+  computeTargets,
+  listTargetRecords,
+  type MemberTarget,
+  preferredAssignor,
+} from './target-assignment.ts'
 
 /** The error that fails a consumer group request. None of the records prepared for that request are written. */
 export class Rejection {
@@ -137,7 +140,13 @@ export class GroupDraft {
   setMetadata(member: ConsumerMember, metadata: MemberMetadata): boolean {
     const before = member.metadata
     if (this.group.members.has(member.id) && isSameMetadata(before, metadata)) return false
+    const findAssignor = (): string | undefined =>
+      before.assignor === metadata.assignor
+        ? undefined
+        : preferredAssignor(this.group.members.values(), this.shard.environment.assignorNames)
+    const assignor = findAssignor()
     this.add(this.records.member(member.id, metadata))
+    this.needsNewEpoch ||= assignor !== findAssignor()
     const isChanged = !hasSameTopics(before, metadata) || before.regex !== metadata.regex
     if (before.regex !== metadata.regex) this.#dropUnusedRegexes()
     // If a member newly subscribes by a regular expression that is not resolved yet, its topics have not changed. The
@@ -173,15 +182,22 @@ export class GroupDraft {
     const { environment } = this.shard
     const { topicsVersion } = environment
     const { groupEpoch, metadataHash } = group.epochs.get()
-    const checked = group.hashCheck
-    const isChecked = checked?.groupEpoch === groupEpoch && checked.topicsVersion === topicsVersion
-    if (isChecked && !this.needsNewEpoch) return
-    const hash = environment.metadataHash(group.subscribedTopics())
-    if (hash !== metadataHash || this.needsNewEpoch) {
-      this.add(this.records.groupEpoch(groupEpoch + 1, hash))
-      this.needsNewEpoch = false
-      this.onCommitted.push(() => this.shard.rebalances.consumer++)
-    } else group.hashCheck = { groupEpoch, topicsVersion }
+    const subscription = group.subscriptionVersion.get()
+    if (
+      group.lastHash?.subscription !== subscription ||
+      group.lastHash.topicsVersion !== topicsVersion
+    ) {
+      group.lastHash = {
+        subscription,
+        topicsVersion,
+        hash: environment.metadataHash(group.subscribedTopics()),
+      }
+    }
+    const { hash } = group.lastHash
+    if (hash === metadataHash && !this.needsNewEpoch) return
+    this.add(this.records.groupEpoch(groupEpoch + 1, hash))
+    this.needsNewEpoch = false
+    this.onCommitted.push(() => this.shard.rebalances.consumer++)
   }
 
   /**
@@ -196,13 +212,38 @@ export class GroupDraft {
     // Take the absolute value of the age, so that setting the clock back does not delay the next target assignment.
     const ageMs = Math.abs(nowMs - assignedMs)
     if (ageMs < environment.setting(groupId, 'assignment.interval.ms')) return
-    for (const [id, target] of computeTargets(group, environment)) {
-      const before = group.targets.get(id)
-      if (before === undefined || !hasSamePartitions(before, target)) {
-        this.add(records.target(id, target))
-      }
-    }
+    const key = `assign ${groupId}`
+    if (this.shard.context.timers.has(key)) return
+    const steps = computeTargets(group, environment, records)
+    const first = runTurn(steps)
+    if (first.done !== true) return this.#assignLater(key, steps, groupEpoch)
+    this.add(listTargetRecords(group, first.value, records))
     this.add(records.assignmentEpoch(groupEpoch, nowMs))
+  }
+
+  #assignLater(key: string, steps: Steps<MemberTarget[]>, groupEpoch: number): void {
+    const { groupId, records, shard } = this
+    // After a rollback, the same group epoch may stand for other members.
+    this.onRolledBack.push(() => shard.context.timers.cancel(key))
+    this.onDecided.push(() => {
+      const group = shard.consumerGroup(groupId)
+      runLater(shard, key, steps, (targets) => {
+        if (group === undefined || group !== shard.consumerGroup(groupId)) return
+        shard.context.submit<void>({
+          name: 'storeTargetAssignment',
+          decide: (_shard, nowMs) => ({
+            records: [
+              ...listTargetRecords(group, targets, records),
+              records.assignmentEpoch(groupEpoch, nowMs),
+            ],
+            response: undefined,
+            // The epoch comes last, so an assignment that is written only in part is computed again.
+            isAtomic: false,
+          }),
+          errorResponse: () => undefined,
+        })
+      })
+    })
   }
 
   /** Moves a member one step toward its target assignment, and returns it. */
@@ -218,7 +259,12 @@ export class GroupDraft {
     const current = reconcile(member.current, {
       target: group.targetOf(id),
       assignmentEpoch,
-      subscribed: this.shard.environment.topicIdsOf(group.topicsOf(member.metadata)),
+      subscribed: {
+        has: (topicId) => {
+          const topic = this.shard.environment.image.topics.byId(topicId)
+          return topic !== undefined && group.isSubscribed(member.metadata, topic.name)
+        },
+      },
       owned,
       isOwnedByOther: (topicId, partition) => (group.ownerOf(topicId, partition) ?? id) !== id,
     })
@@ -232,44 +278,4 @@ export class GroupDraft {
     const unused = [...resolvedRegexes.keys()].filter((regex) => !regexCounts.has(regex))
     this.add(unused.map((regex) => this.records.regex(regex, null)))
   }
-}
-
-function computeTargets(
-  group: ConsumerGroup,
-  environment: ConsumerEnvironment,
-): Map<string, Assignment> {
-  const members = [...group.members.values()]
-  const first = members[0]!.metadata
-  const isHomogeneous = members.every(
-    ({ metadata }) => metadata.regex === first.regex && hasSameTopics(metadata, first),
-  )
-  const topicIdsOf = (metadata: MemberMetadata): Set<Uuid> =>
-    environment.topicIdsOf(group.topicsOf(metadata))
-  const common = isHomogeneous ? topicIdsOf(first) : undefined
-  const inputs = members.map(({ id, metadata }) => ({
-    memberId: id,
-    instanceId: metadata.instanceId,
-    topicIds: common ?? topicIdsOf(metadata),
-    assignment: group.targetOf(id),
-  }))
-  const partitionCounts = new Map<Uuid, number>()
-  for (const id of common ?? new Set(inputs.flatMap(({ topicIds }) => [...topicIds]))) {
-    partitionCounts.set(id, environment.image.topics.byId(id)!.partitions.length)
-  }
-  const assign = environment.assignors.get(preferredAssignor(members, environment.assignorNames))!
-  return assign(inputs, partitionCounts, isHomogeneous)
-}
-
-/** Returns the enabled assignor that most members ask for. A tie goes to the one that the broker lists first. */
-export function preferredAssignor(
-  members: Iterable<ConsumerMember>,
-  enabled: readonly string[],
-): string {
-  const votes = new Map<string | null, number>()
-  for (const { metadata } of members) {
-    votes.set(metadata.assignor, (votes.get(metadata.assignor) ?? 0) + 1)
-  }
-  return enabled.reduce((best, name) =>
-    (votes.get(name) ?? 0) > (votes.get(best) ?? 0) ? name : best,
-  )
 }

@@ -25,7 +25,7 @@ import {
 } from './member.ts'
 import { findMember, removeMembers, resetTimers, startTimer } from './membership.ts'
 import { upgradeGroup } from './migration.ts'
-import { refreshRegexes } from './regexes.ts'
+import { checkRegexSize, refreshRegexes } from './regexes.ts'
 
 /** From this version on, the client generates its member id (KIP-1082). */
 const CLIENT_MEMBER_ID_SINCE = 1
@@ -147,6 +147,8 @@ function heartbeat(
 
   const hasNewSubscription = draft.setMetadata(before, metadata)
   refreshRegexes(draft, sender.mayDescribe)
+  const tooLarge = checkRegexSize(draft, metadata.regex)
+  if (tooLarge !== undefined) return tooLarge
   draft.updateGroupEpoch()
   draft.updateTargetAssignment()
   const member = draft.reconcileMember(before.id, request.topicPartitions, hasNewSubscription)

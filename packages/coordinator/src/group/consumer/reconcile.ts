@@ -25,7 +25,7 @@ export interface ReconcileInput {
   readonly target: Assignment
   readonly assignmentEpoch: number
   /** The topics that the member now subscribes to. They may have changed since its target assignment was computed. */
-  readonly subscribed: ReadonlySet<Uuid>
+  readonly subscribed: Pick<ReadonlySet<Uuid>, 'has'>
   /** The partitions that the member reports owning; null if they have not changed. */
   readonly owned: readonly TopicPartitions[] | null
   isOwnedByOther(topicId: Uuid, partition: number): boolean

@@ -181,8 +181,8 @@ export function replayConsumerRecord(
       return group.setCurrent(key.message.memberId, decodeCurrent(decode(key.type, value)))
     case REGEX_KEY: {
       const { topics, version, timestamp } = decode(key.type, value)
-      const resolved = { topics, metadataOffset: version, resolvedMs: timestamp }
-      return group.resolvedRegexes.set(key.message.regularExpression, resolved)
+      const resolved = { topics: topics.toSorted(), metadataOffset: version, resolvedMs: timestamp }
+      return group.setResolvedRegex(key.message.regularExpression, resolved)
     }
     case PARTITION_METADATA_KEY:
       return undefined
@@ -192,7 +192,7 @@ export function replayConsumerRecord(
 function replayTombstone(group: ConsumerGroup, key: ConsumerGroupKey): void {
   if (key.type === MEMBER_KEY) group.removeMember(key.message.memberId)
   else if (key.type === TARGET_KEY) group.targets.delete(key.message.memberId)
-  else if (key.type === REGEX_KEY) group.resolvedRegexes.delete(key.message.regularExpression)
+  else if (key.type === REGEX_KEY) group.setResolvedRegex(key.message.regularExpression, undefined)
   else if (key.type === ASSIGNMENT_EPOCH_KEY) {
     group.changeEpochs({ assignmentEpoch: -1, assignedMs: 0 })
   } else if (key.type === CURRENT_KEY && group.members.has(key.message.memberId)) {

@@ -1,23 +1,25 @@
-import type { Clock } from '@samsa/base'
-import type { MetadataImage } from '@samsa/metadata'
+import { ErrorCode } from '@samsa/protocol'
 import { compileRegex } from '../../linear-regex.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 import type { ResolvedRegex } from './consumer-group.ts'
-import { draftWrite, type GroupDraft } from './group-draft.ts'
+import { draftWrite, type GroupDraft, Rejection } from './group-draft.ts'
+import { runLater, runTurn, type Steps } from './steps.ts'
 
 /**
  * Minimum interval between re-evaluations of a group's regular expressions, so that creating many topics in quick
  * succession causes only one.
  */
 const REFRESH_MS_MIN = 1000
-/**
- * Matching regular expressions against topic names yields to the event loop after this many topics or this much
- * time.
- */
-const TURN_MATCHES_MAX = 500
-const TURN_MS_MAX = 1
+/** The cost of matching one topic name, in the units of `Steps`. */
+const MATCH_COST = 40
+const FIRST_TURN_MS_MAX = 1
+/** How long a regular expression whose topics do not fit into a record is not matched again. */
+const TOO_LARGE_RETRY_MS = 30_000
+const TOO_LARGE =
+  'matches more topics than fit into one record of __consumer_offsets. Use a narrower pattern, or raise max.message.bytes of that topic'
 
-type Resolved = ReadonlyMap<string, ResolvedRegex>
+const tooLargeKey = (groupId: string, regex: string): string =>
+  `large regex ${JSON.stringify([groupId, regex])}`
 
 /**
  * Matches the group's regular expressions against the cluster's topics, if an expression is new or its result may
@@ -29,20 +31,37 @@ export function refreshRegexes(draft: GroupDraft, mayDescribe: (topic: string) =
   if (group.regexCounts.size === 0) return
   const key = `regex ${groupId}`
   if (shard.context.timers.has(key)) return
-  const due = [...group.regexCounts.keys()].filter((regex) =>
-    isDue(draft, group.resolvedRegexes.get(regex)),
+  const due = [...group.regexCounts.keys()].filter(
+    (regex) =>
+      isDue(draft, group.resolvedRegexes.get(regex)) &&
+      !shard.context.timers.has(tooLargeKey(groupId, regex)),
   )
   if (due.length === 0) return
-  const steps = matchTopics(due, shard.environment.image, mayDescribe, shard.clock, nowMs)
-  const first = steps.next()
-  if (first.done === true) return store(draft, first.value)
-  const resume = (): void =>
-    shard.context.timers.set(key, 0, () => {
-      const step = steps.next()
-      if (step.done === true) storeLater(shard, groupId, step.value)
-      else resume()
-    })
-  draft.onDecided.push(resume)
+  let save = (regex: string, resolved: ResolvedRegex): void => store(draft, regex, resolved)
+  const steps = matchTopics(due, shard, mayDescribe, nowMs, (regex, resolved) =>
+    save(regex, resolved),
+  )
+  const deadlineMs = shard.clock.monotonicMs() + FIRST_TURN_MS_MAX
+  if (runTurn(steps, () => shard.clock.monotonicMs() >= deadlineMs).done === true) return
+  save = (regex, resolved) => storeLater(shard, groupId, regex, resolved)
+  draft.onDecided.push(() => runLater(shard, key, steps, () => {}))
+}
+
+/** Rejects a member that would never get a partition. A pattern that has outgrown the limit keeps its earlier topics. */
+export function checkRegexSize(
+  { group, groupId, shard }: GroupDraft,
+  regex: string,
+): Rejection | undefined {
+  if (
+    regex === '' ||
+    group.resolvedRegexes.has(regex) ||
+    !shard.context.timers.has(tooLargeKey(groupId, regex))
+  )
+    return undefined
+  return new Rejection(
+    ErrorCode.INVALID_REGULAR_EXPRESSION,
+    `SubscribedTopicRegex \`${regex}\` ${TOO_LARGE}.`,
+  )
 }
 
 function isDue({ shard, nowMs }: GroupDraft, resolved: ResolvedRegex | undefined): boolean {
@@ -55,49 +74,60 @@ function isDue({ shard, nowMs }: GroupDraft, resolved: ResolvedRegex | undefined
 
 function* matchTopics(
   patterns: readonly string[],
-  image: MetadataImage,
+  { environment }: GroupShard,
   mayDescribe: (topic: string) => boolean,
-  clock: Clock,
   resolvedMs: number,
-): Generator<void, Resolved> {
-  const resolved = new Map<string, ResolvedRegex>()
-  let matches = 0
-  let turnStartMs = clock.monotonicMs()
+  onResolved: (pattern: string, resolved: ResolvedRegex) => void,
+): Steps<void> {
   for (const pattern of patterns) {
+    const { image } = environment
     // An invalid pattern matches nothing. Clients' patterns are validated on arrival, but one that Apache Kafka stored
     // may exceed Samsa's limits.
     const regex = compileRegex(pattern)
     const topics: string[] = []
-    for (const { name } of image.topics.values()) {
-      if (regex.kind === 'valid' && regex.matches(name) && mayDescribe(name)) topics.push(name)
-      if (++matches < TURN_MATCHES_MAX && clock.monotonicMs() - turnStartMs < TURN_MS_MAX) continue
-      yield
-      matches = 0
-      turnStartMs = clock.monotonicMs()
+    for (const topic of image.topics.values()) {
+      if (regex.kind === 'valid' && regex.matches(topic.name) && mayDescribe(topic.name)) {
+        topics.push(topic.name)
+        // The group's metadata hash is computed in one step, so the hashes of its topics are cached beforehand.
+        environment.hashOf(topic)
+      }
+      yield MATCH_COST
     }
-    resolved.set(pattern, { topics: topics.sort(), metadataOffset: image.offset, resolvedMs })
+    onResolved(pattern, { topics: topics.sort(), metadataOffset: image.offset, resolvedMs })
   }
-  return resolved
 }
 
-function store(draft: GroupDraft, resolved: Resolved): void {
-  const { regexCounts, resolvedRegexes } = draft.group
-  for (const [regex, result] of resolved) {
-    if (!regexCounts.has(regex)) continue
-    const before = resolvedRegexes.get(regex)?.topics ?? []
-    draft.needsNewEpoch ||= before.join() !== result.topics.join()
-    draft.add(draft.records.regex(regex, result))
+function store(draft: GroupDraft, regex: string, resolved: ResolvedRegex): void {
+  const { group, groupId, shard } = draft
+  if (!group.regexCounts.has(regex)) return
+  const record = draft.records.regex(regex, resolved)
+  if (!shard.context.fitsInBatch([record, draft.records.groupEpoch(0, 1n)])) {
+    const fields = { group: groupId, regex, topics: resolved.topics.length }
+    shard.logger.log(
+      'error',
+      `a consumer group gets no new topics, because its pattern ${TOO_LARGE}`,
+      fields,
+    )
+    return shard.context.timers.set(tooLargeKey(groupId, regex), TOO_LARGE_RETRY_MS, () => {})
   }
+  const before = group.resolvedRegexes.get(regex)?.topics ?? []
+  draft.needsNewEpoch ||= before.join() !== resolved.topics.join()
+  draft.add(record)
 }
 
 /**
- * Stores the topics that a group's regular expressions matched, in a separate coordinator write. If the write
+ * Stores the topics that a regular expression matched, in a separate coordinator write. If the write
  * fails, the group's next heartbeat repeats the matching.
  */
-function storeLater(shard: GroupShard, groupId: string, resolved: Resolved): void {
+function storeLater(
+  shard: GroupShard,
+  groupId: string,
+  regex: string,
+  resolved: ResolvedRegex,
+): void {
   const build = (draft: GroupDraft): void => {
     if (shard.consumerGroup(groupId) === undefined) return
-    store(draft, resolved)
+    store(draft, regex, resolved)
     draft.updateGroupEpoch()
   }
   shard.context.submit<void>({

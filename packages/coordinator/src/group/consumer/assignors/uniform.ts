@@ -1,6 +1,7 @@
 /** The `uniform` assignor: it balances partition counts first, and moves as few partitions as it can second. */
 import type { Uuid } from '@samsa/base'
-import { compareUuids } from '@samsa/protocol'
+import { uuidSortKey } from '@samsa/protocol'
+import type { Steps } from '../steps.ts'
 import {
   type Assignor,
   type AssignorMember,
@@ -16,19 +17,27 @@ import {
  * imbalance between members.
  */
 const PASSES_MAX = 16
+/** Up to this many of the least loaded members are found faster by insertion than by sorting all. */
+const INSERTED_MAX = 64
+/** Comparing this many members' loads costs as much as handling one partition. */
+const MEMBERS_PER_COST = 32
 
 type Partition = readonly [ofTopic: Int32Array, index: number]
 
-export const assignUniformly: Assignor = (members, partitionCounts, isHomogeneous) => {
+export const assignUniformly: Assignor = function* (members, partitionCounts, isHomogeneous) {
   const owners = noOwners(partitionCounts)
-  const kept = members.map((member, index) => claimPrevious(member, index, owners))
+  const kept: Partition[][] = []
+  for (const [index, member] of members.entries()) {
+    kept.push(claimPrevious(member, index, owners))
+    yield kept[index]!.length
+  }
   if (isHomogeneous) {
-    fillQuotas(kept, owners)
+    yield* fillQuotas(kept, owners)
   } else {
     const loads = kept.map(({ length }) => length)
-    levelLoads(loads, subscribersByTopic(members), owners)
+    yield* levelLoads(loads, yield* subscribersByTopic(members), owners)
   }
-  return toAssignments(members, owners)
+  return yield* toAssignments(members, owners)
 }
 
 /**
@@ -55,11 +64,13 @@ function unowned(ofTopic: Int32Array): number[] {
 }
 
 /** All members have the same subscription, so each gets the same number of partitions, or one more. */
-function fillQuotas(kept: readonly (readonly Partition[])[], owners: Owners): void {
+function* fillQuotas(kept: readonly (readonly Partition[])[], owners: Owners): Steps<void> {
   const all = [...owners.values()]
-  const free = all.flatMap((ofTopic) =>
-    unowned(ofTopic).map((index): Partition => [ofTopic, index]),
-  )
+  const free: Partition[] = []
+  for (const ofTopic of all) {
+    for (const index of unowned(ofTopic)) free.push([ofTopic, index])
+    yield ofTopic.length
+  }
   const total = all.reduce((sum, { length }) => sum + length, 0)
   const share = Math.floor(total / kept.length)
   let extrasLeft = total % kept.length
@@ -86,46 +97,72 @@ function fillQuotas(kept: readonly (readonly Partition[])[], owners: Owners): vo
  * Balances members whose subscriptions differ: moves each topic's partitions from its most to its least loaded
  * subscribers.
  */
-function levelLoads(
+function* levelLoads(
   loads: number[],
-  subscribers: ReadonlyMap<Uuid, number[]>,
+  subscribers: ReadonlyMap<Uuid, Int32Array>,
   owners: Owners,
-): void {
+): Steps<void> {
+  const topics = []
+  for (const [id, members] of subscribers) {
+    const ofTopic = owners.get(id)!
+    topics.push({
+      key: uuidSortKey(id),
+      members,
+      ofTopic,
+      cost: ofTopic.length + members.length / MEMBERS_PER_COST,
+    })
+    yield 1
+  }
   // Balance the topics with the most partitions per subscriber first, because they leave the least choice.
-  const topics = Array.from(subscribers, ([id, members]) => ({
-    id,
-    members,
-    ofTopic: owners.get(id)!,
-  })).sort(
+  topics.sort(
     (one, other) =>
       other.ofTopic.length / other.members.length - one.ofTopic.length / one.members.length ||
       one.members.length - other.members.length ||
-      compareUuids(one.id, other.id),
+      (one.key < other.key ? -1 : 1),
   )
-  const byLoad = (members: readonly number[]): number[] =>
-    members.toSorted((one, other) => loads[one]! - loads[other]!)
-  for (const { members, ofTopic } of topics) {
-    const receivers = leastLoaded(byLoad(members), loads)
-    for (const partition of unowned(ofTopic)) {
+  for (const { cost, members, ofTopic } of topics) {
+    const free = unowned(ofTopic)
+    const receivers = leastLoaded(selectByLoad(members, loads, free.length), loads)
+    for (const partition of free) {
       const receiver = receivers.next().value
       ofTopic[partition] = receiver
       loads[receiver]!++
     }
+    yield cost
   }
   for (let pass = 0, moved = 1; pass < PASSES_MAX && moved > 0; pass++) {
     moved = 0
-    for (const { members, ofTopic } of topics) moved += levelTopic(ofTopic, byLoad(members), loads)
+    for (const { cost, members, ofTopic } of topics) {
+      moved += levelTopic(ofTopic, members, loads)
+      yield cost
+    }
   }
 }
 
-/**
- * Moves one topic's partitions from its most to its least loaded subscribers, and returns how many moved. The
- * subscribers must be sorted by ascending load.
- */
-function levelTopic(ofTopic: Int32Array, sorted: readonly number[], loads: number[]): number {
-  if (loads[sorted.at(-1)!]! - loads[sorted[0]!]! <= 1) return 0
+/** Returns the `count` least loaded members in ascending order of load. Members with equal loads keep their order. */
+function selectByLoad(members: Int32Array, loads: readonly number[], count: number): number[] {
+  if (count === 0) return []
+  if (count > INSERTED_MAX)
+    return [...members].sort((one, other) => loads[one]! - loads[other]!).slice(0, count)
+  const selected: number[] = []
+  let loadMax = Infinity
+  for (let index = 0; index < members.length; index++) {
+    const load = loads[members[index]!]!
+    if (load >= loadMax) continue
+    let at = Math.min(selected.length, count - 1)
+    for (; at > 0 && loads[selected[at - 1]!]! > load; at--) selected[at] = selected[at - 1]!
+    selected[at] = members[index]!
+    if (selected.length === count) loadMax = loads[selected[count - 1]!]!
+  }
+  return selected
+}
+
+/** Moves one topic's partitions from its most to its least loaded subscribers, and returns how many moved. */
+function levelTopic(ofTopic: Int32Array, members: Int32Array, loads: number[]): number {
+  const sorted = selectByLoad(members, loads, ofTopic.length)
+  if (ofTopic.every((owner) => loads[owner]! - loads[sorted[0]!]! <= 1)) return 0
   const owned = Map.groupBy(ofTopic.keys(), (partition) => ofTopic[partition]!)
-  const donors = sorted.filter((member) => owned.has(member)).reverse()
+  const donors = [...owned.keys()].sort((one, other) => loads[other]! - loads[one]! || other - one)
   const receivers = leastLoaded(sorted, loads)
   let moved = 0
   for (let level = loads[donors[0]!]!; level > 1; level--) {

@@ -1,0 +1,72 @@
+/** Tests groups whose assignment or records are too large for one turn of the event loop or for one batch. */
+import { expect, test } from 'vitest'
+import {
+  beat,
+  join,
+  JOINING,
+  namePartitions,
+  sendHeartbeat,
+  startBench,
+} from './support/consumer-requests.ts'
+import { GroupBench, topicIdOf } from './support/group-bench.ts'
+
+function createTopics(
+  bench: GroupBench,
+  count: number,
+  partitions: number,
+  nameLength = 0,
+): string[] {
+  const names = Array.from({ length: count }, (_, index) => `x${index}-`.padEnd(nameLength, 'x'))
+  bench.publish(names.map((name, index) => [name, topicIdOf(index + 2), partitions]))
+  return names
+}
+
+test('a large assignment is computed in later turns, and reaches a static member that has restarted meanwhile', async () => {
+  const bench = await startBench()
+  const fields = { subscribedTopicNames: createTopics(bench, 100, 120), instanceId: 'one' }
+  expect(join(bench, 'a', fields)).toBe('1 []')
+  beat(bench, 'a', -2, { instanceId: 'one' })
+  join(bench, 'restarted', fields)
+  const listTargets = () =>
+    bench.coordinator
+      .describeConsumerGroup('g')
+      .members.map((it) => namePartitions(bench, it.targetAssignment.topicPartitions).length)
+  await bench.clock.advance(1000)
+  expect(listTargets()).toEqual([12_000])
+
+  // The target of a member that has left meanwhile is not stored, and the next assignment gives its partitions back.
+  join(bench, 'b', { subscribedTopicNames: fields.subscribedTopicNames.slice(1) })
+  beat(bench, 'b', -1)
+  await bench.clock.advance(1000)
+  expect(listTargets()).toEqual([6000])
+  beat(bench, 'restarted', 1)
+  await bench.clock.advance(1000)
+  expect(listTargets()).toEqual([12_000])
+})
+
+test('a pattern whose topics do not fit into a record gets INVALID_REGULAR_EXPRESSION with the cure', async () => {
+  const bench = await startBench({ 'message.max.bytes': 15_000 })
+  createTopics(bench, 100, 1, 200)
+  const { errorMessage } = sendHeartbeat(bench, 'a', 0, {
+    ...JOINING,
+    subscribedTopicRegex: 'x.*',
+  }).now
+  expect(errorMessage).toContain('Use a narrower pattern, or raise max.message.bytes')
+  expect(join(bench, 'a', { subscribedTopicRegex: 'x1-.*' })).toContain('x1-')
+})
+
+test.for([
+  [0, /^UNKNOWN_SERVER_ERROR/],
+  [1, /^2 \[x0-/],
+] as const)(
+  'with compression codec %i, the size limit applies to the batch as it is stored',
+  async ([codec, outcome]) => {
+    const bench = await GroupBench.start({
+      'message.max.bytes': 15_000,
+      'offsets.topic.compression.codec': codec,
+    })
+    expect(join(bench, 'a', { subscribedTopicNames: createTopics(bench, 100, 1, 200) })).toMatch(
+      outcome,
+    )
+  },
+)
