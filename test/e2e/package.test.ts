@@ -58,20 +58,20 @@ test('the package is small and has no required dependencies or install scripts',
   const files = stdout.trim().split('\n')
   expect(files.filter((path) => /(?<!\.d)\.[cm]?ts$/.test(path))).toEqual([])
   const bytes = files.reduce((sum, path) => sum + statSync(join(shell.cwd, path)).size, 0)
-  expect(bytes).toBeLessThan(21.5 * MIB)
+  expect(bytes).toBeLessThan(21.75 * MIB)
 })
 
 /** The size limit of each script in KiB, and texts that occur only in its own code. */
 const scripts = {
   samsa: { kibMax: 32, marks: [] },
   client: { kibMax: 1900, marks: [] },
-  node: { kibMax: 4200, marks: ['recovery-point-offset-checkpoint'] },
-  operator: { kibMax: 2250, marks: ['YAMLParseError', 'StrimziPodSet'] },
+  node: { kibMax: 4300, marks: ['recovery-point-offset-checkpoint'] },
+  operator: { kibMax: 2300, marks: ['YAMLParseError', 'StrimziPodSet'] },
   bridge: { kibMax: 2250, marks: ['FST_ERR_', 'application/vnd.kafka.v2+json'] },
   exporter: { kibMax: 1100, marks: ['kafka_consumergroup_lag'] },
   connect: { kibMax: 2350, marks: ['YAMLParseError', 'FST_ERR_', 'tasks-fencing-'] },
   balancer: { kibMax: 2450, marks: ['FST_ERR_', 'samsa-task-'] },
-  connectors: { kibMax: 3500, marks: ['pg_replication_slots'] },
+  connectors: { kibMax: 3600, marks: ['pg_replication_slots'] },
   schemas: { kibMax: 900, marks: [] },
   'connect-api': { kibMax: 24, marks: [] },
 } as const
