@@ -1,7 +1,7 @@
 /**
  * `pnpm mutants [NAME…]`: injects each bug and runs the suites for its area until one of them fails, one mutant per
  * core. Prints one row per mutant, and exits with 1 if a mutant survives. The names `capture`, `controller`, `replication`,
- * `operations`, `recovery`, `transactions`, `groups`, `connectors`, `threads` and `mirror` select all mutants of that area.
+ * `operations`, `recovery`, `transactions`, `groups`, `connectors`, `worker`, `threads` and `mirror` select all mutants of that area.
  */
 import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'
@@ -19,6 +19,7 @@ import { operationsMutants, RATES_SUITE } from './operations-mutants.ts'
 import { recoveryMutants } from './recovery-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
 import { MARKERS_SUITE, transactionMutants } from './transaction-mutants.ts'
+import { workerMutants } from './worker-mutants.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const hook = new URL('load-hook.ts', import.meta.url).href
@@ -171,6 +172,8 @@ const modelSuites = models.map(([pathPattern, name, file]) => ({
 /** Returns the test suites that cover the code with the injected bug, in the order to run them. */
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
+  if (workerMutants.includes(mutant))
+    return [{ name: 'task restarts', args: vitest('test/sim/connect-restarts.test.ts') }]
   if (captureMutants.includes(mutant)) return recordedDatabases
   if (recoveryMutants.includes(mutant)) return recoverySuites
   if (networkThreadMutants.includes(mutant)) return threadSuites
@@ -238,6 +241,7 @@ const parts = new Map([
   ['recovery', recoveryMutants],
   ['transactions', transactionMutants],
   ['connectors', connectorMutants],
+  ['worker', workerMutants],
   ['groups', groupMutants],
   ['threads', networkThreadMutants],
   ['mirror', mirrorMutants],

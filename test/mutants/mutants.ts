@@ -11,6 +11,7 @@ import { recoveryMutants } from './recovery-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
 import { storageMutants } from './storage-mutants.ts'
 import { transactionMutants } from './transaction-mutants.ts'
+import { workerMutants } from './worker-mutants.ts'
 
 export const mutants: readonly Mutant[] = [
   ...storageMutants,
@@ -22,6 +23,7 @@ export const mutants: readonly Mutant[] = [
   ...recoveryMutants,
   ...transactionMutants,
   ...connectorMutants,
+  ...workerMutants,
   ...groupMutants,
   ...networkThreadMutants,
   ...mirrorMutants,
