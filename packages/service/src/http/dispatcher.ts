@@ -111,7 +111,9 @@ export class Dispatcher {
     const call = new Call(response, route, tls !== undefined)
     this.activeRequests++
     const { headers } = call.message
-    const isForCors = cors !== undefined && headers.origin !== undefined
+    // A preflight request has no route, so without CORS it gets status 405, as from Strimzi's bridge.
+    const isForCors =
+      call.message.method === 'OPTIONS' || (cors !== undefined && headers.origin !== undefined)
     const reason =
       this.#guard.checkHost(headers.host) ??
       (isForCors ? undefined : this.#guard.checkOrigin(headers))
