@@ -75,13 +75,14 @@ async function grown(connection: ClientConnection): Promise<void> {
   expect(results[0]?.errorCode).toBe(ErrorCode.NONE)
 }
 
-/** Repeats a Metadata request that auto-creates a topic until the topic has a leader. */
+/** Repeats a Metadata request that auto-creates a topic until it lists a partition, which must have a leader. */
 async function autoCreate(connection: ClientConnection): Promise<void> {
   const topics = [metadataRequestTopic({ name: 'asked' })]
   const request = metadataRequest({ topics, allowAutoTopicCreation: true })
   for (let times = 0; times < ATTEMPTS_MAX; times++) {
     const [topic] = (await connection.send(metadataApi, 12, request)).topics
-    if (topic!.partitions[0]?.errorCode === ErrorCode.NONE) return
+    const [partition] = topic!.partitions
+    if (partition !== undefined) return expect(partition.errorCode).toBe(ErrorCode.NONE)
   }
   throw new Error('the topic has no leader')
 }

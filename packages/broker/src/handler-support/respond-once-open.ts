@@ -1,7 +1,7 @@
 import { type Admission, Completion } from '@samsa/base'
 import type { SharedServices } from '../handlers/services.ts'
 
-/** Longest time a response is delayed while the logs of new partitions are opened. */
+/** Longest time a request or response is delayed while the logs of new partitions are opened. */
 export const OPENING_WAIT_MS_MAX = 5000
 
 export interface OpeningWait<Response> {
@@ -14,8 +14,9 @@ export interface OpeningWait<Response> {
 
 /**
  * Delays the response to a topic or partition creation until the new partitions that this node leads are open. The
- * client can then produce to them immediately; otherwise an acks=0 producer would lose records without seeing an
- * error. The creation is already committed, so the response is sent unchanged even if a log cannot be opened, if
+ * client's first requests to them are then served without delay.
+ *
+ * The creation is already committed, so the response is sent unchanged even if a log cannot be opened, if
  * the topic is deleted, or if the timeout expires. As in Apache Kafka, the connection's next request waits too.
  */
 export function respondOnceOpen<Response>(

@@ -7,7 +7,6 @@ import {
   type MetadataResponseTopicPartition,
   metadataResponseTopicPartition,
 } from '@samsa/protocol'
-import type { HostedTopic } from '@samsa/replica'
 import type { PartitionImage, TopicImage } from '@samsa/metadata'
 import type { ListenerView } from './listener-view.ts'
 
@@ -29,23 +28,19 @@ export interface MetadataFlavor {
 const shared = (ids: readonly NodeId[]): number[] => ids as readonly number[] as number[]
 
 /**
- * The leader id reported to clients; −1 if the leader lacks the client's listener, or is this node and is still
- * opening the log. Metadata and DescribeTopicPartitions must agree, because clients use either.
+ * The leader id reported to clients; −1 if the leader lacks the client's listener. Metadata and
+ * DescribeTopicPartitions must agree, because clients use either. A leader that is still opening the log is reported
+ * too, because some clients, such as kafka-go, connect to the first leader id they see, even if it is −1.
  */
-export function reportedLeader(
-  { leader }: PartitionImage,
-  view: ListenerView,
-  isOpening: boolean,
-): number {
-  return view.hasListener(leader) && !isOpening ? leader : -1
+export function reportedLeader({ leader }: PartitionImage, view: ListenerView): number {
+  return view.hasListener(leader) ? leader : -1
 }
 
-/** Builds a topic's entry in a Metadata response. `hosted` holds the topic's replicas on this node. */
+/** Builds a topic's entry in a Metadata response. */
 export function topicMetadata(
   topic: TopicImage,
   view: ListenerView,
   flavor: MetadataFlavor,
-  hosted: HostedTopic | undefined,
 ): MetadataResponseTopic {
   const { name, id, partitions } = topic
   return metadataResponseTopic({
@@ -53,7 +48,7 @@ export function topicMetadata(
     topicId: id,
     isInternal: isInternalTopic(name),
     partitions: partitions.map((partition, index) =>
-      partitionMetadata(partition, index, view, flavor, hosted?.isOpening(index) === true),
+      partitionMetadata(partition, index, view, flavor),
     ),
   })
 }
@@ -63,19 +58,16 @@ function partitionMetadata(
   partitionIndex: number,
   view: ListenerView,
   flavor: MetadataFlavor,
-  isOpening: boolean,
 ): MetadataResponseTopicPartition {
   const { leader, replicas, isr } = partition
   const hidden = (ids: readonly NodeId[]): readonly NodeId[] =>
     flavor.hidesUnavailable ? ids.filter((id) => view.isAlive(id)) : ids
   const [shownReplicas, shownIsr] = [hidden(replicas), hidden(isr)]
-  const leaderId = reportedLeader(partition, view, isOpening)
+  const leaderId = reportedLeader(partition, view)
   const isLeaderKnown = leaderId >= 0
   const isComplete = shownReplicas.length === replicas.length && shownIsr.length === isr.length
   return metadataResponseTopicPartition({
-    errorCode: isOpening
-      ? ErrorCode.LEADER_NOT_AVAILABLE
-      : errorOf(isLeaderKnown, isComplete, view.isRegistered(leader), flavor),
+    errorCode: errorOf(isLeaderKnown, isComplete, view.isRegistered(leader), flavor),
     partitionIndex,
     leaderId,
     leaderEpoch: partition.leaderEpoch,

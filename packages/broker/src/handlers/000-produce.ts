@@ -1,4 +1,10 @@
-import { respondWith, CLOSE_CONNECTION, NO_OFFSET } from '@samsa/base'
+import {
+  type Admission,
+  type RequestOutcome,
+  respondWith,
+  CLOSE_CONNECTION,
+  NO_OFFSET,
+} from '@samsa/base'
 import {
   ErrorCode,
   produceApi,
@@ -11,6 +17,7 @@ import {
   type ProduceResponseTopicPartition,
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
+import { admitOnceOpen } from '../handler-support/admit-once-open.ts'
 import { NodeRequester } from '../handler-support/node-requester.ts'
 import {
   ACKS_ALL,
@@ -43,6 +50,7 @@ const ADMIN_CLIENT_ID = '__admin_client'
  *   ISR, nothing is written and the error is NOT_ENOUGH_REPLICAS.
  * - If a partition is listed twice, only its last batch is appended.
  * - Errors include a message and the invalid records from v8, and the current leader from v10.
+ * - The request waits for logs that this node, as their leader, is still opening.
  */
 export const produceHandler: NodeHandler<ProduceRequest, ProduceResponse> = {
   api: produceApi,
@@ -52,35 +60,61 @@ export const produceHandler: NodeHandler<ProduceRequest, ProduceResponse> = {
   mayExpectNoResponse: true,
 
   admit(request, context) {
-    const requester = new NodeRequester(context)
-    const requestError = validateProduceRequest(request, requester)
-    if (requestError !== undefined) {
-      if (request.acks === ACKS_NONE) return respondWith(CLOSE_CONNECTION)
-      return respondWith(errorResponse(request, requestError))
-    }
-    const topics = topicsOf(request, context)
-    const responses = new Array<ProduceResponseTopic>(topics.length)
-    const response: ProduceResponse = {
-      responses,
-      throttleTimeMs: 0,
-      nodeEndpoints: [],
-      unknownTaggedFields: null,
-    }
-    const { acks, timeoutMs, transactionalId } = request
-    const { replicas, verifier } = context.services
-    const operation = new ProduceOperation(
-      requester,
-      replicas.appends,
-      acks,
-      timeoutMs,
-      response,
-      transactionalId === null ? undefined : { transactionalId, verifier },
-    )
-    for (let index = 0; index < topics.length; index++) {
-      responses[index] = produceTopic(operation, context, topics[index]!, isKnownAcks(acks))
-    }
-    return operation.admission()
+    return context.services.replicas.hasOpeningLeaders()
+      ? serveOnceOpen(request, context)
+      : serve(request, context)
   },
+}
+
+function serveOnceOpen(
+  request: ProduceRequest,
+  context: NodeContext,
+): Admission<RequestOutcome<ProduceResponse>> {
+  const { replicas } = context.services
+  const usesIds = context.version >= TOPIC_ID_VERSION
+  const topics = request.topicData.map(({ name, topicId, partitionData }) => ({
+    hosted: usesIds ? replicas.topicById(topicId) : replicas.topic(name),
+    indexes: partitionData.map(({ index }) => index),
+  }))
+  // As in Apache Kafka, the request's timeout applies only to acks=all.
+  const timeoutMs = request.acks === ACKS_ALL ? request.timeoutMs : Infinity
+  return admitOnceOpen(context, { operation: 'write', topics, timeoutMs }, (waitedMs) =>
+    serve({ ...request, timeoutMs: request.timeoutMs - waitedMs }, context),
+  )
+}
+
+function serve(
+  request: ProduceRequest,
+  context: NodeContext,
+): Admission<RequestOutcome<ProduceResponse>> {
+  const requester = new NodeRequester(context)
+  const requestError = validateProduceRequest(request, requester)
+  if (requestError !== undefined) {
+    if (request.acks === ACKS_NONE) return respondWith(CLOSE_CONNECTION)
+    return respondWith(errorResponse(request, requestError))
+  }
+  const topics = topicsOf(request, context)
+  const responses = new Array<ProduceResponseTopic>(topics.length)
+  const response: ProduceResponse = {
+    responses,
+    throttleTimeMs: 0,
+    nodeEndpoints: [],
+    unknownTaggedFields: null,
+  }
+  const { acks, timeoutMs, transactionalId } = request
+  const { replicas, verifier } = context.services
+  const operation = new ProduceOperation(
+    requester,
+    replicas.appends,
+    acks,
+    timeoutMs,
+    response,
+    transactionalId === null ? undefined : { transactionalId, verifier },
+  )
+  for (let index = 0; index < topics.length; index++) {
+    responses[index] = produceTopic(operation, context, topics[index]!, isKnownAcks(acks))
+  }
+  return operation.admission()
 }
 
 function topicsOf(request: ProduceRequest, context: NodeContext): ProduceRequestTopic[] {

@@ -1,4 +1,4 @@
-import { respondWith } from '@samsa/base'
+import { type Admission, type RequestOutcome, respondWith } from '@samsa/base'
 import {
   EMPTY_RECORDS,
   ErrorCode,
@@ -7,9 +7,16 @@ import {
   type FetchRequest,
   type FetchResponse,
 } from '@samsa/protocol'
-import type { NodeHandler } from './services.ts'
+import type { NodeContext, NodeHandler } from './services.ts'
+import { admitOnceOpen } from '../handler-support/admit-once-open.ts'
 import { NodeRequester } from '../handler-support/node-requester.ts'
-import { fetchResponseOf, READ_COMMITTED, READ_UNCOMMITTED, TOPIC_ID_VERSION } from '@samsa/replica'
+import {
+  fetchResponseOf,
+  READ_COMMITTED,
+  READ_UNCOMMITTED,
+  replicaIdOf,
+  TOPIC_ID_VERSION,
+} from '@samsa/replica'
 
 /**
  * Fetch, v4-18.
@@ -31,6 +38,7 @@ import { fetchResponseOf, READ_COMMITTED, READ_UNCOMMITTED, TOPIC_ID_VERSION } f
  * - From v11 (KIP-392), followers serve consumers up to their own high watermark. A fetch between that and the log
  *   end waits; one outside the log gets OFFSET_OUT_OF_RANGE. With `replica.selector.class`, the leader responds
  *   immediately with a replica in the consumer's rack and no records.
+ * - A consumer waits, within `maxWaitMs`, for logs that this node, as their leader, is still opening.
  */
 export const fetchHandler: NodeHandler<FetchRequest, FetchResponse> = {
   api: fetchApi,
@@ -38,15 +46,42 @@ export const fetchHandler: NodeHandler<FetchRequest, FetchResponse> = {
   isOneAtATime: true,
 
   admit(request, context) {
-    const { isolationLevel } = request
-    if (isolationLevel !== READ_UNCOMMITTED && isolationLevel !== READ_COMMITTED) {
-      return respondWith(errorResponse(request, context.version, ErrorCode.UNKNOWN_SERVER_ERROR))
-    }
-    return {
-      effect: undefined,
-      response: context.services.fetchSessions.fetch(request, new NodeRequester(context)),
-    }
+    return context.services.replicas.hasOpeningLeaders()
+      ? serveOnceOpen(request, context)
+      : serve(request, context)
   },
+}
+
+function serveOnceOpen(
+  request: FetchRequest,
+  context: NodeContext,
+): Admission<RequestOutcome<FetchResponse>> {
+  // A waiting follower would delay the commits of all the other partitions that it fetches.
+  if (replicaIdOf(request, context.version) >= 0) return serve(request, context)
+  const { replicas } = context.services
+  const usesIds = context.version >= TOPIC_ID_VERSION
+  const topics = request.topics.map(({ topic, topicId, partitions }) => ({
+    hosted: usesIds ? replicas.topicById(topicId) : replicas.topic(topic),
+    indexes: partitions.map(({ partition }) => partition),
+  }))
+  const timeoutMs = request.maxWaitMs
+  return admitOnceOpen(context, { operation: 'read', topics, timeoutMs }, (waitedMs) =>
+    serve({ ...request, maxWaitMs: timeoutMs - waitedMs }, context),
+  )
+}
+
+function serve(
+  request: FetchRequest,
+  context: NodeContext,
+): Admission<RequestOutcome<FetchResponse>> {
+  const { isolationLevel } = request
+  if (isolationLevel !== READ_UNCOMMITTED && isolationLevel !== READ_COMMITTED) {
+    return respondWith(errorResponse(request, context.version, ErrorCode.UNKNOWN_SERVER_ERROR))
+  }
+  return {
+    effect: undefined,
+    response: context.services.fetchSessions.fetch(request, new NodeRequester(context)),
+  }
 }
 
 /**

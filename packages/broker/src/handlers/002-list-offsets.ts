@@ -1,3 +1,4 @@
+import type { Admission, RequestOutcome } from '@samsa/base'
 import {
   detailsRequestTag,
   ErrorCode,
@@ -10,6 +11,7 @@ import {
   replicaLogEndTag,
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
+import { admitOnceOpen } from '../handler-support/admit-once-open.ts'
 import {
   codeOfLogFailure,
   type FoundOffset,
@@ -48,47 +50,69 @@ const LEADER_EPOCH_VERSION = 4
  *   duplicate partition. OFFSET_NOT_AVAILABLE becomes LEADER_NOT_AVAILABLE before v5.
  * - Replicas see uncommitted records. Followers also respond to replica id −2 and, for `samsa partition elect`,
  *   report the last leader epoch in their log.
+ * - A consumer waits for logs that this node, as their leader, is still opening.
  */
 export const listOffsetsHandler: NodeHandler<ListOffsetsRequest, ListOffsetsResponse> = {
   api: listOffsetsApi,
   versions: [1, 11],
 
   admit(request, context) {
-    const response = listOffsetsResponse()
-    const gathering = new ResponseCollector(response)
-    const requested = new PartitionsInRequest<ListOffsetsRequestTopicPartition>()
-    for (const { name, partitions } of request.topics) {
-      for (const one of partitions) requested.add(name, one.partitionIndex, one)
-    }
-    const options = {
-      isClient: request.replicaId === CONSUMER,
-      isReadCommitted: request.isolationLevel === READ_COMMITTED,
-    }
-    const findOne = request.replicaId === DEBUGGER ? findReplicaOrError : findLeaderOrError
-    const wantsLogEnds = detailsRequestTag.decode(request.unknownTaggedFields) === true
-    const isKnownIsolation =
-      request.isolationLevel === READ_UNCOMMITTED || request.isolationLevel === READ_COMMITTED
-    for (const [name, byIndex] of requested.topics) {
-      const topicErrorCode = checkTopic(context, name, isKnownIsolation)
-      const partitions: ListOffsetsResponseTopicPartition[] = []
-      for (const [index, one] of byIndex) {
-        const isRepeated = requested.isRepeated(name, index)
-        const code =
-          topicErrorCode === ErrorCode.NONE && isRepeated
-            ? ErrorCode.INVALID_REQUEST
-            : topicErrorCode
-        const found =
-          code === ErrorCode.NONE ? find(context, findOne, name, one, options) : noOffset(code)
-        const result = partitionResponse(index)
-        partitions.push(result)
-        if (found instanceof Promise) gathering.wait(found.then((it) => fill(result, it, context)))
-        else fill(result, found, context)
-        if (wantsLogEnds && code === ErrorCode.NONE) addLogEnd(result, name, context)
-      }
-      response.topics.push({ name, partitions, unknownTaggedFields: null })
-    }
-    return { effect: undefined, response: gathering.finish() }
+    return context.services.replicas.hasOpeningLeaders()
+      ? serveOnceOpen(request, context)
+      : serve(request, context)
   },
+}
+
+function serveOnceOpen(
+  request: ListOffsetsRequest,
+  context: NodeContext,
+): Admission<RequestOutcome<ListOffsetsResponse>> {
+  if (request.replicaId !== CONSUMER) return serve(request, context)
+  const topics = request.topics.map(({ name, partitions }) => ({
+    hosted: context.services.replicas.topic(name),
+    indexes: partitions.map(({ partitionIndex }) => partitionIndex),
+  }))
+  return admitOnceOpen(context, { operation: 'describe', topics, timeoutMs: Infinity }, () =>
+    serve(request, context),
+  )
+}
+
+function serve(
+  request: ListOffsetsRequest,
+  context: NodeContext,
+): Admission<RequestOutcome<ListOffsetsResponse>> {
+  const response = listOffsetsResponse()
+  const gathering = new ResponseCollector(response)
+  const requested = new PartitionsInRequest<ListOffsetsRequestTopicPartition>()
+  for (const { name, partitions } of request.topics) {
+    for (const one of partitions) requested.add(name, one.partitionIndex, one)
+  }
+  const options = {
+    isClient: request.replicaId === CONSUMER,
+    isReadCommitted: request.isolationLevel === READ_COMMITTED,
+  }
+  const findOne = request.replicaId === DEBUGGER ? findReplicaOrError : findLeaderOrError
+  const wantsLogEnds = detailsRequestTag.decode(request.unknownTaggedFields) === true
+  const isKnownIsolation =
+    request.isolationLevel === READ_UNCOMMITTED || request.isolationLevel === READ_COMMITTED
+  for (const [name, byIndex] of requested.topics) {
+    const topicErrorCode = checkTopic(context, name, isKnownIsolation)
+    const partitions: ListOffsetsResponseTopicPartition[] = []
+    for (const [index, one] of byIndex) {
+      const isRepeated = requested.isRepeated(name, index)
+      const code =
+        topicErrorCode === ErrorCode.NONE && isRepeated ? ErrorCode.INVALID_REQUEST : topicErrorCode
+      const found =
+        code === ErrorCode.NONE ? find(context, findOne, name, one, options) : noOffset(code)
+      const result = partitionResponse(index)
+      partitions.push(result)
+      if (found instanceof Promise) gathering.wait(found.then((it) => fill(result, it, context)))
+      else fill(result, found, context)
+      if (wantsLogEnds && code === ErrorCode.NONE) addLogEnd(result, name, context)
+    }
+    response.topics.push({ name, partitions, unknownTaggedFields: null })
+  }
+  return { effect: undefined, response: gathering.finish() }
 }
 
 function checkTopic(context: NodeContext, name: string, isKnownIsolation: boolean): number {

@@ -32,8 +32,7 @@ const IDS_SINCE = 12
  *
  * A missing topic is created if both the request and `auto.create.topics.enable` allow it. As in Apache Kafka, the
  * response still has UNKNOWN_TOPIC_OR_PARTITION, unless `samsa.auto.create.topics.wait.ms` delays it until the
- * topic has leaders. A partition that this node leads but is still opening has LEADER_NOT_AVAILABLE, so clients
- * retry before they produce.
+ * topic has leaders.
  */
 export const metadataHandler: NodeHandler<MetadataRequest, MetadataResponse> = {
   api: metadataApi,
@@ -123,9 +122,8 @@ function topicsOf(
   const { version } = context
   const flavor = { hidesUnavailable: version === 0, namesMissingListener: version >= 6 }
   const { topics: image } = view.image
-  const { replicas } = context.services
   const describeTopic = (topic: TopicImage): MetadataResponseTopic =>
-    topicMetadata(topic, view, flavor, replicas.topicById(topic.id))
+    topicMetadata(topic, view, flavor)
   const results: MetadataResponseTopic[] = []
   if (wanted.kind === 'all') {
     for (const topic of image.ascending('')) {

@@ -22,7 +22,7 @@ import { topicResource } from '../security/authorizer.ts'
 /**
  * DescribeTopicPartitions, v0 (KIP-966). Returns topics sorted by name, one page of partitions at a time. The page
  * size is the request's limit, clamped between 1 and `max.request.partition.size.limit`; the cursor marks the start
- * of the next page. As in Metadata, a partition that this node leads but is still opening has no leader.
+ * of the next page.
  */
 export const describeTopicPartitionsHandler: NodeHandler<
   DescribeTopicPartitionsRequest,
@@ -130,16 +130,13 @@ class Page {
     start: number,
     end: number,
   ): DescribeTopicPartitionsResponseTopic {
-    const hosted = this.#context.services.replicas.topicById(id)
-    const isOpening = (index: number): boolean => hosted?.isOpening(index) === true
     return describeTopicPartitionsResponseTopic({
       name,
       topicId: id,
       isInternal: isInternalTopic(name),
-      partitions: partitions.slice(start, end).map((partition, at) => {
-        const index = start + at
-        return partitionOf(partition, index, this.#view, isOpening(index))
-      }),
+      partitions: partitions
+        .slice(start, end)
+        .map((partition, at) => partitionOf(partition, start + at, this.#view)),
     })
   }
 }
@@ -148,11 +145,10 @@ function partitionOf(
   partition: PartitionImage,
   partitionIndex: number,
   view: ListenerView,
-  isOpening: boolean,
 ): DescribeTopicPartitionsResponseTopicPartition {
   return describeTopicPartitionsResponseTopicPartition({
     partitionIndex,
-    leaderId: reportedLeader(partition, view, isOpening),
+    leaderId: reportedLeader(partition, view),
     leaderEpoch: partition.leaderEpoch,
     replicaNodes: shared(partition.replicas),
     isrNodes: shared(partition.isr),

@@ -318,20 +318,6 @@ test('from v10, NOT_LEADER_OR_FOLLOWER includes the current leader and its addre
   expect(hint.nodeEndpoints).toEqual([])
 })
 
-test('a partition whose log is still opening returns NOT_LEADER_OR_FOLLOWER with this node as leader', async () => {
-  await using node = await TestNode.start()
-  const opening = node.createTopic('t')
-  using client = node.client()
-  const answer = (await produce(client, [['t', 0, batch(['a'])]])) as ProduceResponse
-  expect(answer.responses[0]!.partitionResponses[0]).toMatchObject({
-    errorCode: 6,
-    currentLeader: { leaderId: 1, leaderEpoch: 0 },
-  })
-  expect(answer.nodeEndpoints).toMatchObject([{ nodeId: 1, host: 'here', port: 9092 }])
-  await opening
-  expect(codes(await produceAll(client, [['t', 0, batch(['a'])]]))).toEqual([0])
-})
-
 test("a connection's requests are appended and completed in order", async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')

@@ -213,32 +213,24 @@ test("the wait is limited by the request timeout and the broker's limit", async 
   expect(wheel.count).toBe(0)
 })
 
-test('a partition that is still opening has no leader in Metadata or DescribeTopicPartitions', async () => {
+test('a partition that is still opening has its leader in Metadata or DescribeTopicPartitions', async () => {
   await using node = await Node.start()
   const created = node.create('t', [1, 2])
   await node.whenHeld(1)
   for (let version = 0; version <= 13; version++) {
     expect(await node.metadata('t', version)).toEqual([
-      [ErrorCode.LEADER_NOT_AVAILABLE, -1],
+      [0, 1],
       [0, 2],
     ])
   }
-  expect(await node.leaders('t')).toEqual([-1, 2])
+  expect(await node.leaders('t')).toEqual([1, 2])
   node.opens.release()
   await created.response
-  expect(await node.leaders('t')).toEqual([1, 2])
-  expect(await node.metadata('t')).toEqual([
-    [0, 1],
-    [0, 2],
-  ])
 })
 
-test('an auto-created topic has a leader once it accepts produce requests', async () => {
+test('an auto-created topic is never listed without a leader', async () => {
   await using node = await Node.start(1)
   expect(await node.metadata('auto')).toEqual([])
-  expect(await node.metadata('auto')).toEqual([[ErrorCode.LEADER_NOT_AVAILABLE, -1]])
-  node.opens.release()
-  await node.data.replicas.whenSettled()
   expect(await node.metadata('auto')).toEqual([[0, 1]])
-  expect(node.data.partition('auto').errorCode).toBe(0)
+  expect(node.data.partition('auto').isOpening).toBe(true)
 })

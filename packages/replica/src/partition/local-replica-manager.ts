@@ -77,9 +77,8 @@ const OPEN_RETRY_MS = 5000
 /**
  * Creates a node's replica manager. The caller must subscribe it to metadata changes, after subscribing the topic
  * configs. It applies every metadata delta immediately, and opens and deletes logs in the background. Until a
- * partition's log is open, clients get NOT_LEADER_OR_FOLLOWER, as they do from Apache Kafka. Code that announces a
- * partition to clients should first check whether it is still opening (`whenOpened` or `HostedTopic.isOpening`), so
- * that few clients arrive too early.
+ * partition's log is open, its error code is NOT_LEADER_OR_FOLLOWER. Request handlers wait for the log first, with
+ * `whenPartitionsOpened`.
  */
 export function createReplicaManager(options: ReplicaManagerOptions): LocalReplicaManager {
   return new LocalReplicaManager(options)
@@ -103,6 +102,8 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
    * records.
    */
   readonly #awaited: Set<LocalPartition>
+  /** Includes every opening partition that this node leads. `hasOpeningLeaders` removes those that have finished. */
+  readonly #openingLeaders: Set<LocalPartition>
   #image: MetadataImage | undefined
 
   constructor(options: ReplicaManagerOptions) {
@@ -127,6 +128,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       options.logger.log('error', 'failed to open or delete a partition', { partition, error })
     })
     this.#awaited = new Set()
+    this.#openingLeaders = new Set()
     this.#image = undefined
     options.topicConfigs.subscribe((topic) => this.#configChanged(topic))
   }
@@ -207,15 +209,29 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   }
 
   whenOpened(topics: readonly string[], deadlineMs: number): Completion<void> | undefined {
-    const opening: LocalPartition[] = []
-    for (const name of topics) {
-      const topic = this.#byName.get(name)
-      for (const partition of topic?.partitions ?? []) {
-        if (partition?.isOpening === true && partition.isLeader) opening.push(partition)
-      }
+    const partitions = topics.flatMap((name) => this.#byName.get(name)?.partitions ?? [])
+    return this.whenPartitionsOpened(partitions, deadlineMs)
+  }
+
+  whenPartitionsOpened(
+    partitions: readonly (LocalPartition | undefined)[],
+    deadlineMs: number,
+  ): Completion<void> | undefined {
+    const { wheel } = this.#options
+    const opening = partitions
+      .filter((partition) => partition !== undefined)
+      .filter(isOpeningLeader)
+    if (opening.length === 0 || wheel.isClosed) return undefined
+    return new OpeningWaiter(opening, wheel, deadlineMs).completion
+  }
+
+  hasOpeningLeaders(): boolean {
+    if (this.#openingLeaders.size === 0) return false
+    for (const partition of this.#openingLeaders) {
+      if (isOpeningLeader(partition)) return true
+      this.#openingLeaders.delete(partition)
     }
-    if (opening.length === 0) return undefined
-    return new OpeningWaiter(opening, this.#options.wheel, deadlineMs).completion
+    return false
   }
 
   *partitions(): Generator<LocalPartition> {
@@ -312,6 +328,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       }
       const partition = current ?? this.#host(topic, index)
       partition.apply(image)
+      if (isOpeningLeader(partition)) this.#openingLeaders.add(partition)
       logStateChange(this.#options.stateChangeLogger, partition, image)
       if (this.#options.controller !== undefined && hasFollower(partition)) this.#lagWatch.start()
       const directoryId = image.directories[image.replicas.indexOf(nodeId)]!
@@ -356,6 +373,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   /** Stops the partition now, and deletes its log once in-flight work has ended. */
   #abandon(partition: LocalPartition, errorCode: number): void {
     partition.stop(errorCode)
+    this.#openingLeaders.delete(partition)
     this.#awaited.delete(partition)
     const { logs } = this.#options
     this.#work.add(partition.name, async () => {
@@ -457,6 +475,10 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
 /** Whether this node leads the partition and it has replicas on other nodes. */
 function hasFollower({ role }: LocalPartition): boolean {
   return role.name === 'leading' && role.followers.length > 0
+}
+
+function isOpeningLeader(partition: LocalPartition): boolean {
+  return partition.isOpening && partition.isLeader
 }
 
 function openPartition(topic: HostedTopic | undefined, index: number): Partition | undefined {

@@ -1,5 +1,6 @@
 import type { Completion, Uuid } from '@samsa/base'
 import type { HostedTopic } from './hosted-topic.ts'
+import type { LocalPartition } from './local-partition.ts'
 import type { Partition } from './partition.ts'
 import type { ClientAppends } from '../produce/client-appends.ts'
 
@@ -47,6 +48,13 @@ export interface ReplicaManager {
    * there is nothing to wait for.
    */
   whenOpened(topics: readonly string[], deadlineMs: number): Completion<void> | undefined
+  /** Like `whenOpened`, for individual partitions. */
+  whenPartitionsOpened(
+    partitions: readonly (LocalPartition | undefined)[],
+    deadlineMs: number,
+  ): Completion<void> | undefined
+  /** Whether this node leads any partition that is still opening. Cheap enough to call for every request. */
+  hasOpeningLeaders(): boolean
   /**
    * Notifies the listener of every partition of `topic` that this node leads now, and of all changes. Returns an
    * unsubscribe function.

@@ -17,6 +17,7 @@ import { denyEverything } from './deny-everything.ts'
 
 const nothingHosted: Partial<ReplicaManager> = {
   topicById: () => undefined,
+  hasOpeningLeaders: () => false,
   whenOpened: () => undefined,
 }
 
