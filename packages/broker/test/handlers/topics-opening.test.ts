@@ -144,6 +144,8 @@ test('CreateTopics responds once the partitions that this node leads are open', 
   node.opens.release()
   expect(await created.response).toEqual([0])
   expect([0, 2].map((index) => node.data.partition('t', index).errorCode)).toEqual([0, 0])
+  // Creating a log also schedules a checkpoint, which is due long before the deadline of the wait.
+  await node.data.clock.advance(OPENING_WAIT_MS_MAX - 1)
   expect(node.data.wheel.count).toBe(0)
 })
 
