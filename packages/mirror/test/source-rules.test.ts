@@ -96,6 +96,19 @@ test.each<[string, string, ConfigSource, string, ConfigSource, string[], string]
   ).toBe(change)
 })
 
+test("the mirror's retention stays while the remote topic deletes records, even if the source only compacts", () => {
+  const plan = rulesOf().planConfigs({
+    source: [
+      entry('cleanup.policy', 'compact', OWN),
+      entry('retention.ms', '-1', 'STATIC_BROKER_CONFIG'),
+    ],
+    remote: [entry('cleanup.policy', 'delete', OWN), entry('retention.ms', '-1', OWN)],
+    owned: { 'retention.ms': ['-1'] },
+    targetDefaults,
+  })
+  expect(plan).toEqual({ set: {}, remove: [], owned: { 'retention.ms': ['-1'] } })
+})
+
 test.each<[Partial<Acl>, string | undefined]>([
   [{ operation: 'describe' }, 'A.t allow describe'],
   [{ operation: 'all' }, 'A.t allow read'],

@@ -99,10 +99,12 @@ export class SourceRules {
   /** Returns the source's values of the configs with whose defaults the target would keep or accept less. */
   #findMissingDataConfigs(facts: ConfigFacts, overrides: ConfigValues): Record<string, string> {
     const [source, remote] = [toConfigValues(facts.source), toConfigValues(facts.remote)]
+    // The remote topic keeps its own cleanup policy if that is excluded, or if an administrator has set it.
+    const policies = [...listPolicies(source), ...listPolicies(remote)]
     const missing = [...findRequiredConfigs(source)].filter(([name, required]) => {
       if (!remote.has(name)) return false
       const inherited = (overrides.has(name) ? facts.targetDefaults : remote).get(name)
-      return inherited === undefined || isStricter(name, inherited, required, listPolicies(source))
+      return inherited === undefined || isStricter(name, inherited, required, policies)
     })
     return Object.fromEntries(missing)
   }
