@@ -80,10 +80,17 @@ export function describeStricterConfigs(
   remote: ConfigValues,
 ): string[] {
   const current = selectDataConfigs(remote)
-  const sentences = [...selectDataConfigs(source)].flatMap(([name, required]) => {
-    const value = current.get(name)
-    if (value === undefined || !isStricter(name, value, required, listPolicies(remote))) return []
-    return `${remoteTopic} has ${name}=${value} on the target, so it ${dataConfigs.get(name)!.effect}. Set ${name}=${required} there.`
+  const findStricter = (policies: readonly string[]): [string, string][] =>
+    [...selectDataConfigs(source)].filter(([name, required]) =>
+      isStricter(name, current.get(name) ?? required, required, policies),
+    )
+  // A new cleanup policy puts its limits into effect at once, so they must be raised before it is set.
+  const limits = findStricter(listPolicies(source))
+    .filter(([name]) => dataConfigs.get(name)!.policy !== undefined)
+    .map((limit) => limit.join('='))
+  const sentences = findStricter(listPolicies(remote)).map(([name, required]) => {
+    const steps = [...(name === 'cleanup.policy' ? limits : []), `${name}=${required}`]
+    return `${remoteTopic} has ${name}=${current.get(name)} on the target, so it ${dataConfigs.get(name)!.effect}. Set ${steps.join(', then ')} there.`
   })
   const key = 'message.timestamp.type'
   if (source.get(key) === 'CreateTime' && remote.get(key) === 'LogAppendTime')
