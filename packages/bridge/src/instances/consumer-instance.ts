@@ -190,7 +190,13 @@ export class ConsumerInstance {
     this.#isClosed = true
     this.interrupt()
     return this.#lastRequest.then(async () => {
-      if (!(await this.#isSuperseded())) await this.#commitAutomatically()
+      await this.#dropSuperseded().then(
+        () => this.#commitAutomatically(),
+        (error: Error) =>
+          this.#parts.logger.log('warn', 'automatic offset commit failed', {
+            reason: error.message,
+          }),
+      )
       await this.#consumer.close()
     })
   }
@@ -300,14 +306,15 @@ export class ConsumerInstance {
     }
   }
 
-  /** Whether the group has committed beyond a manual assignment, which no coordinator would keep from going back. */
-  async #isSuperseded(): Promise<boolean> {
+  /** Gives up the manually assigned partitions in which the group has committed further, because no coordinator fences them. */
+  async #dropSuperseded(): Promise<void> {
     const consumer = this.#consumer
     if (this.#mode !== 'assigned' || this.#hasSought || !this.#parts.options.commitsAutomatically)
-      return false
+      return
     const partitions = consumer.assignment.filter((each) => consumer.position(each) >= 0)
-    const committed = await consumer.committed(partitions).catch(() => [])
-    return committed.some((offset, index) => offset > consumer.position(partitions[index]!))
+    const committed = await consumer.committed(partitions)
+    const kept = partitions.filter((each, index) => committed[index]! <= consumer.position(each))
+    if (kept.length < partitions.length) await consumer.changeAssignment(kept)
   }
 
   /** Commits the positions if auto-commit is on. Never rejects. */
