@@ -153,3 +153,15 @@ test('failback finds the earlier name behind such an alias', () => {
   expect(policy.upstreamOf('us.west.t')).toEqual({ alias: 'us.west', topic: 't' })
   expect(policy.upstreamOf('us.t')).toEqual({ alias: 'us', topic: 't' })
 })
+
+test("a limit on the records' age that Apache's MirrorMaker has copied is lifted", () => {
+  const key = 'message.timestamp.before.max.ms'
+  const configs = [entry(key, '1000', OWN)]
+  const { set } = rulesOf().planConfigs({
+    source: configs,
+    remote: configs,
+    owned: undefined,
+    targetDefaults,
+  })
+  expect(set).toEqual({ [key]: '9223372036854775807' })
+})

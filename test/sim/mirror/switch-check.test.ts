@@ -104,7 +104,7 @@ test('the check fails for a missing topic, deleted records and an open transacti
     const { A, B } = world
     await A.admin.createTopics([{ name: 't' }, { name: 'tmp' }])
     await awaitObstacles(world, /^The target has 0 of the 1 partitions of A.t/)
-    for (const ageMs of [8 * DAY_MS, 0, 0]) await write(A, ageMs)
+    for (const ageMs of [8 * DAY_MS, 0, 8 * DAY_MS]) await write(A, ageMs)
     await using sink = new Consumer({ ...A.options(), groupId: 'connect-sink' })
     await sink.commit([{ topic: 't', partition: 0, offset: 1 }])
     await world.mirror('Source', 'A', {
@@ -119,8 +119,8 @@ test('the check fails for a missing topic, deleted records and an open transacti
 
     await B.admin.deleteRecords([{ topic: 'A.t', partition: 0, beforeOffset: 1 }])
     expect((await awaitObstacles(world)).leftOut[0]).toMatchObject({ kind: 'records', name: 't-0' })
-    await B.admin.deleteRecords([{ topic: 'A.t', partition: 0, beforeOffset: 2 }])
-    await awaitObstacles(world, /^The target has deleted offsets 0 to 1 of t-0.*delete it there/)
+    await B.admin.deleteRecords([{ topic: 'A.t', partition: 0, beforeOffset: 3 }])
+    await awaitObstacles(world, /^The target has deleted offsets 0 to 2 of t-0.*delete it there/)
     await B.admin.deleteTopic('A.t')
     await awaitObstacles(world)
     expect(await B.read('A.t')).toHaveLength(3)

@@ -80,7 +80,8 @@ export class SourceRules {
     // Apache's MirrorMaker records nothing, so a config that equals the source's counts as a copy.
     const isOwned = (name: string, value: string): boolean =>
       facts.owned === undefined
-        ? selected[name] === value
+        ? (name === RECORD_AGE_KEY ? toConfigValues(facts.source).get(name) : selected[name]) ===
+          value
         : facts.owned[name]?.includes(value) === true
     const set: Record<string, string> = {}
     const remove: string[] = []

@@ -64,7 +64,7 @@ export async function checkSwitch(
     else if (lagRecords !== 0) obstacles.push(`The lag of ${topic} is ${lagRecords ?? 'unknown'}.`)
     if (remoteCount > partitions.length)
       obstacles.push(
-        `${remoteTopic} has ${remoteCount} partitions on the target and ${partitions.length} on the source, so producers would send a key to another partition than its earlier records. Give both the same number.`,
+        `${remoteTopic} has ${remoteCount} partitions on the target and ${partitions.length} on the source, so producers would send a key to another partition than its earlier records. ${adviseCopyingAgain(remoteTopic)}`,
       )
     if (remoteCount > 0) existing.push(each)
   }
@@ -186,10 +186,7 @@ async function checkCopy(
   const oldest = await readRecord(cluster, route, from)
   if (oldest !== undefined && oldest.offset >= keptFrom) return
   // With the same retention, two clusters delete at different times, because their segments end at different records.
-  const newest = await readRecord(cluster, route, keptFrom - 1)
-  const { timestamp = Infinity } = (newest?.offset === keptFrom - 1 ? newest : oldest) ?? {}
-  const isExpired =
-    timestamp < cluster.client.clock.wallMs() - parseLimit(sourceConfigs.get('retention.ms'))
+  const isExpired = (await findFirstUnexpired(cluster, route, sourceConfigs)) >= keptFrom
   const hasSizeLimit = parseLimit(sourceConfigs.get('retention.bytes')) < Infinity
   const offsets = `offsets ${from} to ${keptFrom - 1}`
   if (listPolicies(sourceConfigs).includes('delete') && (isExpired || hasSizeLimit))
@@ -202,6 +199,19 @@ async function checkCopy(
     obstacles.push(
       `The target has deleted ${offsets} of ${name}, which the source still has. ${advice}`,
     )
+}
+
+/** Returns the offset of the first record that is younger than `retention.ms`, or 0 if that is unknown. */
+async function findFirstUnexpired(
+  { admin, client }: ClusterView,
+  { partition, topic }: TopicPartition,
+  configs: ConfigValues,
+): Promise<number> {
+  const at = client.clock.wallMs() - parseLimit(configs.get('retention.ms'))
+  if (at < 0) return 0
+  const [found] = await admin.listOffsets([{ topic, partition, at }])
+  if (!found!.ok) return 0
+  return found!.value.offset < 0 ? Infinity : found!.value.offset
 }
 
 function adviseCopyingAgain(remoteTopic: string): string {
