@@ -62,7 +62,8 @@ function* describeDamage(log: PartitionLog, directory: string): Generator<string
   for (const gap of log.undecidedGaps) {
     yield (
       `read_committed consumers of ${name} stop at offset ${gap.stableOffset}, because the marker of the ` +
-      `transaction that begins there may be in the lost ${formatOffsetRange(gap)}. ${advice()}`
+      `transaction that begins there may be in the lost ${formatOffsetRange(gap)}. ` +
+      `Followers that lack those offsets cannot catch up. ${advice()}`
     )
   }
 }

@@ -203,6 +203,8 @@ export class LogCore implements AppendState {
   }
 
   get undecidedGaps(): readonly UndecidedGap[] {
+    // Every follower fetch reads this, so the usual case allocates nothing.
+    if (this.undecided.length === 0) return this.undecided
     return this.undecided.filter(({ from }) => from > this.logStartOffset)
   }
 

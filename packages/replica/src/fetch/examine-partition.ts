@@ -1,4 +1,11 @@
-import { type LeaderEpoch, NO_LEADER_EPOCH, type NodeId, type Offset, ZERO_UUID } from '@samsa/base'
+import {
+  type LeaderEpoch,
+  NO_LEADER_EPOCH,
+  type NodeId,
+  offset,
+  type Offset,
+  ZERO_UUID,
+} from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import type { FollowerIdentity } from '../partition/role/follower-progress.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
@@ -66,7 +73,7 @@ export function examinePartition(partition: FetchPartition, params: FetchParams)
       return false
     }
   }
-  partition.recordBaseline(replica, readLimitOf(replica, params))
+  partition.recordBaseline(replica, readLimitOf(partition, replica, params))
   partition.highWatermark = replica.highWatermark
   partition.lastStableOffset = replica.lastStableOffset
   partition.logStartOffset = replica.log.logStartOffset
@@ -87,9 +94,25 @@ export function hasUnsentHighWatermark(
 }
 
 /** Returns the first offset that this fetch must not read. */
-export function readLimitOf(replica: LocalPartition, params: FetchParams): Offset {
-  if (params.isReadToEnd) return replica.log.logEndOffset
+export function readLimitOf(
+  { fetchOffset }: FetchPartition,
+  replica: LocalPartition,
+  params: FetchParams,
+): Offset {
+  if (params.isReadToEnd) return replicationLimitOf(replica, fetchOffset)
   return params.isReadCommitted ? replica.lastStableOffset : replica.highWatermark
+}
+
+/**
+ * Replication stops before a gap that may have held a transaction marker. A follower cannot tell the gap from
+ * compaction, so the producer's next marker could commit aborted records in its log.
+ */
+function replicationLimitOf({ log }: LocalPartition, fetchOffset: Offset): Offset {
+  let limit = log.logEndOffset
+  for (const { from, to } of log.undecidedGaps) {
+    if (fetchOffset < to) limit = offset(Math.min(limit, from))
+  }
+  return limit
 }
 
 /**

@@ -266,7 +266,7 @@ export class FetchOperation implements SessionPoll {
       if (hasUnsentHighWatermark(partition, replica, params)) return Infinity
       if (replica.checkLeaderEpoch(partition.currentLeaderEpoch) !== ErrorCode.NONE) return Infinity
       if (replica.log.logStartOffset > partition.fetchOffset) return Infinity
-      const more = partition.bytesNow(replica, readLimitOf(replica, params))
+      const more = partition.bytesNow(replica, readLimitOf(partition, replica, params))
       if (more < 0) isKnown = false
       else bytes += more
     }
