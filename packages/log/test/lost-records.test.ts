@@ -5,6 +5,7 @@ import { batchOf } from './support/batches.ts'
 import { checkpointText } from './support/checkpoint-text.ts'
 import { assignmentsOf, Directories } from './support/directories.ts'
 import { append } from './support/log-calls.ts'
+import { appendAsCoordinator, markerOf, transactional } from './support/transactions.ts'
 
 /** Writes `t-0` with the offsets 0 and 1 in a segment each, stops, and deletes the first segment. */
 async function deleteFirstSegment(directories: Directories): Promise<string> {
@@ -38,4 +39,24 @@ test('a segment that Apache Kafka has deleted is no loss, at this start or the n
   const manager = await directories.open({}, {}, assignmentsOf())
   expect(manager.get('t', 0)!.logStartOffset).toBe(1)
   expect(readdirSync(path)).not.toContain('lost-records')
+})
+
+test('a transaction without its marker stays held back after a move to another log directory and a kill', async () => {
+  await using directories = await Directories.make()
+  const first = await directories.open()
+  const log = await directories.make(first)
+  for (const batch of [transactional(7), markerOf(7, 'abort'), markerOf(7, 'commit')]) {
+    await appendAsCoordinator(log, batch)
+    await log.roll()
+  }
+  await first.close()
+  rmSync(join(log.path, `${'1'.padStart(20, '0')}.log`))
+  const moved = Promise.withResolvers<unknown>()
+  const second = await directories.open({}, { onMoveEnded: moved.resolve }, assignmentsOf())
+  expect(second.get('t', 0)!.lastStableOffset(log.logEndOffset)).toBe(0)
+  await second.move('t', 0, second.directories[1]!)
+  await moved.promise
+  await second.abandon()
+  const third = await directories.open({}, {}, assignmentsOf())
+  expect(third.get('t', 0)!.lastStableOffset(log.logEndOffset)).toBe(0)
 })

@@ -145,6 +145,9 @@ export class ReplicaMove implements Pausable {
       return false
     }
     await this.#copier.followStart()
+    // The copied batches do not show which gaps may have held a transaction marker, so the manifest must.
+    this.copy.core.undecided = this.log.undecidedGaps
+    this.copy.core.isManifestStale ||= this.log.undecidedGaps.length > 0
     // Flush the future log now, so that little is left to sync during the switch to it, when appends are paused.
     // Sync its directory too, because an empty log's start offset is recorded only in its file names.
     this.copy.core.isDirectoryDirty = true
