@@ -29,12 +29,17 @@ export async function prepareMetadataLog(options: PrepareLogOptions): Promise<vo
   if ((await disk.status(path))?.isDirectory !== true) return
   await removeWrongTopicId(disk, `${path}/partition.metadata`)
   const snapshot = await latestSnapshotIn(disk, path)
-  const { endOffset, first, gap, hasCoveredGap } = await scanSegments(
+  const { endOffset, first, gap, hasCoveredGap, overlap } = await scanSegments(
     disk,
     path,
     snapshot,
     tools.checksum,
   )
+  // A crash after `copyToSegment` also leaves an overlap, but the copy has all records after the snapshot.
+  if (overlap !== undefined && overlap.endOffset > endOffset) {
+    const why = `${overlap.path} overlaps an earlier segment, which has the records below offset ${overlap.endOffset}`
+    throw new RaftLogIncompleteError(path, why, undefined)
+  }
   if (gap !== undefined) {
     const { inside } = await readQuorumCheckpoints(disk, path, undefined)
     if (isCleanStop || (inside?.end.offset ?? 0) > endOffset) throw gapError(path, gap, endOffset)

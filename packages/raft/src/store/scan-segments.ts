@@ -20,6 +20,8 @@ export interface SegmentScan {
   hasCoveredGap: boolean
   /** The first gap after the newest snapshot. A log that merely ends early, even within a batch, has none. */
   gap: SegmentPosition | undefined
+  /** A segment that starts inside an earlier one, whose batches after the newest snapshot reach `endOffset`. */
+  overlap?: { readonly path: string; readonly endOffset: number }
 }
 
 /** Reads all segments of the metadata log, and changes nothing. Rejects with `DiskError`. */
@@ -34,7 +36,7 @@ export async function scanSegments(
     if (!SEGMENT_FILE.test(name)) continue
     const path = `${directory}/${name}`
     const baseOffset = Number.parseInt(name, 10)
-    scanner.beginSegment(baseOffset)
+    scanner.beginSegment(path, baseOffset)
     const file = await disk.open(path, 'read')
     try {
       for (const part of segmentParts(disk, file, await disk.sizeOf(file), baseOffset, checksum)) {
@@ -61,9 +63,13 @@ class Scanner {
     this.#snapshotEnd = snapshotEnd
   }
 
-  beginSegment(baseOffset: number): void {
+  beginSegment(path: string, baseOffset: number): void {
     if (this.#nextOffset < 0) this.#nextOffset = baseOffset
     if (baseOffset !== this.#nextOffset && baseOffset <= this.#snapshotEnd) {
+      const { endOffset, overlap } = this.scan
+      if (endOffset > (overlap?.endOffset ?? this.#snapshotEnd))
+        this.scan.overlap = { path, endOffset }
+      this.#invalid = undefined
       this.scan.hasCoveredGap = true
       this.scan.endOffset = this.#snapshotEnd
       this.scan.first = undefined
@@ -102,7 +108,8 @@ class Scanner {
   finish(): SegmentScan {
     if (this.#invalid?.isTorn !== false) return this.scan
     if (this.#nextOffset < this.#snapshotEnd) this.scan.hasCoveredGap = true
-    else this.scan.gap = this.#invalid
+    // Corrupt bytes that no batch or segment follows may have held records after the snapshot too.
+    this.scan.gap = this.#invalid
     return this.scan
   }
 }
