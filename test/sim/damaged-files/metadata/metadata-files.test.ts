@@ -169,3 +169,20 @@ test('voters that have all lost committed records wait until the loss is accepte
     expect(problems.filter((it) => it.includes('committed metadata is lost'))).toHaveLength(3)
     expect(await cluster.read('t')).toEqual(['t', 'later'])
   }))
+
+test('the first voter continues alone once a loss that spans voter changes is accepted', () =>
+  play('dynamic-controller', async (cluster) => {
+    await cluster.writeTopic('t')
+    const backup = cluster.filesOf('c1')
+    await cluster.grow()
+    await cluster.stop('b8', 'c1', 'c2', 'c3')
+    await cluster.restoreMetadata('c1', backup)
+    expect(await isPending(cluster, cluster.launch('c1'))).toBe(true)
+    cluster.kill('c1')
+    deleteFiles(cluster, 'c1', /quorum-checkpoint|new-log/)
+    await cluster.launch('c1', 'b8')
+    expect(cluster.failures.get('b8')).toMatchObject({ code: 'RAFT_DATA_LOST' })
+    await cluster.restoreMetadata('b8', new Map())
+    await cluster.launch('b8')
+    expect(await cluster.read('t')).toEqual(['t'])
+  }))
