@@ -15,6 +15,9 @@ importers:
       ajv:
         specifier: ^8.20.0
         version: 8.20.0
+      avsc:
+        specifier: ^5.7.9
+        version: 5.7.9
       crc-32:
         specifier: ^1.2.2
         version: 1.2.2
@@ -702,6 +705,9 @@ importers:
       ajv:
         specifier: ^8.20.0
         version: 8.20.0
+      avsc:
+        specifier: ^5.7.9
+        version: 5.7.9
       protobufjs:
         specifier: ^8.8.1
         version: 8.8.1
@@ -712,9 +718,6 @@ importers:
       '@samsa/testkit':
         specifier: workspace:*
         version: link:../testkit
-      avsc:
-        specifier: ^5.7.9
-        version: 5.7.9
 
   packages/service:
     dependencies:

@@ -83,7 +83,7 @@ export const importRows: readonly ImportRow[] = [
 
   {
     files: /^packages\/serde\/src\//,
-    may: only('base security', `node:.+ ${realDoors} re2js (ajv|protobufjs)(/.+)?`),
+    may: only('base security', `node:.+ ${realDoors} re2js (avsc|ajv|protobufjs)(/.+)?`),
   },
   { files: /^packages\/object-store\/src\//, may: only('base', `node:.+ ${realDoors} s3mini`) },
 

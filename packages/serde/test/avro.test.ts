@@ -55,6 +55,13 @@ test.for<[string, unknown, string, string]>([
     '{"a":{},"b":{}}',
     '',
   ],
+  [
+    'a union of an array, a recursive map, an int and an enum',
+    record('R', { a: [{ type: 'array', items: 'int' }, { type: 'map', values: 'R' }, 'int', { type: 'enum', name: 'E', symbols: ['x', 'y'] }] }),
+    '{"a":{"map":{"k":{"a":{"E":"y"}}}}}',
+    '0202026b060200',
+  ],
+  ['a long in a union', ['int', 'long'], '{"long":1}', '0202'],
   ['an empty union', { type: 'array', items: [] }, '[]', '00'],
   ['the smallest long', '"long"', '-9223372036854775808', 'ffffffffffffffffff01'],
   ['the largest long', '"long"', '9223372036854775807', 'feffffffffffffffff01'],
@@ -93,7 +100,7 @@ test.for([
   expect(() => compile(text)).toThrow('Invalid Avro schema')
 })
 
-test('values have the same bytes as with avsc', () => {
+test('values have the same bytes as when avsc gets the original schema', () => {
   const given = record('R', {
     b: 'boolean',
     l: 'long',

@@ -1,208 +1,168 @@
-// Avro's binary encoding: https://avro.apache.org/docs/1.12.0/specification/#binary-encoding
-// The encoding contains no names, so a schema may use any name.
-import { narrowInteger, setMember } from '../json.ts'
-import { SerdeError } from '../serde-error.ts'
-import { VarintReader } from '../wire.ts'
+import avro from 'avsc'
+import { type Json, narrowInteger, setMember } from '../json.ts'
+import { measureAvro } from './avro-measure.ts'
 import type { AvroNode } from './avro-tree.ts'
 
-const DEPTH_MAX = 500
-/** A null or an empty record takes no bytes, so the length of the data does not limit their number. */
-const EMPTY_VALUES_MAX = 100_000
-const VALUES_PER_BYTE_MAX = 8
-/** Seven bytes of a varint hold 49 bits, which a number represents exactly. */
-const EXACT_VARINT_BYTES_MAX = 7
-const VARINT_BYTES_MAX = 10
-
 type Members = Record<string, unknown>
+type NodeOf<Type> = Extract<AvroNode, { type: Type }>
 
-function fail(problem: string): never {
-  throw new SerdeError('record', `Invalid Avro data: ${problem}.`)
+/** A type as avsc sees it, and the conversions of its values. */
+interface Adapter {
+  /** The name of the type's branch in a union. */
+  readonly name: string
+  readonly schema: Json
+  readonly toAvsc: (value: unknown) => unknown
+  readonly fromAvsc: (value: unknown) => unknown
 }
 
-/** Throws `SerdeError`. */
-export function decodeAvro(root: AvroNode, payload: Buffer): unknown {
-  const decoder = new Decoder(payload)
-  const value = decoder.readValue(root, 0)
-  // Some producers send a whole buffer with its unused zeros. Any other byte would be data that is dropped.
-  if (decoder.remaining > 0 && payload.subarray(decoder.at).some((byte) => byte !== 0))
-    fail('it has trailing data, so it was written with another schema')
-  return value
+/**
+ * Avro's binary encoding. avsc rejects many names that Avro for Java accepts. The encoding contains no names, so avsc
+ * gets a copy of the schema with generated ones.
+ */
+export class AvroBinary {
+  readonly #root: AvroNode
+  readonly #adapter: Adapter
+  readonly #type: avro.Type
+
+  constructor(root: AvroNode) {
+    this.#root = root
+    this.#adapter = new AdapterBuilder().build(root)
+    this.#type = avro.Type.forSchema(this.#adapter.schema as avro.Schema, {
+      wrapUnions: true,
+      registry: { long: createExactLong() },
+    })
+  }
+
+  encode(value: unknown): Buffer {
+    return this.#type.toBuffer(this.#adapter.toAvsc(value))
+  }
+
+  decode(payload: Buffer): unknown {
+    const bytes = payload.subarray(0, measureAvro(this.#root, payload))
+    return this.#adapter.fromAvsc(this.#type.fromBuffer(bytes))
+  }
 }
 
-class Decoder extends VarintReader {
-  #valuesLeft = this.bytes.length * VALUES_PER_BYTE_MAX + EMPTY_VALUES_MAX
+/** The long of avsc throws above 2^53. */
+function createExactLong(): avro.Type {
+  return avro.types.LongType.__with({
+    fromBuffer: (bytes: Buffer) => narrowInteger(bytes.readBigInt64LE()),
+    toBuffer(value: number | bigint) {
+      const bytes = Buffer.allocUnsafe(8)
+      bytes.writeBigInt64LE(BigInt(value))
+      return bytes
+    },
+    fromJSON: (value: unknown) => value,
+    toJSON: (value: unknown) => value,
+    isValid: (value: unknown) =>
+      typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value),
+    compare: (a: bigint, b: bigint) => Number(a > b) - Number(a < b),
+  })
+}
 
-  readValue(node: AvroNode, depth: number): unknown {
-    if (--this.#valuesLeft < 0) fail('it has too many empty values')
-    if (depth > DEPTH_MAX) fail(`it is nested more than ${DEPTH_MAX} deep`)
-    switch (node.type) {
-      case 'null':
-        return null
-      case 'boolean':
-        return this.bytes[this.#take(1)] !== 0
-      case 'int': {
-        const value = this.read()
-        return value === (value | 0) ? value : fail('an int has more than 32 bits')
-      }
-      case 'long':
-        return this.#readLong()
-      case 'float':
-        return this.bytes.readFloatLE(this.#take(4))
-      case 'double':
-        return this.bytes.readDoubleLE(this.#take(8))
-      case 'string':
-        return this.#readString()
-      case 'bytes':
-      case 'fixed': {
-        const start = this.#take(node.type === 'fixed' ? node.size : this.read())
-        return Buffer.from(this.bytes.subarray(start, this.at))
-      }
-      case 'enum':
-        return node.symbols[this.read()] ?? fail('an enum has no such symbol')
-      case 'union': {
-        const branch = node.branches[this.read()] ?? fail('a union has no such branch')
-        return branch.type === 'null' ? null : { [branch.name]: this.readValue(branch, depth + 1) }
-      }
-      case 'record': {
+const UNCHANGED = { toAvsc: (value: unknown) => value, fromAvsc: (value: unknown) => value }
+
+class AdapterBuilder {
+  readonly #named = new Map<AvroNode, Adapter>()
+
+  build(node: AvroNode): Adapter {
+    const known = this.#named.get(node)
+    if (known !== undefined) return { ...known, schema: known.name }
+    const { type } = node
+    if (type === 'record') return this.#buildRecord(node)
+    if (type === 'enum') return this.#buildEnum(node)
+    if (type === 'fixed') return this.#define(node, { type, size: node.size }, UNCHANGED)
+    if (type === 'union') return this.#buildUnion(node)
+    if (type === 'map') return this.#buildMap(node, this.build(node.items))
+    if (type !== 'array') return { name: type, schema: type, ...UNCHANGED }
+    const items = this.build(node.items)
+    return {
+      name: type,
+      schema: { type, items: items.schema },
+      toAvsc: (value) => (value as unknown[]).map((item) => items.toAvsc(item)),
+      fromAvsc: (value) => (value as unknown[]).map((item) => items.fromAvsc(item)),
+    }
+  }
+
+  #define(node: AvroNode, schema: Record<string, Json>, conversions: typeof UNCHANGED): Adapter {
+    const name = `T${this.#named.size}`
+    const adapter = { name, schema: { ...schema, name }, ...conversions }
+    this.#named.set(node, adapter)
+    return adapter
+  }
+
+  #buildRecord(node: NodeOf<'record'>): Adapter {
+    const fields: Json[] = []
+    const members: { name: string; alias: string; adapter: Adapter }[] = []
+    // A field can refer to its record, so the record is defined first.
+    const record = this.#define(node, { type: 'record', fields }, {
+      toAvsc(value) {
+        const renamed: Members = {}
+        for (const { name, alias, adapter } of members)
+          renamed[alias] = adapter.toAvsc((value as Members)[name])
+        return renamed
+      },
+      fromAvsc(value) {
+        const renamed: Members = {}
+        for (const { name, alias, adapter } of members)
+          setMember(renamed, name, adapter.fromAvsc((value as Members)[alias]))
+        return renamed
+      },
+    })
+    for (const [index, field] of node.fields.entries()) {
+      const [alias, adapter] = [`f${index}`, this.build(field.node)]
+      fields.push({ name: alias, type: adapter.schema })
+      members.push({ name: field.name, alias, adapter })
+    }
+    return record
+  }
+
+  /** A record with one int has the encoding of an enum, and needs no symbols. */
+  #buildEnum(node: NodeOf<'enum'>): Adapter {
+    const indexes = new Map(node.symbols.map((symbol, index) => [symbol, index]))
+    const schema = { type: 'record', fields: [{ name: 'index', type: 'int' }] }
+    return this.#define(node, schema, {
+      toAvsc: (value) => ({ index: indexes.get(value as string) }),
+      fromAvsc: (value) => node.symbols[(value as { index: number }).index],
+    })
+  }
+
+  /** The map of avsc loses the key `__proto__`. A record with an array of entries has the same encoding. */
+  #buildMap(node: AvroNode, values: Adapter): Adapter {
+    const fields = [{ name: 'key', type: 'string' }, { name: 'item', type: values.schema }]
+    const items = { type: 'record', name: `Entry${this.#named.size}`, fields }
+    const schema = { type: 'record', fields: [{ name: 'entries', type: { type: 'array', items } }] }
+    return this.#define(node, schema, {
+      toAvsc: (value) => ({
+        entries: Object.entries(value as Members).map(([key, item]) => ({ key, item: values.toAvsc(item) })),
+      }),
+      fromAvsc(value) {
         const members: Members = {}
-        for (const field of node.fields)
-          setMember(members, field.name, this.readValue(field.node, depth + 1))
+        for (const { key, item } of (value as { entries: { key: string; item: unknown }[] }).entries)
+          setMember(members, key, values.fromAvsc(item))
         return members
-      }
-      case 'array': {
-        const items: unknown[] = []
-        this.#readBlocks(() => items.push(this.readValue(node.items, depth + 1)))
-        return items
-      }
-      case 'map': {
-        const members: Members = {}
-        this.#readBlocks(() =>
-          setMember(members, this.#readString(), this.readValue(node.items, depth + 1)),
-        )
-        return members
-      }
+      },
+    })
+  }
+
+  #buildUnion(node: NodeOf<'union'>): Adapter {
+    const branches = node.branches.map((each) => ({ name: each.name, adapter: this.build(each) }))
+    return {
+      name: 'union',
+      // avsc rejects an empty union. No value reaches the branch that stands in for it.
+      schema: branches.length === 0 ? ['int'] : branches.map(({ adapter }) => adapter.schema),
+      toAvsc(value) {
+        if (value === null) return null
+        for (const { name, adapter } of branches)
+          if (Object.hasOwn(value as Members, name))
+            return { [adapter.name]: adapter.toAvsc((value as Members)[name]) }
+        throw new Error('a union has no such branch')
+      },
+      fromAvsc(value) {
+        if (value === null) return null
+        const { name, adapter } = branches.find((each) => each.adapter.name in (value as Members))!
+        return { [name]: adapter.fromAvsc((value as Members)[adapter.name]) }
+      },
     }
-  }
-
-  /** Skips bytes, and returns the position of the first. */
-  #take(length: number): number {
-    this.skip(length)
-    return this.at - length
-  }
-
-  #readString(): string {
-    return this.bytes.toString('utf8', this.#take(this.read()), this.at)
-  }
-
-  #readLong(): number | bigint {
-    const start = this.at
-    const rounded = this.read()
-    if (this.at - start <= EXACT_VARINT_BYTES_MAX) return rounded
-    let bits = 0n
-    for (let at = this.at - 1; at >= start; at--)
-      bits = (bits << 7n) | BigInt(this.bytes[at]! & 0x7f)
-    if (bits >> 64n !== 0n) fail('a long has more than 64 bits')
-    return narrowInteger((bits >> 1n) ^ -(bits & 1n))
-  }
-
-  #readBlocks(readItem: () => unknown): void {
-    for (let count = this.read(); count !== 0; count = this.read()) {
-      // A negative count is followed by the block's size in bytes.
-      if (count < 0) this.read()
-      if (Math.abs(count) > this.#valuesLeft)
-        fail('an array or map has too many items for its size')
-      for (let left = Math.abs(count); left > 0; left--) readItem()
-    }
-  }
-}
-
-/** The caller must have validated the value against the schema, as `avroFromJson` does. */
-export function encodeAvro(root: AvroNode, value: unknown): Buffer {
-  const encoder = new Encoder()
-  encoder.writeValue(root, value)
-  return encoder.bytes.subarray(0, encoder.at)
-}
-
-class Encoder {
-  bytes = Buffer.allocUnsafe(512)
-  at = 0
-
-  writeValue(node: AvroNode, value: unknown): void {
-    switch (node.type) {
-      case 'null':
-        return
-      case 'boolean':
-        this.at = this.#reserve(1).writeUInt8(Number(value), this.at)
-        return
-      case 'int':
-      case 'long':
-        return this.#writeLong(value as number | bigint)
-      case 'float':
-        this.at = this.#reserve(4).writeFloatLE(value as number, this.at)
-        return
-      case 'double':
-        this.at = this.#reserve(8).writeDoubleLE(value as number, this.at)
-        return
-      case 'string':
-        return this.#writeString(value as string)
-      case 'bytes':
-      case 'fixed': {
-        const bytes = value as Buffer
-        if (node.type === 'bytes') this.#writeLong(bytes.length)
-        this.at += bytes.copy(this.#reserve(bytes.length), this.at)
-        return
-      }
-      case 'enum':
-        return this.#writeLong(node.symbols.indexOf(value as string))
-      case 'union': {
-        const index = node.branches.findIndex(({ type, name }) =>
-          value === null ? type === 'null' : Object.hasOwn(value as Members, name),
-        )
-        const branch = node.branches[index] ?? fail('a union has no such branch')
-        this.#writeLong(index)
-        return this.writeValue(branch, (value as Members | null)?.[branch.name])
-      }
-      case 'record':
-        for (const field of node.fields) this.writeValue(field.node, (value as Members)[field.name])
-        return
-      case 'array':
-        return this.#writeBlock(value as unknown[], (item) => this.writeValue(node.items, item))
-      case 'map':
-        return this.#writeBlock(Object.entries(value as Members), ([key, item]) => {
-          this.#writeString(key)
-          this.writeValue(node.items, item)
-        })
-    }
-  }
-
-  #reserve(length: number): Buffer {
-    if (this.at + length > this.bytes.length)
-      this.bytes = Buffer.concat([this.bytes], this.at * 2 + length)
-    return this.bytes
-  }
-
-  #writeBlock<Item>(items: readonly Item[], writeItem: (item: Item) => void): void {
-    if (items.length > 0) this.#writeLong(items.length)
-    for (const item of items) writeItem(item)
-    this.#writeLong(0)
-  }
-
-  #writeString(text: string): void {
-    const length = Buffer.byteLength(text)
-    this.#writeLong(length)
-    this.at += this.#reserve(length).write(text, this.at)
-  }
-
-  #writeLong(value: number | bigint): void {
-    const bytes = this.#reserve(VARINT_BYTES_MAX)
-    if (typeof value === 'number' && Math.abs(value) < 2 ** 52) {
-      let rest = value < 0 ? -2 * value - 1 : 2 * value
-      for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes[this.at++] = (rest & 0x7f) | 0x80
-      bytes[this.at++] = rest
-      return
-    }
-    let rest = (BigInt(value) << 1n) ^ (BigInt(value) >> 63n)
-    for (; rest >= 0x80n; rest >>= 7n) bytes[this.at++] = Number(rest & 0x7fn) | 0x80
-    bytes[this.at++] = Number(rest)
   }
 }

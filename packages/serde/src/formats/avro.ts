@@ -1,6 +1,6 @@
 import type { SchemaSource } from '../schema-source.ts'
 import { translateErrors } from '../serde-error.ts'
-import { decodeAvro, encodeAvro } from './avro-binary.ts'
+import { AvroBinary } from './avro-binary.ts'
 import { type AvroNode, parseAvroTree } from './avro-tree.ts'
 
 export { avroFromJson, avroToJson } from './avro-json.ts'
@@ -13,18 +13,20 @@ export type { AvroField, AvroNode } from './avro-tree.ts'
 export class AvroSchema {
   readonly root: AvroNode
   readonly recordName: string | undefined
+  readonly #binary: AvroBinary
 
   constructor(source: SchemaSource) {
     const root = translateErrors('schema', 'Invalid Avro schema', () => parseAvroTree(source))
     this.root = root
     const main = root.type === 'union' ? root.branches.find(({ type }) => type !== 'null') : root
     this.recordName = main?.type === 'record' ? main.name : undefined
+    this.#binary = translateErrors('schema', 'Invalid Avro schema', () => new AvroBinary(root))
   }
 
   /** Avro's binary encoding, as a container file has it. */
   encodeDatum(value: unknown): Buffer {
     return translateErrors('record', 'The value does not match its Avro schema', () =>
-      encodeAvro(this.root, value),
+      this.#binary.encode(value),
     )
   }
 
@@ -34,6 +36,7 @@ export class AvroSchema {
   }
 
   decode(payload: Buffer): unknown {
-    return this.root.type === 'bytes' ? payload : decodeAvro(this.root, payload)
+    if (this.root.type === 'bytes') return payload
+    return translateErrors('record', 'Invalid Avro data', () => this.#binary.decode(payload))
   }
 }
