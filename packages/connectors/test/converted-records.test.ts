@@ -9,6 +9,7 @@ import { corePlugins } from '@samsa/connect/plugins'
 import { expect, test } from 'vitest'
 import { extractNewRecordState } from '../src/cdc-transforms/extract-new-record-state.ts'
 import { converterNames, createConverter, passThrough, startRegistry } from './sinks/converters.ts'
+import { startHttpServer } from './sinks/http-server.ts'
 import { of, struct } from './sinks/schemas.ts'
 
 const pass = async (
@@ -99,3 +100,19 @@ test('a field that a transform creates does not overwrite another', () => {
     'two fields named a.b',
   )
 })
+
+test.for([
+  ['key', 200, '{"id":2}'],
+  ['value', 409, '{"error_code":409,"message":"incompatible"}'],
+] as const)(
+  'a Protobuf %s keeps its schema if the registry answers %i to optional fields',
+  async ([part, status, answer]) => {
+    const { url } = await startHttpServer(({ body }) =>
+      body.includes('optional') ? { status, body: answer } : { body: '{"id":1}' },
+    )
+    const converter = createConverter('Protobuf', { 'schema.registry.url': url }, [], part)
+    expect(await converter.encode('t', { n: 7 }, struct({ n: int }))).toEqual(
+      Buffer.from('0000000001000807', 'hex'),
+    )
+  },
+)

@@ -83,7 +83,14 @@ function createConverter(
     const own = schema === undefined || hasGivenSchema ? undefined : mapping.describe(schema)
     const subject = registry.subjectOf({ topic, part, recordName: own?.recordName ?? schema?.name })
     const source = checkFormat(
-      await registry.chooseSchema(subject, own && { format, text: own.text }),
+      await registry
+        .chooseSchema(subject, own && { format, text: own.text })
+        .catch((error: unknown) => {
+          const isRefused = error instanceof SerdeError && error.kind === 'schema'
+          const text = isRefused && own ? mapping.describeFallback?.(schema!) : undefined
+          if (text === undefined || text === own?.text) throw error
+          return registry.chooseSchema(subject, { format, text })
+        }),
     )
     const write = mapping.createWriter(source, schema)
     return (value) => frame(source.id, write(value))
@@ -174,9 +181,12 @@ const jsonSchemaConverter = defineConverter({
     ),
 })
 
-/** A schema that is only looked up must stay the one that Confluent's converter registers by default. */
-function chooseNullables(isOptional: boolean | undefined, registers: boolean) {
-  if (isOptional === undefined && registers) return 'auto'
+/**
+ * A schema that is only looked up must stay the one that Confluent's converter registers by default. So must a key's:
+ * its ID is part of the key's bytes, on which partitioning and compaction depend.
+ */
+function chooseNullables(isOptional: boolean | undefined, registers: boolean, part: RecordPart) {
+  if (isOptional === undefined && registers && part === 'value') return 'auto'
   return isOptional ? 'optional' : 'none'
 }
 
@@ -206,7 +216,7 @@ const protobufConverter = defineConverter({
       type: 'boolean',
       default: null,
       about:
-        'Whether `optional` keeps a null. If unset, it does in the schemas that the converter registers.',
+        'Whether `optional` keeps a null. If unset, it does in the value schemas that the converter registers.',
     },
     'wrapper.for.nullables': {
       type: 'boolean',
@@ -220,7 +230,11 @@ const protobufConverter = defineConverter({
       (await import('./protobuf.ts')).createProtobufMapping({
         nullables: config['wrapper.for.nullables']
           ? 'wrapper'
-          : chooseNullables(config['optional.for.nullables'], config['auto.register.schemas']),
+          : chooseNullables(
+              config['optional.for.nullables'],
+              config['auto.register.schemas'],
+              part,
+            ),
         onLostNull: createNullWarning(logger),
         isEnhanced: config['enhanced.protobuf.schema.support'],
         scrubsNames: config['scrub.invalid.names'],

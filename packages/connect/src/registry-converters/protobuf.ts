@@ -54,6 +54,10 @@ export function createProtobufMapping(options: ProtobufOptions): Mapping {
       const text = toProtobufSchema(schema, options)
       return { text, recordName: new ProtobufSchema({ format: 'PROTOBUF', text }).recordName }
     },
+    describeFallback: (schema) =>
+      options.nullables === 'auto'
+        ? toProtobufSchema(schema, { ...options, nullables: 'none' })
+        : undefined,
     createWriter(source, schema) {
       const compiled = new ProtobufSchema(source, expandMaps)
       const named =

@@ -26,6 +26,7 @@ export function createConverter(
   name: string,
   properties: Properties,
   logs: string[] = [],
+  part: 'key' | 'value' = 'value',
 ): Converter {
   const plugin = corePlugins.find((each) =>
     each.name.endsWith(`.${name}Converter`),
@@ -33,7 +34,7 @@ export function createConverter(
   const { config } = parseConfig(plugin.config, properties)
   return plugin.create(
     { config, properties, logger: { log: (_, message) => void logs.push(message) } },
-    'value',
+    part,
   )
 }
 
