@@ -9,6 +9,13 @@ import type { ColumnDefinition } from '../ddl/column-definition.ts'
 import { PRIMARY } from '../ddl/indexes.ts'
 import type { TableDefinition } from '../ddl/table-definition.ts'
 import type { MySqlConfig } from '../keys.table.ts'
+import {
+  describeZeroDates,
+  findDefaultProblem,
+  hasUnreadableDefault,
+  isDateColumn,
+  watchZeroDates,
+} from './changed-values.ts'
 import type { CellReader, Codec, Fail } from './codec.ts'
 import * as numbers from './numbers.ts'
 import * as strings from './strings.ts'
@@ -49,6 +56,15 @@ export class TableReader {
     this.captured = captured
     const used = new Set([...captured.value.indexes, ...(captured.key?.indexes ?? [])])
     this.usedColumns = definition.columns.filter((_, index) => used.has(index))
+    for (const at of used) {
+      const column = definition.columns[at]!
+      const problem = findDefaultProblem(captured.name, column)
+      if (problem !== undefined) events.warnOnce(problem)
+      if (!isDateColumn(column)) continue
+      const isKey = captured.key?.indexes.includes(at) === true
+      const warning = describeZeroDates(captured.name, column, isKey)
+      codecs[at] = watchZeroDates(codecs[at]!, () => events.warnOnce(warning))
+    }
     // The binlog also has the other columns, whose values must not stop the task.
     const lenient: MySqlConfig = {
       ...config,
@@ -177,7 +193,7 @@ const EPOCH = '1970-01-01 00:00:00'
 function convertDefault(column: ColumnDefinition, codec: Codec): Value | undefined {
   const convert = (bytes: Buffer) => codec.fromResult(bytes, 0, bytes.length)
   const text = formatDefault(column)
-  if (text === undefined) return undefined
+  if (text === undefined || hasUnreadableDefault(column)) return undefined
   try {
     // A required column whose default is the zero date needs a value for it.
     return convert(text) ?? (column.isOptional ? undefined : convert(Buffer.from(EPOCH)))
@@ -191,7 +207,7 @@ function convertDefault(column: ColumnDefinition, codec: Codec): Value | undefin
 /** Returns a column's default as a result row would have it, or undefined if it has no constant that is understood. */
 function formatDefault(column: ColumnDefinition): Buffer | undefined {
   const { default: literal, type, length = 1 } = column
-  const isDate = ['date', 'datetime', 'timestamp'].includes(type.kind)
+  const isDate = isDateColumn(column)
   if (literal === undefined || ['point', 'geometry', 'vector'].includes(type.kind)) return undefined
   if (literal.kind === 'now') return isDate ? Buffer.from(EPOCH) : undefined
   const prefix = { text: '', hex: '0x0', bits: '0b0' }[literal.kind]
