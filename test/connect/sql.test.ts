@@ -371,6 +371,26 @@ describe.for(['postgres', 'mysql', 'mariadb'] as const)('%s', (name) => {
     ])
   })
 
+  test.for(isPostgres ? [] : ['MyISAM', 'InnoDB'])(
+    'a rejected record repeats no row with the engine %s',
+    async (engine) => {
+      const table = engine.toLowerCase()
+      await sql(
+        `CREATE TABLE ${table} (id bigint, title text NOT NULL, body text) ENGINE=${engine}`,
+      )
+      const sink = await startSink({
+        'insert.mode': 'insert',
+        'primary.key.mode': 'none',
+        'delete.enabled': 'false',
+      })
+      const countSavepoints = async () => (await sql("SHOW GLOBAL STATUS LIKE 'Com_savepoint'"))[0]
+      const before = await countSavepoints()
+      await sink.write(['a', 'b', null, 'd'].map((title, id) => row(table, { id, title })))
+      expect(await sql(`SELECT id FROM ${table} ORDER BY id`)).toEqual(['0', '1', '3'])
+      expect((await countSavepoints()) !== before).toBe(engine === 'InnoDB')
+    },
+  )
+
   test('reads a row that gets the same whole second as the one before it', async () => {
     await sql(
       `CREATE TABLE coarse (id integer, at ${isPostgres ? 'timestamptz' : 'timestamp'}(0) NOT NULL)`,

@@ -104,6 +104,23 @@ describe('a sink task', () => {
     }),
   )
 
+  test('does not restart if its sink stops being atomic during the write', () =>
+    inWorld(async (world) => {
+      await produce(world, range(1))
+      const task = {
+        isAtomic: true,
+        write(records: readonly SinkRecord[]) {
+          this.isAtomic = records.length === 0
+          if (!this.isAtomic) throw new Error('no answer to the commit')
+        },
+      }
+      const { blocker } = await run(
+        world,
+        defineSink({ name: 'sink', config: {}, start: () => ({ ...task }) }),
+      )
+      expect(blocker).toBe('repeats-records')
+    }))
+
   test('commits nothing if the sink rejects a record of an earlier write', () =>
     inWorld(async (world) => {
       await produce(world, range(6))

@@ -273,3 +273,26 @@ describe('batches', () => {
     expect(sink.rejected.map((text) => text[0])).toEqual(['2', '7'])
   })
 })
+
+test('the task may restart by itself after a missing table, but not after a dropped one', async () => {
+  const session = new FakeSession('postgres')
+  const sink = await start(session, { 'schema.evolution': 'none' })
+  await expect(sink.write(place([row(1, 'a')]))).rejects.toThrow('does not exist')
+  expect(sink.isAtomic()).toBe(true)
+  session.tables.set('t', 'id int4, v text')
+  await sink.write(place([row(1, 'a')]))
+  expect(sink.isAtomic()).toBe(true)
+  session.tables.clear()
+  session.execute = () => Promise.reject(new Error('no such table'))
+  await expect(sink.write(place([row(2, 'b')]))).rejects.toThrow('was dropped')
+  expect(sink.isAtomic()).toBe(false)
+})
+
+test('a write whose commit gets no answer is not atomic', async () => {
+  const session = new FakeSession('postgres')
+  const run = session.run.bind(session)
+  session.run = (sql) => (sql === 'COMMIT' ? Promise.reject(new RetriableError('lost')) : run(sql))
+  const sink = await start(session)
+  await expect(sink.write(place([row(1, 'a')]))).rejects.toThrow('lost')
+  expect(sink.isAtomic()).toBe(false)
+})

@@ -57,7 +57,14 @@ test.for<[string, unknown, string, string]>([
   ],
   [
     'a union of an array, a recursive map, an int and an enum',
-    record('R', { a: [{ type: 'array', items: 'int' }, { type: 'map', values: 'R' }, 'int', { type: 'enum', name: 'E', symbols: ['x', 'y'] }] }),
+    record('R', {
+      a: [
+        { type: 'array', items: 'int' },
+        { type: 'map', values: 'R' },
+        'int',
+        { type: 'enum', name: 'E', symbols: ['x', 'y'] },
+      ],
+    }),
     '{"a":{"map":{"k":{"a":{"E":"y"}}}}}',
     '0202026b060200',
   ],

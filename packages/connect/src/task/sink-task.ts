@@ -199,6 +199,8 @@ class SinkRunner {
       try {
         await this.#write(records)
       } catch (error) {
+        // A sink can stop being atomic during a write, as when it loses the answer to a commit.
+        this.#isWritePartial ||= records.length > 0 && this.#sink!.isAtomic === false
         if (!(error instanceof RetriableError) || this.#rejection !== undefined) {
           this.#isSinkBroken ||= this.#buffersRecords
           throw error

@@ -82,6 +82,10 @@ export class FakeSession implements Session {
     )
   }
 
+  isTransactional(): Promise<boolean> {
+    return Promise.resolve(true)
+  }
+
   readComment(table: TableName): Promise<string> {
     return Promise.resolve(this.comments.get(table.join('.')) ?? '')
   }

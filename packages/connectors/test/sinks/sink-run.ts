@@ -11,6 +11,7 @@ import { builtInConnectors } from '../../src/index.ts'
 export interface SinkRun {
   readonly rejected: readonly string[]
   readonly logs: readonly string[]
+  isAtomic(): boolean | undefined
   /** Pass the same records again to retry, as the worker does. */
   write(records: readonly SinkRecord[]): Promise<void>
   /** The offset that the sink allows to commit for partition 0, when it has taken the records below `written`. */
@@ -67,6 +68,7 @@ export async function runSink(
   return {
     rejected,
     logs,
+    isAtomic: () => task.isAtomic,
     write: async (records) => task.write(records),
     committable: async (offset) =>
       (await task.flush?.([{ topic: 't', partition: 0, offset }]))?.[0]?.offset ?? offset,

@@ -95,20 +95,24 @@ class AdapterBuilder {
     const fields: Json[] = []
     const members: { name: string; alias: string; adapter: Adapter }[] = []
     // A field can refer to its record, so the record is defined first.
-    const record = this.#define(node, { type: 'record', fields }, {
-      toAvsc(value) {
-        const renamed: Members = {}
-        for (const { name, alias, adapter } of members)
-          renamed[alias] = adapter.toAvsc((value as Members)[name])
-        return renamed
+    const record = this.#define(
+      node,
+      { type: 'record', fields },
+      {
+        toAvsc(value) {
+          const renamed: Members = {}
+          for (const { name, alias, adapter } of members)
+            renamed[alias] = adapter.toAvsc((value as Members)[name])
+          return renamed
+        },
+        fromAvsc(value) {
+          const renamed: Members = {}
+          for (const { name, alias, adapter } of members)
+            setMember(renamed, name, adapter.fromAvsc((value as Members)[alias]))
+          return renamed
+        },
       },
-      fromAvsc(value) {
-        const renamed: Members = {}
-        for (const { name, alias, adapter } of members)
-          setMember(renamed, name, adapter.fromAvsc((value as Members)[alias]))
-        return renamed
-      },
-    })
+    )
     for (const [index, field] of node.fields.entries()) {
       const [alias, adapter] = [`f${index}`, this.build(field.node)]
       fields.push({ name: alias, type: adapter.schema })
@@ -129,16 +133,23 @@ class AdapterBuilder {
 
   /** The map of avsc loses the key `__proto__`. A record with an array of entries has the same encoding. */
   #buildMap(node: AvroNode, values: Adapter): Adapter {
-    const fields = [{ name: 'key', type: 'string' }, { name: 'item', type: values.schema }]
+    const fields = [
+      { name: 'key', type: 'string' },
+      { name: 'item', type: values.schema },
+    ]
     const items = { type: 'record', name: `Entry${this.#named.size}`, fields }
     const schema = { type: 'record', fields: [{ name: 'entries', type: { type: 'array', items } }] }
     return this.#define(node, schema, {
       toAvsc: (value) => ({
-        entries: Object.entries(value as Members).map(([key, item]) => ({ key, item: values.toAvsc(item) })),
+        entries: Object.entries(value as Members).map(([key, item]) => ({
+          key,
+          item: values.toAvsc(item),
+        })),
       }),
       fromAvsc(value) {
         const members: Members = {}
-        for (const { key, item } of (value as { entries: { key: string; item: unknown }[] }).entries)
+        for (const { key, item } of (value as { entries: { key: string; item: unknown }[] })
+          .entries)
           setMember(members, key, values.fromAvsc(item))
         return members
       },

@@ -129,10 +129,16 @@ export class MySqlSession implements Session {
     }
   }
 
+  /** A view has no engine, and its tables may have any. */
+  async isTransactional(table: TableName): Promise<boolean> {
+    const rows = await this.#connection.query(`SELECT transactions FROM information_schema.engines
+      WHERE engine IN (SELECT engine FROM information_schema.tables WHERE ${matchTable(table)})`)
+    return rows.length > 0 && rows.every(([transactions]) => transactions === 'YES')
+  }
+
   async readComment(table: TableName): Promise<string> {
-    const schema = table.length > 1 ? quoteMySqlText(table[0]!) : 'DATABASE()'
     const rows = await this.#connection.query(`SELECT table_comment FROM information_schema.tables
-      WHERE table_schema = ${schema} AND table_name = ${quoteMySqlText(table.at(-1)!)}`)
+      WHERE ${matchTable(table)}`)
     return rows[0]?.[0] ?? ''
   }
 
@@ -206,6 +212,11 @@ export class MySqlSession implements Session {
 /** The session's `sql_mode` lets a backslash start an escape. */
 export function quoteMySqlText(text: string): string {
   return `'${text.replaceAll(/['\\]/g, '$&$&').replaceAll('\0', '\\0')}'`
+}
+
+function matchTable(table: TableName): string {
+  const schema = table.length > 1 ? quoteMySqlText(table[0]!) : 'DATABASE()'
+  return `table_schema = ${schema} AND table_name = ${quoteMySqlText(table.at(-1)!)}`
 }
 
 function readRow(payload: Buffer, isBinary: readonly boolean[]): ResultRow {

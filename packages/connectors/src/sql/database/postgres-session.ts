@@ -109,6 +109,10 @@ export class PostgresSession implements Session {
     }))
   }
 
+  isTransactional(): Promise<boolean> {
+    return Promise.resolve(true)
+  }
+
   async readComment(table: TableName): Promise<string> {
     const sql = "SELECT obj_description(to_regclass($1), 'pg_class')"
     return (await this.#connection.queryArrays(sql, [quoteName(...table)]))[0]![0] ?? ''

@@ -94,6 +94,8 @@ export interface Session {
   execute(sql: string, parameters: readonly Parameter[]): Promise<number>
   /** Returns undefined if the table does not exist. */
   describeTable(table: TableName): Promise<readonly TableColumn[] | undefined>
+  /** Whether a rollback is known to undo writes to the table. */
+  isTransactional(table: TableName): Promise<boolean>
   readComment(table: TableName): Promise<string>
   /** Replaces a table's comment, under a lock against the same call in other sessions. Call it outside a transaction. */
   updateComment(table: TableName, update: (comment: string) => string): Promise<void>

@@ -12,6 +12,9 @@ const COMMENT_START = 'Samsa Connect writes to this table as '
 const COMMENT_LINE = new RegExp(`^${COMMENT_START}(\\S+)$`, 'gm')
 const ADVICE = 'Give each its own table, for example with the RegexRouter transform.'
 
+/** A table was dropped, or belongs to another name. A restarted task may not notice either. */
+export class TableConflictError extends Error {}
+
 export interface ChosenTable {
   readonly requested: TableName
   /** The name in the database. */
@@ -37,7 +40,7 @@ function failCollision(
   other: TableName,
   advice: string,
 ): never {
-  throw new Error(
+  throw new TableConflictError(
     `${other.join('.')} and ${table.requested.join('.')} would share the table ${session.quote(...table.stored)}. ${advice}`,
   )
 }

@@ -3,7 +3,12 @@ import type { Session, TableColumn, TableName } from '../database/session.ts'
 import { type ColumnDefinition, defineColumn } from './column-definition.ts'
 import type { RecordField } from './record-shape.ts'
 import type { SinkSettings } from './settings.ts'
-import { type ChosenTable, POSTGRES_NAME_BYTES_MAX, type TableNames } from './table-names.ts'
+import {
+  type ChosenTable,
+  POSTGRES_NAME_BYTES_MAX,
+  TableConflictError,
+  type TableNames,
+} from './table-names.ts'
 
 const TABLE_COUNT_MAX = 10_000
 const MYSQL_NAME_LENGTH_MAX = 64
@@ -116,7 +121,7 @@ export class Tables {
       throw explain(session, `Cannot read the columns of ${quoted}`, error)
     })
     if (columns === undefined && this.#known.has(quoted))
-      throw new Error(
+      throw new TableConflictError(
         `Table ${quoted} was dropped while the task was writing to it. Restore it, or reset the connector's offsets to fill a new one, and then restart the task.`,
       )
     if (this.#known.size >= TABLE_COUNT_MAX) this.#known.clear()

@@ -13,7 +13,7 @@ import { type Change, listFields, readChange } from './record-shape.ts'
 import { COLUMN_ADVICE, ColumnError, type Row, RowMapper } from './row-mapper.ts'
 import type { SinkSettings } from './settings.ts'
 import { applyRows, needsDistinctKeys } from './statements.ts'
-import { TableNames } from './table-names.ts'
+import { TableConflictError, TableNames } from './table-names.ts'
 import { explain, Tables } from './tables.ts'
 
 /** Both protocols count parameters in 16 bits. */
@@ -28,8 +28,10 @@ const WARNING_COUNT_MAX = 10_000
  */
 type Attempt = 'fast' | 'careful' | 'immediate'
 
-/** Writes each batch in one transaction, in the order of its records. */
+/** Writes each batch in the order of its records, and in one transaction if its tables have transactions. */
 export class SqlWriter implements SinkTask {
+  /** False from the moment that rows may be stored until the write has succeeded. */
+  isAtomic: boolean = true
   readonly #context: SinkContext<unknown>
   readonly #settings: SinkSettings
   readonly #open: OpenSession
@@ -38,8 +40,10 @@ export class SqlWriter implements SinkTask {
   readonly #warnings = new Set<string>()
   readonly #mappers = new Map<string, RowMapper>()
   readonly #schemaIds = new WeakMap<Schema, number>()
-  /** A batch can be written several times, but each record is reported once. */
-  readonly #rejected = new WeakSet<SinkRecord>()
+  /** A batch can be written several times, but skips the records that are already rejected or stored. */
+  readonly #finished = new WeakSet<SinkRecord>()
+  /** The quoted names of tables in which a rollback may undo nothing, such as MyISAM tables. */
+  readonly #nonTransactional = new Set<string>()
   #schemaCount = 0
   #session: Session | undefined
 
@@ -86,12 +90,17 @@ export class SqlWriter implements SinkTask {
     try {
       const session = this.#session ?? (await this.#connect())
       for (const attempt of ['fast', 'careful', 'immediate'] as const) {
-        if (await this.#tryWrite(session, records, attempt)) return
+        if (await this.#tryWrite(session, records, attempt)) {
+          this.isAtomic = true
+          return
+        }
         // The cause may be that a table has changed.
         this.#tables.invalidate()
         this.#mappers.clear()
       }
     } catch (error) {
+      // An automatic restart could replace a dropped table with an empty one, or mix two topics in a table.
+      if (error instanceof TableConflictError) this.isAtomic = false
       await this.stop()
       throw error
     }
@@ -111,6 +120,8 @@ export class SqlWriter implements SinkTask {
     // Tables change before the transaction begins, because MySQL commits at every DDL statement.
     const mapped = await this.#map(session, records, attempt)
     if (mapped === undefined) return false
+    if (mapped.some(({ statement }) => this.#nonTransactional.has(statement.table)))
+      return this.#writeEach(session, mapped, attempt)
     const groups = groupRows(session, mapped, this.#settings.rowsMax)
     if (groups.length === 0) return true
     await session.run('BEGIN')
@@ -119,6 +130,7 @@ export class SqlWriter implements SinkTask {
     if (attempt !== 'fast') for (const rows of groups) await this.#applyValid(session, rows)
     try {
       if (attempt === 'fast') for (const rows of groups) await apply(session, rows)
+      this.isAtomic = false
       await session.run('COMMIT')
       return true
     } catch (error) {
@@ -126,6 +138,24 @@ export class SqlWriter implements SinkTask {
       await session.run('ROLLBACK')
       return false
     }
+  }
+
+  /** Without transactions, a failed statement of several rows would leave an unknown number of them behind. */
+  async #writeEach(session: Session, rows: readonly Row[], attempt: Attempt): Promise<boolean> {
+    this.isAtomic = false
+    for (const row of rows) {
+      const failure = await apply(session, [row]).catch((error: Error) =>
+        explainRow(session, row, error),
+      )
+      if (failure instanceof RetriableError) throw failure
+      // The server may have autocommit turned off.
+      await session.run(failure ? 'ROLLBACK' : 'COMMIT')
+      if (!failure) this.#finished.add(row.record)
+      else if (attempt === 'fast') return false
+      else if (failure instanceof DataError) this.#reject(row.record, failure)
+      else throw failure
+    }
+    return true
   }
 
   /** Halves the rows until it has found those that the database rejects. */
@@ -146,7 +176,7 @@ export class SqlWriter implements SinkTask {
   /** This comes before the commit, so that a task that tolerates no errors writes nothing after a bad record. */
   #reject(record: SinkRecord, error: Error): void {
     this.#context.reject(record, error)
-    this.#rejected.add(record)
+    this.#finished.add(record)
   }
 
   #warnOnce(message: string): void {
@@ -165,7 +195,7 @@ export class SqlWriter implements SinkTask {
     const rows: Row[] = []
     let mayBeStale = false
     for (const record of records) {
-      if (this.#rejected.has(record)) continue
+      if (this.#finished.has(record)) continue
       try {
         const change = readChange(this.#settings, record)
         if (change === undefined) continue
@@ -212,6 +242,8 @@ export class SqlWriter implements SinkTask {
     const columns = await this.#tables.resolve(session, name, fields, action === 'write')
     if (columns === undefined) return undefined
     const table = session.quote(...name.stored)
+    if (await session.isTransactional(name.stored)) this.#nonTransactional.delete(table)
+    else this.#nonTransactional.add(table)
     for (const [index, column] of columns.entries())
       if (fields[index]!.isKey && column.collation?.endsWith('_ci'))
         this.#warnOnce(
