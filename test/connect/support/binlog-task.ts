@@ -25,6 +25,8 @@ export interface BinlogTask extends RunningTask {
   /** The trace of the task's failure, or why it is retrying. */
   problem(): string
   warnings(): readonly string[]
+  /** Also those that the status, which keeps the last ten, has dropped. */
+  allWarnings(): readonly string[]
   readCount(): number
   /** Resolves when the initial snapshot is complete. */
   streaming(): Promise<void>
@@ -105,6 +107,7 @@ function startTask(
   const offsets: OffsetFields[] = []
   let problem = ''
   let warnings: readonly string[] = []
+  const allWarnings = new Set<string>()
   let readCount = 0
   const id = { connector: connectorConfig['name']!, task: 0 }
   const task = host.startTask(
@@ -113,6 +116,7 @@ function startTask(
       onState(_state, retrying = '', latest = []) {
         problem = retrying
         warnings = latest
+        for (const warning of latest) allWarnings.add(warning)
       },
       onFailed: (trace) => (problem = trace),
       onFinished: () => {},
@@ -134,6 +138,7 @@ function startTask(
     offsets,
     problem: () => problem,
     warnings: () => warnings,
+    allWarnings: () => [...allWarnings],
     readCount: () => readCount,
     streaming,
   }

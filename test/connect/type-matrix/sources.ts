@@ -136,7 +136,7 @@ export async function captureBinlog(
   await task.streaming()
   await refill(session, tables)
   await world.events(topic, 2 * countRows(tables))
-  const warnings = task.warnings()
+  const warnings = task.allWarnings()
   await task.stop()
   const converter = createConverter('Json', {})
   const records: ConnectRecord[] = []
