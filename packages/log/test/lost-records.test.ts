@@ -1,5 +1,6 @@
 import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { repairPartition } from '@samsa/log/inspect'
 import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
 import { checkpointText } from './support/checkpoint-text.ts'
@@ -59,4 +60,37 @@ test('a transaction without its marker stays held back after a move to another l
   await second.abandon()
   const third = await directories.open({}, {}, assignmentsOf())
   expect(third.get('t', 0)!.lastStableOffset(log.logEndOffset)).toBe(0)
+})
+
+test.each([
+  ['deleted', 'start'],
+  ['deleted', 'repair'],
+  ['outdated', 'start'],
+  ['outdated', 'repair'],
+])('a lost marker is still known if the manifest is %s before a %s', async (manifest, next) => {
+  await using directories = await Directories.make()
+  const path = directories.paths[0]!
+  const first = await directories.open()
+  const log = await directories.make(first)
+  for (const batch of [transactional(7), markerOf(7, 'abort'), markerOf(7, 'commit')]) {
+    await appendAsCoordinator(log, batch)
+    await log.roll()
+  }
+  await first.close()
+  const stableOffsetAtStart = async (): Promise<number> => {
+    const manager = await directories.open({}, {}, assignmentsOf())
+    const stableOffset = manager.get('t', 0)!.lastStableOffset(log.logEndOffset)
+    await manager.close()
+    return stableOffset
+  }
+  rmSync(join(log.path, `${'1'.padStart(20, '0')}.log`))
+  expect(await stableOffsetAtStart()).toBe(0)
+
+  const highWatermarks = join(path, 'replication-offset-checkpoint')
+  if (manifest === 'deleted') rmSync(join(log.path, 'segment-manifest'))
+  else writeFileSync(highWatermarks, checkpointText(highWatermarks))
+  if (next === 'start') expect(await stableOffsetAtStart()).toBe(0)
+  const { transactions } = await repairPartition(directories.fixture.dependencies, path, 't-0')
+  expect(transactions).toEqual([{ producerId: 7, firstOffset: 0, outcome: 'unknown' }])
+  expect(await stableOffsetAtStart()).toBe(3)
 })

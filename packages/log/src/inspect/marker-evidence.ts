@@ -26,7 +26,7 @@ export async function readMarkerEvidence(
 ): Promise<MarkerEvidence> {
   const { manifest, names, path, recoveryPoint, sizes } = survey
   // A node that has run since the loss may have rebuilt the indexes and snapshots without the lost batches.
-  if (manifest?.undecided.some(({ from, to }) => from < gap.to && gap.from < to) === true) {
+  if (survey.earlierGaps.some(({ from, to }) => from < gap.to && gap.from < to)) {
     return { aborted: [], completeUpTo: 0, snapshot: undefined }
   }
   const listed = new Map(manifest?.segments.map((segment) => [segment.baseOffset, segment]))

@@ -97,7 +97,7 @@ class RepairScan {
     this.#disk = disk
     this.#checksum = checksum
     this.#survey = survey
-    this.#knownGaps = [...survey.gaps, ...(survey.manifest?.undecided ?? [])]
+    this.#knownGaps = [...survey.gaps, ...survey.earlierGaps]
   }
 
   async run(): Promise<void> {

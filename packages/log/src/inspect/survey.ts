@@ -19,6 +19,7 @@ import {
   type SegmentComparison,
 } from '../manifest/compare-segments.ts'
 import { readManifest, type SegmentManifest } from '../manifest/manifest-file.ts'
+import type { OffsetRange } from '../manifest/offset-range.ts'
 import { RUNNING_FILE } from '../meta/clean-shutdown.ts'
 import type { Report } from './finding.ts'
 
@@ -36,6 +37,8 @@ export interface PartitionSurvey extends FoundSegments, SegmentComparison {
   readonly name: string
   readonly exists: boolean
   readonly manifest: SegmentManifest | undefined
+  /** Lost offsets that a node has found earlier, and that may have held a transaction marker. */
+  readonly earlierGaps: readonly OffsetRange[]
   /** An offset that the log is known to have reached. */
   readonly expectedEndOffset: number
 }
@@ -57,7 +60,7 @@ export async function surveyDirectory(
 /** Compares a partition's directory, which may be missing, with its manifest. Rejects with `DiskError`. */
 export async function surveyPartition(
   disk: Disk,
-  { checkpoints, directory, isCleanStop }: DirectorySurvey,
+  { checkpoints, directory, isCleanStop, lost }: DirectorySurvey,
   name: string,
   report: Report,
 ): Promise<PartitionSurvey> {
@@ -88,6 +91,11 @@ export async function surveyPartition(
     ...comparison,
     name,
     manifest,
+    earlierGaps:
+      manifest?.undecided ??
+      lost
+        .filter(({ partition, state }) => partition === name && state !== 'repaired')
+        .map(({ from, to }) => ({ from, to: to === Infinity ? from + 1 : to })),
     exists: files !== undefined,
     isEndUnknown: files === undefined ? !isCleanStop : comparison.isEndUnknown,
     expectedEndOffset: Math.max(checkpointedEnd(checkpoints, name), manifest?.logEndOffset ?? 0),

@@ -53,6 +53,11 @@ export class LostRecords {
     return this.#byPartition.get(partition)?.filter(({ state }) => state === 'pending') ?? []
   }
 
+  /** Returns the lost offsets of a partition that `samsa log repair` has not accepted. */
+  unrepaired(partition: string): readonly LostRange[] {
+    return this.#byPartition.get(partition)?.filter(({ state }) => state !== 'repaired') ?? []
+  }
+
   /** Reads a log directory's file. Rejects with `DiskError`. */
   async load(directory: string): Promise<void> {
     for (const range of await readLostRanges(this.#environment.disk, directory)) {

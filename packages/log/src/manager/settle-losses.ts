@@ -1,6 +1,7 @@
 import { offset, partitionName } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import { LogPostponedError } from '../errors.ts'
+import type { OffsetRange } from '../manifest/offset-range.ts'
 import type { Log } from '../partition/log.ts'
 import { discardManifest } from '../partition/update-manifest.ts'
 import { findUndecidedGaps, firstOffsetsOf } from '../recovery/undecided-gaps.ts'
@@ -35,14 +36,16 @@ export async function settleLosses(settlement: LossSettlement): Promise<readonly
     await runOrFailDirectory(state, () => lostRecords.load(state.path))
   const assigned = [...(assignments?.all() ?? [])]
   const found = findLosses(loaded, logs, assigned, replicas)
+  const unlisted = new Map([...open].map((log) => [log, unlistedGapsOf(settlement, log)]))
   const losses = found.filter((loss) => record(settlement, loss))
   await lostRecords.save()
   logLosses(environment.logger, losses)
   await resetCleanerCheckpoints(loaded, open)
   const byLog = new Map(losses.map((loss) => [loss.log, loss]))
-  for (const log of open) {
-    if (!byLog.has(log) && !log.core.damage.hasChanged && log.undecidedGaps.length === 0) continue
-    await runOrFailDirectory(log.core.identity.directory, () => relist(log, byLog.get(log)))
+  for (const [log, gaps] of unlisted) {
+    const hasEarlierGaps = gaps.length > 0 || log.undecidedGaps.length > 0
+    if (!byLog.has(log) && !log.core.damage.hasChanged && !hasEarlierGaps) continue
+    await runOrFailDirectory(log.core.identity.directory, () => relist(log, byLog.get(log), gaps))
   }
   for (const { checkpoints, state } of loaded) {
     const isStale = checkpoints.isForeign || found.length > 0
@@ -63,6 +66,18 @@ export async function settleLosses(settlement: LossSettlement): Promise<readonly
   return found.flatMap(({ shortened }) => shortened ?? [])
 }
 
+/** Returns the gaps that earlier starts found in a log that has since lost its manifest. */
+function unlistedGapsOf({ assignments, lostRecords }: LossSettlement, log: Log): OffsetRange[] {
+  if (log.core.damage.hadManifest) return []
+  // A lost end leaves a gap only in an only replica. Other replicas use those offsets again.
+  const isOnlyReplica = assignments?.byName(log.topic, log.partition)?.isOnlyReplica === true
+  return lostRecords
+    .unrepaired(log.name)
+    .filter(({ isGap }) => isGap || isOnlyReplica)
+    .map(({ from, to }) => ({ from, to: to === Infinity ? from + 1 : to }))
+    .filter(({ to }) => to <= log.logEndOffset)
+}
+
 /** Adds a loss to the lost records. Returns false if `samsa log repair` has accepted all of it. */
 function record({ lostRecords, replicas }: LossSettlement, loss: FoundLoss): boolean {
   const { directory, end, gaps, isOnlyReplica, log, name: partition } = loss
@@ -77,7 +92,11 @@ function record({ lostRecords, replicas }: LossSettlement, loss: FoundLoss): boo
 }
 
 /** Holds back the transactions whose markers may be lost, and writes a manifest that describes the log as it is. */
-async function relist(log: Log, loss: FoundLoss | undefined): Promise<void> {
+async function relist(
+  log: Log,
+  loss: FoundLoss | undefined,
+  unlisted: readonly OffsetRange[],
+): Promise<void> {
   const { core } = log
   const gaps = [...core.damage.gaps]
   const openCount = firstOffsetsOf(core.producers.values()).length
@@ -86,7 +105,7 @@ async function relist(log: Log, loss: FoundLoss | undefined): Promise<void> {
     const { from, to } = loss.end
     gaps.push({ from, to: Math.max(to === Infinity ? 0 : to, from + openCount) })
   }
-  core.undecided = await findUndecidedGaps(core, gaps)
+  core.undecided = await findUndecidedGaps(core, gaps, unlisted)
   core.isManifestStale = true
   try {
     await log.extendTo(offset(gaps.at(-1)?.to ?? 0))

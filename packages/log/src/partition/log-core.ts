@@ -46,6 +46,8 @@ export interface LogDamage {
   readonly isEndUnknown: boolean
   /** Whether the manifest lists something that is no longer true. */
   readonly hasChanged: boolean
+  /** Whether the log had a usable manifest when it was loaded. */
+  readonly hadManifest: boolean
 }
 
 /** A log's state as loaded from disk. */

@@ -220,6 +220,7 @@ class LogLoader {
       endOffset,
       isEndUnknown,
       hasChanged: hasChanged || isBehind || logEndOffset < endOffset,
+      hadManifest: this.#manifest !== undefined,
     }
   }
 

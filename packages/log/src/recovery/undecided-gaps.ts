@@ -8,20 +8,24 @@ import { replayProducers } from './replay-producers.ts'
 /**
  * Finds the gaps in a loaded log that may have held a transaction's marker. Without its abort marker, an aborted
  * transaction would be committed by its producer's next commit marker. Gaps found by an earlier start are checked
- * again, because their segments may have been restored. Rejects with `DiskError`.
+ * again, because their segments may have been restored. `unlisted` has the earlier gaps of a log without a manifest.
+ * Rejects with `DiskError`.
  */
 export async function findUndecidedGaps(
   core: LogCore,
   gaps: readonly OffsetRange[],
+  unlisted: readonly OffsetRange[],
 ): Promise<UndecidedGap[]> {
   const undecided: UndecidedGap[] = []
   for (const gap of core.undecidedGaps) {
     const open = await findOpenAcross(core, gap)
     if (open.some(({ producerId }) => gap.producerIds.includes(producerId))) undecided.push(gap)
   }
-  for (const gap of gaps) {
+  for (const gap of [...unlisted, ...gaps]) {
     const after = await core.snapshots.loadNewest(offset(gap.to), () => {})
-    const stillOpen = after?.at === gap.to ? firstOffsetsOf(after.producers) : []
+    // A node that has run since the loss may have rebuilt the snapshot without the lost batches.
+    const isTrusted = after?.at === gap.to && !unlisted.includes(gap)
+    const stillOpen = isTrusted ? firstOffsetsOf(after.producers) : []
     const ended = (await findOpenAcross(core, gap)).filter(
       (it) => !stillOpen.includes(it.currentTransactionFirstOffset),
     )
