@@ -26,16 +26,32 @@ test('a formatted table is parsed into the same definition', () => {
   const define = (sql: string) => new Catalog('latin1', false).apply(sql, 'd')[0]!
   const change =
     define(`CREATE TABLE t (a serial, \`b\`\`\` decimal(5, 2) zerofill DEFAULT 1.5, c enum('''', '\\\\', '$&') CHARSET gbk,
-    d nchar(2) COMMENT 'x', e bit(3) DEFAULT b'101', f timestamp(3) DEFAULT now(3), g bool, KEY (g, (a + 1))) COMMENT 'y'`)
+    d nchar(2) COMMENT 'x', e bit(3) DEFAULT b'101', f timestamp(3) DEFAULT now(3), g bool INVISIBLE, KEY (g, (a + 1))) COMMENT 'y'`)
   expect(change.type === 'CREATE' && define(formatTable(change.table))).toEqual(change)
 })
 
-test("MySQL's generated invisible primary key stays the first column", () => {
-  const catalog = new Catalog('latin1', false, true)
-  catalog.apply(
-    'CREATE TABLE t (my_row_id bigint unsigned AUTO_INCREMENT INVISIBLE KEY, a int)',
-    'd',
-  )
-  catalog.apply('ALTER TABLE t ADD b int FIRST', 'd')
-  expect(catalog.tables()[0]!.columns.map(({ name }) => name)).toEqual(['my_row_id', 'b', 'a'])
-})
+const ROW_ID = 'my_row_id bigint unsigned AUTO_INCREMENT'
+const ADD = 'ADD b int FIRST'
+
+// The results are those of MySQL 9.6.
+test.for([
+  [`${ROW_ID} /*!80023 INVISIBLE */, PRIMARY KEY (my_row_id)`, ADD, 'my_row_id'],
+  [`${ROW_ID.toUpperCase()} INVISIBLE KEY`, ADD, 'MY_ROW_ID'],
+  ['my_row_id int AUTO_INCREMENT KEY', ADD, 'b'],
+  ['my_row_id bigint AUTO_INCREMENT INVISIBLE KEY', ADD, 'b'],
+  [`${ROW_ID} KEY`, ADD, 'b'],
+  [`${ROW_ID} INVISIBLE UNIQUE`, ADD, 'b'],
+  [`${ROW_ID} INVISIBLE, PRIMARY KEY (my_row_id, a)`, ADD, 'b'],
+  [`${ROW_ID} INVISIBLE KEY`, `ALTER my_row_id SET VISIBLE; ${ADD}`, 'b'],
+  [`${ROW_ID} INVISIBLE KEY`, `ALTER my_row_id SET VISIBLE, ${ADD}`, 'my_row_id'],
+  [`${ROW_ID} INVISIBLE KEY`, `MODIFY ${ROW_ID}, ${ADD}`, 'my_row_id'],
+  [`${ROW_ID} KEY`, `ALTER my_row_id SET INVISIBLE; ${ADD}`, 'my_row_id'],
+] as const)(
+  'only a generated invisible primary key stays first: %s, then %s',
+  ([column, changes, first]) => {
+    const catalog = new Catalog('latin1', false, true)
+    catalog.apply(`CREATE TABLE t (${column}, a int)`, 'd')
+    for (const change of changes.split(';')) catalog.apply(`ALTER TABLE t ${change}`, 'd')
+    expect(catalog.tables()[0]!.columns[0]!.name).toBe(first)
+  },
+)

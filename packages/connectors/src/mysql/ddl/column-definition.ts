@@ -19,6 +19,7 @@ export interface ColumnDefinition {
   readonly isOptional: boolean
   readonly isAutoIncremented: boolean
   readonly isGenerated: boolean
+  readonly isInvisible: boolean
   /** Undefined also for NULL and for an expression. */
   readonly default: ColumnDefault | undefined
   /** The members of an ENUM or SET. */
@@ -40,7 +41,7 @@ const SPELLINGS = sqlTypes
 
 const NOW = ['CURRENT_TIMESTAMP', 'NOW', 'LOCALTIME', 'LOCALTIMESTAMP']
 const FLAGS_WITHOUT_EFFECT =
-  'SIGNED,BINARY,VISIBLE,INVISIBLE,VIRTUAL,STORED,PERSISTENT,GENERATED ALWAYS,ENFORCED,NOT ENFORCED,NOT SECONDARY,CHECK (,WITHOUT SYSTEM VERSIONING'.split(
+  'SIGNED,BINARY,VIRTUAL,STORED,PERSISTENT,GENERATED ALWAYS,ENFORCED,NOT ENFORCED,NOT SECONDARY,CHECK (,WITHOUT SYSTEM VERSIONING'.split(
     ',',
   )
 const OPTIONS_WITHOUT_EFFECT =
@@ -95,6 +96,7 @@ function parseType(name: string, tokens: Tokens): Draft {
     isOptional: true,
     isAutoIncremented: false,
     isGenerated: false,
+    isInvisible: false,
     default: undefined,
     members: hasMembers ? parts.map(parseMember) : undefined,
     comment: undefined,
@@ -123,6 +125,8 @@ function parseAttribute(column: Draft, tokens: Tokens): boolean {
     if (tokens.next().keyword === 'ZEROFILL') column.typeName += ' ZEROFILL'
     column.isUnsigned = true
   } else if (tokens.accept('COMMENT')) column.comment = tokens.next().text
+  else if (tokens.accept('INVISIBLE')) column.isInvisible = true
+  else if (tokens.accept('VISIBLE')) column.isInvisible = false
   else if (tokens.accept('ASCII')) column.charset = 'latin1'
   else if (tokens.accept('UNICODE')) column.charset = 'ucs2'
   else if (tokens.accept('BYTE')) column.charset = 'binary'

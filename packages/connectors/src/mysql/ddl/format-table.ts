@@ -31,6 +31,7 @@ function formatColumn(column: ColumnDefinition): string {
     column.isOptional ? 'NULL' : 'NOT NULL',
     column.default && `DEFAULT ${formatDefault(column.default)}`,
     column.isAutoIncremented && 'AUTO_INCREMENT',
+    column.isInvisible && 'INVISIBLE',
     column.comment !== undefined && `COMMENT ${quote(column.comment)}`,
   ]
   return parts.filter(Boolean).join(' ')

@@ -56,6 +56,18 @@ const TABLE_OPTIONS =
 
 const isSameName = (a: string | undefined, b: string) => a?.toLowerCase() === b.toLowerCase()
 
+/** MySQL recognizes its generated invisible primary key by the definition, even if a user wrote that. */
+function findGeneratedKey({
+  columns: [first],
+  indexes,
+}: TableDefinition): ColumnDefinition | undefined {
+  if (!first?.isInvisible || !isSameName(first.name, 'my_row_id')) return undefined
+  const isKey = indexes.find(({ name }) => name === PRIMARY)?.columns.join() === first.name
+  return isKey && first.type.bytes === 8 && first.isUnsigned && first.isAutoIncremented
+    ? first
+    : undefined
+}
+
 /**
  * Collects the clauses of one CREATE or ALTER TABLE. As in the server they take effect together, so that one statement
  * can swap the names of two columns.
@@ -68,6 +80,7 @@ export class TableEditor {
   readonly #edits: ColumnEdit[] = []
   readonly #dropped = new Set<ColumnDefinition>()
   readonly #defaults = new Map<string, ColumnDefinition['default']>()
+  readonly #invisible = new Map<string, boolean>()
   /** The character set of CONVERT TO. MariaDB lets another clause give the table a different default. */
   #converted: string | undefined
   #charset: string | undefined
@@ -150,6 +163,8 @@ export class TableEditor {
       const key = name.toLowerCase()
       if (tokens.accept('SET DEFAULT')) this.#defaults.set(key, parseDefault(tokens))
       else if (tokens.accept('DROP DEFAULT')) this.#defaults.set(key, undefined)
+      else if (tokens.accept('SET INVISIBLE')) this.#invisible.set(key, true)
+      else if (tokens.accept('SET VISIBLE')) this.#invisible.set(key, false)
     } else if (added >= 0 && (old ? this.#dropped.has(old) : !mayBeMissing)) {
       this.#defineColumn(tokens, this.#edits.splice(added, 1)[0]!.replaces)
     } else if (old === undefined) {
@@ -230,11 +245,11 @@ export class TableEditor {
       columns.splice(index + 1, 0, column)
     }
     // MySQL keeps a generated invisible primary key in front of a column that is placed FIRST.
-    const [first] = this.#table.columns
-    const isGeneratedKey =
-      !this.#isMariaDb && first?.name === 'my_row_id' && first.isAutoIncremented
-    if (isGeneratedKey && columns.includes(first))
-      columns.unshift(...columns.splice(columns.indexOf(first), 1))
+    const generated = this.#isMariaDb ? undefined : findGeneratedKey(this.#table)
+    if (generated !== undefined && !this.#dropped.has(generated)) {
+      const index = columns.findIndex(({ name }) => isSameName(name, generated.name))
+      if (index > 0) columns.unshift(...columns.splice(index, 1))
+    }
     if (new Set(columns.map(({ name }) => name.toLowerCase())).size < columns.length)
       throw new DdlError('it adds a column that the known definition already has')
     return columns
@@ -257,6 +272,7 @@ export class TableEditor {
       ...column,
       charset: hasCharset ? (converted ?? column.charset ?? this.#charset) : undefined,
       isOptional: column.isOptional && !key.includes(column.name),
+      isInvisible: this.#invisible.get(name) ?? column.isInvisible,
       default: this.#defaults.has(name) ? this.#defaults.get(name) : column.default,
     }
   }
