@@ -32,6 +32,13 @@ interface Known {
   readonly excused: number
 }
 
+/** Returns the fields of an offset that hold the state of the catalog. */
+export function keepCoverage(offset: OffsetFields): OffsetFields {
+  return Object.fromEntries(
+    Object.entries(offset).filter(([name]) => name === STATE || name === STATE_HASH),
+  )
+}
+
 export class CoverageMonitor {
   readonly #task: Task
   readonly #lists: string

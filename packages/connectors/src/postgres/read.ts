@@ -7,10 +7,11 @@ import {
 } from '@samsa/connect/api'
 import { ChangeEvents } from '../cdc/events.ts'
 import { createNameFilter, createTableFilter } from '../cdc/filters.ts'
+import { ANY_TABLE } from '../cdc/incomplete-tables.ts'
 import { keepSignalOffset } from '../cdc/signal-topic.ts'
 import { readWalEnd } from './catalog.ts'
 import { Connection } from './connection.ts'
-import { CoverageMonitor } from './coverage-monitor.ts'
+import { CoverageMonitor, keepCoverage } from './coverage-monitor.ts'
 import type { PostgresConfig } from './keys.table.ts'
 import { decodeOffset, startAt, type Position, type StoredOffset } from './offset.ts'
 import { parseReplicaIdentities, preparePublication, readPublication } from './publication.ts'
@@ -147,7 +148,18 @@ async function* capture(
     fields = { ...keepSignalOffset(offset?.fields), ...coverage.toOffset() }
     yield* readSnapshot(task, snapshot, lsn, fields)
     position = startAt(lsn)
-  } else task.events.incomplete.restore(offset?.fields)
+  } else {
+    task.events.incomplete.restore(offset?.fields)
+    if (offset !== undefined && plan.isSlotAhead) {
+      fields = { ...fields, ...keepCoverage(offset.fields) }
+      // Debezium may confirm an LSN that it never stores. Samsa does not, so another reader has taken the changes.
+      if (offset.history !== undefined && config['offset.mismatch.strategy'] !== 'trust_slot')
+        task.events.incomplete.addMissed(
+          ANY_TABLE,
+          `the replication slot ${config['slot.name']} was advanced past the stored offset`,
+        )
+    }
+  }
   position ??= startAt((await createSlot(task, replication, false)).lsn)
   await replication.close()
   yield* streamChanges(task, {
@@ -163,6 +175,7 @@ interface StartPlan {
   readonly position: Position | undefined
   /** The stored offset, if it is still of use. */
   readonly stored: StoredOffset | undefined
+  readonly isSlotAhead: boolean
   readonly takesSnapshot: boolean
   readonly acceptsNoPublication: boolean
 }
@@ -205,6 +218,7 @@ async function planStart(
   return {
     position: stored?.position ?? (slot && startAt(slot.confirmedLsn)),
     stored,
+    isSlotAhead: gap?.isSlotAhead === true,
     takesSnapshot,
     acceptsNoPublication: takesSnapshot || config['offset.mismatch.strategy'] === 'trust_slot',
   }

@@ -54,6 +54,34 @@ test('a slot that another reader advances, during the snapshot or before the sta
   await expect(db.catchUp()).rejects.toThrow('ahead of the stored offset')
 })
 
+test('continuing from a slot that is ahead stays in the status, and still compares the tables', async () => {
+  const db = await create(createTables('t'), {
+    ...FILTERED,
+    'offset.mismatch.strategy': 'trust_greater_lsn',
+  })
+  await db.snapshot()
+  await db.sql('INSERT INTO t VALUES (1)')
+  await db.catchUp()
+  const { offset, warnings } = await db.catchUp()
+  expect(warnings).toEqual([])
+  await db.sql(
+    `${ALTER} DROP TABLE t; INSERT INTO t VALUES (2); ${ALTER} ADD TABLE t`,
+    `SELECT pg_replication_slot_advance('${DATABASE}', pg_current_wal_lsn())`,
+  )
+  await db.catchUp()
+  expect((await db.catchUp()).warnings.join()).toMatch(
+    /some tables: [^.]* was advanced.*\.t: [^.]* was altered/,
+  )
+  db.offset = offset
+  const trusting = await db.catchUp({ 'offset.mismatch.strategy': 'trust_slot' })
+  expect(trusting.warnings.at(-1)).toMatch(/^Capture is incomplete. public.t: /)
+  // Debezium's offsets have no timeline.
+  db.offset = { lsn: offset!['lsn']! }
+  expect((await db.catchUp()).warnings).toEqual([
+    expect.stringContaining('Continuing from the slot'),
+  ])
+})
+
 test('a partitioned table gets the changes of its partitions, and a truncate only for all of them', async () => {
   const db = await create(PARTITIONED, { ...FILTERED, 'table.include.list': 'public.t' })
   expect(summarize(await db.snapshot())).toEqual(['r t 1,a', 'r t 2,b'])
