@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest'
 import { parseGtidSet } from '../src/mysql/binlog/gtid-set.ts'
 import { Catalog } from '../src/mysql/ddl/catalog.ts'
-import { type HistoryRecord, INCLUDES_OWN_GTID, recoverHistory } from '../src/mysql/history.ts'
+import {
+  type HistoryRecord,
+  INCLUDES_OWN_GTID,
+  IS_DEFINITION,
+  recoverHistory,
+} from '../src/mysql/history.ts'
 
 /** Applies statements, and returns table `t` as its columns with types and character sets, followed by its key. */
 function describeAfter(...statements: string[]): string {
@@ -96,4 +101,15 @@ test("recovery applies each earlier statement once, from Debezium's records and 
     false,
   ])
   expect(recover(3, true)).toBeUndefined()
+})
+
+test('a definition from before GTIDs keeps its place after a failover to a lower binlog number', () => {
+  const source = { server: 's' }
+  const records: HistoryRecord[] = [
+    { source, ddl: 'definition', position: { file: 'b.000009', pos: 4, [IS_DEFINITION]: true } },
+    { source, ddl: 'alter', position: { file: 'b.000009', pos: 90 } },
+  ]
+  const at = { file: 'b.000001', pos: 4, gtids: 'f1d07b34-00d2-11f2-841d-02fc00000001:1' }
+  const history = recoverHistory({ records, isTruncated: false }, 's', 'mysql', at)!
+  expect([history.past, history.takeDefinitions(at)]).toEqual([records, []])
 })

@@ -71,8 +71,11 @@ export function recoverHistory(
     if (record.source.server !== server || !record.ddl) continue
     const recorded = readPosition(record.position)
     if (record.position[IS_DEFINITION] === true) {
+      // File names say nothing once GTIDs are on, because the position may be from another server.
+      const predatesGtids = !recorded.gtids && Boolean(position.gtids)
       const isBefore =
-        isPast(flavor, recorded, true, position) && !isPast(flavor, position, true, recorded)
+        predatesGtids ||
+        (isPast(flavor, recorded, true, position) && !isPast(flavor, position, true, recorded))
       ;(isBefore ? past : definitions).push(record)
       continue
     }
