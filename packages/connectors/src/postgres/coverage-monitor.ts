@@ -28,6 +28,7 @@ interface Known {
   readonly targetOid: number
   readonly version: string
   readonly fileOid: number
+  readonly isUnpublished?: true
   /** For how many more comparisons a streamed TRUNCATE explains a new file. The first may predate the TRUNCATE. */
   readonly excused: number
 }
@@ -98,7 +99,9 @@ export class CoverageMonitor {
   }
 
   #hashState(): string {
-    return hashValues([...this.#known!].map(([oid, { name, version }]) => [oid, name, version]))
+    // A restart cannot tell which of the unpublished tables were known.
+    const published = [...this.#known!].filter(([, known]) => !known.isUnpublished)
+    return hashValues(published.map(([oid, { name, version }]) => [oid, name, version]))
   }
 
   /** Takes today's catalog as the state that a snapshot or a new slot starts from. */
@@ -248,6 +251,7 @@ export class CoverageMonitor {
           version: route.version,
           fileOid,
           excused,
+          ...(route.published === undefined && { isUnpublished: true }),
         },
       ]
     })
