@@ -109,7 +109,10 @@ export class IncompleteTables {
     while (sentences.length > 1 && sentences.join(' ').length > CAUSES_CHARS_MAX) sentences.pop()
     const others = groups.slice(sentences.length).flatMap(([, entries]) => entries)
     if (others.length > 0) sentences.push(`${list(others)}: other causes.`)
-    return `Capture is incomplete. ${sentences.join(' ')} Remove the cause, and then take a snapshot of these tables. A snapshot writes no deletes for rows that are gone.`
+    const advice = this.#missed.has(ANY_TABLE)
+      ? `all captured tables. Afterwards, stop the connector and remove ${FIELD} from its offset`
+      : 'these tables'
+    return `Capture is incomplete. ${sentences.join(' ')} Remove the cause, and then take a snapshot of ${advice}. A snapshot writes no deletes for rows that are gone.`
   }
 }
 
