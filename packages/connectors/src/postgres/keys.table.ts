@@ -79,7 +79,7 @@ export const postgresKeys = {
     default: 'all_tables',
     oneOf: ['all_tables', 'filtered', 'no_tables', 'disabled'],
     about:
-      'How to create a missing publication. `filtered` also keeps it equal to the captured tables.',
+      'How to create a missing publication. `filtered` also adds the captured tables at each start, and removes others if the database has no other slot.',
   },
   'publish.via.partition.root': {
     type: 'boolean',
