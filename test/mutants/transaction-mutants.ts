@@ -58,7 +58,7 @@ export const transactionMutants: readonly Mutant[] = [
   {
     name: 'transactions-never-time-out',
     file: shard,
-    find: 'this.#options.abortIfTimedOut(id, transaction)',
+    find: 'this.#options.abortIfTimedOut(id, transaction, openMsMin)',
     replace: 'void id',
   },
   {
