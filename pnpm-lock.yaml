@@ -585,6 +585,10 @@ importers:
       lz4-wasm:
         specifier: ^0.9.2
         version: 0.9.2
+    devDependencies:
+      '@samsa/testkit':
+        specifier: workspace:*
+        version: link:../testkit
 
   packages/raft:
     dependencies:
@@ -910,7 +914,7 @@ importers:
         specifier: ^8.23.1
         version: 8.23.1
       samsa:
-        specifier: workspace:*
+        specifier: workspace:../packages/samsa
         version: link:../packages/samsa
 
 packages:

@@ -1,6 +1,4 @@
 /** The PostgreSQL connector against a real database, without Kafka. debezium.test.ts compares its events. */
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import {
   RetriableError,
   type ConnectRecord,
@@ -11,6 +9,7 @@ import {
 } from '@samsa/connect/api'
 import { builtInConnectors } from '@samsa/connectors'
 import { SourceRun } from '@samsa/connectors/test-support'
+import { measureLiveBytes } from '@samsa/testkit/live-bytes'
 import pg from 'pg'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { eventually } from '../support/eventually.ts'
@@ -199,14 +198,6 @@ describe('the initial snapshot', () => {
     expect(eventOf(records[3]!).before).toEqual({ id: 1, n: 1 })
   })
 })
-
-/** The process's RSS would also count garbage, of which V8 allows more after test files that needed a large heap. */
-function measureLiveBytes(): number {
-  setFlagsFromString('--expose-gc')
-  runInNewContext('gc()')
-  const { external, heapUsed } = process.memoryUsage()
-  return external + heapUsed
-}
 
 describe('streaming', () => {
   test('resumes exactly after every record of interleaved transactions and COPY', async () => {

@@ -1,5 +1,4 @@
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
+import { measureLiveBytes } from '@samsa/testkit/live-bytes'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
@@ -95,29 +94,12 @@ describe('malformed input', () => {
   })
 })
 
-setFlagsFromString('--expose-gc')
-const collect = runInNewContext('gc') as () => void
-
-/**
- * Size of V8's heap and array buffers after repeated collections. Buffers are swept concurrently and may be counted
- * until the next collection.
- */
-function heldBytes(): number {
-  let least = Infinity
-  for (;;) {
-    collect()
-    const { heapUsed, arrayBuffers } = process.memoryUsage()
-    if (heapUsed + arrayBuffers >= least) return least
-    least = heapUsed + arrayBuffers
-  }
-}
-
 /** Measures how much memory a function leaves allocated, including its result. */
 function growthBytes(run: () => unknown): number {
   const held: unknown[] = []
-  const before = heldBytes()
+  const before = measureLiveBytes()
   held.push(run())
-  const after = heldBytes()
+  const after = measureLiveBytes()
   expect(held).toHaveLength(1)
   return after - before
 }
