@@ -32,7 +32,7 @@ This page compares Samsa with Apache Kafka 4.3.1.
 | Metadata | KRaft: a \`__cluster_metadata\` log with Kafka's records and snapshots |
 | [Clusters](clusters.md) | Replication with acks=all, \`min.insync.replicas\` and eligible leader replicas (KIP-966); failover of partitions, groups and the active controller; rack-aware placement |
 | [Dynamic quorum](operations/voters.md) | Adding, removing and replacing voters at runtime (KIP-853) |
-| [Reassignment](operations/moves.md) | Reassigning partitions between brokers, and changing the replication factor |
+| [Reassignment](operations/reassignment.md) | Reassigning partitions between brokers, and changing the replication factor |
 | [Security](security.md) | TLS; SASL with PLAIN, SCRAM, OAUTHBEARER and delegation tokens; ACLs; client quotas |
 
 ## Not supported

@@ -28,7 +28,7 @@ const elsewhere: readonly (readonly [command: RegExp, test: string])[] = [
 /** Commands to run before a docs page, to create the state that the page assumes. */
 const given: Readonly<Record<string, readonly string[]>> = {
   'docs/configuration.md': ['echo hello | samsa produce greetings'],
-  'docs/looking-into-files.md': ['echo hello | samsa produce orders'],
+  'docs/repairing-log-files.md': ['echo hello | samsa produce orders'],
 }
 
 /** Pages on which a `text` block directly after commands must match their output exactly. */

@@ -54,7 +54,7 @@ export async function describeLogProblems(
 function* describeDamage(log: PartitionLog, directory: string): Generator<string> {
   const { name } = log
   const advice = (): string =>
-    'If another broker has an intact replica, replace this one as docs/looking-into-files.md describes. Otherwise ' +
+    'If another broker has an intact replica, replace this one as docs/repairing-log-files.md describes. Otherwise ' +
     `stop the broker and run "samsa log repair ${directory} --partition ${name}"`
   const [batch] = log.corruptBatches
   if (batch !== undefined)

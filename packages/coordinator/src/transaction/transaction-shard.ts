@@ -24,7 +24,7 @@ import { completeTransaction } from './transitions.ts'
 const IDS_LENGTH_MAX = 2000
 const CORRUPT_BATCH_ADVICE =
   'Stop this broker. If another broker then leads the partition, replace this replica as ' +
-  'docs/looking-into-files.md describes. If no broker has an intact replica, run "samsa log repair"'
+  'docs/repairing-log-files.md describes. If no broker has an intact replica, run "samsa log repair"'
 
 /** The commit or abort marker that ends a transaction in each of its partitions. */
 export interface TransactionMarker extends ProducerIdAndEpoch {
