@@ -127,7 +127,7 @@ const recoverySuites: readonly Suite[] = [
     name: 'controller unclean recovery',
     args: vitest('packages/metadata/test/controller/unclean-recovery.test.ts'),
   },
-  { name: 'simulated outages', args: vitest('test/sim/outage.test.ts') },
+  { name: 'simulated outages', args: vitest('test/sim/replication/outage.test.ts') },
 ]
 
 const recordedDatabases: readonly Suite[] = ['events', 'postgres', 'mysql'].map((name) => ({
@@ -135,14 +135,17 @@ const recordedDatabases: readonly Suite[] = ['events', 'postgres', 'mysql'].map(
   args: vitest(`packages/connectors/test/capture/${name}.test.ts`),
 }))
 
-const markers: Suite = { name: MARKERS_SUITE, args: vitest('test/sim/transaction-markers.test.ts') }
+const markers: Suite = {
+  name: MARKERS_SUITE,
+  args: vitest('test/sim/transactions/transaction-markers.test.ts'),
+}
 
 const groupModel: Suite = {
   name: GROUP_MODEL_SUITE,
   args: vitest('packages/coordinator/test/consumer-group-model.test.ts'),
 }
 
-const rates: Suite = { name: RATES_SUITE, args: vitest('test/sim/throttles.test.ts') }
+const rates: Suite = { name: RATES_SUITE, args: vitest('test/sim/replication/throttles.test.ts') }
 
 /**
  * Model-based test suites, each run when a bug is injected into a file that matches its pattern. They cover event
@@ -174,7 +177,7 @@ const modelSuites = models.map(([pathPattern, name, file]) => ({
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
   if (workerMutants.includes(mutant))
-    return [{ name: 'task restarts', args: vitest('test/sim/connect-restarts.test.ts') }]
+    return [{ name: 'task restarts', args: vitest('test/sim/connect/restarts.test.ts') }]
   if (captureMutants.includes(mutant)) return recordedDatabases
   if (recoveryMutants.includes(mutant)) return recoverySuites
   if (networkThreadMutants.includes(mutant)) return threadSuites

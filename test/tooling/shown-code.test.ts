@@ -6,7 +6,7 @@ const read = (path: string): string =>
 
 test.each([
   ['docs/embedding.md', 'ts', 'test/e2e/embedding.test.ts'],
-  ['docs/embedding.md', 'ts', 'test/sim/embedding.test.ts'],
+  ['docs/embedding.md', 'ts', 'test/sim/node/embedding.test.ts'],
   ['docs/testing.md', 'js', 'examples/node-test/test/fail-over.test.js'],
 ])('%s has a %s code block that matches %s', (page, language, path) => {
   const [, ...lines] = read(path).split('\n')

@@ -413,8 +413,8 @@ const cleaner = 'packages/log/test/clean/cleaner-config.test.ts'
 const connections = 'test/e2e/connection-limits.test.ts'
 const directories = 'test/e2e/log-directories.test.ts'
 const listeners = 'test/e2e/dynamic-listeners.test.ts'
-const logChecks = 'test/sim/log-checks.test.ts'
-const sasl = 'test/sim/sasl.test.ts'
+const logChecks = 'test/sim/storage/log-checks.test.ts'
+const sasl = 'test/sim/security/sasl.test.ts'
 const elections = 'packages/metadata/test/controller/elections.test.ts'
 const consumerGroups = 'packages/broker/test/handlers/consumer-groups.test.ts'
 const followers = 'packages/replica/test/follower/followers.test.ts'
@@ -426,11 +426,11 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'consumer.assignment.interval.ms': consumerGroups,
   'consumer.heartbeat.interval.ms': consumerGroups,
   'consumer.session.timeout.ms': consumerGroups,
-  'follower.replication.throttled.rate': 'test/sim/throttles.test.ts',
-  'follower.replication.throttled.replicas': 'test/sim/throttles.test.ts',
+  'follower.replication.throttled.rate': 'test/sim/replication/throttles.test.ts',
+  'follower.replication.throttled.replicas': 'test/sim/replication/throttles.test.ts',
   'group.consumer.assignment.interval.ms': consumerGroups,
-  'leader.replication.throttled.rate': 'test/sim/throttles.test.ts',
-  'leader.replication.throttled.replicas': 'test/sim/throttles.test.ts',
+  'leader.replication.throttled.rate': 'test/sim/replication/throttles.test.ts',
+  'leader.replication.throttled.replicas': 'test/sim/replication/throttles.test.ts',
   'listener.security.protocol.map': listeners,
   listeners,
   'log.cleaner.dedupe.buffer.size': cleaner,

@@ -160,9 +160,9 @@ const certificates = 'packages/broker/test/security/node-certificates.test.ts'
 const identity = 'packages/config/test/static-config.test.ts'
 const topics = 'packages/broker/test/handlers/topics-admin.test.ts'
 const duties = 'packages/metadata/test/controller/periodic-tasks.test.ts'
-const logins = 'test/sim/sasl.test.ts'
-const quotas = 'test/sim/quotas.test.ts'
-const tokens = 'test/sim/credentials.test.ts'
+const logins = 'test/sim/security/sasl.test.ts'
+const quotas = 'test/sim/node/quotas.test.ts'
+const tokens = 'test/sim/security/credentials.test.ts'
 const saslConfig = 'packages/config/test/sasl-config.test.ts'
 const oauth = 'packages/security/test/oauth.test.ts'
 const transactions = 'packages/coordinator/test/support/transaction-bench.ts'
@@ -176,10 +176,10 @@ const made = 'packages/broker/test/handlers/metadata.test.ts'
 const seenElsewhere: Readonly<Record<string, string>> = {
   'add.partitions.to.txn.retry.backoff.max.ms': verifier,
   'add.partitions.to.txn.retry.backoff.ms': verifier,
-  'allow.everyone.if.no.acl.found': 'test/sim/acls.test.ts',
-  'authorizer.class.name': 'test/sim/acls.test.ts',
-  'early.start.listeners': 'test/sim/acls.test.ts',
-  'super.users': 'test/sim/acls.test.ts',
+  'allow.everyone.if.no.acl.found': 'test/sim/security/acls.test.ts',
+  'authorizer.class.name': 'test/sim/security/acls.test.ts',
+  'early.start.listeners': 'test/sim/security/acls.test.ts',
+  'super.users': 'test/sim/security/acls.test.ts',
   'advertised.listeners': identity,
   'auto.create.topics.enable': made,
   'auto.leader.rebalance.enable': duties,
@@ -207,7 +207,7 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'leader.imbalance.check.interval.seconds': duties,
   'log.dir': identity,
   'log.dirs': identity,
-  'max.incremental.fetch.session.cache.slots': 'test/sim/fetch-session-slots.test.ts',
+  'max.incremental.fetch.session.cache.slots': 'test/sim/node/fetch-session-slots.test.ts',
   'max.request.partition.size.limit': 'packages/broker/test/handlers/describe.test.ts',
   'metadata.log.dir': identity,
   'metadata.max.idle.interval.ms': duties,
@@ -225,17 +225,17 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'transaction.state.log.replication.factor': made,
   'transaction.state.log.segment.bytes': made,
   'transactional.id.expiration.ms': transactions,
-  'replica.selector.class': 'test/sim/reading-nearby.test.ts',
-  'controller.quorum.auto.join.enable': 'test/sim/voters.test.ts',
+  'replica.selector.class': 'test/sim/replication/reading-nearby.test.ts',
+  'controller.quorum.auto.join.enable': 'test/sim/quorum/voters.test.ts',
   'samsa.features.tolerate': 'packages/broker/test/handlers/broker-lifecycle.test.ts',
   'samsa.http.address': identity,
   'samsa.http.allowed.hosts': 'test/e2e/http-guard.test.ts',
   'samsa.lost.log.dirs': 'test/e2e/log-directories.test.ts',
   'samsa.network.threads.enable': 'packages/broker/test/node/network-threads.test.ts',
-  'samsa.auto.create.topics.wait.ms': 'test/sim/new-topic.test.ts',
-  'samsa.truncated.retention.bytes': 'test/sim/outage.test.ts',
-  'samsa.truncated.retention.ms': 'test/sim/outage.test.ts',
-  'samsa.unclean.recovery.timeout.ms': 'test/sim/outage.test.ts',
+  'samsa.auto.create.topics.wait.ms': 'test/sim/node/new-topic.test.ts',
+  'samsa.truncated.retention.bytes': 'test/sim/replication/outage.test.ts',
+  'samsa.truncated.retention.ms': 'test/sim/replication/outage.test.ts',
+  'samsa.unclean.recovery.timeout.ms': 'test/sim/replication/outage.test.ts',
   'samsa.ssl.handshake.time.percent': certificates,
   'connection.failed.authentication.delay.ms': logins,
   'connections.max.reauth.ms': logins,

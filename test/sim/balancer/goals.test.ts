@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest'
+import { runSeed } from './campaign.ts'
+
+test('proposals for random clusters meet hard goals, keep earlier goals, and leave nothing for a second run', () => {
+  const outcomes = Array.from({ length: 150 }, (_, index) => {
+    try {
+      return runSeed(index + 1)
+    } catch (cause) {
+      throw new Error(`pnpm sim:balancer --seed ${index + 1}`, { cause })
+    }
+  })
+  const moving = outcomes.filter((one) => one.kind === 'proposed' && one.moves > 0)
+  expect(moving.length).toBeGreaterThan(75)
+  expect(outcomes.filter((one) => one.kind === 'refused' && one.isAvoidable)).toEqual([])
+})

@@ -1,0 +1,62 @@
+import { expect, test } from 'vitest'
+import { selectCases } from '../../support/thorough.ts'
+import { runSeed, type SeedRequest, replayCommand } from './campaign.ts'
+
+const orders: readonly SeedRequest[] = [
+  ...selectCases([1, 2], [3, 4, 5, 6]).map((seed) => ({ nodes: 1, seed })),
+  // With seed 638, a partition leader restarts as a follower with an empty log while a consumer is still
+  // connecting to it.
+  ...selectCases([638], [8]).map((seed) => ({ nodes: 4, seed, hasMoves: true })),
+]
+
+test.for(orders.map((order): [number, number, SeedRequest] => [order.nodes, order.seed, order]))(
+  'a cluster of %i keeps its guarantees to clients under node faults, and recovers: seed %i',
+  async ([, , order]) => {
+    const { failure } = await runSeed(order)
+    expect(failure, replayCommand(order)).toBeUndefined()
+  },
+)
+
+test.for([
+  [3, 'a node is restarted in a rolling restart'],
+  [10, 'a node has a failing disk'],
+  [654, 'the active controller loses power'],
+] as const)('a cluster of 3 keeps its guarantees with seed %i, where %s', async ([seed, event]) => {
+  const order = { nodes: 3, seed }
+  const { failure, seen } = await runSeed(order)
+  expect(failure, replayCommand(order)).toBeUndefined()
+  expect(seen.map(([what]) => what)).toContain(event)
+})
+
+test.for(selectCases([2], [5, 19]))(
+  'recovery from an outage keeps every acknowledged record that a replica still has: seed %i',
+  async (seed) => {
+    const order = { nodes: 3, seed, hasDisasters: true }
+    const { failure } = await runSeed(order)
+    expect(failure, replayCommand(order)).toBeUndefined()
+  },
+)
+
+test.for(
+  selectCases<SeedRequest>([{ nodes: 3, seed: 2, hasDisasters: true }], [{ nodes: 3, seed: 2 }]),
+)('transactions and groups keep their guarantees under faults: %o', async (options) => {
+  const order = { ...options, hasTransactions: true }
+  const { failure, seen } = await runSeed(order)
+  expect(failure, replayCommand(order)).toBeUndefined()
+  expect(seen.map(([what]) => what)).toEqual(
+    expect.arrayContaining([
+      'transaction.version is set to 0',
+      'transaction.version is set to 2',
+      'producer epochs start just below their maximum',
+      'group.version is raised to 1',
+      'a classic group with members becomes a consumer group',
+      'a consumer group with members becomes a classic group',
+    ]),
+  )
+})
+
+test('the same seed gives an identical cluster run, down to each door call', async () => {
+  const [order] = orders
+  const [one, other] = [await runSeed(order!), await runSeed(order!)]
+  expect(one.hash).toBe(other.hash)
+})

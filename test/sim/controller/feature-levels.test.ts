@@ -1,0 +1,84 @@
+import { entryLogger } from '@samsa/base'
+import { clusterNodeProperties, formatNode, loadStaticConfig, startNode } from '@samsa/broker'
+import { Admin } from '@samsa/client'
+import { Simulation } from '@samsa/testkit'
+import { expect, test } from 'vitest'
+import { DATA, simulatedTools } from '../support/simulated-node.ts'
+
+const tools = simulatedTools()
+const FEATURES = ['group.version', 'transaction.version']
+/**
+ * The feature levels that an older release would have formatted a log directory with: all 0, because it lacked
+ * these features.
+ */
+const OLDER = new Map(FEATURES.map((name) => [name, 0]))
+const NOTICE =
+  'run "samsa cluster upgrade --feature group.version=1 --feature transaction.version=2"'
+
+interface Start {
+  readonly features?: ReadonlyMap<string, number>
+  readonly raisesLevels: boolean
+  /** The level to which the test lowers the features before it stops the cluster. */
+  readonly lowerTo?: number
+}
+
+/**
+ * Starts and stops a cluster repeatedly. For each start, returns the feature levels and the number of log messages
+ * that suggest an upgrade.
+ */
+async function runStarts(nodeCount: number, starts: readonly Start[]): Promise<unknown[]> {
+  const simulation = new Simulation({ seed: 1 })
+  const places = Array.from({ length: nodeCount }, (_, at) => {
+    return { id: at + 1, host: `n${at + 1}`, logDir: DATA, port: 9092, controllerPort: 9093 }
+  })
+  const hosts = places.map(({ host }) => simulation.host(host))
+  const { doors: clientDoors } = simulation.host('client')
+  const results: unknown[] = []
+  await simulation.complete(async () => {
+    for (const { features = new Map<string, number>(), lowerTo, raisesLevels } of starts) {
+      const lines: string[] = []
+      const logger = entryLogger('info', ({ message }) => lines.push(message))
+      const starting = places.map(async (place, at) => {
+        const loaded = loadStaticConfig({ propertiesText: clusterNodeProperties(place, places) })
+        if (!loaded.ok) throw loaded.failure[0]!
+        const options = { config: loaded.value, doors: hosts[at]!.doors, tools }
+        await formatNode({ ...options, clusterId: 'levels', features, ignoresFormatted: true })
+        return startNode({ ...options, logger, raisesLevels })
+      })
+      const nodes = await Promise.all(starting)
+      const bootstrap = [{ host: 'n1', port: 9092 }]
+      const admin = new Admin({ ...clientDoors, bootstrap, clientId: 'test' })
+      const found = await admin.describeFeatures()
+      const levels = FEATURES.map((feature) => found.find(({ name }) => name === feature)?.level)
+      results.push([...levels, lines.filter((line) => line.includes(NOTICE)).length])
+      if (lowerTo !== undefined) {
+        await admin.updateFeatures(
+          FEATURES.map((name) => ({ name, level: lowerTo, isDowngrade: true })),
+        )
+      }
+      admin.close()
+      await Promise.all(nodes.map((node) => node.leave()))
+      await Promise.all(nodes.map((node) => node.stop()))
+    }
+  })
+  return results
+}
+
+test.for([1, 3])(
+  'an older cluster of %i nodes logs the upgrade command, and only a development start raises its levels',
+  async (nodeCount) => {
+    const starts = [{ features: OLDER, raisesLevels: false }, { raisesLevels: true }]
+    expect(await runStarts(nodeCount, starts)).toEqual([
+      [0, 0, nodeCount],
+      [1, 2, 0],
+    ])
+  },
+)
+
+test('a new cluster has the default levels, and a development start keeps lowered ones', async () => {
+  const starts = [{ raisesLevels: false, lowerTo: 0 }, { raisesLevels: true }]
+  expect(await runStarts(1, starts)).toEqual([
+    [1, 2, 0],
+    [0, 0, 1],
+  ])
+})

@@ -1,0 +1,63 @@
+import { METADATA_VERSION, METADATA_VERSION_MAX } from '@samsa/metadata'
+import { expect, test } from 'vitest'
+import { DATA } from '../support/simulated-node.ts'
+import { HEALTHY_MS_MAX, WrittenTopic } from '../support/written-topic.ts'
+
+/** The level of metadata.version 3.3-IV3. */
+const METADATA_VERSION_MIN = 7
+const ELIGIBLE = 'eligible.leader.replicas.version'
+/** metadata.version levels below 17 support only one log directory. */
+const ONE_DIRECTORY = [`log.dirs=${DATA}`]
+
+/** Updates a feature. Returns the level that the brokers then report, or the controller's error. */
+async function change(
+  { world }: WrittenTopic,
+  name: string,
+  level: number,
+  isDowngrade = false,
+): Promise<number | string | undefined> {
+  try {
+    await world.admin.updateFeatures([{ name, level, isDowngrade }])
+  } catch (error) {
+    return String(error)
+  }
+  await world.operator.sleep(100)
+  return (await world.admin.describeFeatures()).find((it) => it.name === name)?.level
+}
+
+test('a cluster upgrades through every metadata.version under writes and node kills', () => {
+  const topic = new WrittenTopic(ONE_DIRECTORY)
+  const { world } = topic
+  return topic.play(async () => {
+    for (let level = METADATA_VERSION_MIN + 1; level <= METADATA_VERSION_MAX; level++) {
+      const [changed] = await Promise.all([change(topic, METADATA_VERSION, level), topic.write(3)])
+      expect(changed).toBe(level)
+      const node = world.nodes[level % world.nodes.length]!
+      node.kill('process')
+      await topic.write(1)
+      node.start()
+      await world.awaitHealthy(`at level ${level}`, HEALTHY_MS_MAX)
+    }
+    expect(await topic.read()).toEqual(topic.acknowledged)
+  }, METADATA_VERSION_MIN)
+})
+
+test('levels can be downgraded if no metadata is lost, and a node that was down throughout rejoins', () => {
+  const topic = new WrittenTopic(ONE_DIRECTORY)
+  const { world } = topic
+  return topic.play(async () => {
+    await world.nodes[2]!.stop()
+    expect(await change(topic, ELIGIBLE, 1)).toContain('depends on metadata.version level 23')
+    expect(await change(topic, METADATA_VERSION, 29)).toBe(29)
+    expect(await change(topic, ELIGIBLE, 1)).toBe(1)
+    await topic.write(3)
+    expect(await change(topic, ELIGIBLE, 0)).toContain("Can't downgrade")
+    expect(await change(topic, ELIGIBLE, 0, true)).toBe(0)
+    expect(await change(topic, METADATA_VERSION, 22, true)).toContain('might delete metadata')
+    expect(await change(topic, METADATA_VERSION, 23, true)).toBe(23)
+    await topic.write(3)
+    world.nodes[2]!.start()
+    await world.awaitHealthy('with the node that was down', HEALTHY_MS_MAX)
+    expect(await topic.read()).toEqual(topic.acknowledged)
+  }, 15)
+})

@@ -1,0 +1,208 @@
+/** Tests a controller that restarts from an older disk, and so has forgotten its votes and acknowledgements. */
+import { readTextFile, replaceFile } from '@samsa/log'
+import { describe, expect, test } from 'vitest'
+import { type ClusterNode, copy, removeRecursively } from '../cluster/cluster-node.ts'
+import { compareReplicas } from '../cluster/replicas.ts'
+import { DATA } from '../support/simulated-node.ts'
+import { T0, HEALTHY_MS_MAX, WrittenTopic } from '../support/written-topic.ts'
+
+const METADATA = `${DATA}/__cluster_metadata-0`
+const RECOVERY_MS = 20_000
+
+class Restore extends WrittenTopic {
+  readonly failures: string[] = []
+
+  constructor() {
+    super([`log.dirs=${DATA}`, `samsa.unclean.recovery.timeout.ms=${RECOVERY_MS}`])
+    this.world.onNodeFailure = (node, error) => {
+      this.failures.push(`${node.name}: ${error.message}`)
+      node.kill('process')
+    }
+  }
+
+  at(id: number): ClusterNode {
+    return this.world.nodeOf(id)!
+  }
+
+  diskOf(id: number) {
+    const { host } = this.at(id)
+    return host.state === 'running' ? host.doors.disk : host.restart().disk
+  }
+
+  async backUp(id: number): Promise<void> {
+    await this.write(3)
+    await copy(this.diskOf(id), DATA, '/backup')
+    await this.write(3)
+  }
+
+  async restore(id: number): Promise<void> {
+    await removeRecursively(this.diskOf(id), DATA)
+    await this.diskOf(id).rename('/backup', DATA)
+  }
+
+  async serve(...ids: number[]): Promise<void> {
+    for (const id of ids) this.at(id).start()
+    await this.world.eventually('the nodes serve', HEALTHY_MS_MAX, () =>
+      ids.every((id) => this.at(id).isServing) ? undefined : `not all do ${this.failures.join()}`,
+    )
+  }
+
+  async failureOfStart(id: number): Promise<string> {
+    this.at(id).start()
+    await this.world.eventually('the node stops', HEALTHY_MS_MAX, () =>
+      this.failures.length > 0 ? undefined : 'it is still running',
+    )
+    return this.failures.pop()!
+  }
+
+  /**
+   * Makes the metadata log diverge. While node A is stopped, nodes B and C elect a new KRaft leader, raise a
+   * partition's leader epoch and write records. Then B is restored from an older backup and starts together with A.
+   * C stays down with metadata that the others lack, and is returned as the stale node.
+   */
+  async fork(
+    staleIs: 'leader' | 'follower',
+    quorum: 'reuses the epoch' | 'skips the epoch' = 'reuses the epoch',
+  ): Promise<{ stale: number; others: number[] }> {
+    const follower = (await this.world.activeController())!.id
+    const [first, leader] = [1, 2, 3].filter((id) => id !== follower) as [number, number]
+    const pair = [leader, follower]
+    for (const id of pair) await this.backUp(id)
+    await this.at(first).stop()
+    await this.at(follower).stop()
+    await this.serve(follower)
+    for (const replicas of [pair, pair.toReversed(), pair, pair.toReversed(), pair]) {
+      await this.world.admin.alterPartitionReassignments([
+        { ...T0, replicas: [...replicas, first] },
+      ])
+      await this.world.admin.electPreferredLeaders([T0])
+      await this.write(1)
+    }
+    for (const id of pair) this.at(id).kill('process')
+    const [stale, restored] = staleIs === 'leader' ? [leader, follower] : [follower, leader]
+    await this.restore(restored)
+    await removeRecursively(this.diskOf(stale), '/backup')
+    if (quorum === 'skips the epoch') await this.#skipEpochs(first)
+    await this.serve(first, restored)
+    this.restartProducer()
+    return { stale, others: [first, restored] }
+  }
+
+  /** Raises the node's stored epoch, as after several elections without a winner. */
+  async #skipEpochs(id: number): Promise<void> {
+    const disk = this.diskOf(id)
+    const state = JSON.parse(
+      (await readTextFile(disk, `${METADATA}/quorum-state`, 4096))!,
+    ) as object
+    const text = JSON.stringify({ ...state, leaderId: -1, leaderEpoch: 10 })
+    await replaceFile(disk, METADATA, 'quorum-state', Buffer.from(text))
+  }
+
+  /**
+   * Waits until all replicas are in sync, writes one more record, and returns all records. Throws if the replicas'
+   * logs then differ.
+   */
+  async settledRecords(): Promise<string[]> {
+    await this.world.awaitHealthy('after the restore', HEALTHY_MS_MAX)
+    await this.write(1)
+    const records = await this.read()
+    for (const node of this.world.nodes) node.kill('process')
+    compareReplicas(this.world.nodes)
+    return records
+  }
+}
+
+describe('a voter with metadata that the restored majority has lost', () => {
+  test.for(['follower', 'leader'] as const)(
+    'stops if it was the %s of an epoch that is used again, and keeps its records after the advised step',
+    (role) => {
+      const it = new Restore()
+      return it.play(async () => {
+        const { stale } = await it.fork(role)
+        const message =
+          /(recorded node \d as the leader|is committed).*restored from an older backup.*move this directory/
+        expect(await it.failureOfStart(stale)).toMatch(message)
+        expect(await it.failureOfStart(stale)).toMatch(message)
+        await it.diskOf(stale).rename(METADATA, '/saved')
+        await it.serve(stale)
+        expect(await it.settledRecords()).toEqual(it.acknowledged)
+      })
+    },
+  )
+
+  test('stops if the quorum is in a later epoch by now and only the records differ', () => {
+    const it = new Restore()
+    return it.play(async () => {
+      const { others, stale } = await it.fork('follower')
+      for (let index = 0; index < 10; index++) {
+        await it.world.admin.createTopic({ name: `u${index}`, assignment: [others] })
+      }
+      for (const id of others) it.at(id).kill('process')
+      await it.serve(...others)
+      expect(await it.failureOfStart(stale)).toMatch(
+        /and this node have different records at offset/,
+      )
+      await it.diskOf(stale).rename(METADATA, '/saved')
+      await it.serve(stale)
+      expect(it.logged).toContainEqual(expect.stringContaining('committed metadata is lost'))
+    })
+  })
+
+  test('keeps its records in a file if it returns after the partition has continued without it', () => {
+    const it = new Restore()
+    return it.play(async () => {
+      const { stale } = await it.fork('follower')
+      await it.world.operator.sleep(2 * RECOVERY_MS)
+      await it.write(20)
+      const records = await it.read()
+      await it.diskOf(stale).rename(METADATA, '/saved')
+      await it.serve(stale)
+      expect(await it.settledRecords()).toEqual([...records, it.acknowledged.at(-1)])
+      expect(it.logged).toContainEqual(expect.stringContaining('They are kept'))
+    })
+  })
+
+  test('stops if the leader lacks records that it knows were committed, and keeps its records after the advised step', () => {
+    const it = new Restore()
+    return it.play(async () => {
+      const { stale } = await it.fork('follower', 'skips the epoch')
+      expect(await it.failureOfStart(stale)).toMatch(/is committed.*restored from an older backup/)
+      await it.diskOf(stale).rename(METADATA, '/saved')
+      await it.serve(stale)
+      expect(await it.settledRecords()).toEqual(it.acknowledged)
+    })
+  })
+
+  test('can give its metadata log to the others instead', () => {
+    const it = new Restore()
+    return it.play(async () => {
+      const { others, stale } = await it.fork('follower')
+      await it.failureOfStart(stale)
+      for (const id of others) await it.at(id).stop()
+      await it.diskOf(stale).unlink(`${METADATA}/data-lost`)
+      for (const id of others) {
+        await removeRecursively(it.diskOf(id), METADATA)
+        await copy(it.diskOf(stale), METADATA, METADATA, it.diskOf(id))
+      }
+      await it.serve(1, 2, 3)
+      expect(await it.settledRecords()).toEqual(it.acknowledged)
+    })
+  })
+})
+
+test.for(['123', '132', '213', '231', '312', '321'])(
+  'after a kill of all nodes with disk 3 rolled back, they can start in the order %s',
+  (order) => {
+    const it = new Restore()
+    return it.play(async () => {
+      await it.backUp(3)
+      for (const node of it.world.nodes) node.kill('process')
+      await it.restore(3)
+      for (const id of order) {
+        it.at(Number(id)).start()
+        await it.world.operator.sleep(4000)
+      }
+      expect(await it.settledRecords()).toEqual(it.acknowledged)
+    })
+  },
+)

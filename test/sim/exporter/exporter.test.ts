@@ -1,0 +1,548 @@
+import { type Doors, type Logger, type Net, silentLogger, sleep } from '@samsa/base'
+import { Admin, allOf, Consumer, Producer, type ProducerOptions, valueOf } from '@samsa/client'
+import { exporter, translateFlags } from '@samsa/exporter'
+import {
+  type ApiVersionsResponse,
+  type ConsumerGroupDescribeResponse,
+  ErrorCode,
+  findCoordinatorApi,
+  type FindCoordinatorResponse,
+  type ListGroupsResponse,
+  type ListOffsetsRequest,
+  offsetFetchApi,
+} from '@samsa/protocol'
+import { createServiceContext, readSettings } from '@samsa/service'
+import { expect, test } from 'vitest'
+import { getPage } from '../../support/http-page.ts'
+import { findFaults, parseScrape, type Scrape, select } from '../../support/scrapes.ts'
+import { type ClientWorld, inClientWorld } from '../support/client-world.ts'
+import { inCluster, type RoleCluster, STATIC_VOTERS } from '../support/role-cluster.ts'
+import { simulatedTools } from '../support/simulated-node.ts'
+import { TamperingNet, type TamperingRules } from '../support/tampering-net.ts'
+
+const FEW_PARTITIONS = ['offsets.topic.num.partitions=3']
+
+interface StartedExporter extends AsyncDisposable {
+  readonly warnings: readonly string[]
+  get(path: string): ReturnType<typeof getPage>
+  scrape(): Promise<Scrape>
+}
+
+/** Starts an exporter. Words that start with `--` are flags, and the others are `key=value` overrides. */
+async function startExporter(
+  { clock, net, random }: Doors,
+  words: readonly string[],
+  rules?: TamperingRules,
+): Promise<StartedExporter> {
+  const flags = translateFlags(words.filter((word) => word.startsWith('--')))
+  const settings = readSettings(exporter, {
+    defaults: { 'kafka.bootstrap.servers': 'node:9092' },
+    properties: [...flags].map(([key, value]) => ({ key, value })),
+    overrides: words.filter((word) => !word.startsWith('--')),
+  })
+  const warnings: string[] = []
+  const logger: Logger = {
+    ...silentLogger,
+    log: (level, message) => void (level === 'warn' && warnings.push(message)),
+  }
+  const toBrokers = rules === undefined ? net : new TamperingNet({ net, clock }, rules)
+  const exporterNet: Net = {
+    listen: (...args) => net.listen(...args),
+    connect: (to) => toBrokers.connect(to),
+  }
+  const doors = { clock, random, net: exporterNet }
+  const service = await exporter.start(
+    await createServiceContext({
+      settings,
+      doors,
+      logger,
+      version: '1.2.3',
+      tools: simulatedTools(),
+    }),
+  )
+  const get = (path: string) => getPage(net, { host: 'exporter', port: 9308 }, path)
+  const scrape = async (): Promise<Scrape> => parseScrape((await get('/metrics')).text)
+  return { warnings, get, scrape, [Symbol.asyncDispose]: () => service.stop() }
+}
+
+function exporterOf(
+  world: ClientWorld,
+  words: readonly string[] = [],
+  rules?: TamperingRules,
+): Promise<StartedExporter> {
+  return startExporter(world.simulation.host('exporter').doors, words, rules)
+}
+
+/** Commits one offset for each of the topic's first partitions. */
+async function commit(
+  admin: Admin,
+  groupId: string,
+  topic: string,
+  ...offsets: number[]
+): Promise<void> {
+  const commits = offsets.map((offset, partition) => ({ topic, partition, offset }))
+  for (const outcome of await admin.alterGroupOffsets(groupId, commits)) valueOf(outcome)
+}
+
+/** Writes a number of records to each of the topic's first partitions. */
+async function produce(
+  options: ProducerOptions,
+  topic: string,
+  ...counts: number[]
+): Promise<void> {
+  await using producer = new Producer(options)
+  const records = counts.flatMap((length, partition) =>
+    Array.from({ length }, () => ({ topic, partition, value: 'v' })),
+  )
+  await producer.sendAll(records)
+}
+
+/** The topic `orders` has offsets 2 to 9 in partition 0, and 0 to 4 in partition 1. */
+function withOrders(body: (world: ClientWorld) => Promise<void>): () => Promise<void> {
+  const play = async (world: ClientWorld): Promise<void> => {
+    const { admin } = world
+    await admin.createTopic({ name: 'orders', partitions: 2 })
+    await produce(world.options(), 'orders', 10, 5)
+    valueOf((await admin.deleteRecords([{ topic: 'orders', partition: 0, beforeOffset: 2 }]))[0]!)
+    await commit(admin, 'behind', 'orders', 4, 5)
+    await body(world)
+  }
+  return () => inClientWorld(1, play, FEW_PARTITIONS)
+}
+
+test(
+  "the series are kafka_exporter's, except that lag is never negative",
+  withOrders(async (world) => {
+    await commit(world.admin, 'ahead', 'orders', 12, 5)
+    await commit(world.admin, 'gone', 'orders', 1)
+    await using started = await exporterOf(world, ['--topic.exclude=^__'])
+    const scrape = await started.scrape()
+    const values = (name: string): number[] =>
+      Object.values(select(scrape, new RegExp(`^kafka_${name}\\b`)))
+    const ofGroup = (groupId: string): Record<string, number> =>
+      select(scrape, new RegExp(`(?<!seconds){consumergroup="${groupId}"`))
+    expect(
+      select(scrape, /^kafka_(broker|topic_partitions|exporter)|^kafka_topic.*partition="0"/),
+    ).toEqual({
+      kafka_brokers: 1,
+      'kafka_broker_info{address="node:9092",id="1"}': 1,
+      'kafka_exporter_build_info{version="1.2.3"}': 1,
+      'kafka_topic_partitions{topic="orders"}': 2,
+      'kafka_topic_partition_current_offset{partition="0",topic="orders"}': 10,
+      'kafka_topic_partition_oldest_offset{partition="0",topic="orders"}': 2,
+      'kafka_topic_partition_leader{partition="0",topic="orders"}': 1,
+      'kafka_topic_partition_leader_is_preferred{partition="0",topic="orders"}': 1,
+      'kafka_topic_partition_replicas{partition="0",topic="orders"}': 1,
+      'kafka_topic_partition_in_sync_replica{partition="0",topic="orders"}': 1,
+      'kafka_topic_partition_under_replicated_partition{partition="0",topic="orders"}': 0,
+    })
+    expect(values('topic_partition_current_offset')).toEqual([10, 5])
+    expect(ofGroup('gone')).toEqual({
+      'kafka_consumergroup_members{consumergroup="gone"}': 0,
+      'kafka_consumergroup_current_offset_sum{consumergroup="gone",topic="orders"}': 0,
+      'kafka_consumergroup_lag_sum{consumergroup="gone",topic="orders"}': 9,
+      'kafka_consumergroup_current_offset{consumergroup="gone",partition="0",topic="orders"}': 1,
+      'kafka_consumergroup_current_offset{consumergroup="gone",partition="1",topic="orders"}': -1,
+      'kafka_consumergroup_lag{consumergroup="gone",partition="0",topic="orders"}': 9,
+      'kafka_consumergroup_lag{consumergroup="gone",partition="1",topic="orders"}': 0,
+    })
+    expect(Object.values(ofGroup('ahead'))).toEqual([0, 17, 0, 12, 5, 0, 0])
+    expect(Object.values(ofGroup('behind'))).toEqual([0, 9, 6, 4, 5, 6, 0])
+    expect(await started.get('/healthz')).toEqual({ status: 200, text: 'ok' })
+    expect(started.warnings).toEqual([])
+  }),
+)
+
+test(
+  'groups of both protocols report their members, and --no-offset.show-all omits groups without any',
+  withOrders(async (world) => {
+    const members = (['classic', 'consumer'] as const).map(
+      (groupProtocol) =>
+        new Consumer({
+          ...world.options(),
+          groupId: groupProtocol,
+          groupProtocol,
+          offsetReset: 'earliest',
+        }),
+    )
+    for (const member of members) {
+      member.subscribe(['orders'])
+      while ((await member.poll(1000)).length === 0);
+      await member.commit()
+    }
+    await using started = await exporterOf(world, ['--no-offset.show-all'])
+    const scrape = await started.scrape()
+    expect(select(scrape, /_members/)).toEqual({
+      'kafka_consumergroup_members{consumergroup="behind"}': 0,
+      'kafka_consumergroup_members{consumergroup="classic"}': 1,
+      'kafka_consumergroup_members{consumergroup="consumer"}': 1,
+    })
+    expect(Object.keys(select(scrape, /_lag_sum/)).sort()).toEqual([
+      'kafka_consumergroup_lag_sum{consumergroup="classic",topic="orders"}',
+      'kafka_consumergroup_lag_sum{consumergroup="consumer",topic="orders"}',
+    ])
+    await Promise.all(members.map((member) => member.close()))
+  }),
+)
+
+test(
+  'filters match anywhere in a name, and unusual group IDs stay distinct labels',
+  withOrders(async (world) => {
+    for (const groupId of ['my "app"\n', 'my app\u0001', 'my app\\u0001', 'my App test']) {
+      await commit(world.admin, groupId, 'orders', 1)
+    }
+    const flags = [
+      '--group.filter=(?i)app',
+      '--group.exclude=tes',
+      '--topic.filter=rde',
+      '--kafka.labels=cluster=blue',
+    ]
+    await using started = await exporterOf(world, flags)
+    expect(
+      Object.keys(select(await started.scrape(), /_members|^kafka_topic_partitions/)).sort(),
+    ).toEqual([
+      String.raw`kafka_consumergroup_members{consumergroup="my \"app\"\n",cluster="blue"}`,
+      String.raw`kafka_consumergroup_members{consumergroup="my app\\u0001",cluster="blue"}`,
+      String.raw`kafka_consumergroup_members{consumergroup="my app\\u005cu0001",cluster="blue"}`,
+      'kafka_topic_partitions{topic="orders",cluster="blue"}',
+    ])
+  }),
+)
+
+test(
+  'deleted groups and topics are gone at the next scrape, and the series limit keeps the sums',
+  withOrders(async (world) => {
+    await commit(world.admin, 'other', 'orders', 1, 1)
+    await using started = await exporterOf(world, ['samsa.exporter.group.partitions.max=3'])
+    const limited = await started.scrape()
+    expect(Object.keys(select(limited, /_lag\{|_lag_sum/))).toHaveLength(4)
+    expect(limited.get('samsa_exporter_omitted_group_partitions')).toBe(2)
+    allOf(await world.admin.deleteGroups(['behind']))
+    expect(select(await started.scrape(), /behind/)).toEqual({})
+    await world.admin.deleteTopic('orders')
+    expect(select(await started.scrape(), /orders/)).toEqual({})
+  }),
+)
+
+test(
+  'the lag in seconds is right at the first scrape, and needs no lookups afterwards',
+  withOrders(async (world) => {
+    const { admin, clock } = world
+    await admin.createTopic({ name: 'minutes' })
+    await using producer = new Producer(world.options())
+    const nowMs = clock.wallMs()
+    await producer.sendAll(
+      Array.from({ length: 600 }, (_, index) => ({
+        topic: 'minutes',
+        value: 'v',
+        timestamp: nowMs - (600 - index) * 60_000,
+      })),
+    )
+    await commit(admin, 'slow', 'minutes', 540)
+    let requests = 0
+    const rules: TamperingRules = {
+      onResponse: ({ api }) => void (requests += Number(api.name === 'ListOffsets')),
+    }
+    await using started = await exporterOf(world, ['--group.filter=slow'], rules)
+    const lagSeconds = async (): Promise<number> =>
+      Object.values(select(await started.scrape(), /_lag_seconds/))[0]!
+    const first = await lagSeconds()
+    expect(Math.abs(first - 3600)).toBeLessThan(360)
+    requests = 0
+    await sleep(clock, 30_000)
+    await producer.send({ topic: 'minutes', value: 'v' })
+    expect(await lagSeconds()).toBeCloseTo(first + 30, 0)
+    await commit(admin, 'slow', 'minutes', 600)
+    await sleep(clock, 30_000)
+    expect(await lagSeconds()).toBeCloseTo(45, 0)
+    await commit(admin, 'slow', 'minutes', 601)
+    expect(await lagSeconds()).toBe(0)
+    expect(requests).toBe(3 * 2)
+  }),
+)
+
+test(
+  'slow timestamp lookups do not delay a scrape, and continue in the next ones',
+  withOrders(async (world) => {
+    const { admin, clock } = world
+    await admin.createTopic({ name: 'old' })
+    await using producer = new Producer(world.options())
+    const record = (hours: number) => ({
+      topic: 'old',
+      value: 'v',
+      timestamp: clock.wallMs() - hours * 3_600_000,
+    })
+    await producer.sendAll([900, 3, 2, 1].map(record))
+    await commit(admin, 'slow', 'old', 2)
+    await using started = await exporterOf(world, ['--group.filter=slow'], {
+      onRequest: ({ api, request }) =>
+        api.name === 'ListOffsets' &&
+        (request as ListOffsetsRequest).topics[0]!.partitions[0]!.timestamp >= 0
+          ? 'delayResponse'
+          : 'pass',
+    })
+    let scrape: Scrape = new Map()
+    for (let count = 0; count < 10; count++) {
+      scrape = await started.scrape()
+      expect(scrape.get('samsa_exporter_collection_seconds')).toBeLessThan(1)
+    }
+    expect(Object.values(select(scrape, /_lag_seconds/))).toEqual([expect.closeTo(7200, -3)])
+  }),
+)
+
+test(
+  'a recreated topic starts with new offsets and ages, and a deleted offset becomes -1',
+  withOrders(async (world) => {
+    const { admin, clock } = world
+    await using started = await exporterOf(world)
+    await started.scrape()
+    await sleep(clock, 100_000)
+    await admin.deleteTopic('orders')
+    await admin.createTopic({ name: 'orders', partitions: 3 })
+    await produce(world.options(), 'orders', 20, 20, 20)
+    await commit(admin, 'behind', 'orders', 4, 5, 6)
+    valueOf((await admin.deleteGroupOffsets('behind', [{ topic: 'orders', partition: 1 }]))[0]!)
+    const scrape = await started.scrape()
+    const values = (series: RegExp): number[] => Object.values(select(scrape, series))
+    expect(values(/oldest_offset.*orders/)).toEqual([0, 0, 0])
+    expect(values(/group_current_offset\{/)).toEqual([4, -1, 6])
+    expect(values(/_lag\{/)).toEqual([16, 0, 14])
+    expect(Math.max(...values(/_lag_seconds/))).toBeLessThan(10)
+  }),
+)
+
+test(
+  'a group that also consumes an unauthorized topic keeps its lag in the other topics',
+  withOrders(async (world) => {
+    const options = { ...world.options(), offsetReset: 'earliest' } as const
+    await using member = new Consumer({ ...options, groupId: 'mixed', groupProtocol: 'consumer' })
+    member.subscribe(['orders'])
+    while ((await member.poll(1000)).length === 0);
+    await member.commit()
+    await using started = await exporterOf(world, ['--no-offset.show-all'], {
+      onResponse({ api }, response) {
+        if (api.name !== 'ConsumerGroupDescribe') return
+        for (const group of (response as ConsumerGroupDescribeResponse).groups) {
+          Object.assign(group, { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, members: [] })
+        }
+      },
+    })
+    expect(Object.keys(select(await started.scrape(), /(_members|_lag_sum).*mixed/))).toEqual([
+      'kafka_consumergroup_lag_sum{consumergroup="mixed",topic="orders"}',
+    ])
+  }),
+)
+
+test(
+  'a group whose ACL is removed disappears instead of reporting its last offsets',
+  withOrders(async (world) => {
+    let isAuthorized = true
+    await using started = await exporterOf(world, [], {
+      onResponse({ api }, response) {
+        if (isAuthorized) return
+        if (api.name === 'ListGroups') (response as ListGroupsResponse).groups = []
+        if (api.name !== 'FindCoordinator') return
+        for (const found of (response as FindCoordinatorResponse).coordinators) {
+          found.errorCode = ErrorCode.GROUP_AUTHORIZATION_FAILED
+        }
+      },
+    })
+    expect(select(await started.scrape(), /behind/)).not.toEqual({})
+    isAuthorized = false
+    expect(select(await started.scrape(), /behind/)).toEqual({})
+  }),
+)
+
+test(
+  'an unreachable cluster is logged before the first scrape',
+  withOrders(async (world) => {
+    await using started = await exporterOf(world, ['--kafka.server=node:1'])
+    await sleep(world.clock, 1000)
+    expect(started.warnings).toEqual(['Metadata request failed'])
+  }),
+)
+
+test(
+  'concurrent scrapes share one set of batched requests, with committed offsets before end offsets',
+  withOrders(async (world) => {
+    for (const groupId of ['one', 'two']) await commit(world.admin, groupId, 'orders', 10, 5)
+    const sent: string[] = []
+    const rules: TamperingRules = { onResponse: ({ api }) => void sent.push(api.name) }
+    await using started = await exporterOf(world, ['samsa.exporter.lookups.max=0'], rules)
+    await sleep(world.clock, 1000)
+    expect(sent.splice(0)).toEqual(['ApiVersions', 'Metadata'])
+    const scrapes = await Promise.all([started.scrape(), started.scrape(), started.scrape()])
+    // Groups that are listed as empty need no DescribeGroups.
+    expect(sent).toEqual(['Metadata', 'ListGroups', 'OffsetFetch', 'ListOffsets', 'ListOffsets'])
+    expect(scrapes[2]).toEqual(scrapes[0])
+  }),
+)
+
+test(
+  'a broker without batched FindCoordinator and OffsetFetch is queried group by group',
+  withOrders(async (world) => {
+    await commit(world.admin, 'other', 'orders', 1, 1)
+    const versionsMax = new Map<number, number>([
+      [findCoordinatorApi.key, 3],
+      [offsetFetchApi.key, 5],
+    ])
+    await using started = await exporterOf(world, [], {
+      onResponse({ api }, response) {
+        if (api.name !== 'ApiVersions') return
+        for (const range of (response as ApiVersionsResponse).apiKeys) {
+          range.maxVersion = versionsMax.get(range.apiKey) ?? range.maxVersion
+        }
+      },
+    })
+    const sums = async (): Promise<Set<number>> =>
+      new Set(Object.values(select(await started.scrape(), /_lag_sum/)))
+    expect(await sums()).toEqual(new Set([6, 13]))
+    allOf(await world.admin.deleteGroups(['other']))
+    expect(await sums()).toEqual(new Set([6]))
+  }),
+)
+
+test(
+  'an unreachable cluster is reported within the timeout, and its last values expire',
+  withOrders(async (world) => {
+    const { clock, simulation } = world
+    await using started = await exporterOf(world, ['samsa.exporter.stale.ms=20000'])
+    const first = await started.scrape()
+    simulation.network.isolate('node')
+    await sleep(clock, 10_000)
+    const fromMs = clock.monotonicMs()
+    const stale = await started.scrape()
+    expect(clock.monotonicMs() - fromMs).toBeLessThan(8000)
+    expect(findFaults(first, stale)).toEqual([])
+    expect(select(stale, /_up|_stale_(groups|partitions)|Metadata/)).toEqual({
+      samsa_exporter_cluster_up: 0,
+      samsa_exporter_stale_groups: 1,
+      samsa_exporter_stale_partitions: 5,
+      'samsa_exporter_errors_total{request="Metadata"}': 1,
+    })
+    expect(stale.get('samsa_exporter_stale_seconds')).toBeCloseTo(10, 0)
+    await sleep(clock, 10_000)
+    expect(select(await started.scrape(), /^kafka_(?!exporter)/)).toEqual({})
+    expect(started.warnings).toEqual(['Metadata request failed'])
+    simulation.network.heal()
+    await sleep(clock, 10_000)
+    expect(findFaults(first, await started.scrape())).toEqual([])
+  }),
+)
+
+test.each([
+  ['--topic.filter=(?<=a)b', /^topic.filter: expected a regular expression in RE2 syntax/],
+  ['topic.filter="^orders$"', /^topic.filter: the quotes would be part of the expression/],
+  [
+    'web.listen-address=a b',
+    /^web.listen-address: expected HOST:PORT, or :PORT for all interfaces/,
+  ],
+  ['--kafka.labels=topic=x', /^labels: the metrics already have the label topic/],
+  ['--kafka.labels=a-b=x', /^labels: "a-b" is not a Prometheus label name/],
+  ['--web.telemetry-path=metrics', /^web.telemetry-path: expected a path/],
+  ['--server.tls.enabled', /^server.tls.cert-file: HTTPS needs this PEM file/],
+  ['--server.tls.mutual-auth-enabled', /needs server.tls.enabled/],
+  ['tls.cert-file=user.crt', /^tls.cert-file: TLS is off/],
+])('the exporter does not start with %s', (word, message) =>
+  inCluster(async ({ simulation }) => {
+    await expect(startExporter(simulation.host('exporter').doors, [word])).rejects.toThrow(message)
+  })(),
+)
+
+const BROKER_SETTINGS = [STATIC_VOTERS, ...FEW_PARTITIONS].join('\n')
+/** The groups have coordinators on all three brokers. */
+const GROUPS = ['a', 'b', 'c']
+
+/** Starts three brokers with the replicated topic `orders`, and `lonely`, whose only replica is on broker 4. */
+async function startBrokers(cluster: RoleCluster) {
+  await cluster.startWith()
+  const nodes = await Promise.all(
+    ['b4', 'b5', 'b6'].map((name) => cluster.start(name, BROKER_SETTINGS)),
+  )
+  const { clock, net, random } = cluster.simulation.host('client').doors
+  const bootstrap = [{ host: 'b5', port: 9092 }]
+  const options = { clock, net, random, bootstrap, clientId: 'test', tools: simulatedTools() }
+  const admin = new Admin(options)
+  await admin.createTopic({ name: 'orders', partitions: 3, replicationFactor: 3 })
+  await admin.createTopic({ name: 'lonely', assignment: [[4]] })
+  await produce(options, 'orders', 10, 10, 10)
+  await produce(options, 'lonely', 3)
+  for (const groupId of GROUPS) await commit(admin, groupId, 'orders', 1, 2, 3)
+  await commit(admin, 'a', 'lonely', 1)
+  admin.close()
+  return { nodes, options }
+}
+
+test(
+  'while one broker hangs, the offsets and deleted groups of the others are up to date',
+  inCluster(async (cluster) => {
+    const { options } = await startBrokers(cluster)
+    let isHanging = false
+    const { doors } = cluster.simulation.host('exporter')
+    const hanging = new TamperingNet(doors, { onRequest: () => (isHanging ? 'goSilent' : 'pass') })
+    const net: Net = {
+      listen: (...args) => doors.net.listen(...args),
+      connect: (to) => (to.host === 'b4' ? hanging : doors.net).connect(to),
+    }
+    await using started = await startExporter({ ...doors, net }, ['--kafka.server=b4:9092'])
+    await started.scrape()
+    isHanging = true
+    const admin = new Admin(options)
+    allOf(await admin.deleteGroups(GROUPS))
+    admin.close()
+    await produce(options, 'orders', 1, 1, 1)
+    const scraping = started.scrape()
+    expect(await cluster.timeOf(scraping)).toBeLessThan(8000)
+    const scrape = await scraping
+    expect(Object.keys(select(scrape, /_members/))).toHaveLength(1)
+    expect(scrape.get('samsa_exporter_stale_groups')).toBe(1)
+    const ends = Object.values(select(scrape, /partition_current_offset.*orders/))
+    expect(ends.sort((one, other) => one - other)).toEqual([10, 11, 11])
+  }),
+)
+
+test.each(['is killed', 'loses power', 'shuts down'] as const)(
+  'no series is missing or repeated while a broker %s and returns',
+  (fault) =>
+    inCluster(async (cluster) => {
+      const { simulation } = cluster
+      const { nodes, options } = await startBrokers(cluster)
+      await using started = await startExporter(simulation.host('exporter').doors, [
+        '--kafka.server=b4:9092',
+      ])
+      const first = await started.scrape()
+      const scrapeUntil = async (isDone: (scrape: Scrape) => boolean): Promise<Scrape> => {
+        for (;;) {
+          const scraping = started.scrape()
+          expect(await cluster.timeOf(scraping)).toBeLessThan(8100)
+          const scrape = await scraping
+          expect(findFaults(first, scrape)).toEqual([])
+          if (isDone(scrape)) return scrape
+          await cluster.sleep(scrape.get('samsa_exporter_stale_groups') === 0 ? 200 : 5)
+        }
+      }
+      const stopping = fault === 'shuts down' ? nodes[0]!.stop() : undefined
+      if (stopping === undefined)
+        simulation.host('b4').kill(fault === 'is killed' ? 'process' : 'dropUnsynced')
+      const without = await scrapeUntil(
+        (scrape) =>
+          scrape.get('kafka_brokers') === 2 &&
+          scrape.get('samsa_exporter_stale_groups') === 0 &&
+          scrape.get('samsa_exporter_stale_partitions') === 1,
+      )
+      await stopping
+      expect(select(without, /(leader|current_offset|_lag)\{.*lonely/)).toEqual({
+        'kafka_topic_partition_leader{partition="0",topic="lonely"}': -1,
+        'kafka_topic_partition_current_offset{partition="0",topic="lonely"}': 3,
+        'kafka_consumergroup_current_offset{consumergroup="a",partition="0",topic="lonely"}': 1,
+        'kafka_consumergroup_lag{consumergroup="a",partition="0",topic="lonely"}': 2,
+      })
+      expect(Object.values(select(without, /under_replicated.*orders/))).toEqual([1, 1, 1])
+
+      await produce(options, 'orders', 1, 1, 1)
+      expect(Object.values(select(await started.scrape(), /lag_sum.*orders/))).toEqual([27, 27, 27])
+      const restarting = cluster.start('b4', BROKER_SETTINGS)
+      await scrapeUntil((scrape) => scrape.get('samsa_exporter_stale_partitions') === 0)
+      await restarting
+    })(),
+)

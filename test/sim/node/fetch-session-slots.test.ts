@@ -1,0 +1,32 @@
+import { ZERO_UUID } from '@samsa/base'
+import {
+  fetchApi,
+  fetchRequest,
+  fetchRequestTopic,
+  fetchRequestTopicPartition,
+} from '@samsa/protocol'
+import { Simulation } from '@samsa/testkit'
+import { expect, test } from 'vitest'
+import { connectFrom, formatHost, startSimulatedNode } from '../support/simulated-node.ts'
+
+test('max.incremental.fetch.session.cache.slots limits the number of fetch sessions', async () => {
+  const simulation = new Simulation({ seed: 1 })
+  const [host, client] = [simulation.host('node'), simulation.host('client')]
+  const partitions = [fetchRequestTopicPartition({ partition: 0, partitionMaxBytes: 1 })]
+  const topics = [fetchRequestTopic({ topic: 't', topicId: ZERO_UUID, partitions })]
+  const sessions = await simulation.complete(async () => {
+    await formatHost(host.doors)
+    const node = await startSimulatedNode(host, ['max.incremental.fetch.session.cache.slots=2'])
+    const connection = await connectFrom(client, host)
+    const ids: number[] = []
+    for (let asked = 0; asked < 3; asked++) {
+      ids.push(
+        (await connection.send(fetchApi, 12, fetchRequest({ sessionEpoch: 0, topics }))).sessionId,
+      )
+    }
+    connection.close()
+    await node.stop()
+    return ids.map((id) => id > 0)
+  })
+  expect(sessions).toEqual([true, true, false])
+})

@@ -1,0 +1,29 @@
+import { keepGuardsInstalled } from '@samsa/testkit'
+import { beforeAll, expect, test } from 'vitest'
+import { isThorough } from '../../support/thorough.ts'
+import { kitSamples, ownSample } from './samples.ts'
+import { Sweep } from './sweep.ts'
+import { runSweep, describeFinding } from './sweep-report.ts'
+
+beforeAll(keepGuardsInstalled)
+
+/** Number of corruption cases in this test. `pnpm sweep:corruption` runs thousands. */
+const CASES = isThorough ? 1000 : 400
+const SLOWEST_MS = 5000
+/** Generous, to allow for a busy machine. The test normally takes a few seconds. */
+const TIMEOUT_MS = 120_000
+
+test(
+  'file corruption is detected, harmless, or also undetected by Apache Kafka',
+  async () => {
+    const samples = [await ownSample(1), ...(await kitSamples())]
+    const report = await runSweep(new Sweep(samples, 1), 0, CASES)
+    expect(report.violations.map(describeFinding)).toEqual([])
+    const { detected, harmless, apache } = report.total
+    expect(detected + harmless + apache).toBe(CASES)
+    expect(Math.min(detected, harmless, apache)).toBeGreaterThan(0)
+    expect(report.regions.size).toBeGreaterThan(40)
+    expect(report.slowestMs).toBeLessThan(SLOWEST_MS)
+  },
+  TIMEOUT_MS,
+)

@@ -1,0 +1,46 @@
+import { Simulation, keepGuardsInstalled } from '@samsa/testkit'
+import { beforeAll, expect, test } from 'vitest'
+import { isThorough } from '../../support/thorough.ts'
+import { crashEverywhere, type ScriptReport } from './crash-campaign.ts'
+import type { CrashScript } from './crash-points.ts'
+import { crashScripts } from './scripts.ts'
+
+beforeAll(keepGuardsInstalled)
+
+/**
+ * To save time, this test tries only about one in this many of the points at which a crash can occur. `pnpm crash:log`
+ * tries them all.
+ */
+const STRIDE = isThorough ? 83 : 249
+const OPERATIONS_MIN = 100
+
+const reportsByScript = new Map<CrashScript, ScriptReport>()
+
+/** Runs a crash test script and caches its report, because two tests need it. */
+async function reportOf(script: CrashScript): Promise<ScriptReport> {
+  const report =
+    reportsByScript.get(script) ?? (await crashEverywhere(script, { seed: 1, stride: STRIDE }))
+  reportsByScript.set(script, report)
+  return report
+}
+
+test.each(crashScripts)(
+  'a crash before any disk operation loses no guaranteed data: $name',
+  async (script) => {
+    const { operations, tried, failures } = await reportOf(script)
+    expect(failures).toEqual([])
+    expect(operations).toBeGreaterThanOrEqual(OPERATIONS_MIN)
+    expect(tried).toBeGreaterThan(0)
+  },
+)
+
+test('every operation of the Disk interface occurs in the scripts', async () => {
+  const { disk } = new Simulation({ seed: 1 }).host('node').doors
+  const door = Object.getOwnPropertyNames(Object.getPrototypeOf(disk))
+  const reports = []
+  for (const script of crashScripts) reports.push(await reportOf(script))
+  const calls = new Set(reports.flatMap((report) => [...report.calls]))
+  expect(door.length).toBeGreaterThan(15)
+  const outsideInterface = ['constructor', 'heldPaths', 'readBorrowed']
+  expect(door.filter((name) => !outsideInterface.includes(name) && !calls.has(name))).toEqual([])
+})

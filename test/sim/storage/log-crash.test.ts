@@ -1,0 +1,35 @@
+import { crashModes, keepGuardsInstalled } from '@samsa/testkit'
+import { beforeAll, expect, test } from 'vitest'
+import { isThorough } from '../../support/thorough.ts'
+import { crashAt, eventsOf } from '../support/log-crash.ts'
+
+beforeAll(keepGuardsInstalled)
+
+/** Number of random operation sequences to crash-test. A one-off run with 18,000 passed. */
+const SEEDS = isThorough ? 60 : 18
+
+const modes = ['process', ...crashModes] as const
+/** The crash modes take turns, so that every event is tried in one mode. A thorough run tries it in all modes. */
+const STRIDE = isThorough ? 1 : modes.length
+
+for (const [index, mode] of modes.entries()) {
+  test(`a log keeps its guarantees after a crash at any event (${mode})`, async () => {
+    const options = { seed: 11, steps: 24 }
+    const events = await eventsOf(options)
+    expect(events).toBeGreaterThan(80)
+    for (let event = 1 + (index % STRIDE); event <= events; event += STRIDE) {
+      await crashAt(options, event, mode)
+    }
+  })
+}
+
+test('a log keeps its guarantees for random scripts, crash modes and crash times', async () => {
+  let crashes = 0
+  for (let seed = 1; seed <= SEEDS; seed += 1) {
+    const options = { seed, steps: 60, writeNowBytesMax: seed % 2 === 0 ? 0 : 65_536 }
+    const events = await eventsOf(options)
+    await crashAt(options, 1 + ((seed * 7919) % events), modes[seed % modes.length]!)
+    crashes += 1
+  }
+  expect(crashes).toBe(SEEDS)
+})
