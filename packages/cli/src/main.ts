@@ -1,8 +1,8 @@
 import { ExitCode } from './frame/command.ts'
 import { processTerminal } from './frame/terminal.ts'
 import { runCommand } from './run-command.ts'
-import { ignoreStraySignals } from './signals.ts'
-import { restoreWorkingDirectory } from './working-directory.ts'
+import { ignoreStraySignals } from './frame/signals.ts'
+import { restoreWorkingDirectory } from './frame/working-directory.ts'
 
 ignoreStraySignals()
 restoreWorkingDirectory()

@@ -8,8 +8,8 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { ClientError } from '@samsa/client'
-import { createStallReporter } from '../src/stall-reporter.ts'
-import { brokerOptions } from '../src/broker-options.ts'
+import { createStallReporter } from '../src/connection/stall-reporter.ts'
+import { brokerOptions } from '../src/connection/broker-options.ts'
 import { run } from './support/run.ts'
 
 const silent: Server = createServer(() => {})

@@ -4,7 +4,7 @@ import { createNodeDoors } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/server'
 import { type DumpItem, kindOfFile, openDump } from '@samsa/log/inspect'
 import { expect, test } from 'vitest'
-import { factText, jsonLine } from '../src/fact-text.ts'
+import { factText, jsonLine } from '../src/node/fact-text.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const samples = kit === undefined ? undefined : join(kit, 'data-samples')

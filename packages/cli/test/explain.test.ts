@@ -1,7 +1,7 @@
 import { describedKeys } from '@samsa/broker'
 import { expect, test } from 'vitest'
-import { formatKeyList } from '../src/load-config.ts'
-import { formatFoundKeys as textOf, findKeys } from '../src/explain-key.ts'
+import { formatKeyList } from '../src/node/load-config.ts'
+import { formatFoundKeys as textOf, findKeys } from '../src/node/explain-key.ts'
 
 const explained = (word: string): string => textOf(findKeys(word))
 

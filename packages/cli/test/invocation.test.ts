@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { detectInvocation } from '../src/invocation.ts'
+import { detectInvocation } from '../src/frame/invocation.ts'
 
 let folder: string
 

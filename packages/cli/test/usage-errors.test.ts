@@ -9,7 +9,7 @@ import { loneNodeConfig, loneNodeProperties } from '@samsa/broker'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { findCommand } from '../src/command-tree.ts'
 import { commandHelp } from '../src/frame/help.ts'
-import { explainStartFailure } from '../src/start-failure.ts'
+import { explainStartFailure } from '../src/node/start-failure.ts'
 import { type CommandResult, run } from './support/run.ts'
 
 const program = fileURLToPath(new URL('../bin/samsa.mjs', import.meta.url))

@@ -1,4 +1,4 @@
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { flag, type Option } from '../frame/option.ts'
 import type { Terminal } from '../frame/terminal.ts'
 

@@ -1,6 +1,6 @@
 import { escapeUnprintable } from '@samsa/base'
 import type { ClientError, Outcome, RejectedError } from '@samsa/client'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 
 const MISSING_ACL_ADVICE =
   'This user needs an ACL for the operation; --command-config selects the user.'

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 
 const POLL_MS = 100
 

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { decodeTextFile, partitionName, type TopicPartition } from '@samsa/base'
 import type { Admin, PartitionReset, ResetTarget } from '@samsa/client'
 import { UsageError } from '../frame/usage-error.ts'
-import { describeSystemError } from '../system-error.ts'
+import { describeSystemError } from '../frame/system-error.ts'
 import type { Failures } from './failures.ts'
 
 /** A `--topic` value, as in Kafka's tools: `orders` selects all partitions, `orders:0,2` selects two. */

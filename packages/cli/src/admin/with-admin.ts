@@ -1,7 +1,7 @@
 import type { Admin } from '@samsa/client'
-import type { ConnectionArgs } from '../broker-options.ts'
+import type { ConnectionArgs } from '../connection/broker-options.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { createStallReporter } from '../stall-reporter.ts'
+import { createStallReporter } from '../connection/stall-reporter.ts'
 import { withRemedy } from './failures.ts'
 
 /**
@@ -19,7 +19,7 @@ export async function withAdmin<Value>(
   // Loaded lazily, so that `--help` and usage errors stay fast.
   const [client, { buildClusterOptions, connect }] = await Promise.all([
     import('@samsa/client'),
-    import('../connect.ts'),
+    import('../connection/connect.ts'),
   ])
   const reportStall = createStallReporter((line) => terminal.printMessage(line))
   const clusterOptions = await buildClusterOptions(options)

@@ -1,7 +1,7 @@
 import type { MoveResult } from '@samsa/reassignment'
 import { Failures } from '../admin/failures.ts'
 import { withAdmin } from '../admin/with-admin.ts'
-import { brokerOptions, type ConnectionArgs } from '../broker-options.ts'
+import { brokerOptions, type ConnectionArgs } from '../connection/broker-options.ts'
 import { command, type Command, ExitCode } from '../frame/command.ts'
 import { flag } from '../frame/option.ts'
 import type { Terminal } from '../frame/terminal.ts'

@@ -1,16 +1,20 @@
 import { addressText, type Logger } from '@samsa/base'
 import type { StaticConfig } from '@samsa/broker'
 import { standaloneNotice } from '@samsa/broker/server'
-import { loadConfigAndWarn } from '../load-config.ts'
-import { createLogger } from '../create-logger.ts'
-import { formatNewDirectories } from '../data-directory.ts'
-import { ensureClusterIdOptional, formatOptions, parseFormatOptions } from '../format-options.ts'
+import { loadConfigAndWarn } from '../node/load-config.ts'
+import { createLogger } from '../frame/create-logger.ts'
+import { formatNewDirectories } from '../node/data-directory.ts'
+import {
+  ensureClusterIdOptional,
+  formatOptions,
+  parseFormatOptions,
+} from '../node/format-options.ts'
 import { command, type Command } from '../frame/command.ts'
 import { flag, text, word } from '../frame/option.ts'
-import { logLevelOption, nodeOptions } from '../node-options.ts'
-import { readPropertiesFile } from '../properties-file.ts'
-import { ReadyFile } from '../ready-file.ts'
-import { runNode } from '../run-node.ts'
+import { logLevelOption, nodeOptions } from '../node/node-options.ts'
+import { readPropertiesFile } from '../frame/properties-file.ts'
+import { ReadyFile } from '../node/ready-file.ts'
+import { runNode } from '../node/run-node.ts'
 
 export const brokerStartCommand: Command = command({
   words: {

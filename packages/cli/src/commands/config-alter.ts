@@ -3,7 +3,7 @@ import { resourceName, resourceOptions, parseResources } from '../admin/config-r
 import { formatConfigChanges, parseConfigs } from '../admin/config-texts.ts'
 import { Failures } from '../admin/failures.ts'
 import { withAdmin } from '../admin/with-admin.ts'
-import { brokerOptions } from '../broker-options.ts'
+import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, optionalWords, texts } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'

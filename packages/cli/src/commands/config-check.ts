@@ -1,13 +1,13 @@
 import { NodeClock, NodeDisk, NodeNet, readSmallFileSync } from '@samsa/base/node'
 import type { ConfigReport } from '@samsa/broker'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, texts, word } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, nullable, object, string } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
 import { formatCount } from '../frame/text.ts'
-import { readPropertiesFile } from '../properties-file.ts'
+import { readPropertiesFile } from '../frame/properties-file.ts'
 
 const json = object('', {
   isValid: boolean('whether a node can start with this configuration', true),
@@ -81,8 +81,8 @@ directory that this user cannot write to are only warnings, unless --this-machin
       { findStartProblems },
     ] = await Promise.all([
       import('@samsa/broker'),
-      import('../load-config.ts'),
-      import('../start-checks.ts'),
+      import('../node/load-config.ts'),
+      import('../node/start-checks.ts'),
     ])
     const { path, text: propertiesText } = await readPropertiesFile(words.file)
     const { environment } = terminal

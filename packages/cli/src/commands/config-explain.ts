@@ -44,7 +44,7 @@ export const configExplainCommand: Command = command({
 
   async run({ words: { key = '' }, options, terminal }) {
     // Loaded lazily, because the config key definitions are part of the broker package.
-    const { formatFoundKeys, findKeys } = await import('../explain-key.ts')
+    const { formatFoundKeys, findKeys } = await import('../node/explain-key.ts')
     const found = findKeys(key)
     const described = found.keys.map((it) => ({
       name: it.name,

@@ -1,8 +1,8 @@
 import { missingPartitionText, type TopicPartition } from '@samsa/base'
 import type { Consumer, ConsumerOptions, TopicDescription, Stall } from '@samsa/client'
 import { topicWords } from '../admin/resolve-topics.ts'
-import { brokerOptions, type ConnectionArgs } from '../broker-options.ts'
-import { CommandError } from '../command-error.ts'
+import { brokerOptions, type ConnectionArgs } from '../connection/broker-options.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { wrapText } from '../frame/help.ts'
 import { flag, integer, oneOf, text } from '../frame/option.ts'
@@ -20,7 +20,7 @@ import { RecordPrinter } from '../records/record-printer.ts'
 import { type ReadBounds, EndOffsets, seekTo } from '../records/read-bounds.ts'
 import { createDecoder, type SchemaArgs, schemaOptions } from '../records/schemas.ts'
 import { StopSignal } from '../records/stop-signal.ts'
-import { describeStall, createStallReporter } from '../stall-reporter.ts'
+import { describeStall, createStallReporter } from '../connection/stall-reporter.ts'
 import { formatWriter, lineWriter, type RecordWriter } from '../records/writers.ts'
 
 const POLL_RECORDS_MAX = 5000
@@ -211,7 +211,7 @@ async function consume(
   // Import these modules lazily, so that `--help` and usage errors stay fast.
   const [{ Admin, Consumer }, { buildClientOptions }, { loadReaderCheck }] = await Promise.all([
     import('@samsa/client'),
-    import('../connect.ts'),
+    import('../connection/connect.ts'),
     import('@samsa/broker/accelerators'),
   ])
   const reportStall = createStallReporter((line) => terminal.printMessage(`samsa consume: ${line}`))

@@ -11,14 +11,14 @@ import {
   repairPartition,
   verifyDirectory,
 } from '@samsa/log/inspect'
-import { createLogger } from '../create-logger.ts'
-import { findingShape, findingText } from '../finding-text.ts'
+import { createLogger } from '../frame/create-logger.ts'
+import { findingShape, findingText } from '../node/finding-text.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { list, number, object, string } from '../frame/shape.ts'
-import { directoryWord, partitionOption } from '../partition-options.ts'
-import { selectPartitions, lockStoppedDirectory } from '../stopped-directory.ts'
+import { directoryWord, partitionOption } from '../node/partition-options.ts'
+import { selectPartitions, lockStoppedDirectory } from '../node/stopped-directory.ts'
 
 const json = object('', {
   findings: list('problems in the log files that startup recovery does not fix', findingShape),

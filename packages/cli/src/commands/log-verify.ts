@@ -2,13 +2,13 @@ import { createNodeDoors } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
 import { type Finding, verifyDirectory } from '@samsa/log/inspect'
 import { verifyMetadata } from '@samsa/broker/inspect'
-import { jsonLine } from '../fact-text.ts'
-import { findingShape, findingText } from '../finding-text.ts'
+import { jsonLine } from '../node/fact-text.ts'
+import { findingShape, findingText } from '../node/finding-text.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { outputOption } from '../frame/output.ts'
 import { formatCount } from '../frame/text.ts'
-import { directoryWord, partitionOption } from '../partition-options.ts'
-import { selectPartitions, lockStoppedDirectory } from '../stopped-directory.ts'
+import { directoryWord, partitionOption } from '../node/partition-options.ts'
+import { selectPartitions, lockStoppedDirectory } from '../node/stopped-directory.ts'
 
 export const logVerifyCommand: Command = command({
   words: { directory: directoryWord },

@@ -1,6 +1,6 @@
 import type { Properties } from '@samsa/connect/api'
 import type { FailoverResult } from '@samsa/mirror/status'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { command, type Command, ExitCode } from '../frame/command.ts'
 import { flag, texts } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'

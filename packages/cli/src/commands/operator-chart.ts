@@ -1,10 +1,10 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { word } from '../frame/option.ts'
-import { imageOption } from '../operator-options.ts'
-import { describeSystemError } from '../system-error.ts'
+import { imageOption } from '../services/operator-options.ts'
+import { describeSystemError } from '../frame/system-error.ts'
 import { SAMSA_VERSION } from '../versions.ts'
 
 export const operatorChartCommand: Command = command({

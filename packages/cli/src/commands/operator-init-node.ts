@@ -1,10 +1,10 @@
 import { BrokerError } from '@samsa/base'
 import { initNode, mountPaths, openKubeApi } from '@samsa/operator/node'
-import { CommandError } from '../command-error.ts'
-import { createLogger } from '../create-logger.ts'
+import { CommandError } from '../frame/command-error.ts'
+import { createLogger } from '../frame/create-logger.ts'
 import { command, type Command } from '../frame/command.ts'
 import { text } from '../frame/option.ts'
-import { systemError } from '../system-error.ts'
+import { systemError } from '../frame/system-error.ts'
 
 export const operatorInitNodeCommand: Command = command({
   options: {

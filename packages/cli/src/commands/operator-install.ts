@@ -1,7 +1,7 @@
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, text, valued } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { imageOption, parseNamespace } from '../operator-options.ts'
+import { imageOption, parseNamespace } from '../services/operator-options.ts'
 
 export const operatorInstallCommand: Command = command({
   options: {

@@ -1,12 +1,12 @@
 import { createReadStream } from 'node:fs'
 import { decodeTextFile, escapeUnprintable } from '@samsa/base'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { valued, words } from '../frame/option.ts'
 import type { Input, Terminal } from '../frame/terminal.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { imageOption, parseNamespace } from '../operator-options.ts'
-import { describeSystemError } from '../system-error.ts'
+import { imageOption, parseNamespace } from '../services/operator-options.ts'
+import { describeSystemError } from '../frame/system-error.ts'
 
 const FILE_BYTES_MAX = 16 * 1024 * 1024
 

@@ -1,6 +1,6 @@
 import { command, type Command } from '../frame/command.ts'
 import { text } from '../frame/option.ts'
-import { operatorProcessOptions, runOperator } from '../run-operator.ts'
+import { operatorProcessOptions, runOperator } from '../services/run-operator.ts'
 import { SAMSA_VERSION } from '../versions.ts'
 
 export const operatorRunCommand: Command = command({

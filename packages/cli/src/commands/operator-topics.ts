@@ -1,9 +1,9 @@
 import { createNodeDoors } from '@samsa/base/node'
-import { brokerOptions } from '../broker-options.ts'
-import { readCommandConfig } from '../command-config.ts'
+import { brokerOptions } from '../connection/broker-options.ts'
+import { readCommandConfig } from '../connection/command-config.ts'
 import { command, type Command } from '../frame/command.ts'
 import { text } from '../frame/option.ts'
-import { operatorProcessOptions, runOperator } from '../run-operator.ts'
+import { operatorProcessOptions, runOperator } from '../services/run-operator.ts'
 
 export const operatorTopicsCommand: Command = command({
   options: {

@@ -1,5 +1,5 @@
 import type { Acks, ProducerOptions } from '@samsa/client'
-import { brokerOptions } from '../broker-options.ts'
+import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { wrapText } from '../frame/help.ts'
 import {
@@ -22,7 +22,7 @@ import type { InputBatch } from '../records/inputs.ts'
 import { openInput } from '../records/produce-input.ts'
 import { encodeInput, schemaFileOptions, schemaOptions } from '../records/schemas.ts'
 import { StopSignal } from '../records/stop-signal.ts'
-import { createStallReporter } from '../stall-reporter.ts'
+import { createStallReporter } from '../connection/stall-reporter.ts'
 import { throwUnwritten } from '../records/unwritten.ts'
 import { RecordSender } from '../records/record-sender.ts'
 
@@ -200,7 +200,7 @@ async function produce(
   // Loaded lazily, so that `--help` and usage errors stay fast.
   const [{ Admin, Producer }, { buildClientOptions }] = await Promise.all([
     import('@samsa/client'),
-    import('../connect.ts'),
+    import('../connection/connect.ts'),
   ])
   const client = await buildClientOptions(given)
   const reportStall = createStallReporter((line) => terminal.printMessage(`samsa produce: ${line}`))

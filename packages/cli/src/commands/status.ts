@@ -1,7 +1,7 @@
 import { type ClusterHealth, checkHealth } from '../admin/health.ts'
 import { hangingShape } from '../admin/transactions.ts'
 import { withAdmin } from '../admin/with-admin.ts'
-import { brokerOptions } from '../broker-options.ts'
+import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'

@@ -1,12 +1,16 @@
 import type { StaticConfig } from '@samsa/broker'
 import { describeStorage, formatStorage, randomUuid, standaloneNotice } from '@samsa/broker/server'
-import { loadConfigOrThrow } from '../load-config.ts'
+import { loadConfigOrThrow } from '../node/load-config.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
-import { ensureClusterIdOptional, formatOptions, parseFormatOptions } from '../format-options.ts'
+import {
+  ensureClusterIdOptional,
+  formatOptions,
+  parseFormatOptions,
+} from '../node/format-options.ts'
 import { flag, text } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'
-import { readPropertiesFile } from '../properties-file.ts'
+import { readPropertiesFile } from '../frame/properties-file.ts'
 
 const config = text({
   short: 'c',

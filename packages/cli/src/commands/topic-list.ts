@@ -1,5 +1,5 @@
 import { withAdmin } from '../admin/with-admin.ts'
-import { brokerOptions } from '../broker-options.ts'
+import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'

@@ -10,7 +10,7 @@ import {
   toHangingTransaction,
 } from '../admin/transactions.ts'
 import { withAdmin } from '../admin/with-admin.ts'
-import { brokerOptions } from '../broker-options.ts'
+import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { formatDuration } from '../frame/duration.ts'
 import { integer, texts } from '../frame/option.ts'

@@ -1,7 +1,7 @@
 import type { Admin, RejectedError, TransactionFilter } from '@samsa/client'
 import { measureOpenMs, openStates } from '../admin/transactions.ts'
 import { withAdmin } from '../admin/with-admin.ts'
-import { brokerOptions } from '../broker-options.ts'
+import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { duration, formatDuration } from '../frame/duration.ts'
 import { integer, stateOption, text } from '../frame/option.ts'

@@ -1,5 +1,5 @@
 import type { Admin } from '@samsa/client'
-import { type ConnectionArgs, brokerOptions } from '../broker-options.ts'
+import { type ConnectionArgs, brokerOptions } from '../connection/broker-options.ts'
 import type { Command } from '../frame/command.ts'
 import type { BrokerNames, OptionMap } from '../frame/option.ts'
 import { parseCommandLine } from '../frame/parse.ts'
@@ -19,7 +19,7 @@ export async function fetchNameCandidates(
   if (!('bootstrap-server' in options)) return []
   const [{ Admin: Client }, { buildClusterOptions }] = await Promise.all([
     import('@samsa/client'),
-    import('../connect.ts'),
+    import('../connection/connect.ts'),
   ])
   const cluster = await buildClusterOptions({
     ...parseConnectionArgs(words, environment),

@@ -1,4 +1,4 @@
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import type { ContainerFiles } from './container-files.ts'
 import { formatJaasEntry, type Login } from './jaas-entry.ts'
 import { itemsOf, nameOf, protocolOf } from './listener-list.ts'

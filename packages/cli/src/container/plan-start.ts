@@ -1,4 +1,4 @@
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { applyBitnamiSecurity, configDirectoriesOf, type ScramLogin } from './bitnami-security.ts'
 import { completeListeners } from './complete-listeners.ts'
 import type { ContainerFiles } from './container-files.ts'

@@ -1,5 +1,5 @@
-import { afterSignalRepeats } from '../signals.ts'
-import { describeSystemError } from '../system-error.ts'
+import { afterSignalRepeats } from './signals.ts'
+import { describeSystemError } from './system-error.ts'
 import { ExitCode } from './exit-code.ts'
 
 /**

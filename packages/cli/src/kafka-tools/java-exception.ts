@@ -1,5 +1,5 @@
 import type { ClientError, RejectedError } from '@samsa/client'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { defaultMessages, exceptionNames } from './java-exceptions.table.ts'
 
 const ERRORS_PACKAGE = 'org.apache.kafka.common.errors'

@@ -7,7 +7,7 @@ import {
   readClientOptions,
 } from '@samsa/client/properties'
 import { UsageError } from '../frame/usage-error.ts'
-import { createStallReporter } from '../stall-reporter.ts'
+import { createStallReporter } from '../connection/stall-reporter.ts'
 import { buildToolOptions, readClientProperties } from './connect-tool.ts'
 import {
   configException,

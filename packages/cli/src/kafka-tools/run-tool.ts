@@ -1,5 +1,5 @@
 import { BrokerError } from '@samsa/base'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { ExitCode } from '../frame/exit-code.ts'
 import { columns, lineColumns } from '../frame/help.ts'
 import type { Terminal } from '../frame/terminal.ts'

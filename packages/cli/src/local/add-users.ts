@@ -1,7 +1,7 @@
 import type { Address, Doors } from '@samsa/base'
 import { Admin, allOf } from '@samsa/client'
 import { SCRAM_ITERATIONS_MIN, scramMechanisms } from '@samsa/security'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import type { LocalSecurity } from './local-security.ts'
 
 const SPREAD_MS_MAX = 30_000

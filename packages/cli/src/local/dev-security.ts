@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import type { TlsIdentity } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import type { RunningNode } from '@samsa/broker'
-import { CommandError } from '../command-error.ts'
-import { createDataDirectory } from '../data-directory.ts'
+import { CommandError } from '../frame/command-error.ts'
+import { createDataDirectory } from '../node/data-directory.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { isNotFound, systemError } from '../system-error.ts'
+import { isNotFound, systemError } from '../frame/system-error.ts'
 import { addUsers } from './add-users.ts'
 import {
   type Credentials,

@@ -1,6 +1,6 @@
 import type { Properties } from '@samsa/connect/api'
 import type { MirrorPlan } from '@samsa/mirror/dedicated'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { flag, type Option, texts, type ValuesOf } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import type { Runtime } from './load-runtime.ts'

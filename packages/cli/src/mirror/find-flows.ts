@@ -1,7 +1,7 @@
 import { readSmallFileSync } from '@samsa/base/node'
 import type { Properties } from '@samsa/connect/api'
 import { resolvePlaceholders } from '@samsa/security'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { type Word, optionalWord } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import type { Runtime } from './load-runtime.ts'

@@ -1,4 +1,4 @@
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import type * as runtime from './runtime.ts'
 
 export type Runtime = Omit<typeof runtime, 'MirrorRuntime'> & {

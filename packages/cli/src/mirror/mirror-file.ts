@@ -2,9 +2,9 @@ import { keysWithTrailingComment, parseProperties } from '@samsa/base'
 import { connectKeys } from '@samsa/connect'
 import type { Properties } from '@samsa/connect/api'
 import type { MirrorPlan } from '@samsa/mirror/dedicated'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { readPropertiesFile } from '../properties-file.ts'
+import { readPropertiesFile } from '../frame/properties-file.ts'
 import type { Runtime } from './load-runtime.ts'
 
 export interface MirrorFile {

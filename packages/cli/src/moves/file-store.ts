@@ -9,9 +9,9 @@ import { mkdir, readdir, readFile, rename, rm, rmdir, writeFile } from 'node:fs/
 import { hostname } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import type { ExecutionStore } from '@samsa/reassignment'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { describeSystemError } from '../system-error.ts'
+import { describeSystemError } from '../frame/system-error.ts'
 
 /** The process ID, its start time, a random part and the host name. */
 const STORE_NAME = /^(\d+)-(\d*)-\w+@(.*)$/

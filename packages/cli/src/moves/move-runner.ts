@@ -10,7 +10,7 @@ import {
   type MoveResult,
 } from '@samsa/reassignment'
 import { failedWith, type Failures } from '../admin/failures.ts'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { formatCount, formatSize } from '../frame/text.ts'
 import {

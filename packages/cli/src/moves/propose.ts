@@ -6,7 +6,7 @@ import {
   type ProposalRequest,
   proposeNow,
 } from '@samsa/reassignment'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 
 /** Runs the planner. Throws `CommandError` if the operation is invalid or a hard goal cannot be met. */
 export function proposeOrThrow(model: ClusterModel, request: ProposalRequest): Proposal {

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { decodeTextFile, partitionNameOf } from '@samsa/base'
 import type { ReplicaMove, PartitionAssignment } from '@samsa/client'
 import { UsageError } from '../frame/usage-error.ts'
-import { describeSystemError } from '../system-error.ts'
+import { describeSystemError } from '../frame/system-error.ts'
 
 export interface PlanFile {
   readonly assignments: readonly PartitionAssignment[]

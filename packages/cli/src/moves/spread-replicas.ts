@@ -9,7 +9,7 @@ import {
   rackGoalFor,
   readModel,
 } from '@samsa/reassignment'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { formatCount } from '../frame/text.ts'
 import { proposeOrThrow } from './propose.ts'
 

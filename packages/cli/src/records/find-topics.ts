@@ -1,6 +1,6 @@
 import { nearestName } from '@samsa/base'
 import type { Admin, TopicDescription } from '@samsa/client'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import type { StopSignal } from './stop-signal.ts'
 

@@ -1,6 +1,6 @@
 import { partitionName, type TopicPartition } from '@samsa/base'
 import type { Admin, TopicDescription } from '@samsa/client'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 
 /** How long to wait for a leader. An election normally takes less. */
 const ELECTION_MS = 3000

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import type { ProducerHeader } from '@samsa/client'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { parseEscapes } from './escapes.ts'

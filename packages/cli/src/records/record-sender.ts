@@ -1,5 +1,5 @@
 import type { ClientError, DeliveryError, Producer, RecordPosition } from '@samsa/client'
-import type { CommandError } from '../command-error.ts'
+import type { CommandError } from '../frame/command-error.ts'
 import type { InputBatch } from './inputs.ts'
 import type { StopSignal } from './stop-signal.ts'
 

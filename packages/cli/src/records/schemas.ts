@@ -9,10 +9,10 @@ import type {
   TextEncoder,
   TextSerde,
 } from '@samsa/serde/text'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { oneOf, type Option, text } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { describeSystemError } from '../system-error.ts'
+import { describeSystemError } from '../frame/system-error.ts'
 import type { InputBatch } from './inputs.ts'
 
 const section = 'Schemas'
@@ -109,7 +109,7 @@ function explain(error: unknown, where: string): CommandError {
 
 async function openSerde(given: SchemaArgs): Promise<TextSerde> {
   const { 'schema-registry': url, 'command-config': path } = given
-  const { readRegistryProperties } = await import('../command-config.ts')
+  const { readRegistryProperties } = await import('../connection/command-config.ts')
   const properties = new Map(path === undefined ? [] : await readRegistryProperties(path))
   if (url !== undefined) properties.set('schema.registry.url', url)
   if (!properties.has('schema.registry.url'))

@@ -1,5 +1,5 @@
 import type { Admin } from '@samsa/client'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { formatCount } from '../frame/text.ts'
 import { missingTopicText } from './find-topics.ts'
 import type { UnwrittenRecord, RecordSender } from './record-sender.ts'

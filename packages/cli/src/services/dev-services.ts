@@ -1,6 +1,6 @@
 import { type Logger, nearestName } from '@samsa/base'
 import { NodeClock } from '@samsa/base/node'
-import { CommandError } from '../command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { type Option, texts } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import type { DevSecurity } from '../local/dev-security.ts'

@@ -1,6 +1,6 @@
 import { BrokerError } from '@samsa/base'
 import { type Acl, type Admin, valueOf } from '@samsa/client'
-import { CommandError } from '../../command-error.ts'
+import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import { UsageError } from '../../frame/usage-error.ts'
 import {

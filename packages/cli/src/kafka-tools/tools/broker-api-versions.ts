@@ -6,7 +6,7 @@ import {
   type NodeVersions,
 } from '@samsa/client'
 import { pollUntil } from '../../admin/poll-until.ts'
-import { connect } from '../../connect.ts'
+import { connect } from '../../connection/connect.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import {
   bootstrapServerOption,

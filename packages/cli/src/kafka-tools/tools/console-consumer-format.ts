@@ -1,5 +1,5 @@
 import type { ConsumedRecord } from '@samsa/client'
-import { CommandError } from '../../command-error.ts'
+import { CommandError } from '../../frame/command-error.ts'
 import type { OutputBuffer } from '../../records/output-buffer.ts'
 import { JavaException } from '../java-exception.ts'
 import { formatDouble } from '../java-text.ts'

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { BrokerError } from '@samsa/base'
 import type { ConsumedRecord } from '@samsa/client'
-import { CommandError } from '../../command-error.ts'
+import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import { UsageError } from '../../frame/usage-error.ts'
 import { OutputBuffer } from '../../records/output-buffer.ts'

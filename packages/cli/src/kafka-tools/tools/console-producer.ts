@@ -1,5 +1,5 @@
 import { type FailedRecord, Producer, type ProducerRecord } from '@samsa/client'
-import { CommandError } from '../../command-error.ts'
+import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import type { StopSignal } from '../../records/stop-signal.ts'
 import { bootstrapServerOption, commandConfigOption, commandConfigPathOf } from '../connect-tool.ts'

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto'
-import { CommandError } from '../../command-error.ts'
+import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import { bootstrapServerOption, commandConfigOption, commandConfigPathOf } from '../connect-tool.ts'
 import { illegalArgument } from '../java-exception.ts'

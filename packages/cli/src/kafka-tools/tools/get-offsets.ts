@@ -1,6 +1,6 @@
 import { BrokerError, partitionNameOf } from '@samsa/base'
 import type { Admin } from '@samsa/client'
-import { CommandError } from '../../command-error.ts'
+import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import {
   bootstrapServerOption,

@@ -1,5 +1,5 @@
 /** The releases and feature levels that Apache Kafka 4.3.1's tools know, including those that Samsa does not support. */
-import { CommandError } from '../../command-error.ts'
+import { CommandError } from '../../frame/command-error.ts'
 import { parseJavaNumber } from '../java-text.ts'
 import { splitAtEquals } from '../tool-args.ts'
 import type { Subcommand, ToolContext } from '../tool.ts'

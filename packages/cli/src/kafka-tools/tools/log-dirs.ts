@@ -1,6 +1,6 @@
 import { partitionNameOf } from '@samsa/base'
 import { type LogDirectory, valueOf } from '@samsa/client'
-import { CommandError } from '../../command-error.ts'
+import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import { bootstrapServerOption, commandConfigOption, withToolAdmin } from '../connect-tool.ts'
 import { exceptionForCode } from '../java-exception.ts'

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { addressText, uuid, type Uuid, ZERO_UUID } from '@samsa/base'
 import type { QuorumDescription, QuorumReplica } from '@samsa/client'
-import { CommandError } from '../../command-error.ts'
+import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import {
   bootstrapControllerOption,

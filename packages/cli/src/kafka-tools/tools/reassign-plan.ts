@@ -2,7 +2,7 @@
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import { type Admin, type PartitionAssignment, type ReplicaMove, valueOf } from '@samsa/client'
 import { failedWith } from '../../admin/failures.ts'
-import { CommandError } from '../../command-error.ts'
+import { CommandError } from '../../frame/command-error.ts'
 import { JavaException } from '../java-exception.ts'
 import {
   adminCommandFailed,

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import type { ConfigSources } from '@samsa/broker'
-import { readPropertiesFile } from '../../properties-file.ts'
+import { readPropertiesFile } from '../../frame/properties-file.ts'
 import { JavaException } from '../java-exception.ts'
 
 /** Reads a node's server.properties. As in Apache Kafka's tools, `KAFKA_*` variables do not override it. */

@@ -1,7 +1,7 @@
 import { runBroker } from '../../commands/broker-start.ts'
-import { createLogger } from '../../create-logger.ts'
+import { createLogger } from '../../frame/create-logger.ts'
 import { UsageError } from '../../frame/usage-error.ts'
-import { loadConfigAndWarn } from '../../load-config.ts'
+import { loadConfigAndWarn } from '../../node/load-config.ts'
 import type { Tool } from '../tool.ts'
 import { readServerProperties } from './server-properties.ts'
 

@@ -7,7 +7,7 @@ import {
   type TransactionToAbort,
   valueOf,
 } from '@samsa/client'
-import { CommandError } from '../../command-error.ts'
+import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import { KAFKA_VERSION } from '../../versions.ts'
 import { bootstrapServerOption, commandConfigOption, withToolAdmin } from '../connect-tool.ts'

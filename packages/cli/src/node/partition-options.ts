@@ -1,4 +1,4 @@
-import { type Option, texts, type Word, word } from './frame/option.ts'
+import { type Option, texts, type Word, word } from '../frame/option.ts'
 
 /** The DIR argument of commands that work on a stopped node's files. */
 export const directoryWord: Word<string> = word(

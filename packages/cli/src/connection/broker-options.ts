@@ -1,7 +1,7 @@
 import type { Address } from '@samsa/base'
-import { duration } from './frame/duration.ts'
-import { type Option, text, valued, type Word, word } from './frame/option.ts'
-import { UsageError } from './frame/usage-error.ts'
+import { duration } from '../frame/duration.ts'
+import { type Option, text, valued, type Word, word } from '../frame/option.ts'
+import { UsageError } from '../frame/usage-error.ts'
 
 const PORT = 9092
 export const LOCAL_BROKER: Address = { host: 'localhost', port: PORT }

@@ -1,9 +1,9 @@
 import { type Address, type LogLevel, logLevels } from '@samsa/base'
 import type { ProcessOptions, RunningOperator } from '@samsa/operator/node'
-import { createLogger } from './create-logger.ts'
-import { type Option, text, valued, type ValuesOf } from './frame/option.ts'
-import { UsageError } from './frame/usage-error.ts'
-import { runUntilStopped } from './run-until-stopped.ts'
+import { createLogger } from '../frame/create-logger.ts'
+import { type Option, text, valued, type ValuesOf } from '../frame/option.ts'
+import { UsageError } from '../frame/usage-error.ts'
+import { runUntilStopped } from '../frame/run-until-stopped.ts'
 
 type ProcessOptionMap = {
   readonly kubeconfig: Option<string | undefined>

@@ -1,6 +1,6 @@
 import { nearestName } from '@samsa/base'
 import { describedKeys, type KeyDescription } from '@samsa/broker'
-import { CommandError } from './command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { keyText } from './key-text.ts'
 
 /**

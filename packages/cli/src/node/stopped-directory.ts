@@ -1,6 +1,6 @@
 import { type Disk, type DirectoryLock, DiskError } from '@samsa/base'
 import { type FoundPartitions, partitionsIn } from '@samsa/log/inspect'
-import { CommandError } from './command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 
 /** A locked log directory. No node can start on it until `release` is called. */
 export interface StoppedDirectory {

@@ -5,8 +5,8 @@ import { bootstrapText } from './client-listener.ts'
 import { logFastPaths } from './log-fast-paths.ts'
 import { probeApiVersions } from './probe-api-versions.ts'
 import type { ReadyFile } from './ready-file.ts'
-import { runUntilStopped } from './run-until-stopped.ts'
-import type { DevServices } from './services/dev-services.ts'
+import { runUntilStopped } from '../frame/run-until-stopped.ts'
+import type { DevServices } from '../services/dev-services.ts'
 import { explainStartFailure } from './start-failure.ts'
 
 export interface RunNodeOptions {

@@ -1,6 +1,6 @@
 import { relative } from 'node:path'
 import type { Finding, Remedy } from '@samsa/log/inspect'
-import { nullable, number, object, type JsonShape, string } from './frame/shape.ts'
+import { nullable, number, object, type JsonShape, string } from '../frame/shape.ts'
 
 const remedies: Readonly<Record<Remedy, string>> = {
   start: 'the next start fixes this',

@@ -1,5 +1,5 @@
 import { releaseLevel } from '@samsa/broker/server'
-import { UsageError } from './frame/usage-error.ts'
+import { UsageError } from '../frame/usage-error.ts'
 
 export const METADATA_VERSION = 'metadata.version'
 

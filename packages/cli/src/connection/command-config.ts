@@ -8,8 +8,8 @@ import {
   SecurityConfigError,
 } from '@samsa/security'
 import { parseAddresses } from './broker-options.ts'
-import { CommandError } from './command-error.ts'
-import { readPropertiesFile } from './properties-file.ts'
+import { CommandError } from '../frame/command-error.ts'
+import { readPropertiesFile } from '../frame/properties-file.ts'
 
 /** The settings that commands read from a Kafka client properties file. */
 export interface CommandConfig {

@@ -1,5 +1,5 @@
 import { logLevels, type LogLevel } from '@samsa/base'
-import { oneOf, type Option, text, texts } from './frame/option.ts'
+import { oneOf, type Option, text, texts } from '../frame/option.ts'
 
 /** Options of every command that runs a node. */
 export const nodeOptions: {

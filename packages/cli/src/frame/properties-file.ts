@@ -1,7 +1,7 @@
 import { decodeTextFile } from '@samsa/base'
 import { readSmallFile } from '@samsa/base/node'
 import { describeSystemError } from './system-error.ts'
-import { UsageError } from './frame/usage-error.ts'
+import { UsageError } from './usage-error.ts'
 
 /** The file given with `-c` or `--command-config`. */
 export interface PropertiesFile {

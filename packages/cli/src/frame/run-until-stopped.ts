@@ -1,6 +1,6 @@
 import { constants } from 'node:os'
 import type { Logger } from '@samsa/base'
-import { ExitCode } from './frame/command.ts'
+import { ExitCode } from './command.ts'
 import { afterSignalRepeats, stopSignals } from './signals.ts'
 
 /** A warning is logged if shutdown takes longer than this. */

@@ -1,7 +1,7 @@
 import type { Logger } from '@samsa/base'
 import { readSmallFileSync } from '@samsa/base/node'
 import { loadStaticConfig, type ConfigSources, type StaticConfig } from '@samsa/broker'
-import { CommandError } from './command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 
 /**
  * Loads and validates the configuration. Throws a `CommandError` with one line per error, followed by a line that

@@ -1,7 +1,7 @@
 import { type LogLevel, logLevels } from '@samsa/base'
 import { loggerNames } from '@samsa/broker'
-import type { Option } from './frame/option.ts'
-import { UsageError } from './frame/usage-error.ts'
+import type { Option } from '../frame/option.ts'
+import { UsageError } from '../frame/usage-error.ts'
 
 export const loggerLevelsOption: Option<ReadonlyMap<string, LogLevel>> = {
   kind: 'many',

@@ -9,7 +9,7 @@ import {
   type FormattedStorage,
 } from '@samsa/broker/server'
 import { explainStartFailure } from './start-failure.ts'
-import { isNotFound, systemError } from './system-error.ts'
+import { isNotFound, systemError } from '../frame/system-error.ts'
 
 /**
  * Creates a log directory and its parents, and checks that it is writable. Rejects with a `CommandError` that names

@@ -4,7 +4,7 @@ import type { Admin, ClusterOptions, ProducerOptions } from '@samsa/client'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/client/node'
 import { type ConnectionArgs, LOCAL_BROKER } from './broker-options.ts'
 import { readCommandConfig } from './command-config.ts'
-import { CommandError } from './command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 
 /** The connect and request timeouts, equal to the defaults of the client package. */
 const CONNECT_MS_MAX = 10_000

@@ -1,6 +1,6 @@
 import { BrokerError, NetError } from '@samsa/base'
 import type { StaticConfig } from '@samsa/broker'
-import { CommandError } from './command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 
 /**
  * Rewrites a start error to name the command-line option that caused it and how to change it. Other errors are

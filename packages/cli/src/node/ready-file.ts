@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path'
 import { addressText } from '@samsa/base'
 import type { RunningNode, StaticConfig } from '@samsa/broker'
 import { tlsListeners } from './client-listener.ts'
-import { isNotFound, systemError } from './system-error.ts'
+import { isNotFound, systemError } from '../frame/system-error.ts'
 
 interface ReadyCluster {
   readonly bootstrap: string

@@ -6,7 +6,7 @@ import {
   type ScramUser,
   scramUser,
 } from '@samsa/security'
-import { UsageError } from './frame/usage-error.ts'
+import { UsageError } from '../frame/usage-error.ts'
 
 const FIELDS: readonly string[] = ['name', 'password', 'iterations', 'salt', 'saltedpassword']
 

@@ -1,10 +1,10 @@
 import { parseInitialControllers, type StaticConfig } from '@samsa/broker'
 import { type FormatStorageOptions, needsClusterId } from '@samsa/broker/server'
 import { parseScramUser } from './add-scram.ts'
-import { CommandError } from './command-error.ts'
+import { CommandError } from '../frame/command-error.ts'
 import { parseFeatureLevels, METADATA_VERSION } from './feature-levels.ts'
-import { flag, type Option, text, texts, type ValuesOf } from './frame/option.ts'
-import { UsageError } from './frame/usage-error.ts'
+import { flag, type Option, text, texts, type ValuesOf } from '../frame/option.ts'
+import { UsageError } from '../frame/usage-error.ts'
 
 /** Options for the initial state of a new cluster, as in `kafka-storage format`. */
 // Declared as a type alias because TypeScript does not accept an interface where the `OptionMap` type is expected.
