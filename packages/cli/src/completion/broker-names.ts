@@ -4,18 +4,17 @@ import type { Command } from '../frame/command.ts'
 import type { BrokerNames, OptionMap } from '../frame/option.ts'
 import { parseCommandLine } from '../frame/parse.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import type { CompletionCandidate } from './candidates.ts'
 
 /** The timeout for fetching names from the broker, which is the longest that a user should wait after pressing Tab. */
 const COMPLETION_MS_MAX = 700
 
 /** Fetches topic names, group IDs or transactional IDs from the broker on the command line. Returns none if the request fails or times out. */
-export async function fetchNameCandidates(
+export async function fetchBrokerNames(
   what: BrokerNames,
   options: OptionMap,
   words: readonly string[],
   environment: Terminal['environment'],
-): Promise<readonly CompletionCandidate[]> {
+): Promise<readonly string[]> {
   if (!('bootstrap-server' in options)) return []
   const [{ Admin: Client }, { buildClusterOptions }] = await Promise.all([
     import('@samsa/client'),
@@ -30,7 +29,7 @@ export async function fetchNameCandidates(
   try {
     const names = await listNames(admin, what)
     // Omit names with control characters, which would break the line-based output or control the terminal.
-    return names.filter((value) => !/\p{Cc}/u.test(value)).map((value) => ({ value, about: '' }))
+    return names.filter((value) => !/\p{Cc}/u.test(value))
   } catch {
     return []
   } finally {

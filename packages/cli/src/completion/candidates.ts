@@ -4,7 +4,7 @@ import type { Completes, Option, OptionMap } from '../frame/option.ts'
 import { wordsAsOptions } from '../frame/parse.ts'
 import type { Terminal } from '../frame/terminal.ts'
 
-export interface CompletionCandidate {
+interface CompletionCandidate {
   readonly value: string
   readonly about: string
 }
@@ -32,9 +32,9 @@ export async function findCandidates(
   const names = async (completes: Completes | undefined): Promise<Candidates> => {
     if (completes === undefined) return []
     if (completes === 'file' || completes === 'folder') return completes
-    if (typeof completes !== 'string') return completes.map((value) => ({ value, about: '' }))
-    const { fetchNameCandidates } = await import('./broker-names.ts')
-    return fetchNameCandidates(completes, options, found.rest, environment)
+    if (typeof completes !== 'string') return completes.map(toCandidate)
+    const { fetchBrokerNames } = await import('./broker-names.ts')
+    return (await fetchBrokerNames(completes, options, found.rest, environment)).map(toCandidate)
   }
   if (atCursor !== undefined) {
     const { option, typed, prefix } = atCursor
@@ -46,6 +46,10 @@ export async function findCandidates(
   const offered = await names(wordAt(command, options, found.rest))
   if (typeof offered === 'string') return offered
   return matching(offered, current).filter(({ value }) => !found.rest.includes(value))
+}
+
+function toCandidate(value: string): CompletionCandidate {
+  return { value, about: '' }
 }
 
 function matching(
