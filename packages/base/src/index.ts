@@ -30,6 +30,7 @@ export {
 export { labelText, numberText } from './prometheus-text.ts'
 export { escapeControls, escapeUnprintable } from './log-text.ts'
 export { nearestName } from './nearest-name.ts'
+export { KAFKA_VERSION, SAMSA_VERSION } from './versions.ts'
 export { isoTime } from './time-text.ts'
 export { uniformInteger, v4UuidText } from './doors/random-values.ts'
 export * from './doors/clock.ts'

@@ -29,11 +29,11 @@ test('in a checkout the invocation goes through pnpm only if pnpm started the co
 })
 
 test('with npx or pnpm dlx, the invocation repeats the package as it was typed', () => {
-  put('_npx/1f/package.json', '{"_npx": {"packages": ["file:samsa-0.1.0.tgz"]}}')
-  put('dlx/1f/2e/package.json', '{"dependencies": {"samsa": "file:/a/samsa-0.1.0.tgz"}}')
+  put('_npx/1f/package.json', '{"_npx": {"packages": ["file:samsa-1.2.3.tgz"]}}')
+  put('dlx/1f/2e/package.json', '{"dependencies": {"samsa": "file:/a/samsa-1.2.3.tgz"}}')
   const installed = 'node_modules/samsa/samsa.cjs'
-  expect(called(`_npx/1f/${installed}`, {})).toBe('npx -y file:samsa-0.1.0.tgz')
-  expect(called(`dlx/1f/2e/${installed}`, {})).toBe('pnpm dlx file:/a/samsa-0.1.0.tgz')
+  expect(called(`_npx/1f/${installed}`, {})).toBe('npx -y file:samsa-1.2.3.tgz')
+  expect(called(`dlx/1f/2e/${installed}`, {})).toBe('pnpm dlx file:/a/samsa-1.2.3.tgz')
 })
 
 test('a project dependency is invoked through the package manager, a global install by name', () => {

@@ -1,4 +1,4 @@
-import { type FetchHttps, messageOf } from '@samsa/base'
+import { type FetchHttps, KAFKA_VERSION, messageOf } from '@samsa/base'
 import {
   type RunningService,
   type ServiceContext,
@@ -22,7 +22,7 @@ import { renderWorker } from './rest/metrics.ts'
 import { pluginEndpoints } from './rest/plugin-endpoints.ts'
 import { type NewConnector, putConnector } from './rest/put-connector.ts'
 import { readRestConfig } from './rest/rest-config.ts'
-import { adminEndpoints, KAFKA_VERSION, workerEndpoints } from './rest/worker-endpoints.ts'
+import { adminEndpoints, workerEndpoints } from './rest/worker-endpoints.ts'
 import { passedPrefixes, workerKeys } from './settings/keys.table.ts'
 import type { OffsetFiles } from './storage/offsets-file.ts'
 

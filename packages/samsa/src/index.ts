@@ -1,4 +1,4 @@
-import { KAFKA_VERSION, SAMSA_VERSION } from '@samsa/cli/versions'
+import { KAFKA_VERSION, SAMSA_VERSION } from '@samsa/base'
 import type * as api from '../types/index.d.ts'
 import { startNode } from './start-node.ts'
 

@@ -1,4 +1,4 @@
-import { addressText, entryLogger, escapeUnprintable } from '@samsa/base'
+import { addressText, entryLogger, escapeUnprintable, SAMSA_VERSION } from '@samsa/base'
 import type { GivenSetting, RunningService, SettingsSources } from '@samsa/service'
 import { startService } from '@samsa/service/node'
 import { brokerOptions, type ConnectionArgs } from '../connection/broker-options.ts'
@@ -13,7 +13,6 @@ import { singleConnectorService } from '../services/connect-service.ts'
 import { readConnectorFile } from '../services/connector-file.ts'
 import { ConnectorWatch, type Outcome } from '../services/connector-watch.ts'
 import { formatEntry, StatusLine } from '../services/status-line.ts'
-import { SAMSA_VERSION } from '../versions.ts'
 
 const PROVIDERS = 'org.apache.kafka.common.config.provider'
 /** Config providers are safe to have by default here, because no REST API lets others create connectors. */

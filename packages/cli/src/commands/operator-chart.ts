@@ -1,18 +1,20 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { SAMSA_VERSION } from '@samsa/base'
 import { CommandError } from '../frame/command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { word } from '../frame/option.ts'
 import { imageOption } from '../services/operator-options.ts'
 import { describeSystemError } from '../frame/system-error.ts'
-import { SAMSA_VERSION } from '../versions.ts'
 
 export const operatorChartCommand: Command = command({
   words: { directory: word('DIR', 'a new or empty directory', { completes: 'file' }) },
   options: imageOption,
   notes: `With its default values, the chart installs the same objects as samsa operator install. It takes the main values of
 Strimzi's chart. helm upgrade also upgrades the CRDs, and helm uninstall keeps them and the clusters.`,
-  examples: [{ line: 'samsa operator chart samsa-operator --image registry.example/samsa:0.1.0' }],
+  examples: [
+    { line: `samsa operator chart samsa-operator --image registry.example/samsa:${SAMSA_VERSION}` },
+  ],
 
   async run({ words: { directory }, options: { image }, terminal }) {
     const { chartOf } = await import('@samsa/operator/install')

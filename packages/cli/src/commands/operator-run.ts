@@ -1,7 +1,7 @@
+import { SAMSA_VERSION } from '@samsa/base'
 import { command, type Command } from '../frame/command.ts'
 import { text } from '../frame/option.ts'
 import { operatorProcessOptions, runOperator } from '../services/run-operator.ts'
-import { SAMSA_VERSION } from '../versions.ts'
 
 export const operatorRunCommand: Command = command({
   options: {
@@ -22,7 +22,7 @@ export const operatorRunCommand: Command = command({
   },
   notes:
     "Other settings come from the environment variables of Strimzi's Cluster Operator, such as STRIMZI_FULL_RECONCILIATION_INTERVAL_MS and STRIMZI_LEADER_ELECTION_ENABLED. Variables that have no effect in Samsa are logged.",
-  examples: [{ line: 'samsa operator run --namespace kafka --image samsa:0.1.0' }],
+  examples: [{ line: `samsa operator run --namespace kafka --image samsa:${SAMSA_VERSION}` }],
 
   async run({ options, terminal }) {
     const { startClusterProcess } = await import('@samsa/operator/node')

@@ -1,7 +1,7 @@
+import { KAFKA_VERSION, SAMSA_VERSION } from '@samsa/base'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { outputOption, show } from '../frame/output.ts'
 import { object, string } from '../frame/shape.ts'
-import { KAFKA_VERSION, SAMSA_VERSION } from '../versions.ts'
 
 const json = object('', {
   samsa: string("Samsa's version", SAMSA_VERSION),

@@ -1,6 +1,6 @@
+import { SAMSA_VERSION } from '@samsa/base'
 import { type Option, valued } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { SAMSA_VERSION } from '../versions.ts'
 
 export const imageOption: { readonly image: Option<string> } = {
   image: valued(

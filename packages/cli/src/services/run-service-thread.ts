@@ -1,9 +1,8 @@
 import { once } from 'node:events'
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
-import { assert, BrokerError, entryLogger, type Logger, NetError } from '@samsa/base'
+import { assert, BrokerError, entryLogger, type Logger, NetError, SAMSA_VERSION } from '@samsa/base'
 import { type RunningService, type ServiceDefinition, SettingsError } from '@samsa/service'
 import { startService } from '@samsa/service/node'
-import { SAMSA_VERSION } from '../versions.ts'
 import type { ServiceThreadData, ServiceThreadEvent } from './thread-messages.ts'
 
 /** Runs a service in the current worker thread until the parent stops it or it fails, and then ends the thread. */

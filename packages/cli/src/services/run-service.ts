@@ -1,4 +1,4 @@
-import { type Address, addressText, type LogLevel } from '@samsa/base'
+import { type Address, addressText, type LogLevel, SAMSA_VERSION } from '@samsa/base'
 import type { GivenSetting, ServiceDefinition } from '@samsa/service'
 import { startService } from '@samsa/service/node'
 import { brokerOptions, parseAddresses } from '../connection/broker-options.ts'
@@ -8,7 +8,6 @@ import { logLevelOption } from '../node/node-options.ts'
 import { readPropertiesFile } from '../frame/properties-file.ts'
 import { ReadyFile } from '../node/ready-file.ts'
 import { runUntilStopped } from '../frame/run-until-stopped.ts'
-import { SAMSA_VERSION } from '../versions.ts'
 import { urlFields } from './service-urls.ts'
 
 const { environment: BOOTSTRAP_VARIABLES = [], ...bootstrapOption } =

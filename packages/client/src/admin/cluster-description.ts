@@ -1,4 +1,4 @@
-import type { Address, Uuid } from '@samsa/base'
+import { type Address, SAMSA_VERSION, type Uuid } from '@samsa/base'
 import {
   apiVersionsApi,
   apiVersionsRequest,
@@ -155,7 +155,7 @@ export async function describeVersions(cluster: Cluster, node?: Address): Promis
 
 async function describeVersionsAt(connection: ClientConnection): Promise<NodeVersions> {
   const version = connection.versionOf(apiVersionsApi)
-  const software = { clientSoftwareName: 'samsa-client', clientSoftwareVersion: '0.1.0' }
+  const software = { clientSoftwareName: 'samsa-client', clientSoftwareVersion: SAMSA_VERSION }
   const response = await connection.send(apiVersionsApi, version, apiVersionsRequest(software))
   ensureNoError('ApiVersions', response.errorCode)
   const levels = new Map(response.finalizedFeatures.map((it) => [it.name, it.maxVersionLevel]))

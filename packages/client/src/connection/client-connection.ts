@@ -5,6 +5,7 @@ import {
   type Frame,
   type Net,
   type NetError,
+  SAMSA_VERSION,
   type Socket,
   type Timer,
 } from '@samsa/base'
@@ -99,7 +100,6 @@ const ASSEMBLED_BYTES_MAX = 16 * 1024 * 1024
 /** Larger batches go to the socket as they are, because the buffers for copies cause full garbage collections. */
 const COPIED_BATCH_BYTES_MAX = 1024
 const SOFTWARE_NAME = 'samsa-client'
-const SOFTWARE_VERSION = '0.1.0'
 
 /**
  * One connection to a broker, for any API and any number of in-flight requests. Responses arrive in order, so one
@@ -351,7 +351,7 @@ export class ClientConnection {
   async fetchApiVersions(): Promise<void> {
     const request = apiVersionsRequest({
       clientSoftwareName: SOFTWARE_NAME,
-      clientSoftwareVersion: SOFTWARE_VERSION,
+      clientSoftwareVersion: SAMSA_VERSION,
     })
     let response: ApiVersionsResponse = await this.send(apiVersionsApi, 3, request)
     if (response.errorCode === ErrorCode.UNSUPPORTED_VERSION) {

@@ -1,3 +1,4 @@
+import { KAFKA_VERSION } from '@samsa/base'
 import { isLevel } from '../herder/loggers.ts'
 import { ALGORITHM_HEADER, isSigned, SIGNATURE_HEADER } from '../herder/peers.ts'
 import { RequestError } from '../herder/request-error.ts'
@@ -5,9 +6,6 @@ import { configEntries } from '../storage/config-state.ts'
 import { isObject } from '../storage/log.ts'
 import { type Call, type Endpoint, json } from './endpoint.ts'
 import { configOf } from './plugin-endpoints.ts'
-
-/** The release of Apache Kafka whose API this is. Clients choose features by it. */
-export const KAFKA_VERSION = '4.3.1'
 
 async function verifySignature(call: Call): Promise<void> {
   const { leader, worker } = call.herder
@@ -36,6 +34,7 @@ export const workerEndpoints: readonly Endpoint[] = [
     route: 'GET /',
     handle: ({ herder }) =>
       json({
+        // Clients choose features by this version, so it is Apache Kafka's and not Samsa's.
         version: KAFKA_VERSION,
         commit: `samsa-${herder.worker.context.version}`,
         kafka_cluster_id: herder.clusterId,

@@ -1,3 +1,4 @@
+import { KAFKA_VERSION } from '@samsa/base'
 import { podKind, typeOf } from '../kube/kinds.ts'
 import type { Container, Labels, Pod } from '../kube/objects.ts'
 import { annotation, label } from '../resources/labels.ts'
@@ -28,7 +29,6 @@ import { needsApiToken } from './oauth-properties.ts'
 import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
 import { controlPlanePort, httpPort, listenerPort, replicationPort } from './ports.ts'
 import { affinityOf } from './rack.ts'
-import { KAFKA_VERSION } from './versions.ts'
 import { claimName, dataVolumesOf, isPersistent } from './volumes.ts'
 
 const CONFIG_VOLUME = 'kafka-metrics-and-logging'

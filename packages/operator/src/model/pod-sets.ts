@@ -1,3 +1,4 @@
+import { KAFKA_VERSION } from '@samsa/base'
 import { typeOf } from '../kube/kinds.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { annotation, label } from '../resources/labels.ts'
@@ -7,7 +8,6 @@ import { poolMetadataOf, selectorLabels } from './metadata.ts'
 import { podSetName } from './names.ts'
 import { nodePodOf } from './node-pod.ts'
 import type { ClusterFacts, ClusterPlan } from './plan.ts'
-import { KAFKA_VERSION } from './versions.ts'
 
 /**
  * Builds one StrimziPodSet per pool. The `Kafka` owns them, so deleting a pool cannot remove brokers that host

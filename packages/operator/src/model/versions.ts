@@ -1,9 +1,7 @@
+import { KAFKA_VERSION } from '@samsa/base'
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { Warn } from './plan.ts'
-
-/** The Apache Kafka release that the nodes are compatible with, regardless of `spec.kafka.version`. */
-export const KAFKA_VERSION = '4.3.1'
 
 /** The oldest `metadata.version` that supports everything a `Kafka` can specify: SCRAM and JBOD. */
 const OLDEST = '3.7-IV2'

@@ -1,4 +1,5 @@
 /** Whether the operator honors, ignores or rejects each field of `KafkaConnect.spec`, across all schema versions. */
+import { KAFKA_VERSION } from '@samsa/base'
 import type { Owner } from '../component/owner.ts'
 import type { Fields, KubeObject } from '../kube/objects.ts'
 import { HEAP_VARIABLE } from '../model/containers.ts'
@@ -32,7 +33,7 @@ import {
   replacedImage,
   service,
 } from '../model/shared-fields.table.ts'
-import { isImplementedVersion, KAFKA_VERSION } from '../model/versions.ts'
+import { isImplementedVersion } from '../model/versions.ts'
 import { usesConnectorResources, type WorkerPodsSpec } from '../resources/connect.ts'
 import { authentication, config, SET_BY_OPERATOR, tls } from './client-fields.table.ts'
 import {

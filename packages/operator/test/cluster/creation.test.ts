@@ -1,3 +1,4 @@
+import { SAMSA_VERSION } from '@samsa/base'
 import { turn } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
 import {
@@ -33,7 +34,7 @@ test('a Kafka and its pools become a ready cluster with complete statuses', asyn
       { name: 'plain', bootstrapServers: 'my-kafka-bootstrap.kafka.svc:9092' },
       { name: 'tls', certificates: [expect.stringContaining('BEGIN CERTIFICATE')] },
     ],
-    operatorLastSuccessfulVersion: '0.1.0',
+    operatorLastSuccessfulVersion: SAMSA_VERSION,
     kafkaVersion: expect.stringMatching(/^4\./),
     kafkaMetadataVersion: expect.stringMatching(/^4\./),
   })

@@ -1,3 +1,4 @@
+import { SAMSA_VERSION } from '@samsa/base'
 import {
   type ClusterOperatorOptions,
   startClusterOperator,
@@ -48,7 +49,7 @@ export class MortalOperator {
       settings: defaultModelSettings('samsa:test'),
       resyncMs: 120_000,
       operationMsMax: 300_000,
-      version: '0.1.0',
+      version: SAMSA_VERSION,
       identity: 'operator-0',
       connect,
       isRecovering: async () => false,

@@ -1,4 +1,4 @@
-import type { Logger } from '@samsa/base'
+import { type Logger, SAMSA_VERSION } from '@samsa/base'
 import { ManualClock, turn } from '@samsa/testkit/by-hand'
 import {
   type ClusterOperatorOptions,
@@ -57,7 +57,7 @@ export class ClusterWorld {
       settings: defaultModelSettings('samsa:test'),
       resyncMs: 120_000,
       operationMsMax: 300_000,
-      version: '0.1.0',
+      version: SAMSA_VERSION,
       identity: 'operator-0',
       connect: this.kafka.connect,
       isRecovering: this.kafka.isRecovering,

@@ -1,3 +1,4 @@
+import { SAMSA_VERSION } from '@samsa/base'
 import {
   apiVersionsApi,
   type ApiVersionsRequest,
@@ -30,7 +31,7 @@ export const apiVersionsWire: OutboundApi<
   versionMin: () => FEATURES_VERSION,
 
   writeRequest: () =>
-    apiVersionsRequest({ clientSoftwareName: 'samsa', clientSoftwareVersion: '0.1.0' }),
+    apiVersionsRequest({ clientSoftwareName: 'samsa', clientSoftwareVersion: SAMSA_VERSION }),
 
   readResponse({ errorCode, supportedFeatures }) {
     const feature = supportedFeatures.find(({ name }) => name === KRAFT_VERSION)

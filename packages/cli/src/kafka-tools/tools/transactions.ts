@@ -1,4 +1,4 @@
-import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import { KAFKA_VERSION, partitionNameOf, type TopicPartition } from '@samsa/base'
 import {
   type ActiveProducer,
   type Admin,
@@ -9,7 +9,6 @@ import {
 } from '@samsa/client'
 import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
-import { KAFKA_VERSION } from '../../versions.ts'
 import { bootstrapServerOption, commandConfigOption, withToolAdmin } from '../connect-tool.ts'
 import { formatTable } from '../format-table.ts'
 import { toJavaException } from '../java-exception.ts'

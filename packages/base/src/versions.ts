@@ -1,3 +1,4 @@
+/** Samsa's own version. Every package.json of the workspace has the same one. */
 export const SAMSA_VERSION = '0.1.0'
 
 /** The Apache Kafka release whose protocol, file formats and behaviour Samsa follows. */
