@@ -5,19 +5,15 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { errorCodes } from '@samsa/base/error-codes'
-import { balancer } from '@samsa/balancer'
-import { bridge } from '@samsa/bridge'
 import { brokerHandlers, controllerHandlers, describedKeys, describedMetrics } from '@samsa/broker'
 import { describeCommands } from '@samsa/cli/commands'
-import { connectKeys } from '@samsa/connect'
-import { builtInConnectors } from '@samsa/connectors'
-import { exporter } from '@samsa/exporter'
 import { apisByKey } from '@samsa/protocol'
-import { commandLinePage, COMMAND_LINE_PAGE } from './docs/command-line-page.ts'
+import { ARCHITECTURE_PAGE, withPackageImports } from './docs/architecture-page.ts'
+import { commandLinePages, COMMAND_LINE_PAGE } from './docs/command-line-pages.ts'
 import { configurationPage, CONFIGURATION_PAGE } from './docs/configuration-page.ts'
-import { withConnectorKeys, withMirrorKeys, withSharedKeys } from './docs/connector-keys.ts'
-import { withCorePluginKeys } from './docs/core-plugin-keys.ts'
 import { coveragePage, COVERAGE_PAGE, type ServedApis } from './docs/coverage-page.ts'
+import { keyPages } from './docs/key-pages.ts'
+import type { Page } from './docs/markdown.ts'
 import { metricsPage, METRICS_PAGE } from './docs/metrics-page.ts'
 import { errorsPage, ERRORS_PAGE } from './docs/errors-page.ts'
 import {
@@ -28,19 +24,7 @@ import {
   PERFORMANCE_RESULTS,
   type BenchmarkResults,
 } from './docs/performance.ts'
-import { withKeyTable } from './docs/service-keys.ts'
-import { SQL_KEYS_PAGE, sqlKeysPage } from './docs/sql-keys-page.ts'
 
-const CONNECT_PAGE = 'docs/connect/workers.md'
-const CONVERTERS_PAGE = 'docs/connect/converters.md'
-const TRANSFORMS_PAGE = 'docs/connect/transforms.md'
-const POSTGRES_PAGE = 'docs/connect/postgres.md'
-const CHANGE_EVENTS_PAGE = 'docs/connect/change-events.md'
-const CHANGE_TRANSFORMS_PAGE = 'docs/connect/change-transforms.md'
-const MYSQL_PAGE = 'docs/connect/mysql.md'
-const MIRROR_PAGE = 'docs/mirroring/connectors.md'
-const S3_PAGE = 'docs/connect/s3.md'
-const HTTP_PAGE = 'docs/connect/http.md'
 const apis = [...apisByKey.values()].filter((api) => api !== undefined)
 const served = (handlers: typeof brokerHandlers | typeof controllerHandlers): ServedApis =>
   new Map(handlers.map((handler) => [handler.api.key, handler]))
@@ -49,10 +33,14 @@ const resolvePath = (path: string): string => fileURLToPath(new URL(`../${path}`
 const readText = (path: string): string => readFileSync(resolvePath(path), 'utf8')
 const results = JSON.parse(readText(PERFORMANCE_RESULTS)) as BenchmarkResults
 
-const pages: readonly { readonly path: string; readonly text: string }[] = [
-  { path: SQL_KEYS_PAGE, text: sqlKeysPage(readText(SQL_KEYS_PAGE)) },
+const pages: readonly Page[] = [
   { path: ERRORS_PAGE, text: errorsPage(errorCodes) },
-  { path: COMMAND_LINE_PAGE, text: commandLinePage(await describeCommands()) },
+  ...commandLinePages(readText(COMMAND_LINE_PAGE), await describeCommands()),
+  ...keyPages,
+  {
+    path: ARCHITECTURE_PAGE,
+    text: withPackageImports(readText(ARCHITECTURE_PAGE), resolvePath('packages')),
+  },
   { path: CONFIGURATION_PAGE, text: configurationPage(describedKeys()) },
   { path: METRICS_PAGE, text: metricsPage(describedMetrics()) },
   {
@@ -61,79 +49,6 @@ const pages: readonly { readonly path: string; readonly text: string }[] = [
   },
   { path: PERFORMANCE_PAGE, text: performancePage(readText(PERFORMANCE_PAGE), results) },
   { path: PERFORMANCE_CHART, text: performanceChart(results) },
-  {
-    path: CONNECT_PAGE,
-    text: withKeyTable(readText(CONNECT_PAGE), { name: 'connect/workers', keys: connectKeys }),
-  },
-  {
-    path: MYSQL_PAGE,
-    text: withConnectorKeys(
-      readText(MYSQL_PAGE),
-      'connect/mysql',
-      'MySqlConnector',
-      'PostgresConnector',
-    ),
-  },
-  {
-    path: POSTGRES_PAGE,
-    text: withConnectorKeys(
-      readText(POSTGRES_PAGE),
-      'connect/postgres',
-      'PostgresConnector',
-      'MySqlConnector',
-    ),
-  },
-  {
-    path: CHANGE_EVENTS_PAGE,
-    text: withSharedKeys(
-      readText(CHANGE_EVENTS_PAGE),
-      'connect/change-events',
-      'PostgresConnector',
-      'MySqlConnector',
-    ),
-  },
-  {
-    path: CHANGE_TRANSFORMS_PAGE,
-    text: withCorePluginKeys(
-      readText(CHANGE_TRANSFORMS_PAGE),
-      ['transformation'],
-      builtInConnectors,
-    ),
-  },
-  { path: MIRROR_PAGE, text: withMirrorKeys(readText(MIRROR_PAGE)) },
-  { path: S3_PAGE, text: withConnectorKeys(readText(S3_PAGE), 'connect/s3', 'S3SinkConnector') },
-  {
-    path: HTTP_PAGE,
-    text: readText(HTTP_PAGE)
-      .split(/(?=^## Keys of Aiven)/m)
-      .map((part, index) =>
-        withConnectorKeys(
-          part,
-          'connect/http',
-          `${['confluent', 'aiven.kafka'][index]}.connect.http.HttpSinkConnector`,
-        ),
-      )
-      .join(''),
-  },
-  { path: CONVERTERS_PAGE, text: withCorePluginKeys(readText(CONVERTERS_PAGE), ['converter']) },
-  {
-    path: TRANSFORMS_PAGE,
-    text: withCorePluginKeys(readText(TRANSFORMS_PAGE), ['transformation', 'predicate']),
-  },
-  {
-    path: 'docs/balancing/service.md',
-    // The page describes the many keys without effect by their subjects.
-    text: withKeyTable(readText('docs/balancing/service.md'), {
-      name: 'balancing/service',
-      keys: balancer.keys.filter(({ about }) => about !== null),
-    }),
-  },
-  ...[bridge, exporter].flatMap((service) => {
-    const path = service === bridge ? 'docs/bridge/configuration.md' : `docs/${service.name}.md`
-    return existsSync(resolvePath(path))
-      ? { path, text: withKeyTable(readText(path), service) }
-      : []
-  }),
 ]
 
 const isCheck = process.argv.includes('--check')

@@ -1,3 +1,5 @@
+import { table } from './markdown.ts'
+
 export const COVERAGE_PAGE = 'docs/coverage.md'
 
 /** An API as defined by the protocol schemas. */
@@ -48,12 +50,8 @@ Samsa keeps all KRaft metadata records, even those of features that it does not 
 
 ## APIs
 
-Samsa supports these API versions on broker and controller listeners. An API is **planned** if only Apache Kafka
-supports it on that listener, and marked **–** if neither does. As in Kafka, ApiVersions omits unsupported APIs, and a
-request for one closes the connection.
-
-| Key | API | Kafka 4.3.1 | Broker | Controller |
-| --- | --- | --- | --- | --- |
+Samsa supports the same versions of these APIs as Apache Kafka, on the same listeners, unless a row says otherwise. As in
+Kafka, ApiVersions omits unsupported APIs, and a request for one closes the connection.
 `
 
 const tail = `
@@ -64,12 +62,17 @@ function range([min, max]: readonly [number, number]): string {
   return min === max ? `v${min}` : `v${min}–${max}`
 }
 
-function status(api: KnownApi, listener: string, served: ServedApi | undefined): string {
-  if (!api.listeners.includes(listener)) return '–'
-  if (served === undefined) return 'planned'
-  const { advertised } = served
-  const note = advertised === undefined ? '' : ` (advertised ${range(advertised)}, as Kafka does)`
-  return `${range(served.versions)}${note}`
+/** Names a listener that serves an API, with its versions if they differ from those of Apache Kafka. */
+function describeListener(
+  listener: string,
+  served: ServedApi | undefined,
+  kafkaRange: string,
+): string {
+  if (served === undefined) return `not yet on the ${listener}`
+  const { versions, advertised } = served
+  const limit = range(versions) === kafkaRange ? '' : ` (only ${range(versions)})`
+  const note = advertised === undefined ? '' : ` (advertises ${range(advertised)}, as Kafka does)`
+  return listener + limit + note
 }
 
 /** The APIs that one kind of listener supports, by API key. */
@@ -81,13 +84,17 @@ export function coveragePage(
   broker: ServedApis,
   controller: ServedApis,
 ): string {
-  const rows = apis
-    .toSorted((one, other) => one.key - other.key)
-    .map((api) => {
-      const theirs = range([api.versionMin, api.versionMaxStable])
-      const onBroker = status(api, 'broker', broker.get(api.key))
-      const onController = status(api, 'controller', controller.get(api.key))
-      return `| ${api.key} | ${api.name} | ${theirs} | ${onBroker} | ${onController} |\n`
-    })
-  return head + rows.join('') + tail
+  const { supported = [], planned = [] } = Object.groupBy(
+    apis.toSorted((one, other) => one.key - other.key),
+    ({ key }) => (broker.has(key) || controller.has(key) ? 'supported' : 'planned'),
+  )
+  const rows = supported.map(({ key, name, versionMin, versionMaxStable, listeners }) => {
+    const versions = range([versionMin, versionMaxStable])
+    const described = Object.entries({ broker, controller })
+      .filter(([listener]) => listeners.includes(listener))
+      .map(([listener, served]) => describeListener(listener, served.get(key), versions))
+    return [`${name} (${key})`, versions, described.join(', ')]
+  })
+  const plannedNames = planned.map(({ key, name }) => `${name} (${key})`).join(', ')
+  return `${head}\n${table(['API (key)', 'Versions', 'Listeners'], rows)}\n\nPlanned: ${plannedNames}.\n${tail}`
 }

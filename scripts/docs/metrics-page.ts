@@ -1,4 +1,5 @@
 import type { MetricsDescription } from '@samsa/broker'
+import { code, mergeEqualRows, table } from './markdown.ts'
 
 export const METRICS_PAGE = 'docs/metrics.md'
 
@@ -60,13 +61,12 @@ scrape_configs:
 ## How metrics are measured
 
 - Metrics that start with \`samsa_\` are specific to Samsa.
+- A metric is a counter if its name ends in \`_total\` or it is marked as one, and otherwise a gauge. Labels are in braces.
+- A metric with the label \`quantile\` also has the counters \`…_count\` and \`…_sum\`.
 - Counters reset when the process restarts. A topic's counters are removed with the topic.
 - Rates, averages and ratios cover at least the last 30 seconds.
 - Quantiles cover the last one to two minutes, or the time between two scrapes if that is longer.
 - Garbage collection and event loop delay are measured from the first scrape.
-
-With 4,000 partitions, a Prometheus scrape returns 40,000 series (3.1 MB). It takes 30 ms, but blocks requests for at
-most 1 ms at a time (\`pnpm bench micro scrape\`, 2 AMD cores).
 `
 
 /** Series that Kafka dashboards query but Samsa does not expose. */
@@ -84,18 +84,30 @@ const absent = `
 | \`…_count_total\` | The name since JMX exporter 1.0. Samsa uses \`…_count\`, like earlier exporters |
 `
 
-function table(described: readonly MetricsDescription[]): string {
-  const rows = described.flatMap(({ families, labels }) => {
-    const by = labels.map((label) => `\`${label}\``).join(', ')
-    return families.map(({ help, name, type }) => `| \`${name}\` | ${type} | ${by} | ${help} |\n`)
-  })
-  return `\n| Metric | Type | Labels | Description |\n| --- | --- | --- | --- |\n${rows.join('')}`
+function metricTable(described: readonly MetricsDescription[]): string {
+  const metrics = described.flatMap(({ families, labels }) =>
+    families.map((family) => ({ ...family, labels })),
+  )
+  // The page states once that a metric with quantiles also has these two counters.
+  const implied = metrics
+    .filter(({ labels }) => labels.includes('quantile'))
+    .flatMap(({ name }) => [`${name}_count`, `${name}_sum`])
+  const rows = metrics
+    .filter(({ name }) => !implied.includes(name))
+    .map(({ name, type, labels, help }) => {
+      const series = code(labels.length === 0 ? name : `${name}{${labels.join(',')}}`)
+      const usualType = name.endsWith('_total') ? 'counter' : 'gauge'
+      return [type === usualType ? series : `${series} (${type})`, help]
+    })
+  return table(['Metric', 'Description'], mergeEqualRows(rows))
 }
 
 /** Renders every metric of `/metrics`, grouped by section. */
 export function metricsPage(described: readonly MetricsDescription[]): string {
   const sections = Map.groupBy(described, ({ title }) => title)
-  const text = [...sections].map(([title, families]) => `\n## ${title}\n${table(families)}`)
+  const text = [...sections].map(
+    ([title, families]) => `\n## ${title}\n\n${metricTable(families)}\n`,
+  )
   const foot =
     '\nThis page is generated from `packages/broker/src/metrics/sections/` by `pnpm generate`.\n'
   return [head, ...text, absent, foot].join('')

@@ -1,0 +1,185 @@
+/** The reference of the `samsa` command: a page for each group of commands, and their index in docs/command-line.md. */
+import type { DescribedCommand, JsonShape } from '@samsa/cli/commands'
+import {
+  code,
+  codeBlock,
+  codeList,
+  GENERATED_MARK,
+  joinBlocks,
+  mergeEqualRows,
+  type Page,
+  table,
+} from './markdown.ts'
+
+export const COMMAND_LINE_PAGE = 'docs/command-line.md'
+
+/** The pages in docs/command-line/, each with the first words of its commands. */
+const groups: readonly (readonly [page: string, title: string, firstWords: readonly string[]])[] = [
+  ['development', 'Development', ['dev', 'produce', 'consume', 'completion', 'version']],
+  ['topics', 'Topics and configs', ['topic', 'config']],
+  ['groups', 'Groups and transactions', ['group', 'transaction']],
+  ['security', 'Security', ['user', 'acl', 'quota', 'token']],
+  ['cluster', 'Nodes and clusters', ['status', 'cluster', 'broker', 'controller', 'container']],
+  ['partitions', 'Partitions and balancing', ['partition', 'balance']],
+  ['storage', 'Storage', ['storage', 'dump', 'log']],
+  ['services', 'Services', ['bridge', 'exporter', 'balancer', 'connect', 'mirror']],
+  ['operator', 'The Kubernetes operator', ['operator']],
+]
+
+/** An option that so many commands have is described only in docs/command-line.md. */
+const COMMON_COMMANDS_MIN = 7
+
+type OptionRow = readonly [label: string, about: string]
+
+/** Returns a link to an earlier command for which the reference has shown the same text, or undefined if there is none. */
+type FindEarlier = (text: string) => string | undefined
+
+const escapeTags = (text: string): string => text.replaceAll('<', '&lt;')
+
+const keyOf = ([label, about]: OptionRow): string => `${label.trim()} ${about}`
+
+/** Shortens an option's label, such as `-p, --partition N`, to its long flag. */
+const flagOf = ([label]: OptionRow): string => /--\S+/.exec(label)![0]
+
+const formatRow = ([label, about]: OptionRow): string[] => [code(label.trim()), escapeTags(about)]
+
+function pageOf({ name }: DescribedCommand): string {
+  const group = groups.find(([, , firstWords]) => firstWords.includes(name.split(' ')[0]!))
+  if (group === undefined)
+    throw new Error(
+      `samsa ${name} is on no page: add it to the groups in scripts/docs/command-line-pages.ts`,
+    )
+  return `${group[0]}.md`
+}
+
+/** Renders the table of a command's arguments and options. Options that an earlier command shares link to that command. */
+function optionTable(
+  words: readonly OptionRow[],
+  options: readonly OptionRow[],
+  findEarlier: FindEarlier,
+): string {
+  const byEarlier = Map.groupBy(options, (row) => findEarlier(keyOf(row)))
+  const described = [...words, ...(byEarlier.get(undefined) ?? [])].map(formatRow)
+  const shared = [...byEarlier].flatMap(([link, rows]) =>
+    link === undefined ? [] : [[codeList(rows.map(flagOf)), `see ${link}`]],
+  )
+  return table(['Argument', 'Description'], [...mergeEqualRows(described), ...shared])
+}
+
+/** Converts a command's help notes to Markdown. A paragraph with indented lines becomes a code block. */
+function notesText(notes: string): string {
+  return joinBlocks(
+    notes
+      .split('\n\n')
+      .map((text) => (/^ {2}/m.test(text) ? codeBlock('text', text) : escapeTags(text))),
+  )
+}
+
+/** Renders a JSON output format as an example with comments. `comma` is the separator before the next field. */
+function shapeText(shape: JsonShape<unknown>, indent = '', name = '', comma = ''): string {
+  const isList = shape.type === 'list'
+  const about = shape.about || (isList ? shape.item!.about : '')
+  const comment = about === '' ? '' : ` // ${about}`
+  const fields = Object.entries((isList ? shape.item! : shape).fields ?? {})
+  if (fields.every(([, field]) => field.about === '' && (field.item ?? field).fields === undefined))
+    return `${indent}${name}${JSON.stringify(shape.example)}${comma}${comment}`
+  const [open, close] = isList ? ['[{', '}]'] : ['{', '}']
+  const lines = fields.map(([key, field], index) =>
+    shapeText(field, `${indent}  `, `"${key}": `, index < fields.length - 1 ? ',' : ''),
+  )
+  return [`${indent}${name}${open}${comment}`, ...lines, `${indent}${close}${comma}`].join('\n')
+}
+
+function outputText(
+  { command: { json, jsonLines } }: DescribedCommand,
+  findEarlier: FindEarlier,
+): string {
+  const shape = json ?? jsonLines
+  if (shape === undefined) return ''
+  const example = codeBlock('jsonc', shapeText(shape))
+  const earlier = findEarlier(example)
+  if (earlier !== undefined) return `JSON output: see ${earlier}.`
+  return `JSON output${json === undefined ? ', one object per line' : ''}:\n\n${example}`
+}
+
+function commandText(
+  described: DescribedCommand,
+  common: readonly OptionRow[],
+  findEarlier: FindEarlier,
+): string {
+  const { name, summary, usage, command, words } = described
+  const isCommon = (row: OptionRow): boolean => common.map(keyOf).includes(keyOf(row))
+  // Nearly every command has the common connection options, so usage lines do not list them.
+  const options = described.options.flatMap(({ section, rows }) =>
+    rows.filter((row) => section !== 'Connection' || !isCommon(row)),
+  )
+  const commonFlags = options
+    .filter(isCommon)
+    .map(([label]) => ` [${label.slice(label.indexOf('--'))}]`)
+  const examples = (command.examples ?? []).map(({ line, about }) =>
+    about === undefined ? line : `${line}  # ${about}`,
+  )
+  return joinBlocks([
+    `## samsa ${name}`,
+    `${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`,
+    codeBlock('text', joinBlocks([usage + commonFlags.join(''), examples.join('\n')])),
+    optionTable(
+      words,
+      options.filter((row) => !isCommon(row)),
+      findEarlier,
+    ),
+    notesText(command.notes ?? ''),
+    outputText(described, findEarlier),
+  ])
+}
+
+/** Replaces the text between the `commands` markers of docs/command-line.md. */
+function withIndex(page: string, common: readonly OptionRow[]): string {
+  const index = joinBlocks([
+    table(
+      ['Reference', 'Commands'],
+      groups.map(([name, title, words]) => [
+        `[${title}](command-line/${name}.md)`,
+        codeList(words),
+      ]),
+    ),
+    '## Common options',
+    'Commands that connect to a broker take `-b`, `--command-config` and `--timeout`. Usage lines show the other common options.',
+    table(['Option', 'Description'], common.map(formatRow)),
+  ])
+  const marked = /(?<=<!-- commands -->)[^]*(?=<!-- \/commands -->)/
+  if (!marked.test(page))
+    throw new Error(
+      `${COMMAND_LINE_PAGE} needs the markers <!-- commands --> and <!-- /commands -->`,
+    )
+  return page.replace(marked, () => `\n\n${index}\n\n`)
+}
+
+/** `overview` is the current text of docs/command-line.md, most of which is not generated. */
+export function commandLinePages(overview: string, commands: readonly DescribedCommand[]): Page[] {
+  const allOptions = commands.flatMap(({ options }) => options.flatMap(({ rows }) => rows))
+  const common = [...Map.groupBy(allOptions, keyOf).values()]
+    .filter((uses) => uses.length >= COMMON_COMMANDS_MIN)
+    .map((uses) => uses[0]!)
+  const linksByText = new Map<string, string>()
+  const sections = commands.map((command) => {
+    const page = pageOf(command)
+    const link = `[${code(command.name)}](${page}#samsa-${command.name.replaceAll(' ', '-')})`
+    const text = commandText(command, common, (shown) => {
+      const earlier = linksByText.get(shown)
+      if (earlier === undefined) linksByText.set(shown, link)
+      return earlier
+    })
+    return { page, text }
+  })
+  const pages = groups.map(([name, title]) => {
+    const blocks = [
+      `# Commands: ${title}`,
+      GENERATED_MARK,
+      'See also the [common options](../command-line.md#common-options).',
+      ...sections.filter(({ page }) => page === `${name}.md`).map(({ text }) => text),
+    ]
+    return { path: `docs/command-line/${name}.md`, text: `${joinBlocks(blocks)}\n` }
+  })
+  return [{ path: COMMAND_LINE_PAGE, text: withIndex(overview, common) }, ...pages]
+}
