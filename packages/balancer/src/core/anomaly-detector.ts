@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@samsa/base'
+import { backoffMs, type Clock, type Logger } from '@samsa/base'
 import {
   balancedness,
   checkGoals,
@@ -322,7 +322,7 @@ export class AnomalyDetector {
     }
     // An anomaly that outlasts its fix is retried ever more rarely.
     track.retryAtMs =
-      clock.monotonicMs() + Math.min(config.goalIntervalMs * 2 ** ++track.attempts, RETRY_MS_MAX)
+      clock.monotonicMs() + backoffMs(++track.attempts, 2 * config.goalIntervalMs, RETRY_MS_MAX)
     return result
   }
 }

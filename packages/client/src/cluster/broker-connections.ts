@@ -1,7 +1,6 @@
-import { type Address, addressText, type Timer } from '@samsa/base'
+import { type Address, addressText, backoffMs, type Timer } from '@samsa/base'
 import { ClientConnection } from '../connection/client-connection.ts'
 import { ClientError } from '../errors.ts'
-import { backOffMs } from './back-off.ts'
 import type { ClusterSettings } from './options.ts'
 
 /**
@@ -127,7 +126,8 @@ export class BrokerConnections {
     // Several connections to one broker that fail together count as one failure for the backoff.
     if (known !== undefined && nowMs < known.retryAtMs) return
     const failures = (known?.failures ?? 0) + 1
-    const waitMs = backOffMs(failures, reconnectBackoffMs, reconnectBackoffMsMax, random)
+    const waitMsMax = Math.max(reconnectBackoffMs, reconnectBackoffMsMax)
+    const waitMs = backoffMs(failures, reconnectBackoffMs, waitMsMax, random)
     this.#failing.set(addressText(address), { failures, retryAtMs: nowMs + waitMs })
   }
 

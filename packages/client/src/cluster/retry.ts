@@ -1,7 +1,6 @@
-import { addressText } from '@samsa/base'
+import { addressText, backoffMs } from '@samsa/base'
 import { ErrorCode, errorMeaning, errorName } from '@samsa/protocol'
 import { ClientError } from '../errors.ts'
-import { backOffMs } from './back-off.ts'
 import type { ClusterSettings } from './options.ts'
 
 /** CONCURRENT_TRANSACTIONS lasts only until the previous transaction's markers are written, so retry it sooner. */
@@ -95,5 +94,5 @@ export function retryWaitMs(
     errorCode === ErrorCode.CONCURRENT_TRANSACTIONS
       ? Math.min(retryBackoffMs, CONCURRENT_TRANSACTIONS_BACKOFF_MS)
       : retryBackoffMs
-  return backOffMs(failures, firstMs, retryBackoffMsMax, random)
+  return backoffMs(failures, firstMs, Math.max(firstMs, retryBackoffMsMax), random)
 }

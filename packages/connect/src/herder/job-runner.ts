@@ -1,4 +1,4 @@
-import { type Logger, messageOf, type Timer } from '@samsa/base'
+import { backoffMs, type Logger, messageOf, type Timer } from '@samsa/base'
 import type { ServiceContext } from '@samsa/service'
 import type { PluginMetrics, Progress } from '../api/index.ts'
 import type { Running, TaskCounts } from '../host/plugin-host.ts'
@@ -165,10 +165,8 @@ export class JobRunner {
     }
     const delayMsMax = settings.number('samsa.restart.backoff.max.ms')
     if (doors.clock.monotonicMs() - this.#startedMs > delayMsMax) this.#failures = 0
-    const delayMs = Math.min(
-      settings.number('samsa.restart.backoff.ms') * 2 ** this.#failures++,
-      delayMsMax,
-    )
+    const firstMs = settings.number('samsa.restart.backoff.ms')
+    const delayMs = backoffMs(++this.#failures, firstMs, delayMsMax)
     logger.log('error', `${what}, and restarts in ${delayMs} ms: ${cause}`, { ...this.job })
     this.#restartTimer = doors.clock.setTimer(delayMs, () => {
       this.restarts++

@@ -1,4 +1,4 @@
-import { messageOf, type Timer } from '@samsa/base'
+import { backoffMs, messageOf, type Timer } from '@samsa/base'
 import type { Properties } from '../api/index.ts'
 import { CONNECTOR } from '../storage/job.ts'
 import { parseObject } from '../storage/log.ts'
@@ -196,7 +196,7 @@ export class Launcher {
   #backOff(attempt: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = this.#worker.context.doors.clock.setTimer(
-        Math.min(RETRY_MS * 2 ** attempt, RETRY_MS_MAX),
+        backoffMs(attempt + 1, RETRY_MS, RETRY_MS_MAX),
         () => {
           this.#timers.delete(timer)
           resolve()

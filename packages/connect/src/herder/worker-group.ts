@@ -1,4 +1,4 @@
-import { type Logger, messageOf, type Timer } from '@samsa/base'
+import { backoffMs, type Logger, messageOf, type Timer } from '@samsa/base'
 import { type GroupAssignor, ProtocolMember } from '@samsa/client'
 import type { ServiceContext } from '@samsa/service'
 import type { ClusterConfig } from '../settings/worker-config.ts'
@@ -158,7 +158,7 @@ export class WorkerGroup implements Group {
         if (!(await this.#join())) this.#mustRejoin = true
       }
     } catch (error) {
-      const delayMs = Math.min(RETRY_MS * 2 ** this.#failures++, RETRY_MS_MAX)
+      const delayMs = backoffMs(++this.#failures, RETRY_MS, RETRY_MS_MAX)
       // The first attempts often fail, because a new cluster has no coordinator yet.
       if (!this.#isClosed && delayMs === RETRY_MS_MAX)
         logger.log('warn', `Cannot join the group of workers: ${messageOf(error)}`)

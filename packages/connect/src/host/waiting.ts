@@ -11,7 +11,5 @@ export function untilAborted<Value>(
   })
 }
 
-/** The delay before a retry, which doubles with each consecutive failure. */
-export function backoffMsOf(failuresCount: number, delayMsMax: number): number {
-  return Math.min(300 * 2 ** (failuresCount - 1), delayMsMax)
-}
+/** The delay before a connector or task retries an operation for the first time. */
+export const FIRST_RETRY_MS = 300

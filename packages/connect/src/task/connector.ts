@@ -1,11 +1,11 @@
-import { messageOf, sleep } from '@samsa/base'
+import { backoffMs, messageOf, sleep } from '@samsa/base'
 import { type Properties, RetriableError, type TaskPlan } from '../api/index.ts'
 import { connectorKeys, findPlugin } from '../common/index.ts'
 import { createBuiltInContext, type HostEnvironment } from '../host/environment.ts'
 import type { ConnectorListener } from '../host/plugin-host.ts'
 import { requireConfig, requireConnector } from '../host/registry.ts'
 import { createRedactor } from '../host/trace.ts'
-import { backoffMsOf } from '../host/waiting.ts'
+import { FIRST_RETRY_MS } from '../host/waiting.ts'
 import { Lifetime } from './lifetime.ts'
 
 const RETRY_DELAY_MS_MAX = 10_000
@@ -36,7 +36,7 @@ export function startConnector(
         environment.logger.log('warn', `retrying after an error: ${redact(messageOf(error))}`)
         await sleep(
           host.clients.clock,
-          backoffMsOf(failuresCount, RETRY_DELAY_MS_MAX),
+          backoffMs(failuresCount, FIRST_RETRY_MS, RETRY_DELAY_MS_MAX),
           life.stopping,
         )
       }

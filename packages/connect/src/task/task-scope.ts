@@ -1,4 +1,4 @@
-import { type Clock, type Logger, LogThrottle, messageOf, sleep } from '@samsa/base'
+import { backoffMs, type Clock, type Logger, LogThrottle, messageOf, sleep } from '@samsa/base'
 import type { Stall } from '@samsa/client'
 import type { ClientOptionsByKind } from '@samsa/client/properties'
 import type {
@@ -20,7 +20,7 @@ import type { TaskCounts, TaskId, TaskListener, TaskStart } from '../host/plugin
 import { type ConnectorPlugin, requireConfig } from '../host/registry.ts'
 import { findRestartBlocker } from '../host/restart-rule.ts'
 import { createRedactor } from '../host/trace.ts'
-import { backoffMsOf, untilAborted } from '../host/waiting.ts'
+import { FIRST_RETRY_MS, untilAborted } from '../host/waiting.ts'
 import { Lifetime } from './lifetime.ts'
 import { TaskMetrics } from './task-metrics.ts'
 
@@ -148,7 +148,7 @@ export class TaskScope {
     this.#retrying = this.redact(messageOf(error))
     this.warn('retry', `retrying after an error: ${this.#retrying}`)
     this.reportState()
-    return backoffMsOf(failuresCount, delayMsMax)
+    return backoffMs(failuresCount, FIRST_RETRY_MS, delayMsMax)
   }
 
   reportRecovery(): void {

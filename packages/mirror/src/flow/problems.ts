@@ -1,3 +1,4 @@
+import { backoffMs } from '@samsa/base'
 import { ClientError } from '@samsa/client'
 import { builtInContextOf, type ConnectorContext } from '@samsa/connect/api'
 
@@ -57,5 +58,5 @@ export class Problems {
 /** The delay before another attempt. A problem that needs a person is retried less often than an outage. */
 export function retryMsOf(result: 'partly done' | 'failed', attemptsCount: number): number {
   const delayMsMax = result === 'failed' ? RETRY_MS_MAX : 6 * RETRY_MS_MAX
-  return Math.min(RETRY_MS_MIN * 2 ** attemptsCount, delayMsMax)
+  return backoffMs(attemptsCount + 1, RETRY_MS_MIN, delayMsMax)
 }

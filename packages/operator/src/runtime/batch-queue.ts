@@ -1,5 +1,5 @@
 import { type Clock, type Logger, messageOf, type Random, type Timer } from '@samsa/base'
-import { backoffMs } from './backoff.ts'
+import { retryDelayMs } from './backoff.ts'
 
 /** Batching settings of the Topic Operator and User Operator, the same as Strimzi's. */
 export const BATCHING = { concurrency: 4, batchKeysMax: 100, lingerMs: 100 } as const
@@ -117,7 +117,7 @@ export class BatchQueue {
     const { clock, random } = this.#options
     for (const [failures, alike] of Map.groupBy(failed, (key) => this.#failures.get(key)!)) {
       const keys = new Set(alike)
-      const timer = clock.setTimer(backoffMs(failures, random), () => {
+      const timer = clock.setTimer(retryDelayMs(failures, random), () => {
         this.#retries.delete(timer)
         for (const key of keys) this.add(key)
       })

@@ -3,7 +3,7 @@ import type { KubeApi, ListScope, Watch, WatchEvent } from '../kube/api.ts'
 import type { Kind } from '../kube/kinds.ts'
 import { hasStatus, httpStatus, KubeError } from '../kube/kube-error.ts'
 import { keyOf, type KubeObject } from '../kube/objects.ts'
-import { backoffMs } from './backoff.ts'
+import { retryDelayMs } from './backoff.ts'
 
 export interface InformerDoors {
   readonly api: KubeApi
@@ -98,7 +98,7 @@ export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
       const hasLasted = clock.monotonicMs() - startMs >= WATCH_MS_MIN
       if (error === undefined) this.#loggedReason = undefined
       this.#failures = hasLasted && error === undefined ? 0 : this.#failures + 1
-      const delayMs = this.#failures === 0 ? 0 : backoffMs(this.#failures, this.#doors.random)
+      const delayMs = this.#failures === 0 ? 0 : retryDelayMs(this.#failures, this.#doors.random)
       this.#timer = clock.setTimer(delayMs, () => this.#follow())
     }
     this.#listAndWatch().then(() => again(), again)

@@ -1,5 +1,5 @@
 import { type Clock, type Logger, messageOf, type Random, type Timer } from '@samsa/base'
-import { backoffMs } from './backoff.ts'
+import { retryDelayMs } from './backoff.ts'
 
 /** Requeue interval for a resource that is not ready, to notice a timeout or a change to an unwatched object. */
 export const RECHECK_MS = 15_000
@@ -116,7 +116,7 @@ export class WorkQueue {
       this.#failures.set(key, failures)
       const reason = messageOf(error)
       logger.log('warn', 'reconciliation failed', { resource: key, reason })
-      return backoffMs(failures, random)
+      return retryDelayMs(failures, random)
     }
   }
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { TlsSettings } from '@samsa/base'
+import { backoffMs, type TlsSettings } from '@samsa/base'
 import { fetchHttp, readSmallFile } from '@samsa/base/node'
 import { readTlsSettings } from '@samsa/security'
 import { isJsonObject, type JsonObject } from '../json.ts'
@@ -32,7 +32,7 @@ export class RegistryHttp {
     const { urls, retriesMax, retryWaitMs } = this.#settings
     const failures = new Map<string, string>()
     for (let round = 0; round <= retriesMax; round++) {
-      if (round > 0) await sleep(Math.min(retryWaitMs * 2 ** (round - 1), RETRY_WAIT_MS_MAX))
+      if (round > 0) await sleep(backoffMs(round, retryWaitMs, RETRY_WAIT_MS_MAX))
       const first = this.#current
       for (let step = 0; step < urls.length; step++) {
         const index = (first + step) % urls.length

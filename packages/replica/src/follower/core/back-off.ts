@@ -1,5 +1,6 @@
-/** Delay before a follower's first fetch retry. It is short because a failover must complete within a second. */
+import { backoffMs } from '@samsa/base'
 
+/** Delay before a follower's first fetch retry. It is short because a failover must complete within a second. */
 const FIRST_PAUSE_MS = 25
 /**
  * Minimum delay regardless of `replica.fetch.backoff.ms`. Without it, a leader that rejects immediately would cause
@@ -9,8 +10,7 @@ const PAUSE_MS_MIN = 10
 
 /** Returns the delay before a partition is fetched again after this many consecutive failures. */
 export function retryPauseMs(failures: number, backOffMs: number): number {
-  const pauseMs = FIRST_PAUSE_MS * 2 ** Math.min(failures - 1, 20)
-  return Math.max(PAUSE_MS_MIN, Math.min(pauseMs, backOffMs))
+  return Math.max(PAUSE_MS_MIN, backoffMs(failures, FIRST_PAUSE_MS, backOffMs))
 }
 
 /** Timing of a connection attempt to an unreachable leader. */
