@@ -76,7 +76,6 @@ export {
 export type { FileContent, ReplaceOptions } from './files/atomic-file.ts'
 export { FileShortage } from './files/file-shortage.ts'
 export { parseTruncatedFileName, truncatedFileName } from './files/truncated-file.ts'
-export { SerialExecutor } from './partition/serial-executor.ts'
 export { openLogManager } from './manager/open-log-manager.ts'
 export { openPartitionLog } from './manager/open-partition-log.ts'
 export type { OpenPartitionLogOptions } from './manager/open-partition-log.ts'

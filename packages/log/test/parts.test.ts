@@ -8,7 +8,6 @@ import { TailChunks } from '../src/cache/tail-chunks.ts'
 import { FileTable, LogFile } from '../src/files/file-table.ts'
 import { type Job, JobRunner } from '../src/job/job-runner.ts'
 import { CheckpointWriter } from '../src/manager/checkpoint-writer.ts'
-import { forEachConcurrently } from '../src/manager/for-each-concurrently.ts'
 import { AppendQueue } from '../src/partition/append-queue.ts'
 import { piecesAfter } from '../src/partition/group-write.ts'
 import { ReadHints } from '../src/partition/read-hints.ts'
@@ -194,24 +193,6 @@ test('read hints track eight readers, and a ninth evicts the oldest', () => {
     1,
     9,
   ])
-})
-
-test('concurrency is limited, and the first failure is thrown once all running work has ended', async () => {
-  let running = 0
-  let most = 0
-  const ended: number[] = []
-  const work = async (item: number): Promise<void> => {
-    running += 1
-    most = Math.max(most, running)
-    await new Promise((resolve) => setImmediate(resolve))
-    running -= 1
-    ended.push(item)
-    if (item === 5) throw new Error('five')
-  }
-  const items = Array.from({ length: 20 }, (_, index) => index)
-  await expect(forEachConcurrently(items, 3, work)).rejects.toThrow('five')
-  expect([most, running]).toEqual([3, 0])
-  expect(ended.length).toBeLessThan(12)
 })
 
 test('queued checkpoint writes are merged, and unchanged content is not rewritten', async () => {

@@ -1,12 +1,11 @@
 import { Buffer } from 'node:buffer'
-import { messageOf, type Timer } from '@samsa/base'
+import { messageOf, SerialQueue, type Timer } from '@samsa/base'
 import { allOf, Producer } from '@samsa/client'
 import type { Properties } from '../api/index.ts'
 import { taskTransactionalIdOf } from '../common/index.ts'
 import { configEntries, isSameConfig, type StoredConnector } from '../storage/config-state.ts'
 import type { LogEntry } from '../storage/log.ts'
 import { RequestError, WrongWorkerError } from './request-error.ts'
-import { SerialQueue } from './serial-queue.ts'
 import { connectorOf, withAdminOf, type Worker } from './worker.ts'
 
 const KEY_BYTES = 32

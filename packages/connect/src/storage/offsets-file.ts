@@ -1,6 +1,6 @@
 /** The offsets file of Apache's standalone worker: a `HashMap<byte[], byte[]>` in Java's serialization format. */
 import { Buffer } from 'node:buffer'
-import { messageOf } from '@samsa/base'
+import { messageOf, SerialQueue } from '@samsa/base'
 import { SettingsError } from '@samsa/service'
 import type { Log, Replay } from './log.ts'
 
@@ -76,7 +76,7 @@ export function decodeOffsetsFile(file: Uint8Array): Map<string, string> {
 export function openFileLog(files: OffsetFiles, path: string, replay: Replay): Log {
   let stored = new Map<string, string>()
   let isStarted = false
-  let lastWrite: Promise<void> = Promise.resolve()
+  const writes = new SerialQueue()
   return {
     async start() {
       if (isStarted) return
@@ -93,9 +93,9 @@ export function openFileLog(files: OffsetFiles, path: string, replay: Replay): L
       }
       replay([...stored].map(([key, value]) => ({ key, value, offset: 0 })))
     },
-    readToEnd: () => lastWrite,
+    readToEnd: () => writes.idle(),
     write(entries) {
-      const written = lastWrite.then(async () => {
+      return writes.run(async () => {
         const next = new Map(stored)
         for (const { key, value } of entries) {
           if (value === null) next.delete(key)
@@ -105,8 +105,6 @@ export function openFileLog(files: OffsetFiles, path: string, replay: Replay): L
         stored = next
         replay(entries.map((entry) => ({ ...entry, offset: 0 })))
       })
-      lastWrite = written.catch(() => {})
-      return written
     },
     close() {},
   }

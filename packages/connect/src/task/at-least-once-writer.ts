@@ -1,4 +1,4 @@
-import { messageOf } from '@samsa/base'
+import { messageOf, SerialQueue } from '@samsa/base'
 import { Producer, type ProducerOptions } from '@samsa/client'
 import type { SourceBatch, TrackedCheckpoint } from '../api/index.ts'
 import { BatchSender, isTolerated, isTracked } from './batch-sender.ts'
@@ -25,7 +25,7 @@ export class AtLeastOnceWriter implements SourceWriter {
   #coveredCount = 0
   #storedCount = 0
   /** Offsets are stored one write at a time, so that an older offset cannot overtake a newer one. */
-  #storing: Promise<void> = Promise.resolve()
+  readonly #storing = new SerialQueue()
   #takeCheckpoint: (() => TrackedCheckpoint) | undefined
   /** After a failed write this stays rejected, because no later offsets may be stored without those records. */
   #checkpointing: Promise<void> = Promise.resolve()
@@ -121,7 +121,7 @@ export class AtLeastOnceWriter implements SourceWriter {
   }
 
   #store(): Promise<void> {
-    const stored = this.#storing.then(async () => {
+    return this.#storing.run(async () => {
       // After a cut-off, another task may already own the offsets.
       if (this.#scope.life.ending.aborted) return
       const checkpoint = this.#acknowledged
@@ -139,7 +139,5 @@ export class AtLeastOnceWriter implements SourceWriter {
       this.#storedCount = coveredCount
       await checkpoint.notify(this.#scope)
     })
-    this.#storing = stored.catch(() => {})
-    return stored
   }
 }

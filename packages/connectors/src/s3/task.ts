@@ -1,3 +1,4 @@
+import { forEachLimited } from '@samsa/base'
 import {
   DataError,
   type RecordPosition,
@@ -112,7 +113,9 @@ export class S3Task implements SinkTask {
       this.#partitions.delete(idOf(each))
       return [...(state?.sealed ?? []), ...(state?.open === undefined ? [] : [state.open])]
     })
-    await runConcurrently(listObjects(spans), (object) => object.abort()).catch((error: Error) =>
+    await forEachLimited(listObjects(spans), CONCURRENT_UPLOADS_MAX, (object) =>
+      object.abort(),
+    ).catch((error: Error) =>
       this.#context.logger.log('warn', `failed to abort a multipart upload: ${error.message}`),
     )
   }
@@ -207,7 +210,7 @@ export class S3Task implements SinkTask {
   async #uploadParts(sizeBytesMin: number): Promise<void> {
     const spans = [...this.#partitions.values()].flatMap(({ open }) => open ?? [])
     const full = listObjects(spans).filter(({ readyBytes }) => readyBytes >= sizeBytesMin)
-    await runConcurrently(full, (object) => object.uploadPart(this.#store))
+    await forEachLimited(full, CONCURRENT_UPLOADS_MAX, (object) => object.uploadPart(this.#store))
   }
 
   async #uploadSealed(): Promise<void> {
@@ -216,7 +219,7 @@ export class S3Task implements SinkTask {
       .flatMap(({ sealed }) => sealed)
       .flatMap(({ objects }) => [...objects.keys()].map((directory) => ({ objects, directory })))
     try {
-      await runConcurrently(pending, async ({ objects, directory }) => {
+      await forEachLimited(pending, CONCURRENT_UPLOADS_MAX, async ({ objects, directory }) => {
         await objects.get(directory)!.complete(this.#store)
         objects.delete(directory)
       })
@@ -242,19 +245,4 @@ function measure(span: Span | undefined): number {
   let sizeBytes = 0
   for (const object of span?.objects.values() ?? []) sizeBytes += object.memoryBytes
   return sizeBytes
-}
-
-/** Starts nothing more after a failure, and rejects only when nothing is in flight, so that a retry is safe. */
-async function runConcurrently<Item>(
-  items: readonly Item[],
-  run: (item: Item) => Promise<void>,
-): Promise<void> {
-  let next = 0
-  const errors: unknown[] = []
-  const work = async (): Promise<void> => {
-    while (next < items.length && errors.length === 0)
-      await run(items[next++]!).catch((error: unknown) => errors.push(error))
-  }
-  await Promise.all(Array.from({ length: Math.min(items.length, CONCURRENT_UPLOADS_MAX) }, work))
-  if (errors.length > 0) throw errors[0]
 }

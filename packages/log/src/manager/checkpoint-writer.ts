@@ -1,4 +1,4 @@
-import type { Disk } from '@samsa/base'
+import { type Disk, SerialQueue } from '@samsa/base'
 import {
   formatOffsetCheckpoint,
   type OffsetCheckpointEntry,
@@ -14,7 +14,7 @@ export class CheckpointWriter {
   readonly #directory: string
   readonly #name: string
   readonly #collect: () => Iterable<OffsetCheckpointEntry>
-  #running: Promise<void>
+  readonly #writes = new SerialQueue()
   #waiting: Promise<void> | undefined
   #written: Uint8Array | undefined
 
@@ -28,21 +28,17 @@ export class CheckpointWriter {
     this.#directory = directory
     this.#name = name
     this.#collect = collect
-    this.#running = Promise.resolve()
     this.#waiting = undefined
     this.#written = undefined
   }
 
   /** Writes the checkpoint file, and resolves once it is durable with the current offsets. Rejects with `DiskError`. */
   write(): Promise<void> {
-    if (this.#waiting !== undefined) return this.#waiting
-    const waiting = this.#running.then(() => {
+    this.#waiting ??= this.#writes.run(() => {
       this.#waiting = undefined
       return this.#writeNow()
     })
-    this.#waiting = waiting
-    this.#running = waiting.catch(() => undefined)
-    return waiting
+    return this.#waiting
   }
 
   async #writeNow(): Promise<void> {

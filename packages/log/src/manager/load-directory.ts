@@ -1,5 +1,5 @@
 import { CLUSTER_METADATA } from '@samsa/protocol'
-import { NO_OFFSET, offset, partitionName, type Uuid, ZERO_UUID } from '@samsa/base'
+import { forEachLimited, NO_OFFSET, offset, partitionName, type Uuid, ZERO_UUID } from '@samsa/base'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { LogPostponedError } from '../errors.ts'
@@ -28,7 +28,6 @@ import type { PartitionDirectories } from './partition-directories.ts'
 import { checkRepairsFinished } from './lost-records.ts'
 import type { OpenDirectory } from './open-directory.ts'
 import { openInDirectory, readTopicId } from './open-partition-log.ts'
-import { forEachConcurrently } from './for-each-concurrently.ts'
 import { collectStrays, type Stray } from './strays.ts'
 
 export interface LoadTarget {
@@ -109,7 +108,7 @@ async function loadDirectory(
     directory === target.metadataDirectory && assignments?.knows(directory.state.id) === false
   const wasRunning = names.includes(RUNNING_FILE)
   const partitions: LoadedPartition[] = []
-  await forEachConcurrently(toLoad, loadConcurrencyMax, async ({ parsedName, files, foundId }) => {
+  await forEachLimited(toLoad, loadConcurrencyMax, async ({ parsedName, files, foundId }) => {
     const { topic, partition } = parsedName
     const name = partitionName(topic, partition)
     const config = target.configOf(topic)
@@ -228,19 +227,15 @@ async function findPartitionDirectories(
   const partitions = names
     .map(parsePartitionDirectory)
     .filter((parsedName) => parsedName !== undefined)
-  await forEachConcurrently(
-    partitions,
-    environment.limits.loadConcurrencyMax,
-    async (parsedName) => {
-      if (parsedName.topic === CLUSTER_METADATA) return
-      const at = `${path}/${parsedName.name}`
-      const files = await listPartitionFiles(environment.disk, at)
-      if (files === undefined) return
-      const assignedId = assignments?.byName(parsedName.topic, parsedName.partition)?.topicId
-      const foundId = assignments && (await readTopicId(environment, at, assignedId))
-      found.push({ parsedName, files, foundId })
-    },
-  )
+  await forEachLimited(partitions, environment.limits.loadConcurrencyMax, async (parsedName) => {
+    if (parsedName.topic === CLUSTER_METADATA) return
+    const at = `${path}/${parsedName.name}`
+    const files = await listPartitionFiles(environment.disk, at)
+    if (files === undefined) return
+    const assignedId = assignments?.byName(parsedName.topic, parsedName.partition)?.topicId
+    const foundId = assignments && (await readTopicId(environment, at, assignedId))
+    found.push({ parsedName, files, foundId })
+  })
   return found
 }
 

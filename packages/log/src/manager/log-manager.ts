@@ -1,6 +1,7 @@
 import { CLUSTER_METADATA } from '@samsa/protocol'
 import {
   assert,
+  forEachLimited,
   METADATA_TOPIC_ID,
   NO_OFFSET,
   offset,
@@ -57,7 +58,6 @@ import { PeriodicWork } from './periodic-work.ts'
 import { ReplicaResolver } from './replica-resolver.ts'
 import { ReplicaMoves } from './replica-moves.ts'
 import { runRetentionRounds } from './retention-rounds.ts'
-import { forEachConcurrently } from './for-each-concurrently.ts'
 import { Volumes } from './volumes.ts'
 
 /** Logs created within this interval share one checkpoint write. */
@@ -512,7 +512,7 @@ export class LocalLogManager implements LogManager, LogOwner {
     const { limits } = this.#environment
     const logs = [...this.#all()]
     if (this.#metadataLog !== undefined) logs.push(this.#metadataLog)
-    await forEachConcurrently(logs, limits.loadConcurrencyMax, (log) => this.#closeLog(log))
+    await forEachLimited(logs, limits.loadConcurrencyMax, (log) => this.#closeLog(log))
     for (const files of this.#files) await closeDirectory(this.#environment, files, this.#sources)
     if (!this.#open.includes(this.#metadata)) await this.#metadata.unlock()
     this.#isClosed = true

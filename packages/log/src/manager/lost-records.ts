@@ -1,4 +1,4 @@
-import { DiskError } from '@samsa/base'
+import { DiskError, SerialQueue } from '@samsa/base'
 import {
   covers,
   type LostRange,
@@ -8,7 +8,6 @@ import {
 import type { LogEnvironment } from '../environment.ts'
 import { LogRepairUnfinishedError } from '../errors.ts'
 import { LOST_RECORDS_FILE } from '../files/names.ts'
-import { SerialExecutor } from '../partition/serial-executor.ts'
 
 interface StoredRange extends LostRange {
   /** Path of the log directory in whose file the range is listed. */
@@ -34,14 +33,13 @@ export class LostRecords {
   readonly #byPartition: Map<string, readonly StoredRange[]>
   /** Log directories whose file differs from the ranges in memory. */
   readonly #unsaved: Set<string>
-  readonly #work: SerialExecutor
+  readonly #work = new SerialQueue()
   #isClosed: boolean
 
   constructor(environment: Pick<LogEnvironment, 'disk' | 'logger'>) {
     this.#environment = environment
     this.#byPartition = new Map()
     this.#unsaved = new Set()
-    this.#work = new SerialExecutor()
     this.#isClosed = false
   }
 

@@ -1,10 +1,10 @@
+import { SerialQueue } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import { ByteThrottle } from '../job/byte-throttle.ts'
 import { ConcurrencyLimiter } from '../job/concurrency-limiter.ts'
 import { type MoveEnd, ReplicaMove } from '../move/replica-move.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log } from '../partition/log.ts'
-import { SerialExecutor } from '../partition/serial-executor.ts'
 import type { FutureLogs } from './future-logs.ts'
 
 export interface MoveLimits {
@@ -25,7 +25,7 @@ export class ReplicaMoves {
    * Serializes requests to move partitions between log directories, so that each sees the result of the previous
    * ones.
    */
-  readonly #requests: SerialExecutor
+  readonly #requests = new SerialQueue()
 
   constructor(environment: LogEnvironment, futureLogs: FutureLogs, limits: MoveLimits) {
     const { clock } = environment
@@ -34,7 +34,6 @@ export class ReplicaMoves {
     this.#throttle = new ByteThrottle(clock, () => limits.copiedBytesPerSecondMax())
     this.#slots = new ConcurrencyLimiter(() => limits.movesMax)
     this.#moves = new Map()
-    this.#requests = new SerialExecutor()
   }
 
   has(name: string): boolean {

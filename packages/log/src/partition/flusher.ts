@@ -1,8 +1,7 @@
-import { offset, type Offset, type SyncClass } from '@samsa/base'
+import { offset, type Offset, type SerialQueue, type SyncClass } from '@samsa/base'
 import { writeLeaderEpochs } from '../checkpoint/leader-epoch-checkpoint.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
-import type { SerialExecutor } from './serial-executor.ts'
 import { undoOnFailure, syncEntries, syncIndexes, syncLogFile } from './sync-files.ts'
 import { describeLog, needsManifest, writeManifest } from './update-manifest.ts'
 
@@ -18,12 +17,12 @@ import { describeLog, needsManifest, writeManifest } from './update-manifest.ts'
  */
 export class Flusher {
   readonly #core: LogCore
-  readonly #serial: SerialExecutor
+  readonly #serial: SerialQueue
   /** A queued flush that has not started. Later callers share it. */
   #waiting: Promise<Offset> | undefined
   #waitingClass: SyncClass
 
-  constructor(core: LogCore, serial: SerialExecutor) {
+  constructor(core: LogCore, serial: SerialQueue) {
     this.#core = core
     this.#serial = serial
     this.#waiting = undefined
@@ -46,7 +45,7 @@ export class Flusher {
   }
 
   /**
-   * Flushes the log immediately. The caller must be running in the log's serial executor, which orders syncs and
+   * Flushes the log immediately. The caller must be running in the log's serial queue, which orders syncs and
    * changes to closed segments.
    */
   async flushNow(syncClass: SyncClass): Promise<Offset> {

@@ -5,6 +5,7 @@ import {
   offset,
   type Offset,
   type ProducerId,
+  SerialQueue,
   type SyncClass,
   type Uuid,
 } from '@samsa/base'
@@ -45,7 +46,6 @@ import { countDeletable, dropFirstSegments, STEP_SEGMENTS } from './retention.ts
 import { rollSegment } from './roll.ts'
 import { verifyTimeIndex } from './segment-readiness.ts'
 import type { Segment } from '../segment/segment.ts'
-import { SerialExecutor } from './serial-executor.ts'
 import { syncIndexes } from './sync-files.ts'
 import { restartLog, truncateLog } from './truncate.ts'
 import { listStartOffset } from './update-manifest.ts'
@@ -88,7 +88,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   readonly #owner: LogOwner
   readonly #appender: Appender
   readonly #reader: LogReader
-  readonly #serial: SerialExecutor
+  readonly #serial = new SerialQueue()
   readonly #flusher: Flusher
   #listener: LogListener | undefined
   #isFlushScheduled: boolean
@@ -103,7 +103,6 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   ) {
     this.core = new LogCore(environment, identity, config, loaded)
     this.#owner = owner
-    this.#serial = new SerialExecutor()
     this.#flusher = new Flusher(this.core, this.#serial)
     this.#appender = new Appender(this)
     this.#reader = new LogReader(this.core)

@@ -17,7 +17,7 @@ import { unlistSegments } from './update-manifest.ts'
  * | rename `.swap` → final names, syncing after each segment | new | has nothing to do |
  *
  * Readers get the new segments from the third step on, and in-flight reads continue in the old files. The caller
- * must hold the serial executor. On a `DiskError` the swap is left half done, and the caller takes the directory
+ * must hold the serial queue. On a `DiskError` the swap is left half done, and the caller takes the directory
  * offline.
  */
 export async function replaceSegments(

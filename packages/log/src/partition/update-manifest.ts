@@ -6,7 +6,7 @@ import { formatManifest, removeManifest, type SegmentManifest } from '../manifes
 import type { LogCore } from './log-core.ts'
 
 /*
- * Keeps a log's segment manifest true. Every function that writes must be called in the log's serial executor, and
+ * Keeps a log's segment manifest true. Every function that writes must be called in the log's serial queue, and
  * rejects if the disk fails.
  */
 

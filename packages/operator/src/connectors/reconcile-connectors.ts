@@ -1,4 +1,4 @@
-import { messageOf } from '@samsa/base'
+import { forEachLimited, messageOf } from '@samsa/base'
 import { findRunningOperator } from '../component/operator-conflict.ts'
 import type { ComponentOperatorOptions } from '../component/component-operator.ts'
 import { isOwn, ownerOf } from '../component/owner.ts'
@@ -13,8 +13,7 @@ import {
 import { connectKind, connectorKind, podSetKind } from '../resources/kinds.ts'
 import { annotation, label } from '../resources/labels.ts'
 import { isPaused, notReady, paused, RECONCILING } from '../runtime/conditions.ts'
-import type { OperatorContext } from '../runtime/context.ts'
-import { forEachLimited } from '../runtime/for-each-limited.ts'
+import { BATCH_CONCURRENCY_MAX, type OperatorContext } from '../runtime/context.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { measured } from '../runtime/metrics.ts'
 import { type PassResult, RECHECK_MS } from '../runtime/work-queue.ts'
@@ -149,7 +148,7 @@ async function syncConnectors(
       isChanging = true
   }
   const halt = (resource: KafkaConnector) => haltConnector(connect, defineConnector(resource))
-  await forEachLimited(resources, async (resource) => {
+  await forEachLimited(resources, BATCH_CONCURRENCY_MAX, async (resource) => {
     const job = jobOf(resource.metadata.name)
     const [key, act] = busy.has(job) ? [`${job}/halt`, halt] : [job, sync]
     if (!(await jobs.run(key, () => actIfActive(context, resource, act)))) isChanging = true
@@ -162,7 +161,7 @@ function reportAll(
   resources: readonly KafkaConnector[],
   condition: Condition,
 ): Promise<void> {
-  return forEachLimited(resources, (resource) =>
+  return forEachLimited(resources, BATCH_CONCURRENCY_MAX, (resource) =>
     actIfActive(context, resource, () => reportConnector(context, resource, condition)),
   )
 }

@@ -1,3 +1,4 @@
+import { forEachLimited } from '@samsa/base'
 import { startComponentOperator } from '../component/component-operator.ts'
 import type { ApiOutcome } from '../component/component-resource.ts'
 import { summarizeProblems } from '../component/pod-problem.ts'
@@ -20,8 +21,11 @@ import { mirrorMakerKind } from '../resources/kinds.ts'
 import { annotation } from '../resources/labels.ts'
 import type { KafkaMirrorMaker2 } from '../resources/mirror-maker.ts'
 import { CREATING, notReady, ready, RECONCILING, type Warning } from '../runtime/conditions.ts'
-import type { OperatorContext, ResourceController } from '../runtime/context.ts'
-import { forEachLimited } from '../runtime/for-each-limited.ts'
+import {
+  BATCH_CONCURRENCY_MAX,
+  type OperatorContext,
+  type ResourceController,
+} from '../runtime/context.ts'
 import { RECHECK_MS } from '../runtime/work-queue.ts'
 import { GivenSecrets } from '../services/given-secrets.ts'
 import { kafkaMirrorMaker } from './kafka-mirror-maker.ts'
@@ -74,7 +78,7 @@ async function syncMirrors(
     existing.filter((name) => !names.includes(name)),
   )
   const outcomes: NamedOutcome[] = []
-  await forEachLimited(wanted, async (one) => {
+  await forEachLimited(wanted, BATCH_CONCURRENCY_MAX, async (one) => {
     const outcome = await syncConnector(context, connect, one, existing.includes(one.name)).catch(
       (error: unknown) => outcomeOfError(one, error),
     )

@@ -24,3 +24,6 @@ export interface ResourceController {
   /** Stops the controller. Resolves when the running reconciliations have finished. */
   stop(): Promise<void>
 }
+
+/** The most resources of one batch that are reconciled at a time, which bounds the concurrent Kubernetes calls. */
+export const BATCH_CONCURRENCY_MAX = 8

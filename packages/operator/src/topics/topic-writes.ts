@@ -1,10 +1,9 @@
-import { messageOf } from '@samsa/base'
+import { forEachLimited, messageOf } from '@samsa/base'
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import { type Fields, keyOf } from '../kube/objects.ts'
 import { topicKind } from '../resources/kinds.ts'
 import type { KafkaTopic } from '../resources/topic.ts'
-import type { OperatorContext } from '../runtime/context.ts'
-import { forEachLimited } from '../runtime/for-each-limited.ts'
+import { BATCH_CONCURRENCY_MAX, type OperatorContext } from '../runtime/context.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import { type TopicClaim, FINALIZER, hasFinalizer } from './claims.ts'
 import type { TopicStatus } from './topic-status.ts'
@@ -26,7 +25,7 @@ export class TopicWrites {
     claims: readonly TopicClaim[],
     write: (claim: TopicClaim) => Promise<void>,
   ): Promise<void> {
-    await forEachLimited(claims, async (claim) => {
+    await forEachLimited(claims, BATCH_CONCURRENCY_MAX, async (claim) => {
       if (this.failedTopics.has(claim.topic)) return
       await write(claim).catch((error: unknown) => this.#fail(claim, error))
     })

@@ -1,10 +1,10 @@
+import { forEachLimited } from '@samsa/base'
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import { secretText } from '../kube/secret-data.ts'
 import { userKind } from '../resources/kinds.ts'
 import type { KafkaUser } from '../resources/user.ts'
 import { isPaused } from '../runtime/conditions.ts'
-import type { OperatorContext } from '../runtime/context.ts'
-import { forEachLimited } from '../runtime/for-each-limited.ts'
+import { BATCH_CONCURRENCY_MAX, type OperatorContext } from '../runtime/context.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { UserOperatorSettings } from '../runtime/settings-users.ts'
 import { writeStatus } from '../runtime/write-status.ts'
@@ -47,7 +47,7 @@ export async function reconcileUsers(
     context.logger.log('warn', 'reconciliation failed', { user: name, reason: failure.message })
   }
   const forEachUser = (act: (user: KafkaUser, name: string) => Promise<void>) =>
-    forEachLimited(users, (user) => {
+    forEachLimited(users, BATCH_CONCURRENCY_MAX, (user) => {
       const { name } = user.metadata
       return act(user, name).catch((error: unknown) => fail(name, error))
     })

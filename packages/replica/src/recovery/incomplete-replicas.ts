@@ -4,6 +4,7 @@ import {
   type Logger,
   type NodeId,
   partitionName,
+  SerialQueue,
   type Uuid,
 } from '@samsa/base'
 import {
@@ -11,7 +12,6 @@ import {
   type PartitionLog,
   readTextFile,
   replaceFile,
-  SerialExecutor,
   unlinkIfThere,
 } from '@samsa/log'
 import type { MetadataDelta, MetadataImage, MetadataPublisher, TopicImage } from '@samsa/metadata'
@@ -80,7 +80,7 @@ export class IncompleteReplicas implements MetadataPublisher {
   readonly name = 'incomplete replicas'
   readonly #options: IncompleteReplicasOptions
   readonly #replicas: Map<string, IncompleteReplica>
-  readonly #writes: SerialExecutor
+  readonly #writes = new SerialQueue()
   /**
    * The queued write of the file that lists replicas that may lack committed records. Changes made before the write
    * starts are included in it.
@@ -92,7 +92,6 @@ export class IncompleteReplicas implements MetadataPublisher {
   constructor(options: IncompleteReplicasOptions) {
     this.#options = options
     this.#replicas = new Map()
-    this.#writes = new SerialExecutor()
     this.#nextWrite = undefined
     this.#isClosed = false
   }

@@ -5,8 +5,9 @@ import {
   DiskError,
   type FileDescriptor,
   type Logger,
-  type Offset,
   offset,
+  type Offset,
+  SerialQueue,
   type Timer,
   type Wheel,
 } from '@samsa/base'
@@ -16,7 +17,6 @@ import {
   type LogRead,
   parseTruncatedFileName,
   type PartitionLog,
-  SerialExecutor,
   syncFile,
   transferred,
   truncatedFileName,
@@ -73,7 +73,7 @@ export class TruncatedRecords {
    * Runs file operations one at a time. Otherwise, saving two truncations at once could exceed the total size
    * limit.
    */
-  readonly #work: SerialExecutor
+  readonly #work = new SerialQueue()
   #timer: Timer | undefined
   #isClosed: boolean
 
@@ -81,7 +81,6 @@ export class TruncatedRecords {
     this.#options = options
     this.#files = new Map()
     this.#withoutFile = new Map()
-    this.#work = new SerialExecutor()
     this.#timer = undefined
     this.#isClosed = false
   }

@@ -1,8 +1,24 @@
+/** Runs asynchronous tasks one at a time, in call order. A task that fails does not stop the later ones. */
+export class SerialQueue {
+  #last: Promise<unknown> = Promise.resolve()
+
+  run<Value>(work: () => Promise<Value>): Promise<Value> {
+    const result = this.#last.then(work)
+    this.#last = result.catch(() => undefined)
+    return result
+  }
+
+  /** Resolves once all tasks submitted so far have ended. */
+  idle(): Promise<void> {
+    return this.run(() => Promise.resolve())
+  }
+}
+
 /**
  * Runs `work` for every item, at most `concurrencyMax` at a time. After the first failure no more items start, and
  * the promise rejects with that failure once the running ones have ended.
  */
-export async function forEachConcurrently<Item>(
+export async function forEachLimited<Item>(
   items: readonly Item[],
   concurrencyMax: number,
   work: (item: Item) => Promise<void>,
