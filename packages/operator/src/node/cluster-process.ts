@@ -15,7 +15,7 @@ import { nodeAdminConnector } from './admin-connector.ts'
 import { isNodeRecovering } from './node-recovery.ts'
 import { type ProcessOptions, type RunningOperator, startProcess } from './operator-process.ts'
 import { ownImage } from './own-image.ts'
-import { sendHttp } from './send-http.ts'
+import { sendRestRequest } from './send-http.ts'
 
 /** Starts the Cluster Operator and the StrimziPodSet controller. Rejects with `SettingsError`. */
 export function startClusterProcess(
@@ -59,9 +59,9 @@ export function startClusterProcess(
           clusters,
           startEvictionGuard(context, { ...shared, connect }),
           startComponentOperator(context, shared, kafkaBridge),
-          ...startConnectOperators(context, { ...shared, sendHttp }),
-          startMirrorOperator(context, { ...shared, sendHttp }),
-          startRebalanceOperator(context, { ...shared, sendHttp }),
+          ...startConnectOperators(context, { ...shared, sendHttp: sendRestRequest }),
+          startMirrorOperator(context, { ...shared, sendHttp: sendRestRequest }),
+          startRebalanceOperator(context, { ...shared, sendHttp: sendRestRequest }),
         ])
       },
     }
