@@ -1,7 +1,14 @@
-import { decodeTextFile, type Address } from '@samsa/base'
+import type { Address } from '@samsa/base'
 import { parseHostPort } from '@samsa/base/settings'
-import { readProtocols, SecurityConfigError } from '@samsa/security'
-import { type ServiceContext, type ServiceSettings, SettingsError } from '@samsa/service'
+import { readProtocols } from '@samsa/security'
+import {
+  mapTlsKeys,
+  readFileOf,
+  rethrowAsSettingsError,
+  type ServiceContext,
+  type ServiceSettings,
+  SettingsError,
+} from '@samsa/service'
 import {
   type CorsPolicy,
   type HttpLimits,
@@ -171,14 +178,10 @@ function readCors({ logger, settings }: ServiceContext): CorsPolicy {
 }
 
 async function readTls(context: ServiceContext): Promise<HttpTls> {
-  const names: Readonly<Record<string, string>> = {
+  const properties = mapTlsKeys(context, {
     'ssl.enabled.protocols': 'http.ssl.enabled.protocols',
     'ssl.cipher.suites': 'http.ssl.enabled.cipher.suites',
-  }
-  const properties = {
-    get: (key: string) => (key in names ? context.settings.text(names[key]!) : undefined),
-    nameOf: (key: string) => names[key] ?? key,
-  }
+  })
   try {
     return {
       ...readProtocols(properties, 'server'),
@@ -186,23 +189,13 @@ async function readTls(context: ServiceContext): Promise<HttpTls> {
       key: await readPem(context, 'http.ssl.key'),
     }
   } catch (error) {
-    if (!(error instanceof SecurityConfigError)) throw error
-    throw new SettingsError(error.key, error.message.slice(`${error.key}: `.length))
+    return rethrowAsSettingsError(error)
   }
 }
 
 async function readPem(context: ServiceContext, key: string): Promise<string> {
   const locationKey = `${key}.location`
-  const path = context.settings.text(locationKey)
-  if (!path) {
-    const pem = context.settings.text(key)
-    if (pem) return pem
-    throw new SettingsError(locationKey, `http.ssl.enable=true needs this key or ${key}`)
-  }
-  try {
-    return decodeTextFile(await context.readFile(path))
-  } catch (error) {
-    const problem = `cannot read ${path}: ${(error as Error).message}`
-    throw new SettingsError(locationKey, problem, { cause: error })
-  }
+  const pem = (await readFileOf(context, locationKey)) ?? (context.settings.text(key) || undefined)
+  if (pem !== undefined) return pem
+  throw new SettingsError(locationKey, `http.ssl.enable=true needs this key or ${key}`)
 }

@@ -20,7 +20,7 @@ import { readFilter } from './settings/filters.ts'
 import { exporterFlags, keyOfFlag } from './settings/flags.table.ts'
 import { exporterKeys } from './settings/keys.table.ts'
 import { readLabels } from './settings/labels.ts'
-import { readBrokerSecurity, readServerTls } from './settings/tls.ts'
+import { readBrokerSecurity, readMetricsTls } from './settings/tls.ts'
 
 /** The time that a client has to read the metrics page, after the collection. */
 const SEND_MS_MAX = 30_000
@@ -52,7 +52,7 @@ async function start(given: ServiceContext): Promise<RunningService> {
     )
   }
   const sections = exporterSections(readLabels(settings, logger), version)
-  const tls = await readServerTls(context)
+  const tls = await readMetricsTls(context)
   const collector = await createCollector(context)
   const scrape = async (): Promise<HttpResponse> =>
     metricsResponse(

@@ -14,11 +14,15 @@ import {
   type Resource,
   type Thresholds,
 } from '@samsa/reassignment'
-import { type ServiceContext, type ServiceSettings, SettingsError } from '@samsa/service'
+import {
+  readFileOf,
+  type ServiceContext,
+  type ServiceSettings,
+  SettingsError,
+} from '@samsa/service'
 import { unsupportedKeys } from '../keys.table.ts'
 import { compilePattern, type TopicFilter } from '../pattern.ts'
 import { CAPACITY_KEY, parseCapacities } from './capacities.ts'
-import { readFileOf } from './read-file.ts'
 
 /** A list of goals is undefined if it is not configured, and then depends on the cluster. */
 export interface GoalConfig {

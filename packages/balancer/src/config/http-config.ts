@@ -1,9 +1,13 @@
 import type { Address } from '@samsa/base'
-import { readTlsSettings, SecurityConfigError } from '@samsa/security'
-import { type ServiceContext, SettingsError } from '@samsa/service'
+import {
+  mapTlsKeys,
+  readFileOf,
+  readServerTls,
+  type ServiceContext,
+  SettingsError,
+} from '@samsa/service'
 import type { HttpTls } from '@samsa/service/http'
 import { balancerKeys } from '../keys.table.ts'
-import { readFileOf } from './read-file.ts'
 import { ApiUsers, CREDENTIALS_KEY } from './users.ts'
 
 export interface HttpConfig {
@@ -83,27 +87,12 @@ const tlsKeys: Readonly<Record<string, string>> = {
 }
 
 async function readTls(context: ServiceContext): Promise<HttpTls> {
-  const { doors, settings } = context
-  const values = new Map(
-    Object.entries(tlsKeys).map(([kafkaKey, key]) => [kafkaKey, settings.text(key) || undefined]),
-  )
+  const values: Record<string, string> = {}
   for (const kafkaKey of ['ssl.keystore.certificate.chain', 'ssl.keystore.key']) {
-    const pem = (await readFileOf(context, `${tlsKeys[kafkaKey]}.location`)) ?? values.get(kafkaKey)
-    if (pem !== undefined) values.set(kafkaKey, pem).set('ssl.keystore.type', 'PEM')
+    const key = tlsKeys[kafkaKey]!
+    const pem =
+      (await readFileOf(context, `${key}.location`)) ?? (context.settings.text(key) || undefined)
+    if (pem !== undefined) Object.assign(values, { [kafkaKey]: pem, 'ssl.keystore.type': 'PEM' })
   }
-  try {
-    const { identity, versions, cipherSuites } = await readTlsSettings(
-      { get: (key) => values.get(key), nameOf: (key) => tlsKeys[key] ?? key },
-      'server',
-      { readFile: (path) => context.readFile(path), nowMs: doors.clock.wallMs() },
-    )
-    if (identity === undefined)
-      throw new SettingsError('webserver.ssl.enable', 'TLS needs a keystore or PEM files')
-    return { versions, cipherSuites, key: identity.key, certificate: identity.chain.join('\n') }
-  } catch (error) {
-    if (!(error instanceof SecurityConfigError)) throw error
-    throw new SettingsError(error.key, error.message.slice(`${error.key}: `.length), {
-      cause: error,
-    })
-  }
+  return readServerTls(context, mapTlsKeys(context, tlsKeys, values))
 }

@@ -1,14 +1,13 @@
 import { Buffer } from 'node:buffer'
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { decodeTextFile, type Address, messageOf, parseProperties } from '@samsa/base'
+import { JAAS_FILE_PROPERTY, javaSystemProperties, loadJaasFile } from '@samsa/security'
 import {
-  JAAS_FILE_PROPERTY,
-  javaSystemProperties,
-  loadJaasFile,
-  readTlsSettings,
-  SecurityConfigError,
-} from '@samsa/security'
-import { type ServiceContext, SettingsError } from '@samsa/service'
+  readServerTls,
+  rethrowAsSettingsError,
+  type ServiceContext,
+  SettingsError,
+} from '@samsa/service'
 import {
   type CorsPolicy,
   type HttpRequest,
@@ -45,19 +44,12 @@ export async function readRestConfig(context: ServiceContext): Promise<RestConfi
   const isSecure = [...listeners, ...(adminListeners ?? [])].some(
     ({ scheme }) => scheme === 'https',
   )
-  try {
-    return {
-      listeners,
-      adminListeners,
-      tls: isSecure ? await readTls(context) : undefined,
-      cors: readCors(context),
-      authenticate: await readLogin(context),
-    }
-  } catch (error) {
-    if (!(error instanceof SecurityConfigError)) throw error
-    throw new SettingsError(error.key, error.message.slice(`${error.key}: `.length), {
-      cause: error,
-    })
+  return {
+    listeners,
+    adminListeners,
+    tls: isSecure ? await readTls(context) : undefined,
+    cors: readCors(context),
+    authenticate: await readLogin(context).catch(rethrowAsSettingsError),
   }
 }
 
@@ -72,26 +64,18 @@ export function parseListener(key: string, url: string): Listener {
 }
 
 async function readTls(context: ServiceContext): Promise<HttpTls> {
-  const { doors, settings } = context
+  const { settings } = context
   // As in Apache Kafka, one key with the prefix hides all the keys without it.
   const prefix = settings.withPrefix('listeners.https.').size > 0 ? 'listeners.https.' : ''
   const given = settings.withPrefix(prefix)
   const properties = { get: (key: string) => given.get(key), nameOf: (key: string) => prefix + key }
-  const sources = {
-    readFile: (path: string) => context.readFile(path),
-    nowMs: doors.clock.wallMs(),
-  }
-  const { cipherSuites, clientAuth, identity, versions } = await readTlsSettings(
-    properties,
-    'server',
-    sources,
-  )
-  if (clientAuth === 'required')
+  const tls = await readServerTls(context, properties)
+  if (tls.clientAuth === 'required')
     throw new SettingsError(
       `${prefix}ssl.client.auth`,
       `the REST API cannot require client certificates. Use ${CREDENTIALS_KEY}`,
     )
-  return { versions, cipherSuites, key: identity!.key, certificate: identity!.chain.join('\n') }
+  return tls
 }
 
 function readCors({ logger, settings }: ServiceContext): CorsPolicy | undefined {

@@ -1,11 +1,6 @@
-import { decodeTextFile, type TlsSettings } from '@samsa/base'
-import {
-  type ClientSecurity,
-  readTlsSettings,
-  SecurityConfigError,
-  type TlsRole,
-} from '@samsa/security'
-import { type ServiceContext, SettingsError } from '@samsa/service'
+import type { TlsSettings } from '@samsa/base'
+import type { ClientSecurity, TlsRole } from '@samsa/security'
+import { mapTlsKeys, readFileOf, readTls, type ServiceContext, SettingsError } from '@samsa/service'
 
 const SKIP_KEY = 'tls.insecure-skip-tls-verify'
 
@@ -46,7 +41,7 @@ export async function readBrokerSecurity(
 }
 
 /** Returns the TLS settings of the metrics port; undefined for plain HTTP. Rejects with `SettingsError`. */
-export async function readServerTls(context: ServiceContext): Promise<TlsSettings | undefined> {
+export async function readMetricsTls(context: ServiceContext): Promise<TlsSettings | undefined> {
   const { settings } = context
   const isMutual = settings.boolean('server.tls.mutual-auth-enabled')
   if (!settings.boolean('server.tls.enabled')) {
@@ -78,28 +73,11 @@ async function readPemFiles(
     ...others,
   }
   for (const [kafkaKey, key] of Object.entries(files)) {
-    const path = context.settings.text(key)
-    if (!path) continue
-    const bytes = await context.readFile(path).catch((cause: Error) => {
-      throw new SettingsError(key, `cannot read ${path}: ${cause.message}`, { cause })
-    })
-    const text = decodeTextFile(bytes)
-    if (!text.includes('--END')) throw new SettingsError(key, `${path} is not a PEM file`)
+    const text = await readFileOf(context, key)
+    if (text === undefined) continue
+    if (!text.includes('--END'))
+      throw new SettingsError(key, `${context.settings.text(key)} is not a PEM file`)
     values[kafkaKey] = text
   }
-  try {
-    return await readTlsSettings(
-      { get: (key) => values[key], nameOf: (key) => files[key] ?? key },
-      role,
-      {
-        readFile: (path) => context.readFile(path),
-        nowMs: context.doors.clock.wallMs(),
-      },
-    )
-  } catch (error) {
-    if (!(error instanceof SecurityConfigError)) throw error
-    throw new SettingsError(error.key, error.message.slice(`${error.key}: `.length), {
-      cause: error,
-    })
-  }
+  return readTls(context, role, mapTlsKeys(context, files, values))
 }

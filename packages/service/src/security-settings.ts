@@ -1,0 +1,65 @@
+import { decodeTextFile, messageOf, type TlsSettings } from '@samsa/base'
+import {
+  readTlsSettings,
+  SecurityConfigError,
+  type SecurityProperties,
+  type TlsRole,
+} from '@samsa/security'
+import type { ServiceContext } from './definition.ts'
+import { SettingsError } from './settings-error.ts'
+
+/** A service's own config key for each of Kafka's `ssl.*` keys. */
+export type TlsKeyNames = Readonly<Record<string, string>>
+
+/** Presents a service's settings under Kafka's key names. `values`, by Kafka's names, override the settings. */
+export function mapTlsKeys(
+  { settings }: ServiceContext,
+  names: TlsKeyNames,
+  values: Readonly<Record<string, string>> = {},
+): SecurityProperties {
+  return {
+    get: (key) => values[key] ?? ((names[key] && settings.text(names[key])) || undefined),
+    nameOf: (key) => names[key] ?? key,
+  }
+}
+
+/** Reads the keystore, truststore and protocols that Kafka's `ssl.*` keys describe. Rejects with `SettingsError`. */
+export function readTls(
+  context: ServiceContext,
+  role: TlsRole,
+  properties: SecurityProperties,
+): Promise<TlsSettings> {
+  return readTlsSettings(properties, role, {
+    readFile: (path) => context.readFile(path),
+    nowMs: context.doors.clock.wallMs(),
+  }).catch(rethrowAsSettingsError)
+}
+
+/** Like `readTls` for a server, and adds the key and certificate in the form that `startHttpServer` takes. */
+export async function readServerTls(
+  context: ServiceContext,
+  properties: SecurityProperties,
+): Promise<TlsSettings & { readonly key: string; readonly certificate: string }> {
+  const tls = await readTls(context, 'server', properties)
+  return { ...tls, key: tls.identity!.key, certificate: tls.identity!.chain.join('\n') }
+}
+
+/** Turns a `SecurityConfigError` into a `SettingsError`, and rethrows any other error unchanged. */
+export function rethrowAsSettingsError(cause: unknown): never {
+  if (!(cause instanceof SecurityConfigError)) throw cause
+  throw new SettingsError(cause.key, cause.message.slice(`${cause.key}: `.length), { cause })
+}
+
+/** Reads the file that a key names; undefined if the key is not set. Rejects with `SettingsError`. */
+export async function readFileOf(
+  context: ServiceContext,
+  key: string,
+): Promise<string | undefined> {
+  const path = context.settings.text(key)
+  if (!path) return undefined
+  try {
+    return decodeTextFile(await context.readFile(path))
+  } catch (cause) {
+    throw new SettingsError(key, `cannot read ${path}: ${messageOf(cause)}`, { cause })
+  }
+}
