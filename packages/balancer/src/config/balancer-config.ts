@@ -20,7 +20,7 @@ import {
   type ServiceSettings,
   SettingsError,
 } from '@samsa/service'
-import { unsupportedKeys } from '../keys.table.ts'
+import { unsupportedKeys } from '../unsupported-keys.table.ts'
 import { compilePattern, type TopicFilter } from '../pattern.ts'
 import { CAPACITY_KEY, parseCapacities } from './capacities.ts'
 
