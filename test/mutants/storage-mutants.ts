@@ -19,8 +19,8 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'recovery-keeps-later-segments',
-    file: `${log}/recovery/load-log.ts`,
-    find: "if (reason !== '') await this.#removeSegmentsAfter(index, reason, recovered.truncatedBytes)",
+    file: `${log}/recovery/recover-log.ts`,
+    find: "if (reason !== '') await removeSegmentsAfter(log, index, reason, recovered.truncatedBytes)",
     replace: '',
     likeliestSuite: 'corruption sweep',
   },

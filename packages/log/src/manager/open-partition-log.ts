@@ -16,7 +16,8 @@ import { readPartitionMetadata, writePartitionMetadata } from '../meta/partition
 import type { LogDependencies } from '../options.ts'
 import { DirectoryState } from '../partition/directory-state.ts'
 import { Log, type LogOwner } from '../partition/log.ts'
-import { loadLog, type LoadHints } from '../recovery/load-log.ts'
+import { loadLog } from '../recovery/load-log.ts'
+import type { LoadHints } from '../recovery/loading-log.ts'
 import type { OwnedPartitionLog } from '../types.ts'
 import { removeDirectoryTree } from './remove-directory.ts'
 
