@@ -21,6 +21,7 @@ export class Flusher {
   /** A queued flush that has not started. Later callers share it. */
   #waiting: Promise<Offset> | undefined
   #waitingClass: SyncClass
+  #isFlushScheduled = false
 
   constructor(core: LogCore, serial: SerialQueue) {
     this.#core = core
@@ -73,6 +74,22 @@ export class Flusher {
     core.lastFlushMs = core.environment.clock.wallMs()
     core.environment.metrics.flushMs.record(core.environment.clock.monotonicMs() - startMs)
     return core.recoveryPoint
+  }
+
+  /** Errors are ignored here, because a failed flush reports itself by taking the directory offline. */
+  flushInBackground(): void {
+    this.flush('flush').catch(() => undefined)
+  }
+
+  /** Schedules the flush for `flush.ms`, counted from the first append after a sync. */
+  scheduleFlush(): void {
+    if (this.#isFlushScheduled) return
+    this.#isFlushScheduled = true
+    const { clock, wheel } = this.#core.environment
+    wheel.schedule(clock.monotonicMs() + this.#core.config.flushMs, () => {
+      this.#isFlushScheduled = false
+      if (!this.#core.isOffline) this.flushInBackground()
+    })
   }
 
   #isNeeded(target: Offset): boolean {

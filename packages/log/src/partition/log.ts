@@ -12,11 +12,9 @@ import {
 import type { CorruptBatch } from '../check/corrupt-batches.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
-import { LogPostponedError } from '../errors.ts'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import { LogRepair } from '../repair/log-repair.ts'
 import { writePartitionMetadata } from '../meta/partition-metadata.ts'
-import { encodeProducerSnapshot } from '../producer/snapshot-format.ts'
 import { ExclusiveCleaning } from '../clean/exclusive-cleaning.ts'
 import type { CleanerStopSignal } from '../clean/stop-signal.ts'
 import { rebuildIndexes } from '../recovery/recover-segment.ts'
@@ -35,18 +33,19 @@ import type {
 import { abortedTransactions } from './aborted-transactions.ts'
 import { adoptFiles } from './adopt-files.ts'
 import { Appender, type AppendHost } from './appender.ts'
+import { closeLog } from './close-log.ts'
 import { withAbortedTransactions } from './committed-read.ts'
 import type { DirectoryMember } from './directory-state.ts'
 import { Flusher } from './flusher.ts'
+import { type LogCheckpoints, runTruncation } from './log-checkpoints.ts'
 import { type LoadedLog, LogCore, type LogIdentity } from './log-core.ts'
-import { findMaxTimestamp, findOffsetForTimestamp } from './timestamp-lookup.ts'
+import { findMaxTimestamp, findOffsetForTimestamp, retryIfTruncated } from './timestamp-lookup.ts'
 import { LogReader } from './reader.ts'
 import { replaceSegments } from './replace-segments.ts'
-import { countDeletable, dropFirstSegments, STEP_SEGMENTS } from './retention.ts'
+import { deleteDueSegments, STEP_SEGMENTS } from './retention.ts'
 import { rollSegment } from './roll.ts'
 import { verifyTimeIndex } from './segment-readiness.ts'
 import type { Segment } from '../segment/segment.ts'
-import { syncIndexes } from './sync-files.ts'
 import { restartLog, truncateLog } from './truncate.ts'
 import { listStartOffset } from './update-manifest.ts'
 
@@ -54,21 +53,7 @@ import { listStartOffset } from './update-manifest.ts'
 const FLUSH_NEVER_MS = 31_536_000_000
 
 /** The callbacks that a log needs from the component that opened it. */
-export interface LogOwner {
-  /**
-   * Checkpoints the log start offset after DeleteRecords has raised it or a truncation has lowered it, and resolves
-   * once that is durable. The value written is capped at the recovery point.
-   */
-  checkpointStartOffset(log: Log): Promise<void>
-  /**
-   * Checkpoints the log's recovery point after it was lowered. A stale, higher value would make crash recovery skip
-   * data that is not synced.
-   */
-  checkpointRecoveryPoint(log: Log): Promise<void>
-  /** Writes the high watermark checkpoint. Called before the log is truncated below its checkpointed high watermark. */
-  checkpointHighWatermark?(log: Log): Promise<void>
-  /** Writes the cleaner checkpoint after the log's first dirty offset has changed. */
-  checkpointFirstDirtyOffset(log: Log): Promise<void>
+export interface LogOwner extends LogCheckpoints<Log> {
   /**
    * Whether the log is being copied to another log directory. Its segments must not be rewritten until the copy is
    * done.
@@ -91,7 +76,6 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   readonly #serial = new SerialQueue()
   readonly #flusher: Flusher
   #listener: LogListener | undefined
-  #isFlushScheduled: boolean
   readonly #cleaning: ExclusiveCleaning
 
   constructor(
@@ -107,7 +91,6 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     this.#appender = new Appender(this)
     this.#reader = new LogReader(this.core)
     this.#listener = undefined
-    this.#isFlushScheduled = false
     this.#cleaning = new ExclusiveCleaning()
     this.core.verifier = (segment) => this.#runExclusively(segment, verifyTimeIndex)
     this.core.rebuilder = (segment) => this.#runExclusively(segment, rebuildIndexes)
@@ -204,24 +187,15 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     timestamp: number | bigint,
     upTo: Offset,
   ): Promise<TimestampOffset | null> {
-    return this.#retryIfTruncated(() => findOffsetForTimestamp(this.core, timestamp, upTo))
+    return retryIfTruncated(this.core, () => findOffsetForTimestamp(this.core, timestamp, upTo))
   }
 
   async maxTimestampOffset(): Promise<TimestampOffset | null> {
-    return this.#retryIfTruncated(() => findMaxTimestamp(this.core))
+    return retryIfTruncated(this.core, () => findMaxTimestamp(this.core))
   }
 
-  /**
-   * Runs a lookup, and repeats it if segments were truncated or replaced meanwhile, because it may have missed
-   * their records.
-   */
-  async #retryIfTruncated<Found>(lookup: () => Promise<Found>): Promise<Found> {
-    for (;;) {
-      this.core.ensureOnline()
-      const { truncations } = this.core
-      const found = await lookup()
-      if (this.core.truncations === truncations) return found
-    }
+  #withBothLocks<Value>(work: () => Promise<Value>): Promise<Value> {
+    return this.#appender.exclusive(() => this.#serial.run(work))
   }
 
   /** Runs work on a segment's indexes with exclusive access to the segment. */
@@ -275,45 +249,16 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   truncateTo(at: Offset): Promise<void> {
-    return this.#cleaning.pausedFor(() => this.#truncate(at, () => truncateLog(this.core, at)))
+    return this.#truncate(at, () => truncateLog(this.core, at))
   }
 
   truncateFullyAndStartAt(at: Offset): Promise<void> {
-    return this.#cleaning.pausedFor(() => this.#truncate(0, () => restartLog(this.core, at)))
+    return this.#truncate(0, () => restartLog(this.core, at))
   }
 
-  /**
-   * Runs a log truncation, given the lowest log end offset that a crash in the middle of it could leave. A failure
-   * takes the log directory offline.
-   */
   #truncate(lowestEnd: number, work: () => Promise<void>): Promise<void> {
-    return this.#appender.exclusive(() =>
-      this.#serial.run(async () => {
-        this.core.ensureOnline()
-        const { recoveryPoint, logStartOffset, firstDirtyOffset } = this.core
-        try {
-          await this.#lowerCheckpoints(lowestEnd)
-          await this.core.withRetries(work)
-          // Increment the truncation count again, because a read that started during the truncation may have seen
-          // records that are now gone.
-          this.core.truncations += 1
-          if (this.core.logStartOffset < logStartOffset) {
-            await this.#owner.checkpointStartOffset(this)
-          }
-          if (this.core.recoveryPoint < recoveryPoint) {
-            await this.#owner.checkpointRecoveryPoint(this)
-          }
-          // Lower the first dirty offset to the new log end, so that records appended from there on are compacted
-          // against the older ones.
-          if (this.core.logEndOffset < firstDirtyOffset) {
-            await this.setFirstDirtyOffset(this.core.logEndOffset)
-          }
-        } catch (error) {
-          throw this.core.fail('truncation', error)
-        } finally {
-          this.core.truncatingTo = Infinity
-        }
-      }),
+    return this.#cleaning.pausedFor(() =>
+      this.#withBothLocks(() => runTruncation(this, this.#owner, lowestEnd, work)),
     )
   }
 
@@ -324,27 +269,6 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   async checkpointFlushedUpTo(endOffset: Offset): Promise<void> {
     if (this.core.recoveryPoint < endOffset) await this.flush('flush')
     await this.#owner.checkpointRecoveryPoint(this)
-  }
-
-  /**
-   * Lowers the checkpoints before a truncation, so that recovery after a crash does not mistake the shorter log for
-   * data loss.
-   */
-  async #lowerCheckpoints(lowestEnd: number): Promise<void> {
-    const { core } = this
-    // Truncating to an offset below the first segment empties the log, so in that case lower the checkpointed
-    // offsets to 0.
-    core.truncatingTo = lowestEnd < core.segments.first.baseOffset ? 0 : lowestEnd
-    core.loadedHighWatermark = offset(Math.min(core.loadedHighWatermark, lowestEnd))
-    if (core.checkpointedEndMax <= core.truncatingTo) return
-    try {
-      await this.#owner.checkpointRecoveryPoint(this)
-      await this.#owner.checkpointHighWatermark?.(this)
-      core.checkpointedEndMax = core.truncatingTo
-    } catch (error) {
-      // If the checkpoint cannot be written because the disk is full, continue anyway: the truncation frees space.
-      if (!(error instanceof LogPostponedError)) throw error
-    }
   }
 
   /**
@@ -404,7 +328,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
         throw core.fail('compaction', error)
       }
       // The flush adds the new segments to the manifest.
-      this.#flushInBackground()
+      this.#flusher.flushInBackground()
       return true
     })
   }
@@ -415,16 +339,12 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     await this.#owner.checkpointFirstDirtyOffset(this)
   }
 
-  /** Rolls the log. The caller must have exclusive use of the append queue. */
-  rollNow(): Promise<void> {
-    return this.#rollSegment()
-  }
-
   roll(): Promise<void> {
-    return this.#appender.exclusive(() => this.#rollSegment())
+    return this.#appender.exclusive(() => this.rollNow())
   }
 
-  async #rollSegment(): Promise<void> {
+  /** Rolls the log. The caller must have exclusive use of the append queue. */
+  async rollNow(): Promise<void> {
     await this.#appender.watch.check()
     this.core.ensureOnline()
     // Flush the metadata log before rolling it, so that a power failure cannot lose the end of this segment but
@@ -435,16 +355,11 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     } catch (error) {
       throw this.core.failOrPostpone('roll', error)
     }
-    this.#flushInBackground()
+    this.#flusher.flushInBackground()
   }
 
   flush(syncClass: SyncClass): Promise<Offset> {
     return this.#flusher.flush(syncClass)
-  }
-
-  /** Errors are ignored here, because a failed flush reports itself by taking the directory offline. */
-  #flushInBackground(): void {
-    this.#flusher.flush('flush').catch(() => undefined)
   }
 
   activeProducers(): readonly ActiveProducer[] {
@@ -479,19 +394,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   onAppended(): void {
-    if (this.core.config.flushMs < FLUSH_NEVER_MS) this.#scheduleFlush()
+    if (this.core.config.flushMs < FLUSH_NEVER_MS) this.#flusher.scheduleFlush()
     this.#listener?.onEndOffset?.(this)
-  }
-
-  /** Schedules the flush for `flush.ms`, counted from the first append after a sync. */
-  #scheduleFlush(): void {
-    if (this.#isFlushScheduled) return
-    this.#isFlushScheduled = true
-    const { clock, wheel } = this.core.environment
-    wheel.schedule(clock.monotonicMs() + this.core.config.flushMs, () => {
-      this.#isFlushScheduled = false
-      if (!this.core.isOffline) this.#flushInBackground()
-    })
   }
 
   onDirectoryFailed(error: BrokerError): void {
@@ -514,41 +418,14 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   async retentionStep(highWatermark: Offset, nowMs: number): Promise<boolean> {
     const { core } = this
     if (core.isOffline || this.isBeingCleaned) return false
-    const { count, isAll } = await this.#serial.run(async () => {
-      const found = core.isOffline ? 0 : await this.#countDeletable(highWatermark, nowMs)
-      if (found === core.segments.length) return { count: 0, isAll: true }
-      try {
-        await this.#drop(found)
-      } catch (error) {
-        throw core.fail('retention', error)
-      }
-      return { count: found, isAll: false }
-    })
+    const { count, isAll } = await this.#serial.run(() =>
+      deleteDueSegments(core, this.#flusher, highWatermark, nowMs, () =>
+        this.#listener?.onStartOffset?.(this),
+      ),
+    )
     if (!isAll || highWatermark < core.logEndOffset) return count >= STEP_SEGMENTS
     await this.roll()
     return true
-  }
-
-  async #countDeletable(highWatermark: Offset, nowMs: number): Promise<number> {
-    try {
-      return await countDeletable(this.core, highWatermark, nowMs)
-    } catch (error) {
-      throw this.core.failOrPostpone('retention', error)
-    }
-  }
-
-  async #drop(count: number): Promise<void> {
-    const { core } = this
-    if (count === 0) return
-    const before = core.logStartOffset
-    if (core.recoveryPoint < core.segments.at(count)!.baseOffset) {
-      await this.#flusher.flushNow('flush').catch((error: unknown) => {
-        // If the flush fails because the disk is full, continue anyway: deleting the segments frees space.
-        if (!(error instanceof LogPostponedError)) throw error
-      })
-    }
-    await dropFirstSegments(core, count)
-    if (core.logStartOffset > before) this.#listener?.onStartOffset?.(this)
   }
 
   removeExpiredProducers(nowMs: number): void {
@@ -556,44 +433,11 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     producerState.removeExpired(nowMs, config.producerIdExpirationMs)
   }
 
-  /**
-   * Closes the log cleanly. All data, indexes and the producer snapshot are made durable, which a clean start
-   * relies on.
-   */
+  /** Makes everything durable, and closes the files. */
   async close(): Promise<void> {
     await this.stopCleaning()
-    await this.#appender.exclusive(() =>
-      this.#serial.run(async () => {
-        const { core } = this
-        core.ensureOnline()
-        const { producerState, environment, pendingSnapshots } = core
-        if (producerState.needsSnapshot) {
-          const { producers, endOffset } = producerState
-          const bytes = encodeProducerSnapshot(producers.values(), environment.checksum)
-          pendingSnapshots.push({ at: endOffset, bytes })
-          producerState.snapshotOffset = endOffset
-        }
-        core.isManifestStale ||= core.manifest?.logEndOffset !== core.logEndOffset
-        await core.withRetries(async () => {
-          await this.#flusher.flushNow('flush')
-          await this.#closeActive()
-        })
-        core.isClosed = true
-      }),
-    )
+    await this.#withBothLocks(() => closeLog(this.core, this.#flusher))
     await this.abandon()
-  }
-
-  async #closeActive(): Promise<void> {
-    const { segment } = this.core
-    if (!segment.isIndexLoaded) return
-    try {
-      await segment.trimPreallocation()
-      segment.completeTimeIndex()
-      await syncIndexes(this.core.environment, segment)
-    } catch (error) {
-      throw this.core.fail('close', error)
-    }
   }
 
   /**
@@ -606,7 +450,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     return this.#appender.exclusive(async () => {
       const { logEndOffset } = this.core
       this.core.logEndOffset = endOffset
-      await this.#rollSegment().catch((error: unknown) => {
+      await this.rollNow().catch((error: unknown) => {
         this.core.logEndOffset = logEndOffset
         throw error
       })
@@ -619,29 +463,25 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
    * Resolves with the old segments, which readers may still be using.
    */
   takeOver(copy: Log, finish: () => Promise<boolean>): Promise<readonly Segment[] | undefined> {
-    return this.#appender.exclusive(() =>
-      this.#serial.run(async () => {
-        const { core } = this
-        core.ensureOnline()
-        if (!(await finish())) return undefined
-        core.identity.directory.leave(this)
-        copy.core.identity.directory.leave(copy)
-        copy.core.isClosed = true
-        const retired = adoptFiles(core, copy.core)
-        core.identity.directory.join(this)
-        return retired
-      }),
-    )
+    return this.#withBothLocks(async () => {
+      const { core } = this
+      core.ensureOnline()
+      if (!(await finish())) return undefined
+      core.identity.directory.leave(this)
+      copy.core.identity.directory.leave(copy)
+      copy.core.isClosed = true
+      const retired = adoptFiles(core, copy.core)
+      core.identity.directory.join(this)
+      return retired
+    })
   }
 
   /** Waits for in-flight work, then closes the files. All later operations are rejected. */
   async retire(): Promise<void> {
     await this.stopCleaning()
-    await this.#appender.exclusive(() =>
-      this.#serial.run(async () => {
-        this.core.isClosed = true
-      }),
-    )
+    await this.#withBothLocks(async () => {
+      this.core.isClosed = true
+    })
     await this.abandon()
   }
 

@@ -1,6 +1,8 @@
 import { offset, type Offset } from '@samsa/base'
+import { LogPostponedError } from '../errors.ts'
 import type { Segment } from '../segment/segment.ts'
 import { deleteSegments } from './delete-segments.ts'
+import type { Flusher } from './flusher.ts'
 import type { LogCore } from './log-core.ts'
 import { verifyTimeIndex } from './segment-readiness.ts'
 import { unlistSegments } from './update-manifest.ts'
@@ -9,12 +11,59 @@ import { unlistSegments } from './update-manifest.ts'
 export const STEP_SEGMENTS = 16
 
 /**
+ * Runs one retention step in the log's serial queue. If all segments are due (`isAll`), none is deleted, because the
+ * log must be rolled first. `onStartOffset` is called if the log start offset rises.
+ */
+export async function deleteDueSegments(
+  core: LogCore,
+  flusher: Flusher,
+  highWatermark: Offset,
+  nowMs: number,
+  onStartOffset: () => void,
+): Promise<{ count: number; isAll: boolean }> {
+  const found = core.isOffline ? 0 : await countOrFail(core, highWatermark, nowMs)
+  if (found === core.segments.length) return { count: 0, isAll: true }
+  try {
+    await flushAndDrop(core, flusher, found, onStartOffset)
+  } catch (error) {
+    throw core.fail('retention', error)
+  }
+  return { count: found, isAll: false }
+}
+
+async function countOrFail(core: LogCore, highWatermark: Offset, nowMs: number): Promise<number> {
+  try {
+    return await countDeletable(core, highWatermark, nowMs)
+  } catch (error) {
+    throw core.failOrPostpone('retention', error)
+  }
+}
+
+async function flushAndDrop(
+  core: LogCore,
+  flusher: Flusher,
+  count: number,
+  onStartOffset: () => void,
+): Promise<void> {
+  if (count === 0) return
+  const before = core.logStartOffset
+  if (core.recoveryPoint < core.segments.at(count)!.baseOffset) {
+    await flusher.flushNow('flush').catch((error: unknown) => {
+      // If the flush fails because the disk is full, continue anyway: deleting the segments frees space.
+      if (!(error instanceof LogPostponedError)) throw error
+    })
+  }
+  await dropFirstSegments(core, count)
+  if (core.logStartOffset > before) onStartOffset()
+}
+
+/**
  * Returns how many of the first segments retention may delete in one step. A segment qualifies if it is entirely
  * below the log start offset or, with the delete policy, exceeds `retention.ms` or `retention.bytes`. Nothing at or
  * above the high watermark is deleted. A non-empty active segment can qualify; the caller then rolls first. A
  * segment emptied by compaction is deleted along with the next one that qualifies. Rejects with `DiskError`.
  */
-export async function countDeletable(
+async function countDeletable(
   core: LogCore,
   highWatermark: Offset,
   nowMs: number,
@@ -62,7 +111,7 @@ export async function largestTimestampOf(core: LogCore, segment: Segment): Promi
  * Deletes the first `count` segments, which never include the active one. The log start offset advances first, so
  * that no reader is directed to them. Rejects with `DiskError`.
  */
-export async function dropFirstSegments(core: LogCore, count: number): Promise<void> {
+async function dropFirstSegments(core: LogCore, count: number): Promise<void> {
   if (count === 0) return
   const { segments, epochs } = core
   const startOffset = segments.at(count)!.baseOffset

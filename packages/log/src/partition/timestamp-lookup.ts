@@ -141,3 +141,19 @@ function withEpoch(
 ): TimestampOffset {
   return { timestamp, offset: offset(at), leaderEpoch }
 }
+
+/**
+ * Runs a lookup, and repeats it if segments were truncated or replaced meanwhile, because it may have missed
+ * their records.
+ */
+export async function retryIfTruncated<Found>(
+  core: LogCore,
+  lookup: () => Promise<Found>,
+): Promise<Found> {
+  for (;;) {
+    core.ensureOnline()
+    const { truncations } = core
+    const found = await lookup()
+    if (core.truncations === truncations) return found
+  }
+}
