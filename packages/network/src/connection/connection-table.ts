@@ -50,7 +50,7 @@ export class ConnectionTable {
     reason: string,
   ): void {
     const candidates = [...this.#connections].filter(mayClose)
-    candidates.sort((one, other) => one.lastActiveMs - other.lastActiveMs)
+    candidates.sort((one, other) => one.intake.lastActiveMs - other.intake.lastActiveMs)
     for (const connection of candidates.slice(0, count)) connection.close(reason)
   }
 
@@ -72,11 +72,11 @@ export class ConnectionTable {
   #reap(): void {
     const nowMs = this.#clock.monotonicMs()
     for (const connection of [...this.#connections]) {
-      if (connection.isThrottled) continue
-      const { partialSinceMs } = connection
+      if (connection.intake.isThrottled) continue
+      const { partialSinceMs } = connection.intake
       if (partialSinceMs >= 0 && nowMs - partialSinceMs >= this.#limits.frameMsMax) {
         connection.close(`request not fully received within ${this.#limits.frameMsMax} ms`)
-      } else if (nowMs - connection.lastActiveMs >= this.#limits.connectionIdleMsMax) {
+      } else if (nowMs - connection.intake.lastActiveMs >= this.#limits.connectionIdleMsMax) {
         connection.close(`idle for ${this.#limits.connectionIdleMsMax} ms`)
       }
     }

@@ -279,7 +279,7 @@ export class Server {
       authenticatorOf: sasl && saslAuthenticators(sasl),
       orderRule: (apiKey) => dispatcher.orderRule(apiKey),
       admit: (connection, frame, slot) => {
-        this.#lastRequestMs = connection.lastActiveMs
+        this.#lastRequestMs = connection.intake.lastActiveMs
         dispatcher.admit(connection, frame, slot)
       },
       closed: (connection) => {

@@ -39,8 +39,8 @@ export class ActiveRequest<Services> {
         metrics,
         served.handler.api,
         context.version,
-        connection.arrivedMs,
-        connection.wasHeld,
+        connection.intake.arrivedMs,
+        connection.intake.wasHeld,
       )
     this.connection = connection
     this.#slot = slot
@@ -86,9 +86,9 @@ export class ActiveRequest<Services> {
   /** Applies backpressure: stops reading the connection until all the given completions have resolved or rejected. */
   holdReading(readAfter: readonly Completion<void>[]): void {
     const { connection } = this
-    const release = (): void => connection.releaseReading()
+    const release = (): void => connection.intake.releaseReading()
     for (const settled of readAfter) {
-      connection.holdReading()
+      connection.intake.holdReading()
       settled.whenSettled(release, release)
     }
   }
@@ -106,7 +106,7 @@ export class ActiveRequest<Services> {
     this.context.sent()
     const { connection } = this
     // Record the request's timings only if the connection is still open. Otherwise the response was never sent.
-    if (connection.isOpen) this.times?.sent(this.#slot.sentFromMs, connection.lastActiveMs)
+    if (connection.isOpen) this.times?.sent(this.#slot.sentFromMs, connection.intake.lastActiveMs)
   }
 
   skip(): void {

@@ -201,11 +201,11 @@ class SaslAuthenticator implements Authenticator {
     const step = server.evaluate(token)
     if (!(step instanceof Promise)) return this.#proceed(round, step)
     const connection = this.#connection
-    connection.holdReading()
+    connection.intake.holdReading()
     step
       .then((known) => {
         if (connection.isOpen) this.#proceed(round, known)
-        connection.releaseReading()
+        connection.intake.releaseReading()
       })
       .catch((error: Error) => this.#crashed(error))
   }
@@ -267,12 +267,12 @@ class SaslAuthenticator implements Authenticator {
    */
   #fail(reason: string, slot: ResponseSlot, reply: Reply | undefined): void {
     this.#report(reason)
-    this.#connection.holdReading()
+    this.#connection.intake.holdReading()
     const leftMs = this.#takenMs + this.#listener.failureDelayMs - this.#host.clock.monotonicMs()
     this.#setTimer(Math.max(0, Math.ceil(leftMs)), () => {
       if (reply === undefined) return this.#connection.closeInOrder('authentication failed', slot)
       this.#send(slot, reply)
-      this.#connection.awaitHangUp()
+      this.#connection.intake.awaitHangUp()
       this.#setTimer(HANG_UP_MS, () =>
         this.#connection.closeInOrder('authentication failed', undefined),
       )

@@ -267,7 +267,7 @@ test('the frame timeout restarts with each request, even if no read ends between
   socket.receive(bytes.subarray(0, 6))
   nowMs = 20_000
   socket.receive(bytes.subarray(6, 18))
-  expect(connection.partialSinceMs).toBe(20_000)
+  expect(connection.intake.partialSinceMs).toBe(20_000)
 })
 
 test('a close callback runs once, unless it was unregistered', () => {
