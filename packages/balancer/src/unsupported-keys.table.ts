@@ -70,7 +70,7 @@ export const unsupportedKeys: readonly UnsupportedKey[] = [
 ]
 
 /** Keys about the JVM, ZooKeeper, the metrics reporter and its samples, and the tuning of features that are absent. */
-export const ignoredKeys = words(`
+export const ignoredKeys: readonly string[] = words(`
   zookeeper.connect zookeeper.security.enabled zookeeper.ssl.client.enable zookeeper.client.socket
   zookeeper.ssl.keystore.location zookeeper.ssl.keystore.password zookeeper.ssl.keystore.type
   zookeeper.ssl.truststore.location zookeeper.ssl.truststore.password zookeeper.ssl.truststore.type
