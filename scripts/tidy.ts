@@ -7,6 +7,7 @@ import { deadFileRule } from './tidy/dead-files.ts'
 import { errorCodeRule } from './tidy/error-codes.ts'
 import { fenceRule } from './tidy/fences.ts'
 import { linkRule } from './tidy/links.ts'
+import { manualRule } from './tidy/manual.ts'
 import { packageRule } from './tidy/packages.ts'
 import { readTree, type TidyRule } from './tidy/tree.ts'
 import { avoidedWordRule, wordRules } from './tidy/words.ts'
@@ -16,6 +17,7 @@ const rules: readonly TidyRule[] = [
   avoidedWordRule,
   linkRule,
   fenceRule,
+  manualRule,
   packageRule,
   deadFileRule,
   errorCodeRule,

@@ -7,7 +7,7 @@ interface Link {
 }
 
 /** Finds the Markdown links and images outside code blocks and code spans. */
-function findLinks(text: string): Link[] {
+export function findLinks(text: string): Link[] {
   const links: Link[] = []
   let isInFence = false
   for (const [index, content] of text.split('\n').entries()) {

@@ -1,4 +1,5 @@
-import type { TidyProblem, TidyRule, Tree } from './tree.ts'
+import { posix } from 'node:path'
+import { linesMatching, type TextFile, type TidyProblem, type TidyRule, type Tree } from './tree.ts'
 
 /** The fields of a package.json that the `pnpm tidy` rules use. */
 export interface WorkspaceManifest {
@@ -29,6 +30,7 @@ function validatePackage({ directory }: WorkspaceManifest, tree: Tree): TidyProb
     const message = `a package needs a README.md of ${readmeLines.min} to ${readmeLines.max} lines that covers its purpose, entry points and file layout`
     problems.push({ path: `${directory}/README.md`, line: 0, message })
   }
+  if (readme !== undefined) problems.push(...validateFolderTable(readme, tree))
   const sources = tree.files.filter(({ path }) => path.startsWith(`${directory}/src/`))
   if (!sources.some(({ text }) => hasCode(text))) {
     problems.push({
@@ -37,6 +39,42 @@ function validatePackage({ directory }: WorkspaceManifest, tree: Tree): TidyProb
       message: 'the package has no code: add it together with its first code',
     })
   }
+  return problems
+}
+
+/**
+ * Checks that the folders and source files in the first column of a README's tables exist, in the package or in its
+ * `src/`. A README that lists any folder of `src/` must list them all.
+ */
+function validateFolderTable({ path, text }: TextFile, tree: Tree): TidyProblem[] {
+  const directory = posix.dirname(path)
+  const src = `${directory}/src`
+  const problems: TidyProblem[] = []
+  const listed = new Set<string>()
+  for (const { line, found: firstCell } of linesMatching(text, /^\| `[^|]+/)) {
+    for (const [name] of firstCell.matchAll(/(?<=`)[\w./-]+(\/|\.ts|\.mjs)(?=`)/g)) {
+      const existing = [src, directory]
+        .map((parent) => `${parent}/${name.replace(/\/$/, '')}`)
+        .find((candidate) => tree.paths.has(candidate))
+      if (existing !== undefined) listed.add(existing)
+      else
+        problems.push({ path, line, message: `${name} does not exist: correct or remove its row` })
+    }
+  }
+  const folders = new Set(
+    tree.files.flatMap((file) =>
+      file.path.startsWith(`${src}/`)
+        ? (/^packages\/[^/]+\/src\/[^/]+(?=\/)/.exec(file.path) ?? [])
+        : [],
+    ),
+  )
+  if (folders.isDisjointFrom(listed)) return problems
+  for (const folder of folders.difference(listed))
+    problems.push({
+      path,
+      line: 0,
+      message: `the table of folders needs a row for ${posix.basename(folder)}/`,
+    })
   return problems
 }
 

@@ -16,6 +16,8 @@ function word(...parts: readonly string[]): string {
 
 const readme = '# A package\n\nWhat it is.\n\n- `.`: all of it\n'
 
+const index = '# Index\n\n## Reference\n\n[page](page.md), [errors](errors.md)\n'
+
 function manifest(name: string, exports: Readonly<Record<string, string>>): string {
   return JSON.stringify({ name: `@samsa/${name}`, exports })
 }
@@ -27,6 +29,7 @@ const errorsHead = `| code | what it means | what to do |
 /** A sample repository that exercises every `pnpm tidy` rule and has no problems. */
 export const tidyTree: Files = {
   'README.md': `# A workspace\n\n## Two words\n\nSee [log](packages/log/README.md), [here](#two-words), [there](docs/page.md#deep--down) and [far](https://localhost/x).\n\n\`\`\`text\n[code](nowhere.md)\n\`\`\`\n`,
+  'docs/README.md': index,
   'docs/page.md': '# Page\n\n### Deep & down\n\nBack [home](../README.md).\n',
   'docs/errors.md': `# Errors
 
@@ -52,7 +55,9 @@ ${errorsHead}| \`LOG_CORRUPT\` | Bad bytes. | Fetch them again. |
     '.': './src/index.ts',
     './error-codes': './src/error-codes.table.ts',
   }),
-  'packages/base/README.md': readme,
+  'packages/base/README.md': `${readme}\n| \`doors/\`, \`settings/\` | Both folders. |\n`,
+  'packages/base/src/doors/notes.txt': '',
+  'packages/base/src/settings/notes.txt': '',
   'packages/base/src/index.ts':
     'export abstract class BrokerError extends Error {\n  abstract readonly code: string\n}\n',
   'packages/base/src/error-codes.table.ts': `export const errorCodes = {
@@ -184,6 +189,33 @@ const wordViolations: readonly Violation[] = [
 ]
 
 const treeViolations: readonly Violation[] = [
+  {
+    promise: 'a page that is not in the index',
+    path: 'docs/unlisted.md',
+    text: '# Unlisted\n',
+    expectedLines: [/^docs\/unlisted\.md: the page is not in the index/],
+  },
+  {
+    promise: 'a part of the manual that has no word budget',
+    path: 'docs/README.md',
+    text: `${index}\n## Performance\n\n[long](long.md)\n\n## Other\n\n[blocks](blocks.md), [broken](broken.md)\n`,
+    expectedLines: [/the pages under "Other" have \d+ words, and a budget of 0:/],
+  },
+  {
+    promise: 'a part of the manual that exceeds its word budget',
+    path: 'docs/long.md',
+    text: 'word '.repeat(10_000),
+    expectedLines: [/the pages under "Performance" have 10000 words, and a budget of [1-9]/],
+  },
+  {
+    promise: 'a table of folders that differs from the tree',
+    path: 'packages/base/README.md',
+    text: `${readme}\n| \`doors/\`, \`gone/\` | Two folders. |\n`,
+    expectedLines: [
+      /packages\/base\/README\.md:7: gone\/ does not exist/,
+      /packages\/base\/README\.md: the table of folders needs a row for settings\//,
+    ],
+  },
   {
     promise: 'a code block without a language, whose commands would not be tested',
     path: 'docs/blocks.md',
