@@ -13,9 +13,9 @@ RUN npx -y pnpm@12 install --offline --frozen-lockfile && npx -y pnpm@12 bundle
 # compressor and koffi's glibc binary for sendfile.
 RUN mkdir -p /samsa/node_modules \
   && cp packages/cli/dist/*.cjs packages/cli/dist/THIRD-PARTY-NOTICES LICENSE /samsa \
-  && cd packages/cli/bin && cp container.mjs prepare.mjs run-bundle.mjs healthcheck.mjs /samsa && cd /build \
+  && cp packages/cli/dist/container.mjs packages/cli/bin/healthcheck.mjs /samsa \
   && cp -R docker/image docker/server.properties /samsa && chmod 755 /samsa/image/* \
-  && grep -o "kafka-[a-z-]*'," packages/cli/src/kafka-tools/tools.table.ts | tr -d "'," >/samsa/tool-names \
+  && grep -o "kafka-[a-z-]*'," packages/cli/src/tools.table.ts | tr -d "'," >/samsa/tool-names \
   && find packages/cli/node_modules -type l ! -path '*/@samsa/*' | while read -r link; do \
        package=$(readlink -f "$link"); \
        cp -RL "${package%/node_modules/*}/node_modules/." /samsa/node_modules || exit 1; \

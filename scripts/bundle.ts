@@ -2,15 +2,23 @@
  * `pnpm bundle`: builds the `samsa` command as a launcher, a few scripts, and one file per kind of worker thread.
  * They need only Node.js and the optional native packages.
  *
- * Each file comes with a source map. `samsa.inputs` lists the source files, so that the launcher can detect a
- * stale bundle. `THIRD-PARTY-NOTICES` has the licences of the third-party packages. Files are written atomically, so
- * concurrent runs are safe.
+ * `pnpm start` passes names of scripts, to build only those and the scripts that they load.
+ *
+ * Each script comes with a source map. `NAME.inputs` and `all.inputs` list the source files, so that `pnpm start` can
+ * detect a stale script. `THIRD-PARTY-NOTICES` has the licences of the third-party packages. Files are written
+ * atomically, so concurrent runs are safe.
  */
 import { existsSync, globSync, mkdirSync, renameSync, utimesSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { OutputFile } from 'esbuild'
-import { buildScripts } from './bundle/build-scripts.ts'
+import { build } from 'esbuild'
+import { services } from '../packages/cli/src/services.table.ts'
+import {
+  buildScript,
+  type BuiltScripts,
+  scriptNames,
+  type ScriptsOptions,
+} from './bundle/build-scripts.ts'
 import { buildNotices, NOTICES_FILE } from './bundle/notices.ts'
 
 const DIRECTORY = 'packages/cli/dist'
@@ -25,16 +33,23 @@ const settings = [
 ]
 
 const root = fileURLToPath(new URL('..', import.meta.url))
+const started = new Date()
 
-/** Writes a file atomically and sets its mtime. Callers pass the time at which the bundle's sources were read. */
-function writeAtomically(path: string, contents: string | Uint8Array, modified: Date): void {
-  const temporaryPath = join(dirname(path), `.${basename(path)}.${process.pid}`)
-  writeFileSync(temporaryPath, contents)
-  utimesSync(temporaryPath, modified, modified)
-  renameSync(temporaryPath, path)
+const scriptsOptions: ScriptsOptions = {
+  options: { outdir: DIRECTORY, target: 'node24', sourcemap: 'linked' },
+  workers: { 'node-worker': 'packages/cli/bin/node-worker.mjs' },
 }
 
-function formatInputList(sources: readonly string[]): string {
+/** Writes a file of the bundle, dated at the start of the build, so that a source edited meanwhile counts as newer. */
+function writeAtomically(name: string, contents: string | Uint8Array): void {
+  const temporaryPath = join(root, DIRECTORY, `.${name}.${process.pid}`)
+  writeFileSync(temporaryPath, contents)
+  utimesSync(temporaryPath, started, started)
+  renameSync(temporaryPath, join(root, DIRECTORY, name))
+}
+
+function formatInputList(results: readonly BuiltScripts[]): string {
+  const sources = [...new Set(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)))]
   const ours = sources.filter((path) => !path.includes('node_modules/') && !path.includes(':'))
   const manifests = new Set(
     ours
@@ -52,33 +67,65 @@ function listRunTimePackages(): readonly string[] {
   }).filter((path) => !path.includes('@samsa') && existsSync(join(root, path, 'package.json')))
 }
 
-async function bundle(): Promise<void> {
-  const started = new Date()
-  const launcher = join(root, DIRECTORY, 'samsa.cjs')
-  const results = await buildScripts(root, {
-    options: { outdir: DIRECTORY, target: 'node24', sourcemap: 'linked' },
-    workers: { 'node-worker': 'packages/cli/bin/node-worker.mjs' },
-  })
-  const metafiles = results.map(({ metafile }) => metafile)
-  const notices = buildNotices(root, metafiles, listRunTimePackages())
-  mkdirSync(dirname(launcher), { recursive: true })
-  writeAtomically(join(root, DIRECTORY, NOTICES_FILE), notices, started)
-  const inputs = new Set(metafiles.flatMap((metafile) => Object.keys(metafile.inputs)))
-  writeAtomically(join(root, DIRECTORY, 'samsa.inputs'), formatInputList([...inputs]), started)
-  // Write the source maps first and the launcher last, so that all files it needs exist once it does.
-  const rank = ({ path }: OutputFile) => (path === launcher ? 2 : path.endsWith('.map') ? 0 : 1)
-  const files = results.flatMap(({ outputFiles }) => outputFiles)
-  for (const { path, contents } of files.toSorted((one, other) => rank(one) - rank(other))) {
-    writeAtomically(path, contents, started)
-    if (path.endsWith('.map')) continue
-    process.stdout.write(
-      `${DIRECTORY}/${basename(path)}: ${Math.round(contents.length / 1024)} KiB\n`,
-    )
+function writeOutputs(results: readonly BuiltScripts[]): void {
+  for (const { path, contents } of results.flatMap(({ outputFiles }) => outputFiles)) {
+    const name = basename(path)
+    writeAtomically(name, contents)
+    if (name.endsWith('.map')) continue
+    process.stdout.write(`${DIRECTORY}/${name}: ${Math.round(contents.length / 1024)} KiB\n`)
   }
 }
 
+function withLoadedScripts(script: string): readonly string[] {
+  return [script, ...(services[script]?.loads ?? [])]
+}
+
+async function bundleScripts(scripts: readonly string[]): Promise<readonly BuiltScripts[]> {
+  const building = [...new Set(scripts.flatMap(withLoadedScripts))].map(
+    async (script) => [script, await buildScript(root, script, scriptsOptions)] as const,
+  )
+  const built = new Map(await Promise.all(building))
+  const results = [...built.values()].flat()
+  writeOutputs(results)
+  // A list of inputs marks its script as up to date, so the lists are written last.
+  for (const script of scripts) {
+    const needed = withLoadedScripts(script).flatMap((name) => built.get(name)!)
+    writeAtomically(`${script}.inputs`, formatInputList(needed))
+  }
+  return results
+}
+
+/** Builds every script, and the files that only the container image needs. */
+async function bundleAll(): Promise<void> {
+  const results = await bundleScripts(scriptNames)
+  const container = await build({
+    absWorkingDir: root,
+    entryPoints: ['packages/cli/bin/container.mjs'],
+    outfile: `${DIRECTORY}/container.mjs`,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    write: false,
+    metafile: true,
+  })
+  writeOutputs([container])
+  const metafiles = results.map(({ metafile }) => metafile)
+  writeAtomically(NOTICES_FILE, buildNotices(root, metafiles, listRunTimePackages()))
+  writeAtomically('all.inputs', formatInputList(results))
+}
+
+async function bundleForStart(names: readonly string[]): Promise<void> {
+  // esbuild is a Go program. Collecting its garbage less often saves a quarter of the CPU time, and a build of a few
+  // scripts can afford the memory.
+  process.env['GOGC'] ??= '400'
+  // An unknown name comes from a mistyped `pnpm start --with`, which `samsa dev` then reports with a suggestion.
+  await bundleScripts(names.filter((name) => scriptNames.includes(name)))
+}
+
+const names = process.argv.slice(2)
 try {
-  await bundle()
+  mkdirSync(join(root, DIRECTORY), { recursive: true })
+  await (names.length === 0 || names.includes('all') ? bundleAll() : bundleForStart(names))
 } catch (error) {
   // esbuild has already printed the errors of a failed build.
   if (!(error instanceof Error && 'errors' in error)) throw error

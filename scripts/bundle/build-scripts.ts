@@ -1,26 +1,31 @@
-import { readFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
 import { build, type BuildOptions, type Metafile, type OutputFile, type Plugin } from 'esbuild'
+import { commands } from '../../packages/cli/src/commands.table.ts'
+import { services } from '../../packages/cli/src/services.table.ts'
+import { tools } from '../../packages/cli/src/tools.table.ts'
 import { scriptOptions } from './options.ts'
 
-const COMMAND_TABLE = 'packages/cli/src/command-tree.ts'
-const TOOL_TABLE = 'packages/cli/src/kafka-tools/tools.table.ts'
 const ENTRIES = 'packages/cli/src/scripts'
+const LAUNCHER = 'samsa'
 
-/** The scripts that hold commands. Each has an entry point of its name in `ENTRIES`. */
-const commandScripts: readonly string[] = [
-  'client',
-  'node',
-  'operator',
-  'bridge',
-  'exporter',
-  'connect',
-  'balancer',
+const commandsByScript = Map.groupBy([...commands, ...tools], ({ script = 'client' }) => script)
+
+/** The names of all scripts. The launcher's name also stands for the entry points of the worker threads. */
+export const scriptNames: readonly string[] = [
+  ...commandsByScript.keys(),
+  'schemas',
+  'connectors',
+  LAUNCHER,
 ]
 
-/** The entry points that contain no command: the launcher and the worker threads. */
-const otherScripts: Readonly<Record<string, string>> = {
-  samsa: `${ENTRIES}/launcher.ts`,
+/** The entry points of the scripts that hold more than commands and a service. */
+const specialEntries: Readonly<Record<string, string>> = {
+  node: `${ENTRIES}/node.ts`,
+  schemas: 'packages/serde/src/text.ts',
+  connectors: `${ENTRIES}/connectors.ts`,
+}
+
+const launcherEntries: Readonly<Record<string, string>> = {
+  [LAUNCHER]: `${ENTRIES}/launcher.ts`,
   'compute-worker': 'packages/broker/src/node/compute-worker.ts',
   'network-worker': 'packages/broker/src/node/network-worker.ts',
   'service-worker': 'packages/cli/bin/service-worker.mjs',
@@ -42,11 +47,18 @@ export interface BuiltScripts {
 /** Builds the launcher, the scripts and the worker threads, in memory (docs/adr/0018-one-package.md). */
 export async function buildScripts(
   root: string,
+  options: ScriptsOptions,
+): Promise<readonly BuiltScripts[]> {
+  return (await Promise.all(scriptNames.map((script) => buildScript(root, script, options)))).flat()
+}
+
+/** Builds one of `scriptNames`, in memory. */
+export async function buildScript(
+  root: string,
+  script: string,
   { options, nodeEntry, workers }: ScriptsOptions,
 ): Promise<readonly BuiltScripts[]> {
-  const owners = readCommandOwners(root)
-  const buildOne = (
-    script: string,
+  const buildEntries = (
     entryPoints: Record<string, string>,
     own: BuildOptions = {},
   ): Promise<BuiltScripts> =>
@@ -59,65 +71,67 @@ export async function buildScripts(
       write: false,
       metafile: true,
       plugins: [
-        omitCommandsPlugin(script, owners),
+        ownModulesPlugin(script),
+        ...(script === 'client' || script === 'node' ? [] : [omitAdminPlugin]),
         siblingScriptsPlugin,
         slimFastifyPlugin,
         slimMysqlPlugin,
         ...(options.plugins ?? []),
       ],
     })
-  const entryOf = (script: string): string =>
-    (script === 'node' ? nodeEntry : undefined) ?? `${ENTRIES}/${script}.ts`
+  if (script !== LAUNCHER) {
+    const entry = (script === 'node' ? nodeEntry : undefined) ?? entryOf(script)
+    return [await buildEntries({ [script]: entry })]
+  }
   return Promise.all([
-    ...commandScripts.map((script) => buildOne(script, { [script]: entryOf(script) })),
-    buildOne('schemas', { schemas: 'packages/serde/src/text.ts' }),
-    buildOne('connectors', { connectors: `${ENTRIES}/connectors.ts` }),
-    // Plug-ins may be ES modules, so this `import()` must not become a `require`.
-    buildOne(
-      'launcher',
+    // Plug-ins may be ES modules, so this worker's `import()` must not become a `require`.
+    buildEntries(
       { 'connector-worker': 'packages/cli/bin/connector-worker.mjs' },
       { supported: {} },
     ),
-    buildOne('launcher', { ...otherScripts, ...workers }),
+    buildEntries({ ...launcherEntries, ...workers }),
   ])
+}
+
+function entryOf(script: string): string {
+  const hasThread = services[script]?.local !== undefined
+  return specialEntries[script] ?? `${ENTRIES}/${hasThread ? 'service' : 'commands'}.ts`
+}
+
+/** Lists the names with which a script may call `importModule`. The launcher's modules are the other scripts. */
+function listModules(script: string): readonly string[] {
+  if (script === LAUNCHER) return [...commandsByScript.keys()].map((name) => `./${name}.cjs`)
+  const rows = [...(commandsByScript.get(script) ?? []), services[script]?.local]
+  return [...new Set(rows.flatMap((row) => row?.module ?? []))]
+}
+
+/** An esbuild plugin that replaces the computed `import()` of `importModule` with imports of a script's own modules. */
+function ownModulesPlugin(script: string): Plugin {
+  const cases = listModules(script).map((name) => `case '${name}': return import('${name}')`)
+  const contents = `export function importModule(name) {
+    switch (name) { ${cases.join('\n')} }
+    throw new Error(name + ' is not in the ${script} script')
+  }`
+  return {
+    name: 'own modules',
+    setup(build) {
+      build.onLoad({ filter: /cli[\\/]src[\\/]import-module\.ts$/ }, () => ({ contents }))
+    },
+  }
 }
 
 /**
- * Returns the scripts that need each lazily imported CLI module. Reads the command table as text, because an install
- * from git builds the package without the workspace's links.
+ * An esbuild plugin for scripts that have none of Kafka's tools and no command that takes a topic or a group. It
+ * leaves out the tools' parsers, and the shell completion that needs the admin client.
  */
-function readCommandOwners(root: string): ReadonlyMap<string, readonly string[]> {
-  const row = /(?:script: '(\w+)',\s+)?load:[^']+'(\.\/(?:commands|tools)\/[^']+)'/g
-  const rows = [COMMAND_TABLE, TOOL_TABLE].flatMap((table) => [
-    ...readFileSync(join(root, table), 'utf8').matchAll(row),
-  ])
-  return new Map<string, readonly string[]>([
-    ...rows.map(([, script = 'client', path = '']) => [path, [script]] as const),
-    // Completing topic and group names needs the admin client, and only these scripts have commands that take them.
-    ['./broker-names.ts', ['client', 'node']],
-    ['./kafka-tools/run-tool.ts', ['client', 'node']],
-  ])
-}
-
-/** An esbuild plugin that leaves out the commands of other scripts. The launcher never asks a script for them. */
-function omitCommandsPlugin(
-  script: string,
-  owners: ReadonlyMap<string, readonly string[]>,
-): Plugin {
-  const namespace = 'omitted'
-  return {
-    name: 'commands of other scripts',
-    setup(build) {
-      build.onResolve(
-        { filter: /^\.\/(commands\/|tools\/|kafka-tools\/|broker-names)/ },
-        ({ path }) =>
-          owners.get(path)?.includes(script) === false ? { path: 'command', namespace } : undefined,
-      )
-      build.onLoad({ filter: /./, namespace }, () => ({
-        contents: `throw new Error('the command is not in the ${script} script')`,
-      }))
-    },
-  }
+const omitAdminPlugin: Plugin = {
+  name: 'tools and name completion',
+  setup(build) {
+    const filter = /(kafka-tools[\\/]run-tool|completion[\\/]broker-names)\.ts$/
+    build.onLoad({ filter }, () => ({
+      contents: `throw new Error('the module is not in this script')`,
+    }))
+  },
 }
 
 /**
@@ -163,7 +177,7 @@ const slimMysqlPlugin: Plugin = {
   },
 }
 
-/** An esbuild plugin that makes the launcher load the built scripts instead of containing them. */
+/** An esbuild plugin that makes a script load other built scripts instead of containing them. */
 const siblingScriptsPlugin: Plugin = {
   name: 'sibling scripts',
   setup(build) {
@@ -177,11 +191,8 @@ const siblingScriptsPlugin: Plugin = {
       path: './connectors.cjs',
       external: true,
     }))
-    const filter = new RegExp(`^\\./(${commandScripts.join('|')})\\.ts$`)
-    build.onResolve({ filter }, ({ importer, path }) =>
-      basename(importer) === 'launcher.ts'
-        ? { path: path.replace(/\.ts$/, '.cjs'), external: true }
-        : undefined,
+    build.onResolve({ filter: /^\.\/[a-z-]+\.cjs$/ }, ({ importer, path }) =>
+      importer.endsWith('import-module.ts') ? { path, external: true } : undefined,
     )
   },
 }

@@ -49,6 +49,12 @@ export const importRows: readonly ImportRow[] = [
   { files: /^((packages\/[^/]+|bench)\/(.+\/)?)?test\//, may: anything },
   // The examples are standalone projects that use the published package and a third-party client.
   { files: /^examples\//, may: anything },
+  // The build imports the CLI's tables by path, because an install from git has no links between the packages.
+  {
+    files: /^scripts\/bundle(\/[^/]+)?\.ts$/,
+    may: anythingButThirdPartyClients,
+    within: /^(scripts\/|packages\/cli\/src\/\w+\.table\.ts$)/,
+  },
   { files: /^(scripts|bench)\/|^[^/]+\.config\.ts$/, may: anythingButThirdPartyClients },
 
   { files: /^packages\/base\/src\/(node\.ts$|doors\/node-[^/]+$)/, may: /^node:/ },
@@ -188,6 +194,8 @@ export const importRows: readonly ImportRow[] = [
   // The npm `prepare` script runs before the workspace is installed, so it cannot import workspace packages.
   { files: /^packages\/samsa\/bin\/prepare-package\.mjs$/, may: /^(node:.+|esbuild)$/ },
   { files: /^packages\/[^/]+\/bin\//, may: /^node:/ },
+  // This file imports the modules that the CLI's tables name.
+  { files: /^packages\/cli\/src\/import-module\.ts$/, may: anythingButThirdPartyClients },
   {
     files: /^packages\/cli\/src\//,
     may: only(

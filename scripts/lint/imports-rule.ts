@@ -22,7 +22,7 @@ function isTypeOnly(node: ImportNode): boolean {
 
 function validateRelativeImport(file: string, source: string, row: ImportRow, types: boolean) {
   const target = posix.join(posix.dirname(file), source)
-  if (unitOf(target) !== unitOf(file)) {
+  if (unitOf(target) !== unitOf(file) && row.within?.test(target) !== true) {
     return `${file} imports from another package by path (${source}). Import the package by name, or a subpath that its package.json exports.`
   }
   const within = types ? (row.withinTypes ?? row.within) : row.within

@@ -8,9 +8,9 @@ const foundByListing = /^packages\/protocol\/src\/schema\//
 /** Files that are run directly. They are entry points, in addition to the exports of packages. */
 const directlyRun = /^(packages\/[^/]+\/bin\/|scripts\/[^/]+\.ts$|bench\/|[^/]+\.config\.ts$)/
 
-/** Module names in `import`, `export … from`, `import()` and files in `new URL('…', import.meta.url)`. */
+/** Module names in `import`, `export … from`, `import()` and a table's `module:`, and files in `new URL('…', import.meta.url)`. */
 function findReferences(text: string): string[] {
-  const pattern = /(?:\bfrom|\bimport|\bimport\(|new URL\()\s*(['"`])([^'"`\n]+)\1/g
+  const pattern = /(?:\bfrom|\bimport|\bimport\(|\bmodule:|new URL\()\s*(['"`])([^'"`\n]+)\1/g
   return [...text.matchAll(pattern)].flatMap(([, , name]) => (name === undefined ? [] : [name]))
 }
 

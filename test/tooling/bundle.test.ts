@@ -34,10 +34,18 @@ function path(name: string): string {
 }
 
 function start(...args: readonly string[]): Start {
-  const before = bundledMs()
+  const before = listBuilds()
   const { stdout, stderr } = spawnSync('node', [path('packages/cli/bin/start.mjs'), ...args])
-  expect(stderr.toString()).toBe('')
-  return { output: JSON.parse(stdout.toString()), isBundled: bundledMs() !== before }
+  const isBundled = listBuilds() !== before
+  expect(stderr.toString()).toMatch(isBundled ? /^Building Samsa.+\n$/ : /^$/)
+  return { output: JSON.parse(stdout.toString()), isBundled }
+}
+
+/** Returns a text that changes whenever a script is written. */
+function listBuilds(): string {
+  return globSync(path('packages/cli/dist/*.cjs'))
+    .map((file) => statSync(file).ctimeMs)
+    .join()
 }
 
 /** Returns the time when the bundle was renamed into place, or undefined if there is no bundle. */
@@ -60,16 +68,10 @@ beforeEach(() => {
     'packages/broker/package.json': '{"type": "module"}',
     'packages/broker/src/node/compute-worker.ts': "export const served: string = 'tasks'\n",
     'packages/broker/src/node/network-worker.ts': "export const served: string = 'sockets'\n",
-    'packages/cli/src/command-tree.ts': '',
-    'packages/cli/src/kafka-tools/tools.table.ts': '',
     'packages/cli/src/scripts/launcher.ts': "import '../main.ts'\n",
-    'packages/cli/src/scripts/client.ts': '',
+    'packages/cli/src/scripts/commands.ts': '',
     'packages/cli/src/scripts/node.ts': '',
-    'packages/cli/src/scripts/operator.ts': '',
-    'packages/cli/src/scripts/bridge.ts': '',
-    'packages/cli/src/scripts/exporter.ts': '',
-    'packages/cli/src/scripts/connect.ts': '',
-    'packages/cli/src/scripts/balancer.ts': '',
+    'packages/cli/src/scripts/service.ts': '',
     'packages/cli/src/scripts/connectors.ts': '',
     'packages/serde/package.json': '{"type": "module"}',
     'packages/serde/src/text.ts': '',
@@ -78,7 +80,8 @@ beforeEach(() => {
   })
   cpSync(join(repository, 'packages/cli/bin'), path('packages/cli/bin'), { recursive: true })
   mkdirSync(path('scripts'))
-  for (const name of ['scripts/bundle.ts', 'scripts/bundle']) {
+  const tables = globSync('packages/cli/src/*.table.ts', { cwd: repository })
+  for (const name of ['scripts/bundle.ts', 'scripts/bundle', ...tables]) {
     cpSync(join(repository, name), path(name), { recursive: true })
   }
   mkdirSync(path('node_modules'))
@@ -90,6 +93,26 @@ afterEach(() => planted.remove())
 test('the first start builds the bundle, and the next start reuses it', () => {
   expect(start('dev')).toEqual({ output: ['one', 'dev'], isBundled: true })
   expect(start('dev')).toEqual({ output: ['one', 'dev'], isBundled: false })
+})
+
+test('dev builds only the scripts of the node and of its services, and another command builds all', () => {
+  const names = ['node', 'connect', 'connectors', 'exporter', 'bridge', 'schemas', 'operator']
+  const listAfter = (...args: readonly string[]): readonly string[] => {
+    start(...args)
+    return names.filter((name) => existsSync(path(`packages/cli/dist/${name}.cjs`)))
+  }
+  expect(listAfter('dev')).toEqual(['node'])
+  expect(listAfter('dev', '--with', 'connect')).toEqual(['node', 'connect', 'connectors'])
+  expect(listAfter('dev', '--with=exporter, bridge,mistyped')).toEqual(names.slice(0, -1))
+  expect(listAfter('status')).toEqual(names)
+})
+
+test('a changed connector triggers a rebuild only for a start with Connect', () => {
+  start('status')
+  expect(start('dev', '--with', 'connect').isBundled).toBe(false)
+  touch('packages/cli/src/scripts/connectors.ts')
+  expect(start('dev').isBundled).toBe(false)
+  expect(start('dev', '--with', 'connect').isBundled).toBe(true)
 })
 
 test('a changed source triggers a rebuild, but a file outside the bundle does not', () => {

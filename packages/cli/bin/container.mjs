@@ -1,9 +1,11 @@
 // The container's entry point. As PID 1 it would ignore SIGTERM and SIGINT, because Samsa installs its signal
 // handlers only when it starts a node. So this file adds handlers that exit the process until then.
+// `pnpm bundle` combines this file and its imports into dist/container.mjs, which the image runs.
 import { accessSync, constants as fileConstants } from 'node:fs'
 import { constants } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import v8 from 'node:v8'
+import { services } from '../src/services.table.ts'
 import { prepare } from './prepare.mjs'
 import { runBundle } from './run-bundle.mjs'
 
@@ -34,10 +36,10 @@ function isWritable(directory) {
   }
 }
 
-const services = ['bridge', 'exporter', 'connect start', 'balancer']
-const service = services
-  .map((name) => name.split(' '))
-  .find((words) => words.every((each, at) => process.argv[2 + at] === each))
+const serviceWords = Object.values(services).map(({ commands }) => commands[0].words)
+const service = serviceWords.find((words) =>
+  words.every((each, at) => process.argv[2 + at] === each),
+)
 
 // The image's health check finds a service through its ready file. A --ready-file from the user comes later and wins.
 if (service !== undefined && isWritable('/dev/shm')) {
@@ -58,7 +60,7 @@ if (isOperator) {
 
 /** Names the V8 code cache to use. The image has one for a broker, one for each service, and one for all other commands. */
 function chooseCodeCache(command) {
-  if (services.some((name) => name.split(' ')[0] === command)) return command
+  if (serviceWords.some(([first]) => first === command)) return command
   const brokerCommands = ['broker', 'container', 'kafka-server-start']
   return word === 'start-node' || brokerCommands.includes(command) ? 'broker' : 'command'
 }

@@ -6,4 +6,4 @@ import { cacheDirectories } from './cache-directories.mjs'
 import { runBundle } from './run-bundle.mjs'
 
 const path = fileURLToPath(new URL(`${workerData.name}.cjs`, import.meta.url))
-runBundle(path, cacheDirectories(import.meta.url), 'thread').runThread()
+runBundle(path, cacheDirectories(import.meta.url), 'thread').runServiceThread()

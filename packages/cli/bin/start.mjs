@@ -6,7 +6,7 @@ import { prepare } from './prepare.mjs'
 import { runBundle } from './run-bundle.mjs'
 
 const repository = fileURLToPath(new URL('../../../', import.meta.url))
-const bundle = fileURLToPath(new URL('../dist/samsa.cjs', import.meta.url))
+const dist = fileURLToPath(new URL('../dist/', import.meta.url))
 const cacheDirectory = fileURLToPath(
   new URL('../../../node_modules/.cache/samsa-code', import.meta.url),
 )
@@ -16,19 +16,33 @@ function modifiedMs(path) {
 }
 
 /**
- * Whether the CLI's JavaScript bundle exists, and no source file has changed or been deleted since it was built.
- * Takes 2 ms.
+ * `samsa dev` needs the launcher, the node's script and those of the services in `--with`. Other commands come from
+ * tests and benchmarks, which get all scripts at once, so that no later build falls into a timeout or a measurement.
  */
-function isFresh() {
-  const bundledMs = modifiedMs(bundle)
-  if (bundledMs === undefined) return false
-  const inputs = readFileSync(bundle.replace(/\.cjs$/, '.inputs'), 'utf8').split('\n')
-  return inputs.every((input) => (modifiedMs(repository + input) ?? Infinity) <= bundledMs)
+function listNeededScripts([command, ...args]) {
+  if (command !== 'dev') return ['all']
+  const services = args
+    .map((arg, at) => (args[at - 1] === '--with' ? arg : /^--with=(.*)/s.exec(arg)?.[1]))
+    .flatMap((list) => list?.match(/[a-z-]+/g) ?? [])
+  return ['samsa', 'node', ...services]
 }
 
-function rebuildBundle() {
-  const script = `${repository}scripts/bundle.ts`
-  const { status } = spawnSync(process.execPath, [script], { stdio: ['ignore', 'ignore', 2] })
+/** Whether a script has been built, and none of its source files has changed or been deleted since. */
+function isFresh(script) {
+  const list = `${dist}${script}.inputs`
+  const builtMs = modifiedMs(list)
+  if (builtMs === undefined) return false
+  const inputs = readFileSync(list, 'utf8').split('\n')
+  return inputs.every((input) => (modifiedMs(repository + input) ?? Infinity) <= builtMs)
+}
+
+function build(scripts) {
+  const duration = scripts.includes('all') ? '10 to 20 seconds' : 'a few seconds'
+  console.error(
+    `Building Samsa, which takes ${duration}. Later starts skip this until a source file changes.`,
+  )
+  const args = [`${repository}scripts/bundle.ts`, ...scripts]
+  const { status } = spawnSync(process.execPath, args, { stdio: ['ignore', 'ignore', 2] })
   if (status !== 0) process.exit(1)
 }
 
@@ -37,5 +51,6 @@ function rebuildBundle() {
  * memory.
  */
 prepare()
-if (!isFresh()) rebuildBundle()
-runBundle(bundle, [cacheDirectory])
+const stale = listNeededScripts(process.argv.slice(2)).filter((script) => !isFresh(script))
+if (stale.length > 0) build(stale)
+runBundle(`${dist}samsa.cjs`, [cacheDirectory])

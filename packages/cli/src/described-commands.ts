@@ -1,4 +1,5 @@
-import { commands } from './command-tree.ts'
+import { commands } from './commands.table.ts'
+import { loadCommand } from './find-command.ts'
 import type { Command } from './frame/command.ts'
 import { optionRows, groupBySection, usageLine, wordRows } from './frame/help.ts'
 
@@ -23,7 +24,7 @@ export function describeCommands(): Promise<readonly DescribedCommand[]> {
   return Promise.all(
     commands.map(async (entry) => {
       const { words, summary } = entry
-      const command = await entry.load()
+      const command = await loadCommand(entry)
       const name = words.join(' ')
       return {
         name,

@@ -1,12 +1,12 @@
 import { escapeUnprintable, nearestName } from '@samsa/base'
-import { commandGroup, commands, findCommand } from './command-tree.ts'
+import { commands } from './commands.table.ts'
+import { commandGroup, findCommand, findTool, loadCommand, loadTool } from './find-command.ts'
 import { ExitCode, type CommandEntry } from './frame/command.ts'
 import { overview } from './frame/help.ts'
 import { isHelp } from './frame/help-word.ts'
 import { runEntry } from './frame/run-entry.ts'
 import { mayContainSecret } from './frame/secrets.ts'
 import type { Terminal } from './frame/terminal.ts'
-import { findTool } from './kafka-tools/find-tool.ts'
 
 function isVersion(word: string): boolean {
   return word === '--version' || word === '-V' || word === '-v'
@@ -28,11 +28,11 @@ export async function runCommand(argv: readonly string[], terminal: Terminal): P
   const tool = findTool(first)
   if (tool !== undefined) {
     const { runTool } = await import('./kafka-tools/run-tool.ts')
-    return runTool(tool, others, terminal)
+    return runTool(tool.name, await loadTool(tool), others, terminal)
   }
   const found = findCommand(isVersion(first) ? ['version', ...others] : argv)
   if (found === undefined) return reportUnknownCommand(argv, terminal)
-  return runEntry(found.entry, found.rest, terminal)
+  return runEntry(found.entry, await loadCommand(found.entry), found.rest, terminal)
 }
 
 /**

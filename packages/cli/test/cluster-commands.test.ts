@@ -10,8 +10,8 @@ import { readModel } from '@samsa/reassignment'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Failures } from '../src/admin/failures.ts'
 import { parseAddresses } from '../src/connection/broker-options.ts'
-import { findCommand } from '../src/command-tree.ts'
 import { explainOldNode, planChanges } from '../src/commands/cluster-levels.ts'
+import { findCommand, loadCommand } from '../src/find-command.ts'
 import { DevCluster } from '../src/node/dev-cluster.ts'
 import { planRound } from '../src/moves/change-brokers.ts'
 import { type CommandResult, run } from './support/run.ts'
@@ -68,7 +68,7 @@ async function samsa(line: string, replies?: readonly string[]): Promise<Command
 async function json(line: string): Promise<unknown> {
   const { code, stdout } = await samsa(`${line} -o json`)
   expect(code).toBe(0)
-  const { json: shape } = await findCommand(line.split(' '))!.entry.load()
+  const { json: shape } = await loadCommand(findCommand(line.split(' '))!.entry)
   const printed: unknown = JSON.parse(stdout)
   expect(shapeFaults(shape!, printed)).toEqual([])
   return printed

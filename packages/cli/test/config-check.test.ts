@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { findCommand } from '../src/command-tree.ts'
+import { findCommand, loadCommand } from '../src/find-command.ts'
 import { run } from './support/run.ts'
 import { shapeFaults } from './support/shape-faults.ts'
 
@@ -23,7 +23,7 @@ async function checked(lines: readonly string[]): Promise<{ code: number; report
   const environment = { KAFKA_NUM_PARTITIONS: '3', KAFKA_BOOTSTRAP_SERVERS: 'localhost:9092' }
   const { code, stdout } = await run(['config', 'check', file, '-o', 'json'], environment)
   const report: unknown = JSON.parse(stdout)
-  const { json } = await findCommand(['config', 'check'])!.entry.load()
+  const { json } = await loadCommand(findCommand(['config', 'check'])!.entry)
   expect(shapeFaults(json!, report)).toEqual([])
   return { code, report }
 }

@@ -50,8 +50,7 @@ const joptTool: Tool = {
 
 async function call(tool: Tool, line: string): Promise<CommandResult> {
   const output = { stdout: '', stderr: '' }
-  const entry = { name: 'kafka-x', load: () => Promise.resolve(tool) }
-  const code = await runTool(entry, line.split(' '), {
+  const code = await runTool('kafka-x', tool, line.split(' '), {
     environment: {},
     isInteractive: false,
     input: () => Readable.from([]),

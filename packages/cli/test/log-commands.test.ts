@@ -14,7 +14,7 @@ import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/server'
 import { defaultLogConfig, openPartitionLog } from '@samsa/log'
 import { buildBatch } from '@samsa/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { findCommand } from '../src/command-tree.ts'
+import { findCommand, loadCommand } from '../src/find-command.ts'
 import { type CommandResult, run } from './support/run.ts'
 import { shapeFaults } from './support/shape-faults.ts'
 
@@ -30,7 +30,7 @@ function samsa(...words: readonly string[]): Promise<CommandResult> {
 /** Runs a command with `-o json`, and checks each document against its documented shape. */
 async function json(...words: readonly string[]): Promise<readonly unknown[]> {
   const { stdout } = await run([...words, '-o', 'json'])
-  const { json: whole, jsonLines } = await findCommand(words)!.entry.load()
+  const { json: whole, jsonLines } = await loadCommand(findCommand(words)!.entry)
   const texts = jsonLines === undefined ? [stdout] : stdout.trimEnd().split('\n')
   return texts.map((text) => {
     const value: unknown = JSON.parse(text)

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readManifests } from '@samsa/operator/install'
@@ -44,12 +44,12 @@ test("in a container, the script paths of Strimzi's Deployments map to operator 
 }) => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-container-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  for (const file of ['container.mjs', 'prepare.mjs', 'run-bundle.mjs']) {
-    copyFileSync(new URL(`../bin/${file}`, import.meta.url), join(folder, file))
+  for (const path of ['bin', 'src/services.table.ts', 'package.json']) {
+    cpSync(new URL(`../${path}`, import.meta.url), join(folder, path), { recursive: true })
   }
-  writeFileSync(join(folder, 'samsa.cjs'), "console.log(process.argv.slice(2).join(' '))")
+  writeFileSync(join(folder, 'bin/samsa.cjs'), "console.log(process.argv.slice(2).join(' '))")
   const meant = ['cluster', 'topic', 'user'].map((name) => {
-    const words = [join(folder, 'container.mjs'), `/opt/strimzi/bin/${name}_operator_run.sh`]
+    const words = [join(folder, 'bin/container.mjs'), `/opt/strimzi/bin/${name}_operator_run.sh`]
     return execFileSync(process.execPath, words, { encoding: 'utf8' }).trim()
   })
   expect(meant).toEqual(['operator run', 'operator topics', 'operator users'])

@@ -6,7 +6,7 @@ import { silentLogger } from '@samsa/base'
 import { loneNodeConfig, type RunningNode } from '@samsa/broker'
 import { formatStorage, startRealNode } from '@samsa/broker/server'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { findCommand } from '../src/command-tree.ts'
+import { findCommand, loadCommand } from '../src/find-command.ts'
 import { type CommandResult, run } from './support/run.ts'
 import { shapeFaults } from './support/shape-faults.ts'
 
@@ -83,7 +83,7 @@ test('keys, headers, partitions, timestamps and tombstones are written and print
 })
 
 test('JSON lines include topic, partition and offset, and can be produced again as the same records', async () => {
-  const { json: shape } = await findCommand(['consume'])!.entry.load()
+  const { json: shape } = await loadCommand(findCommand(['consume'])!.entry)
   await samsa('topic create source copy -p 2')
   await printed('produce source -K = -H h=1 -p 1', 'k=v\n=\xff\n')
   await printed('produce source -p 0 -Z', '\n')

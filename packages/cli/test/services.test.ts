@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest'
+import { commands } from '../src/commands.table.ts'
+import { loadCommand, loadTool } from '../src/find-command.ts'
+import { importModule } from '../src/import-module.ts'
 import { scriptFor } from '../src/scripts/script-for.ts'
+import { localServiceNames, services } from '../src/services.table.ts'
+import { tools } from '../src/tools.table.ts'
 import { run } from './support/run.ts'
 
 test.each([
@@ -33,4 +38,12 @@ test.each([
 ])('samsa %s is a usage error', async (line, message) => {
   const { code, stderr } = await run(line.split(' '))
   expect([code, stderr]).toEqual([2, expect.stringContaining(message)])
+})
+
+test('the module of every command, tool and local service exports it under its name', async () => {
+  for (const entry of commands) expect(await loadCommand(entry), entry.module).toHaveProperty('run')
+  for (const entry of tools) expect(await loadTool(entry), entry.module).toHaveProperty('run')
+  for (const name of localServiceNames) {
+    expect(await importModule(services[name].local.module)).toHaveProperty([name, 'name'], name)
+  }
 })

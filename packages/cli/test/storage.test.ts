@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { loneNodeProperties } from '@samsa/broker'
 import { afterAll, expect, test } from 'vitest'
+import { findCommand, loadCommand } from '../src/find-command.ts'
 import { parseScramUser } from '../src/node/add-scram.ts'
-import { findCommand } from '../src/command-tree.ts'
 import { run } from './support/run.ts'
 import { shapeFaults } from './support/shape-faults.ts'
 
@@ -16,7 +16,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 async function json(...words: readonly string[]): Promise<unknown> {
   const { stdout } = await run([...words, '-o', 'json'])
   const value: unknown = JSON.parse(stdout)
-  const { json: shape } = await findCommand(words)!.entry.load()
+  const { json: shape } = await loadCommand(findCommand(words)!.entry)
   expect(shapeFaults(shape!, value)).toEqual([])
   return value
 }

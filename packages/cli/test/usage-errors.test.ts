@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { NetError } from '@samsa/base'
 import { loneNodeConfig, loneNodeProperties } from '@samsa/broker'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { findCommand } from '../src/command-tree.ts'
+import { findCommand, loadCommand } from '../src/find-command.ts'
 import { commandHelp } from '../src/frame/help.ts'
 import { explainStartFailure } from '../src/node/start-failure.ts'
 import { type CommandResult, run } from './support/run.ts'
@@ -332,7 +332,7 @@ test.each([
   'on a terminal with %s columns, help lines have at most %i characters',
   async (columns, longest) => {
     const { entry } = findCommand(['consume'])!
-    const help = commandHelp('consume', '', await entry.load(), columns)
+    const help = commandHelp('consume', '', await loadCommand(entry), columns)
     const [explained = ''] = help.split('Examples:')
     const lengths = explained.split('\n').map((line) => line.length)
     expect(Math.max(...lengths)).toBeLessThanOrEqual(longest)

@@ -1,4 +1,5 @@
-import { commands, findCommand } from '../command-tree.ts'
+import { commands } from '../commands.table.ts'
+import { findCommand, loadCommand } from '../find-command.ts'
 import type { Command } from '../frame/command.ts'
 import type { Completes, Option, OptionMap } from '../frame/option.ts'
 import { wordsAsOptions } from '../frame/parse.ts'
@@ -26,7 +27,7 @@ export async function findCandidates(
   const subcommands = matching(commandWords(before), current)
   // A command that has subcommands may take a file too, so they are offered only once the user has begun to type one.
   if (found === undefined || (current !== '' && subcommands.length > 0)) return subcommands
-  const command = await found.entry.load()
+  const command = await loadCommand(found.entry)
   const options = { ...wordsAsOptions(command.words), ...command.options }
   const atCursor = findOptionAtCursor(options, found.rest, current)
   const names = async (completes: Completes | undefined): Promise<Candidates> => {

@@ -58,16 +58,14 @@ export function command<
   return { words: {}, options: {}, ...definition }
 }
 
-/** The bundles that hold commands. Each process loads one (docs/adr/0018-one-package.md). */
-export type Script = 'client' | 'node' | 'operator' | 'bridge' | 'exporter' | 'connect' | 'balancer'
-
 export interface CommandEntry {
   readonly words: readonly string[]
   /** The first line of the command's help, also shown in the list of commands. */
   readonly summary: string
   /** Names that other tools use for this command. Typing one of them suggests this command. */
   readonly elsewhere?: readonly string[]
-  /** The bundle that contains the command. Defaults to `client`. */
-  readonly script?: Script
-  load(): Promise<Command>
+  /** The script that contains the command: `node`, `operator` or a service's name. Defaults to `client`. */
+  readonly script?: string
+  /** The module that exports the command under its name: `topicListCommand` for `topic list`. */
+  readonly module: string
 }

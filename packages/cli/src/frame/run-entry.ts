@@ -1,5 +1,5 @@
 import { BrokerError, escapeControls, escapeUnprintable } from '@samsa/base'
-import { type CommandEntry, ExitCode } from './command.ts'
+import { type Command, type CommandEntry, ExitCode } from './command.ts'
 import { commandHelp } from './help.ts'
 import { parseCommandLine } from './parse.ts'
 import type { Terminal } from './terminal.ts'
@@ -8,11 +8,11 @@ import { UsageError } from './usage-error.ts'
 /** Runs a command and resolves with its exit code. `argv` holds the arguments after the command's name. */
 export async function runEntry(
   entry: CommandEntry,
+  command: Command,
   argv: readonly string[],
   unescaped: Terminal,
 ): Promise<number> {
   const terminal = escapingControls(unescaped)
-  const command = await entry.load()
   const name = entry.words.join(' ')
   const end = argv.indexOf('--')
   const beforeEnd = end < 0 ? argv : argv.slice(0, end)

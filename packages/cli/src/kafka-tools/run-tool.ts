@@ -8,19 +8,19 @@ import { describeException } from './java-exception.ts'
 import { parseArgparse } from './parse-argparse.ts'
 import { parseJopt } from './parse-jopt.ts'
 import { type ParsedArgs, ToolArgs, withDashes } from './tool-args.ts'
-import type { Tool, ToolEntry } from './tool.ts'
+import type { Tool } from './tool.ts'
 
 /** Runs a tool and resolves with its exit code. As in Apache Kafka's tools, a usage error exits with 1. */
 export async function runTool(
-  entry: ToolEntry,
+  name: string,
+  tool: Tool,
   argv: readonly string[],
   terminal: Terminal,
 ): Promise<number> {
-  const tool = await entry.load()
   const isJopt = tool.parser === 'jopt-simple'
   const print = (line: string = ''): void => void terminal.print(`${line}\n`)
   const warn = (line: string): void => terminal.printMessage(line)
-  const help = (subcommand?: string): string => formatHelp(entry.name, tool, subcommand, terminal)
+  const help = (subcommand?: string): string => formatHelp(name, tool, subcommand, terminal)
   const printVersion = (): number => {
     print(KAFKA_VERSION)
     return ExitCode.done
@@ -39,13 +39,13 @@ export async function runTool(
       return ExitCode.done
     }
     if (args.has('version') && !('version' in tool.options) && isJopt) return printVersion()
-    rejectUnsupported(entry.name, tool, parsed)
+    rejectUnsupported(name, tool, parsed)
     return await tool.run({ args, terminal, print, warn })
   } catch (error) {
     if (!(error instanceof BrokerError)) warn((error as Error).stack ?? String(error))
     else if (!(error instanceof UsageError)) warn(describeException(error))
     else if (isJopt) warn(`${error.message}\n${help()}`)
-    else warn(`${help()}\n${entry.name}: error: ${error.message}`)
+    else warn(`${help()}\n${name}: error: ${error.message}`)
     return ExitCode.failed
   }
 }

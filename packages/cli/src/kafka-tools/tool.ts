@@ -1,4 +1,3 @@
-import type { Script } from '../frame/command.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import type { ToolArgs, ToolOptions } from './tool-args.ts'
 
@@ -35,11 +34,4 @@ export interface Tool {
    * any other expected error as a Java exception.
    */
   run(context: ToolContext): Promise<number>
-}
-
-export interface ToolEntry {
-  readonly name: string
-  /** The bundle that contains the tool. Defaults to `client`. */
-  readonly script?: Extract<Script, 'client' | 'node'>
-  load(): Promise<Tool>
 }

@@ -4,58 +4,58 @@ import { CommandError } from '../frame/command-error.ts'
 import { type Option, texts } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import type { DevSecurity } from '../local/dev-security.ts'
-import { localListeners, LocalServices } from './local-services.ts'
-import { isServiceName, type ServiceName, serviceNames } from './service-name.ts'
+import { LocalServices } from './local-services.ts'
+import {
+  isLocalServiceName,
+  type LocalServiceName,
+  localServiceNames,
+  services,
+} from '../services.table.ts'
 import { urlFields } from './service-urls.ts'
 
-export const withOption: Option<readonly ServiceName[]> = {
+const described = localServiceNames.map((name) => `${name} (${services[name].local.about})`)
+
+export const withOption: Option<readonly LocalServiceName[]> = {
   ...texts({
     value: 'SERVICES',
-    about:
-      'also run these services, comma-separated: bridge (HTTP), exporter (consumer lag for Prometheus), connect (Kafka Connect)',
-    completes: [...serviceNames, serviceNames.join(',')],
+    about: `also run these services, comma-separated: ${described.join(', ')}`,
+    completes: [...localServiceNames, localServiceNames.join(',')],
   }),
   read: (lists, label) =>
     lists.flatMap((list) => list.split(',')).map((name) => parseServiceName(name.trim(), label)),
 }
 
-function parseServiceName(name: string, label: string): ServiceName {
-  if (isServiceName(name)) return name
-  const near = nearestName(name, serviceNames)
+function parseServiceName(name: string, label: string): LocalServiceName {
+  if (isLocalServiceName(name)) return name
+  const near = nearestName(name, localServiceNames)
   const hint = near === undefined ? '' : ` Did you mean ${near}?`
-  throw new UsageError(`${label} expects ${serviceNames.join(' or ')}, got "${name}".${hint}`)
+  throw new UsageError(`${label} expects ${localServiceNames.join(' or ')}, got "${name}".${hint}`)
 }
 
 /** Separates `-o SERVICE:KEY=VALUE` from the node's overrides. Throws `UsageError` if the service is not run. */
 export function splitOverrides(
   overrides: readonly string[],
-  names: readonly ServiceName[],
+  names: readonly LocalServiceName[],
 ): {
   readonly nodeOverrides: readonly string[]
-  readonly serviceOverrides: ReadonlyMap<ServiceName, readonly string[]>
+  readonly serviceOverrides: ReadonlyMap<LocalServiceName, readonly string[]>
 } {
   const nodeOverrides: string[] = []
-  const serviceOverrides = new Map(names.map((name): [ServiceName, string[]] => [name, []]))
+  const serviceOverrides = new Map(names.map((name): [LocalServiceName, string[]] => [name, []]))
   for (const override of overrides) {
     const [name] = override.split(':', 1)
-    const list = isServiceName(name) ? serviceOverrides.get(name) : nodeOverrides
+    const list = isLocalServiceName(name) ? serviceOverrides.get(name) : nodeOverrides
     if (list === undefined) throw new UsageError(`-o ${name}:… needs --with ${name}.`)
-    list.push(isServiceName(name) ? override.slice(name.length + 1) : override)
+    list.push(isLocalServiceName(name) ? override.slice(name.length + 1) : override)
   }
   return { nodeOverrides, serviceOverrides }
 }
 
 export interface DevServicesOptions {
-  readonly overrides: ReadonlyMap<ServiceName, readonly string[]>
+  readonly overrides: ReadonlyMap<LocalServiceName, readonly string[]>
   readonly usesFreePorts: boolean
   readonly security: DevSecurity | undefined
   readonly logger: Logger
-}
-
-const titles: Readonly<Record<ServiceName, string>> = {
-  bridge: 'HTTP Bridge',
-  exporter: 'Exporter (offsets and consumer lag)',
-  connect: 'Kafka Connect',
 }
 
 /** The services of `samsa dev --with`. */
@@ -95,11 +95,12 @@ export class DevServices {
     const { overrides, usesFreePorts } = this.#options
     const lines = [...overrides].map(([name, given]) => {
       const { port, url } = this.#services.addressesOf(name)[0]!
-      const { portKey, usualPort } = localListeners[name][0]!
+      const { listeners, title } = services[name].local
+      const { portKey, usualPort } = listeners[0]!
       const isChosen =
         usesFreePorts || given.some((override) => override.trim().startsWith(portKey))
       const note = isChosen || port === usualPort ? '' : ` (port ${usualPort} is in use)`
-      return `${titles[name]}: ${url}${note}`
+      return `${title}: ${url}${note}`
     })
     return ['', ...lines]
   }

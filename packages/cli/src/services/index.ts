@@ -1,2 +1,2 @@
 export { LocalServices } from './local-services.ts'
-export { isServiceName, type ServiceName, serviceNames } from './service-name.ts'
+export { isLocalServiceName, type LocalServiceName, localServiceNames } from '../services.table.ts'

@@ -3,14 +3,16 @@ import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { assert, BrokerError, entryLogger, type Logger, NetError, SAMSA_VERSION } from '@samsa/base'
 import { type RunningService, type ServiceDefinition, SettingsError } from '@samsa/service'
 import { startService } from '@samsa/service/node'
+import { importModule } from '../import-module.ts'
+import { services } from '../services.table.ts'
 import type { ServiceThreadData, ServiceThreadEvent } from './thread-messages.ts'
 
-/** Runs a service in the current worker thread until the parent stops it or it fails, and then ends the thread. */
-export function runServiceThread(definition: ServiceDefinition): void {
+/** Runs the service that `workerData` names until the parent stops it or it fails, and then ends the thread. */
+export function runServiceThread(): void {
   const port = parentPort
   assert(port !== null, 'runServiceThread must be called in a worker thread')
   // In a worker thread, `process.exit` ends only the thread.
-  run(definition, port).then(
+  run(port).then(
     () => process.exit(0),
     (error: unknown) => {
       const { code, message, name, stack } = error as NodeJS.ErrnoException
@@ -25,8 +27,10 @@ function post(port: MessagePort, event: ServiceThreadEvent): void {
   port.postMessage(event)
 }
 
-async function run(definition: ServiceDefinition, port: MessagePort): Promise<void> {
+async function run(port: MessagePort): Promise<void> {
   const data = workerData as ServiceThreadData
+  const exported = await importModule(services[data.name].local.module)
+  const definition = exported[data.name] as ServiceDefinition
   const logger = entryLogger(data.logLevel, ({ fields, ...entry }) => {
     const plain = Object.entries(fields).map(
       ([key, value]) => [key, value instanceof Error ? value.message : value] as const,

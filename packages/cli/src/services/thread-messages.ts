@@ -1,9 +1,9 @@
 import type { LogEntry, LogLevel } from '@samsa/base'
 import type { ServiceAddress, SettingsSources } from '@samsa/service'
-import type { ServiceName } from './service-name.ts'
+import type { LocalServiceName } from '../services.table.ts'
 
 export interface ServiceThreadData {
-  readonly name: ServiceName
+  readonly name: LocalServiceName
   readonly sources: Omit<SettingsSources, 'readFile'>
   /** Replacements for the defaults of port keys, to be used if the default port is in use. */
   readonly fallbacks: Readonly<Record<string, string>>

@@ -8,8 +8,8 @@ import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerato
 import { formatStorage, startRealNode } from '@samsa/broker/server'
 import type { ProducerOptions } from '@samsa/client'
 import { expect } from 'vitest'
-import { findCommand } from '../../src/command-tree.ts'
 import { findCandidates } from '../../src/completion/candidates.ts'
+import { findCommand, loadCommand } from '../../src/find-command.ts'
 import { type CommandResult, run } from './run.ts'
 import { shapeFaults } from './shape-faults.ts'
 
@@ -51,7 +51,7 @@ export async function startCommandNode(overrides: readonly string[]): Promise<Co
       expect(code, stderr).toBe(exitCode)
       // A command may write to stderr only if it fails or its result is an empty list.
       if (exitCode === 0 && stdout.trim() !== '[]') expect(stderr).toBe('')
-      const { json: shape } = await findCommand(line.split(' '))!.entry.load()
+      const { json: shape } = await loadCommand(findCommand(line.split(' '))!.entry)
       const value: unknown = JSON.parse(stdout)
       expect(shapeFaults(shape!, value)).toEqual([])
       return value

@@ -1,5 +1,10 @@
 import { nearestName } from '@samsa/base'
-import { isServiceName, LocalServices, type ServiceName, serviceNames } from '@samsa/cli/services'
+import {
+  isLocalServiceName,
+  LocalServices,
+  type LocalServiceName,
+  localServiceNames,
+} from '@samsa/cli/services'
 import type * as api from '../../types/testing.d.ts'
 import type { TestSettings } from './settings.ts'
 
@@ -23,7 +28,7 @@ export class TestServices extends LocalServices {
     this.isEmpty = sources.size === 0
   }
 
-  urlOf(service: ServiceName, listener: string | undefined): string {
+  urlOf(service: LocalServiceName, listener: string | undefined): string {
     const addresses = this.addressesOf(checkName('urlOf', service))
     if (addresses.length === 0) {
       throw new TypeError(
@@ -38,7 +43,7 @@ export class TestServices extends LocalServices {
 
 function parseWith(
   given: NonNullable<api.KafkaOptions['with']>,
-): readonly (readonly [ServiceName, api.Configs])[] {
+): readonly (readonly [LocalServiceName, api.Configs])[] {
   const usage = "startKafka: with must look like ['bridge'] or { bridge: { 'bridge.id': 'shop' } }."
   if (typeof given !== 'object') throw new TypeError(usage)
   const entries: readonly (readonly [unknown, unknown])[] = Array.isArray(given)
@@ -50,10 +55,12 @@ function parseWith(
   })
 }
 
-function checkName(called: string, name: unknown): ServiceName {
-  if (isServiceName(name)) return name
-  const near = nearestName(String(name), serviceNames)
+function checkName(called: string, name: unknown): LocalServiceName {
+  if (isLocalServiceName(name)) return name
+  const near = nearestName(String(name), localServiceNames)
   const hint =
-    near === undefined ? `Valid names are ${serviceNames.join(', ')}.` : `Did you mean ${near}?`
+    near === undefined
+      ? `Valid names are ${localServiceNames.join(', ')}.`
+      : `Did you mean ${near}?`
   throw new TypeError(`${called}: unknown service ${JSON.stringify(name)}. ${hint}`)
 }

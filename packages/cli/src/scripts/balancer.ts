@@ -1,2 +1,0 @@
-/** The entry point of `balancer.cjs`. */
-export { runCommandLine } from './commands.ts'

@@ -1,2 +1,0 @@
-/** The entry point of `client.cjs`. */
-export { runCommandLine } from './commands.ts'

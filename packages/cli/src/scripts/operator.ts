@@ -1,2 +1,0 @@
-/** The entry point of `operator.cjs`. */
-export { runCommandLine } from './commands.ts'
