@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url'
 const isPnpm = (process.env.npm_config_user_agent ?? '').startsWith('pnpm/')
 if (process.env.npm_lifecycle_event === 'prepare' && isPnpm) process.exit()
 
+console.error('Building Samsa. An install from git takes about 30 seconds on two cores.')
 const { build } = await import('esbuild')
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 // The Node.js version that installs the package may be unable to run TypeScript, so bundle the build script first.
