@@ -270,6 +270,9 @@ importers:
       '@samsa/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@samsa/testkit':
+        specifier: workspace:*
+        version: link:../testkit
     optionalDependencies:
       '@koromix/koffi-linux-arm64':
         specifier: 3.3.4

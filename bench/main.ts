@@ -3,13 +3,13 @@ import { compareBridge } from './bridge/command.ts'
 import { compareCluster } from './cluster/command.ts'
 import { cold } from './cold/command.ts'
 import { commands as timeCommands } from './commands/command.ts'
-import { APACHE_VERSION_DEFAULT } from './compare/apache-kit.ts'
+import { APACHE_VERSION_DEFAULT } from './compare/apache-release.ts'
 import { compareCleaningLatency } from './compare/cleaning-latency.ts'
 import { compareCommandLines } from './compare/command-lines.ts'
 import { compareCompaction } from './compare/compaction.ts'
 import { chooseProgram, parseProgramChoice, PROGRAM_USAGE } from './compare/samsa-program.ts'
 import { compareSaturation } from './compare/saturation.ts'
-import { compareTools } from './compare/tools.ts'
+import { compareTools } from './tools/command.ts'
 import { compareConnect } from './connect/command.ts'
 import { compareCoordinators } from './coordinators/command.ts'
 import { embed } from './embed/command.ts'
@@ -37,7 +37,7 @@ const USAGE = `usage: pnpm bench COMMAND [--help]
   network-threads      one event loop against network threads: throughput and CPU per thread
   stalls               stalls during five minutes of saturation
 
-Comparisons with Apache Kafka ${APACHE_VERSION_DEFAULT} (set SAMSA_PEERS_KIT, and KAFKA_VERSION for another release):
+Comparisons with Apache Kafka ${APACHE_VERSION_DEFAULT} (set KAFKA_VERSION for another release):
   compare-targets      throughput, CPU and latency at saturation, against Samsa's targets
   compare-saturation   maximum throughput of one broker
   compare-tools        results of Apache Kafka's own performance tools
@@ -54,7 +54,7 @@ Comparisons with Apache Kafka ${APACHE_VERSION_DEFAULT} (set SAMSA_PEERS_KIT, an
 Comparison with Strimzi's HTTP Bridge (set SAMSA_STRIMZI_BRIDGE):
   compare-bridge       single-record POSTs, startup time and idle memory
 
-Comparison with Apache Kafka's Connect worker and Debezium (set SAMSA_ECOSYSTEM_KIT):
+Comparison with Apache Kafka's Connect worker and Debezium:
   compare-connect      snapshots, streaming, the SQL sink, startup time and idle memory
   compare-mirror       mirroring throughput, CPU, delay and idle memory, against MirrorMaker 2
 

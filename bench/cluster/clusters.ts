@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClusterProcesses } from '@samsa/test/cluster-processes'
 import { eventually } from '@samsa/test/eventually'
-import { apacheKit } from '../compare/apache-kit.ts'
-import { runTool } from '../compare/run-tool.ts'
+import { KafkaCluster } from '@samsa/test/peers/kafka-cluster'
+import { apacheRelease } from '../compare/apache-release.ts'
 import { DELETE_SOON } from '../compare/compared-brokers.ts'
 import { type SamsaProgram, samsaProgram } from '../compare/samsa-program.ts'
 import { cpuSecondsOf, isRunning } from '../saturate/process-stats.ts'
@@ -67,30 +67,21 @@ export async function startSamsaCluster(
 }
 
 export async function startApacheCluster(settings: readonly string[] = []): Promise<BenchCluster> {
-  const { kafka, version } = await apacheKit()
+  const { version } = await apacheRelease()
   const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
-  const server = (verb: string, ...args: string[]): Promise<string> =>
-    runTool(kafka, ['server', verb, '--dir', folder, ...args])
-  const start = async (...args: string[]) =>
-    JSON.parse(await server('start', '--heap', '1g', ...args)) as {
-      bootstrap: string
-      pids: number[]
-      nodes: { dir: string }[]
-    }
-  let started = await start(
-    '--nodes',
-    '3',
-    ...[...SETTINGS, ...settings].flatMap((one) => ['--config', one]),
-  )
+  const cluster = await KafkaCluster.start(folder, {
+    nodeCount: 3,
+    config: [...SETTINGS, ...settings],
+  })
   return {
     name: `Apache Kafka ${version}`,
-    bootstrap: started.bootstrap,
+    bootstrap: cluster.bootstrap,
     isJvm: true,
-    dataDirectories: started.nodes.map(({ dir }) => join(dir, 'data')),
-    pids: () => started.pids,
-    restart: async (id) => void (started = await start('--node', String(id), '--timeout', '600')),
-    kill: async () => void (await server('kill')),
-    remove: async () => void (await server('kill', '--remove')),
+    dataDirectories: cluster.nodes.map(({ dataDirectory }) => dataDirectory),
+    pids: () => cluster.pids,
+    restart: (id) => cluster.restart(id),
+    kill: () => cluster.kill(),
+    remove: () => cluster.remove(),
   }
 }
 

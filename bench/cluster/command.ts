@@ -25,7 +25,7 @@ import { Measurements } from './figures.ts'
 import { produceAtFixedRate } from './fixed-rate.ts'
 import { createManyTopics } from './many-topics.ts'
 
-const USAGE = `usage: pnpm bench compare-cluster [load] [fail-over] [topics]   (needs SAMSA_PEERS_KIT)
+const USAGE = `usage: pnpm bench compare-cluster [load] [fail-over] [topics]
 Compares three-node clusters of Samsa and Apache Kafka (three replicas, acks=all). All parts take about 25 minutes.
   --rounds N         number of rounds (3)
   --kills N          leader kills per case for Samsa; Apache Kafka gets one per round (20)

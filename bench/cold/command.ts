@@ -11,7 +11,7 @@ import { createTopic, fill, freePort } from '../starts/served-topic.ts'
 import { type BrokerName, type DataDirectory, StartedBroker } from '../starts/started-broker.ts'
 import { readAll } from './cold-reader.ts'
 
-const USAGE = `usage: pnpm bench cold   (needs SAMSA_PEERS_KIT)
+const USAGE = `usage: pnpm bench cold
 One consumer reads a whole topic, first with a cold page cache and then with a warm one. Samsa and
 Apache Kafka run alternately on the same data directory.
   --rounds N          number of rounds (3)

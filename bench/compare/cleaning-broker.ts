@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
-import { apacheKit } from './apache-kit.ts'
+import { apacheRelease } from './apache-release.ts'
 import { samsaProgram } from './samsa-program.ts'
 
 const START_MS_MAX = 120_000
@@ -51,10 +51,9 @@ export async function withNode<Result>(
   const [program, ...args] =
     node.name === 'Samsa'
       ? [process.execPath, (await samsaProgram()).entry, 'broker', 'start', '-c', file, '--format']
-      : [(await apacheKit()).kafka, 'tool', 'kafka-server-start', file]
+      : (await apacheRelease()).tool('kafka-server-start', [file]).flat()
   const child = spawn(program!, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, KAFKA_HEAP_OPTS: '-Xms1g -Xmx1g', KIT_LOG_LEVEL: 'INFO' },
   })
   const killChild = (): void => void child.kill('SIGKILL')
   process.once('exit', killChild)

@@ -13,13 +13,14 @@ import { copyDirectory, fillDirectory } from './compacted-directory.ts'
 import { describeSetup, markdownTable, writeSection } from './markdown.ts'
 import { type Arrival, SteadyFlow } from './steady-flow.ts'
 
-const USAGE = `usage: pnpm bench cleaning-latency   (also measures Apache Kafka if SAMSA_PEERS_KIT is set)
+const USAGE = `usage: pnpm bench cleaning-latency
 Measures end-to-end latency from producer to consumer while the log cleaner is running and while it is idle.
   --rounds N         rounds after one warm-up round, alternating between the brokers (3)
   --megabytes N      data cleaned in each round (512)
   --quiet-seconds N  measured time without cleaning in each round (5)
   --port N           first of four consecutive free ports (19492)
   --folder DIR       directory for temporary data (the system's temporary directory)
+  --samsa-only       do not measure Apache Kafka
   --markdown FILE    write the table between its markers in FILE, or create FILE`
 
 const FLOW = 'flow'
@@ -57,14 +58,14 @@ export async function compareCleaningLatency(args: readonly string[]): Promise<v
       port: { type: 'string', default: '19492' },
       folder: { type: 'string', default: tmpdir() },
       markdown: { type: 'string' },
+      'samsa-only': { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   })
   if (values.help) return void process.stdout.write(`${USAGE}\n`)
   const [rounds, port] = [Number(values.rounds), Number(values.port)]
   const quietMs = Number(values['quiet-seconds']) * 1000
-  const names: readonly BrokerName[] =
-    process.env['SAMSA_PEERS_KIT'] === undefined ? ['Samsa'] : ['Apache Kafka', 'Samsa']
+  const names: readonly BrokerName[] = values['samsa-only'] ? ['Samsa'] : ['Apache Kafka', 'Samsa']
   const folder = mkdtempSync(join(values.folder, 'samsa-cleaning-latency-'))
   try {
     const filled = join(folder, 'filled')

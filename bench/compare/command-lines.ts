@@ -5,13 +5,13 @@ import { parseArgs } from 'node:util'
 import { median } from '../median.ts'
 import { parseNumberOption } from '../number-option.ts'
 import { progress } from '../progress.ts'
-import { apacheKit } from './apache-kit.ts'
+import { apacheRelease } from './apache-release.ts'
 import { DELETE_SOON, startSamsa } from './compared-brokers.ts'
 import { describeSetup, markdownTable, writeSection } from './markdown.ts'
 import { runTool } from './run-tool.ts'
 import { samsaProgram } from './samsa-program.ts'
 
-const USAGE = `usage: pnpm bench compare-cli   (needs SAMSA_PEERS_KIT)
+const USAGE = `usage: pnpm bench compare-cli
 Runs Samsa's and Apache Kafka's kafka-topics --list and kafka-producer-perf-test in turns against one Samsa node,
 and reports medians. Takes about 90 seconds, and needs 2 GB of disk space.
   --list-runs N     runs of each kafka-topics (9)
@@ -66,7 +66,7 @@ export async function compareCommandLines(args: readonly string[]): Promise<void
   const listRuns = parseNumberOption('--list-runs', values['list-runs'], 1)
   const rounds = parseNumberOption('--rounds', values.rounds, 1)
   const scale = parseNumberOption('--scale', values.scale, 0.001)
-  const { kafka } = await apacheKit()
+  const kafka = await apacheRelease()
   const program = await samsaProgram()
   const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-cli-'))
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
@@ -79,7 +79,7 @@ export async function compareCommandLines(args: readonly string[]): Promise<void
   const tools: Tools = {
     samsa: (name, rest) => runTool(process.execPath, [program.entry, name, ...server, ...rest]),
     apache: (name, rest) =>
-      runTool(kafka, ['java', ...JVM_OPTIONS, ...JAVA_TOOLS[name], ...server, ...rest]),
+      runTool(...kafka.java([...JVM_OPTIONS, ...JAVA_TOOLS[name], ...server, ...rest])),
   }
   const rows: Row[] = [['Measurement', "Samsa's tool", "Apache Kafka's tool", 'Ratio', 'Target']]
   try {

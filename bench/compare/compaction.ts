@@ -8,13 +8,14 @@ import { copyDirectory, fillDirectory } from './compacted-directory.ts'
 import { BenchTopics } from '../saturate/bench-topics.ts'
 import { describeSetup, markdownTable, writeSection } from './markdown.ts'
 
-const USAGE = `usage: pnpm bench compaction   (also measures Apache Kafka if SAMSA_PEERS_KIT is set)
+const USAGE = `usage: pnpm bench compaction
   --partitions N     partitions, cleaned one at a time; the first is a warm-up (3)
   --megabytes N      size of each partition (1024)
   --keys N           distinct keys per partition, chosen at random (1000000)
   --value-bytes N    size of each record's value (100)
   --codec NAME       none, gzip, snappy, lz4 or zstd (none)
   --port N           first of two consecutive free ports (19392)
+  --samsa-only       do not measure Apache Kafka
   --markdown FILE    write the table between its markers in FILE, or create FILE`
 
 const TOPIC = 'compacted'
@@ -31,6 +32,7 @@ export async function compareCompaction(args: readonly string[]): Promise<void> 
       codec: { type: 'string', default: 'none' },
       port: { type: 'string', default: '19392' },
       markdown: { type: 'string' },
+      'samsa-only': { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   })
@@ -53,8 +55,9 @@ export async function compareCompaction(args: readonly string[]): Promise<void> 
       codec,
     })
     const results = new Map<BrokerName, readonly Cleaning[]>()
-    const names: readonly BrokerName[] =
-      process.env['SAMSA_PEERS_KIT'] === undefined ? ['Samsa'] : ['Apache Kafka', 'Samsa']
+    const names: readonly BrokerName[] = values['samsa-only']
+      ? ['Samsa']
+      : ['Apache Kafka', 'Samsa']
     for (const name of names) {
       const directory = join(folder, name.replace(' ', '-'))
       await copyDirectory(filled, directory)

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Stalls } from '@samsa/base/node'
 import { eventually } from '@samsa/test/eventually'
-import { apacheKit } from './apache-kit.ts'
-import { runTool } from './run-tool.ts'
+import { KafkaCluster, type KafkaClusterOptions } from '@samsa/test/peers/kafka-cluster'
+import { apacheRelease } from './apache-release.ts'
 import { type SamsaProgram, samsaProgram } from './samsa-program.ts'
 
 const stallWatch = new URL('stall-watch.ts', import.meta.url).href
@@ -45,7 +45,7 @@ export interface ComparedBrokers {
 
 /** Starts both brokers. Stops them again if one fails to start or this process is interrupted. */
 export async function startBrokers(isStallWatched: boolean): Promise<ComparedBrokers> {
-  await apacheKit()
+  await apacheRelease()
   const program = await samsaProgram()
   const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
   const started: ComparedBroker[] = []
@@ -127,27 +127,18 @@ function stallsFileOf(dataDirectory: string): string {
   return `${dataDirectory}.stalls.json`
 }
 
-/**
- * Starts Apache Kafka through the launcher script in `SAMSA_PEERS_KIT`. The last argument is appended to the
- * script's `server start` command.
- */
 export async function startApache(
   folder: string,
-  more: readonly string[] = [],
+  options: KafkaClusterOptions = {},
 ): Promise<ComparedBroker> {
-  const { kafka, version } = await apacheKit()
-  const configs = DELETE_SOON.flatMap((one) => ['--config', one])
-  const start = ['server', 'start', '--dir', folder, '--heap', '1g', ...configs, ...more]
-  const { bootstrap, nodes, pids } = JSON.parse(await runTool(kafka, start)) as {
-    bootstrap: string
-    pids: number[]
-    nodes: { dir: string }[]
-  }
+  const { version } = await apacheRelease()
+  const config = [...DELETE_SOON, ...(options.config ?? [])]
+  const cluster = await KafkaCluster.start(folder, { ...options, config })
   return {
     name: `Apache Kafka ${version}`,
-    bootstrap,
-    pid: pids[0]!,
-    dataDirectory: join(nodes[0]!.dir, 'data'),
-    stop: async () => void (await runTool(kafka, ['server', 'stop', '--dir', folder, '--remove'])),
+    bootstrap: cluster.bootstrap,
+    pid: cluster.pids[0]!,
+    dataDirectory: cluster.nodes[0]!.dataDirectory,
+    stop: () => cluster.stop().then(() => cluster.remove()),
   }
 }

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { cpus, release, totalmem } from 'node:os'
-import { usedApacheVersion } from './apache-kit.ts'
+import { usedApacheVersion } from './apache-release.ts'
 import { usedPrograms } from './samsa-program.ts'
 
 /** Describes the benchmark machine and today's date in one line. */

@@ -16,7 +16,7 @@ import { SHAPES } from '../saturate/shapes.ts'
 import { describeSetup, markdownTable, writeSection } from './markdown.ts'
 import { readStalls, startBrokers } from './compared-brokers.ts'
 
-const USAGE = `usage: pnpm bench compare-saturation   (needs SAMSA_PEERS_KIT)
+const USAGE = `usage: pnpm bench compare-saturation
   --rounds N         number of rounds; the brokers are interleaved (3)
   --seconds N        measured time per shape in each round (5)
   --warm-seconds N   shortest warm-up of each broker, divided among the shapes; 0 for none (60)

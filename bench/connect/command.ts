@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { ecosystemKit } from '@samsa/test/connect-peers'
 import { DELETE_SOON, startSamsa } from '../compare/compared-brokers.ts'
 import { describeSetup, markdownTable, writeSection } from '../compare/markdown.ts'
 import { samsaProgram } from '../compare/samsa-program.ts'
@@ -23,7 +22,7 @@ import {
 } from './rows.ts'
 import { type RunningWorker, type Side, startApacheWorker, startSamsaWorker } from './workers.ts'
 
-const USAGE = `usage: pnpm bench compare-connect   (needs SAMSA_ECOSYSTEM_KIT)
+const USAGE = `usage: pnpm bench compare-connect
 Runs the same connector configs on Samsa's worker and on Apache Kafka's with Debezium, in turns, with one Samsa
 node and the same databases. Reports medians. Takes about six minutes, and needs 4 GB of disk space.
   --parts LIST       some of start, snapshot, streaming, delay and sink (all)
@@ -73,8 +72,6 @@ export async function compareConnect(args: readonly string[]): Promise<void> {
     warmRounds: parseNumberOption('--warm-rounds', values['warm-rounds'], 0),
     seconds: Math.round(parseNumberOption('--seconds', values.seconds, 1)),
   })
-  if (ecosystemKit === undefined)
-    throw new Error('set SAMSA_ECOSYSTEM_KIT to the directory of the kit that runs Debezium')
   const interrupted = (): void => void comparison.stop().finally(() => process.exit(130))
   process.once('SIGINT', interrupted).once('SIGTERM', interrupted)
   try {

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import type { Config } from '@samsa/test/connect-client'
-import { type Database, startPeer } from '@samsa/test/connect-peers'
+import { type Database, startPeer } from '@samsa/test/peers/start-peer'
 
 export type DatabaseKind = 'postgres' | 'mariadb'
 

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startPeer } from '@samsa/test/connect-peers'
+import { startPeer } from '@samsa/test/peers/start-peer'
 import { endProcess } from '@samsa/test/end-process'
 import { eventually } from '@samsa/test/eventually'
 import { freePortPair } from '@samsa/test/free-ports'
@@ -43,14 +43,14 @@ function buildProperties(side: Side): Record<string, string> {
   }
 }
 
-/** The kit starts the JVM with the heap and the options of Apache Kafka's `connect-distributed.sh`. */
+/** The JVM gets the heap and the options of Apache Kafka's `connect-distributed.sh`. */
 export async function startApacheWorker(bootstrap: string): Promise<RunningWorker> {
   const peer = await startPeer('connect', { bootstrap, config: buildProperties('apache') })
   const stop = async (): Promise<void> => {
     await peer.stop()
     await peer.remove()
   }
-  return { url: peer.url, pid: peer.pid, readyMs: peer.ready_ms, stop, kill: () => peer.remove() }
+  return { url: peer.url, pid: peer.pid, readyMs: peer.readyMs, stop, kill: () => peer.remove() }
 }
 
 export async function startSamsaWorker(

@@ -15,9 +15,9 @@ import { measureCommits, measureTakeover } from './offsets.ts'
 import { measureRebalances } from './rebalances.ts'
 import { measureTransactions } from './transactions.ts'
 
-const USAGE = `usage: pnpm bench compare-coordinators [transactions] [commits] [takeover] [joins] [heartbeats] [rebalances]   (needs SAMSA_PEERS_KIT)
+const USAGE = `usage: pnpm bench compare-coordinators [transactions] [commits] [takeover] [joins] [heartbeats] [rebalances]
 Measures the transaction and group coordinators of a three-node Apache Kafka cluster, then of a Samsa cluster.
-  --side NAME        measure only samsa (needs no kit) or only apache
+  --side NAME        measure only samsa or only apache
   --seconds N        duration of each of the three rounds of a load (5)
   --warm-seconds N   duration of each load before it is measured (30)
   --profile DIR      Samsa writes one .cpuprofile per thread to DIR on shutdown`

@@ -3,9 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { ecosystemKit } from '@samsa/test/connect-peers'
 import { freePorts } from '@samsa/test/free-ports'
-import { apacheKit } from '../compare/apache-kit.ts'
+import { apacheRelease } from '../compare/apache-release.ts'
 import { startSamsa } from '../compare/compared-brokers.ts'
 import { describeSetup, markdownTable, writeSection } from '../compare/markdown.ts'
 import { type SamsaProgram, samsaProgram } from '../compare/samsa-program.ts'
@@ -19,7 +18,7 @@ import { MirroredTopic, RECORDS_PER_SECOND, type Round, TOPIC } from './mirrored
 import { startApacheMirror, startSamsaMirror } from './mirrors.ts'
 import { openSlowLink } from './slow-link.ts'
 
-const USAGE = `usage: pnpm bench compare-mirror   (needs SAMSA_ECOSYSTEM_KIT)
+const USAGE = `usage: pnpm bench compare-mirror
 Runs the same mm2.properties with samsa mirror and with Apache Kafka's MirrorMaker 2, in turns, between two Samsa
 nodes. Reports medians. Takes about twelve minutes, and needs 7 GB of disk space.
   --loads LIST       some of compressed, large-batches, uncompressed, far-source and far-target (all)
@@ -96,10 +95,8 @@ export async function compareMirror(args: readonly string[]): Promise<void> {
   const { only } = values
   if (only !== undefined && only !== 'samsa' && only !== 'apache')
     throw new Error(`--only: unknown side '${only}'; choose samsa or apache`)
-  if (ecosystemKit === undefined)
-    throw new Error('set SAMSA_ECOSYSTEM_KIT to the directory of the kit that runs MirrorMaker 2')
   process.env['KAFKA_VERSION'] ??= MIRROR_VERSION_DEFAULT
-  await apacheKit()
+  await apacheRelease()
   const plan = {
     megabytes: parseNumberOption('--megabytes', values.megabytes, 10),
     rounds: parseNumberOption('--rounds', values.rounds, 1),

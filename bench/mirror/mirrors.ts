@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { closeSync, openSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startPeer } from '@samsa/test/connect-peers'
+import { startPeer } from '@samsa/test/peers/start-peer'
 import { endProcess } from '@samsa/test/end-process'
 import type { SamsaProgram } from '../compare/samsa-program.ts'
 

@@ -11,9 +11,9 @@ import { measureRollingRestart } from './rolling-restart.ts'
 import { measureThrottledReassignment } from './throttle.ts'
 import type { OperationsContext } from './operations-context.ts'
 
-const USAGE = `usage: pnpm bench compare-operations [empty] [throttle] [roll] [idle] [fail-over]   (needs SAMSA_PEERS_KIT)
+const USAGE = `usage: pnpm bench compare-operations [empty] [throttle] [roll] [idle] [fail-over]
 Measures a three-node Apache Kafka cluster, then a Samsa cluster. Needs twice --gigabytes of free disk space.
-  --side NAME            measure only samsa (needs no kit) or only apache
+  --side NAME            measure only samsa or only apache
   --gigabytes N          data on the broker that is emptied (10)
   --seconds N            duration of each throttled reassignment and each idle measurement (15)
   --idle-partitions N,N  partition counts for the idle measurement (1000,4000)

@@ -13,9 +13,9 @@ import { type SamsaSide, type SecuredBroker, withSecuredBrokers } from './secure
 import { compareStorm } from './storm.ts'
 import { compareTraffic } from './traffic.ts'
 
-const USAGE = `usage: pnpm bench compare-security [traffic] [login] [storm]   (needs SAMSA_PEERS_KIT)
+const USAGE = `usage: pnpm bench compare-security [traffic] [login] [storm]
 Compares one Samsa and one Apache Kafka node with the same RSA-2048 certificate. All cases take about 7 minutes.
-  --side NAME         measure only samsa (needs no kit) or only apache
+  --side NAME         measure only samsa or only apache
   --rounds N          rounds of traffic and of logins (3)
   --round-seconds N   duration of each traffic round; a login round takes half as long (4)
   --seconds N         duration of the handshake storm; the quiet and control phases take a sixth each (60)

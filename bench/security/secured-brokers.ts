@@ -18,10 +18,7 @@ import { readTarget, type LoadTarget } from '../saturate/target.ts'
 export const HOST = '127.0.0.1'
 export const MECHANISM = 'SCRAM-SHA-512'
 export const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule'
-/**
- * The broker's listeners, which get consecutive ports. The script in SAMSA_PEERS_KIT, which starts Apache Kafka,
- * expects the first two in this order.
- */
+/** The broker's listeners, which get consecutive ports. `startApache` expects the first two in this order. */
 const LISTENERS = ['PLAINTEXT', 'CONTROLLER', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 
 /** A broker with TLS and SASL listeners. `bootstrap` is its PLAINTEXT listener. */
@@ -113,11 +110,7 @@ async function startSide(
   const properties = [...sharedProperties(folder, port), ...overrides]
   const isJvm = setup === 'apache'
   const side = isJvm
-    ? await startApache(brokerFolder, [
-        '--base-port',
-        String(port),
-        ...properties.flatMap((one) => ['--config', one]),
-      ])
+    ? await startApache(brokerFolder, { ports: [port], config: properties })
     : await startSamsaBroker(brokerFolder, at('CONTROLLER').port, properties, setup)
   return {
     ...side,

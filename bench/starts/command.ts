@@ -9,7 +9,7 @@ import { describeSetup, markdownTable, writeSection } from '../compare/markdown.
 import { createTopic, fill, freePort } from './served-topic.ts'
 import { type BrokerName, type DataDirectory, StartedBroker } from './started-broker.ts'
 
-const USAGE = `usage: pnpm bench starts   (needs SAMSA_PEERS_KIT)
+const USAGE = `usage: pnpm bench starts
 Measures the time from process start until all partitions are online, and the memory per idle partition.
 Samsa and Apache Kafka run alternately on the same data directory.
   --rounds N          number of rounds (3)

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { apacheKit } from '../compare/apache-kit.ts'
+import { apacheRelease } from '../compare/apache-release.ts'
 import { samsaProgram } from '../compare/samsa-program.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
 import { waitUntilServing } from './served-topic.ts'
@@ -76,18 +76,13 @@ export class StartedBroker {
               ...samsaArgs(file),
             ],
           ]
-        : [(await apacheKit()).kafka, ['tool', 'kafka-server-start', file]]
+        : (await apacheRelease()).tool('kafka-server-start', [file], { heap: ['-Xmx1g'] })
     const startMs = performance.now()
     const child = spawn(command, args, {
       // Use a new process group, so that the child's own child processes are killed with it.
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: {
-        ...process.env,
-        KAFKA_HEAP_OPTS: '-Xmx1g',
-        KIT_LOG_LEVEL: 'INFO',
-        SAMSA_MEMORY_FILE: memoryFile,
-      },
+      env: { ...process.env, SAMSA_MEMORY_FILE: memoryFile },
     })
     const end = (): void => endGroup(child, 'SIGKILL')
     process.once('exit', end)

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { cpus, release } from 'node:os'
 import { parseArgs } from 'node:util'
 import { startApacheCluster, startSamsaCluster, withCleanUp } from '../cluster/clusters.ts'
-import { apacheKit } from '../compare/apache-kit.ts'
+import { apacheRelease } from '../compare/apache-release.ts'
 import { describeSetup, markdownHead, markdownRow, markdownTable } from '../compare/markdown.ts'
 import { type SamsaProgram, samsaProgram } from '../compare/samsa-program.ts'
 import { openClusterLoad } from '../loads/load-side.ts'
@@ -23,7 +23,7 @@ import { CLUSTER_LOAD, formatTargetRows, TABLE_HEAD, type TargetRow, TARGETS } f
 /** Three JVMs that share the machine's cores compile their code this much more slowly than one. */
 const CLUSTER_WARM_UP_FACTOR = 3
 
-const USAGE = `usage: pnpm bench compare-targets   (needs SAMSA_PEERS_KIT)
+const USAGE = `usage: pnpm bench compare-targets
 Measures Samsa, with and without its native packages, and a warm Apache Kafka at saturation, and checks the ratios
 against Samsa's targets. Takes about 20 minutes; about 10 with --one-variant --seconds 2 --warm-seconds-max 40.
   --load REGEX          run only the loads whose name matches: ${[...TARGETS.keys()].join(', ')}
@@ -71,7 +71,7 @@ export async function compareTargets(args: readonly string[]): Promise<void> {
   const secondsMin = parseNumberOption('--warm-seconds', values['warm-seconds'], 0)
   const secondsMax = parseNumberOption('--warm-seconds-max', values['warm-seconds-max'], secondsMin)
   checkRoomForRound(seconds)
-  await apacheKit()
+  await apacheRelease()
   const programs = [await samsaProgram()]
   if (!values['one-variant'] && programs[0]!.variant !== 'without native packages')
     programs.push(await samsaProgram('without native packages'))
@@ -140,7 +140,7 @@ async function describeRun({ programs, rounds, seconds }: TargetsPlan, args: rea
     commit,
     variant,
     nativePackages,
-    apacheVersion: (await apacheKit()).version,
+    apacheVersion: (await apacheRelease()).version,
     cpu: cpus()[0]?.model.trim() ?? 'unknown',
     cores: cpus().length,
     kernel: release(),

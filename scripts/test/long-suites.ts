@@ -26,8 +26,8 @@ function succeeds(reason: string, command: string, ...args: readonly string[]): 
   return () => (spawnSync(command, args, { stdio: 'ignore' }).status === 0 ? undefined : reason)
 }
 
-const apacheKafka = variable('SAMSA_PEERS_KIT')
-const kubernetes = [variable('SAMSA_KUBE_KIT'), variable('SAMSA_REFERENCE')]
+const apacheKafka = succeeds('install a JDK 17 or later and Maven', 'mvn', '--version')
+const kubernetes = variable('SAMSA_KUBE_KIT')
 const docker = [
   succeeds('no Docker daemon is running', 'docker', 'version'),
   succeeds('docker compose is not installed', 'docker', 'compose', 'version'),
@@ -115,30 +115,10 @@ export const longSuites: readonly LongSuite[] = [
   },
   { name: 'apache-migration', kind: 'real', script: ['compat:migration'], requires: [apacheKafka] },
   { name: 'bridge', kind: 'real', script: ['bridge:test'] },
-  {
-    name: 'exporter',
-    kind: 'real',
-    script: ['exporter:test'],
-    requires: [variable('SAMSA_ECOSYSTEM_KIT'), variable('SAMSA_REFERENCE'), apacheKafka],
-  },
-  {
-    name: 'connect',
-    kind: 'real',
-    script: ['connect:test'],
-    requires: [variable('SAMSA_ECOSYSTEM_KIT'), apacheKafka],
-  },
-  {
-    name: 'mirror',
-    kind: 'real',
-    script: ['mirror:test'],
-    requires: [variable('SAMSA_ECOSYSTEM_KIT'), apacheKafka],
-  },
-  {
-    name: 'balancer',
-    kind: 'real',
-    script: ['balancer:test'],
-    requires: [variable('SAMSA_ECOSYSTEM_KIT')],
-  },
+  { name: 'exporter', kind: 'real', script: ['exporter:test'] },
+  { name: 'connect', kind: 'real', script: ['connect:test'] },
+  { name: 'mirror', kind: 'real', script: ['mirror:test'] },
+  { name: 'balancer', kind: 'real', script: ['balancer:test'] },
   { name: 'upgrade', kind: 'real', script: ['compat:upgrade'], requires: [gitHistory] },
   { name: 'install', kind: 'real', script: ['install:test'], requires: [registry] },
   { name: 'chaos-kill', kind: 'real', script: ['chaos:kill'] },
@@ -171,6 +151,6 @@ export const longSuites: readonly LongSuite[] = [
     name: 'kubernetes',
     kind: 'real',
     script: ['operator:test'],
-    requires: [...kubernetes, ...docker, root],
+    requires: [kubernetes, ...docker, root],
   },
 ]

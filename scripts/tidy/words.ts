@@ -47,7 +47,7 @@ const words: readonly WordRule[] = [
     except: /^\.ci\/run$/,
     pattern: /\.\.\/shared\b/,
     message:
-      'do not refer to a directory outside the repository: use SAMSA_PEERS_KIT to locate the Apache Kafka kit',
+      'do not refer to a directory outside the repository: install other programs through test/peers',
   },
   {
     name: 'registry hosts',

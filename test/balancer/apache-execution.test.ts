@@ -1,48 +1,40 @@
 /** Tests the executor against three Apache Kafka brokers with two log directories each. */
-import { execFile } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
 import { createNodeDoors } from '@samsa/base/node'
 import { valueOf } from '@samsa/client'
 import { Execution, type ExecutionOptions, type Move } from '@samsa/reassignment'
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { ClusterClient } from '../mirror/support/cluster-client.ts'
+import { KafkaCluster } from '../peers/kafka-cluster.ts'
 import { eventually } from '../support/eventually.ts'
 import { listThrottles } from '../support/list-throttles.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT'] || undefined
 const PARTITION_BYTES = 5_000_000
 const SLOW = { throttleBytesPerSecond: 1000 }
 const { clock } = createNodeDoors()
 const resources = new AsyncDisposableStack()
 let directory: string
+let cluster: KafkaCluster
 let client: ClusterClient
 
-beforeEach(({ skip }) => skip(kit === undefined, 'SAMSA_PEERS_KIT is not set'))
 afterAll(() => resources.disposeAsync())
 
-async function server(verb: string, ...flags: readonly string[]): Promise<string> {
-  const argv = ['server', verb, '--dir', join(directory, 'cluster'), ...flags]
-  return (await promisify(execFile)(join(kit!, 'kafka'), argv)).stdout
-}
-
 beforeAll(async () => {
-  if (kit === undefined) return
   directory = await mkdtemp(join(tmpdir(), 'samsa-execution-'))
   resources.defer(() => rm(directory, { recursive: true, force: true }))
-  resources.defer(async () => void (await server('kill')))
-  const configs = [
+  const config = [
     `log.dirs=${directory}/{node}-a,${directory}/{node}-b`,
     'auto.leader.rebalance.enable=false',
     'broker.session.timeout.ms=6000',
     'broker.heartbeat.interval.ms=500',
-  ].flatMap((config) => ['--config', config])
-  const started = await server('start', '--nodes', '3', '--heap', '384m', ...configs)
-  const { bootstrap } = JSON.parse(started) as { bootstrap: string }
-  client = resources.use(new ClusterClient(bootstrap))
+  ]
+  const jvm = { heap: ['-Xms384m', '-Xmx384m'] }
+  cluster = await KafkaCluster.start(join(directory, 'cluster'), { nodeCount: 3, config, jvm })
+  resources.defer(() => cluster.kill())
+  client = resources.use(new ClusterClient(cluster.bootstrap))
   await client.admin.createTopic({
     name: 't',
     assignment: Array.from({ length: 4 }, () => [1, 2]),
@@ -118,7 +110,7 @@ test('replicas, log directories and leaders move', async () => {
 })
 
 test('a reassignment to a dead broker is redirected, or cancelled with its throttles', async () => {
-  await server('kill', '--node', '3')
+  await cluster.killNode(3)
   const [move, back] = [moveOf(3, [3, 2]), moveOf(3, [1, 2], { from: [3, 2] })]
   valueOf((await client.admin.alterPartitionReassignments([move]))[0]!)
   expect(await finish(await start([back], { redirects: true }))).toEqual(['done'])

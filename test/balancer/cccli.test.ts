@@ -3,20 +3,15 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { BalancerState, OptimizationResult } from '@samsa/balancer/api'
 import { expect, onTestFinished, test } from 'vitest'
+import { installPeer } from '../peers/releases.ts'
 import { eventually } from '../support/eventually.ts'
 import { BalancerProcess } from './support/balancer-process.ts'
 import { UnevenCluster } from './support/uneven-cluster.ts'
 
-const kit = process.env['SAMSA_ECOSYSTEM_KIT']
 const run = promisify(execFile)
 
-test("Cruise Control's client drives state, add_broker, remove_broker and rebalance through 202s", async ({
-  skip,
-}) => {
-  skip(kit === undefined, 'SAMSA_ECOSYSTEM_KIT is not set')
-  const { home } = JSON.parse((await run(join(kit!, 'peer'), ['python', 'install'])).stdout) as {
-    home: string
-  }
+test("Cruise Control's client drives state, add_broker, remove_broker and rebalance through 202s", async () => {
+  const home = await installPeer('python')
   const cluster = await UnevenCluster.start()
   onTestFinished(() => cluster.remove())
   await using balancer = await BalancerProcess.start({

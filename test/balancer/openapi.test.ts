@@ -8,7 +8,7 @@ import { eventually } from '../support/eventually.ts'
 import { BalancerProcess } from './support/balancer-process.ts'
 import { UnevenCluster } from './support/uneven-cluster.ts'
 
-const kit = process.env['SAMSA_ECOSYSTEM_KIT']
+const openApiDirectory = process.env['SAMSA_OPENAPI']
 
 interface Described {
   readonly parameters: readonly { readonly name: string }[]
@@ -60,8 +60,8 @@ async function call<Body>(line: string, status = 200): Promise<Body> {
 }
 
 beforeAll(async () => {
-  if (kit === undefined) return
-  loadOpenApi(join(kit, 'openapi/cruise-control'))
+  if (openApiDirectory === undefined) return
+  loadOpenApi(join(openApiDirectory, 'cruise-control'))
   cluster = await UnevenCluster.start()
   const capacity = { DISK: '1000', CPU: { 'num.cores': '2' }, NW_IN: '100000', NW_OUT: '100000' }
   balancer = await BalancerProcess.start(
@@ -78,7 +78,7 @@ beforeAll(async () => {
   )
 })
 
-beforeEach(({ skip }) => skip(kit === undefined, 'SAMSA_ECOSYSTEM_KIT is not set'))
+beforeEach(({ skip }) => skip(openApiDirectory === undefined, 'SAMSA_OPENAPI is not set'))
 
 afterAll(async () => {
   await balancer?.[Symbol.asyncDispose]()

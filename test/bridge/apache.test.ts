@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Admin, allOf, valueOf } from '@samsa/client'
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { ApacheServer, combinedNode } from '../compat/support/apache-server.ts'
 import { writeCertificates } from '../compat/support/certificate-files.ts'
 import { formatWithApache } from '../compat/support/format-with-apache.ts'
@@ -15,17 +15,14 @@ import { EventStream } from '../support/event-stream.ts'
 import { freePortPair } from '../support/free-ports.ts'
 import { BridgeProcess } from './bridge-process.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT'] || undefined
 const resources = new AsyncDisposableStack()
 let directory: string
 let saslServer: string
 let admin: Admin
 
-beforeEach(({ skip }) => skip(kit === undefined, 'SAMSA_PEERS_KIT is not set'))
 afterAll(() => resources.disposeAsync())
 
 beforeAll(async () => {
-  if (kit === undefined) return
   directory = mkdtempSync(join(tmpdir(), 'samsa-bridge-'))
   resources.defer(() => rmSync(directory, { recursive: true, force: true }))
   const { authority, identity, serverProperties } = await writeCertificates(directory)
@@ -50,8 +47,8 @@ beforeAll(async () => {
     'super.users=User:ANONYMOUS',
     'offsets.topic.num.partitions=1',
   ]
-  await formatWithApache(kit, directory, properties)
-  const server = await ApacheServer.start(kit, directory, properties)
+  await formatWithApache(directory, properties)
+  const server = await ApacheServer.start(directory, properties)
   resources.defer(() => server.kill())
   admin = resources.adopt(new Admin(clientOptions(`127.0.0.1:${port}`)), (it) => it.close())
   allOf(

@@ -1,12 +1,13 @@
 /**
  * `pnpm chaos:cluster [KILLS]`: kills the three node processes of a cluster in rotation with SIGKILL and restarts
  * them, 30 times by default. Meanwhile producers write with acks=all, and consumer groups read and commit. The
- * clients are kafkajs and, if SAMSA_PEERS_KIT is set, Apache Kafka's Java clients. Their histories are then checked
+ * clients are kafkajs and, if Apache Kafka is installed, its Java clients. Their histories are then checked
  * as by `pnpm check:history`. Prints one row per kill and `N passed, N failed`. On failure, exits with 1 and keeps
  * the histories and the data.
  */
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
+import { installKafka, whyKafkaIsMissing } from '../peers/kafka.ts'
 import { ClusterProcesses } from '../support/cluster-processes.ts'
 import { eventually } from '../support/eventually.ts'
 import { JavaConsumer, JavaProducer } from './cluster/java-clients.ts'
@@ -62,7 +63,7 @@ class Campaign {
   }
 
   async run(kills: number): Promise<void> {
-    const kit = process.env['SAMSA_PEERS_KIT']
+    const apache = whyKafkaIsMissing() === undefined ? await installKafka() : undefined
     const { bootstrap, ids } = this.#cluster
     const admin = this.#kafka.admin()
     await admin.connect()
@@ -89,12 +90,12 @@ class Campaign {
     )
     await Promise.all([...producers, ...consumers].map((client) => client.start()))
     const java =
-      kit === undefined
+      apache === undefined
         ? undefined
         : {
-            producer: new JavaProducer(kit, this.#recorder('java-producer'), bootstrap, 'java'),
+            producer: new JavaProducer(apache, this.#recorder('java-producer'), bootstrap, 'java'),
             consumer: new JavaConsumer(
-              kit,
+              apache,
               this.#recorder('java-consumer'),
               bootstrap,
               'java',

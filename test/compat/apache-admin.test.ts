@@ -32,9 +32,6 @@ import {
 } from './support/both-brokers.ts'
 import { comparable } from './support/comparable.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'requires Apache Kafka and its tools: SAMSA_PEERS_KIT is not set'
-
 const { net, clock, random, compute } = createNodeDoors()
 const batchTools = createBatchTools(loadNodeAccelerators())
 
@@ -194,12 +191,11 @@ function maskBrokerSpecifics(toolStep: ToolStep, output: string): string {
 }
 
 describe('Apache Kafka and Samsa respond identically', () => {
-  let both: BothBrokers | undefined
-  let clients: Outcomes<BrokerClients> | undefined
+  let both: BothBrokers
+  let clients: Outcomes<BrokerClients>
 
   beforeAll(async () => {
-    if (kit === undefined) return
-    both = await BothBrokers.start(kit)
+    both = await BothBrokers.start()
     for (const [name, content] of Object.entries(files)) {
       await writeFile(join(both.directory, name), JSON.stringify(content))
     }
@@ -216,30 +212,19 @@ describe('Apache Kafka and Samsa respond identically', () => {
     await compute.close()
   })
 
-  test.for(brokerProbes)('to requests for %s, in every version', async ([, probe], { skip }) => {
-    skip(kit === undefined, reason)
-    if (clients === undefined) throw new Error(reason)
+  test.for(brokerProbes)('to requests for %s, in every version', async ([, probe]) => {
     const collectResponses = async ({ client, directory }: BrokerClients) =>
       (await probe(client, directory)).map(comparable)
     expect(await collectResponses(clients.ours)).toEqual(await collectResponses(clients.theirs))
   })
 
-  test.for(controllerProbes)(
-    'to requests for %s on the controller listener',
-    async ([, probe], { skip }) => {
-      skip(kit === undefined, reason)
-      if (clients === undefined) throw new Error(reason)
-      const collectResponses = async ({ controller, directory }: BrokerClients) =>
-        (await probe(controller, directory)).map(comparable)
-      expect(await collectResponses(clients.ours)).toEqual(await collectResponses(clients.theirs))
-    },
-  )
+  test.for(controllerProbes)('to requests for %s on the controller listener', async ([, probe]) => {
+    const collectResponses = async ({ controller, directory }: BrokerClients) =>
+      (await probe(controller, directory)).map(comparable)
+    expect(await collectResponses(clients.ours)).toEqual(await collectResponses(clients.theirs))
+  })
 
-  test('about the APIs and features that both support, in every version of ApiVersions', async ({
-    skip,
-  }) => {
-    skip(kit === undefined, reason)
-    if (clients === undefined) throw new Error(reason)
+  test('about the APIs and features that both support, in every version of ApiVersions', async () => {
     const request = apiVersionsRequest({ clientSoftwareName: 'test', clientSoftwareVersion: '1' })
     const { theirs, ours } = clients
     for (let version = 0; version <= apiVersionsApi.versionMaxStable; version++) {
@@ -259,18 +244,14 @@ describe('Apache Kafka and Samsa respond identically', () => {
     }
   })
 
-  test('through Samsa’s admin client, item by item', async ({ skip }) => {
-    skip(kit === undefined, reason)
-    if (both === undefined) throw new Error(reason)
+  test('through Samsa’s admin client, item by item', async () => {
     const { theirs, ours } = await both.each(({ bootstrap }) =>
       callAdmin({ net, clock, random, bootstrap: [addressOf(bootstrap)], clientId: 'test' }),
     )
     expect(comparable(ours)).toEqual(comparable(theirs))
   })
 
-  test('through kafka-features describe, for the features that both support', async ({ skip }) => {
-    skip(kit === undefined, reason)
-    if (both === undefined) throw new Error(reason)
+  test('through kafka-features describe, for the features that both support', async () => {
     const describing = step('kafka-features', 'describe')
     const { theirs, ours } = await both.runTool(describing)
     const linesOf = ({ output }: ToolOutcome): string[] =>
@@ -279,9 +260,7 @@ describe('Apache Kafka and Samsa respond identically', () => {
     expect(ours.output).toMatch(/metadata\.version .* FinalizedVersionLevel: 4\.3-IV0/)
   })
 
-  test('through kafka-replica-verification', async ({ skip }) => {
-    skip(kit === undefined, reason)
-    if (kit === undefined || both === undefined) throw new Error(reason)
+  test('through kafka-replica-verification', async () => {
     const verify = ({ bootstrap }: BrokerEndpoints): Promise<string> => {
       const argv = [
         '--broker-list',
@@ -292,16 +271,14 @@ describe('Apache Kafka and Samsa respond identically', () => {
         '100',
       ]
       const verification = { tool: 'kafka-replica-verification', arguments: argv }
-      return untilToolPrints(kit, verification, /max lag is \d+ .* among \d+ partitions/)
+      return untilToolPrints(verification, /max lag is \d+ .* among \d+ partitions/)
     }
     for (const output of await Promise.all([verify(both.apache), verify(both.samsa)])) {
       expect(output).toMatch(/^max lag is 0 for partition t-\d at offset \d among 2 partitions$/)
     }
   })
 
-  test.for(tools)('through a tool that %s', async ([, toolStep], { skip }) => {
-    skip(kit === undefined, reason)
-    if (both === undefined) throw new Error(reason)
+  test.for(tools)('through a tool that %s', async ([, toolStep]) => {
     const { theirs, ours } = await both.runTool(toolStep)
     expect(maskBrokerSpecifics(toolStep, ours.output)).toBe(
       maskBrokerSpecifics(toolStep, theirs.output),

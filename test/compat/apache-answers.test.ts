@@ -12,8 +12,6 @@ import { ApacheKafka } from './support/apache-tools.ts'
 import { addressOf } from './support/both-brokers.ts'
 import { freePortPair } from '../support/free-ports.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 /** Marks test cases that Apache Kafka never responds to. The test skips them, to avoid waiting for a timeout. */
 const NO_RESPONSE = 'no answer'
 
@@ -22,14 +20,8 @@ let kafka: ApacheKafka | undefined
 let apache: TargetBroker | undefined
 
 beforeAll(async () => {
-  if (kit === undefined) return
   directory = await mkdtemp(join(tmpdir(), 'samsa-answers-'))
-  kafka = await ApacheKafka.start(
-    kit,
-    join(directory, 'apache'),
-    await freePortPair(),
-    inputConfigs,
-  )
+  kafka = await ApacheKafka.start(join(directory, 'apache'), await freePortPair(), inputConfigs)
   apache = new TargetBroker(addressOf(kafka.bootstrap), addressOf(kafka.controller))
   await apache.coordinatorsReady()
 })
@@ -39,10 +31,9 @@ afterAll(async () => {
   if (directory !== undefined) await rm(directory, { recursive: true, force: true })
 })
 
-test('the recorded responses for every API version match Apache Kafka’s', async ({ skip }) => {
-  skip(kit === undefined, reason)
+test('the recorded responses for every API version match Apache Kafka’s', async () => {
   const peer = apache
-  if (peer === undefined) throw new Error(reason)
+  if (peer === undefined) throw new Error('the setup did not finish')
   const record = async ({ name, versionMin, versionMaxStable }: AnyApi) =>
     [name, await buildTranscript(peer, name, [versionMin, versionMaxStable])] as const
   // Record the Produce responses before those of the other APIs, not concurrently. Apache Kafka verifies concurrent
@@ -56,9 +47,8 @@ test('the recorded responses for every API version match Apache Kafka’s', asyn
 })
 
 describe('the expected responses to invalid input match Apache Kafka’s', () => {
-  test.for(Object.entries(inputs))('%s', async ([, group], { skip }) => {
-    skip(kit === undefined, reason)
-    if (apache === undefined) throw new Error(reason)
+  test.for(Object.entries(inputs))('%s', async ([, group]) => {
+    if (apache === undefined) throw new Error('the setup did not finish')
     const expected: Record<string, string> = {}
     const got: Record<string, string> = {}
     for (const input of group) {

@@ -3,9 +3,6 @@ import { PlainClient } from '../support/plain-client.ts'
 import { maskOutput, type ToolStep } from './support/apache-tools.ts'
 import { BothBrokers } from './support/both-brokers.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'requires Apache Kafka and its tools: SAMSA_PEERS_KIT is not set'
-
 interface ConfigStep extends ToolStep {
   /** Selects the lines to compare. Default: all lines. */
   readonly only?: RegExp
@@ -106,13 +103,12 @@ function selectComparedLines(step: ConfigStep, outputs: readonly string[]): stri
 }
 
 describe('Apache Kafka’s config tools print the same for Samsa as for Apache Kafka', () => {
-  let both: BothBrokers | undefined
+  let both: BothBrokers
 
   beforeAll(async () => {
-    if (kit === undefined) return
     // On a single node, Samsa's consumer group intervals default to less than Apache Kafka's, so set them
     // explicitly on both brokers.
-    both = await BothBrokers.start(kit, [
+    both = await BothBrokers.start([
       'group.consumer.heartbeat.interval.ms=6000',
       'group.consumer.assignment.interval.ms=500',
     ])
@@ -126,9 +122,7 @@ describe('Apache Kafka’s config tools print the same for Samsa as for Apache K
 
   afterAll(() => both?.dispose())
 
-  test.for(steps)('%s', async ([, step], { skip }) => {
-    skip(kit === undefined, reason)
-    if (both === undefined) throw new Error(reason)
+  test.for(steps)('%s', async ([, step]) => {
     const { theirs, ours } = await both.runTool(step)
     const [expected, actual] = selectComparedLines(step, [theirs.output, ours.output])
     expect(expected).not.toBe('')

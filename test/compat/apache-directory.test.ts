@@ -23,8 +23,6 @@ import { freePortPair } from '../support/free-ports.ts'
 import { ToolShell } from './support/tool-shell.ts'
 import { startBundled } from './support/bundled-node.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 /** Exit code of a JVM after a graceful shutdown by SIGTERM. */
 const JVM_SIGTERM_EXIT_CODE = 143
@@ -78,7 +76,7 @@ async function onApache(
   port: number,
   use: () => Promise<void>,
 ): Promise<number | null> {
-  const server = await ApacheServer.start(kit ?? '', directory, combinedNode(port, data))
+  const server = await ApacheServer.start(directory, combinedNode(port, data))
   try {
     await use()
     return await server.stop()
@@ -107,7 +105,8 @@ async function runRoundTrip(tools: ToolShell, directory: string): Promise<RoundT
   const apacheExit = await onApache({ directory, data: copy }, port, inspect)
   await onSamsa(copy, port, inspect)
   const [samsa, apache, samsaAgain] = views
-  if (testData === undefined || samsa === undefined || apache === undefined) throw new Error(reason)
+  if (testData === undefined || samsa === undefined || apache === undefined)
+    throw new Error('the setup did not finish')
   if (samsaAgain === undefined) throw new Error('the third run was not inspected')
   return { testData, written, samsa, samsaExit, apache, apacheExit, samsaAgain }
 }
@@ -115,7 +114,7 @@ async function runRoundTrip(tools: ToolShell, directory: string): Promise<RoundT
 let shell: ToolShell | undefined
 
 beforeAll(async () => {
-  if (kit !== undefined) shell = await ToolShell.start(kit)
+  shell = await ToolShell.start()
 })
 
 afterAll(() => shell?.close())
@@ -135,18 +134,16 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
   })
 
   function getRoundTrip(): RoundTrip {
-    if (roundTrip === undefined) throw new Error(reason)
+    if (roundTrip === undefined) throw new Error('the setup did not finish')
     return roundTrip
   }
 
-  test('is shut down cleanly by both', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('is shut down cleanly by both', () => {
     expect(getRoundTrip().samsaExit).toBe(0)
     expect(getRoundTrip().apacheExit).toBe(JVM_SIGTERM_EXIT_CODE)
   })
 
-  test('has the same topics, ids and configs, and no deleted topic', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('has the same topics, ids and configs, and no deleted topic', () => {
     const { samsa, apache, samsaAgain } = getRoundTrip()
     for (const name of ['orders', 'codecs', 'trimmed', 'rolled', 'sequenced']) {
       expect(samsa.topics).toMatch(new RegExp(`Topic: ${name}\\s+TopicId: \\S{22}`))
@@ -157,8 +154,7 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
     expect(samsaAgain.topics).toBe(samsa.topics)
   })
 
-  test('has the same configs of brokers, groups and client metrics', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('has the same configs of brokers, groups and client metrics', () => {
     const { samsa, apache, samsaAgain } = getRoundTrip()
     expect(samsa.configs).toEqual([
       '4 "" message.max.bytes=3000000',
@@ -173,16 +169,14 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
     expect(samsaAgain.configs).toEqual(samsa.configs)
   })
 
-  test('has the same records with keys, headers and offsets, in every codec', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('has the same records with keys, headers and offsets, in every codec', () => {
     const { testData, samsa, apache, samsaAgain } = getRoundTrip()
     expect(samsa.recordLines).toEqual(testData.recordLines)
     expect(apache.recordLines).toEqual(testData.recordLines)
     expect(samsaAgain.recordLines).toEqual(testData.recordLines)
   })
 
-  test('has the same bytes between the same start and end offsets', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('has the same bytes between the same start and end offsets', () => {
     const { samsa, apache, samsaAgain } = getRoundTrip()
     expect(Object.keys(samsa.logs)).toHaveLength(11)
     expect(samsa.logs['trimmed-0']?.logStartOffset).toBe(10)
@@ -190,16 +184,14 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
     expect(samsaAgain.logs).toEqual(samsa.logs)
   })
 
-  test('has the same group with the same committed offsets', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('has the same group with the same committed offsets', () => {
     const { samsa, apache, samsaAgain } = getRoundTrip()
     expect(samsa.offsets.match(/^readers\s+orders\s+\d\s+20\s+20\s+0/gm)).toHaveLength(3)
     expect(apache.offsets).toBe(samsa.offsets)
     expect(samsaAgain.offsets).toBe(samsa.offsets)
   })
 
-  test('deduplicates an idempotent producer’s last batch and accepts the next ones', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('deduplicates an idempotent producer’s last batch and accepts the next ones', () => {
     const { samsa, apache, samsaAgain } = getRoundTrip()
     expect(samsa.sequence).toEqual([
       [0, 0],
@@ -231,8 +223,7 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
     )
   }
 
-  test('has segments and indexes that pass kafka-dump-log’s checks', async ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('has segments and indexes that pass kafka-dump-log’s checks', async () => {
     const partitions = /^(orders|codecs|trimmed|rolled|sequenced)-\d+$/
     const logs = await dumpOf(partitions, /\.(log|index|timeindex)$/, '--deep-iteration')
     expectValid(logs)
@@ -249,8 +240,7 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
     expectValid(await dumpOf(partitions, /\.index$/, '--verify-index-only'))
   })
 
-  test('has producer snapshots that kafka-dump-log reads', async ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('has producer snapshots that kafka-dump-log reads', async () => {
     const snapshots = await dumpOf(/^sequenced-0$/, /\.snapshot$/)
     expectValid(snapshots)
     const { producerId } = getRoundTrip().testData.sequence
@@ -259,8 +249,7 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
     )
   })
 
-  test('has groups and offsets that kafka-dump-log decodes', async ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('has groups and offsets that kafka-dump-log decodes', async () => {
     const files = /\.(log|index|timeindex)$/
     const offsets = await dumpOf(/^__consumer_offsets-\d+$/, files, '--offsets-decoder')
     expectValid(offsets)
@@ -269,8 +258,7 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
     expect(output).toMatch(/"group":"readers"\}\}.*"protocolType":"consumer","generation":1/)
   })
 
-  test('has a metadata log and snapshots that kafka-dump-log decodes', async ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('has a metadata log and snapshots that kafka-dump-log decodes', async () => {
     const metadata = await dumpOf(
       /^__cluster_metadata-0$/,
       /^0.*(?:log|index|timeindex|checkpoint)$/,
@@ -316,8 +304,7 @@ async function killWhileWriting(broker: BrokerProcess, topic: string): Promise<n
 test(
   'a samsa dev directory, killed during writes, can be moved to Apache Kafka and back',
   { timeout: MINUTES_5_MS },
-  async ({ skip }) => {
-    skip(kit === undefined, reason)
+  async () => {
     const directory = await mkdtemp(join(tmpdir(), 'samsa-dev-directory-'))
     const broker = await startBundled()
     const run = async (tool: string, bootstrap: string, ...rest: string[]): Promise<string> => {

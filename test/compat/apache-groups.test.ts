@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Json, jsonText } from '@samsa/protocol/schema'
-import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { eventually } from '../support/eventually.ts'
 import { freePortPair } from '../support/free-ports.ts'
 import { batch } from '../support/inputs/batches.ts'
@@ -16,16 +16,11 @@ import { maskOutput } from './support/apache-tools.ts'
 import { addressOf, BothBrokers, type BrokerEndpoints } from './support/both-brokers.ts'
 import { formatWithApache } from './support/format-with-apache.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
 /**
  * Use the range assignor, whose result depends only on the member IDs, so that Samsa and Apache Kafka compute the
  * same assignment.
  */
 const range = { serverAssignor: 'range' }
-
-beforeEach(({ skip }) => {
-  skip(kit === undefined, 'requires Apache Kafka: SAMSA_PEERS_KIT is not set')
-})
 
 /** Creates a topic with two partitions, and two records in the first. */
 async function createTopic(broker: TargetBroker, name: string): Promise<Target> {
@@ -180,13 +175,12 @@ describe('the group tools print the same for Samsa as for Apache Kafka', () => {
   }
 
   beforeAll(async () => {
-    if (kit === undefined) return
-    both = await BothBrokers.start(kit, rawConsumerConfigs)
+    both = await BothBrokers.start(rawConsumerConfigs)
     return () => both.dispose()
   })
 
   beforeAll(async () => {
-    if (kit !== undefined) await both.each(writeGroups)
+    await both.each(writeGroups)
   })
 
   describe.for(Object.entries(commands))('%s', ([tool, ofTool]) => {
@@ -285,7 +279,7 @@ test('each broker continues the consumer groups in the other’s directory, at t
     'transaction.state.log.num.partitions=2',
     'samsa.http.address=',
   ]
-  await formatWithApache(kit!, directory, properties)
+  await formatWithApache(directory, properties)
   const broker = new TargetBroker({ host: '127.0.0.1', port })
   const continued: WrittenGroup[] = []
   let written: WrittenGroup[] = []
@@ -295,7 +289,7 @@ test('each broker continues the consumer groups in the other’s directory, at t
   // kill.
   for (const [round, program] of ['Apache', 'Samsa', 'Apache', 'Samsa', 'Apache'].entries()) {
     server = await (program === 'Apache'
-      ? ApacheServer.start(kit!, directory, properties)
+      ? ApacheServer.start(directory, properties)
       : SamsaServer.start({ folder: directory, program: 'bundle', properties, words: [] }))
     await broker.coordinatorsReady()
     expect(await readStates(), `${program} in round ${round}`).toEqual(states)

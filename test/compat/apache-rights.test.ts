@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import {
   recordedAuthorizationResults,
   collectAuthorizationResults,
@@ -29,7 +29,6 @@ import { securitySteps } from './support/security-steps.table.ts'
 import { ToolShell } from './support/tool-shell.ts'
 import { startBundled } from './support/bundled-node.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
 const started = new AsyncDisposableStack()
 let directory: string
 let files: CertificateFiles
@@ -44,7 +43,7 @@ async function startApache(): Promise<PortOf> {
   }
   const portOf: PortOf = (listener) => ports[securedListeners.indexOf(listener)]!
   const properties = [...securedProperties(portOf), ...files.serverProperties]
-  const kafka = await ApacheKafka.start(kit!, join(directory, 'apache'), ports[0]!, properties)
+  const kafka = await ApacheKafka.start(join(directory, 'apache'), ports[0]!, properties)
   started.defer(() => kafka.stop())
   return portOf
 }
@@ -58,21 +57,16 @@ async function startSamsa(): Promise<PortOf> {
 }
 
 beforeAll(async () => {
-  if (kit === undefined) return
   directory = await mkdtemp(join(tmpdir(), 'samsa-rights-'))
   started.defer(() => rm(directory, { recursive: true, force: true }))
   files = await writeCertificates(directory)
-  const shell = await ToolShell.start(kit)
+  const shell = await ToolShell.start()
   started.defer(() => shell.close())
   samsa = new SecurityToolRunner(shell, join(directory, 'ours'), await startSamsa())
   apache = new SecurityToolRunner(shell, join(directory, 'theirs'), await startApache())
 })
 
 afterAll(() => started.disposeAsync())
-
-beforeEach(({ skip }) => {
-  skip(kit === undefined, 'requires Apache Kafka: SAMSA_PEERS_KIT is not set')
-})
 
 test('the recorded authorization matrix matches Apache Kafka’s', async () => {
   // Send the requests to Samsa too, so that both brokers have the same state for the tool tests below.

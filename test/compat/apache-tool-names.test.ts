@@ -6,10 +6,8 @@ import { recordingOf, toolNames } from './kafka-tools/tool-cases.ts'
 import { ApacheKafka } from './support/apache-tools.ts'
 import { ToolShell } from './support/tool-shell.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-
 const startApache: BrokerStarter = async (directory, overrides) =>
-  ApacheKafka.start(kit!, directory, await freePortPair(), overrides)
+  ApacheKafka.start(directory, await freePortPair(), overrides)
 
 // Select runs with a pattern such as `-t 'kafka-topics.*apache tool, samsa broker'`.
 describe.each(toolNames)('%s', (tool) => {
@@ -17,12 +15,8 @@ describe.each(toolNames)('%s', (tool) => {
     const start = broker === 'samsa' ? startSamsa : startApache
     const recording = recordingOf(tool, broker)
 
-    test(`apache tool, ${broker} broker: prints what is recorded`, async ({
-      skip,
-      onTestFinished,
-    }) => {
-      skip(kit === undefined, 'SAMSA_PEERS_KIT is not set')
-      const shell = await ToolShell.start(kit!)
+    test(`apache tool, ${broker} broker: prints what is recorded`, async ({ onTestFinished }) => {
+      const shell = await ToolShell.start()
       onTestFinished(() => shell.close())
       const run = shell.runWithSeparateStreams.bind(shell)
       const transcript = await runCases(tool, run, start)
@@ -30,8 +24,7 @@ describe.each(toolNames)('%s', (tool) => {
       expect(transcript).toBe(await readFile(recording, 'utf8'))
     })
 
-    test(`samsa tool, ${broker} broker: prints what is recorded`, async ({ skip }) => {
-      skip(kit === undefined, 'SAMSA_PEERS_KIT is not set')
+    test(`samsa tool, ${broker} broker: prints what is recorded`, async () => {
       expect(await runCases(tool, runSamsaTool, start)).toBe(await readFile(recording, 'utf8'))
     })
   }

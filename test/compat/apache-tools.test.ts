@@ -6,9 +6,6 @@ import { maskOutput, type ToolStep } from './support/apache-tools.ts'
 import { BothBrokers } from './support/both-brokers.ts'
 import { apisIn } from './support/tool-reports.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'requires Apache Kafka and its tools: SAMSA_PEERS_KIT is not set'
-
 const bootstrap = ['--bootstrap-server', 'BOOTSTRAP']
 const topics = (...argv: string[]): ToolStep => ({
   tool: 'kafka-topics',
@@ -204,29 +201,22 @@ const deleteRecords = {
 }
 
 describe('Apache Kafka’s tools print the same for Samsa as for Apache Kafka', () => {
-  let both: BothBrokers | undefined
+  let both: BothBrokers
 
   beforeAll(async () => {
-    if (kit === undefined) return
-    both = await BothBrokers.start(kit)
+    both = await BothBrokers.start()
     await writeFile(join(both.directory, 'delete-records.json'), JSON.stringify(deleteRecords))
   })
 
   afterAll(() => both?.dispose())
 
-  test.for(steps)('%s', async ([, step], { skip }) => {
-    skip(kit === undefined, reason)
-    if (both === undefined) throw new Error(reason)
+  test.for(steps)('%s', async ([, step]) => {
     const { theirs, ours } = await both.runTool(step)
     expect(maskOutput(step, ours.output)).toBe(maskOutput(step, theirs.output))
     expect(ours.exitCode).toBe(theirs.exitCode)
   })
 
-  test('lists exactly the supported APIs, with Apache Kafka’s names, keys and versions', async ({
-    skip,
-  }) => {
-    skip(kit === undefined, reason)
-    if (both === undefined) throw new Error(reason)
+  test('lists exactly the supported APIs, with Apache Kafka’s names, keys and versions', async () => {
     const step = { tool: 'kafka-broker-api-versions', arguments: bootstrap }
     const { theirs, ours } = await both.runTool(step)
     const served = new Set(brokerHandlers.map(({ api }) => api.key))

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { eventually } from '../support/eventually.ts'
 import { freePortPair } from '../support/free-ports.ts'
 import { TargetBroker } from '../support/inputs/index.ts'
@@ -12,12 +12,6 @@ import { maskOutput } from './support/apache-tools.ts'
 import { addressOf, BothBrokers, type BrokerEndpoints } from './support/both-brokers.ts'
 import { formatWithApache } from './support/format-with-apache.ts'
 import { readValues, storedBy } from './support/stored-transactions.ts'
-
-const kit = process.env['SAMSA_PEERS_KIT']
-
-beforeEach(({ skip }) => {
-  skip(kit === undefined, 'requires Apache Kafka: SAMSA_PEERS_KIT is not set')
-})
 
 /** The request versions of the old transaction protocol, and of the new one from KIP-890. */
 const protocols = {
@@ -94,13 +88,12 @@ describe('kafka-transactions prints the same for Samsa as for Apache Kafka', () 
   }
 
   beforeAll(async () => {
-    if (kit === undefined) return
-    both = await BothBrokers.start(kit)
+    both = await BothBrokers.start()
     return () => both.dispose()
   })
 
   beforeAll(async () => {
-    if (kit !== undefined) await both.each(writeTransactions)
+    await both.each(writeTransactions)
   })
 
   test.for(commands)('%s', async ([command, prints]) => {
@@ -182,7 +175,7 @@ test('each broker continues the open transactions and pending offsets in the oth
     'transaction.state.log.num.partitions=2',
     'samsa.http.address=',
   ]
-  await formatWithApache(kit!, directory, properties)
+  await formatWithApache(directory, properties)
   const broker = new TargetBroker({ host: '127.0.0.1', port })
   const finished: OpenTransaction[] = []
   let opened: readonly OpenTransaction[] = []
@@ -190,7 +183,7 @@ test('each broker continues the open transactions and pending offsets in the oth
   // kill.
   for (const [round, program] of ['Apache', 'Samsa', 'Apache', 'Samsa', 'Apache'].entries()) {
     server = await (program === 'Apache'
-      ? ApacheServer.start(kit!, directory, properties)
+      ? ApacheServer.start(directory, properties)
       : SamsaServer.start({ folder: directory, program: 'bundle', properties, words: [] }))
     await broker.coordinatorsReady()
     for (const { producer, ending } of finished)

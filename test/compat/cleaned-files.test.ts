@@ -7,14 +7,13 @@ import { dumpBy, filesIn } from './support/dump-log.ts'
 import { ToolShell } from './support/tool-shell.ts'
 import { startBundled } from './support/bundled-node.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
 const RECORDS = 3000
 const KEYS = 700
 
 let shell: ToolShell | undefined
 
 beforeAll(async () => {
-  if (kit !== undefined) shell = await ToolShell.start(kit)
+  shell = await ToolShell.start()
 })
 
 afterAll(() => shell?.close())
@@ -28,8 +27,7 @@ function hasRecords(index: string): boolean {
 }
 
 for (const codec of ['uncompressed', 'zstd']) {
-  test(`kafka-dump-log finds no errors in a compacted log, ${codec}`, async ({ skip }) => {
-    skip(kit === undefined, 'requires kafka-dump-log: SAMSA_PEERS_KIT is not set')
+  test(`kafka-dump-log finds no errors in a compacted log, ${codec}`, async () => {
     const broker = await startBundled({ overrides: ['log.cleaner.backoff.ms=100'] })
     try {
       const [host = '', port] = broker.bootstrap.split(':')

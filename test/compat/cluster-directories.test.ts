@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { apacheSamples } from '@samsa/testkit/apache-samples'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import {
   type ClusterView,
@@ -23,8 +24,6 @@ import {
 import { ToolShell } from './support/tool-shell.ts'
 import { freePorts } from '../support/free-ports.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 
 /** A consumer group in the data directories recorded from Apache Kafka. Its members have all left. */
@@ -66,11 +65,11 @@ async function newLayout(directory: string): Promise<ClusterLayout> {
 
 const origins: Readonly<Record<string, Origin>> = {
   'quorum-clean': {
-    layout: (directory) => copySampleLayout(kit ?? '', 'quorum-clean', directory, common),
+    layout: (directory) => copySampleLayout('quorum-clean', directory, common),
     ...{ args: [], ending: 'stop', expected: 'expect' },
   },
   'quorum-killed': {
-    layout: (directory) => copySampleLayout(kit ?? '', 'quorum-killed', directory, common),
+    layout: (directory) => copySampleLayout('quorum-killed', directory, common),
     ...{ args: [], ending: 'kill', expected: 'expect-before-kill' },
   },
   'created by Samsa': {
@@ -105,7 +104,7 @@ async function runRoundTrip(
   for (const [phase, implementation] of phases.entries()) {
     const tolerant = ['samsa.features.tolerate=true', 'samsa.http.address=']
     const cluster = await (implementation === 'apache'
-      ? ThreeServers.apache(kit ?? '', layout)
+      ? ThreeServers.apache(layout)
       : ThreeServers.samsa(
           { ...layout, properties: [...layout.properties, ...tolerant] },
           phase === 0 ? origin.args : [],
@@ -133,8 +132,7 @@ describe.each(Object.keys(origins))('the data directories of three nodes, %s', (
   let roundTrip: RoundTrip | undefined
 
   beforeAll(async () => {
-    if (kit === undefined) return
-    shell = await ToolShell.start(kit)
+    shell = await ToolShell.start()
     directory = await mkdtemp(join(tmpdir(), 'samsa-three-'))
     roundTrip = await runRoundTrip(shell, origin, directory)
   }, MINUTES_5_MS)
@@ -145,15 +143,14 @@ describe.each(Object.keys(origins))('the data directories of three nodes, %s', (
   })
 
   function getRoundTrip(): RoundTrip {
-    if (roundTrip === undefined) throw new Error(reason)
+    if (roundTrip === undefined) throw new Error('the setup did not finish')
     return roundTrip
   }
 
   test('have the same contents on Samsa as they had on Apache Kafka', async ({ skip }) => {
-    skip(kit === undefined, reason)
     skip(origin.expected === undefined, 'Samsa created these directories')
     const { found } = getRoundTrip().phases[0]!
-    const expected = await readRecordedSample(join(kit!, 'data-samples', name, origin.expected!))
+    const expected = await readRecordedSample(join(apacheSamples, name, origin.expected!))
     expect(found.topics.filter((line) => line.includes(' Partition: '))).toEqual(
       expected.partitions,
     )
@@ -166,8 +163,7 @@ describe.each(Object.keys(origins))('the data directories of three nodes, %s', (
     expect(found.offsets[GROUP]).toEqual(expected.offsets[GROUP])
   })
 
-  test('accept new writes and keep all existing data', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('accept new writes and keep all existing data', () => {
     for (const [phase, { found, left }] of getRoundTrip().phases.entries()) {
       expect(left.topics).toEqual(expect.arrayContaining([...found.topics]))
       expect(left.offsets[GROUP]).toEqual(found.offsets[GROUP])
@@ -185,15 +181,13 @@ describe.each(Object.keys(origins))('the data directories of three nodes, %s', (
     }
   })
 
-  test('look the same to each implementation as the other left them', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('look the same to each implementation as the other left them', () => {
     const [samsa, apache, again] = getRoundTrip().phases
     expect(apache!.found).toEqual(samsa!.left)
     expect(again!.found).toEqual(apache!.left)
   })
 
-  test('have identical logs on all nodes, in which kafka-dump-log finds no errors', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('have identical logs on all nodes, in which kafka-dump-log finds no errors', () => {
     const { dump, logs } = getRoundTrip()
     expect(dump.problems.filter((line) => !CLEANED_GAP.test(line))).toEqual([])
     expect(dump.exitCode).toBe(0)

@@ -9,8 +9,6 @@ import { copySampleLayout, ThreeServers } from './support/three-servers.ts'
 import { normalizeLines } from './support/normalize-lines.ts'
 import { ToolShell } from './support/tool-shell.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'requires Apache Kafka and its tools: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 
 /** The outcome of each tool command, by test phase and command line. */
@@ -39,12 +37,9 @@ async function runAllPhases(
   const directory = await mkdtemp(join(tmpdir(), 'samsa-cluster-tools-'))
   const own =
     implementation === 'samsa' ? ['samsa.features.tolerate=true', 'samsa.http.address='] : []
-  const layout = await copySampleLayout(kit ?? '', 'quorum-clean', directory, [
-    ...properties,
-    ...own,
-  ])
+  const layout = await copySampleLayout('quorum-clean', directory, [...properties, ...own])
   const cluster = await (implementation === 'apache'
-    ? ThreeServers.apache(kit ?? '', layout)
+    ? ThreeServers.apache(layout)
     : ThreeServers.samsa(layout))
   try {
     const outcomes = new Map<string, ReadonlyMap<string, ToolOutcome>>()
@@ -63,8 +58,7 @@ describe('Apache Kafka’s tools print the same for a three-node Samsa cluster a
   let ours: OutcomesByPhase | undefined
 
   beforeAll(async () => {
-    if (kit === undefined) return
-    const shell = await ToolShell.start(kit)
+    const shell = await ToolShell.start()
     try {
       theirs = await runAllPhases(shell, 'apache')
       ours = await runAllPhases(shell, 'samsa')
@@ -74,8 +68,7 @@ describe('Apache Kafka’s tools print the same for a three-node Samsa cluster a
   }, MINUTES_5_MS)
 
   describe.each(Object.entries(clusterPhases))('%s', (phase, { commands }) => {
-    test.for(commands)('%s', (command, { skip }) => {
-      skip(kit === undefined, reason)
+    test.for(commands)('%s', (command) => {
       const [their, our] = [theirs, ours].map((outcomes) => outcomes!.get(phase)!.get(command)!)
       expect(normalizeLines(our!)).toEqual(normalizeLines(their!))
       expect(our!.exitCode).toBe(their!.exitCode)

@@ -30,9 +30,6 @@ import { addressOf } from './support/both-brokers.ts'
 import { freePortPair } from '../support/free-ports.ts'
 import { startBundled } from './support/bundled-node.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
-
 const BROKER_ID = 2
 /** The IDs of the broker's log directories, also used as their names. The first holds the metadata log. */
 const directoryIds = ['KUtEX-X2MbzE8QS5XQ-Ubg', 'W1q8-9TZQXKwyqCVbQeHtA']
@@ -47,9 +44,9 @@ interface Cluster {
   readonly directory: string
 }
 
-let cluster: Cluster | undefined
+let cluster: Cluster
 
-async function startCluster(kitPath: string): Promise<Cluster> {
+async function startCluster(): Promise<Cluster> {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-joining-'))
   const port = await freePortPair()
   const listeners = `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}`
@@ -62,7 +59,7 @@ async function startCluster(kitPath: string): Promise<Cluster> {
     await writeFile(join(directory, 'meta.properties'), text)
   }
   const ownPort = await freePortPair()
-  const apache = await ApacheServer.start(kitPath, directory, [
+  const apache = await ApacheServer.start(directory, [
     'process.roles=broker',
     `node.id=${BROKER_ID}`,
     `listeners=PLAINTEXT://127.0.0.1:${ownPort}`,
@@ -95,7 +92,7 @@ async function createTopic(client: PlainClient, name: string): Promise<TopicName
 }
 
 beforeAll(async () => {
-  if (kit !== undefined) cluster = await startCluster(kit)
+  cluster = await startCluster()
 })
 
 afterAll(async () => {
@@ -106,11 +103,7 @@ afterAll(async () => {
   if (cluster !== undefined) await rm(cluster.directory, { recursive: true, force: true })
 })
 
-test('an Apache Kafka broker registers with a Samsa controller and serves clients', async ({
-  skip,
-}) => {
-  skip(kit === undefined, reason)
-  if (cluster === undefined) throw new Error(reason)
+test('an Apache Kafka broker registers with a Samsa controller and serves clients', async () => {
   const { client, joined } = cluster
   expect(await unfencedBrokers(cluster)).toEqual([1, BROKER_ID])
 
@@ -127,11 +120,7 @@ test('an Apache Kafka broker registers with a Samsa controller and serves client
   })
 })
 
-test('when the broker loses a log directory, the partition in it has no leader', async ({
-  skip,
-}) => {
-  skip(kit === undefined, reason)
-  if (cluster === undefined) throw new Error(reason)
+test('when the broker loses a log directory, the partition in it has no leader', async () => {
   const { client, directory, joined } = cluster
   const { results } = await joined.send(
     describeLogDirsApi,
@@ -155,9 +144,7 @@ test('when the broker loses a log directory, the partition in it has no leader',
   expect(leaders).toEqual([BROKER_ID, BROKER_ID].with(partition!.partitionIndex, -1))
 })
 
-test('the broker completes a controlled shutdown', async ({ skip }) => {
-  skip(kit === undefined, reason)
-  if (cluster === undefined) throw new Error(reason)
+test('the broker completes a controlled shutdown', async () => {
   const topics = ['t', 'u'].map((name) => deleteTopicsRequestTopic({ name }))
   await cluster.client.send(deleteTopicsApi, deleteTopicsRequest({ topics, timeoutMs: 5000 }))
   expect(await cluster.apache.stop()).toBe(143)

@@ -1,6 +1,7 @@
 import { cp, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { apacheSamples } from '@samsa/testkit/apache-samples'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { ApacheServer, combinedNode } from './support/apache-server.ts'
 import { SCRAM_MODULE } from './support/client-settings.ts'
@@ -17,8 +18,6 @@ import {
 } from './support/reported-state.ts'
 import { ToolShell } from './support/tool-shell.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 
 /** The results of running Samsa on an Apache Kafka data directory, and then Apache Kafka again. */
@@ -85,11 +84,10 @@ async function runRoundTrip(sample: string, ending: Ending, shell: ToolShell): P
   const data = join(directory, 'data')
   const [port, saslPort] = [await freePortPair(), await freePortPair()]
   const target: SampleServer = { shell, directory, port, saslPort }
-  const start = (): Promise<ApacheServer> =>
-    ApacheServer.start(kit ?? '', directory, properties(data, target))
+  const start = (): Promise<ApacheServer> => ApacheServer.start(directory, properties(data, target))
   let server: ApacheServer | undefined
   try {
-    await cp(join(kit ?? '', 'data-samples', sample, 'data', 'node1'), data, { recursive: true })
+    await cp(join(apacheSamples, sample, 'data', 'node1'), data, { recursive: true })
     server = await start()
     await createToken(target)
     const tenant = await createTenant(target, 'by-apache')
@@ -120,9 +118,8 @@ const samples = { 'single-clean': 'stop', 'single-killed': 'kill' } as const
 const roundTrips = new Map<string, RoundTrip>()
 
 beforeAll(async () => {
-  if (kit === undefined) return
   const all = Object.entries(samples).map(async ([sample, ending]) => {
-    const shell = await ToolShell.start(kit)
+    const shell = await ToolShell.start()
     try {
       roundTrips.set(sample, await runRoundTrip(sample, ending, shell))
     } finally {
@@ -137,12 +134,11 @@ beforeAll(async () => {
 describe.each(Object.keys(samples))('%s, after Samsa has run on it', (sample) => {
   function getRoundTrip(): RoundTrip {
     const found = roundTrips.get(sample)
-    if (found === undefined) throw new Error(reason)
+    if (found === undefined) throw new Error('the setup did not finish')
     return found
   }
 
-  test('keeps its ACLs, credentials, tokens and quotas', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('keeps its ACLs, credentials, tokens and quotas', () => {
     const { before, samsa, after } = getRoundTrip()
     const lines = Object.values(before.security).flat().join('\n')
     for (const known of ['User:mallory', 'SCRAM-SHA-512=iterations=8192', '[User:bob]', 'app-1']) {
@@ -152,10 +148,7 @@ describe.each(Object.keys(samples))('%s, after Samsa has run on it', (sample) =>
     expect(after.security).toEqual(before.security)
   })
 
-  test('enforces the passwords, tokens, ACLs and quotas created by either server on both', ({
-    skip,
-  }) => {
-    skip(kit === undefined, reason)
+  test('enforces the passwords, tokens, ACLs and quotas created by either server on both', () => {
     const { samsa, produceResults } = getRoundTrip()
     const admitted = 'closed: TOPIC_AUTHORIZATION_FAILED, open: NONE, throttled'
     const wrongPassword: unknown = expect.stringContaining('invalid credentials')
@@ -164,8 +157,7 @@ describe.each(Object.keys(samples))('%s, after Samsa has run on it', (sample) =>
     expect(produceResults).toEqual([inForce, inForce])
   })
 
-  test('keeps groups of every type, with their members, configs and offsets', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('keeps groups of every type, with their members, configs and offsets', () => {
     const { before, samsa, after } = getRoundTrip()
     const kinds = before.groups['kafka-groups --list']!.map((line) => line.split(' ')[1])
     expect(new Set(kinds)).toEqual(new Set(['TYPE', 'Classic', 'Consumer', 'Share', 'Streams']))
@@ -174,28 +166,24 @@ describe.each(Object.keys(samples))('%s, after Samsa has run on it', (sample) =>
     expect(after.offsets).toEqual(before.offsets)
   })
 
-  test('keeps its transactions, and hides aborted and uncommitted records', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('keeps its transactions, and hides aborted and uncommitted records', () => {
     const { before, after } = getRoundTrip()
     expect(before.transactions['kafka-transactions list']).toContain('txn-open 1 1000 Ongoing')
     expect(after.transactions).toEqual(before.transactions)
     expect(after.committed).toEqual(before.committed)
   })
 
-  test('keeps its topics, features and configs', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('keeps its topics, features and configs', () => {
     const { before, after } = getRoundTrip()
     expect(after.topics).toEqual(before.topics)
   })
 
-  test('has byte-identical logs on Samsa and afterwards', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('has byte-identical logs on Samsa and afterwards', () => {
     const { before, samsa, after } = getRoundTrip()
     expect(samsa.first).toEqual(before.logs)
     expect(after.logs).toEqual(samsa.last)
   })
-  test('has files in which kafka-dump-log finds no errors', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('has files in which kafka-dump-log finds no errors', () => {
     for (const { files, exitCode, problems, lines } of getRoundTrip().dumps) {
       expect(problems.filter((line) => !CLEANED_GAP.test(line))).toEqual([])
       expect(exitCode).toBe(0)

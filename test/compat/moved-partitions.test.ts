@@ -8,9 +8,6 @@ import { PlainClient } from '../support/plain-client.ts'
 import { ToolShell } from './support/tool-shell.ts'
 import { startBundled } from './support/bundled-node.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = "requires Apache Kafka's tools: SAMSA_PEERS_KIT is not set"
-
 /** The fields of the kafka-log-dirs output that this test reads. */
 interface DescribedDirectories {
   readonly brokers: readonly {
@@ -21,14 +18,11 @@ interface DescribedDirectories {
   }[]
 }
 
-test('kafka-reassign-partitions moves a partition to another log directory, and kafka-log-dirs finds it there', async ({
-  skip,
-}) => {
-  skip(kit === undefined, reason)
+test('kafka-reassign-partitions moves a partition to another log directory, and kafka-log-dirs finds it there', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-moved-'))
   const [first, second] = ['first', 'second'].map((name) => join(directory, name))
   const overrides = [`log.dirs=${first},${second}`]
-  const shell = await ToolShell.start(kit!)
+  const shell = await ToolShell.start()
   const broker = await startBundled({ data: first!, overrides })
   try {
     const { bootstrap } = broker

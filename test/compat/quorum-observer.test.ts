@@ -18,9 +18,6 @@ import { addressOf } from './support/both-brokers.ts'
 import { freePortPair } from '../support/free-ports.ts'
 import { startBundled } from './support/bundled-node.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
-
 const OBSERVER_ID = 2
 /** Size of a batch's base offset and length fields. */
 const BATCH_PREFIX_BYTES = 12
@@ -41,9 +38,9 @@ interface ObservedCluster {
   readonly directory: string
 }
 
-let cluster: ObservedCluster | undefined
+let cluster: ObservedCluster
 
-async function startCluster(kitPath: string): Promise<ObservedCluster> {
+async function startCluster(): Promise<ObservedCluster> {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-observer-'))
   const port = await freePortPair()
   const listeners = `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}`
@@ -68,7 +65,7 @@ async function startCluster(kitPath: string): Promise<ObservedCluster> {
     `controller.quorum.bootstrap.servers=127.0.0.1:${port + 1}`,
     `log.dirs=${data}`,
   ]
-  const apache = await ApacheServer.start(kitPath, directory, properties)
+  const apache = await ApacheServer.start(directory, properties)
   return { samsa, apache, directory }
 }
 
@@ -127,7 +124,7 @@ async function expectSameLog({ directory, samsa }: ObservedCluster): Promise<voi
 }
 
 beforeAll(async () => {
-  if (kit !== undefined) cluster = await startCluster(kit)
+  cluster = await startCluster()
 })
 
 afterAll(async () => {
@@ -136,11 +133,7 @@ afterAll(async () => {
   if (cluster !== undefined) await rm(cluster.directory, { recursive: true, force: true })
 })
 
-test('an Apache Kafka controller replicates Samsa’s metadata log, starting from a snapshot', async ({
-  skip,
-}) => {
-  skip(kit === undefined, reason)
-  if (cluster === undefined) throw new Error(reason)
+test('an Apache Kafka controller replicates Samsa’s metadata log, starting from a snapshot', async () => {
   const { currentVoters, leaderId, observers } = await waitForObserver(cluster)
   expect([leaderId, currentVoters.map(({ replicaId }) => replicaId)]).toEqual([1, [1]])
   expect(observers).toMatchObject([
@@ -149,9 +142,7 @@ test('an Apache Kafka controller replicates Samsa’s metadata log, starting fro
   await expectSameLog(cluster)
 })
 
-test('the controller keeps replicating after the Samsa node restarts', async ({ skip }) => {
-  skip(kit === undefined, reason)
-  if (cluster === undefined) throw new Error(reason)
+test('the controller keeps replicating after the Samsa node restarts', async () => {
   const before = await waitForObserver(cluster)
   await cluster.samsa.restart()
   const client = await PlainClient.open(addressOf(cluster.samsa.bootstrap))

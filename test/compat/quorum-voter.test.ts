@@ -16,9 +16,6 @@ import { freePortPair } from '../support/free-ports.ts'
 import { SamsaReplica } from './support/samsa-replica.ts'
 import { probeElections } from './support/vote-probes.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
-
 const APACHE = 1
 const SAMSA = 2
 const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
@@ -35,10 +32,10 @@ interface Quorum {
   readonly samsa: SamsaReplica
 }
 
-let quorum: Quorum | undefined
+let quorum: Quorum
 
 /** Starts an Apache Kafka controller as the only voter, and a Samsa replica that bootstraps from it. */
-async function startQuorum(kitPath: string): Promise<Quorum> {
+async function startQuorum(): Promise<Quorum> {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-voter-'))
   const port = await freePortPair()
   const controller = `127.0.0.1:${port}`
@@ -48,7 +45,7 @@ async function startQuorum(kitPath: string): Promise<Quorum> {
   const tools = createBatchTools(loadNodeAccelerators())
   const config = loneNodeConfig({ logDir, overrides: [listeners] })
   await formatNode({ config, doors, tools, clusterId: CLUSTER_ID })
-  const apache = await ApacheServer.start(kitPath, directory, [
+  const apache = await ApacheServer.start(directory, [
     'process.roles=controller',
     `node.id=${APACHE}`,
     `listeners=CONTROLLER://${controller}`,
@@ -83,7 +80,7 @@ function waitForVoters({ samsa }: Quorum, ids: readonly number[]): Promise<true>
 }
 
 beforeAll(async () => {
-  if (kit !== undefined) quorum = await startQuorum(kit)
+  quorum = await startQuorum()
 })
 
 afterAll(async () => {
@@ -92,11 +89,7 @@ afterAll(async () => {
   if (quorum !== undefined) await rm(quorum.directory, { recursive: true, force: true })
 })
 
-test('a Samsa replica becomes a voter in an Apache Kafka quorum, and the leader once Apache Kafka is removed', async ({
-  skip,
-}) => {
-  skip(kit === undefined, reason)
-  if (quorum === undefined) throw new Error(reason)
+test('a Samsa replica becomes a voter in an Apache Kafka quorum, and the leader once Apache Kafka is removed', async () => {
   const { controller, samsa } = quorum
   await waitForVoters(quorum, [APACHE, SAMSA])
   expect(samsa.raft.leaderAndEpoch()).toMatchObject({ leaderId: APACHE })
@@ -119,11 +112,7 @@ test('a Samsa replica becomes a voter in an Apache Kafka quorum, and the leader 
   expect(follower).toMatchObject({ id: APACHE, directoryId })
 })
 
-test('as the only voter, Samsa responds to competing candidates as Apache Kafka did', async ({
-  skip,
-}) => {
-  skip(kit === undefined, reason)
-  if (quorum === undefined) throw new Error(reason)
+test('as the only voter, Samsa responds to competing candidates as Apache Kafka did', async () => {
   const client = await PlainClient.open(quorum.samsa.address)
   const responses = await probeElections(client, SAMSA)
   client.close()

@@ -1,14 +1,12 @@
 import { cp, mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { apacheSamples } from '@samsa/testkit/apache-samples'
 import { Kafka, logLevel } from 'kafkajs'
 import { expect, test } from 'vitest'
 import { eventually } from '../support/eventually.ts'
 import { committedOffsets, transactionalPartitions } from './support/committed-offsets.ts'
 import { startBundled } from './support/bundled-node.ts'
-
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'requires Apache Kafka data samples: SAMSA_PEERS_KIT is not set'
 
 /** After the last expected record, the test requires this many empty fetches. */
 const EMPTY_FETCHES = 6
@@ -93,11 +91,8 @@ for (const [name, expectation] of [
   ['single-clean', 'expect'],
   ['single-killed', 'expect-before-kill'],
 ] as const) {
-  test(`a read_committed consumer reads the same records from ${name} as on Apache Kafka`, async ({
-    skip,
-  }) => {
-    skip(kit === undefined, reason)
-    const sample = join(kit ?? '', 'data-samples', name)
+  test(`a read_committed consumer reads the same records from ${name} as on Apache Kafka`, async () => {
+    const sample = join(apacheSamples, name)
     await using copy = await copyOf(sample)
     const broker = await startBundled({ data: copy.data, overrides })
     try {

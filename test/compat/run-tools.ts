@@ -1,10 +1,9 @@
 /**
  * `pnpm compat:tools`: runs Apache Kafka's performance and verification tools against a node started as by `pnpm
  * start`, then kafka-dump-log on the node's files. Prints one row per check and exits with 1 on a failure. Takes
- * two minutes. Requires SAMSA_PEERS_KIT.
+ * two minutes.
  */
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { installKafka } from '../peers/kafka.ts'
 import { BrokerProcess } from '../support/broker-process.ts'
 import { checksOfClients } from './support/client-checks.ts'
 import { checksOfFiles } from './support/file-checks.ts'
@@ -61,7 +60,7 @@ async function stopCleanly(broker: BrokerProcess): Promise<string> {
   return `${Math.round(performance.now() - started)} ms`
 }
 
-async function main(kit: string): Promise<void> {
+async function main(): Promise<void> {
   const interrupted = new AbortController()
   const { signal } = interrupted
   for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => interrupted.abort())
@@ -69,7 +68,7 @@ async function main(kit: string): Promise<void> {
   const broker = await BrokerProcess.start({ program: 'bundle' })
   try {
     print(row('tool', 'check', 'result', ''))
-    const context = { kit, bootstrap: broker.bootstrap, data: broker.data, signal }
+    const context = { bootstrap: broker.bootstrap, data: broker.data, signal }
     for (const check of checksOfClients(context)) await runCheck(check, tally, signal)
     const run = (): Promise<string> => stopCleanly(broker)
     const stop = { tool: 'SIGTERM', checked: 'exit code 0, no warnings in the log', run }
@@ -85,9 +84,5 @@ async function main(kit: string): Promise<void> {
   process.exitCode = tally.failed > 0 ? 1 : 0
 }
 
-const kit = process.env['SAMSA_PEERS_KIT']
-if (kit === undefined || !existsSync(join(kit, 'kafka'))) {
-  process.stderr.write('SAMSA_PEERS_KIT must point to the kit with Apache Kafka’s tools.\n')
-  process.exit(1)
-}
-await main(kit)
+await installKafka()
+await main()

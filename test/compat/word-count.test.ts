@@ -3,13 +3,13 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Admin, Consumer, Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
+import { installKafka } from '../peers/kafka.ts'
 import { ClusterProcesses } from '../support/cluster-processes.ts'
 import { endProcess } from '../support/end-process.ts'
 import { eventually } from '../support/eventually.ts'
 import { ServerClasses } from './support/server-classes.ts'
 import { clientOptions, readValues } from './support/stored-transactions.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
 const source = fileURLToPath(new URL('judges/WordCount.java', import.meta.url))
 
 const WORDS = Array.from({ length: 20 }, (_, index) => `word${index}`)
@@ -50,12 +50,13 @@ class WordCount implements AsyncDisposable {
     const { bootstrap, folder } = this.#cluster
     if (this.#child === undefined) await this.#consumer.assignTopics(['counts'])
     else await endProcess(this.#child, 'SIGKILL')
-    const { options } = await ServerClasses.of(kit!)
+    const { options } = await ServerClasses.find()
     // Give the JVM a temporary directory that the test removes, because a killed JVM leaves RocksDB's unpacked
     // library there.
     const jvm = [...options, '-Xmx256m', `-Djava.io.tmpdir=${folder}`]
-    const argv = ['java', ...jvm, source, bootstrap, join(folder, 'streams')]
-    this.#child = spawn(join(kit!, 'kafka'), argv, { stdio: ['pipe', 'ignore', 'pipe'] })
+    const argv = [...jvm, source, bootstrap, join(folder, 'streams')]
+    const kafka = await installKafka()
+    this.#child = spawn(...kafka.java(argv), { stdio: ['pipe', 'ignore', 'pipe'] })
     this.#child.stderr?.setEncoding('utf8').on('data', (text: string) => (this.#stderr += text))
   }
 
@@ -99,10 +100,7 @@ class WordCount implements AsyncDisposable {
   }
 }
 
-test('a Kafka Streams word count with exactly_once_v2 stays exact while brokers are killed', async ({
-  skip,
-}) => {
-  skip(kit === undefined, 'requires Kafka Streams: SAMSA_PEERS_KIT is not set')
+test('a Kafka Streams word count with exactly_once_v2 stays exact while brokers are killed', async () => {
   await using started = new AsyncDisposableStack()
   const cluster = await ClusterProcesses.start([
     'offsets.topic.num.partitions=3',

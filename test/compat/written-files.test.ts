@@ -24,12 +24,12 @@ import {
 } from '@samsa/protocol'
 import { buildSnapshot, metadataRecord, snapshotFileName } from '@samsa/raft'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { whyKafkaIsMissing } from '../peers/kafka.ts'
 import { runTool } from './support/apache-tools.ts'
 import { dumpBy } from './support/dump-log.ts'
 import { ToolShell } from './support/tool-shell.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
+const kafkaMissing = whyKafkaIsMissing()
 const MINUTE_MS = 60_000
 const CODECS = 5
 const TOPIC_ID = 'EjRWeJCrze9-3LoJh2VDIQ'
@@ -76,11 +76,11 @@ async function writePartition(directory: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  if (kit === undefined) return
+  if (kafkaMissing !== undefined) return
   directory = await mkdtemp(join(tmpdir(), 'samsa-written-'))
   await formatStorage({ config: loneNodeConfig({ logDir: directory }) })
   await writePartition(directory)
-  shell = await ToolShell.start(kit)
+  shell = await ToolShell.start()
 }, MINUTE_MS)
 
 afterAll(async () => {
@@ -98,7 +98,7 @@ test.for([
   ['snapshot', '--deep-iteration'],
   ['checkpoint', '--cluster-metadata-decoder'],
 ])('kafka-dump-log finds no errors in any .%s file with %s', async ([kind, flag], { skip }) => {
-  skip(shell === undefined, reason)
+  skip(shell === undefined, kafkaMissing)
   const names = await readdir(directory, { recursive: true })
   const files = names
     .filter((name) => name.endsWith(`.${kind}`))
@@ -111,7 +111,7 @@ test.for([
 })
 
 test('kafka-metadata-shell reads a metadata snapshot', async ({ skip }) => {
-  skip(shell === undefined, reason)
+  skip(shell === undefined, kafkaMissing)
   // Write the metadata snapshot outside a partition directory, because kafka-metadata-shell locks the directory that
   // contains it.
   const snapshot = {
@@ -135,7 +135,7 @@ test('kafka-metadata-shell reads a metadata snapshot', async ({ skip }) => {
   }
   // Run kafka-metadata-shell in its own process, because it writes directly to the terminal, which the shared JVM for
   // tools does not capture.
-  const list = async () => (await runTool(kit!, step, { bootstrap: '', directory })).output
+  const list = async () => (await runTool(step, { bootstrap: '', directory })).output
   // The tool loads the snapshot and logs on other threads. So the result can be on any line, and on a busy machine it
   // is sometimes missing.
   await expect.poll(list).toMatch(/^\s*seen\s*$/m)

@@ -1,14 +1,12 @@
 /** Runs the same SQL through Debezium in Apache's worker and through our connectors. One JVM serves all databases. */
 import { afterAll, beforeAll, describe } from 'vitest'
 import { ConnectStack } from './support/connect-stack.ts'
-import { ecosystemKit } from './support/peers.ts'
 import { comparePostgres } from './support/postgres-comparison.ts'
 
 let debezium: ConnectStack
 let samsa: ConnectStack
 
 beforeAll(async () => {
-  if (ecosystemKit === undefined) return
   samsa = await ConnectStack.start('samsa')
   debezium = await ConnectStack.start('apache')
 }, 600_000)

@@ -8,10 +8,11 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { copyExample } from '../install/examples.ts'
 import { run, type Shell, shellIn } from '../install/shell.ts'
+import { runSql } from '../peers/databases.ts'
+import { startPeer } from '../peers/start-peer.ts'
 import { endProcess } from '../support/end-process.ts'
 import { eventually } from '../support/eventually.ts'
 import { freePorts } from '../support/free-ports.ts'
-import { ecosystemKit, NO_KIT, runSql, startPeer } from './support/peers.ts'
 
 const repository = fileURLToPath(new URL('../..', import.meta.url))
 const pollOptions = { timeout: 20_000, interval: 300 }
@@ -40,10 +41,7 @@ const write = (name: string, text: string): void => writeFileSync(join(shell.cwd
 const consume = async (topic: string): Promise<string> =>
   (await run(shell, ['samsa', 'consume', topic, '--exit'])).stdout
 
-test('the commands of docs/connect.md copy a table to a topic and to a second table', async ({
-  skip,
-}) => {
-  skip(ecosystemKit === undefined, NO_KIT)
+test('the commands of docs/connect.md copy a table to a topic and to a second table', async () => {
   const database = await startPeer('postgres')
   onTestFinished(() => database.remove())
   const psql = database.client.find((word) => word.endsWith('/psql'))!
@@ -82,10 +80,7 @@ test('connect run ends when a source finishes, and a second run resumes from its
   expect((await consume('numbers')).match(/"label":"demo"/g)).toHaveLength(5)
 })
 
-test('connect run captures MariaDB from a KafkaConnector, and stops cleanly on Ctrl-C', async ({
-  skip,
-}) => {
-  skip(ecosystemKit === undefined, NO_KIT)
+test('connect run captures MariaDB from a KafkaConnector, and stops cleanly on Ctrl-C', async () => {
   // The bundled driver has no tables for this character set, and must not need them.
   const database = await startPeer('mariadb', { config: { 'character-set-server': 'gbk' } })
   onTestFinished(() => database.remove())

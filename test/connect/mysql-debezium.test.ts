@@ -3,20 +3,19 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { OffsetFields, Properties } from '@samsa/connect/api'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { type Peer, startPeer } from '../peers/start-peer.ts'
 import {
   type BinlogWorld,
   eventually,
   type Flavor,
   startBinlogWorld,
 } from './support/binlog-task.ts'
-import { ecosystemKit, NO_KIT, type Peer, startPeer } from './support/peers.ts'
 
 let worlds: Record<Flavor, BinlogWorld>
 let apache: Peer<'connect'>
 const started: (() => Promise<void>)[] = []
 
 beforeAll(async () => {
-  if (ecosystemKit === undefined) return
   const mysql = await startBinlogWorld('mysql')
   started.push(() => mysql.stop())
   const mariadb = await startBinlogWorld('mariadb', mysql.kafka)
@@ -68,10 +67,9 @@ function parse(text: string | null): unknown {
   })
 }
 
-test.for(['mysql', 'mariadb'] as const)('%s', async (flavor, { skip }) => {
-  skip(ecosystemKit === undefined, NO_KIT)
+test.for(['mysql', 'mariadb'] as const)('%s', async (flavor) => {
   const world = worlds[flavor]
-  const workload = await readFile(join(ecosystemKit!, 'samples/mariadb.sql'), 'utf8')
+  const workload = await readFile(join(import.meta.dirname, 'workloads/mariadb-common.sql'), 'utf8')
   const [before, streamed] = workload.split(/^-- streamed$/m)
   const configOf = (more: Properties) =>
     world.configOf(flavor, {

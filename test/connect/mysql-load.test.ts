@@ -1,12 +1,10 @@
 /** Tests that a huge transaction and a huge snapshot pass through a connector whose heap has 128 MB. */
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { flavors, startBinlogWorld } from './support/binlog-task.ts'
-import { ecosystemKit, NO_KIT } from './support/peers.ts'
 
 const ROWS = 5_000_000
 
-test.for(flavors)('%s: five million rows pass in bounded memory', async (flavor, { skip }) => {
-  skip(ecosystemKit === undefined, NO_KIT)
+test.for(flavors)('%s: five million rows pass in bounded memory', async (flavor) => {
   const world = await startBinlogWorld(flavor)
   onTestFinished(() => world.stop())
   await world.sql('CREATE DATABASE huge; CREATE TABLE huge.t (id int, v varchar(60))')

@@ -1,7 +1,6 @@
 /** Tests change capture from real MySQL and MariaDB servers. */
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { type BinlogWorld, eventually, flavors, startBinlogWorld } from './support/binlog-task.ts'
-import { ecosystemKit, NO_KIT } from './support/peers.ts'
 
 /** Column types with values at their limits. */
 const VALUES: readonly (readonly [type: string, literal: string, expected?: unknown])[] = [
@@ -49,10 +48,9 @@ const range = (count: number) => Array.from({ length: count }, (_, index) => ind
 describe.each(flavors)('%s', (flavor) => {
   let world: BinlogWorld
   beforeAll(async () => {
-    if (ecosystemKit !== undefined) world = await startBinlogWorld(flavor)
+    world = await startBinlogWorld(flavor)
   })
-  beforeEach(({ skip }) => skip(ecosystemKit === undefined, NO_KIT))
-  afterAll(() => (ecosystemKit === undefined ? undefined : world.stop()))
+  afterAll(() => world.stop())
 
   /** Creates a database with the table `t`, and returns a function that runs SQL in it. */
   async function create(name: string, columns = 'id int PRIMARY KEY, v int') {

@@ -1,9 +1,10 @@
 /** PostgreSQL → Kafka → MariaDB under load, while workers, brokers and databases are killed. */
 import { expect, onTestFinished, test } from 'vitest'
+import { runSql } from '../peers/databases.ts'
+import { type Database, startPeer } from '../peers/start-peer.ts'
 import { ClusterProcesses } from '../support/cluster-processes.ts'
 import { eventually } from '../support/eventually.ts'
 import { ConnectClient, type TextRecord } from './support/connect-client.ts'
-import { type Database, ecosystemKit, NO_KIT, runSql, startPeer } from './support/peers.ts'
 import { createDatabase, type TestDatabase } from './support/postgres.ts'
 import { WorkerProcess } from './support/worker-process.ts'
 
@@ -53,8 +54,7 @@ test.for([
 ])(
   'the tables end up equal, and every change is in the topic $guarantee',
   { timeout: 600_000 * ROUNDS },
-  async ({ support }, { skip, annotate }) => {
-    skip(ecosystemKit === undefined, NO_KIT)
+  async ({ support }, { annotate }) => {
     const { victims, source, target, client } = await startPipeline(support)
     const load = startLoad(source)
     onTestFinished(load.stop)

@@ -9,8 +9,8 @@ import { SourceRun } from '@samsa/connectors/test-support'
 import { Prng } from '@samsa/testkit'
 import pg from 'pg'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { type Database, startPeer } from '../peers/start-peer.ts'
 import { createTimeSkip, listSeeds } from './support/capture-seeds.ts'
-import { type Database, ecosystemKit, NO_KIT, startPeer } from './support/peers.ts'
 import { createDatabase } from './support/postgres.ts'
 
 const plugin = builtInConnectors.find(({ name }) =>
@@ -29,7 +29,7 @@ const LISTS = { 'a,p': 'a,p', 'b,p.*': 'b,p', 'a,b,p,p0': 'a,b,p', 'a,p1': 'a,p1
 
 let server: Database
 beforeAll(async () => {
-  if (ecosystemKit !== undefined) server = await startPeer('postgres', { config: { fsync: 'off' } })
+  server = await startPeer('postgres', { config: { fsync: 'off' } })
 })
 afterAll(() => server?.remove())
 
@@ -203,8 +203,7 @@ function createCopies(pick: Pick, config: Properties, isHarmless: boolean): Copy
 
 test.for(listSeeds(60))(
   'the copy is complete or the status says otherwise, seed %i',
-  async (seed, { skip }) => {
-    skip(ecosystemKit === undefined, NO_KIT)
+  async (seed) => {
     const random = new Prng(seed)
     const pick: Pick = (items) => items[random.integer(items.length)]!
     const isHarmless = seed % 3 === 0

@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process'
 import { chmodSync, chownSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Producer } from '@samsa/client'
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { startPeer, type Database } from '../peers/start-peer.ts'
 import { ConnectStack, type Config, type TextRecord } from './support/connect-stack.ts'
-import { ecosystemKit, NO_KIT, startPeer, type Database } from './support/peers.ts'
 import { createDatabase } from './support/postgres.ts'
 
 const PLAIN_JSON = {
@@ -17,7 +17,6 @@ let server: Database
 let stack: ConnectStack
 
 beforeAll(async () => {
-  if (ecosystemKit === undefined) return
   server = await startPeer('postgres')
   stack = await ConnectStack.start('samsa', {
     ...PLAIN_JSON,
@@ -28,7 +27,6 @@ beforeAll(async () => {
     'heartbeat.interval.ms': '1000',
   })
 }, 300_000)
-beforeEach(({ skip }) => skip(ecosystemKit === undefined, NO_KIT))
 afterAll(async () => {
   await stack?.dispose()
   await server?.remove()

@@ -11,10 +11,11 @@ import { builtInConnectors } from '@samsa/connectors'
 import { SourceRun } from '@samsa/connectors/test-support'
 import { measureLiveBytes } from '@samsa/testkit/live-bytes'
 import pg from 'pg'
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { runSql } from '../peers/databases.ts'
+import { startPeer, type Database } from '../peers/start-peer.ts'
 import { eventually } from '../support/eventually.ts'
 import type { Config } from './support/connect-stack.ts'
-import { ecosystemKit, NO_KIT, runSql, startPeer, type Database } from './support/peers.ts'
 import { createDatabase, type TestDatabase } from './support/postgres.ts'
 
 const plugin = builtInConnectors.find(({ name }) =>
@@ -29,17 +30,14 @@ let databasesCount = 0
 const runs: SourceRun[] = []
 
 beforeAll(async () => {
-  if (ecosystemKit !== undefined)
-    server = await startPeer('postgres', { config: { fsync: 'off', max_replication_slots: 4 } })
+  server = await startPeer('postgres', { config: { fsync: 'off', max_replication_slots: 4 } })
 })
-beforeEach(({ skip }) => skip(ecosystemKit === undefined, NO_KIT))
 afterEach(async () => {
   for (const run of runs.splice(0)) await run.stop()
-  if (ecosystemKit !== undefined)
-    await runSql(
-      server,
-      'SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT temporary',
-    )
+  await runSql(
+    server,
+    'SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT temporary',
+  )
 })
 afterAll(() => server?.remove())
 

@@ -13,9 +13,10 @@ import {
   RetriableError,
   type Schema,
 } from '@samsa/connect/api'
+import { installPeer } from '../peers/releases.ts'
+import { type Peer, startPeer } from '../peers/start-peer.ts'
 import { ConnectStack } from './support/connect-stack.ts'
 import { startHttpServer } from '@samsa/connectors/sink-testing'
-import { ecosystemKit, NO_KIT, type Peer, startPeer } from './support/peers.ts'
 import { findSink, place, runSink, type SinkRun } from '@samsa/connectors/sink-testing'
 
 interface Bucket {
@@ -43,12 +44,7 @@ let prefix = ''
 let python = ''
 
 beforeAll(async () => {
-  if (ecosystemKit === undefined) return undefined
-  const { stdout } = await run(join(ecosystemKit, 'peer'), ['python', 'install'])
-  python = join(
-    (JSON.parse(stdout.trim().split('\n').at(-1)!) as { home: string }).home,
-    'bin/python',
-  )
+  python = join(await installPeer('python'), 'bin/python')
   s3 = await startPeer('s3')
   bucket = new S3mini({
     accessKeyId: s3.accessKey,
@@ -62,8 +58,7 @@ beforeAll(async () => {
   return () => s3.remove()
 }, 300_000)
 
-beforeEach(({ skip }) => {
-  skip(ecosystemKit === undefined, NO_KIT)
+beforeEach(() => {
   prefix = randomBytes(4).toString('hex')
 })
 

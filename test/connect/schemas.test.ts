@@ -18,9 +18,10 @@ import { corePlugins } from '@samsa/connect/plugins'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { type InProcessBridge, startInProcessBridge } from '../e2e/support/in-process-bridge.ts'
 import { type InProcessNode, startInProcessNode } from '../e2e/support/in-process-node.ts'
+import { installPeer } from '../peers/releases.ts'
+import { type Peer, startPeer } from '../peers/start-peer.ts'
 import { commandsOf, fencesOf } from '../support/documents/fences.ts'
 import { DocumentReader } from '../support/documents/reader.ts'
-import { ecosystemKit, NO_KIT, type Peer, startPeer } from './support/peers.ts'
 
 const ID = '9223372036854775807'
 const common = { id: BigInt(ID), note: 'é😀' }
@@ -100,12 +101,7 @@ async function openConsumer(
 }
 
 beforeAll(async () => {
-  if (ecosystemKit === undefined) return
-  const installed = await run(join(ecosystemKit, 'peer'), ['python', 'install'])
-  python = join(
-    (JSON.parse(installed.trim().split('\n').at(-1)!) as { home: string }).home,
-    'bin/python',
-  )
+  python = join(await installPeer('python'), 'bin/python')
   directory = mkdtempSync(join(tmpdir(), 'samsa-schemas-'))
   registry = await startPeer('registry')
   node = await startInProcessNode(['offsets.topic.num.partitions=1'])
@@ -117,15 +113,13 @@ beforeAll(async () => {
 })
 
 afterAll(async () => {
-  if (ecosystemKit === undefined) return
   await registry.remove()
   rmSync(directory, { recursive: true })
 })
 
 test.for(formats)(
   "Confluent's $name serializers read what we write, and we read theirs",
-  async (format, { skip }) => {
-    skip(ecosystemKit === undefined, NO_KIT)
+  async (format) => {
     const { name: topic, json } = format
     const file = join(directory, topic)
     writeFileSync(file, format.schema)
@@ -186,10 +180,7 @@ test.for(formats)(
   },
 )
 
-test("the bridge takes the requests of Confluent's REST Proxy, and reports a bad record", async ({
-  skip,
-}) => {
-  skip(ecosystemKit === undefined, NO_KIT)
+test("the bridge takes the requests of Confluent's REST Proxy, and reports a bad record", async () => {
   const sent = await post(
     '/topics/proxy',
     'avro',
@@ -218,8 +209,7 @@ test("the bridge takes the requests of Confluent's REST Proxy, and reports a bad
   })
 })
 
-test('the commands of docs/schemas.md work as documented', async ({ skip }) => {
-  skip(ecosystemKit === undefined, NO_KIT)
+test('the commands of docs/schemas.md work as documented', async () => {
   const [cli, http] = fencesOf(new URL('../../docs/schemas.md', import.meta.url)).map(commandsOf)
   const reader = new DocumentReader()
   onTestFinished(() => reader.close())
@@ -234,8 +224,7 @@ test('the commands of docs/schemas.md work as documented', async ({ skip }) => {
 
 test.for(['BACKWARD', 'FULL'])(
   'the advice for a schema that %s refuses works, and old records stay readable',
-  async (level, { skip }) => {
-    skip(ecosystemKit === undefined, NO_KIT)
+  async (level) => {
     const path = `/config/${level}-value`
     const setLevel = (compatibility: string) =>
       fetch(registry.url + path, {
@@ -279,8 +268,7 @@ test.for(['BACKWARD', 'FULL'])(
 )
 
 // This test stops the registry, so it comes last.
-test('a registry that is down is a retriable error that names it', async ({ skip }) => {
-  skip(ecosystemKit === undefined, NO_KIT)
+test('a registry that is down is a retriable error that names it', async () => {
   const converter = createConverter('ProtobufConverter', { 'schema.registry.url': registry.url })
   const value = { id: BigInt(ID) }
   const schema: Schema = {

@@ -5,15 +5,15 @@ import { silentLogger } from '@samsa/base'
 import { createThreadHost } from '@samsa/connect/node'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { startKafka } from 'samsa/testing'
-import { ecosystemKit, NO_KIT, runSql, startPeer } from './support/peers.ts'
+import { runSql } from '../peers/databases.ts'
+import { startPeer } from '../peers/start-peer.ts'
 
 const ROW_COUNT = 20_000
 const entry = new URL('../../packages/cli/src/services/connector-worker.ts', import.meta.url)
 const eventually = <T>(check: () => Promise<T>) =>
   vi.waitFor(check, { timeout: 45_000, interval: 300 })
 
-test('both sinks build equal tables from the same change events', async ({ skip, annotate }) => {
-  skip(ecosystemKit === undefined, NO_KIT)
+test('both sinks build equal tables from the same change events', async ({ annotate }) => {
   const kafka = await startKafka()
   onTestFinished(() => kafka.stop())
   const [database, apache] = await Promise.all([
@@ -24,7 +24,7 @@ test('both sinks build equal tables from the same change events', async ({ skip,
     }).then((peer) => (onTestFinished(() => peer.remove()), peer)),
   ])
   const sql = (text: string) => runSql(database, text)
-  const samples = await readFile(join(ecosystemKit!, 'samples/postgres.sql'), 'utf8')
+  const samples = await readFile(join(import.meta.dirname, 'workloads/postgres-common.sql'), 'utf8')
   await sql(`${samples.split(/^-- streamed$/m)[0]}
     CREATE SCHEMA theirs; CREATE SCHEMA ours;
     CREATE TABLE many AS SELECT g::bigint AS id, md5(g::text) AS name, now() AS at FROM generate_series(1, ${ROW_COUNT}) g;
@@ -81,11 +81,11 @@ test('both sinks build equal tables from the same change events', async ({ skip,
     })
     if (failure !== undefined) throw new Error(failure)
   }
-  const [theirsAtMs, theirsBefore] = [Date.now(), await apache.stats()]
+  const [theirsAtMs, theirsBefore] = [Date.now(), apache.readCpuSeconds()]
   await put('theirs', configOf('theirs'))
   await finish('theirs')
   const theirsMs = Date.now() - theirsAtMs
-  const theirsCpu = (await apache.stats()).cpu_seconds - theirsBefore.cpu_seconds
+  const theirsCpu = apache.readCpuSeconds() - theirsBefore
   const [oursAtMs, oursBefore] = [Date.now(), process.cpuUsage()]
 
   const converter = 'org.apache.kafka.connect.json.JsonConverter'

@@ -17,8 +17,9 @@ import {
   testSource,
 } from '@samsa/connect/api'
 import { builtInConnectors } from '@samsa/connectors'
-import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
-import { type Database, ecosystemKit, NO_KIT, runSql, startPeer } from './support/peers.ts'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { runSql } from '../peers/databases.ts'
+import { type Database, startPeer } from '../peers/start-peer.ts'
 
 const findPlugin = (name: string) => builtInConnectors.find((plugin) => plugin.name === name)
 const confluentSqlSink = findPlugin('io.confluent.connect.jdbc.JdbcSinkConnector') as SinkPlugin
@@ -56,7 +57,6 @@ describe.for(['postgres', 'mysql', 'mariadb'] as const)('%s', (name) => {
   let database: Database
   let connection: Properties
   beforeAll(async () => {
-    if (ecosystemKit === undefined) return
     database = await startPeer(name)
     connection = {
       'connection.url': `jdbc:${isPostgres ? 'postgresql' : name}://${database.host}:${database.port}/${database.database}?user=${database.user}${name === 'mysql' ? '&sslMode=REQUIRED' : ''}`,
@@ -64,7 +64,6 @@ describe.for(['postgres', 'mysql', 'mariadb'] as const)('%s', (name) => {
     }
   }, 300_000)
   afterAll(() => database?.remove())
-  beforeEach(({ skip }) => skip(ecosystemKit === undefined, NO_KIT))
   const sql = async (text: string) =>
     (await runSql(database, text)).replaceAll('\t', ' ').split('\n')
   const startSink = async (more: Properties = {}, plugin = debeziumSqlSink) => {

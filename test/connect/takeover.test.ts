@@ -2,9 +2,10 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { runSql } from '../peers/databases.ts'
+import { type Database, startPeer } from '../peers/start-peer.ts'
 import { BrokerProcess } from '../support/broker-process.ts'
 import { type Config, ConnectClient } from './support/connect-client.ts'
-import { type Database, ecosystemKit, NO_KIT, runSql, startPeer } from './support/peers.ts'
 import { WorkerProcess } from './support/worker-process.ts'
 
 const sources = [
@@ -43,8 +44,7 @@ function configOf(
 test(
   'connectors, states and offsets carry over, with no snapshot, gap or duplicate',
   { timeout: 600_000 },
-  async ({ skip }) => {
-    skip(ecosystemKit === undefined, NO_KIT)
+  async () => {
     const broker = await BrokerProcess.start({ overrides: ['auto.create.topics.enable=true'] })
     onTestFinished(() => broker.dispose())
     const { bootstrap } = broker

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { Admin, allOf, Producer, valueOf } from '@samsa/client'
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { ApacheServer, combinedNode } from '../compat/support/apache-server.ts'
 import { CERTIFIED_USER, writeCertificates } from '../compat/support/certificate-files.ts'
 import { formatWithApache } from '../compat/support/format-with-apache.ts'
@@ -17,18 +17,15 @@ import { freePortPair } from '../support/free-ports.ts'
 import { parseScrape, select } from '../support/scrapes.ts'
 import { clientOptions, joinGroup } from './clients.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT'] || undefined
 const PASSWORD = 'a "secret" ${word}'
 const resources = new AsyncDisposableStack()
 let files: { authority: string; certificate: string; key: string }
 let sslServer: string
 let saslServer: string
 
-beforeEach(({ skip }) => skip(kit === undefined, 'SAMSA_PEERS_KIT is not set'))
 afterAll(() => resources.disposeAsync())
 
 beforeAll(async () => {
-  if (kit === undefined) return
   const directory = mkdtempSync(join(tmpdir(), 'samsa-exporter-'))
   resources.defer(() => rmSync(directory, { recursive: true, force: true }))
   const { authority, identity, serverProperties } = await writeCertificates(directory)
@@ -56,8 +53,8 @@ beforeAll(async () => {
     'super.users=User:ANONYMOUS',
     'offsets.topic.num.partitions=3',
   ]
-  await formatWithApache(kit, directory, properties)
-  const server = await ApacheServer.start(kit, directory, properties)
+  await formatWithApache(directory, properties)
+  const server = await ApacheServer.start(directory, properties)
   resources.defer(() => server.kill())
   await fillCluster(`127.0.0.1:${port}`)
 })

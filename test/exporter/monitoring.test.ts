@@ -17,7 +17,6 @@ import {
 } from './monitoring/pods.ts'
 import { Prometheus } from './prometheus.ts'
 
-const kit = process.env['SAMSA_ECOSYSTEM_KIT'] || undefined
 const reference = process.env['SAMSA_REFERENCE'] || undefined
 const examples = join(reference ?? '', 'strimzi/1.2.0/examples/metrics')
 const START_MS_MAX = 900_000
@@ -107,9 +106,8 @@ describe('with Prometheus', () => {
   let components: Components
   let prometheus: Prometheus
 
-  beforeEach(({ skip }) => skip(kit === undefined, 'SAMSA_ECOSYSTEM_KIT is not set'))
   beforeAll(async () => {
-    if (reference === undefined || kit === undefined) return
+    if (reference === undefined) return
     components = await startComponents(stack)
     const { addresses } = components
     const jobs = listTargets(renderObjects()).map((target) =>
@@ -118,7 +116,7 @@ describe('with Prometheus', () => {
         addresses[target.container.name] ?? addresses[target.pod.metadata.name]!,
       ),
     )
-    prometheus = stack.use(await Prometheus.start(kit, jobs))
+    prometheus = stack.use(await Prometheus.start(jobs))
     await components.useBridge()
     const areUp = async () => (await valueOf('sum(up)')) === jobs.length || undefined
     await eventually('Prometheus has scraped all targets', areUp, POLL.timeout)

@@ -1,42 +1,26 @@
-import { execFile } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { promisify } from 'node:util'
-import { freePortPair } from '../support/free-ports.ts'
+import { type Peer, startPeer } from '../peers/start-peer.ts'
 
 export interface Sample {
   readonly metric: Readonly<Record<string, string>>
   readonly value: readonly [atSeconds: number, value: string]
 }
 
-/** A real Prometheus from SAMSA_ECOSYSTEM_KIT, which scrapes every second. */
+/** A real Prometheus, which scrapes every second. */
 export class Prometheus implements AsyncDisposable {
-  readonly #kit: string
-  readonly #directory = mkdtempSync(join(tmpdir(), 'samsa-prometheus-'))
-  #url = ''
+  readonly #peer: Peer<'prometheus'>
 
-  private constructor(kit: string) {
-    this.#kit = kit
+  private constructor(peer: Peer<'prometheus'>) {
+    this.#peer = peer
   }
 
-  static async start(kit: string, jobs: readonly object[]): Promise<Prometheus> {
-    const prometheus = new Prometheus(kit)
-    const file = join(prometheus.#directory, 'prometheus.yml')
-    const global = { scrape_interval: '1s', evaluation_interval: '1s' }
-    writeFileSync(file, JSON.stringify({ global, scrape_configs: jobs }))
-    const port = String(await freePortPair())
-    // The kit requires a target, but the config file replaces it.
-    const options = ['--port', port, '--target', 'unused', '--config', `config.file=${file}`]
-    const { stdout } = await prometheus.#run('start', ...options)
-    prometheus.#url = (JSON.parse(stdout) as { url: string }).url
-    return prometheus
+  static async start(scrapeConfigs: readonly object[]): Promise<Prometheus> {
+    return new Prometheus(await startPeer('prometheus', { scrapeConfigs }))
   }
 
   /** Rejects if Prometheus cannot evaluate the expression. */
   async query(expression: string): Promise<readonly Sample[]> {
     const response = await fetch(
-      `${this.#url}/api/v1/query?query=${encodeURIComponent(expression)}`,
+      `${this.#peer.url}/api/v1/query?query=${encodeURIComponent(expression)}`,
     )
     const { data, error } = (await response.json()) as {
       data?: { result: Sample[] }
@@ -47,11 +31,6 @@ export class Prometheus implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#run('kill').finally(() => rmSync(this.#directory, { recursive: true, force: true }))
-  }
-
-  #run(...args: readonly string[]): Promise<{ readonly stdout: string }> {
-    const directory = join(this.#directory, 'peer')
-    return promisify(execFile)(join(this.#kit, 'peer'), ['prometheus', ...args, '--dir', directory])
+    await this.#peer.remove()
   }
 }

@@ -4,8 +4,9 @@
  */
 import { appendFile, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeEach, expect, test } from 'vitest'
-import { type Database, ecosystemKit, NO_KIT, runSql, startPeer } from '../connect/support/peers.ts'
+import { afterAll, expect, test } from 'vitest'
+import { runSql } from '../peers/databases.ts'
+import { type Database, startPeer } from '../peers/start-peer.ts'
 import { fencesOf } from '../support/documents/fences.ts'
 import { namespaceTools, POLL } from './support/namespace-tools.ts'
 import { useCluster } from './support/use-cluster.ts'
@@ -86,7 +87,6 @@ async function startDatabase(): Promise<{ readonly host: string; readonly peer: 
   return { host, peer }
 }
 
-beforeEach(({ skip }) => skip(ecosystemKit === undefined, NO_KIT))
 afterAll(() => database?.remove())
 
 test("a user's v1beta2 manifest becomes Ready with three workers, once its requests are lowered", async () => {

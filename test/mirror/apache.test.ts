@@ -6,18 +6,17 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import type { Acl, ProducerRecord } from '@samsa/client'
-import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { ApacheServer, combinedNode } from '../compat/support/apache-server.ts'
 import { formatWithApache } from '../compat/support/format-with-apache.ts'
 import { codecs } from '../compat/support/test-client.ts'
-import { ecosystemKit, startPeer } from '../connect/support/peers.ts'
+import { installKafka } from '../peers/kafka.ts'
+import { startPeer } from '../peers/start-peer.ts'
 import { BrokerProcess } from '../support/broker-process.ts'
 import { freePortPair } from '../support/free-ports.ts'
 import { ClusterClient } from './support/cluster-client.ts'
 import { MirrorProcess } from './support/mirror-process.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const hasKits = kit !== undefined && ecosystemKit !== undefined
 const run = promisify(execFile)
 const SLOWLY = { timeout: 120_000, interval: 500 }
 const AUTHORIZER = [
@@ -139,15 +138,13 @@ describe.for([
     return await readRecords(target, prefix)
   }
 
-  beforeEach(({ skip }) => skip(!hasKits, 'SAMSA_PEERS_KIT or SAMSA_ECOSYSTEM_KIT is not set'))
   beforeAll(async () => {
-    if (!hasKits) return
     const directory = await mkdtemp(join(tmpdir(), 'samsa-mirror-apache-'))
     stack.defer(() => rm(directory, { recursive: true, force: true }))
     const port = await freePortPair()
     const properties = [...combinedNode(port, join(directory, 'data')), ...AUTHORIZER]
-    await formatWithApache(kit!, directory, properties)
-    const apache = await ApacheServer.start(kit!, directory, properties)
+    await formatWithApache(directory, properties)
+    const apache = await ApacheServer.start(directory, properties)
     stack.defer(() => apache.kill())
     const samsa = await BrokerProcess.start({ overrides: AUTHORIZER })
     stack.defer(() => samsa.dispose())
@@ -208,18 +205,9 @@ describe.for([
     await expect
       .poll(() => target.offsetsOf('readers', 'source.transactions'), SLOWLY)
       .toEqual({ 0: downstream })
-    const kafka = join(kit!, 'kafka')
-    const classPath = (await run(kafka, ['classpath'])).stdout.trim()
+    const kafka = await installKafka()
     const program = fileURLToPath(new URL('support/TranslateOffsets.java', import.meta.url))
-    const { stdout } = await run(kafka, [
-      'java',
-      '-cp',
-      classPath,
-      program,
-      target.bootstrap,
-      'source',
-      'readers',
-    ])
+    const { stdout } = await run(...kafka.java([program, target.bootstrap, 'source', 'readers']))
     expect(stdout).toContain(`source.transactions-0 ${downstream}\nhops 1\n`)
     await mirror.kill('SIGTERM')
   })

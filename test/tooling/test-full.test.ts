@@ -11,7 +11,8 @@ function runFull(scripts: Readonly<Record<string, string>>, ...args: readonly st
     const { status, stdout, stderr } = spawnSync('node', ['scripts/test-full.ts', ...args], {
       cwd: root,
       encoding: 'utf8',
-      env: { ...process.env, SAMSA_PEERS_KIT: undefined },
+      // Maven fails without a JDK, so the suites that need Apache Kafka are skipped on every machine.
+      env: { ...process.env, JAVA_HOME: join(root, 'no-jdk') },
     })
     const logFiles = stdout.match(/(?<=output in ).+/g) ?? []
     const logs = logFiles.map((file) => readFileSync(file, 'utf8'))
@@ -37,7 +38,7 @@ test('the table has a row for each suite, and a failure does not stop the later 
   expect(lines.slice(-7).map((line) => line.replace(/\d+ s /, 'N s ').split(/ {2,}/))).toEqual([
     ['SUITE', 'RESULT', 'TIME', 'DETAIL'],
     ['fuzz-codecs', 'passed', 'N s', 'no failures'],
-    ['apache-tools', 'skipped', '-', 'SAMSA_PEERS_KIT is not set'],
+    ['apache-tools', 'skipped', '-', 'install a JDK 17 or later and Maven'],
     ['chaos-kill', 'failed', 'N s', '3 passed, 1 failed'],
     ['chaos-compaction', 'passed', 'N s', 'minutes: 2'],
     [''],

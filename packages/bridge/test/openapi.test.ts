@@ -49,9 +49,9 @@ function factsOf({ paths, components }: Document): string[] {
 }
 
 test("the OpenAPI document has everything that Strimzi's has, path by path", ({ skip }) => {
-  const kit = process.env['SAMSA_ECOSYSTEM_KIT'] || undefined
-  skip(kit === undefined, 'SAMSA_ECOSYSTEM_KIT is not set')
-  const text = readFileSync(join(kit!, 'openapi/strimzi-bridge-1.1.0.json'), 'utf8')
+  const openApiDirectory = process.env['SAMSA_OPENAPI'] || undefined
+  skip(openApiDirectory === undefined, 'SAMSA_OPENAPI is not set')
+  const text = readFileSync(join(openApiDirectory!, 'strimzi-bridge-1.1.0.json'), 'utf8')
   const theirs = factsOf(JSON.parse(text) as Document)
   const route = bridgeRoutes({} as RouteContext, '1').find(({ path }) => path === '/openapi')!
   const { body } = route.handle({ headers: {} } as HttpRequest) as HttpResponse

@@ -3,12 +3,10 @@ import { join } from 'node:path'
 import { createNodeDoors } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/server'
 import { type DumpItem, kindOfFile, openDump } from '@samsa/log/inspect'
+import { apacheSamples } from '@samsa/testkit/apache-samples'
 import { expect, test } from 'vitest'
 import { factText, jsonLine } from '../src/node/fact-text.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT']
-const samples = kit === undefined ? undefined : join(kit, 'data-samples')
-const missing = 'SAMSA_PEERS_KIT does not name the kit with data directories of Apache Kafka'
 const tools = createBatchTools(loadNodeAccelerators())
 const { disk } = createNodeDoors()
 
@@ -48,15 +46,14 @@ function isEmptyIndex(path: string, lines: readonly string[]): boolean {
   return path.endsWith('index') && lines.length === 1 && /(position|timestamp): 0/.test(lines[0]!)
 }
 
-test('dump prints every Apache Kafka sample file as kafka-dump-log does', async ({ skip }) => {
-  skip(samples === undefined || !existsSync(samples), missing)
+test('dump prints every Apache Kafka sample file as kafka-dump-log does', async () => {
   let files = 0
-  for (const sample of readdirSync(samples ?? '')) {
-    const dumps = join(samples ?? '', sample, 'dump')
+  for (const sample of readdirSync(apacheSamples)) {
+    const dumps = join(apacheSamples, sample, 'dump')
     if (!existsSync(dumps)) continue
     for (const name of readdirSync(dumps, { recursive: true, encoding: 'utf8' })) {
       if (!name.endsWith('.txt')) continue
-      const path = join(samples ?? '', sample, 'data', name.slice(0, -'.txt'.length))
+      const path = join(apacheSamples, sample, 'data', name.slice(0, -'.txt'.length))
       const expected = factsIn(readFileSync(join(dumps, name), 'utf8'))
       const { facts, fault } = await factsOf(path)
       // Compare only plain text, because `samsa dump` and kafka-dump-log print binary data and control characters
@@ -74,9 +71,8 @@ test('dump prints every Apache Kafka sample file as kafka-dump-log does', async 
   expect(files).toBeGreaterThan(400)
 })
 
-test('dump prints the fields of the small text files', async ({ skip }) => {
-  skip(samples === undefined || !existsSync(samples), missing)
-  const node = join(samples ?? '', 'single-clean/data/node1')
+test('dump prints the fields of the small text files', async () => {
+  const node = join(apacheSamples, 'single-clean/data/node1')
   const first = async (name: string): Promise<unknown> =>
     (await factsOf(join(node, name))).facts[0]?.fields
   expect(await first('meta.properties')).toMatchObject({ version: '1', 'node.id': '1' })

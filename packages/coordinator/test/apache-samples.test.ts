@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import process from 'node:process'
 import {
   BatchView,
   BatchWalker,
@@ -9,6 +8,7 @@ import {
   RecordCursor,
   Writer,
 } from '@samsa/protocol'
+import { apacheSamples } from '@samsa/testkit/apache-samples'
 import { describe, expect, test } from 'vitest'
 import {
   decodeTransaction,
@@ -18,9 +18,6 @@ import {
 import { Call, GroupBench, tools } from './support/group-bench.ts'
 import { MemoryPartition } from './support/memory-partition.ts'
 import { TransactionBench } from './support/transaction-bench.ts'
-
-const kit = process.env['SAMSA_PEERS_KIT'] || undefined
-const reason = 'SAMSA_PEERS_KIT is not set'
 
 interface ExpectedGroup {
   readonly type: string
@@ -45,9 +42,8 @@ function partitionOf(directory: string): MemoryPartition {
 describe('data written by Apache Kafka 4.3.1', () => {
   test.for(['single-clean', 'quorum-clean'])(
     '%s: groups and all committed offsets match what Kafka clients report',
-    async (sample, { skip }) => {
-      skip(kit === undefined, reason)
-      const root = join(kit!, 'data-samples', sample)
+    async (sample) => {
+      const root = join(apacheSamples, sample)
       const node = join(root, 'data', 'node1')
       const expected = JSON.parse(
         readFileSync(join(root, 'expect', 'groups.json'), 'utf8'),
@@ -82,13 +78,12 @@ describe('data written by Apache Kafka 4.3.1', () => {
   )
 
   const transactionLogs = (): MemoryPartition[] => {
-    const node = join(kit!, 'data-samples', 'single-clean', 'data', 'node1')
+    const node = join(apacheSamples, 'single-clean', 'data', 'node1')
     const names = readdirSync(node).filter((name) => name.startsWith('__transaction_state-'))
     return names.map((name) => partitionOf(join(node, name)))
   }
 
-  test('transactional ids match what Kafka clients report', async ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('transactional ids match what Kafka clients report', async () => {
     const found: Record<string, unknown> = {}
     for (const partition of transactionLogs()) {
       const bench = await TransactionBench.start(2, partition)
@@ -105,12 +100,11 @@ describe('data written by Apache Kafka 4.3.1', () => {
         }
       }
     }
-    const expected = join(kit!, 'data-samples', 'single-clean', 'expect', 'transactions.json')
+    const expected = join(apacheSamples, 'single-clean', 'expect', 'transactions.json')
     expect(found).toEqual(JSON.parse(readFileSync(expected, 'utf8')))
   })
 
-  test('transaction records are written with the same bytes', ({ skip }) => {
-    skip(kit === undefined, reason)
+  test('transaction records are written with the same bytes', () => {
     const batches = transactionLogs().flatMap((partition) => partition.batches)
     expect(batches.length).toBeGreaterThan(20)
     for (const batch of batches) {

@@ -13,7 +13,6 @@ import {
   partitionsOf,
   type SampleNode,
   sampleNodes,
-  samplesMissing,
 } from './support/samples.ts'
 import { readCommitted } from './support/transactions.ts'
 import { tools, LogFixture } from './support/log-fixture.ts'
@@ -164,10 +163,7 @@ test.each(withTransactions)('$sample has its transaction indexes rebuilt', async
   }
 })
 
-test('producer state from Apache Kafka is restored, including open transactions', async ({
-  skip,
-}) => {
-  skip(samplesMissing !== undefined, samplesMissing)
+test('producer state from Apache Kafka is restored, including open transactions', async () => {
   const node = sampleNodes().find((candidate) => candidate.sample === 'single-clean')!
   const expected = expectedPartitions(node)
   await using fixture = new LogFixture()
@@ -215,10 +211,7 @@ async function openCopyAgain(fixture: LogFixture, closed: LogManager): Promise<L
   return manager
 }
 
-test('a directory of a killed broker is recovered to the same offsets as by Apache Kafka', async ({
-  skip,
-}) => {
-  skip(samplesMissing !== undefined, samplesMissing)
+test('a directory of a killed broker is recovered to the same offsets as by Apache Kafka', async () => {
   const node = sampleNodes().find((candidate) => candidate.sample === 'single-killed')!
   await using fixture = new LogFixture()
   const manager = await openCopy(fixture, node)

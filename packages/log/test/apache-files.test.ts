@@ -9,13 +9,7 @@ import {
   transactionIndexEntries,
 } from '@samsa/log/inspect'
 import { describe, expect, test } from 'vitest'
-import {
-  isDamaged,
-  partitionsOf,
-  type SampleNode,
-  sampleNodes,
-  samplesMissing,
-} from './support/samples.ts'
+import { isDamaged, partitionsOf, type SampleNode, sampleNodes } from './support/samples.ts'
 import { tools } from './support/log-fixture.ts'
 
 /** Returns the files with a suffix, each with its kafka-dump-log output. */
@@ -45,8 +39,7 @@ function byFirst(rows: readonly number[][]): number[][] {
   return rows.toSorted((a, b) => a[0]! - b[0]!)
 }
 
-test('the sample data directories of Apache Kafka are available', ({ skip }) => {
-  skip(samplesMissing !== undefined, samplesMissing)
+test('the sample data directories of Apache Kafka are available', () => {
   expect(sampleNodes().length).toBeGreaterThanOrEqual(8)
 })
 

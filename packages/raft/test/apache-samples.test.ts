@@ -13,7 +13,7 @@ import {
   snapshotIdOf,
 } from '@samsa/raft'
 import { describe, expect, test } from 'vitest'
-import { dumpedRecords, type SampleLog, sampleLogs, samplesMissing } from './support/samples.ts'
+import { dumpedRecords, type SampleLog, sampleLogs } from './support/samples.ts'
 import { tools } from './support/workshop.ts'
 
 function batchesOf(path: string): CommittedBatch[] {
@@ -120,7 +120,6 @@ describe.each(sampleLogs())('the metadata log of $sample/$node, written by Apach
   })
 })
 
-test('the Apache Kafka sample logs are present', ({ skip }) => {
-  skip(samplesMissing !== undefined, samplesMissing)
+test('the Apache Kafka sample logs are present', () => {
   expect(sampleLogs().length).toBeGreaterThanOrEqual(8)
 })

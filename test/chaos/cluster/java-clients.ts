@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import type { KafkaRelease } from '../../peers/kafka.ts'
 import type { Recorder } from './recorder.ts'
 
 const RECORDS_PER_SECOND = 200
@@ -41,10 +41,13 @@ class JavaClient {
   readonly #child: ChildProcess
   readonly #ended: Promise<unknown>
 
-  constructor(args: readonly string[], kit: string, onEvent: (event: Event, atMs: number) => void) {
-    this.#child = spawn(join(kit, 'kafka'), ['tool', ...args], {
+  constructor(
+    [tool, ...args]: readonly [string, ...string[]],
+    kafka: KafkaRelease,
+    onEvent: (event: Event, atMs: number) => void,
+  ) {
+    this.#child = spawn(...kafka.tool(tool, args, { heap: ['-Xmx128m'] }), {
       stdio: ['ignore', 'pipe', 'ignore'],
-      env: { ...process.env, KAFKA_HEAP_OPTS: '-Xmx128m' },
     })
     this.#ended = once(this.#child, 'close')
     createInterface({ input: this.#child.stdout! }).on('line', (line) => {
@@ -73,7 +76,7 @@ export class JavaProducer {
     atMs: number
   }[]
 
-  constructor(kit: string, recorder: Recorder, bootstrap: string, topic: string) {
+  constructor(kafka: KafkaRelease, recorder: Recorder, bootstrap: string, topic: string) {
     this.#recorder = recorder
     this.#topic = topic
     this.#startMs = Date.now()
@@ -82,7 +85,7 @@ export class JavaProducer {
     const rate = ['--throughput', String(RECORDS_PER_SECOND)]
     this.#client = new JavaClient(
       ['kafka-verifiable-producer', ...args, ...rate],
-      kit,
+      kafka,
       (event, atMs) => {
         if (event.name !== 'producer_send_success') return
         const { offset, partition, value } = event
@@ -124,7 +127,13 @@ export class JavaProducer {
 export class JavaConsumer {
   readonly #client: JavaClient
 
-  constructor(kit: string, recorder: Recorder, bootstrap: string, group: string, topic: string) {
+  constructor(
+    kafka: KafkaRelease,
+    recorder: Recorder,
+    bootstrap: string,
+    group: string,
+    topic: string,
+  ) {
     const args = [
       '--bootstrap-server',
       bootstrap,
@@ -137,7 +146,7 @@ export class JavaConsumer {
     const start = ['--reset-policy', 'earliest']
     this.#client = new JavaClient(
       ['kafka-verifiable-consumer', ...args, ...start],
-      kit,
+      kafka,
       (event, atMs) => {
         if (event.name === 'partitions_assigned') {
           const { partitions } = event

@@ -3,6 +3,7 @@ import { JavaConsumer, JavaProducer } from '../../chaos/cluster/java-clients.ts'
 import { recordOffsets } from '../../chaos/cluster/kafkajs-clients.ts'
 import { RecordedLoad } from '../../chaos/cluster/recorded-load.ts'
 import type { Recorder } from '../../chaos/cluster/recorder.ts'
+import { installKafka, type KafkaRelease } from '../../peers/kafka.ts'
 import { eventually } from '../../support/eventually.ts'
 import { WAIT_MS_MAX, withAdmin } from './cluster-admin.ts'
 import type { MixedCluster, Implementation } from './mixed-cluster.ts'
@@ -22,13 +23,13 @@ export class MigrationLoad {
   readonly #java: JavaProducer
   readonly #consumer: JavaConsumer
 
-  private constructor(cluster: MixedCluster, recorded: RecordedLoad) {
-    const { bootstrap, kit } = cluster
+  private constructor(kafka: KafkaRelease, cluster: MixedCluster, recorded: RecordedLoad) {
+    const { bootstrap } = cluster
     this.#cluster = cluster
     this.#recorded = recorded
     this.#witness = recorded.recorder('witness')
-    this.#java = new JavaProducer(kit, recorded.recorder('java'), bootstrap, TOPIC)
-    this.#consumer = new JavaConsumer(kit, recorded.recorder('consumer'), bootstrap, GROUP, TOPIC)
+    this.#java = new JavaProducer(kafka, recorded.recorder('java'), bootstrap, TOPIC)
+    this.#consumer = new JavaConsumer(kafka, recorded.recorder('consumer'), bootstrap, GROUP, TOPIC)
   }
 
   /**
@@ -44,7 +45,7 @@ export class MigrationLoad {
     )
     const { bootstrap, directory } = cluster
     const options = { directory, bootstrap, topic: TOPIC, partitions: PARTITIONS }
-    const load = new MigrationLoad(cluster, await RecordedLoad.start(options))
+    const load = new MigrationLoad(await installKafka(), cluster, await RecordedLoad.start(options))
     try {
       await load.waitForProgress()
       await work(load)

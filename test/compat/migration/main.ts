@@ -38,16 +38,11 @@ interface Outcome {
   readonly hasPassed: boolean
 }
 
-async function runScenario(
-  kit: string,
-  name: string,
-  layout: Layout,
-  keepsData: boolean,
-): Promise<Outcome> {
+async function runScenario(name: string, layout: Layout, keepsData: boolean): Promise<Outcome> {
   const startMs = performance.now()
-  const shell = await ToolShell.start(kit)
+  const shell = await ToolShell.start()
   const directory = await mkdtemp(joinPath(tmpdir(), 'samsa-migration-'))
-  const cluster = new MixedCluster(kit, shell, directory, layout)
+  const cluster = new MixedCluster(shell, directory, layout)
   let steps = 0
   let failure: string | undefined
   const step: ScenarioStep = async (what, work) => {
@@ -87,18 +82,15 @@ const args = process.argv.slice(2).filter((word) => word !== '--')
 const named = args.filter((word) => !options.includes(word))
 const unknown = named.find((word) => !Object.hasOwn(scenarios, word))
 if (unknown !== undefined) exitWithUsageError(`unknown scenario or option ${unknown}`)
-const kit =
-  process.env['SAMSA_PEERS_KIT'] ??
-  exitWithUsageError('SAMSA_PEERS_KIT must point to the kit with Apache Kafka')
 const layout = { isSeparate: args.includes('--separate'), isDynamic: args.includes('--dynamic') }
 
 // Start Apache Kafka's verifiable producer and consumer with the same JVM options that speed up the brokers'
 // startup.
-process.env['KAFKA_JVM_PERFORMANCE_OPTS'] ??= (await ServerClasses.of(kit)).options.join(' ')
+process.env['KAFKA_JVM_PERFORMANCE_OPTS'] ??= (await ServerClasses.find()).options.join(' ')
 await refreshBundle()
 const outcomes: Outcome[] = []
 for (const name of named.length > 0 ? named : Object.keys(scenarios)) {
-  outcomes.push(await runScenario(kit, name, layout, args.includes('--keep')))
+  outcomes.push(await runScenario(name, layout, args.includes('--keep')))
 }
 const failed = outcomes.filter(({ hasPassed }) => !hasPassed).length
 print(['', tableHead(columns), ...outcomes.map(({ row }) => row)].join('\n'))

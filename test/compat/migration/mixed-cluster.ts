@@ -39,15 +39,13 @@ interface Running {
  * directories.
  */
 export class MixedCluster {
-  readonly kit: string
   readonly directory: string
   readonly #shell: ToolShell
   readonly #layout: Layout
   readonly #nodes: NodeSpec[]
   readonly #running: Map<number, Running>
 
-  constructor(kit: string, shell: ToolShell, directory: string, layout: Layout) {
-    this.kit = kit
+  constructor(shell: ToolShell, directory: string, layout: Layout) {
     this.directory = directory
     this.#shell = shell
     this.#layout = layout
@@ -110,7 +108,7 @@ export class MixedCluster {
   async start(id: number, program: Implementation, args: readonly string[] = []): Promise<void> {
     const [directory, properties] = [this.#directoryOf(id), this.#propertiesOf(id)]
     const server = await (program === 'Apache'
-      ? ApacheServer.start(this.kit, directory, properties)
+      ? ApacheServer.start(directory, properties)
       : SamsaServer.start({ folder: directory, program: 'bundle', properties, words: args }))
     this.#running.set(id, { program, server })
   }

@@ -3,6 +3,7 @@ import { createWriteStream } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
+import { installKafka } from '../../peers/kafka.ts'
 import { ServerClasses } from '../support/server-classes.ts'
 import { WAIT_MS_MAX } from './cluster-admin.ts'
 import type { MixedCluster } from './mixed-cluster.ts'
@@ -19,20 +20,10 @@ export class UnsupportedFeatureClients implements Disposable {
     this.#responses = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
   }
 
-  static async start({
-    bootstrap,
-    directory,
-    kit,
-  }: MixedCluster): Promise<UnsupportedFeatureClients> {
-    const { options } = await ServerClasses.of(kit)
-    const child = spawn(join(kit, 'kafka'), [
-      'java',
-      ...options,
-      '-Xmx256m',
-      source,
-      bootstrap,
-      directory,
-    ])
+  static async start({ bootstrap, directory }: MixedCluster): Promise<UnsupportedFeatureClients> {
+    const { options } = await ServerClasses.find()
+    const kafka = await installKafka()
+    const child = spawn(...kafka.java([...options, '-Xmx256m', source, bootstrap, directory]))
     child.stderr.pipe(createWriteStream(join(directory, 'clients.log')))
     return new UnsupportedFeatureClients(child)
   }

@@ -23,9 +23,9 @@ export class OperationsHarness {
   #newController: ApacheServer | SamsaServer | undefined
   #lastOutput: string
 
-  constructor(kit: string, shell: ToolShell, directory: string, program: Implementation) {
+  constructor(shell: ToolShell, directory: string, program: Implementation) {
     this.program = program
-    this.cluster = new MixedCluster(kit, shell, directory, { isSeparate: false, isDynamic: false })
+    this.cluster = new MixedCluster(shell, directory, { isSeparate: false, isDynamic: false })
     this.#shell = shell
     this.#directoryIds = new Map()
     this.#portNames = new Map()
@@ -74,7 +74,7 @@ export class OperationsHarness {
     const directory = join(this.cluster.directory, `node-${NEW_CONTROLLER}`)
     const properties = (await readFile(join(directory, 'server.properties'), 'utf8')).split('\n')
     this.#newController = await (this.program === 'Apache'
-      ? ApacheServer.start(this.cluster.kit, directory, properties)
+      ? ApacheServer.start(directory, properties)
       : SamsaServer.start({ folder: directory, program: 'bundle', properties, words: [] }))
   }
 
@@ -96,7 +96,7 @@ export class OperationsHarness {
       tool === 'kafka-replica-verification'
         ? {
             exitCode: 0,
-            output: await untilToolPrints(this.cluster.kit, step, /max lag is 0 .*\n/),
+            output: await untilToolPrints(step, /max lag is 0 .*\n/),
           }
         : await this.#shell.run(step, NO_SIDE)
     this.#lastOutput = output

@@ -22,11 +22,11 @@ function print(line: string): void {
  * Runs the test's tool commands against one Kafka implementation and yields each outcome. Stops early if a
  * command's setup fails.
  */
-async function* outcomesOn(kit: string, program: Implementation): AsyncGenerator<ToolOutcome> {
+async function* outcomesOn(program: Implementation): AsyncGenerator<ToolOutcome> {
   const own = join(directory, program.toLowerCase())
   await mkdir(own)
-  const shell = await ToolShell.start(kit)
-  const harness = new OperationsHarness(kit, shell, own, program)
+  const shell = await ToolShell.start()
+  const harness = new OperationsHarness(shell, own, program)
   const abandon = (): void => void harness.kill().finally(() => process.exit(130))
   for (const signal of ['SIGINT', 'SIGTERM']) {
     process.removeAllListeners(signal).once(signal, abandon)
@@ -42,16 +42,11 @@ async function* outcomesOn(kit: string, program: Implementation): AsyncGenerator
   }
 }
 
-const peersKit = process.env['SAMSA_PEERS_KIT']
-if (peersKit === undefined) {
-  process.stderr.write('SAMSA_PEERS_KIT must point to the kit with Apache Kafka\n')
-  process.exit(2)
-}
 const directory = await mkdtemp(join(tmpdir(), 'samsa-operations-'))
 await refreshBundle()
-const theirs = await Array.fromAsync(outcomesOn(peersKit, 'Apache'))
+const theirs = await Array.fromAsync(outcomesOn('Apache'))
 let [at, passed] = [0, 0]
-for await (const ours of outcomesOn(peersKit, 'Samsa')) {
+for await (const ours of outcomesOn('Samsa')) {
   const [commandStep, apache] = [commandSteps[at]!, theirs[at++]]
   if (apache === undefined) break
   const { hasPassed, remarks } = compareOutcomes(commandStep, apache, ours)

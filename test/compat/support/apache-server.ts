@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { installKafka } from '../../peers/kafka.ts'
 import { eventually } from '../../support/eventually.ts'
 import { ServerClasses } from './server-classes.ts'
 
@@ -52,23 +53,15 @@ export class ApacheServer {
   }
 
   /** Writes `properties` to a file in `directory`, starts the server and waits until it has started. */
-  static async start(
-    kit: string,
-    directory: string,
-    properties: readonly string[],
-  ): Promise<ApacheServer> {
+  static async start(directory: string, properties: readonly string[]): Promise<ApacheServer> {
     const file = join(directory, 'server.properties')
     await writeFile(file, `${properties.join('\n')}\n`)
-    const classes = await ServerClasses.of(kit)
-    const jvm = {
-      KAFKA_HEAP_OPTS: '-Xmx512M',
-      KAFKA_JVM_PERFORMANCE_OPTS: classes.serverOptions.join(' '),
-      KAFKA_OPTS: `-Dlog4j2.configurationFile=file:${logging}`,
-    }
-    const child = spawn(join(kit, 'kafka'), ['tool', 'kafka-server-start', file], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, ...jvm },
+    const classes = await ServerClasses.find()
+    const command = (await installKafka()).tool('kafka-server-start', [file], {
+      heap: ['-Xmx512M'],
+      options: [...classes.serverOptions, `-Dlog4j2.configurationFile=file:${logging}`],
     })
+    const child = spawn(...command, { stdio: ['ignore', 'pipe', 'pipe'] })
     const output: string[] = []
     child.stdout.setEncoding('utf8').on('data', (text: string) => output.push(text))
     child.stderr.setEncoding('utf8').on('data', (text: string) => output.push(text))

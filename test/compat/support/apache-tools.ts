@@ -1,10 +1,9 @@
-import { execFile, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { join } from 'node:path'
-import { promisify } from 'node:util'
+import { KafkaCluster } from '../../peers/kafka-cluster.ts'
+import { installKafka } from '../../peers/kafka.ts'
 import { ServerClasses } from './server-classes.ts'
 
-const run = promisify(execFile)
 const TOOL_MS_MAX = 90_000
 
 /** One invocation of an Apache Kafka command-line tool, independent of the broker it runs against. */
@@ -27,7 +26,6 @@ export interface ToolOutcome {
 
 /** Runs an Apache Kafka command-line tool. Rejects if `signal` aborts it, but not if the tool fails. */
 export async function runTool(
-  kit: string,
   step: ToolStep,
   side: { readonly bootstrap: string; readonly directory: string },
   signal?: AbortSignal,
@@ -35,7 +33,8 @@ export async function runTool(
   const argv = step.arguments.map((argument) =>
     argument.replaceAll('BOOTSTRAP', side.bootstrap).replaceAll('FOLDER', side.directory),
   )
-  const child = spawn(join(kit, 'kafka'), ['tool', step.tool, ...argv], {
+  const kafka = await installKafka()
+  const child = spawn(...kafka.tool(step.tool, argv), {
     stdio: ['pipe', 'pipe', 'pipe'],
     ...(signal === undefined ? {} : { signal }),
   })
@@ -52,13 +51,11 @@ export async function runTool(
 
 /** Runs a tool that never exits until its output matches `pattern`, and returns the match. */
 export async function untilToolPrints(
-  kit: string,
   { tool, arguments: argv }: ToolStep,
   pattern: RegExp,
 ): Promise<string> {
-  const child = spawn(join(kit, 'kafka'), ['tool', tool, ...argv], {
-    stdio: ['ignore', 'pipe', 'ignore'],
-  })
+  const kafka = await installKafka()
+  const child = spawn(...kafka.tool(tool, argv), { stdio: ['ignore', 'pipe', 'ignore'] })
   const closed = once(child, 'close')
   const timer = setTimeout(() => child.kill('SIGKILL'), TOOL_MS_MAX)
   let output = ''
@@ -73,69 +70,34 @@ export async function untilToolPrints(
   return found[0]
 }
 
-interface KitContext {
-  readonly kit: string
-  readonly directory: string
-  readonly classes: ServerClasses
-}
-
-/** A single-node Apache Kafka cluster, started and stopped by the SAMSA_PEERS_KIT script. */
+/** A new single-node Apache Kafka cluster with a small JVM that starts quickly. */
 export class ApacheKafka {
   readonly bootstrap: string
   /** Address of the controller listener. */
   readonly controller: string
-  readonly #kit: string
-  readonly #folder: string
+  readonly #cluster: KafkaCluster
   readonly #classes: ServerClasses
 
-  private constructor(
-    { kit, directory, classes }: KitContext,
-    { bootstrap, controller }: { readonly bootstrap: string; readonly controller: string },
-  ) {
-    this.bootstrap = bootstrap
-    this.controller = controller
-    this.#kit = kit
-    this.#folder = directory
+  private constructor(cluster: KafkaCluster, classes: ServerClasses) {
+    this.bootstrap = cluster.bootstrap
+    this.controller = cluster.nodes[0]!.controller
+    this.#cluster = cluster
     this.#classes = classes
   }
 
   static async start(
-    kit: string,
     directory: string,
-    basePort: number,
+    port: number,
     config: readonly string[],
   ): Promise<ApacheKafka> {
-    const classes = await ServerClasses.of(kit)
-    const { stdout } = await run(
-      join(kit, 'kafka'),
-      [
-        'server',
-        'start',
-        '--dir',
-        directory,
-        '--base-port',
-        String(basePort),
-        '--heap',
-        '512m',
-        // Clear the min.insync.replicas value that the SAMSA_PEERS_KIT script sets by default.
-        '--config',
-        'min.insync.replicas=',
-      ].concat(config.flatMap((entry) => ['--config', entry])),
-      {
-        timeout: 120_000,
-        env: {
-          ...process.env,
-          KIT_LOG_LEVEL: 'WARN',
-          KAFKA_JVM_PERFORMANCE_OPTS: classes.serverOptions.join(' '),
-        },
-      },
-    )
-    const { bootstrap, nodes } = JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as {
-      bootstrap: string
-      nodes: readonly { controller: string }[]
-    }
-    const controller = nodes[0]?.controller ?? ''
-    return new ApacheKafka({ kit, directory, classes }, { bootstrap, controller })
+    const classes = await ServerClasses.find()
+    const cluster = await KafkaCluster.start(directory, {
+      ports: [port],
+      // Clear the min.insync.replicas value that `KafkaCluster` sets by default.
+      config: ['min.insync.replicas=', ...config],
+      jvm: { heap: ['-Xms512m', '-Xmx512m'], options: classes.serverOptions, logLevel: 'WARN' },
+    })
+    return new ApacheKafka(cluster, classes)
   }
 
   /**
@@ -143,10 +105,8 @@ export class ApacheKafka {
    * data sharing archive.
    */
   async stop(): Promise<void> {
-    const verb = this.#classes.isBeingCreated ? 'stop' : 'kill'
-    await run(join(this.#kit, 'kafka'), ['server', verb, '--dir', this.#folder, '--remove'], {
-      timeout: 60_000,
-    })
+    if (this.#classes.isBeingCreated) await this.#cluster.stop()
+    await this.#cluster.remove()
     await this.#classes.keep(true)
   }
 }

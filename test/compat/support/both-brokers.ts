@@ -50,10 +50,10 @@ export class BothBrokers {
   }
 
   /** Starts an Apache Kafka node and a Samsa node, both with the given `key=value` config overrides. */
-  static async start(kit: string, overrides: readonly string[] = []): Promise<BothBrokers> {
+  static async start(overrides: readonly string[] = []): Promise<BothBrokers> {
     const directory = await mkdtemp(join(tmpdir(), 'samsa-both-'))
     const ports = await freePortPair()
-    const apache = await ApacheKafka.start(kit, join(directory, 'apache'), ports, [
+    const apache = await ApacheKafka.start(join(directory, 'apache'), ports, [
       'group.initial.rebalance.delay.ms=0',
       ...overrides,
     ])
@@ -61,7 +61,7 @@ export class BothBrokers {
       directory,
       apache,
       await startBundled({ overrides }),
-      await ToolShell.start(kit),
+      await ToolShell.start(),
     )
   }
 

@@ -19,7 +19,7 @@ async function tool(
 ): Promise<string> {
   const step = { tool: name, arguments: ['--bootstrap-server', 'BOOTSTRAP', ...argv] }
   const side = { bootstrap: context.bootstrap, directory: context.data }
-  const { exitCode, output } = await runTool(context.kit, step, side, context.signal)
+  const { exitCode, output } = await runTool(step, side, context.signal)
   const [warning] = warningsIn(output)
   if (warning !== undefined) throw new Error(warning)
   if (exitCode !== 0) throw new Error(`exit code ${exitCode}: ${output.slice(-500)}`)

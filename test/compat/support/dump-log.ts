@@ -38,13 +38,9 @@ export async function filesIn(
 }
 
 /** Runs kafka-dump-log on all of the files at once. */
-export async function dump(
-  kit: string,
-  files: readonly string[],
-  ...flags: readonly string[]
-): Promise<Dump> {
+export async function dump(files: readonly string[], ...flags: readonly string[]): Promise<Dump> {
   const step = { tool: 'kafka-dump-log', arguments: ['--files', files.join(','), ...flags] }
-  return parseDump(files, await runTool(kit, step, { bootstrap: '', directory: '' }))
+  return parseDump(files, await runTool(step, { bootstrap: '', directory: '' }))
 }
 
 /** Runs kafka-dump-log on the files, in a JVM that is already running. */

@@ -11,7 +11,7 @@ async function dumpValid(
 ): Promise<Dump> {
   const found = await filesIn(context.data, partitions, files)
   if (found.length === 0) throw new Error(`no file matches ${files} in ${partitions}`)
-  const dumped = await dump(context.kit, found, ...flags)
+  const dumped = await dump(found, ...flags)
   expectSame('reported problems', dumped.problems.slice(0, 3).join('\n'), '')
   expectSame('exit code', dumped.exitCode, 0)
   const heads = dumped.lines.filter((line) => line.startsWith('Dumping '))

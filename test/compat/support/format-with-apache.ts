@@ -6,7 +6,6 @@ const CLUSTER_ID = 'dHJhbnNhY3Rpb25zLW9wZQ'
 
 /** Formats a single node's directory with kafka-storage, at the feature levels that both brokers support. */
 export async function formatWithApache(
-  kit: string,
   directory: string,
   properties: readonly string[],
 ): Promise<void> {
@@ -14,7 +13,7 @@ export async function formatWithApache(
   await writeFile(file, properties.join('\n'))
   const unsupported = ['share', 'streams'].map((name) => `--feature=${name}.version=0`)
   const argv = ['format', '--standalone', '-t', CLUSTER_ID, '-c', file, ...unsupported]
-  const shell = await ToolShell.start(kit)
+  const shell = await ToolShell.start()
   const side = { bootstrap: '', controller: '', directory }
   const { exitCode, output } = await shell.run({ tool: 'kafka-storage', arguments: argv }, side)
   await shell.close()

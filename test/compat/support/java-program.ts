@@ -5,6 +5,8 @@ import { readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { installKafka, type KafkaRelease } from '../../peers/kafka.ts'
+import type { Command } from '../../peers/run-program.ts'
 import { ServerClasses } from './server-classes.ts'
 
 const run = promisify(execFile)
@@ -17,23 +19,23 @@ const names = ['Judge', 'ToolShell'] as const
 let args: Promise<readonly string[]> | undefined
 
 /**
- * Returns the command-line arguments that run one of the Java test programs in `judges/` with Apache Kafka's jars.
- * They are for the launcher script in SAMSA_PEERS_KIT. The program is recompiled only when its source changes.
+ * Returns the command that runs one of the Java test programs in `judges/` with Apache Kafka's jars. The program is
+ * recompiled only when its source changes.
  */
 export async function javaProgram(
-  kit: string,
   name: (typeof names)[number],
-): Promise<readonly string[]> {
-  args ??= compiled(kit)
-  return [...(await args), name]
+  jvmOptions: readonly string[] = [],
+): Promise<Command> {
+  const kafka = await installKafka()
+  args ??= compile(kafka)
+  return kafka.java([...jvmOptions, ...(await args), name])
 }
 
-async function compiled(kit: string): Promise<readonly string[]> {
-  const kafka = join(kit, 'kafka')
+async function compile(kafka: KafkaRelease): Promise<readonly string[]> {
   const sources = names.map((name) =>
     fileURLToPath(new URL(`../judges/${name}.java`, import.meta.url)),
   )
-  const classPath = (await run(kafka, ['classpath'])).stdout.trim()
+  const { classPath } = kafka
   const texts = await Promise.all(sources.map((source) => readFile(source, 'utf8')))
   const text = [classPath, ...texts].join('\n')
   const classes = join(cache, createHash('sha256').update(text).digest('hex'))
@@ -47,11 +49,11 @@ async function compiled(kit: string): Promise<readonly string[]> {
       '-d',
       created,
     ]
-    await run(kafka, ['java', ...compiler, ...sources], { timeout: COMPILE_MS_MAX })
+    await run(...kafka.java([...compiler, ...sources]), { timeout: COMPILE_MS_MAX })
     // The rename fails if another test process compiled the same classes first. In that case, discard this copy.
     await rename(created, classes).catch(() => rm(created, { recursive: true }))
   }
-  const { options } = await ServerClasses.of(kit)
+  const { options } = await ServerClasses.find()
   // The JVM's class data sharing archive requires the jars to come first in the class path.
-  return ['java', ...options, '-cp', `${classPath}:${classes}`]
+  return [...options, '-cp', `${classPath}:${classes}`]
 }

@@ -1,12 +1,9 @@
-import { execFile } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
+import { fastStartOptions, installKafka } from '../../peers/kafka.ts'
 
-/** JVM options for the fastest startup. */
-const fastStartOptions: readonly string[] = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
 /** Suppresses the JVM's warning about a missing class data sharing archive. */
 const quietOptions: readonly string[] = ['-Xlog:disable', '-Xlog:all=error:stderr']
 
@@ -28,9 +25,8 @@ export class ServerClasses {
     this.#pendingPath = existsSync(this.#path) ? undefined : pendingPath
   }
 
-  static async of(kit: string): Promise<ServerClasses> {
-    const { stdout } = await promisify(execFile)(join(kit, 'kafka'), ['home'])
-    return new ServerClasses(stdout.trim())
+  static async find(): Promise<ServerClasses> {
+    return new ServerClasses((await installKafka()).directory)
   }
 
   /** Whether this Apache Kafka server must stop gracefully, so that its JVM writes the class data sharing archive. */

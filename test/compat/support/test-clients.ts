@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process'
 import { homedir } from 'node:os'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { javaExecutable, whyKafkaIsMissing } from '../../peers/kafka.ts'
 import { type TlsAccess, headerOf, keyOf, valueOf } from '../judges/support/line-protocol.ts'
 import { codecs, type TestClient, type ConsumedRecord } from './test-client.ts'
 import { javaProgram } from './java-program.ts'
@@ -12,7 +12,6 @@ import { ToolShell } from './tool-shell.ts'
 const run = promisify(execFile)
 const program = (name: string): string =>
   fileURLToPath(new URL(`../judges/${name}`, import.meta.url))
-const kit = process.env['SAMSA_PEERS_KIT']
 
 /** Returns undefined if the command succeeds, or else a message saying that the named prerequisite is unavailable. */
 async function whyUnavailable(
@@ -113,11 +112,11 @@ const javaArgs: string[] = []
 
 /** Compiles Judge.java. Returns undefined on success, or else the reason it cannot run. */
 async function buildJava(): Promise<string | undefined> {
-  if (kit === undefined) return 'SAMSA_PEERS_KIT is not set'
-  const missing = await whyUnavailable('Java with the kit', join(kit, 'kafka'), 'install')
+  const missing = whyKafkaIsMissing()
   if (missing !== undefined) return missing
   try {
-    javaArgs.push(...(await javaProgram(kit, 'Judge')))
+    const [, args] = await javaProgram('Judge')
+    javaArgs.push(...args)
     return undefined
   } catch (error) {
     return `a Java compiler is unavailable: ${(error as Error).message.split('\n')[0]}`
@@ -126,10 +125,10 @@ async function buildJava(): Promise<string | undefined> {
 
 let javaShell: Promise<ToolShell> | undefined
 const java: TestClient = {
-  ...defineTestClient('java', join(kit ?? '', 'kafka'), javaArgs, buildJava),
+  ...defineTestClient('java', javaExecutable, javaArgs, buildJava),
   secured: appending(javaSettings),
   run: async (command) => {
-    javaShell ??= ToolShell.start(kit ?? '')
+    javaShell ??= ToolShell.start()
     const step = { tool: 'Judge', arguments: command.arguments.slice(javaArgs.length) }
     return (await javaShell).run(step, { bootstrap: '', controller: '', directory: '' })
   },

@@ -1,5 +1,6 @@
 import { cp, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { apacheSamples } from '@samsa/testkit/apache-samples'
 import { SamsaServer } from '../../support/samsa-server.ts'
 import { ApacheServer } from './apache-server.ts'
 import { refreshBundle } from './bundled-node.ts'
@@ -30,7 +31,6 @@ export function bootstrapOf({ ports }: ClusterLayout): string {
  * because its metadata log stores them as the voters' endpoints.
  */
 export async function copySampleLayout(
-  kit: string,
   sample: string,
   directory: string,
   properties: readonly string[],
@@ -43,7 +43,7 @@ export async function copySampleLayout(
   const quorum = `controller.quorum.bootstrap.servers=${voters.join(',')}`
   const layout = { directory, ports, controllerPorts, properties: [...properties, quorum] }
   for (const id of nodeIds) {
-    const data = join(kit, 'data-samples', sample, 'data', `node${id}`)
+    const data = join(apacheSamples, sample, 'data', `node${id}`)
     await cp(data, dataOf(layout, id), { recursive: true })
   }
   return layout
@@ -81,9 +81,9 @@ export class ThreeServers {
     this.#running = new Map()
   }
 
-  static apache(kit: string, layout: ClusterLayout): Promise<ThreeServers> {
+  static apache(layout: ClusterLayout): Promise<ThreeServers> {
     return ThreeServers.#startAll(async (id) =>
-      ApacheServer.start(kit, await createNodeDirectory(layout, id), propertiesOf(layout, id)),
+      ApacheServer.start(await createNodeDirectory(layout, id), propertiesOf(layout, id)),
     )
   }
 

@@ -16,7 +16,6 @@ export interface ToolCheck {
 }
 
 export interface ToolCheckContext {
-  readonly kit: string
   readonly bootstrap: string
   /** Data directory of the node. */
   readonly data: string

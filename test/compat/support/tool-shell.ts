@@ -1,8 +1,7 @@
-import { execFile, spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
 import type { Socket } from 'node:net'
-import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { promisify } from 'node:util'
+import { installKafka, type KafkaRelease } from '../../peers/kafka.ts'
 import type { ToolOutcome, ToolStep } from './apache-tools.ts'
 import { javaProgram } from './java-program.ts'
 
@@ -26,35 +25,27 @@ export class ToolShell {
    */
   static readonly #idle: ToolShell[] = []
   readonly #child: ChildProcessWithoutNullStreams
-  /** Main class of each tool. */
-  readonly #classes: ReadonlyMap<string, string>
+  readonly #kafka: KafkaRelease
   readonly #responses: AsyncIterator<string>
   #last: Promise<unknown>
 
-  private constructor(child: ChildProcessWithoutNullStreams, classes: ReadonlyMap<string, string>) {
+  private constructor(child: ChildProcessWithoutNullStreams, kafka: KafkaRelease) {
     this.#child = child
-    this.#classes = classes
+    this.#kafka = kafka
     this.#responses = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
     this.#last = Promise.resolve()
   }
 
-  static async start(kit: string): Promise<ToolShell> {
+  static async start(): Promise<ToolShell> {
     const idle = ToolShell.#idle.pop()
     if (idle !== undefined) {
       for (const handle of idle.#handles) handle.ref()
       return idle
     }
-    const kafka = join(kit, 'kafka')
-    const { stdout } = await promisify(execFile)(kafka, ['tools'])
-    const classes = stdout
-      .trim()
-      .split('\n')
-      .map((line) => line.split(/\s+/) as [string, string])
-    const [java = '', ...program] = await javaProgram(kit, 'ToolShell')
-    const child = spawn(kafka, [java, '-Xmx256m', ...program])
+    const child = spawn(...(await javaProgram('ToolShell', ['-Xmx256m'])))
     child.stdin.on('error', () => {})
     child.stderr.resume()
-    return new ToolShell(child, new Map(classes))
+    return new ToolShell(child, await installKafka())
   }
 
   /** Runs a tool or main class after the earlier ones have finished. Rejects if the JVM has exited. */
@@ -91,7 +82,7 @@ export class ToolShell {
   }
 
   async #send(tool: string, input: object): Promise<unknown> {
-    const command = { main: this.#classes.get(tool) ?? tool, ...input }
+    const command = { main: this.#kafka.mainClassOf(tool) ?? tool, ...input }
     this.#child.stdin.write(`${JSON.stringify(command)}\n`)
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), STEP_MS_MAX)
     const response = await this.#responses.next().finally(() => clearTimeout(timer))

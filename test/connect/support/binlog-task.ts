@@ -5,7 +5,8 @@ import type { RunningTask } from '@samsa/connect/host'
 import { createThreadHost } from '@samsa/connect/node'
 import { startKafka } from 'samsa/testing'
 import { vi } from 'vitest'
-import { type Database, runSql, startPeer } from './peers.ts'
+import { runSql } from '../../peers/databases.ts'
+import { type Database, startPeer } from '../../peers/start-peer.ts'
 
 export type Flavor = 'mysql' | 'mariadb'
 export const flavors: readonly Flavor[] = ['mysql', 'mariadb']

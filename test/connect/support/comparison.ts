@@ -129,7 +129,7 @@ function compare(path: string, debezium: unknown, samsa: unknown): Difference[] 
   )
 }
 
-/** Splits one of the kit's SQL files into what exists before a connector starts, and what it streams. */
+/** Splits a workload's SQL file into what exists before a connector starts, and what it streams. */
 export function splitWorkload(sql: string): [before: string, streamed: string] {
   const [before = '', streamed = ''] = sql.split(/^-- streamed$/m)
   return [before, streamed]

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
+import { startPeer, type Peer } from '../../peers/start-peer.ts'
 import { BrokerProcess } from '../../support/broker-process.ts'
 import { type Config, ConnectClient } from './connect-client.ts'
-import { startPeer, type Peer } from './peers.ts'
 import { WorkerProcess } from './worker-process.ts'
 
 export type { Config, Status, TextRecord, Topics } from './connect-client.ts'

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { startPeer, type Database } from '../../peers/start-peer.ts'
 import {
   findDifferences,
   parseExactly,
@@ -10,7 +11,6 @@ import {
   type Workers,
 } from './comparison.ts'
 import type { Config, TextRecord, Topics } from './connect-stack.ts'
-import { ecosystemKit, NO_KIT, startPeer, type Database } from './peers.ts'
 import { createDatabase } from './postgres.ts'
 
 const edges = new URL('../workloads/postgres-edges.sql', import.meta.url)
@@ -97,16 +97,17 @@ const transforms: Config = {
 export function comparePostgres(workersOf: () => Workers): void {
   let server: Database
   beforeAll(async () => {
-    if (ecosystemKit !== undefined)
-      server = await startPeer('postgres', {
-        config: { max_replication_slots: 30, max_wal_senders: 30 },
-      })
+    server = await startPeer('postgres', {
+      config: { max_replication_slots: 30, max_wal_senders: 30 },
+    })
   })
   afterAll(() => server?.remove())
 
-  test("the kit's sample gives the same keys, values, schemas and headers", async ({ skip }) => {
-    skip(ecosystemKit === undefined, NO_KIT)
-    const sql = await readFile(join(ecosystemKit!, 'samples/postgres.sql'), 'utf8')
+  test('the common types give the same keys, values, schemas and headers', async () => {
+    const sql = await readFile(
+      join(import.meta.dirname, '../workloads/postgres-common.sql'),
+      'utf8',
+    )
     const topics = await runWorkload(workersOf(), server, 'sample', sql, {
       'skipped.operations': 'none',
     })
@@ -116,8 +117,7 @@ export function comparePostgres(workersOf: () => Workers): void {
 
   test.for(Object.keys(modes))(
     'more types, defaults and keys give the same events: %s',
-    async (mode, { skip }) => {
-      skip(ecosystemKit === undefined, NO_KIT)
+    async (mode) => {
       const topics = await runWorkload(
         workersOf(),
         server,
@@ -129,8 +129,7 @@ export function comparePostgres(workersOf: () => Workers): void {
     },
   )
 
-  test("Debezium's transforms give the same records", async ({ skip }) => {
-    skip(ecosystemKit === undefined, NO_KIT)
+  test("Debezium's transforms give the same records", async () => {
     const topics = await runWorkload(workersOf(), server, 'transforms', OUTBOX, transforms)
     expect(Object.keys(topics.samsa)).toEqual(
       expect.arrayContaining(['transforms.event.order', 'transforms.public.shards']),
@@ -138,10 +137,7 @@ export function comparePostgres(workersOf: () => Workers): void {
     expect(findUnexpected(topics)).toEqual([])
   })
 
-  test("each continues from the other's offset and slot, without a snapshot, a gap or a duplicate", async ({
-    skip,
-  }) => {
-    skip(ecosystemKit === undefined, NO_KIT)
+  test("each continues from the other's offset and slot, without a snapshot, a gap or a duplicate", async () => {
     expect(await handOver(workersOf(), server)).toEqual({
       samsa: ['c5', 'c6'],
       debezium: ['r1', 'c2', 'c3', 'c4', 'c7', 'c8'],

@@ -1,5 +1,5 @@
+import { runSql, type DatabaseInfo } from '../../peers/databases.ts'
 import type { Config } from './connect-stack.ts'
-import { runSql, type DatabaseInfo } from './peers.ts'
 
 export interface TestDatabase {
   /** A connector's config, with the database's name as `topic.prefix` and `slot.name`. */

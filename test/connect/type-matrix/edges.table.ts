@@ -1,4 +1,4 @@
-import type { DatabaseName } from '../support/peers.ts'
+import type { DatabaseName } from '../../peers/databases.ts'
 
 /** Decides how the texts of two values are compared. */
 export type Family =

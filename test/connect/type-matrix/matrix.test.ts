@@ -15,15 +15,9 @@ import {
   startRegistry,
 } from '@samsa/connectors/sink-testing'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { type DatabaseName, runSql } from '../../peers/databases.ts'
+import { type Database, startPeer } from '../../peers/start-peer.ts'
 import { type BinlogWorld, startBinlogWorld } from '../support/binlog-task.ts'
-import {
-  type Database,
-  type DatabaseName,
-  ecosystemKit,
-  NO_KIT,
-  runSql,
-  startPeer,
-} from '../support/peers.ts'
 import { createDatabase } from '../support/postgres.ts'
 import { readCells, type Reading } from './cells.ts'
 import { edges, mayBeReported, POSTGRES_TYPES } from './edges.table.ts'
@@ -58,7 +52,6 @@ const worlds = new Map<DatabaseName, BinlogWorld>()
 const copiesByInput = new Map<string, Map<string, Copy>>()
 
 beforeAll(async () => {
-  if (ecosystemKit === undefined) return
   databases.set('postgres', await startPeer('postgres', { config: { fsync: 'off' } }))
   await runSql(databases.get('postgres')!, POSTGRES_TYPES)
   for (const name of ['mysql', 'mariadb'] as const) {
@@ -280,8 +273,7 @@ function summarize(lines: ReadonlyMap<string, ReadonlySet<string>>): string[] {
 test.for(NAMES)(
   'no value from %s changes in silence',
   { timeout: 1_800_000 },
-  async (name, { skip, annotate }) => {
-    skip(ecosystemKit === undefined, NO_KIT)
+  async (name, { annotate }) => {
     const [session, deliveries] = await readSources(name)
     const [registry, copyToAll, results] = [
       await startRegistry(),

@@ -1,4 +1,4 @@
--- Types, defaults, keys and changes beyond the kit's sample. The line "-- streamed" separates the snapshot's part.
+-- Types, defaults, keys and changes beyond postgres-common.sql. The line "-- streamed" separates the snapshot's part.
 CREATE EXTENSION hstore;
 CREATE EXTENSION ltree;
 CREATE EXTENSION citext;

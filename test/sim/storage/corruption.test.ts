@@ -1,7 +1,7 @@
 import { keepGuardsInstalled } from '@samsa/testkit'
 import { beforeAll, expect, test } from 'vitest'
 import { isThorough } from '../../support/thorough.ts'
-import { kitSamples, ownSample } from './samples.ts'
+import { readApacheSamples, ownSample } from './samples.ts'
 import { Sweep } from './sweep.ts'
 import { runSweep, describeFinding } from './sweep-report.ts'
 
@@ -16,7 +16,7 @@ const TIMEOUT_MS = 120_000
 test(
   'file corruption is detected, harmless, or also undetected by Apache Kafka',
   async () => {
-    const samples = [await ownSample(1), ...(await kitSamples())]
+    const samples = [await ownSample(1), ...(await readApacheSamples())]
     const report = await runSweep(new Sweep(samples, 1), 0, CASES)
     expect(report.violations.map(describeFinding)).toEqual([])
     const { detected, harmless, apache } = report.total

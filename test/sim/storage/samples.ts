@@ -1,7 +1,7 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import process from 'node:process'
 import { Simulation, type VolumeImage } from '@samsa/testkit'
+import { apacheSamples } from '@samsa/testkit/apache-samples'
 import { LogDriver } from './log-driver.ts'
 import { format } from './storage-node.ts'
 
@@ -16,12 +16,11 @@ export interface Sample {
 }
 
 const MARKER = '/data/.kafka_cleanshutdown'
-const kit = process.env['SAMSA_PEERS_KIT']
 /**
  * The partitions to test from `single-clean`, a data directory written by Apache Kafka. They are small, and
  * together have every type of file.
  */
-const kitPartitions = [
+const apachePartitions = [
   'codec-zstd-0',
   'compacted-0',
   'compacted-txn-0',
@@ -31,10 +30,6 @@ const kitPartitions = [
   'plain-0',
   'transactional-0',
 ]
-
-/** Why the log directories written by Apache Kafka are unavailable; undefined if they are available. */
-export const kitMissing: string | undefined =
-  kit === undefined ? 'SAMSA_PEERS_KIT is not set to the kit with data directories' : undefined
 
 /** Writes test log directories with every type of file and several segments. */
 async function writeSample(driver: LogDriver): Promise<void> {
@@ -63,15 +58,11 @@ export async function ownSample(seed: number): Promise<Sample> {
   return { name: 'samsa', image: host.volume.image() }
 }
 
-/**
- * Returns a test log directory for each partition written by Apache Kafka. Empty if `SAMSA_PEERS_KIT` does not
- * provide that data.
- */
-export async function kitSamples(): Promise<readonly Sample[]> {
-  if (kit === undefined) return []
-  const directory = join(kit, 'data-samples', 'single-clean', 'data', 'node1')
+/** Returns a test log directory for each partition written by Apache Kafka. */
+export async function readApacheSamples(): Promise<readonly Sample[]> {
+  const directory = join(apacheSamples, 'single-clean', 'data', 'node1')
   const samples: Sample[] = []
-  for (const partition of kitPartitions.filter((name) => existsSync(join(directory, name)))) {
+  for (const partition of apachePartitions) {
     const simulation = new Simulation({ seed: 1 })
     const host = simulation.host('node')
     await format(simulation, host)

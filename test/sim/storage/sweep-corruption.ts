@@ -1,12 +1,12 @@
 /**
  * `pnpm sweep:corruption [--seed S] [--cases N] [--case NUMBER] [--bail]`: starts a node on copies of log
- * directories, each with one corruption in one file. Uses directories written by Samsa and, if `SAMSA_PEERS_KIT` is
- * set, by Apache Kafka. Prints the results by file region and, with that variable, the output of kafka-dump-log for
+ * directories, each with one corruption in one file. Uses directories written by Samsa and by Apache Kafka.
+ * Prints the results by file region and, if Apache Kafka is installed, the output of kafka-dump-log for
  * some corruptions that both brokers accept. Exits with 1 if only Samsa accepted a corruption, or if one caused a
  * hang or an unbounded allocation.
  */
 import { parseArgs } from 'node:util'
-import { kitMissing, kitSamples, ownSample } from './samples.ts'
+import { readApacheSamples, ownSample } from './samples.ts'
 import { Sweep } from './sweep.ts'
 import { dumpWithKafka } from './dumped-copy.ts'
 import { runSweep, tableOf, describeFinding } from './sweep-report.ts'
@@ -31,8 +31,7 @@ function say(line: string): void {
 
 const seed = Number(values.seed)
 const count = values.case === undefined ? Number(values.cases) : 1
-const samples = [await ownSample(1), ...(await kitSamples())]
-if (kitMissing !== undefined) say(`Using only Samsa's own samples: ${kitMissing}.`)
+const samples = [await ownSample(1), ...(await readApacheSamples())]
 const startMs = performance.now()
 const sweep = new Sweep(samples, seed)
 const report = await runSweep(sweep, Number(values.case ?? 0), count, values.bail ? 1 : undefined)

@@ -11,13 +11,14 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import process from 'node:process'
+import { whyKafkaIsMissing } from '../../peers/kafka.ts'
 import { endProcess } from '../end-process.ts'
 import { eventually } from '../eventually.ts'
 import { ExporterProcess } from '../exporter-process.ts'
 import { programs } from '../samsa-server.ts'
 import type { Command, Fence } from './fences.ts'
 
-const kit = process.env['SAMSA_PEERS_KIT'] || undefined
+const peers = join(import.meta.dirname, '../../peers/main.ts')
 
 /** Matches the documented commands that start a Samsa node and keep running until it is stopped. */
 const startsNode = /^samsa (dev|broker start)\b/
@@ -98,13 +99,11 @@ export class DocumentReader {
   }
 
   #replaced(text: string): string {
-    const addressed = text
+    return text
       .replaceAll(DOCUMENTED, this.#bootstrap)
       .replaceAll(DOCUMENTED_HTTP, this.#http)
       .replaceAll(DOCUMENTED_EXPORTER, this.#exporter?.address ?? DOCUMENTED_EXPORTER)
-    return kit === undefined
-      ? addressed
-      : addressed.replaceAll(/(?<!samsa )\bkafka-[a-z-]+(?= )/g, `"${kit}/kafka" tool $&`)
+      .replaceAll(/(?<!samsa )\bkafka-[a-z-]+(?= )/g, `"${process.execPath}" "${peers}" tool $&`)
   }
 
   async #startNode(text: string): Promise<undefined> {
@@ -149,7 +148,7 @@ export function missingTool({ text }: Command): string | undefined {
   const tools = text.split('|').map((part) => /^\s*([\w-]+)/.exec(part)?.[1] ?? '')
   return tools.find((tool) => {
     if (['', 'samsa', 'npx'].includes(tool)) return false
-    if (tool.startsWith('kafka-')) return kit === undefined
+    if (tool.startsWith('kafka-')) return whyKafkaIsMissing() !== undefined
     return spawnSync('sh', ['-c', `command -v ${tool}`]).status !== 0
   })
 }

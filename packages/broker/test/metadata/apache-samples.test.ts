@@ -21,14 +21,7 @@ import {
 } from '@samsa/metadata'
 import { batchesIn, replayed } from './support/log-replay.ts'
 import { plainImage } from '@samsa/metadata/test-support'
-import {
-  copySample,
-  type Expected,
-  propertyOf,
-  type Sample,
-  samples,
-  samplesMissing,
-} from './support/samples.ts'
+import { copySample, type Expected, propertyOf, type Sample, samples } from './support/samples.ts'
 import { tools, MetadataFixture } from './support/metadata-fixture.ts'
 
 const TOPIC = 2
@@ -179,7 +172,7 @@ describe.each(samples().filter(({ sample }) => sample.startsWith('single')))(
   'a node opens $sample/$node, by Apache Kafka,',
   (sample) => {
     const { expected } = sample
-    const clusterId = samplesMissing === undefined ? propertyOf(sample, 'cluster.id') : ''
+    const clusterId = propertyOf(sample, 'cluster.id')
 
     test('but fails while its feature levels are above those of this release', async () => {
       await using fixture = new MetadataFixture()
@@ -206,7 +199,6 @@ describe.each(samples().filter(({ sample }) => sample.startsWith('single')))(
   },
 )
 
-test('the sample data directories of Apache Kafka are available', ({ skip }) => {
-  skip(samplesMissing !== undefined, samplesMissing)
+test('the sample data directories of Apache Kafka are available', () => {
   expect(samples().length).toBeGreaterThanOrEqual(8)
 })

@@ -1,16 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import process from 'node:process'
+import { apacheSamples } from '@samsa/testkit/apache-samples'
 import type { ExpectedRecord } from './records.ts'
-
-const kit = process.env['SAMSA_PEERS_KIT']
-const folder = kit === undefined ? undefined : join(kit, 'data-samples')
-
-/** Why the tests on Apache Kafka's data directories are skipped; undefined if they run. */
-export const samplesMissing: string | undefined =
-  folder !== undefined && existsSync(folder)
-    ? undefined
-    : "SAMSA_PEERS_KIT does not point to the kit with Apache Kafka's data directories"
 
 export interface SampleNode {
   readonly sample: string
@@ -24,20 +15,18 @@ export interface SampleNode {
 
 /** Lists the sample data directories that Apache Kafka wrote. */
 export function sampleNodes(): SampleNode[] {
-  if (samplesMissing !== undefined || folder === undefined) return []
   const nodes: SampleNode[] = []
-  for (const sample of readdirSync(folder)) {
-    const data = join(folder, sample, 'data')
-    if (!existsSync(data)) continue
-    const isKilled = existsSync(join(folder, sample, 'expect-before-kill'))
+  for (const sample of readdirSync(apacheSamples)) {
+    const data = join(apacheSamples, sample, 'data')
+    const isKilled = existsSync(join(apacheSamples, sample, 'expect-before-kill'))
     for (const node of readdirSync(data)) {
       nodes.push({
         sample,
         node,
         isKilled,
         data: join(data, node),
-        dump: join(folder, sample, 'dump', node),
-        expect: join(folder, sample, isKilled ? 'expect-before-kill' : 'expect'),
+        dump: join(apacheSamples, sample, 'dump', node),
+        expect: join(apacheSamples, sample, isKilled ? 'expect-before-kill' : 'expect'),
       })
     }
   }

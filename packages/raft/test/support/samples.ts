@@ -1,15 +1,6 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import process from 'node:process'
-
-const kit = process.env['SAMSA_PEERS_KIT']
-const folder = kit === undefined ? undefined : join(kit, 'data-samples')
-
-/** The reason for skipping the tests on Apache Kafka's data directories; undefined if they run. */
-export const samplesMissing: string | undefined =
-  folder !== undefined && existsSync(folder)
-    ? undefined
-    : 'SAMSA_PEERS_KIT does not point to the kit with Apache Kafka data directories'
+import { apacheSamples } from '@samsa/testkit/apache-samples'
 
 export interface SampleLog {
   readonly sample: string
@@ -21,14 +12,12 @@ export interface SampleLog {
 }
 
 export function sampleLogs(): SampleLog[] {
-  if (samplesMissing !== undefined || folder === undefined) return []
   const logs: SampleLog[] = []
-  for (const sample of readdirSync(folder)) {
-    const data = join(folder, sample, 'data')
-    if (!existsSync(data)) continue
+  for (const sample of readdirSync(apacheSamples)) {
+    const data = join(apacheSamples, sample, 'data')
     for (const node of readdirSync(data)) {
       const directory = join(data, node, '__cluster_metadata-0')
-      const dump = join(folder, sample, 'dump', node, '__cluster_metadata-0')
+      const dump = join(apacheSamples, sample, 'dump', node, '__cluster_metadata-0')
       logs.push({ sample, node, directory, dump })
     }
   }

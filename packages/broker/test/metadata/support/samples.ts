@@ -1,15 +1,6 @@
 import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import process from 'node:process'
-
-const kit = process.env['SAMSA_PEERS_KIT']
-const folder = kit === undefined ? undefined : join(kit, 'data-samples')
-
-/** Why the tests on Apache's data directories are skipped; undefined when they run. */
-export const samplesMissing: string | undefined =
-  folder !== undefined && existsSync(folder)
-    ? undefined
-    : 'SAMSA_PEERS_KIT does not name the kit with data directories of Apache Kafka'
+import { apacheSamples } from '@samsa/testkit/apache-samples'
 
 export interface ExpectedPartition {
   readonly partition: number
@@ -47,13 +38,13 @@ export interface Sample {
 }
 
 export function samples(): Sample[] {
-  if (samplesMissing !== undefined || folder === undefined) return []
   const found: Sample[] = []
-  for (const sample of readdirSync(folder)) {
-    const data = join(folder, sample, 'data')
-    if (!existsSync(data)) continue
-    const reported = existsSync(join(folder, sample, 'expect')) ? 'expect' : 'expect-before-kill'
-    const path = join(folder, sample, reported, 'metadata.json')
+  for (const sample of readdirSync(apacheSamples)) {
+    const data = join(apacheSamples, sample, 'data')
+    const reported = existsSync(join(apacheSamples, sample, 'expect'))
+      ? 'expect'
+      : 'expect-before-kill'
+    const path = join(apacheSamples, sample, reported, 'metadata.json')
     const expected = JSON.parse(readFileSync(path, 'utf8')) as Expected
     for (const node of readdirSync(data)) {
       found.push({ sample, node, directory: join(data, node), expected })

@@ -1,0 +1,166 @@
+/** Installs Apache Kafka from its Maven artifacts, and builds the command lines that its `bin/` scripts would run. */
+import { spawnSync } from 'node:child_process'
+import { readdirSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import { cache } from './cache.ts'
+import { installJars } from './installers.ts'
+import { mainClasses, renamedMainClasses } from './kafka-tools.table.ts'
+import { hasKafkaKit, installKafkaWithKit } from './kits.ts'
+import { type Command, runProgram } from './run-program.ts'
+
+/** The release that Samsa is compatible with. */
+const VERSION_DEFAULT = '4.3.1'
+const LOG4J_VERSION = '2.25.4'
+const JAVA_VERSION_MIN = 17
+
+export const javaExecutable: string = process.env['JAVA_HOME']
+  ? join(process.env['JAVA_HOME'], 'bin/java')
+  : 'java'
+const logging = new URL('log4j2.properties', import.meta.url)
+
+/** The JVM options of Apache Kafka's `kafka-run-class.sh`, without its GC log and JMX agent. */
+const productionOptions = [
+  '-server',
+  '-XX:+UseG1GC',
+  '-XX:MaxGCPauseMillis=20',
+  '-XX:InitiatingHeapOccupancyPercent=35',
+  '-XX:+ExplicitGCInvokesConcurrent',
+  '-Djava.awt.headless=true',
+]
+
+/** JVM options for the fastest startup. */
+export const fastStartOptions: readonly string[] = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
+
+export interface JvmOptions {
+  /** Replaces the tool's heap options, as KAFKA_HEAP_OPTS does. */
+  readonly heap?: readonly string[]
+  /** Replaces the tool's other JVM options, as KAFKA_JVM_PERFORMANCE_OPTS does. */
+  readonly options?: readonly string[]
+  readonly logLevel?: 'INFO' | 'WARN'
+}
+
+/** An installed release of Apache Kafka. */
+export class KafkaRelease {
+  readonly version: string
+  readonly directory: string
+  readonly classPath: string
+
+  constructor(version: string, directory: string) {
+    this.version = version
+    this.directory = directory
+    const libs = join(directory, 'libs')
+    this.classPath = readdirSync(libs)
+      .sort()
+      .map((jar) => join(libs, jar))
+      .join(delimiter)
+  }
+
+  mainClassOf(tool: string): string | undefined {
+    const isRenamed = this.version.localeCompare('4.4', 'en', { numeric: true }) >= 0
+    return (isRenamed ? renamedMainClasses[tool] : undefined) ?? mainClasses[tool]
+  }
+
+  /** Returns the command that runs `java` with Apache Kafka's jars. `args` name a class or a source file. */
+  java(args: readonly string[]): Command {
+    return this.#command('WARN', 'SYSTEM_ERR', args)
+  }
+
+  /** Returns the command of a script such as `kafka-topics`. A broker logs to stdout, and all others to stderr. */
+  tool(name: string, args: readonly string[], jvm: JvmOptions = {}): Command {
+    const mainClass = this.mainClassOf(name)
+    if (mainClass === undefined)
+      throw new Error(`unknown tool ${name}: add it to test/peers/kafka-tools.table.ts`)
+    const defaults = chooseJvmDefaults(name)
+    const target = name === 'kafka-server-start' ? 'SYSTEM_OUT' : 'SYSTEM_ERR'
+    return this.#command(jvm.logLevel ?? defaults.logLevel, target, [
+      ...(jvm.heap ?? readOptions('KAFKA_HEAP_OPTS') ?? defaults.heap),
+      ...(jvm.options ?? readOptions('KAFKA_JVM_PERFORMANCE_OPTS') ?? defaults.options),
+      mainClass,
+      ...args,
+    ])
+  }
+
+  #command(logLevel: string, logTarget: string, args: readonly string[]): Command {
+    const properties = [
+      `-Dlog4j2.configurationFile=${logging.href}`,
+      `-Dpeer.log.level=${logLevel}`,
+      `-Dpeer.log.target=${logTarget}`,
+    ]
+    return [
+      javaExecutable,
+      [...properties, ...(readOptions('KAFKA_OPTS') ?? []), '-cp', this.classPath, ...args],
+    ]
+  }
+}
+
+/** Servers and load generators get the options of their scripts. Short administrative tools get the fastest startup. */
+function chooseJvmDefaults(tool: string): Required<JvmOptions> {
+  const options = productionOptions
+  if (tool === 'kafka-server-start')
+    return { heap: ['-Xms1G', '-Xmx1G'], options, logLevel: 'INFO' }
+  if (tool.startsWith('connect-'))
+    return { heap: ['-Xms256M', '-Xmx2G'], options, logLevel: 'INFO' }
+  if (/-(perf-test|console|verifiable)/.test(tool))
+    return { heap: ['-Xmx512M'], options, logLevel: 'WARN' }
+  if (tool === 'kafka-e2e-latency') return { heap: ['-Xmx256M'], options, logLevel: 'WARN' }
+  return { heap: ['-Xmx256M'], options: fastStartOptions, logLevel: 'WARN' }
+}
+
+function readOptions(variable: string): readonly string[] | undefined {
+  return process.env[variable]?.match(/\S+/g) ?? undefined
+}
+
+function chooseVersion(): string {
+  const version = process.env['KAFKA_VERSION'] || VERSION_DEFAULT
+  if (/^4\.\d+\.\d+$/.test(version)) return version
+  throw new Error(`KAFKA_VERSION is ${version}: choose a 4.x release, such as ${VERSION_DEFAULT}`)
+}
+
+const opened = new Map<string, Promise<KafkaRelease>>()
+
+/** Returns the release that KAFKA_VERSION names, and installs it on first use. */
+export function installKafka(): Promise<KafkaRelease> {
+  const version = chooseVersion()
+  if (!opened.has(version)) opened.set(version, openRelease(version))
+  return opened.get(version)!
+}
+
+/** Returns why Apache Kafka cannot run without a download, if so. `pnpm test` then skips the tests that need it. */
+export function whyKafkaIsMissing(): string | undefined {
+  if (!hasKafkaKit && !cache.has(`kafka-${chooseVersion()}`))
+    return 'Apache Kafka is not installed: run pnpm peer install kafka'
+  return spawnSync(javaExecutable, ['--version']).status === 0 ? undefined : 'Java is not installed'
+}
+
+async function openRelease(version: string): Promise<KafkaRelease> {
+  const javaVersion = Number(/\d+/.exec(await runProgram(javaExecutable, ['--version'])))
+  if (javaVersion < JAVA_VERSION_MIN) {
+    throw new Error(
+      `${javaExecutable} has version ${javaVersion}. Set JAVA_HOME to a JDK of version ${JAVA_VERSION_MIN} or later.`,
+    )
+  }
+  const directory =
+    (await installKafkaWithKit(version)) ??
+    (await cache.install(`kafka-${version}`, (into) => downloadJars(join(into, 'libs'), version)))
+  return new KafkaRelease(version, directory)
+}
+
+async function downloadJars(libs: string, version: string): Promise<void> {
+  const modules = (...names: readonly string[]): string[] =>
+    names.map((name) => `org.apache.kafka:${name}:${version}`)
+  await installJars(libs, [
+    ...modules('kafka_2.13', 'kafka-clients', 'kafka-tools', 'kafka-shell', 'kafka-streams'),
+    ...modules('connect-runtime', 'connect-json', 'connect-transforms'),
+    ...['api', 'core', 'slf4j-impl'].map(
+      (name) => `org.apache.logging.log4j:log4j-${name}:${LOG4J_VERSION}`,
+    ),
+  ])
+  const connectors = modules('connect-file', 'connect-mirror', 'connect-mirror-client')
+  await installJars(libs, connectors, ['*']).catch((error: unknown) => {
+    // A Maven mirror can lack the connectors of a new release, which the broker benchmarks do not need.
+    if (version === VERSION_DEFAULT) throw error
+    process.stderr.write(
+      `Apache Kafka ${version} will lack MirrorMaker 2 and the file connectors, which Maven could not download\n`,
+    )
+  })
+}

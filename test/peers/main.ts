@@ -1,0 +1,35 @@
+/** `pnpm peer`: installs peers ahead of their first use, or runs one of Apache Kafka's tools. */
+import { installKafka } from './kafka.ts'
+import { installPeer, type ReleaseName, releases } from './releases.ts'
+
+const names = ['kafka', ...Object.keys(releases)]
+
+const USAGE = `usage: pnpm peer install [NAME…]   install these peers, or all: ${names.join(', ')}
+       pnpm peer tool NAME [ARG…]  run a tool of Apache Kafka, such as kafka-topics
+`
+
+function reportFailure(error: Error): void {
+  process.stderr.write(`${error.message}\n`)
+  process.exitCode = 1
+}
+
+async function install(name: string): Promise<void> {
+  await (name === 'kafka' ? installKafka() : installPeer(name as ReleaseName))
+}
+
+/** Replaces this process with the tool, so that signals reach the JVM. `env` finds `java` on the PATH. */
+async function runTool(name: string, args: readonly string[]): Promise<void> {
+  const [java, javaArgs] = (await installKafka()).tool(name, args)
+  process.execve!('/usr/bin/env', ['env', java, ...javaArgs], process.env)
+}
+
+const [command, ...args] = process.argv.slice(2)
+if (command === 'install' && args.every((name) => names.includes(name))) {
+  // A failure does not stop the other installations, so that one run reports every missing prerequisite.
+  for (const name of args.length > 0 ? args : names) await install(name).catch(reportFailure)
+} else if (command === 'tool' && args[0] !== undefined) {
+  await runTool(args[0], args.slice(1)).catch(reportFailure)
+} else {
+  process.stderr.write(USAGE)
+  process.exitCode = 2
+}

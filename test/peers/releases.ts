@@ -1,0 +1,103 @@
+/** The release of each peer other than Apache Kafka, and its source. */
+import { join } from 'node:path'
+import { cache } from './cache.ts'
+import {
+  buildGoProgram,
+  createCondaEnvironment,
+  createPythonEnvironment,
+  installJars,
+  unpackDebianPackages,
+} from './installers.ts'
+import { installPeerWithKit } from './kits.ts'
+
+export type ReleaseName =
+  | 'connect'
+  | 'postgres'
+  | 'mysql'
+  | 'mariadb'
+  | 's3'
+  | 'registry'
+  | 'prometheus'
+  | 'python'
+
+interface Release {
+  /** Part of the installation's name in the cache. It must change whenever `install` installs something else. */
+  readonly version: string
+  install(directory: string, version: string): Promise<void>
+}
+
+export const releases: Readonly<Record<ReleaseName, Release>> = {
+  connect: { version: '3.7.1.Final', install: installDebezium },
+  postgres: {
+    version: '18.6',
+    install: (directory, version) => createCondaEnvironment(directory, [`postgresql=${version}`]),
+  },
+  mysql: {
+    version: '9.6.0',
+    install: (directory, version) =>
+      createCondaEnvironment(directory, [`mysql-server=${version}`, `mysql-client=${version}`]),
+  },
+  mariadb: {
+    version: 'debian',
+    install: (directory) =>
+      unpackDebianPackages(directory, [
+        'mariadb-server-core',
+        'mariadb-client-core',
+        'libmariadb3',
+      ]),
+  },
+  s3: {
+    version: '4.18',
+    install: (directory, version) => createCondaEnvironment(directory, [`seaweedfs=${version}`]),
+  },
+  registry: {
+    version: 'v0.2.1',
+    install: (directory, version) =>
+      buildGoProgram(
+        directory,
+        'github.com/axonops/axonops-schema-registry',
+        version,
+        'cmd/schema-registry',
+      ),
+  },
+  prometheus: {
+    version: 'debian',
+    install: (directory) => unpackDebianPackages(directory, ['prometheus']),
+  },
+  python: {
+    version: '2.16.1',
+    install: (directory, version) =>
+      createPythonEnvironment(directory, [
+        `confluent-kafka[avro,json,protobuf]==${version}`,
+        'cruise-control-client==1.1.3',
+      ]),
+  },
+}
+
+/** Returns the directory of a peer's installation, and installs the peer on first use. */
+export async function installPeer(name: ReleaseName): Promise<string> {
+  const { version } = releases[name]
+  return (
+    (await installPeerWithKit(name)) ??
+    cache.install(`${name}-${version}`, (directory) => releases[name].install(directory, version))
+  )
+}
+
+async function installDebezium(directory: string, version: string): Promise<void> {
+  const inWorker = ['org.apache.kafka', 'org.slf4j']
+  const sources = ['postgres', 'mariadb', 'mysql'].map(
+    (name) => `io.debezium:debezium-connector-${name}:${version}`,
+  )
+  await installJars(join(directory, 'plugins/debezium'), sources, inWorker)
+  await installJars(
+    join(directory, 'plugins/debezium-jdbc'),
+    ['io.debezium:debezium-connector-jdbc:3.4.0.Final'],
+    [
+      ...inWorker,
+      'com.fasterxml.jackson.core',
+      'com.oracle.database.jdbc',
+      'com.microsoft.sqlserver',
+      'io.strimzi',
+    ],
+  )
+}
