@@ -1,7 +1,8 @@
 import { parseArgs } from 'node:util'
 import { type Admin, allOf, valueOf } from '@samsa/client'
 import { eventually } from '@samsa/test/eventually'
-import { ExporterProcess } from '@samsa/test/exporter-process'
+import { spawnExporter } from '@samsa/test/exporter-process'
+import type { ServiceProcess } from '@samsa/test/service-process'
 import { newProducer, OPERATION_MS_MAX, withAdmin } from '../cluster/clients.ts'
 import { type BenchCluster, startSamsaCluster, withCleanUp } from '../cluster/clusters.ts'
 import { describeSetup } from '../compare/markdown.ts'
@@ -58,10 +59,7 @@ export async function measureExporter(args: readonly string[]): Promise<void> {
       await createGroups(admin, topics, groups)
     })
     const { entry } = await samsaProgram()
-    await using exporter = await ExporterProcess.start(
-      [`--kafka.server=${cluster.bootstrap}`],
-      entry,
-    )
+    await using exporter = await spawnExporter([`--kafka.server=${cluster.bootstrap}`], entry)
     const all: Measured[] = []
     while (all.length <= scrapes) all.push(await measureScrape(exporter, cluster, groups))
     process.stdout.write(
@@ -118,7 +116,7 @@ async function createGroups(admin: Admin, topics: readonly string[], count: numb
 
 /** Throws if the page is incomplete, because such a scrape would be faster than a real one. */
 async function measureScrape(
-  exporter: ExporterProcess,
+  exporter: ServiceProcess,
   cluster: BenchCluster,
   groups: number,
 ): Promise<Measured> {

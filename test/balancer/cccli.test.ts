@@ -5,7 +5,7 @@ import type { BalancerState, OptimizationResult } from '@samsa/balancer/api'
 import { expect, onTestFinished, test } from 'vitest'
 import { installPeer } from '../peers/releases.ts'
 import { eventually } from '../support/eventually.ts'
-import { BalancerProcess } from './support/balancer-process.ts'
+import { listTasks, spawnBalancer, waitUntilIdle } from './support/balancer-process.ts'
 import { UnevenCluster } from './support/uneven-cluster.ts'
 
 const run = promisify(execFile)
@@ -14,7 +14,7 @@ test("Cruise Control's client drives state, add_broker, remove_broker and rebala
   const home = await installPeer('python')
   const cluster = await UnevenCluster.start()
   onTestFinished(() => cluster.remove())
-  await using balancer = await BalancerProcess.start({
+  await using balancer = await spawnBalancer({
     'bootstrap.servers': cluster.processes.bootstrap,
     'webserver.request.maxBlockTimeMs': '0',
   })
@@ -37,7 +37,7 @@ test("Cruise Control's client drives state, add_broker, remove_broker and rebala
     expect((JSON.parse(stdout) as OptimizationResult).summary.numReplicaMovements).toBeGreaterThan(
       0,
     )
-    await balancer.waitUntilIdle()
+    await waitUntilIdle(balancer)
     await eventually(
       `${line} has moved the replicas`,
       async () => countsMatch(await cluster.countReplicas()) || undefined,
@@ -56,7 +56,7 @@ test("Cruise Control's client drives state, add_broker, remove_broker and rebala
   await cccli('admin --drop-recently-removed-brokers 1')
   await execute('rebalance', (counts) => counts.every((count) => count >= 7))
 
-  const tasks = await balancer.listTasks()
+  const tasks = await listTasks(balancer)
   expect(tasks.map(({ RequestURL, Status }) => `${RequestURL.split('?')[0]} ${Status}`)).toEqual([
     'POST /rebalance Completed',
     'POST /add_broker Completed',

@@ -5,7 +5,13 @@ import { Ajv } from 'ajv'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { eventually } from '../support/eventually.ts'
-import { BalancerProcess } from './support/balancer-process.ts'
+import type { ServiceProcess } from '../support/service-process.ts'
+import {
+  callBalancer,
+  followTask,
+  spawnBalancer,
+  waitUntilIdle,
+} from './support/balancer-process.ts'
 import { UnevenCluster } from './support/uneven-cluster.ts'
 
 const openApiDirectory = process.env['SAMSA_OPENAPI']
@@ -20,7 +26,7 @@ const ajv = new Ajv({ strict: false, validateFormats: false, allErrors: true })
 const operations = new Map<string, Described>()
 const validated = new Set<string>()
 let cluster: UnevenCluster
-let balancer: BalancerProcess
+let balancer: ServiceProcess
 
 function loadOpenApi(folder: string): void {
   const read = (path: string): unknown => parse(readFileSync(join(folder, path), 'utf8'))
@@ -51,7 +57,7 @@ const withJson = (line: string): string => `${line}${line.includes('?') ? '&' : 
 
 /** Follows a request to its final response, and validates it. */
 async function call<Body>(line: string, status = 200): Promise<Body> {
-  const response = await balancer.follow(withJson(line))
+  const response = await followTask(balancer, withJson(line))
   const body: unknown = await response.json()
   expect(response.status, JSON.stringify(body)).toBe(status)
   expect(findViolations(line, status, body), line).toEqual([])
@@ -64,7 +70,7 @@ beforeAll(async () => {
   loadOpenApi(join(openApiDirectory, 'cruise-control'))
   cluster = await UnevenCluster.start()
   const capacity = { DISK: '1000', CPU: { 'num.cores': '2' }, NW_IN: '100000', NW_OUT: '100000' }
-  balancer = await BalancerProcess.start(
+  balancer = await spawnBalancer(
     {
       'bootstrap.servers': cluster.processes.bootstrap,
       'webserver.request.maxBlockTimeMs': '0',
@@ -86,7 +92,7 @@ afterAll(async () => {
 })
 
 test('a 202 is valid, and the validator rejects a wrong body', async () => {
-  const response = await balancer.send('GET proposals?json=true')
+  const response = await callBalancer(balancer, 'GET proposals?json=true')
   expect(response.status).toBe(202)
   expect(findViolations('GET proposals', 202, await response.json())).toEqual([])
   expect(findViolations('GET load', 200, { hosts: [], brokers: [{ Broker: '1' }] })).toContain(
@@ -116,7 +122,7 @@ test.each([
   'POST admin?disable_self_healing_for=broker_failure&drop_recently_removed_brokers=1',
 ])('%s is valid, and has a text form', async (line) => {
   await call(line)
-  const text = await balancer.follow(line)
+  const text = await followTask(balancer, line)
   expect([text.status, text.headers.get('content-type')]).toEqual([
     200,
     'text/plain; charset=utf-8',
@@ -140,7 +146,7 @@ test('every parameter of the OpenAPI files is known', async () => {
   const unknown: string[] = []
   for (const [line, { parameters }] of operations) {
     for (const { name } of parameters) {
-      if ((await (await balancer.follow(`${line}?${name}=`)).text()).includes('Unrecognized'))
+      if ((await (await followTask(balancer, `${line}?${name}=`)).text()).includes('Unrecognized'))
         unknown.push(`${line} ${name}`)
     }
   }
@@ -149,10 +155,12 @@ test('every parameter of the OpenAPI files is known', async () => {
 
 test('parameters may come as a form, but a web page cannot post one', async () => {
   const body = new URLSearchParams({ JSON: 'True', reason: 'a b' })
-  expect(await (await balancer.send('POST resume_sampling', { body })).json()).toMatchObject({
+  expect(
+    await (await callBalancer(balancer, 'POST resume_sampling', { body })).json(),
+  ).toMatchObject({
     version: 1,
   })
-  const forged = await balancer.send('POST pause_sampling', {
+  const forged = await callBalancer(balancer, 'POST pause_sampling', {
     body,
     headers: { origin: 'http://pages.invalid' },
   })
@@ -191,7 +199,7 @@ test('state is valid with a goal violation, during an execution, and after SIGTE
   await balancer.restart()
   await stateWhere('the execution is resumed', isMoving)
   await call('POST admin?replication_throttle=100000000')
-  expect(await balancer.waitUntilIdle()).toMatchObject([{ Status: 'Completed' }])
+  expect(await waitUntilIdle(balancer)).toMatchObject([{ Status: 'Completed' }])
   await call('GET user_tasks?fetch_completed_task=true')
 })
 
@@ -201,7 +209,7 @@ test('remove_disks empties a log directory', async () => {
   expect(
     (await call<OptimizationResult>(`${line}&dryrun=false`)).summary.numIntraBrokerReplicaMovements,
   ).toBeGreaterThan(0)
-  await balancer.waitUntilIdle()
+  await waitUntilIdle(balancer)
   expect((await call<OptimizationResult>(line)).summary.numIntraBrokerReplicaMovements).toBe(0)
 })
 

@@ -4,7 +4,7 @@ import { request } from 'node:https'
 import { type AddressInfo, createServer } from 'node:net'
 import { buildKeystore, createCa, issueCertificate } from '@samsa/security/issuing'
 import { expect, onTestFinished, test } from 'vitest'
-import { BalancerProcess } from './support/balancer-process.ts'
+import { spawnBalancer } from './support/balancer-process.ts'
 
 const ca = createCa({ subject: { CN: 'ca' }, nowMs: Date.now() })
 const { key, chain } = issueCertificate(ca, {
@@ -34,7 +34,7 @@ test.each([
     const noBroker = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
     onTestFinished(() => void noBroker.close())
     await once(noBroker, 'listening')
-    await using balancer = await BalancerProcess.start(
+    await using balancer = await spawnBalancer(
       {
         ...properties,
         'bootstrap.servers': `127.0.0.1:${(noBroker.address() as AddressInfo).port}`,

@@ -13,7 +13,7 @@ import { clientOptions } from '../exporter/clients.ts'
 import { commandsOf, fencesOf } from '../support/documents/fences.ts'
 import { EventStream } from '../support/event-stream.ts'
 import { freePortPair } from '../support/free-ports.ts'
-import { BridgeProcess } from './bridge-process.ts'
+import { spawnBridge } from './bridge-process.ts'
 
 const resources = new AsyncDisposableStack()
 let directory: string
@@ -78,7 +78,7 @@ test('the commands in docs/bridge/login.md get the documented responses', async 
     .trim()
     .split('\n')
     .filter((line) => !line.startsWith('kafka.bootstrap'))
-  await using bridge = await BridgeProcess.start(
+  await using bridge = await spawnBridge(
     saslServer,
     settings.map((line) => line.replace('location=', `location=${directory}/`)),
   )
@@ -98,7 +98,7 @@ function tokenOf(sub: string, lifetimeSeconds: number): string {
 }
 
 test('PLAIN and OAUTHBEARER logins produce, stream and consume as their principals', async () => {
-  await using bridge = await BridgeProcess.start(saslServer, [
+  await using bridge = await spawnBridge(saslServer, [
     'kafka.security.protocol=SASL_SSL',
     'kafka.ssl.truststore.type=PEM',
     `kafka.ssl.truststore.location=${join(directory, 'ca.crt')}`,

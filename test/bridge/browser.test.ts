@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { BrokerProcess } from '../support/broker-process.ts'
 import { freePortPair } from '../support/free-ports.ts'
-import { BridgeProcess, post } from './bridge-process.ts'
+import { spawnBridge, post } from './bridge-process.ts'
 import { Chromium, hasChromium } from './chromium.ts'
 
 const HTML = '<img src=x onerror="document.title=1"><b>not bold</b>'
@@ -32,7 +32,7 @@ test('the example page produces and follows from an allowed origin, and is rejec
   onTestFinished(() => broker.dispose())
   const [allowed, other, port] = [await servePage(), await servePage(), await freePortPair()]
   const cors = ['http.cors.enabled=true', `http.cors.allowedOrigins=${allowed}`]
-  await using bridge = await BridgeProcess.start(broker.bootstrap, cors, port)
+  await using bridge = await spawnBridge(broker.bootstrap, cors, port)
   await using browser = new Chromium()
   const shown = () =>
     browser.evaluate(`[...document.querySelectorAll('li')].map((it) => it.textContent)`)
@@ -60,7 +60,7 @@ test('the example page produces and follows from an allowed origin, and is rejec
   await submit('send', 'message', HTML)
   await expect.poll(shown).toEqual([`0@1  ${HTML}`, '0@0  hello'])
   await bridge.kill()
-  await using restarted = await BridgeProcess.start(broker.bootstrap, cors, port)
+  await using restarted = await spawnBridge(broker.bootstrap, cors, port)
   await post(`${restarted.url}/topics/chat`, { records: [{ value: 'after a restart' }] })
   await expect.poll(shown).toEqual(['0@2  "after a restart"', `0@1  ${HTML}`, '0@0  hello'])
   await saveScreenshot('allowed.png')

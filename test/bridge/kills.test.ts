@@ -7,7 +7,7 @@ import { ClusterProcesses } from '../support/cluster-processes.ts'
 import { EventStream } from '../support/event-stream.ts'
 import { eventually } from '../support/eventually.ts'
 import { freePortPair } from '../support/free-ports.ts'
-import { BridgeProcess, post } from './bridge-process.ts'
+import { spawnBridge, post } from './bridge-process.ts'
 
 test('every acknowledged POST is in the topic and in a stream after the bridge and a leader are killed', async () => {
   const cluster = await ClusterProcesses.start(['min.insync.replicas=2'])
@@ -24,7 +24,7 @@ test('every acknowledged POST is in the topic and in a stream after the bridge a
     replicationFactor: 3,
   })
   const port = await freePortPair()
-  await using first = await BridgeProcess.start(cluster.bootstrap, [], port)
+  await using first = await spawnBridge(cluster.bootstrap, [], port)
   using before = await EventStream.open(`${first.url}/topics/kept`)
 
   /** Each acknowledged record as `partition offset value`. */
@@ -54,7 +54,7 @@ test('every acknowledged POST is in the topic and in a stream after the bridge a
   await waitForMore()
   await first.kill()
   await eventually('the stream is closed', () => before.isClosed || undefined)
-  await using second = await BridgeProcess.start(cluster.bootstrap, [], port)
+  await using second = await spawnBridge(cluster.bootstrap, [], port)
   using after = await EventStream.open(`${second.url}/topics/kept`, {
     'last-event-id': before.events.at(-1)!.id,
   })
@@ -90,7 +90,7 @@ test('a stream goes back after a truncation, also if the log has grown past its 
   const segment = globSync(`${broker.data}/**/lossy-0/*.log`)[0]!
   const keptBytes = statSync(segment).size
   await append('"lost"')
-  await using bridge = await BridgeProcess.start(broker.bootstrap)
+  await using bridge = await spawnBridge(broker.bootstrap)
   using stream = await EventStream.open(`${bridge.url}/topics/lossy?from=earliest`)
   await stream.values(2)
 
@@ -115,7 +115,7 @@ test('a stream goes back after a truncation, also if the log has grown past its 
 test('after the broker has stopped, a POST gets 503 before common HTTP timeouts', async () => {
   const broker = await BrokerProcess.start()
   onTestFinished(() => broker.dispose())
-  await using bridge = await BridgeProcess.start(broker.bootstrap)
+  await using bridge = await spawnBridge(broker.bootstrap)
   const send = () => post(`${bridge.url}/topics/t`, { records: [{ value: 1 }] })
   expect((await send()).status).toBe(200)
   await broker.kill()

@@ -11,7 +11,7 @@ import { clientOptions } from '../exporter/clients.ts'
 import { BrokerProcess } from '../support/broker-process.ts'
 import { EventStream } from '../support/event-stream.ts'
 import { freePorts } from '../support/free-ports.ts'
-import { BridgeProcess, post } from './bridge-process.ts'
+import { readRssMb, spawnBridge, post } from './bridge-process.ts'
 
 let broker: BrokerProcess
 let admin: Admin
@@ -49,16 +49,16 @@ test('1,000 streams all receive every record, over shared connections to the bro
 }) => {
   skip(process.platform !== 'linux', 'the test reads /proc')
   await admin.createTopic({ name: 'many', partitions: 4 })
-  await using bridge = await BridgeProcess.start(broker.bootstrap, [
+  await using bridge = await spawnBridge(broker.bootstrap, [
     'samsa.bridge.stream.heartbeat.ms=8000',
   ])
-  const [idleMb, connectionsBefore] = [bridge.rssMb, connectionsToBroker()]
+  const [idleMb, connectionsBefore] = [readRssMb(bridge), connectionsToBroker()]
   using resources = new DisposableStack()
   const streams = await Promise.all(
     range(1000).map(async () => resources.use(await EventStream.open(`${bridge.url}/topics/many`))),
   )
   const [openMb, connections, openCpuMs, openAtMs] = [
-    bridge.rssMb,
+    readRssMb(bridge),
     connectionsToBroker() - connectionsBefore,
     cpuMsOf(bridge.pid),
     Date.now(),
@@ -70,19 +70,19 @@ test('1,000 streams all receive every record, over shared connections to the bro
     await producer.send({ topic: 'many', value: `${at}`, partition: at % 4 })
   for (const stream of streams) expect(sorted(await stream.values(200))).toEqual(range(200))
   report(
-    `1,000 streams: RSS ${idleMb} MB before, ${openMb} MB open, ${bridge.rssMb} MB after 200,000 events; ` +
+    `1,000 streams: RSS ${idleMb} MB before, ${openMb} MB open, ${readRssMb(bridge)} MB after 200,000 events; ` +
       `${connections} broker connections; idle CPU ${(idleShare * 100).toFixed(1)} %; ${cpuMsOf(bridge.pid) - idleCpuMs} ms CPU for the events`,
   )
   expect(connections).toBeGreaterThan(0)
   expect(connections).toBeLessThanOrEqual(3)
-  expect(bridge.rssMb).toBeLessThan(250)
+  expect(readRssMb(bridge)).toBeLessThan(250)
   expect(idleShare).toBeLessThan(0.1)
 })
 
 test('stalled readers hold bounded memory, delay no other reader, and miss nothing afterwards', async () => {
   const [count, value] = [40_000, randomBytes(5000).toString('hex')]
   await admin.createTopic({ name: 'large', partitions: 2 })
-  await using bridge = await BridgeProcess.start(broker.bootstrap)
+  await using bridge = await spawnBridge(broker.bootstrap)
   const open = async (): Promise<IncomingMessage> => {
     const url = `${bridge.url}/topics/large?stream=ndjson&follow=true&format=text&limit=${count}`
     const [response] = (await once(get(url, { agent: false }), 'response')) as [IncomingMessage]
@@ -106,10 +106,10 @@ test('stalled readers hold bounded memory, delay no other reader, and miss nothi
   let peakMb = 0
   for (const round of range(count / 500)) {
     await producer.sendAll(range(500).map((at) => ({ topic: 'large', value, partition: at % 2 })))
-    if (round % 4 === 0) peakMb = Math.max(peakMb, bridge.rssMb)
+    if (round % 4 === 0) peakMb = Math.max(peakMb, readRssMb(bridge))
   }
   expect(await reading).toEqual([count / 2, count / 2])
-  peakMb = Math.max(peakMb, bridge.rssMb)
+  peakMb = Math.max(peakMb, readRssMb(bridge))
   expect(await readOffsets(stalled[0]!)).toEqual([count / 2, count / 2])
   for (const response of stalled) response.destroy()
   report(`50 stalled readers and one active reader of 400 MB: peak RSS ${peakMb} MB`)
@@ -150,8 +150,8 @@ test('an instance works behind a round-robin balancer, and is recreated after it
     `samsa.bridge.peers=${ports.map((port) => `localhost:${port}`).join()}`,
     'kafka.consumer.max.poll.records=10',
   ]
-  await using owner = await BridgeProcess.start(broker.bootstrap, settings, ports[0])
-  await using other = await BridgeProcess.start(broker.bootstrap, settings, ports[1])
+  await using owner = await spawnBridge(broker.bootstrap, settings, ports[0])
+  await using other = await spawnBridge(broker.bootstrap, settings, ports[1])
   const url = await startBalancer(ports)
   const base = `${url}/consumers/g/instances/one`
   const create = () =>

@@ -4,9 +4,10 @@ import { runSql } from '../peers/databases.ts'
 import { type Database, startPeer } from '../peers/start-peer.ts'
 import { ClusterProcesses } from '../support/cluster-processes.ts'
 import { eventually } from '../support/eventually.ts'
+import type { ServiceProcess } from '../support/service-process.ts'
 import { ConnectClient, type TextRecord } from './support/connect-client.ts'
 import { createDatabase, type TestDatabase } from './support/postgres.ts'
-import { WorkerProcess } from './support/worker-process.ts'
+import { spawnWorker } from './support/worker-process.ts'
 
 const ROUNDS = Number(process.env['SAMSA_CONNECT_ROUNDS'] ?? 2)
 const RECOVERY_MS_MAX = 150_000
@@ -111,9 +112,9 @@ async function startPipeline(exactlyOnceSupport: string): Promise<{
     'num.partitions=3',
   ])
   onTestFinished(() => cluster.stop().then(() => cluster.remove()))
-  const workers: WorkerProcess[] = []
+  const workers: ServiceProcess[] = []
   for (let count = 0; count < 2; count++) {
-    const worker = await WorkerProcess.start(cluster.bootstrap, {
+    const worker = await spawnWorker(cluster.bootstrap, {
       'exactly.once.source.support': exactlyOnceSupport,
       'scheduled.rebalance.max.delay.ms': '0',
       'session.timeout.ms': '6000',

@@ -6,7 +6,7 @@ import { runSql } from '../peers/databases.ts'
 import { type Database, startPeer } from '../peers/start-peer.ts'
 import { BrokerProcess } from '../support/broker-process.ts'
 import { type Config, ConnectClient } from './support/connect-client.ts'
-import { WorkerProcess } from './support/worker-process.ts'
+import { spawnWorker } from './support/worker-process.ts'
 
 const sources = [
   { name: 'postgres', plugin: 'postgresql.PostgresConnector', topic: 'postgres.public.t' },
@@ -93,7 +93,7 @@ test(
     await runEverywhere(
       'INSERT INTO t VALUES (3, 3); ALTER TABLE t ADD b int; INSERT INTO t VALUES (4, 4, 4)',
     )
-    const workers = [await WorkerProcess.start(bootstrap), await WorkerProcess.start(bootstrap)]
+    const workers = [await spawnWorker(bootstrap), await spawnWorker(bootstrap)]
     for (const worker of workers) onTestFinished(() => worker.remove())
     const samsa = new ConnectClient(workers[1]!.url, bootstrap)
     await waitForChanges(samsa, 4)

@@ -12,9 +12,10 @@ import { ApacheServer, combinedNode } from '../compat/support/apache-server.ts'
 import { CERTIFIED_USER, writeCertificates } from '../compat/support/certificate-files.ts'
 import { formatWithApache } from '../compat/support/format-with-apache.ts'
 import { eventually } from '../support/eventually.ts'
-import { ExporterProcess } from '../support/exporter-process.ts'
+import { spawnExporter } from '../support/exporter-process.ts'
 import { freePortPair } from '../support/free-ports.ts'
 import { parseScrape, select } from '../support/scrapes.ts'
+import type { ServiceProcess } from '../support/service-process.ts'
 import { clientOptions, joinGroup } from './clients.ts'
 
 const PASSWORD = 'a "secret" ${word}'
@@ -129,8 +130,8 @@ const login = (mechanism: string, password: string): string[] => [
   `--sasl.password=${password}`,
 ]
 /** A JVM that has just started is slow, and the machine may be busy. */
-const startExporter = (flags: readonly string[]): Promise<ExporterProcess> =>
-  ExporterProcess.start([...flags, '-o', 'samsa.exporter.timeout.ms=60000'])
+const startExporter = (flags: readonly string[]): Promise<ServiceProcess> =>
+  spawnExporter([...flags, '-o', 'samsa.exporter.timeout.ms=60000'])
 
 test.each([
   ['a client certificate', mutualTls],
@@ -183,7 +184,7 @@ test('the metrics can be served over HTTPS, only to clients with a certificate',
     ...serving.map((flag) => `--server.tls.${flag}`),
   ])
   const scrape = async (identity: object): Promise<string> => {
-    const request = get(`https://${exporter.address}/metrics`, {
+    const request = get(`https://${exporter.listeners['metrics']}/metrics`, {
       ca: readFileSync(authority),
       agent: false,
       ...identity,

@@ -2,15 +2,16 @@
 import { Admin, type Consumer, Producer } from '@samsa/client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { BrokerProcess } from '../support/broker-process.ts'
-import { ExporterProcess } from '../support/exporter-process.ts'
+import { spawnExporter } from '../support/exporter-process.ts'
 import { findFaults, parseScrape } from '../support/scrapes.ts'
+import type { ServiceProcess } from '../support/service-process.ts'
 import { clientOptions, joinGroup } from './clients.ts'
 
 const TOPIC = 'orders'
 const PARTITIONS = 12
 
 let broker: BrokerProcess
-let exporter: ExporterProcess
+let exporter: ServiceProcess
 let load: Promise<unknown>
 let isOver = false
 
@@ -38,7 +39,7 @@ beforeAll(async () => {
     joinGroup(options, 'consumer', TOPIC),
   ])
   load = Promise.all([producing, ...members.map(consume)])
-  exporter = await ExporterProcess.start([`--kafka.server=${broker.bootstrap}`])
+  exporter = await spawnExporter([`--kafka.server=${broker.bootstrap}`])
 })
 
 afterAll(async () => {

@@ -12,10 +12,11 @@ import { loginModules } from '@samsa/security'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { writeCertificates } from '../compat/support/certificate-files.ts'
 import { eventually } from '../support/eventually.ts'
-import { ExporterProcess } from '../support/exporter-process.ts'
+import { spawnExporter } from '../support/exporter-process.ts'
 import { freePorts } from '../support/free-ports.ts'
 import { SamsaServer } from '../support/samsa-server.ts'
 import { parseScrape } from '../support/scrapes.ts'
+import type { ServiceProcess } from '../support/service-process.ts'
 
 const CLIENT_ID = 'monitoring'
 const SECRET = 'a+b/c=~secret'
@@ -89,17 +90,17 @@ beforeAll(async () => {
 
 afterAll(() => resources.disposeAsync())
 
-const isUp = async (exporter: ExporterProcess): Promise<boolean> =>
+const isUp = async (exporter: ServiceProcess): Promise<boolean> =>
   parseScrape(await exporter.scrape()).get('samsa_exporter_cluster_up') === 1
 
 test('the exporter logs in with one token for all scrapes', async () => {
-  await using exporter = await ExporterProcess.start([...flags, `--sasl.password=${SECRET}`])
+  await using exporter = await spawnExporter([...flags, `--sasl.password=${SECRET}`])
   expect([await isUp(exporter), await isUp(exporter)], exporter.output).toEqual([true, true])
   expect(tokenRequests).toEqual(['grant_type=client_credentials'])
 })
 
 test("a wrong client secret is logged with the provider's status, and without the secret", async () => {
-  await using exporter = await ExporterProcess.start([...flags, '--sasl.password=mistyped'])
+  await using exporter = await spawnExporter([...flags, '--sasl.password=mistyped'])
   await eventually('the failure is logged', () => /HTTP status 401/.exec(exporter.output)?.[0])
   expect(await isUp(exporter)).toBe(false)
   expect(exporter.output).not.toContain('mistyped')
@@ -107,12 +108,12 @@ test("a wrong client secret is logged with the provider's status, and without th
 })
 
 test('without the SASL flags, the log says that the listener may require a login', async () => {
-  await using exporter = await ExporterProcess.start(flags.filter((it) => !it.startsWith('--sasl')))
+  await using exporter = await spawnExporter(flags.filter((it) => !it.startsWith('--sasl')))
   await expect.poll(() => exporter.output, { timeout: 30_000 }).toContain('requires TLS or SASL')
 })
 
 test('a missing CA file is reported with its flag', async () => {
   await expect(
-    ExporterProcess.start([flags[0]!, '--tls.enabled', '--tls.ca-file=missing.pem']),
+    spawnExporter([flags[0]!, '--tls.enabled', '--tls.ca-file=missing.pem']),
   ).rejects.toThrow('(--tls.ca-file): missing.pem does not exist')
 })

@@ -15,7 +15,7 @@ import { startPeer } from '../peers/start-peer.ts'
 import { BrokerProcess } from '../support/broker-process.ts'
 import { freePortPair } from '../support/free-ports.ts'
 import { ClusterClient } from './support/cluster-client.ts'
-import { MirrorProcess } from './support/mirror-process.ts'
+import { spawnMirror } from './support/mirror-process.ts'
 
 const run = promisify(execFile)
 const SLOWLY = { timeout: 120_000, interval: 500 }
@@ -170,7 +170,7 @@ describe.for([
 
   test('both mirrors give the same topics, records, configs and ACLs', async () => {
     const apache = await startApacheMirror()
-    await using _ = await MirrorProcess.start(propertiesOf('other'))
+    await using _ = await spawnMirror(propertiesOf('other'))
     for (const prefix of ['source.', 'other.'])
       expect(await awaitCopy(prefix)).toEqual(await readRecords(source, ''))
     const describeApaches = () => describeRemoteTopics(target, 'source.')
@@ -190,7 +190,7 @@ describe.for([
 
   test("ours takes over without copying again, and Apache's library reads its exact checkpoints", async () => {
     await writeRecords(source)
-    await using mirror = await MirrorProcess.start(propertiesOf('source'))
+    await using mirror = await spawnMirror(propertiesOf('source'))
     expect(await awaitCopy('source.')).toEqual(await readRecords(source, ''))
     const firstPartition = async (cluster: ClusterClient, topic: string) =>
       (await cluster.read(topic)).filter(({ partition }) => partition === 0)

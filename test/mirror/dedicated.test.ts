@@ -7,7 +7,7 @@ import { endProcess } from '../support/end-process.ts'
 import { eventually } from '../support/eventually.ts'
 import { freePorts } from '../support/free-ports.ts'
 import { programs } from '../support/samsa-server.ts'
-import { MirrorProcess, mirrorProperties } from './support/mirror-process.ts'
+import { spawnMirror, mirrorProperties } from './support/mirror-process.ts'
 
 const WAIT_MS_MAX = 90_000
 let folder: string
@@ -99,7 +99,7 @@ test('each cluster has its own TLS and SASL, and no password is stored in Kafka'
       value!.replace('secret-of-a', `\${file:${join(folder, 'secrets')}:a}`),
     ])
   writeFileSync(join(folder, 'secrets'), 'a=secret-of-a')
-  await using mirror = await MirrorProcess.start({
+  await using mirror = await spawnMirror({
     ...mirrorProperties(a, b),
     ...Object.fromEntries([...clusterOf('A'), ...clusterOf('B')]),
     'config.providers': 'file',
@@ -172,11 +172,11 @@ test("a group's checkpoint latency is published", async () => {
   await Promise.all([startBroker('a', a), startBroker('b', b)])
   samsa(`produce orders -b ${a}`, 'one')
   expect(samsa(`group reset billing -t orders --to-latest --yes -b ${a}`).status).toBe(0)
-  await using mirror = await MirrorProcess.start(mirrorProperties(a, b))
+  await using mirror = await spawnMirror(mirrorProperties(a, b))
   const gauge = /^kafka_connect_mirror_\w+_checkpoint_latency_ms\{(.*)\} \d+$/m
   const labels = await eventually(
     'the latency is published',
-    async () => gauge.exec(await mirror.readMetrics().catch(() => ''))?.[1],
+    async () => gauge.exec(await mirror.scrape().catch(() => ''))?.[1],
     WAIT_MS_MAX,
   )
   expect(labels).toContain('source="A",target="B",group="billing",topic="A.orders",partition="0"')
@@ -196,7 +196,7 @@ test('a cluster that is down is waited for and blocks no other flow, and too few
       /it has 1 broker.*set replication\.factor=1, config\.storage/,
     ) as string,
   })
-  await using mirror = await MirrorProcess.start(
+  await using mirror = await spawnMirror(
     mirrorProperties(a, b, { clusters: 'A,B,C', 'C.bootstrap.servers': c, 'A->C.enabled': 'true' }),
   )
   await readUntil('one', `A.orders -b ${b}`)
@@ -204,7 +204,7 @@ test('a cluster that is down is waited for and blocks no other flow, and too few
   await startBroker('c', c)
   await readUntil('one', `A.orders -b ${c}`)
   await mirror.waitUntilReady()
-  const metrics = await mirror.readMetrics()
+  const metrics = await mirror.scrape()
   expect(metrics.match(/^# TYPE kafka_connect_worker_task_count /gm)).toHaveLength(1)
   expect(metrics).toContain('kafka_connect_worker_connector_count{flow="A->C"} 3')
 })
@@ -226,18 +226,18 @@ test.for([
       'B.scheduled.rebalance.max.delay.ms': hasRest ? '0' : '300000',
       'B.heartbeat.interval.ms': '300',
     })
-    await using first = await MirrorProcess.start(properties)
+    await using first = await spawnMirror(properties)
     await first.waitUntilReady()
-    await using second = await MirrorProcess.start(properties)
+    await using second = await spawnMirror(properties)
     await second.waitUntilReady()
     for (const topic of ['orders', 'payments']) samsa(`produce ${topic} -b ${a}`, 'one')
     for (const topic of ['orders', 'payments']) await readUntil('one', `A.${topic} -b ${b}`)
     const tasksCount = Number(
-      /^kafka_connect_worker_task_count\S+ (\d+)/m.exec(await second.readMetrics())![1],
+      /^kafka_connect_worker_task_count\S+ (\d+)/m.exec(await second.scrape())![1],
     )
     expect(tasksCount > 0).toBe(hasRest || support === 'disabled')
     const statusOf = async (path: string, method: string) =>
-      first.restUrl && (await fetch(first.restUrl + path, { method })).status
+      first.listeners['http'] && (await fetch(first.url + path, { method })).status
     expect(await statusOf('/connectors', 'GET')).toBe(hasRest ? 404 : undefined)
     expect(await statusOf('/A/B/connectors/MirrorSourceConnector/fence', 'PUT')).toBe(
       hasRest ? 400 : undefined,

@@ -4,7 +4,7 @@ import type { ConsumedRecord } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { ClusterProcesses } from '../support/cluster-processes.ts'
 import { ClusterClient } from './support/cluster-client.ts'
-import { MirrorProcess } from './support/mirror-process.ts'
+import { spawnMirror } from './support/mirror-process.ts'
 
 const PARTITIONS = [0, 1, 2]
 const GROUP = 'billing'
@@ -109,7 +109,7 @@ test.for([
       ...Object.fromEntries(perCluster),
       ...Object.fromEntries(intervals.map((of) => [`${of}.interval.seconds`, '1'])),
     }
-    const startMirror = async () => stack.use(await MirrorProcess.start(properties))
+    const startMirror = async () => stack.use(await spawnMirror(properties))
     const mirrors = [await startMirror(), await startMirror()]
     const load = new AbortController()
     const producing = produce(east.client, load.signal)

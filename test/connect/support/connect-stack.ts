@@ -1,17 +1,18 @@
 import { readFile } from 'node:fs/promises'
 import { startPeer, type Peer } from '../../peers/start-peer.ts'
 import { BrokerProcess } from '../../support/broker-process.ts'
+import { ServiceProcess } from '../../support/service-process.ts'
 import { type Config, ConnectClient } from './connect-client.ts'
-import { WorkerProcess } from './worker-process.ts'
+import { spawnWorker } from './worker-process.ts'
 
 export type { Config, Status, TextRecord, Topics } from './connect-client.ts'
 
 /** A broker of its own with one distributed worker: ours, or Apache's with Debezium. Both use JsonConverter. */
 export class ConnectStack extends ConnectClient {
   readonly #broker: BrokerProcess
-  readonly #worker: WorkerProcess | Peer<'connect'>
+  readonly #worker: ServiceProcess | Peer<'connect'>
 
-  private constructor(broker: BrokerProcess, worker: WorkerProcess | Peer<'connect'>) {
+  private constructor(broker: BrokerProcess, worker: ServiceProcess | Peer<'connect'>) {
     super(worker.url, broker.bootstrap)
     this.#broker = broker
     this.#worker = worker
@@ -24,7 +25,7 @@ export class ConnectStack extends ConnectClient {
     const { bootstrap } = broker
     try {
       const worker = await (kind === 'samsa'
-        ? WorkerProcess.start(bootstrap, config)
+        ? spawnWorker(bootstrap, config)
         : startPeer('connect', { bootstrap, config }))
       return new ConnectStack(broker, worker)
     } catch (error) {
@@ -36,14 +37,16 @@ export class ConnectStack extends ConnectClient {
   /** Kills the worker, and starts it again. */
   async restartWorker(): Promise<void> {
     const worker = this.#worker
-    await (worker instanceof WorkerProcess
+    await (worker instanceof ServiceProcess
       ? worker.restart()
       : worker.kill().then(() => worker.start()))
   }
 
   readLog(): Promise<string> {
     const worker = this.#worker
-    return worker instanceof WorkerProcess ? worker.readLog() : readFile(worker.log, 'utf8')
+    return worker instanceof ServiceProcess
+      ? Promise.resolve(worker.output)
+      : readFile(worker.log, 'utf8')
   }
 
   async dispose(): Promise<void> {

@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Admin } from '@samsa/client'
 import { serveOperatorMetrics } from '@samsa/operator/test-support'
-import { BalancerProcess } from '../../balancer/support/balancer-process.ts'
-import { BridgeProcess } from '../../bridge/bridge-process.ts'
-import { WorkerProcess } from '../../connect/support/worker-process.ts'
+import { spawnBalancer } from '../../balancer/support/balancer-process.ts'
+import { spawnBridge } from '../../bridge/bridge-process.ts'
+import { spawnWorker } from '../../connect/support/worker-process.ts'
 import { BrokerProcess } from '../../support/broker-process.ts'
 import { ClusterProcesses } from '../../support/cluster-processes.ts'
 import { eventually } from '../../support/eventually.ts'
-import { ExporterProcess } from '../../support/exporter-process.ts'
+import { spawnExporter } from '../../support/exporter-process.ts'
 import { freePortPair, freePorts } from '../../support/free-ports.ts'
 import { clientOptions } from '../clients.ts'
 import { MANIFESTS } from './pods.ts'
@@ -41,20 +41,18 @@ export async function startComponents(stack: AsyncDisposableStack): Promise<Comp
   const admin = new Admin(clientOptions(bootstrap.split(',')[0]!))
   stack.defer(() => admin.close())
   await admin.createTopic({ name: TOPIC, partitions: 1 })
-  const bridge = stack.use(
-    await BridgeProcess.start(bootstrap, ['bridge.metrics=jmxPrometheusExporter']),
-  )
+  const bridge = stack.use(await spawnBridge(bootstrap, ['bridge.metrics=jmxPrometheusExporter']))
   const exporter = stack.use(
-    await ExporterProcess.start(bootstrap.split(',').map((one) => `--kafka.server=${one}`)),
+    await spawnExporter(bootstrap.split(',').map((one) => `--kafka.server=${one}`)),
   )
   const balancer = stack.use(
-    await BalancerProcess.start({ 'bootstrap.servers': bootstrap, 'samsa.management.port': '0' }),
+    await spawnBalancer({ 'bootstrap.servers': bootstrap, 'samsa.management.port': '0' }),
   )
   const addresses = {
     ...Object.fromEntries(nodes.map((address, id) => [`my-cluster-kafka-${id}`, address])),
     ...(await serveOperatorMetrics(MANIFESTS, admin, stack)),
-    'my-bridge': `127.0.0.1:${Number(new URL(bridge.url).port) + 1}`,
-    'my-cluster-kafka-exporter': exporter.address,
+    'my-bridge': bridge.listeners['management']!,
+    'my-cluster-kafka-exporter': exporter.listeners['metrics']!,
     'cruise-control': balancer.listeners['management']!,
     'files-connect': await startConnect(stack, bootstrap),
     'backup-mirrormaker2': await startMirror(stack, bootstrap, backup.bootstrap),
@@ -105,7 +103,7 @@ async function startWorker(
   connectors: Readonly<Record<string, Config>>,
 ): Promise<string> {
   const address = `127.0.0.1:${await freePortPair()}`
-  const worker = await WorkerProcess.start(bootstrap, { 'samsa.http.address': address })
+  const worker = await spawnWorker(bootstrap, { 'samsa.http.address': address })
   stack.defer(() => worker.remove())
   for (const [name, config] of Object.entries(connectors))
     await send('POST', `${worker.url}/connectors`, { name, config }, 'application/json')

@@ -14,8 +14,9 @@ import process from 'node:process'
 import { whyKafkaIsMissing } from '../../peers/kafka.ts'
 import { endProcess } from '../end-process.ts'
 import { eventually } from '../eventually.ts'
-import { ExporterProcess } from '../exporter-process.ts'
+import { spawnExporter } from '../exporter-process.ts'
 import { programs } from '../samsa-server.ts'
+import type { ServiceProcess } from '../service-process.ts'
 import type { Command, Fence } from './fences.ts'
 
 const peers = join(import.meta.dirname, '../../peers/main.ts')
@@ -38,7 +39,7 @@ export class DocumentReader {
   readonly #readyFile: string
   readonly #environment: NodeJS.ProcessEnv
   #node: ChildProcess | undefined
-  #exporter: ExporterProcess | undefined
+  #exporter: ServiceProcess | undefined
   #nodeOutput: string
   #bootstrap: string
   #http: string
@@ -102,7 +103,7 @@ export class DocumentReader {
     return text
       .replaceAll(DOCUMENTED, this.#bootstrap)
       .replaceAll(DOCUMENTED_HTTP, this.#http)
-      .replaceAll(DOCUMENTED_EXPORTER, this.#exporter?.address ?? DOCUMENTED_EXPORTER)
+      .replaceAll(DOCUMENTED_EXPORTER, this.#exporter?.listeners['metrics'] ?? DOCUMENTED_EXPORTER)
       .replaceAll(/(?<!samsa )\bkafka-[a-z-]+(?= )/g, `"${process.execPath}" "${peers}" tool $&`)
   }
 
@@ -133,7 +134,7 @@ export class DocumentReader {
   async #startExporter(text: string): Promise<undefined> {
     await this.#exporter?.[Symbol.asyncDispose]()
     const flags = this.#replaced(text).replaceAll("'", '').split(/ +/).slice(2)
-    this.#exporter = await ExporterProcess.start(flags)
+    this.#exporter = await spawnExporter(flags)
   }
 
   async #stopNode(): Promise<void> {
