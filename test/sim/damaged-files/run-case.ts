@@ -1,6 +1,7 @@
 import { BrokerError, createMemoryPool, createMetrics, silentLogger } from '@samsa/base'
-import { checkHealth } from '@samsa/cli/health'
+import { listProblems } from '@samsa/cli/health'
 import { Producer } from '@samsa/client'
+import { fetchHealthReport } from '@samsa/client/health'
 import { type Finding, partitionsIn, repairPartition, verifyDirectory } from '@samsa/log/inspect'
 import type { ClusterNode } from '../cluster/cluster-node.ts'
 import type { ClusterWorld } from '../cluster/cluster-world.ts'
@@ -166,7 +167,8 @@ async function writeAndCompact(world: ClusterWorld, written: WrittenRecord[]): P
 }
 
 async function listProblems({ admin, operator }: ClusterWorld): Promise<readonly string[]> {
-  return (await checkHealth(admin, operator.options.clock.wallMs())).problems
+  const nowMs = operator.options.clock.wallMs()
+  return listProblems(await fetchHealthReport(admin, nowMs), nowMs)
 }
 
 function checkReported(missing: readonly Missing[], problems: readonly string[]): void {

@@ -1,12 +1,5 @@
 import type { QuorumDescription, QuorumReplica } from '@samsa/client'
-
-/**
- * The time on the KRaft leader's clock when it responded to DescribeQuorum. The leader reports that time as its own
- * last fetch time.
- */
-export function leaderTimeMs({ voters }: QuorumDescription): number {
-  return Math.max(...voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp))
-}
+import { leaderTimeMs } from '@samsa/client/health'
 
 /**
  * Finds the KRaft voter or observer with this ID that has fetched between two DescribeQuorum responses. One

@@ -5,9 +5,6 @@ import type { Option } from '../frame/option.ts'
 import { type JsonShape, nullable, number, object, string } from '../frame/shape.ts'
 import { failedWith, type Failures } from './failures.ts'
 
-const RECENT_MS_MAX = 900_000
-const CLOCK_SKEW_MS_MAX = 3_600_000
-
 /** The transaction states in which a transaction has begun but its commit or abort markers are not all written yet. */
 export const openStates: readonly string[] = [
   'Ongoing',
@@ -72,15 +69,6 @@ export function toHangingTransaction(open: OpenTransaction): HangingTransaction 
     transactionalId,
     lastTimestamp,
   }
-}
-
-/** Whether the default of `--max-transaction-timeout` would skip the transaction. */
-export function isRecent(
-  { lastTimestamp }: Pick<HangingTransaction, 'lastTimestamp'>,
-  nowMs: number,
-): boolean {
-  const ageMs = nowMs - lastTimestamp
-  return ageMs <= RECENT_MS_MAX && -ageMs <= CLOCK_SKEW_MS_MAX
 }
 
 /** The command line that aborts a hanging transaction. */

@@ -1,7 +1,7 @@
 import { ZERO_UUID } from '@samsa/base'
 import type { Admin, NewVoter, QuorumDescription, QuorumReplica } from '@samsa/client'
+import { describeVoters } from '@samsa/client/health'
 import { findReplicaFetchedSince } from '../admin/quorum-fetch-times.ts'
-import { describeVoters } from '../admin/health.ts'
 import { pollUntil, METADATA_LAG_MS_MAX } from '../admin/poll-until.ts'
 import { parseNodeId } from '../admin/node-id.ts'
 import { withAdmin } from '../admin/with-admin.ts'

@@ -1,5 +1,8 @@
-import { type ClusterHealth, checkHealth } from '../admin/health.ts'
-import { hangingShape } from '../admin/transactions.ts'
+import { addressText } from '@samsa/base'
+import type { Admin } from '@samsa/client'
+import { fetchHealthReport } from '@samsa/client/health'
+import { listProblems } from '../admin/health.ts'
+import { hangingShape, toHangingTransaction } from '../admin/transactions.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -82,6 +85,8 @@ const json = object('', {
   ),
 })
 
+type Status = (typeof json)['example']
+
 export const statusCommand: Command = command({
   options: { ...outputOption, ...brokerOptions },
   notes: `Exits with 1 if the cluster has a problem. Consumer lag is shown but does not count as a problem. As in Apache Kafka,
@@ -89,21 +94,40 @@ lag includes transaction markers, so a group that has read every record can have
   json,
 
   async run({ options, terminal }) {
-    const { clusterId, ...health } = await withAdmin(
-      terminal,
-      { ...options, timeout: Math.min(options.timeout, STATUS_MS_MAX) },
-      (admin) => checkHealth(admin, Date.now()),
-    )
-    const isWell = health.problems.length === 0
-    const status = { clusterId, isWell, ...health }
+    const timeout = Math.min(options.timeout, STATUS_MS_MAX)
+    const status = await withAdmin(terminal, { ...options, timeout }, fetchStatus)
     await show(terminal, options.output, json, status, statusText)
-    return isWell ? ExitCode.done : ExitCode.failed
+    return status.isWell ? ExitCode.done : ExitCode.failed
   },
 })
 
-function statusText(health: ClusterHealth): string {
-  const { problems, brokers, topics, partitions, directories, groups } = health
-  const isWell = problems.length === 0
+async function fetchStatus(admin: Admin): Promise<Status> {
+  const nowMs = Date.now()
+  const report = await fetchHealthReport(admin, nowMs)
+  const { cluster, quorum } = report
+  const problems = listProblems(report, nowMs)
+  const topics = report.topics.filter(({ isInternal }) => !isInternal)
+  return {
+    clusterId: cluster.clusterId,
+    isWell: problems.length === 0,
+    controller: quorum?.leaderId ?? null,
+    controllerEpoch: quorum?.leaderEpoch ?? null,
+    voters: report.voters,
+    brokers: cluster.brokers.map((it) => ({ nodeId: it.nodeId, address: addressText(it) })),
+    topics: topics.length,
+    partitions: topics.reduce((sum, { partitions }) => sum + partitions.length, 0),
+    withoutLeader: report.withoutLeader.map(({ name }) => name),
+    underReplicated: report.underReplicated.map(({ name }) => name),
+    directories: report.directories,
+    truncations: report.truncations,
+    groups: report.groups,
+    hangingTransactions: report.hangingTransactions.map(toHangingTransaction),
+    problems,
+  }
+}
+
+function statusText(health: Status): string {
+  const { isWell, problems, brokers, topics, partitions, directories, groups } = health
   const controller =
     health.controller === null
       ? 'not responding'

@@ -8,6 +8,7 @@ import { listOffsets } from './offsets.ts'
 import { valueOf } from './outcome.ts'
 import { type ActiveProducer, describeProducers } from './producers.ts'
 import { RejectedError } from './rejected-error.ts'
+import { isRecent } from './transaction-age.ts'
 import { describeTransactions, listTransactions } from './transactions.ts'
 import { describeTopics } from './topics.ts'
 
@@ -17,10 +18,6 @@ const STATE_TOPIC = '__transaction_state'
  * IDs.
  */
 const UNUSED_ID = '~ any transactional ID'
-/** Kafka's default `transaction.max.timeout.ms`. */
-const TRANSACTION_MS_MAX = 900_000
-/** If a record's timestamp is this far ahead of the client's clock, it is not used to judge a transaction's age. */
-const CLOCK_SKEW_MS_MAX = 3_600_000
 
 /** A transaction that has records in a partition but no marker yet. */
 export interface OpenTransaction extends TopicPartition, ActiveProducer {
@@ -55,7 +52,7 @@ type PartitionFailure = HangingTransactions['failures'][number]
 export async function findHangingTransactions(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
-  { transactionMsMax = TRANSACTION_MS_MAX }: HangingOptions = {},
+  { transactionMsMax }: HangingOptions = {},
 ): Promise<HangingTransactions> {
   const failures: PartitionFailure[] = []
   const stable = await fetchEndOffsets(cluster, partitions, 'read_committed', failures)
@@ -63,10 +60,7 @@ export async function findHangingTransactions(
   const unstable = [...ends].filter(([it, end]) => stable.get(it)! < end).map(([it]) => it)
   const nowMs = cluster.settings.clock.wallMs()
   const candidates = (await fetchCandidates(cluster, unstable, failures)).filter(
-    ({ lastTimestamp }) =>
-      transactionMsMax === 0 ||
-      nowMs - lastTimestamp > transactionMsMax ||
-      lastTimestamp - nowMs > CLOCK_SKEW_MS_MAX,
+    (it) => transactionMsMax === 0 || !isRecent(it, nowMs, transactionMsMax),
   )
   const open = await checkWithCoordinators(cluster, candidates, failures)
   return { hanging: open.filter(({ isHanging }) => isHanging), failures }

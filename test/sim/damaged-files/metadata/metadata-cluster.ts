@@ -1,8 +1,9 @@
 import { BrokerError, type Disk } from '@samsa/base'
 import type { RunningNode } from '@samsa/broker'
 import { verifyMetadata } from '@samsa/broker/inspect'
-import { checkHealth } from '@samsa/cli/health'
+import { listProblems } from '@samsa/cli/health'
 import { Admin, Consumer, Producer, type ProducerOptions, valueOf } from '@samsa/client'
+import { fetchHealthReport } from '@samsa/client/health'
 import { type Finding, partitionsIn, verifyDirectory } from '@samsa/log/inspect'
 import type { SimVolume } from '@samsa/testkit'
 import { CONTROLLERS, STATIC_VOTERS } from '../../support/role-cluster.ts'
@@ -187,7 +188,8 @@ export class MetadataCluster extends VotingCluster {
   async status(): Promise<readonly string[]> {
     const admin = new Admin(this.client)
     for (let tries = 1; ; tries++) {
-      const { problems } = await checkHealth(admin, this.client.clock.wallMs())
+      const nowMs = this.client.clock.wallMs()
+      const problems = listProblems(await fetchHealthReport(admin, nowMs), nowMs)
       if (tries === 30 || problems.every((it) => it.includes('metadata is lost'))) return problems
       await this.sleep(1000)
     }

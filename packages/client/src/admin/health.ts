@@ -1,0 +1,251 @@
+/** Collects the facts about a cluster's health. This module loads no codecs, so it is cheap to import. */
+import { BrokerError, partitionName } from '@samsa/base'
+import type { Admin } from './admin.ts'
+import type { ClusterDescription, QuorumDescription } from './cluster-description.ts'
+import type { OpenTransaction } from './hanging-transactions.ts'
+import type { LogDirectory } from './log-dirs.ts'
+import type { Outcome } from './outcome.ts'
+import type { PartitionDescription, TopicDescription } from './topics.ts'
+import { isRecent } from './transaction-age.ts'
+
+export { isRecent }
+
+/**
+ * A KRaft voter that has not fetched for this long counts as offline. A healthy one fetches twice a second, even if
+ * there are no new records.
+ */
+const VOTER_SILENCE_MS_MAX = 5000
+
+const CLUSTER_AUTHORIZATION_FAILED = 31
+
+/** Errors that show what this user may do or this broker supports, and nothing about the cluster's health. */
+const HARMLESS_ERRORS: ReadonlySet<unknown> = new Set(
+  Object.values({
+    TOPIC_AUTHORIZATION_FAILED: 29,
+    GROUP_AUTHORIZATION_FAILED: 30,
+    CLUSTER_AUTHORIZATION_FAILED,
+    UNSUPPORTED_VERSION: 35,
+    TRANSACTIONAL_ID_AUTHORIZATION_FAILED: 53,
+    GROUP_ID_NOT_FOUND: 69,
+  }),
+)
+
+export interface VoterHealth {
+  readonly nodeId: number
+  readonly isAway: boolean
+}
+
+export interface GroupLagSum {
+  readonly groupId: string
+  readonly type: string
+  readonly state: string
+  /** The group's lag: the number of offsets that it has not consumed yet. Transaction markers count too. */
+  readonly lag: number
+}
+
+export interface DirectoryUse {
+  readonly nodeId: number
+  readonly path: string
+  /** Total size of the partitions in the directory. */
+  readonly usedBytes: number
+  /** Free bytes of the file system; null if the broker does not report them. */
+  readonly freeBytes: number | null
+  readonly totalBytes: number | null
+  readonly isFailed: boolean
+}
+
+/** A truncation that may have removed acknowledged records. */
+export interface Truncation {
+  readonly nodeId: number
+  /** The partition's name, such as `orders-0`. */
+  readonly partition: string
+  readonly firstOffset: number
+  /** The log end offset before the truncation. */
+  readonly endOffset: number
+  readonly timeMs: number
+  /** Path of the file in which the broker saved the truncated records; empty if it could not write one. */
+  readonly path: string
+}
+
+export interface NamedPartition extends PartitionDescription {
+  readonly name: string
+}
+
+export type HealthCheck = 'transactions' | 'groups' | 'quorum'
+
+export interface HealthReport {
+  readonly cluster: ClusterDescription
+  /** The KRaft quorum; undefined if no controller responds. */
+  readonly quorum: QuorumDescription | undefined
+  readonly voters: readonly VoterHealth[]
+  readonly topics: readonly TopicDescription[]
+  /** The IDs of the brokers that have replicas but are offline, sorted. */
+  readonly offlineBrokers: readonly number[]
+  readonly withoutLeader: readonly NamedPartition[]
+  readonly underReplicated: readonly NamedPartition[]
+  readonly directories: readonly DirectoryUse[]
+  readonly truncations: readonly Truncation[]
+  /** Each broker's DescribeLogDirs response, which includes the problems that the broker has found itself. */
+  readonly logDirs: ReadonlyMap<number, Outcome<readonly LogDirectory[]>>
+  readonly hangingTransactions: readonly OpenTransaction[]
+  /** Each group's total lag, highest first. */
+  readonly groups: readonly GroupLagSum[]
+  /** The groups whose offsets could not be fetched, by group ID. */
+  readonly groupFailures: ReadonlyMap<string, BrokerError>
+  readonly failedChecks: ReadonlyMap<HealthCheck, BrokerError>
+}
+
+/** Collects the cluster's health with concurrent requests. A check that fails does not stop the others. */
+export async function fetchHealthReport(admin: Admin, nowMs: number): Promise<HealthReport> {
+  const failedChecks = new Map<HealthCheck, BrokerError>()
+  const orReport = async <Value>(
+    check: HealthCheck,
+    request: Promise<Value>,
+  ): Promise<Value | undefined> => {
+    try {
+      return await request
+    } catch (error) {
+      if (!(error instanceof BrokerError)) throw error
+      // Fail the whole report on an authorization error, which says nothing about the cluster's health.
+      if ('errorCode' in error && error.errorCode === CLUSTER_AUTHORIZATION_FAILED) throw error
+      failedChecks.set(check, error)
+      return undefined
+    }
+  }
+  const listingTopics = admin.listTopics()
+  const [cluster, topics, hangingTransactions = [], lags, logDirs] = await Promise.all([
+    admin.describeCluster(),
+    listingTopics,
+    listingTopics.then((all) =>
+      orReport('transactions', fetchHangingTransactions(admin, all, nowMs)),
+    ),
+    orReport('groups', fetchGroupLags(admin)),
+    admin.describeLogDirs({ includesTruncations: true }),
+  ])
+  // Send DescribeQuorum last. Without a controller it blocks, and because a broker responds in order, it would
+  // delay every request behind it.
+  const quorum = await orReport('quorum', admin.describeQuorum({ includesLoss: true }))
+  const alive = new Set(cluster.brokers.map(({ nodeId }) => nodeId))
+  const partitions = topics.flatMap(({ name, partitions: of }) =>
+    of.map((partition) => ({ ...partition, name: partitionName(name, partition.partition) })),
+  )
+  const withReplicas = new Set(partitions.flatMap(({ replicas }) => replicas))
+  const directories = [...logDirs].flatMap(([nodeId, outcome]) =>
+    outcome.ok ? outcome.value.map((directory) => ({ ...directory, nodeId })) : [],
+  )
+  return {
+    cluster,
+    quorum,
+    voters: quorum === undefined ? [] : describeVoters(quorum),
+    topics,
+    offlineBrokers: [...withReplicas.difference(alive)].sort((one, other) => one - other),
+    withoutLeader: partitions.filter(({ leaderId }) => leaderId < 0),
+    underReplicated: partitions.filter((it) => missingReplicas(it).length > 0),
+    directories: directories.map((it) => toDirectoryUse(it.nodeId, it)),
+    truncations: directories.flatMap(({ nodeId, truncations }) =>
+      (truncations ?? []).map((truncation) => ({ nodeId, ...truncation })),
+    ),
+    logDirs,
+    hangingTransactions,
+    ...(lags ?? { groups: [], groupFailures: new Map() }),
+    failedChecks,
+  }
+}
+
+/**
+ * The time on the KRaft leader's clock when it responded to DescribeQuorum. The leader reports that time as its own
+ * last fetch time.
+ */
+export function leaderTimeMs({ voters }: QuorumDescription): number {
+  return Math.max(...voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp))
+}
+
+export function describeVoters(quorum: QuorumDescription): readonly VoterHealth[] {
+  const nowMs = leaderTimeMs(quorum)
+  return quorum.voters
+    .map(({ replicaId, lastFetchTimestamp }) => ({
+      nodeId: replicaId,
+      isAway: replicaId !== quorum.leaderId && nowMs - lastFetchTimestamp > VOTER_SILENCE_MS_MAX,
+    }))
+    .sort((one, other) => one.nodeId - other.nodeId)
+}
+
+export function missingReplicas({
+  replicas,
+  inSyncReplicas,
+}: PartitionDescription): readonly number[] {
+  return replicas
+    .filter((nodeId) => !inSyncReplicas.includes(nodeId))
+    .sort((one, other) => one - other)
+}
+
+/**
+ * Searches the online partitions for hanging transactions. Rejects if a transaction coordinator does not respond,
+ * whether or not a transaction is open.
+ */
+async function fetchHangingTransactions(
+  admin: Admin,
+  topics: readonly TopicDescription[],
+  nowMs: number,
+): Promise<readonly OpenTransaction[]> {
+  const online = topics.flatMap(({ name: topic, partitions }) =>
+    partitions
+      .filter(({ leaderId }) => leaderId >= 0)
+      .map(({ partition }) => ({ topic, partition })),
+  )
+  try {
+    if (topics.some(({ name }) => name === '__transaction_state'))
+      await admin.listTransactions({ states: ['Ongoing'] })
+    const { hanging } = await admin
+      .findHangingTransactions(online, { transactionMsMax: 0 })
+      .catch((error: unknown) => {
+        // A recent transaction that ACLs hide must not keep the old ones from being reported.
+        if (!(error instanceof BrokerError) || !isHarmless(error)) throw error
+        return admin.findHangingTransactions(online)
+      })
+    // A producer that no coordinator lists may only be hidden by ACLs, so its transaction must also be old.
+    return hanging.filter((it) => it.transactionalId !== null || !isRecent(it, nowMs))
+  } catch (error) {
+    if (!(error instanceof BrokerError) || !isHarmless(error)) throw error
+    return []
+  }
+}
+
+function isHarmless(error: BrokerError): boolean {
+  return (
+    error.code === 'CLIENT_UNSUPPORTED' ||
+    ('errorCode' in error && HARMLESS_ERRORS.has(error.errorCode))
+  )
+}
+
+async function fetchGroupLags(
+  admin: Admin,
+): Promise<Pick<HealthReport, 'groups' | 'groupFailures'>> {
+  const listed = await admin.listGroups()
+  const lags = await admin.groupLag(listed.map(({ groupId }) => groupId))
+  const failures = [...lags].flatMap(([groupId, lag]) =>
+    lag.ok || isHarmless(lag.failure) ? [] : [[groupId, lag.failure] as const],
+  )
+  const groups = listed
+    .map(({ groupId, type, state }) => {
+      const lag = lags.get(groupId)
+      const partitions = lag?.ok === true ? lag.value : []
+      return { groupId, type, state, lag: partitions.reduce((sum, it) => sum + (it.lag ?? 0), 0) }
+    })
+    .sort((one, other) => other.lag - one.lag)
+  return { groups, groupFailures: new Map(failures) }
+}
+
+function toDirectoryUse(
+  nodeId: number,
+  { path, errorCode, totalBytes, usableBytes, replicas }: LogDirectory,
+): DirectoryUse {
+  return {
+    nodeId,
+    path,
+    usedBytes: replicas.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+    freeBytes: usableBytes < 0 ? null : usableBytes,
+    totalBytes: totalBytes < 0 ? null : totalBytes,
+    isFailed: errorCode !== 0,
+  }
+}
