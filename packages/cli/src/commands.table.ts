@@ -366,13 +366,13 @@ export const commands: readonly CommandEntry[] = [
     words: ['operator', 'topics'],
     summary: 'run the Topic Operator',
     script: 'operator',
-    module: './commands/operator-topics.ts',
+    module: './commands/operator-entities.ts',
   },
   {
     words: ['operator', 'users'],
     summary: 'run the User Operator',
     script: 'operator',
-    module: './commands/operator-users.ts',
+    module: './commands/operator-entities.ts',
   },
   {
     words: ['operator', 'init-node'],

@@ -1,4 +1,4 @@
-import type { Address } from '@samsa/base'
+import { addressText } from '@samsa/base'
 import type { RunningNode, StaticConfig } from '@samsa/broker'
 
 const wildcards: readonly string[] = ['', '0.0.0.0', '::']
@@ -13,9 +13,4 @@ export function brokersOf(node: RunningNode, config: StaticConfig): string[] {
         port: node.addresses.get(name)?.port ?? port,
       }),
     )
-}
-
-/** Formats `host:port`, with brackets around an IPv6 address. */
-function addressText({ host, port }: Address): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }

@@ -1,9 +1,7 @@
 import { balancer } from '@samsa/balancer'
 import { command, type Command } from '../frame/command.ts'
 import { optionalWord } from '../frame/option.ts'
-import { describeBootstrapDefault, runService, serviceOptions } from '../services/run-service.ts'
-
-const { 'config-file': _, ...options } = serviceOptions
+import { runService, unprefixedServiceOptions } from '../services/run-service.ts'
 
 export const balancerCommand: Command = command({
   words: {
@@ -11,13 +9,7 @@ export const balancerCommand: Command = command({
       completes: 'file',
     }),
   },
-  options: {
-    ...options,
-    'bootstrap-server': {
-      ...options['bootstrap-server'],
-      without: describeBootstrapDefault('bootstrap.servers'),
-    },
-  },
+  options: unprefixedServiceOptions,
   notes: `docs/configuration/balancer.md lists the keys. Environment variables such as SAMSA_BALANCER_WEBSERVER_HTTP_PORT override
 the file, and -o overrides both.
 
@@ -28,5 +20,5 @@ crash interrupts is resumed at the next start. To balance a cluster once, use sa
     { line: 'samsa balancer cruisecontrol.properties -o self.healing.enabled=true' },
   ],
 
-  run: ({ options: given, words }) => runService(balancer, { ...given, 'config-file': words.file }),
+  run: ({ options, words }) => runService(balancer, { ...options, 'config-file': words.file }),
 })

@@ -65,8 +65,7 @@ A minimal file for a single node, to be started with --format:
       file.path,
       logger,
     )
-    const readyPath = options['ready-file']
-    const readyFile = readyPath === undefined ? undefined : await ReadyFile.prepare(readyPath)
+    const readyFile = await ReadyFile.prepare(options['ready-file'])
     if (options.format) {
       await formatForStart(config, options['cluster-id'], parseFormatOptions(options), logger)
     }

@@ -2,9 +2,7 @@ import { command, type Command } from '../frame/command.ts'
 import { optionalWord, optionalWords } from '../frame/option.ts'
 import { connectService } from '../services/connect-service.ts'
 import { readConnectorFile } from '../services/connector-file.ts'
-import { describeBootstrapDefault, runService, serviceOptions } from '../services/run-service.ts'
-
-const { 'config-file': _, ...options } = serviceOptions
+import { runService, unprefixedServiceOptions } from '../services/run-service.ts'
 
 export const connectStartCommand: Command = command({
   words: {
@@ -17,13 +15,7 @@ export const connectStartCommand: Command = command({
       { completes: 'file' },
     ),
   },
-  options: {
-    ...options,
-    'bootstrap-server': {
-      ...options['bootstrap-server'],
-      without: describeBootstrapDefault('bootstrap.servers'),
-    },
-  },
+  options: unprefixedServiceOptions,
   notes: `The worker is distributed if group.id is set, and standalone otherwise. docs/configuration/workers.md lists the keys.
 Environment variables such as SAMSA_CONNECT_GROUP_ID override the file, and -o overrides both.
 
@@ -33,8 +25,8 @@ By default the REST API listens on port 8083 of all interfaces, without a login.
     { line: 'samsa connect start connect-standalone.properties orders.json' },
   ],
 
-  async run({ options: given, words }) {
+  async run({ options, words }) {
     const connectors = await Promise.all(words.connectors.map(readConnectorFile))
-    return runService(connectService(connectors), { ...given, 'config-file': words.file })
+    return runService(connectService(connectors), { ...options, 'config-file': words.file })
   },
 })

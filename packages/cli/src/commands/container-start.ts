@@ -37,8 +37,7 @@ use "samsa broker start".`,
     const logger = createLogger(options['log-level'])
     for (const warning of plan.warnings) logger.log('warn', warning)
     const config = loadConfigAndWarn({ ...plan, overrides: options.override }, plan.file, logger)
-    const readyPath = options['ready-file']
-    const readyFile = readyPath === undefined ? undefined : await ReadyFile.prepare(readyPath)
+    const readyFile = await ReadyFile.prepare(options['ready-file'])
     const controllers = options['initial-controllers'] ?? plan.initialControllers
     const formatting = parseFormatOptions({ ...options, 'initial-controllers': controllers })
     const scramUsers = addScramUsers(formatting.scramUsers ?? [], plan)

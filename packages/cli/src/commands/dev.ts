@@ -113,8 +113,7 @@ without TLS or authentication.`,
     if (brokers > 1)
       return runCluster({ ...options, directory: logDir, httpPort, logger, services }, security)
     const config = loadLoneConfig({ ...options, directory: logDir, httpPort, logger }, security)
-    const readyPath = options['ready-file']
-    const readyFile = readyPath === undefined ? undefined : await ReadyFile.prepare(readyPath)
+    const readyFile = await ReadyFile.prepare(options['ready-file'])
     const optionOf = (path: string): string => (path === logDir ? '--data' : 'log.dirs')
     if (areFormatted(config)) {
       await createDataDirectory(config.metadataLogDir, optionOf(config.metadataLogDir))
@@ -172,8 +171,7 @@ function loadLoneConfig(options: ClusterOptions, security?: DevSecurity): Static
 
 async function runCluster(options: ClusterOptions, security?: DevSecurity): Promise<number> {
   const { directory, logger, override: overrides, services } = options
-  const readyPath = options['ready-file']
-  const readyFile = readyPath === undefined ? undefined : await ReadyFile.prepare(readyPath)
+  const readyFile = await ReadyFile.prepare(options['ready-file'])
   return runUntilStopped<DevCluster>({
     logger,
     start: (signal) =>
@@ -189,9 +187,7 @@ async function runCluster(options: ClusterOptions, security?: DevSecurity): Prom
       process.stdout.write(clusterGreeting(cluster, directory, startupMs, security, services))
     },
     beforeStop: () => services?.stop(),
-    async onEnded() {
-      await readyFile?.remove()
-    },
+    onEnded: () => readyFile?.remove(),
     onStopped: () =>
       process.stdout.write(`Samsa has stopped; the data is kept in ${join(directory, '/')}\n`),
   })

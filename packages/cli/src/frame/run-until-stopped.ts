@@ -31,7 +31,7 @@ export interface RunUntilStoppedOptions<Nodes extends RunningService> {
   /** Callback that stops what `onReady` started. It runs before the nodes stop, even if `onReady` failed. */
   beforeStop?(): Promise<void> | undefined
   /** Callback that runs after any shutdown, clean or not. */
-  onEnded?(): Promise<void>
+  onEnded?(): Promise<void> | undefined
   /** Callback that runs only after a clean shutdown. */
   onStopped?(): void
 }

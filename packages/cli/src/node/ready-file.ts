@@ -20,9 +20,10 @@ export class ReadyFile {
 
   /**
    * Runs before the node starts: deletes a ready file left by an earlier run and checks that the path is writable.
-   * Rejects with `CommandError`.
+   * Without a path there is no ready file. Rejects with `CommandError`.
    */
-  static async prepare(path: string): Promise<ReadyFile> {
+  static async prepare(path: string | undefined): Promise<ReadyFile | undefined> {
+    if (path === undefined) return undefined
     const file = new ReadyFile(resolve(path))
     await file.#attempt(async () => {
       const directory = dirname(file.#path)

@@ -1,6 +1,5 @@
-import type { Logger, LogLevel } from '@samsa/base'
-import type { RunningNode, StaticConfig } from '@samsa/broker'
-import { startRealNode } from '@samsa/broker/server'
+import type { RunningNode } from '@samsa/broker'
+import { type RealNodeOptions, startRealNode } from '@samsa/broker/server'
 import { bootstrapText } from './client-listener.ts'
 import { logFastPaths } from './log-fast-paths.ts'
 import { probeApiVersions } from './probe-api-versions.ts'
@@ -9,57 +8,30 @@ import { runUntilStopped } from '../frame/run-until-stopped.ts'
 import type { DevServices } from '../services/dev-services.ts'
 import { explainStartFailure } from './start-failure.ts'
 
-export interface RunNodeOptions {
-  /** See `RealNodeOptions.usesNetworkThreads`. */
-  readonly usesNetworkThreads?: boolean
-  readonly config: StaticConfig
-  readonly logger: Logger
-  readonly loggerLevels?: ReadonlyMap<string, LogLevel>
+export interface RunNodeOptions extends Omit<RealNodeOptions, 'signal'> {
   /** The ready file, which is written once the node serves clients and deleted when it has stopped. */
   readonly readyFile: ReadyFile | undefined
   /** The value of `--port`, if the command has that option. Used for the advice when the port is in use. */
   readonly portOption?: number
-  /** If the port of `samsa.http.address` is in use, log a warning and run without HTTP. */
-  readonly mayLackHttp?: boolean
-  /** Whether to upgrade the feature levels if the data directory was written by an older release. */
-  readonly raisesLevels?: boolean
   /** Extra setup to run before the node counts as ready. */
   readonly prepare?: (node: RunningNode) => Promise<void> | undefined
   /** Services to start once the node serves clients, and to stop before it. */
   readonly services?: DevServices | undefined
   /** Callback that runs when the node is ready: it serves clients, and has passed `probeApiVersions`. */
-  onReady(node: RunningNode, startupMs: number): void
+  readonly onReady: (node: RunningNode, startupMs: number) => void
   /** Callback that runs after the node has shut down cleanly. */
   readonly onStopped?: () => void
 }
 
 /** Runs one node in this thread until it is stopped. */
 export function runNode(options: RunNodeOptions): Promise<number> {
-  const {
-    config,
-    logger,
-    loggerLevels,
-    mayLackHttp = false,
-    onStopped,
-    portOption,
-    raisesLevels = false,
-    readyFile,
-    services,
-    usesNetworkThreads = false,
-  } = options
+  const { onReady, onStopped, portOption, prepare, readyFile, services, ...nodeOptions } = options
+  const { config, logger } = nodeOptions
   return runUntilStopped({
     logger,
     async start(signal) {
       try {
-        return await startRealNode({
-          config,
-          logger,
-          loggerLevels,
-          mayLackHttp,
-          raisesLevels,
-          signal,
-          usesNetworkThreads,
-        })
+        return await startRealNode({ ...nodeOptions, signal })
       } catch (error) {
         throw explainStartFailure(error, config, portOption)
       }
@@ -67,16 +39,14 @@ export function runNode(options: RunNodeOptions): Promise<number> {
     async onReady(node) {
       logFastPaths(logger, node)
       await probeApiVersions(node, config)
-      await options.prepare?.(node)
+      await prepare?.(node)
       await services?.start(bootstrapText(node, config))
       const startupMs = Math.round(performance.now())
       await readyFile?.write(node, config, startupMs, { services: services?.urls })
-      options.onReady(node, startupMs)
+      onReady(node, startupMs)
     },
     beforeStop: () => services?.stop(),
-    async onEnded() {
-      await readyFile?.remove()
-    },
+    onEnded: () => readyFile?.remove(),
     ...(onStopped && { onStopped }),
   })
 }

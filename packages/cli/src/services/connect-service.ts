@@ -1,8 +1,6 @@
-import { existsSync } from 'node:fs'
 import { open, readFile, rename } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { dirname } from 'node:path'
-import { assert } from '@samsa/base'
 import { fetchHttps } from '@samsa/base/node'
 import {
   createConnectService,
@@ -13,6 +11,7 @@ import {
 } from '@samsa/connect'
 import { createThreadHost } from '@samsa/connect/node'
 import type { ServiceDefinition } from '@samsa/service'
+import { findWorkerEntry } from './worker-entry.ts'
 
 const files: OffsetFiles = {
   read: (path) =>
@@ -37,19 +36,6 @@ const files: OffsetFiles = {
   },
 }
 
-/** The entry point of plug-in threads is next to this file, both in the sources and in the bundle. */
-export function connectorWorkerUrl(): URL {
-  const found = [
-    new URL('./connector-worker.ts', import.meta.url),
-    new URL('./connector-worker.cjs', import.meta.url),
-  ].find((url) => existsSync(url))
-  assert(
-    found !== undefined,
-    'connector-worker.ts or connector-worker.cjs must be next to this file',
-  )
-  return found
-}
-
 /** Returns an address rather than the host's name, which other containers often cannot resolve. */
 export function findOwnAddress(): string {
   const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? [])
@@ -60,7 +46,7 @@ export function findOwnAddress(): string {
 
 export const createHost: CreateHost = (worker, { logger, version }) =>
   createThreadHost({
-    entry: connectorWorkerUrl(),
+    entry: findWorkerEntry(new URL('./connector-worker.ts', import.meta.url)),
     worker,
     logger,
     version,

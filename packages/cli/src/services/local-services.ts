@@ -1,4 +1,4 @@
-import { BrokerError, type Clock, type Logger } from '@samsa/base'
+import { BrokerError, type Clock, type Logger, SerialQueue } from '@samsa/base'
 import type { ServiceAddress, SettingsSources } from '@samsa/service'
 import { type ServiceThread, startServiceThread } from './service-thread.ts'
 import { type LocalServiceName, services } from '../services.table.ts'
@@ -19,7 +19,8 @@ export class LocalServices {
   readonly #options: LocalServicesOptions
   readonly #threads = new Map<LocalServiceName, ServiceThread>()
   readonly #addresses = new Map<LocalServiceName, readonly ServiceAddress[]>()
-  #lastChange: Promise<unknown> = Promise.resolve()
+  /** Runs starts and stops one at a time, so that a stop also ends a thread that is still starting. */
+  readonly #changes = new SerialQueue()
 
   constructor(options: LocalServicesOptions) {
     this.#options = options
@@ -32,7 +33,7 @@ export class LocalServices {
 
   /** Starts the services that are not running, with the given Java client properties: all of them, or none. */
   start(client: Readonly<Record<string, string>>): Promise<void> {
-    return this.#change(async () => {
+    return this.#changes.run(async () => {
       const names = [...this.#options.sources.keys()].filter((name) => !this.#threads.has(name))
       const results = await Promise.allSettled(names.map((name) => this.#startOne(name, client)))
       const failed = results.find((result) => result.status === 'rejected')
@@ -43,14 +44,7 @@ export class LocalServices {
   }
 
   stop(): Promise<void> {
-    return this.#change(() => this.#stopAll())
-  }
-
-  /** Runs starts and stops one at a time, so that a stop also ends a thread that is still starting. */
-  #change(change: () => Promise<void>): Promise<void> {
-    const result = this.#lastChange.then(change)
-    this.#lastChange = result.catch(() => {})
-    return result
+    return this.#changes.run(() => this.#stopAll())
   }
 
   async #startOne(name: LocalServiceName, client: Readonly<Record<string, string>>): Promise<void> {

@@ -14,7 +14,7 @@ const { environment: BOOTSTRAP_VARIABLES = [], ...bootstrapOption } =
   brokerOptions['bootstrap-server']
 
 /** Describes where a service finds its cluster without `-b`. */
-export function describeBootstrapDefault(key: string): string {
+function describeBootstrapDefault(key: string): string {
   return `${[key, ...BOOTSTRAP_VARIABLES.map((name) => `$${name}`)].join(', else ')}, else localhost:9092`
 }
 
@@ -52,6 +52,17 @@ export const serviceOptions: {
   'log-level': logLevelOption('info'),
 }
 
+const { 'config-file': _, ...optionsWithoutFile } = serviceOptions
+
+/** Options of a service that takes its file as an argument, and client properties without the `kafka.` prefix. */
+export const unprefixedServiceOptions: Omit<typeof serviceOptions, 'config-file'> = {
+  ...optionsWithoutFile,
+  'bootstrap-server': {
+    ...serviceOptions['bootstrap-server'],
+    without: describeBootstrapDefault('bootstrap.servers'),
+  },
+}
+
 /**
  * Runs a service until it fails or a stop signal arrives, and resolves with the exit code. `properties` are the
  * settings from the command's own options.
@@ -61,7 +72,7 @@ export async function runService(
   options: ValuesOf<typeof serviceOptions>,
   properties: readonly GivenSetting[] = [],
 ): Promise<number> {
-  const { 'bootstrap-server': brokers, 'config-file': path, 'ready-file': readyPath } = options
+  const { 'bootstrap-server': brokers, 'config-file': path } = options
   const logger = createLogger(options['log-level'])
   const bootstrap = brokers?.map(addressText).join(',')
   // The mirror has several clusters, which its file names.
@@ -78,7 +89,7 @@ export async function runService(
     ],
     overrides: options.override,
   }
-  const readyFile = readyPath === undefined ? undefined : await ReadyFile.prepare(readyPath)
+  const readyFile = await ReadyFile.prepare(options['ready-file'])
   return runUntilStopped({
     logger,
     subject: definition.name,
@@ -99,9 +110,7 @@ export async function runService(
       await readyFile?.writeFields({ ...fields, listeners })
       logger.log('info', 'ready', fields)
     },
-    async onEnded() {
-      await readyFile?.remove()
-    },
+    onEnded: () => readyFile?.remove(),
   })
 }
 

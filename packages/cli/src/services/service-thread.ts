@@ -1,9 +1,9 @@
-import { existsSync } from 'node:fs'
 import { Worker } from 'node:worker_threads'
-import { assert, BrokerError, type Clock, type Logger, logLevels } from '@samsa/base'
+import { BrokerError, type Clock, type Logger, logLevels } from '@samsa/base'
 import { errorOfReply } from '@samsa/base/node'
 import type { ServiceAddress } from '@samsa/service'
 import type { ServiceThreadData, ServiceThreadEvent } from './thread-messages.ts'
+import { findWorkerEntry } from './worker-entry.ts'
 
 export interface ServiceThreadOptions extends Omit<ServiceThreadData, 'logLevel'> {
   readonly clock: Clock
@@ -29,8 +29,9 @@ export async function startServiceThread(options: ServiceThreadOptions): Promise
   const logger = options.logger.child({ service: name })
   const logLevel = logLevels.find((level) => logger.isEnabled(level)) ?? 'fatal'
   const workerData: ServiceThreadData = { name, sources, fallbacks, logLevel }
+  const entry = findWorkerEntry(new URL('./service-worker.ts', import.meta.url))
   // The flags of the user's program, such as `--input-type` or a test runner's `--import`, are not for the service.
-  const worker = new Worker(workerUrl(), { workerData, execArgv: [] })
+  const worker = new Worker(entry, { workerData, execArgv: [] })
   const listening = Promise.withResolvers<readonly ServiceAddress[]>()
   let failure: Error | undefined
   worker.on('error', (error) => (failure = error as Error))
@@ -57,14 +58,4 @@ export async function startServiceThread(options: ServiceThreadOptions): Promise
       timer.cancel()
     },
   }
-}
-
-/** The worker's entry point is next to this file, both in the sources and in the bundle. */
-function workerUrl(): URL {
-  const found = [
-    new URL('./service-worker.ts', import.meta.url),
-    new URL('./service-worker.cjs', import.meta.url),
-  ].find((url) => existsSync(url))
-  assert(found !== undefined, 'service-worker.ts or service-worker.cjs must be next to this file')
-  return found
 }
