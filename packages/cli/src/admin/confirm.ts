@@ -13,15 +13,22 @@ export const confirmationOptions: {
 
 /**
  * Asks for confirmation on a terminal, and throws `CommandError` unless the user replies yes. Without a terminal
- * there is no prompt and the command proceeds.
+ * there is no prompt, and the result is false.
  */
+export async function confirmOnTerminal(terminal: Terminal, question: string): Promise<boolean> {
+  const reply = await terminal.prompt(`${question} [y/N] `)
+  if (reply === undefined) return false
+  if (!isYes(reply)) throw new CommandError('cancelled; nothing was changed.')
+  return true
+}
+
+/** Asks for confirmation unless `--yes` has given it. Without a terminal the command proceeds. */
 export async function confirmOrThrow(
   terminal: Terminal,
   question: string,
   isConfirmed: boolean,
 ): Promise<void> {
-  if (isConfirmed) return
-  const reply = await terminal.prompt(`${question} [y/N] `)
-  if (reply === undefined || /^y(es)?$/i.test(reply.trim())) return
-  throw new CommandError('cancelled; nothing was changed.')
+  if (!isConfirmed) await confirmOnTerminal(terminal, question)
 }
+
+export const isYes = (reply: string | undefined): boolean => /^y(es)?$/i.test(reply?.trim() ?? '')

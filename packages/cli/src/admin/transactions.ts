@@ -1,5 +1,5 @@
 import { escapeUnprintable, nearestName } from '@samsa/base'
-import type { Admin, OpenTransaction, TransactionDescription } from '@samsa/client'
+import type { Admin, TransactionDescription } from '@samsa/client'
 import { duration } from '../frame/duration.ts'
 import type { Option } from '../frame/option.ts'
 import { type JsonShape, nullable, number, object, string } from '../frame/shape.ts'
@@ -49,27 +49,6 @@ export const hangingShape: JsonShape<HangingTransaction> = object('', {
     1_777_627_800_000,
   ),
 })
-
-export function toHangingTransaction(open: OpenTransaction): HangingTransaction {
-  const {
-    topic,
-    partition,
-    startOffset,
-    producerId,
-    producerEpoch,
-    transactionalId,
-    lastTimestamp,
-  } = open
-  return {
-    topic,
-    partition,
-    startOffset,
-    producerId,
-    producerEpoch,
-    transactionalId,
-    lastTimestamp,
-  }
-}
 
 /** The command line that aborts a hanging transaction. */
 export function formatAbortCommand({ topic, partition, startOffset }: HangingTransaction): string {

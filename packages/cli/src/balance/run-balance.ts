@@ -12,6 +12,7 @@ import {
   parseGoalName,
   type Proposal,
 } from '@samsa/reassignment'
+import { confirmOnTerminal, isYes } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
 import { parseTopicPattern } from '../admin/resolve-topics.ts'
 import { withAdmin } from '../admin/with-admin.ts'
@@ -158,15 +159,10 @@ async function recover(
   }
 }
 
-const isYes = (reply: string | undefined): boolean => /^y(es)?$/i.test(reply?.trim() ?? '')
-
 /** Unlike `confirmOrThrow`, fails without a terminal, because the command is also run just to see the load. */
 async function confirm(terminal: Terminal, question: string, isConfirmed: boolean): Promise<void> {
-  if (isConfirmed) return
-  const reply = await terminal.prompt(`${question} [y/N] `)
-  if (reply === undefined)
-    throw new CommandError('nothing was changed. Use --yes to move the partitions.')
-  if (!isYes(reply)) throw new CommandError('cancelled; nothing was changed.')
+  if (isConfirmed || (await confirmOnTerminal(terminal, question))) return
+  throw new CommandError('nothing was changed. Use --yes to move the partitions.')
 }
 
 function toResult(

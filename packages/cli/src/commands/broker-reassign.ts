@@ -6,26 +6,18 @@ import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command, type CommandInput } from '../frame/command.ts'
 import { type ValuesOf, words } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
-import { list, number, object, string } from '../frame/shape.ts'
+import { keepDocumented, list, number, object, string } from '../frame/shape.ts'
 import type { BrokerChange } from '../moves/change-brokers.ts'
-import {
-  amountText,
-  planText,
-  THROTTLE_NOTE,
-  throttleOption,
-  toReassignment,
-} from '../moves/presentation.ts'
+import { amountText, planText, THROTTLE_NOTE, throttleOption } from '../moves/presentation.ts'
 
-const json = list(
-  'partitions that were reassigned, or would be with --dry-run',
-  object('', {
-    topic: string('', 'orders'),
-    partition: number('', 0),
-    from: list('replicas before the reassignment', number('', 3)),
-    replicas: list('replicas after the reassignment', number('', 4)),
-    sizeBytes: number('size of one replica of the partition, in bytes', 1_048_576),
-  }),
-)
+const reassignmentShape = object('', {
+  topic: string('', 'orders'),
+  partition: number('', 0),
+  from: list('replicas before the reassignment', number('', 3)),
+  replicas: list('replicas after the reassignment', number('', 4)),
+  sizeBytes: number('size of one replica of the partition, in bytes', 1_048_576),
+})
+const json = list('partitions that were reassigned, or would be with --dry-run', reassignmentShape)
 
 const reassignmentOptions = {
   throttle: throttleOption,
@@ -69,7 +61,8 @@ async function run(
   const moves = await withAdmin(terminal, options, async (admin) => {
     const { changeBrokers } = await import('../moves/change-brokers.ts')
     const limits = { isDryRun, throttle: options.throttle }
-    return (await changeBrokers({ admin, terminal, failures }, change, limits)).map(toReassignment)
+    const planned = await changeBrokers({ admin, terminal, failures }, change, limits)
+    return planned.map((it) => keepDocumented(reassignmentShape, it))
   })
   await show(terminal, options.output, json, moves, () => {
     if (moves.length === 0) return failures.count === 0 ? 'Nothing to move.\n' : ''

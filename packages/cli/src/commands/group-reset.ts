@@ -1,11 +1,11 @@
 import { escapeUnprintable } from '@samsa/base'
 import type { Admin, PartitionReset, ResetTarget } from '@samsa/client'
+import { confirmOnTerminal } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
 import { groupWord } from '../admin/group-words.ts'
 import { readResets, planResets } from '../admin/reset-plan.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
-import { CommandError } from '../frame/command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { duration } from '../frame/duration.ts'
 import { flag, integer, text, texts } from '../frame/option.ts'
@@ -191,12 +191,10 @@ async function shouldApply(
 ): Promise<boolean> {
   if (isDryRun) return false
   if (isConfirmed) return true
-  const reply = await terminal.prompt(`Reset ${formatCount(moves.length, 'offset')}? [y/N] `)
-  if (reply === undefined)
-    terminal.printMessage('Nothing was changed: use --execute to apply the reset.')
-  else if (!/^y(es)?$/i.test(reply.trim()))
-    throw new CommandError('cancelled; nothing was changed.')
-  return reply !== undefined
+  if (await confirmOnTerminal(terminal, `Reset ${formatCount(moves.length, 'offset')}?`))
+    return true
+  terminal.printMessage('Nothing was changed: use --execute to apply the reset.')
+  return false
 }
 
 /** Commits exactly the offsets that the user was shown as the plan for the reset. */

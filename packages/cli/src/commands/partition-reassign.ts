@@ -11,7 +11,7 @@ import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, integer, optionalWords, text, valued, type ValuesOf } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
-import { list, number, object, string } from '../frame/shape.ts'
+import { keepDocumented, list, number, object, string } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { formatCount, formatSize } from '../frame/text.ts'
@@ -32,23 +32,23 @@ import {
   planText,
   THROTTLE_NOTE,
   throttleOption,
-  toReassignment,
 } from '../moves/presentation.ts'
 import { type ClusterPlacement, onlineBrokerIds, readPlacement } from '../moves/read-placement.ts'
 import { type PlanFile, readPlan } from '../moves/read-plan.ts'
 import { partitionList } from '../records/partition-list.ts'
 
+const reassignmentShape = object('', {
+  topic: string('', 'orders'),
+  partition: number('', 0),
+  from: list('replicas before the reassignment', number('', 3)),
+  replicas: list('replicas after the reassignment', number('', 4)),
+  sizeBytes: number('size of one replica of the partition, in bytes', 1_048_576),
+  copiedBytes: number('total size of the new replicas so far, in bytes', 524_288),
+})
 const json = object('', {
   partitions: list(
     'reassignments that finished, or were planned, listed or cancelled; this output can be passed to --from-file',
-    object('', {
-      topic: string('', 'orders'),
-      partition: number('', 0),
-      from: list('replicas before the reassignment', number('', 3)),
-      replicas: list('replicas after the reassignment', number('', 4)),
-      sizeBytes: number('size of one replica of the partition, in bytes', 1_048_576),
-      copiedBytes: number('total size of the new replicas so far, in bytes', 524_288),
-    }),
+    reassignmentShape,
   ),
   directoryMoves: list(
     "moves between a broker's log directories that finished, or were planned",
@@ -268,7 +268,9 @@ function toResult(done: readonly Move[]): Result {
   return {
     partitions: done
       .filter(({ directories }) => directories.length === 0)
-      .map((move) => ({ ...toReassignment(move), copiedBytes: bytesToCopy([move]) })),
+      .map((move) =>
+        keepDocumented(reassignmentShape, { ...move, copiedBytes: bytesToCopy([move]) }),
+      ),
     directoryMoves: done.flatMap(({ topic, partition, directories }) =>
       directories.map(({ brokerId, to }) => ({ topic, partition, brokerId, path: to })),
     ),

@@ -2,12 +2,12 @@ import { addressText } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import { fetchHealthReport } from '@samsa/client/health'
 import { listProblems } from '../admin/health.ts'
-import { hangingShape, toHangingTransaction } from '../admin/transactions.ts'
+import { hangingShape } from '../admin/transactions.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { outputOption, show } from '../frame/output.ts'
-import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'
+import { boolean, keepDocumented, list, nullable, number, object, string } from '../frame/shape.ts'
 import { formatPairs, table } from '../frame/table.ts'
 import { formatCount, formatSize } from '../frame/text.ts'
 
@@ -121,7 +121,7 @@ async function fetchStatus(admin: Admin): Promise<Status> {
     directories: report.directories,
     truncations: report.truncations,
     groups: report.groups,
-    hangingTransactions: report.hangingTransactions.map(toHangingTransaction),
+    hangingTransactions: report.hangingTransactions.map((it) => keepDocumented(hangingShape, it)),
     problems,
   }
 }

@@ -1,7 +1,7 @@
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { Admin, OffsetAt } from '@samsa/client'
 import { choosePartitions } from '../admin/choose-partitions.ts'
-import { confirmationOptions } from '../admin/confirm.ts'
+import { confirmationOptions, confirmOnTerminal } from '../admin/confirm.ts'
 import { failedWith, Failures } from '../admin/failures.ts'
 import { regexOption, resolveTopics, topicWords } from '../admin/resolve-topics.ts'
 import { withAdmin } from '../admin/with-admin.ts'
@@ -151,10 +151,8 @@ async function planTrims(
 
 async function confirm(terminal: Terminal, planned: readonly Trim[]): Promise<void> {
   terminal.printMessage(planTable(planned).trimEnd())
-  const reply = await terminal.prompt(`Delete ${amountText(planned)}? [y/N] `)
-  if (reply === undefined)
-    throw new CommandError(`nothing was changed. Use --yes to delete ${amountText(planned)}.`)
-  if (!/^y(es)?$/i.test(reply.trim())) throw new CommandError('cancelled; nothing was changed.')
+  if (await confirmOnTerminal(terminal, `Delete ${amountText(planned)}?`)) return
+  throw new CommandError(`nothing was changed. Use --yes to delete ${amountText(planned)}.`)
 }
 
 async function deleteRecords(

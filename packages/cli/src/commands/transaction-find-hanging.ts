@@ -7,7 +7,6 @@ import {
   hangingShape,
   type HangingTransaction,
   maxTimeoutOption,
-  toHangingTransaction,
 } from '../admin/transactions.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../connection/broker-options.ts'
@@ -15,7 +14,7 @@ import { command, ExitCode, type Command } from '../frame/command.ts'
 import { formatDuration } from '../frame/duration.ts'
 import { integer, texts } from '../frame/option.ts'
 import { outputOption, show } from '../frame/output.ts'
-import { list } from '../frame/shape.ts'
+import { keepDocumented, list } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
 import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
@@ -64,7 +63,7 @@ ID's open transaction is wrongly reported as hanging.`,
     for (const it of found.failures) {
       failures.add(formatFailure(`cannot search ${partitionNameOf(it)}`, it.failure))
     }
-    const hanging = found.hanging.map(toHangingTransaction)
+    const hanging = found.hanging.map((it) => keepDocumented(hangingShape, it))
     await show(terminal, options.output, json, hanging, hangingText)
     if (hanging.length > 0) terminal.printMessage(adviceText(hanging, transactionMsMax))
     else if (failures.count === 0) {

@@ -1,6 +1,6 @@
 import type { Address } from '@samsa/base'
 import { duration } from '../frame/duration.ts'
-import { type Option, text, valued, type Word, word } from '../frame/option.ts'
+import { type Option, text, valued } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const PORT = 9092
@@ -63,12 +63,6 @@ export const brokerOptions: {
     section: 'Connection',
   }),
 }
-
-/** The TOPIC argument. `--topic` is accepted too, as in Kafka's tools. */
-export const topicWord: Word<string> = word('TOPIC', 'the topic name', {
-  option: { name: 'topic', short: 't' },
-  completes: 'topic',
-})
 
 /** The parsed command-line options for connecting to brokers. */
 export interface ConnectionArgs {

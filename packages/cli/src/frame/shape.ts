@@ -57,3 +57,12 @@ export function object<const Of extends Fields>(
     fields,
   }
 }
+
+/** Copies the fields that an object's shape documents, so that no others reach the output. */
+export function keepDocumented<Value>(
+  { fields = {} }: JsonShape<Value>,
+  value: NoInfer<Value>,
+): Value {
+  const names = Object.keys(fields) as (keyof Value)[]
+  return Object.fromEntries(names.map((name) => [name, value[name]])) as Value
+}

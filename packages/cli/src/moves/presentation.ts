@@ -14,17 +14,6 @@ export interface SizedReassignment extends PlannedReassignment {
 export const bytesToCopy = (moves: readonly SizedReassignment[]): number =>
   moves.reduce((sum, move) => sum + move.sizeBytes * newReplicas(move).length, 0)
 
-/** Keeps the fields that `-o json` documents. */
-export function toReassignment({
-  topic,
-  partition,
-  from,
-  replicas,
-  sizeBytes,
-}: SizedReassignment): SizedReassignment {
-  return { topic, partition, from, replicas, sizeBytes }
-}
-
 /**
  * The executor's options for the commands that take no `--concurrency`. Reassignments are limited because each one adds
  * temporary replicas, and because Ctrl-C discards the data that unfinished ones have copied.

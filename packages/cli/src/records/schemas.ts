@@ -186,29 +186,18 @@ export async function createDecoder(given: SchemaArgs): Promise<RecordDecoder | 
   if (parts.length === 0) return undefined
   const serde = await openSerde(given)
   return async (record) => {
-    const {
-      topic,
-      partition,
-      offset,
-      timestamp,
-      exactTimestamp,
-      key,
-      value,
-      headers,
-      leaderEpoch,
-      highWatermark,
-    } = record
+    const { topic, partition, offset } = record
     const decoded = {
       topic,
       partition,
       offset,
-      timestamp,
-      exactTimestamp,
-      key,
-      value,
-      headers,
-      leaderEpoch,
-      highWatermark,
+      timestamp: record.timestamp,
+      exactTimestamp: record.exactTimestamp,
+      key: record.key,
+      value: record.value,
+      headers: record.headers,
+      leaderEpoch: record.leaderEpoch,
+      highWatermark: record.highWatermark,
     }
     for (const part of parts) {
       const bytes = record[part]
