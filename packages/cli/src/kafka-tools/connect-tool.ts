@@ -8,7 +8,7 @@ import { connect } from '../connection/connect.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { configException, JavaException } from './java-exception.ts'
 import { parseJavaNumber } from './java-text.ts'
-import type { ToolArgs, ToolOption } from './tool-args.ts'
+import type { ToolArgs, ToolOption, ToolOptions } from './tool-args.ts'
 import type { ToolContext } from './tool.ts'
 
 /** The Java admin client's defaults for `default.api.timeout.ms` and `request.timeout.ms`. */
@@ -28,6 +28,10 @@ export const bootstrapControllerOption: ToolOption = {
 export const commandConfigOption: ToolOption = {
   value: 'FILE',
   about: 'Kafka client properties file: security.protocol, ssl.*, sasl.*, timeouts',
+}
+export const connectionOptions: ToolOptions = {
+  'bootstrap-server': bootstrapServerOption,
+  'command-config': commandConfigOption,
 }
 
 export interface ToolConnection {

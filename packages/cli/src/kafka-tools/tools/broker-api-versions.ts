@@ -8,12 +8,7 @@ import {
 import { pollUntil } from '../../admin/poll-until.ts'
 import { connect } from '../../connection/connect.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
-import {
-  bootstrapServerOption,
-  buildToolOptions,
-  commandConfigOption,
-  readClientProperties,
-} from '../connect-tool.ts'
+import { buildToolOptions, connectionOptions, readClientProperties } from '../connect-tool.ts'
 import { JavaException } from '../java-exception.ts'
 import { hashString, inHashOrder } from '../java-text.ts'
 import type { Tool } from '../tool.ts'
@@ -28,7 +23,7 @@ const FALSE_HASH = 1237
 export const brokerApiVersionsTool: Tool = {
   about: 'print the API versions that each broker supports',
   parser: 'jopt-simple',
-  options: { 'bootstrap-server': bootstrapServerOption, 'command-config': commandConfigOption },
+  options: connectionOptions,
 
   async run(context) {
     const { args, print } = context

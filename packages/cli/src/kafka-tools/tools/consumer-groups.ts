@@ -2,12 +2,7 @@ import { BrokerError, partitionNameOf, type TopicPartition } from '@samsa/base'
 import { type Admin, type ClientError, RejectedError } from '@samsa/client'
 import { ExitCode } from '../../frame/exit-code.ts'
 import { UsageError } from '../../frame/usage-error.ts'
-import {
-  bootstrapServerOption,
-  commandConfigOption,
-  readClientProperties,
-  withToolAdmin,
-} from '../connect-tool.ts'
+import { connectionOptions, readClientProperties, withToolAdmin } from '../connect-tool.ts'
 import {
   describeException,
   exceptionForCode,
@@ -31,8 +26,7 @@ import { describeGroups } from './consumer-groups-describe.ts'
 import { resetOffsets, resetScenarios } from './consumer-groups-reset.ts'
 
 const options: ToolOptions = {
-  'bootstrap-server': bootstrapServerOption,
-  'command-config': commandConfigOption,
+  ...connectionOptions,
   timeout: { value: 'MS', type: 'Long', about: 'how long to retry each call', fallback: '30000' },
   list: { about: 'list consumer groups' },
   describe: { about: 'show the offsets, members or state of groups' },

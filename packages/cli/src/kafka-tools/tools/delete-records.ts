@@ -1,12 +1,7 @@
 import { failure, partitionNameOf, type Result } from '@samsa/base'
 import type { RecordsToDelete } from '@samsa/client'
 import { ExitCode } from '../../frame/exit-code.ts'
-import {
-  bootstrapServerOption,
-  commandConfigOption,
-  readClientProperties,
-  withToolAdmin,
-} from '../connect-tool.ts'
+import { connectionOptions, readClientProperties, withToolAdmin } from '../connect-tool.ts'
 import { JavaException, toJavaException } from '../java-exception.ts'
 import {
   adminCommandFailed,
@@ -24,8 +19,7 @@ export const deleteRecordsTool: Tool = {
   about: 'delete the records of partitions before the given offsets',
   parser: 'jopt-simple',
   options: {
-    'bootstrap-server': bootstrapServerOption,
-    'command-config': commandConfigOption,
+    ...connectionOptions,
     'offset-json-file': {
       value: 'FILE',
       about:

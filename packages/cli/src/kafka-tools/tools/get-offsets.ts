@@ -2,12 +2,7 @@ import { BrokerError, partitionNameOf } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
-import {
-  bootstrapServerOption,
-  commandConfigOption,
-  readClientProperties,
-  withToolAdmin,
-} from '../connect-tool.ts'
+import { connectionOptions, readClientProperties, withToolAdmin } from '../connect-tool.ts'
 import { describeException } from '../java-exception.ts'
 import { parseJavaNumber, splitAsJava } from '../java-text.ts'
 import { validateBootstrapServer } from '../record-clients.ts'
@@ -35,8 +30,7 @@ export const getOffsetsTool: Tool = {
   about: 'print an offset of each partition as TOPIC:PARTITION:OFFSET',
   parser: 'jopt-simple',
   options: {
-    'bootstrap-server': bootstrapServerOption,
-    'command-config': commandConfigOption,
+    ...connectionOptions,
     topic: { value: 'REGEX', about: 'the topics; all by default' },
     partitions: { value: 'LIST', about: 'the partitions, comma-separated; all by default' },
     'topic-partitions': {

@@ -2,9 +2,8 @@ import { BrokerError, partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { ElectionResult, ElectionType } from '@samsa/client'
 import { ExitCode } from '../../frame/exit-code.ts'
 import {
-  bootstrapServerOption,
-  commandConfigOption,
   commandConfigPathOf,
+  connectionOptions,
   readClientProperties,
   withToolAdmin,
 } from '../connect-tool.ts'
@@ -33,8 +32,7 @@ export const leaderElectionTool: Tool = {
   about: 'run preferred or unclean leader elections',
   parser: 'jopt-simple',
   options: {
-    'bootstrap-server': bootstrapServerOption,
-    'command-config': commandConfigOption,
+    ...connectionOptions,
     'admin.config': { value: 'FILE', about: 'the deprecated name of --command-config' },
     'election-type': {
       value: 'TYPE',

@@ -2,7 +2,7 @@ import { partitionNameOf } from '@samsa/base'
 import { type LogDirectory, valueOf } from '@samsa/client'
 import { CommandError } from '../../frame/command-error.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
-import { bootstrapServerOption, commandConfigOption, withToolAdmin } from '../connect-tool.ts'
+import { connectionOptions, withToolAdmin } from '../connect-tool.ts'
 import { exceptionForCode } from '../java-exception.ts'
 import { hashString, inHashOrder } from '../java-text.ts'
 import { inPartitionHashOrder, parseBrokerId, toBrokerSet } from '../partition-lists.ts'
@@ -12,8 +12,7 @@ export const logDirsTool: Tool = {
   about: "show the replicas in brokers' log directories, with their sizes, as JSON",
   parser: 'jopt-simple',
   options: {
-    'bootstrap-server': bootstrapServerOption,
-    'command-config': commandConfigOption,
+    ...connectionOptions,
     describe: { about: 'describe the log directories; required' },
     'topic-list': { value: 'TOPICS', about: 'only these topics, comma-separated' },
     'broker-list': { value: 'IDS', about: 'only these brokers, comma-separated' },

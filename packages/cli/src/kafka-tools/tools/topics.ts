@@ -3,12 +3,7 @@ import { type Admin, allOf, type TopicDescription } from '@samsa/client'
 import { failedWith } from '../../admin/failures.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
 import { UsageError } from '../../frame/usage-error.ts'
-import {
-  bootstrapServerOption,
-  commandConfigOption,
-  readClientProperties,
-  withToolAdmin,
-} from '../connect-tool.ts'
+import { connectionOptions, readClientProperties, withToolAdmin } from '../connect-tool.ts'
 import { illegalArgument, JavaException, toJavaException } from '../java-exception.ts'
 import { adminCommandFailed, adminOperationFailed } from '../java-json.ts'
 import { splitAsJava } from '../java-text.ts'
@@ -22,8 +17,7 @@ import { findExistingTopics, findTopics } from './topics-find.ts'
 const REPLICATION_FACTOR_MAX = 32_767
 
 const options: ToolOptions = {
-  'bootstrap-server': bootstrapServerOption,
-  'command-config': commandConfigOption,
+  ...connectionOptions,
   list: { about: 'list topics' },
   describe: { about: 'show the configs and partitions of topics' },
   create: { about: 'create a topic' },
