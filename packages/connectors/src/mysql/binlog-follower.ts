@@ -169,6 +169,7 @@ export class BinlogFollower {
       case EventType.rowsQuery:
       case EventType.annotateRows:
         if (this.#transaction === undefined || !this.#capture.config['include.query']) return
+        // Skips the length byte of MySQL's rows query event, which is too small for a long statement.
         if (event.type === EventType.rowsQuery) event.body.skip(1)
         this.#transaction.query = event.body.rest().toString()
         return

@@ -6,7 +6,10 @@ const QUEUED_BYTES_MAX = 1 << 20
 const HEADER_BYTES = 5
 const ERROR_RESPONSE = 0x45
 
-/** Reads the server's messages from a connection's socket, only as fast as the caller takes them. */
+/**
+ * Reads PostgreSQL's messages from a socket, only as fast as the caller takes them. Their formats are described in
+ * https://www.postgresql.org/docs/current/protocol-message-formats.html.
+ */
 export class MessageStream {
   /** The type of the current message, whose body is `bytes` from `at` to `end`. The read methods advance `at`. */
   type = 0

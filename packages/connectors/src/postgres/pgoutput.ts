@@ -143,7 +143,7 @@ export class PgoutputReader {
 
   #readCommit(): void {
     const position = this.#position
-    // The flags, and the LSN at which the commit record starts.
+    // Skips the Commit message's flags (1 byte) and the LSN at which the commit record starts (8).
     this.#stream.at += 9
     const endLsn = this.#stream.readInt64()
     const { transactions } = this.#task.events
@@ -222,7 +222,7 @@ export class PgoutputReader {
     const start = stream.at
     const kind = stream.readByte()
     const old = kind === NEW_TUPLE ? undefined : decoder.readTuple(stream)
-    // The byte that announces the new tuple.
+    // Skips the byte 'N' between the old and the new row of an Update message.
     if (old !== undefined && messageType === 'UPDATE') stream.at++
     const row = messageType === 'DELETE' ? undefined : decoder.readTuple(stream)
     if (tables.hasNewLabel) {
@@ -271,7 +271,7 @@ export class PgoutputReader {
     const { events } = this.#task
     const count = this.#stream.readInt32()
     this.#described = undefined
-    // The options CASCADE and RESTART IDENTITY.
+    // Skips the Truncate message's option bits, CASCADE and RESTART IDENTITY.
     this.#stream.at++
     const truncated = Array.from({ length: count }, () => this.#findRelation())
       .filter(() => this.#accept(lsn, 'TRUNCATE'))
@@ -306,6 +306,7 @@ export class PgoutputReader {
     const isTransactional = stream.readByte() === 1
     const lsn = stream.readInt64()
     const prefix = stream.readString()
+    // Skips the content's length (4 bytes), because the content fills the rest of a logical decoding message.
     const content = Buffer.from(stream.bytes.subarray(stream.at + 4, stream.end))
     if (isTransactional ? this.#accept(lsn, 'MESSAGE') : lsn <= this.#endLsn) {
       const source =

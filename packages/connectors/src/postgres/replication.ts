@@ -67,7 +67,10 @@ export function parseStreamParams(config: PostgresConfig): string[] {
   })
 }
 
-/** One replication stream: its batches, keepalives and acknowledgements. */
+/**
+ * Streams a replication slot: yields batches of change events, responds to keepalives and confirms committed LSNs. The
+ * messages are described in https://www.postgresql.org/docs/current/protocol-replication.html.
+ */
 class Replication {
   readonly #task: Task
   readonly #stream: MessageStream
@@ -183,7 +186,7 @@ class Replication {
       if (stream.type !== COPY_DATA) this.#readOther()
       else if (stream.readByte() === XLOG_DATA) {
         const lsn = stream.readInt64()
-        // The end of the server's WAL, and the server's clock.
+        // Skips two fields of the XLogData message: the end of the server's WAL (8 bytes) and the server's clock (8).
         stream.at += 16
         const waiting = reader.read(lsn)
         if (waiting !== undefined) await waiting
@@ -197,7 +200,7 @@ class Replication {
     const stream = this.#stream
     this.#receivedLsn = stream.readInt64()
     this.#reader.advance(this.#receivedLsn)
-    // The server's clock.
+    // Skips the server's clock in the keepalive message.
     stream.at += 8
     // A server that shuts down waits until the flushed LSN has caught up, unless the reply has none.
     if (stream.readByte() === 1) this.#sendStatus(0, false)

@@ -153,7 +153,8 @@ function buildSelect(
 function readRowDescription(stream: MessageStream, decoder: TableDecoder): number[] {
   return Array.from({ length: stream.readInt16() }, () => {
     const name = stream.readString()
-    // The table's OID, the column's number, and its type's OID, size, modifier and format.
+    // Skips a result column's table OID (4 bytes), number (2), type OID (4), type size (2), modifier (4) and format
+    // (2).
     stream.at += 18
     return decoder.captured.table.columns.findIndex((column) => column.name === name)
   })

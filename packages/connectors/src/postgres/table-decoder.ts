@@ -58,6 +58,7 @@ export class TableDecoder {
   /** Reads a DataRow. `indexes` has the table's column for each column of the result, or -1. */
   readDataRow(stream: MessageStream, indexes: readonly number[]): DecodedRow {
     const row: DecodedRow = this.converters.map(() => null)
+    // Skips the DataRow message's column count, which is known from the RowDescription.
     stream.at += 2
     for (const index of indexes) {
       const size = stream.readInt32()

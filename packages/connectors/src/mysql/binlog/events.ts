@@ -1,4 +1,7 @@
-/** The formats: https://mariadb.com/kb/en/replication-protocol/, and MySQL's `libbinlogevents` for its own events. */
+/**
+ * Parses binlog events. MariaDB's formats: https://mariadb.com/kb/en/replication-protocol/. MySQL's formats:
+ * https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_replication_binlog_event.html.
+ */
 import zlib from 'node:zlib'
 import { ColumnCode } from './column-codes.table.ts'
 import { BinlogError, Cursor } from './cursor.ts'
@@ -89,6 +92,7 @@ export async function* unpackPayload(payload: BinlogEvent): AsyncGenerator<Binlo
   let isCompressed = true
   for (let field = body.packed(); field !== 0; field = body.packed()) {
     const value = new Cursor(body.slice(body.packed()))
+    // Field 2 of a transaction payload is the compression type, 0 for zstd. The sizes in fields 1 and 3 are skipped.
     if (field === 2) isCompressed = value.packed() === 0
   }
   if (isCompressed && !Object.hasOwn(zlib, 'createZstdDecompress'))
@@ -141,21 +145,25 @@ export interface QueryEvent {
 
 export function parseQuery({ type, body }: BinlogEvent): QueryEvent {
   const thread = body.uint(4)
-  // The execution time.
+  // Skips the query event's execution time.
   body.skip(4)
   const databaseLength = body.byte()
   const errorCode = body.uint(2)
   const variablesLength = body.uint(2)
-  // The file's ID, where its name is in the statement, and the handling of duplicates.
+  // Skips LOAD DATA's file ID (4 bytes), its file name's start and end in the SQL (4 each), and its duplicate mode (1).
   if (type === EventType.executeLoadQuery) body.skip(13)
   const session = parseSession(new Cursor(body.slice(variablesLength)))
   const database = body.text(databaseLength)
+  // Skips the zero byte that ends the query event's database name.
   body.skip(1)
   const statement = type === EventType.compressedQuery ? inflate(body) : body.rest()
   return { thread, database, errorCode, ...session, statement }
 }
 
-/** Only flags (0), the SQL mode (1), the catalog (6) and auto-increment settings (3) precede the character sets (4). */
+/**
+ * Reads session settings from a query event's status variables, up to the character sets (code 4). Only the SQL mode
+ * (1) and three skipped variables can precede those: flags (0), the catalog (6) and auto-increment settings (3).
+ */
 function parseSession(
   variables: Cursor,
 ): Pick<QueryEvent, 'collation' | 'serverCollation' | 'hasEscapes'> {
@@ -164,7 +172,7 @@ function parseSession(
     const code = variables.byte()
     if (code === 4) {
       const collation = variables.uint(2)
-      // The collation of the connection.
+      // Skips `collation_connection`, which a query event stores between the client's and the server's collation.
       variables.skip(2)
       return { hasEscapes, collation, serverCollation: variables.uint(2) }
     }
@@ -191,12 +199,13 @@ export function parseGtid({ type, body, serverId }: BinlogEvent): GtidEvent {
     const gtid = `${body.uint(4)}-${serverId}-${sequence}`
     return { gtid, beginsTransaction: (body.byte() & 1) === 0, commitMicros: undefined }
   }
-  // The flags.
+  // Skips the GTID event's flags.
   body.skip(1)
   const gtid = `${formatUuid(body.slice(16))}:${body.int64(true)}`
   let commitMicros: number | undefined
-  // Since MySQL 8, a logical clock is followed by the commit time on this server and, if it differs, on the first one.
+  // Since MySQL 8, a GTID event has the commit time on this server and, if it differs, the one on the original server.
   if (body.end - body.at >= 24) {
+    // Skips the GTID event's logical clock: its type (1 byte), `last_committed` (8) and `sequence_number` (8).
     body.skip(17)
     let low = body.uint(6)
     let high = body.byte()
@@ -231,7 +240,7 @@ export interface TableMapEvent {
 
 export function parseTableMap({ body }: BinlogEvent): TableMapEvent {
   const tableId = body.uint(6)
-  // The flags. Each name then ends with a zero byte.
+  // Skips the table map event's flags, and then the zero bytes that end the database name and the table name.
   body.skip(2)
   const database = body.text(body.packed())
   body.skip(1)
@@ -295,7 +304,7 @@ export function parseRows(event: BinlogEvent): { operation: RowOperation; rows: 
     throw new BinlogError(
       "The update was logged with binlog_row_value_options=PARTIAL_JSON and may lack whole JSON values. Set that variable to '' for the server and all sessions.",
     )
-  // The table's ID and the flags.
+  // Skips the rows event's table ID (6 bytes), flags (2) and any extra data, whose length includes its own 2 bytes.
   body.skip(8)
   if (hasExtraData) body.skip(body.uint(2) - 2)
   const count = body.packed()

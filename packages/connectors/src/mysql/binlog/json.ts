@@ -6,7 +6,10 @@ import { createDecimalReader } from './decimal.ts'
 const DEPTH_MAX = 150
 const LITERALS = ['null', 'true', 'false']
 
-/** Converts MySQL's binary JSON to text without blanks. Numbers keep all their digits. */
+/**
+ * Converts MySQL's binary JSON to text without blanks. Numbers keep all their digits. The format is described in
+ * https://dev.mysql.com/doc/dev/mysql-server/latest/json__binary_8h.html.
+ */
 export function formatBinaryJson(bytes: Buffer): string {
   return bytes.length === 0 ? 'null' : formatValue(bytes[0]!, new Cursor(bytes, 1), 0)
 }
@@ -42,6 +45,7 @@ function formatContainer(isObject: boolean, width: number, cursor: Cursor, depth
   if (depth > DEPTH_MAX) throw new BinlogError('A JSON value is nested too deeply.')
   const { bytes, at: start } = cursor
   const count = cursor.uint(width)
+  // Skips the size in bytes of the JSON object or array.
   cursor.skip(width)
   const keys = new Cursor(bytes, cursor.skip(isObject ? count * (width + 2) : 0))
   let text = ''

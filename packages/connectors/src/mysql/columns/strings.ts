@@ -112,6 +112,7 @@ export function createGeometryCodec({ type }: ColumnDefinition): Codec {
   const split = (bytes: Buffer) => ({ wkb: bytes.subarray(4), srid: bytes.readInt32LE(0) || null })
   if (type.kind === 'geometry') return createBlobCodec(buildGeometrySchema(), C.geometry, split)
   return createBlobCodec(buildPointSchema(), C.geometry, (bytes) => ({
+    // A point's coordinates follow its SRID (4 bytes), byte order (1) and geometry type (4).
     x: bytes.readDoubleLE(9),
     y: bytes.readDoubleLE(17),
     ...split(bytes),
