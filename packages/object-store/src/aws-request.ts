@@ -39,7 +39,7 @@ export async function sendAwsRequest(
     throw new ObjectStoreError(`${subject} failed: ${message || code}.`, !isFatal)
   }
   const { status, text } = response
-  // S3 sends the status of CompleteMultipartUpload before it knows the result.
+  // The body is checked for an error too, because S3 sends HTTP 200 for CompleteMultipartUpload before it has finished.
   if (acceptedStatuses.includes(status) || (status < 300 && !text.includes('<Error>')))
     return response
   const code = readXmlElement(text, 'Code') ?? ''

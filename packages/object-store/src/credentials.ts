@@ -8,7 +8,7 @@ export interface AccessKeys {
   readonly sessionToken?: string | undefined
 }
 
-/** Returns the same object for as long as the keys are valid. */
+/** Supplies AWS access keys. It returns the same object until they are renewed, so callers can cache by identity. */
 export type CredentialsSource = () => Promise<AccessKeys>
 
 type Environment = Readonly<Record<string, string | undefined>>
@@ -31,7 +31,7 @@ export function findCredentials(env: Environment, region: string): CredentialsSo
   let current: Promise<AccessKeys> | undefined
   let renewAtMs = 0
   const renew = async (): Promise<AccessKeys> => {
-    // Concurrent callers share the pending request.
+    // While the credentials are being renewed, concurrent callers share the pending STS request.
     renewAtMs = Infinity
     try {
       const { keys, expiresAtMs } = await assumeRole(env, env['AWS_REGION'] || region)
@@ -49,7 +49,7 @@ async function assumeRole(
   env: Environment,
   region: string,
 ): Promise<{ keys: AccessKeys; expiresAtMs: number }> {
-  // Kubernetes replaces the token before it expires, so it is read for each request.
+  // Kubernetes rotates the web identity token before it expires, so its file is read for each STS request.
   const token = await readFile(env['AWS_WEB_IDENTITY_TOKEN_FILE']!, 'utf8').catch(
     (error: Error) => {
       throw new ObjectStoreError(`Cannot read AWS_WEB_IDENTITY_TOKEN_FILE: ${error.message}`, false)

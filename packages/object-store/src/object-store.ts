@@ -1,24 +1,24 @@
-/** The smallest size of any part of an upload but the last. */
+/** S3's minimum size for each part of a multipart upload but the last. */
 export const PART_BYTES_MIN: number = 5 * 1024 * 1024
 export const KEY_BYTES_MAX = 1024
 
-/** A bucket. Methods reject with `ObjectStoreError`, and may be called again after a retriable one. */
+/** A bucket in a store such as S3. Methods reject with `ObjectStoreError`, and may be retried if that is retriable. */
 export interface ObjectStore {
   /** Rejects if the bucket is known not to exist. Needs no permission. */
   check(): Promise<void>
-  /** Creates or replaces an object. */
+  /** Creates or replaces an object in the bucket with a single request. */
   put(key: string, bytes: Uint8Array): Promise<void>
   /** Starts a multipart upload. The object is created or replaced only when the upload is completed. */
   startUpload(key: string): Promise<Upload>
-  /** Closes idle connections. */
+  /** Closes the HTTP connections to the object store. */
   close(): void
 }
 
-/** Call one method at a time. */
+/** A multipart upload of one object. Its methods must not be called concurrently. */
 export interface Upload {
   addPart(bytes: Uint8Array): Promise<void>
   complete(): Promise<void>
-  /** Deletes the parts. */
+  /** Cancels the multipart upload, and deletes the parts uploaded so far. */
   abort(): Promise<void>
 }
 
@@ -33,7 +33,7 @@ export class ObjectStoreError extends Error {
   }
 }
 
-/** Returns why a key cannot be used. A URL resolves `.` and `..`, so such a key would name another object. */
+/** Returns why an object key is unusable: it is too long, or has a `.` or `..` that a URL would resolve away. */
 export function findKeyProblem(key: string): string | undefined {
   if (Buffer.byteLength(key) > KEY_BYTES_MAX) return `is longer than ${KEY_BYTES_MAX} bytes`
   return /(^|\/)\.\.?(\/|$)/.test(key) ? 'has . or .. as a directory' : undefined

@@ -9,19 +9,19 @@ import { findKeyProblem, type ObjectStore, ObjectStoreError, type Upload } from 
 export interface S3Options {
   readonly bucket: string
   readonly region: string
-  /** The URL of a service other than AWS, without the bucket. */
+  /** The URL of an S3-compatible service other than AWS, without the bucket. */
   readonly endpoint?: string | undefined
   /** Whether the bucket is in the path of a URL instead of its host name. */
   readonly isPathStyle: boolean
   readonly credentials: CredentialsSource
-  /** Headers of new objects, such as `x-amz-acl`. */
+  /** HTTP headers to send when an S3 object is created, such as `x-amz-acl`. */
   readonly objectHeaders?: AWSHeaders
   readonly requestMsMax: number
-  /** Cancels all requests. */
+  /** Aborting this signal cancels all requests to S3. */
   readonly signal?: AbortSignal
 }
 
-/** S3 checks the body against this header. The signature does not cover the body. */
+/** Builds the Content-MD5 header, with which S3 detects a corrupt body. The request's signature does not cover it. */
 const digestHeaderOf = (bytes: Uint8Array): object => ({
   'content-md5': hash('md5', bytes, 'base64'),
 })
@@ -97,7 +97,7 @@ export class S3Store implements ObjectStore {
     return client
   }
 
-  /** Replaces `fetch`, which would follow redirects and read responses of any size. */
+  /** Sends S3 requests in place of `fetch`, which would follow redirects and read responses of any size. */
   async #fetch(url: string, { method, headers, body }: RequestInit): Promise<Response> {
     const request = {
       url,
@@ -109,7 +109,7 @@ export class S3Store implements ObjectStore {
       timeMsMax: this.#options.requestMsMax,
     }
     const response = await sendAwsRequest(request, method === 'HEAD' ? [403, 404] : [])
-    // Credentials that may only write objects get 403 for a bucket that exists.
+    // HTTP 403 counts as success when checking that the bucket exists, because write-only credentials get that status.
     const status = response.status === 404 ? 404 : 200
     return new Response(response.text, { status, headers: { etag: response.headers.etag ?? '' } })
   }
@@ -122,7 +122,10 @@ function requireKey(key: string): void {
 
 type Sign = (method: string, path: string, query: object, headers: object) => Promise<unknown>
 
-/** s3mini has no option for temporary credentials, and takes no headers for CompleteMultipartUpload. */
+/**
+ * Patches the s3mini library to sign and send the AWS session token. It has no option for temporary credentials, and
+ * takes no headers for CompleteMultipartUpload.
+ */
 function signSessionToken(client: S3mini, token: string): void {
   const sign = Reflect.get(client, '_sign') as Sign
   const signWithToken: Sign = (method, path, query, headers) =>

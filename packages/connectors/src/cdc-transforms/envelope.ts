@@ -11,7 +11,7 @@ export interface ChangeEvent {
   readonly schema: StructSchema
 }
 
-/** Returns undefined for tombstones, heartbeats and other records that are not change events. */
+/** Returns a record's Debezium change event, or undefined for other records, such as tombstones and heartbeats. */
 export function readChangeEvent({
   value,
   valueSchema: schema,
@@ -21,7 +21,7 @@ export function readChangeEvent({
     : undefined
 }
 
-/** ProtobufConverter drops the package from a name, so then the fields must show that this is Debezium's envelope. */
+/** Recognizes Debezium's envelope by its schema name, or by its fields if ProtobufConverter has shortened the name. */
 function isEnvelope(schema: StructSchema): boolean {
   if (schema.name !== 'Envelope') return schema.name?.endsWith('.Envelope') === true
   return findField(schema, 'after')?.type === 'struct' && findField(schema, 'op') !== undefined
@@ -35,7 +35,7 @@ export function findField(schema: Schema | undefined, name: string): Schema | un
 
 const CACHED_NAMES_MAX = 1000
 
-/** Caches by a schema's identity and a name, so that converters see the same schema for many records. */
+/** Caches what a transform derives from a schema and a name, because converters are fast only if schemas are reused. */
 export function cacheBySchema<Input extends Schema, Result>(
   build: (schema: Input, name: string) => Result,
 ): (schema: Input, name?: string) => Result {

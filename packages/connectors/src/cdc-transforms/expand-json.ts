@@ -44,7 +44,7 @@ export function createJsonExpander(config: Config): (text: string) => TypedValue
   }
 }
 
-/** Finds one schema for values that share a field or an array. Returns undefined if the field is left out. */
+/** Infers one schema for all JSON values of a field or array. Returns undefined if the config omits such a field. */
 function inferSchema(config: Config, name: string, all: readonly Value[]): Schema | undefined {
   const values = all.filter((value) => value !== null)
   if (values.length === 0)

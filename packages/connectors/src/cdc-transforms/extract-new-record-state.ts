@@ -33,9 +33,9 @@ export const extractNewRecordState: TransformPlugin = defineTransform({
   create: ({ config }) => createTransform(config),
 })
 
-/** An entry of `add.fields` or `add.headers`. */
+/** A field of a change event that ExtractNewRecordState's `add.fields` or `add.headers` copies to the record. */
 interface Reference {
-  /** Undefined for a field of the envelope itself. */
+  /** The struct that holds the field, such as `source`. Undefined for a top-level field of the change event. */
   readonly parent: string | undefined
   readonly field: string
   readonly name: string
@@ -47,7 +47,7 @@ interface Addition extends Field {
 
 function createTransform(config: Config): Transform {
   const { deletes, keepsTombstones } = chooseDeleteHandling(config)
-  // With a schema, JsonConverter wraps the null in an envelope if schemas are enabled.
+  // A true tombstone needs no value schema: with one, JsonConverter wraps the null if `schemas.enable` is set.
   const keepsSchema = config['delete.tombstone.handling.mode'] !== 'delete-to-tombstone'
   const fields = parseReferences(config, 'add.fields')
   const headers = parseReferences(config, 'add.headers')
@@ -82,7 +82,7 @@ function createTransform(config: Config): Transform {
     if (event === undefined) return record
     const isDelete = !isStruct(event.value['after'])
     const row = event.value[isDelete ? 'before' : 'after']
-    // A truncate has no row.
+    // A truncate event has no row to extract, so it is dropped.
     if (!isStruct(row) || (isDelete && deletes === 'drop')) return null
     const plan = planFor(event.schema)
     const routed =
@@ -155,7 +155,7 @@ function parseReferences(config: Config, key: 'add.fields' | 'add.headers'): Ref
   })
 }
 
-/** A field that the connector's events do not have is left out, so that one config can serve several databases. */
+/** Looks up the fields to add. Those that the change event lacks are skipped, so one config suits several databases. */
 function resolve(references: readonly Reference[], envelope: StructSchema): Addition[] {
   return references.flatMap(({ parent, field, name }) => {
     const nested = parent === undefined ? undefined : findField(findField(envelope, parent), field)

@@ -13,7 +13,7 @@ import { cacheBySchema, findField, readChangeEvent } from './envelope.ts'
 import { routerKeys } from './keys.table.ts'
 import { compileRename } from './rename.ts'
 
-/** Debezium's old and new name of the router, which differ only in the default name of the key field. */
+/** Debezium's topic routing transform under its old and its new name, whose defaults for `key.field.name` differ. */
 export const logicalTableRouters: readonly TransformPlugin[] = Object.entries({
   ByLogicalTableRouter: '__dbz__physicalTableIdentifier',
   ToLogicalTopicRouter: '__dbz__sourceIdentifier',

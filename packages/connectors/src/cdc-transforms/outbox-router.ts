@@ -50,7 +50,7 @@ class OutboxRouter {
   readonly #placements: readonly Placement[]
   readonly #rename: (name: string) => string | undefined
   readonly #expand: (text: string) => TypedValue
-  /** By the schema of the row, then by that of the payload. The name is the version, a blank and the route. */
+  /** Caches the schemas of outbox messages by row schema, payload schema, and the text "VERSION ROUTE". */
   readonly #envelopes = cacheBySchema((row: StructSchema) =>
     cacheBySchema((payload: Schema, name) => this.#buildEnvelope(row, payload, name)),
   )
@@ -143,7 +143,7 @@ class OutboxRouter {
       try {
         payload = this.#expand(payload.value)
       } catch (error) {
-        // The message of a syntax error would quote the payload.
+        // A JSON syntax error's message is not logged, because it would quote the outbox payload.
         logger.log(
           'warn',
           `outbox payload stays a string: ${error instanceof SyntaxError ? 'it is not JSON' : (error as Error).message}`,

@@ -2,7 +2,7 @@ import { ConfigError } from '@samsa/connect/api'
 import { RE2JS } from 're2js'
 import { cacheByName } from './envelope.ts'
 
-/** Compiles a pattern and a replacement in Java's syntax. The result is undefined for a name that does not match. */
+/** Compiles a Java regex and replacement to a function that renames a topic, or returns undefined without a match. */
 export function compileRename(
   key: string,
   regex: string,
@@ -30,7 +30,7 @@ export function compileRename(
   return cacheByName((name) => {
     const matcher = pattern.matcher(name)
     if (!matcher.matches()) return undefined
-    // Java replaces the first match, which can be shorter than the name.
+    // Like Java's `replaceFirst`, this replaces the regex's first match, which can be shorter than the topic name.
     matcher.reset()
     matcher.find()
     return (

@@ -6,7 +6,7 @@ import { buildEmptyValue, optional, required, struct } from './schemas.ts'
 import { qualifiedName, type Column, type Row, type Table } from './table.ts'
 import { transactionBlockSchema } from './transactions.ts'
 
-/** One version of a table, with the schemas of its events. Create it once, with `ChangeEvents.capture`. */
+/** A captured table's topic and event schemas. Create one per table definition, with `ChangeEvents.capture`. */
 export class CapturedTable {
   readonly table: Table
   readonly name: string
@@ -16,9 +16,9 @@ export class CapturedTable {
   readonly envelopeSchema: StructSchema
   readonly key: StructBuilder | undefined
   readonly value: StructBuilder
-  /** The columns that a mask, a truncation or the exclude list matches. */
+  /** The table's columns that `column.mask.*`, `column.truncate.*` or `column.exclude.list` matches. */
   readonly hiddenColumns: readonly Column[]
-  /** Warnings about the columns that cannot be hidden as the config asks. */
+  /** Warnings about the columns that cannot be masked, truncated or excluded as the connector's config says. */
   readonly warnings: readonly string[]
 
   constructor(
@@ -95,7 +95,7 @@ export class CapturedTable {
 }
 
 interface Slot extends Field {
-  /** The position of the field's column in a row. */
+  /** The index in a database row of the column that supplies this field of the record. */
   readonly index: number
   readonly mask: ColumnView['mask']
   readonly empty: Value
@@ -104,10 +104,10 @@ interface Slot extends Field {
 
 export class StructBuilder {
   readonly fields: readonly Field[]
-  /** The positions of the fields' columns in a row. */
+  /** For each field of the record's key or value, the index of its column in a database row. */
   readonly indexes: readonly number[]
   readonly #slots: readonly Slot[]
-  /** Copying it gives all rows one shape, and makes a column named `__proto__` an ordinary field. */
+  /** Each row's struct is a copy of this one, so that all have one V8 shape, and `__proto__` can be a column name. */
   readonly #template: Struct
 
   constructor(slots: readonly Slot[]) {
@@ -121,7 +121,7 @@ export class StructBuilder {
     const built: Record<string, Value | undefined> = { ...this.#template }
     for (const slot of this.#slots) {
       const read = row[slot.index]
-      // A sink keeps the column's value only if it recognizes the placeholder, so masks leave that alone.
+      // `unavailable.value.placeholder` is never masked: a sink must recognize it to keep the column's old value.
       if (read === undefined) built[slot.name] = slot.unavailable
       else if (slot.mask === undefined) built[slot.name] = read ?? slot.empty
       else built[slot.name] = slot.mask(read ?? slot.empty)
@@ -129,7 +129,7 @@ export class StructBuilder {
     return built
   }
 
-  /** Lists the fields that hold a placeholder for this row. */
+  /** Lists the fields that get a placeholder because the database's log lacks their value in this row. */
   listUnavailable(row: Row): string[] {
     return this.#slots.filter(({ index }) => row[index] === undefined).map(({ name }) => name)
   }

@@ -16,26 +16,26 @@ import {
 import type { CdcConfig } from './keys.table.ts'
 import { qualifiedName, type Column, type Table, type TableId } from './table.ts'
 
-/** How a column appears in the value of an event. */
+/** A column's schema in change events, and the function that masks or truncates its values. */
 export interface ColumnView {
   readonly schema: Schema
   readonly mask?: ((value: Value) => Value) | undefined
-  /** Set if a rule does not fit the column's type. It completes a warning that lists such columns. */
+  /** The end of a warning that a mask or truncation does not fit the column's type, such as "stay readable, …". */
   readonly problem?: string
 }
 
 type Rule = (column: Column, schema: Schema, mayBeNull: boolean) => ColumnView
 
-/** A pattern that matches this meaningless name is taken to match every column of its table. */
+/** A nonsense column name that detects wildcards: a mask's pattern that matches it is taken to match every column. */
 const ANY_COLUMN = 'zqxjzqxj'
 
-/** The keys that choose, mask and describe columns. The constructor throws `ConfigError`. */
+/** Applies the config that filters and masks columns and picks key columns. The constructor throws `ConfigError`. */
 export class ColumnRules {
   readonly #isIncluded: NameFilter
   readonly #hasIncludeList: boolean
   readonly #masks: { matches: NameFilter; rule: Rule }[] = []
   readonly #maskPatterns: NameFilter[] = []
-  /** Each pattern of the masks, the truncations and the exclude list. */
+  /** The compiled patterns of `column.mask.*`, `column.truncate.*` and `column.exclude.list`, by their text. */
   readonly #hiding = new Map<string, NameFilter>()
   readonly #keys: { matches: NameFilter; columns: NameFilter[] }[]
   readonly #propagatesColumn: NameFilter | undefined
@@ -55,7 +55,7 @@ export class ColumnRules {
     this.#propagatesType = compile('datatype.propagate.source.type')
     this.#hasComments = config['include.schema.comments']
     this.#keys = parseKeyColumns(config['message.key.columns'] ?? '')
-    // Sorting puts masks before truncation, so that a column that matches both is never shown.
+    // Sorting puts `column.mask.*` before `column.truncate.*`, so that a column that matches both is fully masked.
     for (const key of Object.keys(properties).toSorted()) {
       const rule = parseMask(key)
       const matches = rule && compilePatterns(key, properties[key])
@@ -83,26 +83,26 @@ export class ColumnRules {
     return [...this.#hiding.values()].some((matches) => matches(name))
   }
 
-  /** Whether a pattern hides the column in this table, but not in every table. */
+  /** Whether a pattern that masks or excludes the column depends on the table's name, so a rename could expose it. */
   dependsOnTable(table: string, column: string): boolean {
     return [...this.#hiding.values()].some(
       (matches) => matches(`${table}.${column}`) && !matches(`?.?.${column}`),
     )
   }
 
-  /** Whether a mask matches the column by its name, unlike `orders[.].*`, which in Debezium means the table's text. */
+  /** Whether a mask names this very column. In Debezium, a wildcard such as `orders[.].*` masks only text columns. */
   #isMaskedByName(table: string, column: string): boolean {
     return this.#maskPatterns.some(
       (matches) => matches(`${table}.${column}`) && !matches(`${table}.${ANY_COLUMN}`),
     )
   }
 
-  /** Lists the patterns that hide none of these columns. */
+  /** Lists the mask, truncate and exclude patterns that match none of the given qualified column names. */
   listUnmatched(names: readonly string[]): string[] {
     return [...this.#hiding].filter(([, matches]) => !names.some(matches)).map(([text]) => text)
   }
 
-  /** Returns the columns of a table's record keys. */
+  /** Returns the columns that form a table's record keys: those in `message.key.columns`, or else the primary key. */
   findKeyColumns(table: Table): Column[] {
     const chosen = this.#keys
       .filter(({ matches }) => matches(qualifiedName(table)))
@@ -115,13 +115,16 @@ export class ColumnRules {
     )
   }
 
-  /** `tables` are a table and its aliases. A list applies if it names the column in any of them. */
+  /** Applies `column.include.list` or `column.exclude.list`, which may name a column by any of its table's names. */
   isIncluded(tables: readonly TableId[], column: string): boolean {
     const names = tables.map((table) => `${qualifiedName(table)}.${column}`)
     return this.#hasIncludeList ? names.some(this.#isIncluded) : names.every(this.#isIncluded)
   }
 
-  /** Returns undefined for a column that values do not contain. The tables in `origins` can only hide it. */
+  /**
+   * Returns a column's schema and mask in change events, or undefined if they omit it. `origins` are the tables that
+   * the rows were renamed or copied from: their masks and exclusions apply too.
+   */
   buildView(
     table: Table,
     column: Column,
@@ -136,7 +139,7 @@ export class ColumnRules {
     if (!this.#hasIncludeList && !names.every(this.#isIncluded)) return undefined
     const comment = this.#hasComments ? column.comment : undefined
     const schema = comment === undefined ? column.schema : { ...column.schema, doc: comment }
-    // The record key shows its values anyway, and a sink may identify rows by their fields.
+    // A mask never nulls a key column: the record key shows its value anyway, and a sink may identify rows by it.
     const mayBeNull = !isKey && tableNames.some((each) => this.#isMaskedByName(each, column.name))
     const view = this.#masks
       .find(({ matches }) => names.some(matches))
@@ -256,7 +259,7 @@ function mapItems(map: (item: Value) => Value): (value: Value) => Value {
   return (value) => (Array.isArray(value) ? (value as Value[]).map(map) : null)
 }
 
-/** The first version of the hash covers Java's serialized form of a string: a header, then modified UTF-8. */
+/** Serializes a string as Java does (a header, then modified UTF-8), which is what Debezium's v1 column mask hashes. */
 function serializeAsJava(text: string): Buffer {
   const bytes: number[] = []
   for (let index = 0; index < text.length; index++) {

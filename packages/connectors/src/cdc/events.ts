@@ -20,7 +20,7 @@ import { required } from './schemas.ts'
 import { qualifiedName, type Row, type Table, type TableId } from './table.ts'
 import { TransactionMetadata } from './transactions.ts'
 
-/** Validation has no `warn`, and builds no events. */
+/** The context for building change events. It lacks `warn` when it is used only to validate a connector's config. */
 type EventContext<Config> = PluginContext<Config> & Partial<Pick<SourceContext<Config>, 'warn'>>
 
 export type Operation = 'r' | 'c' | 'u' | 'd' | 't'
@@ -36,7 +36,7 @@ export type Envelope = {
   readonly ts_ns: bigint
 }
 
-/** `row` is the row after the change. */
+/** Is called for each streamed change event. `row` is the database row after the change. */
 export type ChangeObserver = (
   table: CapturedTable,
   key: Struct | null,
@@ -56,7 +56,7 @@ export class ChangeEvents {
   readonly incomplete: IncompleteTables
   /** The headers of every change event. */
   readonly headers: readonly Header[] | undefined
-  /** Set by an incremental snapshot while it holds a chunk. */
+  /** Set while an incremental snapshot buffers a chunk of rows, so that it can drop those that change meanwhile. */
   observer: ChangeObserver | undefined
   readonly #context: EventContext<CdcConfig>
   readonly #sourceSchema: Schema
@@ -118,7 +118,7 @@ export class ChangeEvents {
     this.#warned.add(key)
   }
 
-  /** Adds a row of a snapshot. */
+  /** Adds the read event (`op: 'r'`) for one row of a snapshot. */
   read(out: ConnectRecord[], table: CapturedTable, row: Row, source: Struct): void {
     this.readStruct(out, table, table.key?.build(row) ?? null, table.value.build(row), source)
   }
@@ -177,7 +177,7 @@ export class ChangeEvents {
     this.#add(out, table, key, created, row, withKey('oldkey', oldKey))
   }
 
-  /** A sink can keep an unchanged value only if it has a placeholder, and a row with the same key to keep it in. */
+  /** Flags a table as incomplete if an update lacks a TOAST value and has a new key or no placeholder for it. */
   #checkUnavailable({ table, name, value }: CapturedTable, row: Row, hasSameKey: boolean): void {
     for (const index of value.indexes) {
       const column = table.columns[index]!
@@ -212,7 +212,7 @@ export class ChangeEvents {
     this.#add(out, table, null, event, undefined, this.headers)
   }
 
-  /** Applies `event.converting.failure.handling.mode` to a value that its schema cannot hold: throws, or returns null. */
+  /** Applies `event.converting.failure.handling.mode` to a value that cannot be converted: throws, or returns null. */
   rejectValue(table: TableId, column: string, error: unknown): null {
     const key = 'event.converting.failure.handling.mode'
     const mode = this.#context.config[key]

@@ -5,7 +5,7 @@ import { qualifiedName, type TableId } from './table.ts'
 
 export type NameFilter = (name: string) => boolean
 
-/** Compiles a pattern that must match a whole name, in any case. Throws `ConfigError` under the given key. */
+/** Compiles a regex that must match a whole name, ignoring case. An invalid one throws `ConfigError` for `key`. */
 export function compilePattern(key: string, pattern: string): NameFilter {
   try {
     const compiled = RE2JS.compile(pattern.trim(), RE2JS.CASE_INSENSITIVE)
@@ -18,13 +18,13 @@ export function compilePattern(key: string, pattern: string): NameFilter {
   }
 }
 
-/** Compiles patterns that are separated by commas. Returns undefined if there are none. */
+/** Compiles a config's comma-separated regexes to one name filter. Returns undefined for an empty list. */
 export function compilePatterns(key: string, text: string | undefined): NameFilter | undefined {
   const filters = splitPatterns(text ?? '').map((pattern) => compilePattern(key, pattern))
   return filters.length === 0 ? undefined : (name) => filters.some((matches) => matches(name))
 }
 
-/** A comma that is escaped or inside brackets, as in `a{1,2}`, belongs to its pattern. */
+/** Splits a list of regexes at its commas, except at those that are escaped or inside brackets, as in `a{1,2}`. */
 export function splitPatterns(text: string): string[] {
   const patterns = ['']
   let depth = 0
@@ -60,13 +60,13 @@ export interface TableFilter {
   isSignalTable(table: TableId): boolean
   /** Whether an exclude list names the table. A table that an include list merely lacks is not excluded. */
   isExcluded(table: TableId): boolean
-  /** Returns a warning if the lists, or patterns of `table.include.list`, match none of the tables. */
+  /** Returns a warning if the include and exclude lists select no table, or an include pattern matches none. */
   explainUnmatched(tables: readonly TableId[]): string | undefined
 }
 
 const CACHED_NAMES_MAX = 100_000
 
-/** Matching is slow, and the same tables are checked again and again. */
+/** Caches a table filter's results, because regexes are slow and the same tables are checked again and again. */
 function cacheResults(test: (table: TableId) => boolean): (table: TableId) => boolean {
   const results = new Map<string, boolean>()
   return (table) => {
@@ -77,7 +77,7 @@ function cacheResults(test: (table: TableId) => boolean): (table: TableId) => bo
   }
 }
 
-/** The signal table is captured whatever the lists say. */
+/** Compiles the include and exclude lists for tables. The table in `signal.data.collection` is always captured. */
 export function createTableFilter(
   config: CdcConfig,
   includesNamespace: NameFilter,

@@ -1,26 +1,27 @@
 /**
- * Masks and `column.exclude.list` match names, but values move to other names. If a table is known to hold the rows of
- * another, its origin, the rules of the origin apply too. If that is only likely, the status gets a warning.
+ * Keeps masked, truncated and excluded ("hidden") columns hidden when their table is renamed or copied, although the
+ * config matches them by name. If a table is known to hold the rows of another, its origin, the origin's rules apply
+ * too. If that is only likely, the task's status gets a warning.
  */
 import { DataError, type OffsetFields } from '@samsa/connect/api'
 import type { ColumnRules } from './column-rules.ts'
 import { qualifiedName, type TableId } from './table.ts'
 
 const FIELD = 'samsa_hidden_columns'
-/** Every offset holds the names, so they must stay few. Only renamed tables can exceed this. */
+/** Limits the tables with masked or excluded columns that each source offset lists. Renamed tables may exceed it. */
 const STORED_TABLES_MAX = 200
 /** A table that has this share of another's column names may be a copy of it. */
 const COPY_SHARE_MIN = 0.75
-/** The working tables of schema change tools. The group is the name of the original. */
+/** Patterns for the names of the table copies that online schema change tools create. Group 1 is the original name. */
 const COPY_NAMES: readonly RegExp[] = [
-  // pt-online-schema-change, gh-ost and Spirit. The first adds underscores until the name is free.
+  // Table copies of pt-online-schema-change (which adds underscores until the name is free), gh-ost and Spirit.
   /^_(.+)_(?:new|old|gho|del)$/,
   /^_+(.+?)(?:_\d{14})?_(?:new|old|gho|del)$/,
-  // Large Hadron Migrator.
+  // Table copies of the schema change tool Large Hadron Migrator.
   /^lhm(?:n|a(?:_\d+){7})_(.+)$/,
-  // OnlineSchemaChange and oak-online-alter-table.
+  // Table copies of the schema change tools OnlineSchemaChange and oak-online-alter-table.
   /^__(?:osc_(?:new|chg|old)|oak)_(.+)$/,
-  // pg-osc.
+  // Table copies of pg-osc, a schema change tool for PostgreSQL.
   /^pgosc_[as]t_(.+)_[\da-f]+$/,
 ]
 
@@ -29,23 +30,23 @@ export interface TableOutline extends TableId {
   readonly aliases?: readonly TableId[]
 }
 
-/** The hidden columns of a table, and the number of its other columns. */
+/** The names of a table's masked or excluded columns, and the number of its other columns. */
 type Layout = readonly [hidden: readonly string[], readableCount: number]
 
 export class HiddenColumns {
   readonly #rules: ColumnRules
   readonly #warn: (message: string) => void
-  /** The names under which a table had hidden columns, by its OID or else its current name. */
+  /** The names under which each table has had masked or excluded columns, by its OID or else its current name. */
   #names = new Map<string, readonly string[]>()
-  /** By the same IDs. They show after a restart that a hidden column has become a readable one. */
+  /** Each table's masked or excluded columns, stored in the offset so that a restart detects if one was renamed. */
   #layouts = new Map<string, Layout>()
-  /** The last version of each table with hidden columns. */
+  /** The last known columns of each table that has masked or excluded ones, by table name. */
   readonly #tables = new Map<string, { columns: string[]; hidden: string[] }>()
-  /** The IDs of the tables with hidden columns that this run has seen. The others may have been dropped. */
+  /** The tables with masked or excluded columns that were seen since the task started. Others may be dropped ones. */
   readonly #seen = new Set<string>()
-  /** The IDs of the tables that would show a column without their earlier names. */
+  /** The renamed tables in which a column is masked or excluded only by a pattern for an earlier table name. */
   readonly #renamed = new Set<string>()
-  /** Until `start`, any restored table may be a renamed one. */
+  /** How many tables from the stored offset are not yet checked for a rename. New offsets must keep them all. */
   #uncheckedCount = 0
   #fields: OffsetFields | undefined
 
@@ -87,7 +88,7 @@ export class HiddenColumns {
     return (this.#fields = { [FIELD]: JSON.stringify(entries) })
   }
 
-  /** Takes all tables of the database when the task starts. */
+  /** Checks the column masks and exclusions against all tables at task start, and warns if one no longer matches. */
   start(tables: readonly TableOutline[]): void {
     if (!this.#rules.hidesColumns) return
     for (const table of tables) {
@@ -105,11 +106,11 @@ export class HiddenColumns {
       )
   }
 
-  /** For a database without OIDs. `table` is the table under its new name. */
+  /** Carries a table's column masks and exclusions over to its new name in MySQL, whose tables have no stable ID. */
   rename(previous: TableId, table: TableId & Partial<TableOutline>): void {
     if (!this.#rules.hidesColumns) return
     const names = [qualifiedName(previous), ...(this.#names.get(identify(previous)) ?? [])]
-    // The layout also stays with the old name, for the copy that an online schema change puts there.
+    // The list of masked columns also stays with the old table name, which an online schema change gives to its copy.
     const layout = this.#layouts.get(identify(previous))
     if (layout && !this.#layouts.has(identify(table))) this.#layouts.set(identify(table), layout)
     this.#names.delete(identify(previous))
@@ -125,7 +126,7 @@ export class HiddenColumns {
     this.#fields = undefined
   }
 
-  /** Returns the names of a table's origins, and warns of columns that may show hidden values. */
+  /** Returns the tables that this one was renamed or copied from, and warns of columns that may leak masked values. */
   inspect(table: TableOutline): string[] {
     if (!this.#rules.hidesColumns) return []
     const name = qualifiedName(table)
@@ -164,7 +165,7 @@ export class HiddenColumns {
     return origins
   }
 
-  /** Returns the qualified column names that hide something of the table. */
+  /** Remembers a table's masked or excluded columns, and returns them qualified with each name the table has had. */
   #record(table: TableOutline): string[] {
     const name = qualifiedName(table)
     const names = [...new Set([name, ...this.#listOrigins(table)])]
@@ -197,7 +198,7 @@ export class HiddenColumns {
     this.#fields = undefined
   }
 
-  /** Lists the hidden columns that a table has lost, if it has also gained readable ones. */
+  /** Lists masked or excluded columns that may have been renamed: they are gone, and readable ones were added. */
   #listReplaced(table: TableOutline): string[] {
     const layout = this.#layouts.get(identify(table))
     if (layout === undefined) return []
@@ -212,7 +213,7 @@ export class HiddenColumns {
   #listOrigins(table: TableOutline): string[] {
     const originals = listOriginals(table)
     const ids = [table, ...(table.aliases ?? []), ...originals].map(identify)
-    // pg_repack names its copy after the OID of the original.
+    // pg_repack names its working copy of a table after the OID of the original.
     const [, oid] = /^repack\.table_(\d+)$/.exec(qualifiedName(table)) ?? []
     const former = [...ids, ...(oid ? [oid] : [])].flatMap((id) => this.#names.get(id) ?? [])
     return [...new Set([...originals.map(qualifiedName), ...former])]
@@ -222,7 +223,7 @@ export class HiddenColumns {
     return tables.some((table) => this.#rules.isHidden(`${table}.${column}`))
   }
 
-  /** A pattern such as `.*\.ssn` holds under any table name, so it needs no stored name. */
+  /** Whether a table's masks or exclusions depend on its name, which must then be remembered. `.*\.ssn` does not. */
   #hasOwnRule(table: string, columns: TableOutline['columns']): boolean {
     return columns.some(({ name }) => this.#rules.dependsOnTable(table, name))
   }
@@ -232,7 +233,7 @@ function identify(table: TableId): string {
   return String(table.oid ?? qualifiedName(table))
 }
 
-/** Lists the tables of which this may be a schema change tool's working table. */
+/** If a table is named like the working copy of an online schema change tool, lists the possible originals. */
 export function listOriginals({ namespace, name: copy }: TableId): TableId[] {
   return COPY_NAMES.flatMap((pattern) => pattern.exec(copy)?.[1] ?? []).map((name) => ({
     namespace,

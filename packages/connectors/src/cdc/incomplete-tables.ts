@@ -2,16 +2,16 @@ import { DataError, type OffsetFields } from '@samsa/connect/api'
 
 const FIELD = 'samsa_incomplete_tables'
 const DDL_FIELD = 'samsa_changed_tables'
-/** Stands for tables that cannot be named. Only an initial snapshot removes it. */
+/** Stands for unnamed tables in the list of those with missed changes. Only an initial snapshot removes this entry. */
 export const ANY_TABLE = 'some tables'
-/** Every offset holds the list, so it must stay small. */
+/** Limits the list of tables with missed changes, because every source offset contains it. */
 const STORED_TABLES_MAX = 100
-/** A task's status cuts a warning after 1,000 characters. */
+/** Limits the text about why changes were missed, because a task's status truncates warnings at 1,000 characters. */
 const CAUSES_CHARS_MAX = 600
 const TABLE_CAUSES_MAX = 3
 const CAUSE_SEPARATOR = '; also, '
 const SHOWN_NAMES_MAX = 10
-/** A task's status keeps only its last ten warnings. */
+/** The warning about missed changes is repeated after this many others, because a task's status keeps only ten. */
 const OTHER_WARNINGS_MAX = 8
 
 type Entry = readonly [table: string, cause: string, isBeingRead?: boolean]
@@ -24,9 +24,9 @@ type Entry = readonly [table: string, cause: string, isBeingRead?: boolean]
 export class IncompleteTables {
   readonly #warn: (message: string) => void
   readonly #missed = new Map<string, Entry>()
-  /** Tables that were dropped, renamed or rewritten. That is often harmless, so they get a milder warning. */
+  /** The tables that DDL dropped, renamed or rewrote. Their topics may still be right, so the warning is mild. */
   readonly #changed = new Map<string, Entry>()
-  /** The causes of each listed table in this run. Many recur with every row, and must not change the warning again. */
+  /** The causes of missed changes already reported for each table. Many recur with every row, but warn only once. */
   readonly #causes = new Map<string, Set<string>>()
   #blocked: ReadonlyMap<string, string> = new Map()
   #isChanged = false
@@ -41,7 +41,7 @@ export class IncompleteTables {
     return this.#missed.size + this.#blocked.size === 0
   }
 
-  /** Passes on any other warning of the task, without letting it push the list out of the status. */
+  /** Adds a warning to the task's status, and repeats the one about missed changes before that would be pushed out. */
   warn(message: string): void {
     this.#warn(message)
     if (this.#summary !== '' && ++this.#otherWarnings % OTHER_WARNINGS_MAX === 0)
@@ -67,14 +67,14 @@ export class IncompleteTables {
     }
   }
 
-  /** Makes later runs of the task warn of DDL that gave no change events. The caller warns in this run. */
+  /** Records DDL that gave no change events in the source offset, so that the task warns of it after a restart too. */
   rememberDdl(table: string, change: 'dropped' | 'renamed' | 'rewritten'): void {
     this.#changed.delete(table)
     this.#changed.set(table, [table, change])
     if (this.#changed.size > STORED_TABLES_MAX) this.#changed.delete([...this.#changed.keys()][0]!)
   }
 
-  /** Replaces the tables whose changes cannot arrive now, each with its cause. */
+  /** Sets the tables whose changes cannot reach the connector at present, each with the cause. */
   setBlocked(causes: ReadonlyMap<string, string>): void {
     this.#blocked = causes
     this.#isChanged = true
@@ -91,7 +91,7 @@ export class IncompleteTables {
     this.#isChanged = true
   }
 
-  /** Removes the tables that are no longer captured. */
+  /** Stops warning of missed changes for the tables that the connector no longer captures. */
   retain(isCaptured: (table: string) => boolean): void {
     for (const table of this.#missed.keys())
       if (table !== ANY_TABLE && !isCaptured(table)) this.remove(table)
@@ -119,7 +119,7 @@ export class IncompleteTables {
     if (this.#changed.get(table)?.[2] === true) this.#changed.delete(table)
   }
 
-  /** Warns if the list has changed since the last call. */
+  /** Adds a warning to the task's status if the list of tables with missed changes differs from the last one. */
   report(): void {
     if (!this.#isChanged) return
     this.#isChanged = false
@@ -150,7 +150,7 @@ function listNames(names: readonly string[]): string {
   return names.slice(0, SHOWN_NAMES_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '')
 }
 
-/** Throws `DataError` if the offset's list is invalid. */
+/** Reads the list of tables with missed changes from a source offset. Throws `DataError` if it is invalid. */
 export function readIncompleteTables(
   offset: OffsetFields | undefined,
   field: string = FIELD,

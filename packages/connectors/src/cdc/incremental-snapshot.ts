@@ -13,32 +13,32 @@ import type { CdcConfig } from './keys.table.ts'
 import { parseSignalData, type Signal, type SignalData } from './signals.ts'
 import { qualifiedName, type Row, type TableId } from './table.ts'
 
-/** The values of a row's key columns, as text that the database can compare with them again. */
+/** A row's key values as SQL text, which mark where a chunk of an incremental snapshot starts or ends. */
 export type ChunkKey = readonly string[]
 
 export interface ChunkQuery {
   readonly table: CapturedTable
-  /** The columns to order by. */
+  /** The columns by which an incremental snapshot orders the table and divides it into chunks. */
   readonly keyColumns: readonly string[]
-  /** An SQL condition from the signal. */
+  /** An SQL condition that limits the snapshot's rows, from the `additional-conditions` of its signal. */
   readonly filter: string | undefined
 }
 
 export interface Chunk {
-  /** The version of the table that fits the rows. */
+  /** The table's definition with which the rows of this snapshot chunk were decoded. */
   readonly table: CapturedTable
   readonly rows: readonly Row[]
-  /** The key after which the next chunk starts. Undefined after the table's last chunk. */
+  /** The row key after which the incremental snapshot's next chunk starts. Undefined after the table's last chunk. */
   readonly next: ChunkKey | undefined
 }
 
-/** What an incremental snapshot needs from a database. A `RetriableError` restarts the task; any other ends the table's snapshot. */
+/** The database access of incremental snapshots. `RetriableError` restarts the task; other errors skip the table. */
 export interface ChunkSource {
-  /** Lists the captured tables. */
+  /** Lists the captured tables, of which a signal can request an incremental snapshot. */
   listTables(): Promise<readonly TableId[]>
-  /** Returns undefined if the table is gone. */
+  /** Returns a table's columns and event schemas, or undefined if the table no longer exists. */
   describe(name: string): Promise<CapturedTable | undefined>
-  /** Returns undefined if the table is empty. */
+  /** Returns the table's highest key, at which its incremental snapshot ends, or undefined if it has no rows. */
   readLastKey(query: ChunkQuery): Promise<ChunkKey | undefined>
   /**
    * Reads `limit` rows in key order, with keys above `after` and up to `last`. The key need not be unique, so it also
@@ -51,11 +51,11 @@ export interface ChunkSource {
     limit: number,
   ): Promise<Chunk>
   /**
-   * Called before (`open`) and after (`close`) a chunk is read. It writes a row to the signal table, or records the
-   * end of the log. The connector calls `closeWindow` when its stream reaches the closing watermark.
+   * Called before (`open`) and after (`close`) a chunk of an incremental snapshot is read. `close` records the end of
+   * the database's log as the watermark. The connector calls `closeWindow` when its stream reaches that watermark.
    */
   markWindow(id: string, edge: 'open' | 'close'): Promise<void>
-  /** Builds the `source` of a chunk's events, with `snapshot: 'incremental'`. */
+  /** Builds the `source` field for the events of an incremental snapshot. */
   buildSource(table: CapturedTable): Struct
 }
 
@@ -72,12 +72,15 @@ interface HeldRow {
 
 interface Window extends Omit<Chunk, 'rows'> {
   readonly id: string
-  /** By key, or by all values if the table has none. Neither these nor `message.key.columns` need be unique. */
+  /** A snapshot chunk's buffered rows, grouped by record key, or by all values if the table has no key. */
   readonly rows: Map<string, HeldRow[]>
 }
 
 const COLLECTIONS = 'incremental_snapshot_collections'
-/** Debezium stores its position as serialized Java objects. Each side ignores the other's, and reads the table again. */
+/**
+ * The offset field for an incremental snapshot's progress. Debezium stores serialized Java objects in other fields, so
+ * after a switch between Debezium and Samsa the current table is read again.
+ */
 const POSITION = 'samsa_incremental_snapshot_position'
 
 /**
@@ -121,12 +124,12 @@ export class IncrementalSnapshot {
     this.#position = JSON.parse(String(offset?.[POSITION] ?? '{"done":0}')) as { done: number }
   }
 
-  /** Whether the connector should call `openWindow`. */
+  /** Whether an incremental snapshot is ready for its next chunk, which the connector reads with `openWindow`. */
   get isChunkDue(): boolean {
     return this.#window === undefined && this.#requests.length > 0 && !this.#position.isPaused
   }
 
-  /** The fields to add to the connector's offset. */
+  /** Returns the source offset's fields from which an incremental snapshot resumes after a restart. */
   toOffset(): OffsetFields {
     if (this.#requests.length === 0) return {}
     const collections = this.#requests.map(({ table, filter, surrogateKey }) => ({
@@ -140,7 +143,7 @@ export class IncrementalSnapshot {
     }
   }
 
-  /** Handles any signal but watermarks. An invalid one gives a warning, because failing would block the log behind it forever. */
+  /** Runs a Debezium signal. An invalid one only warns, because a failed task would read it again at every restart. */
   async signal({ id, type, data: text }: Signal): Promise<void> {
     if (type.startsWith('snapshot-window-')) return
     const { logger } = this.#context
@@ -178,7 +181,7 @@ export class IncrementalSnapshot {
     this.#requests = this.#requests.filter(({ table }) => !matches(table))
   }
 
-  /** Reads the next chunk. */
+  /** Reads the next chunk of an incremental snapshot, and buffers it until the change stream has caught up. */
   async openWindow(): Promise<void> {
     const request = this.#requests[0]!
     try {
@@ -194,7 +197,7 @@ export class IncrementalSnapshot {
 
   async #readChunk({ table: name, filter, surrogateKey }: Request): Promise<void> {
     const { config } = this.#context
-    // Describing the table can report that this snapshot is incomplete too, so it comes second.
+    // The snapshot is registered before the table is described, so that it does not clear warnings raised by that step.
     if (this.#position.last === undefined)
       this.#events.incomplete.beginSnapshot(name, filter === undefined)
     const table = await this.#source.describe(name)
@@ -224,7 +227,7 @@ export class IncrementalSnapshot {
     this.#events.observer = (changed, key, event, row) => {
       if (changed.name !== name) return
       if (event.op === 't') return rows.clear()
-      // The chunk may have been read before or after the change.
+      // The snapshot chunk may have been read before or after this change, so both versions of the row are looked up.
       const held = [event.before, event.after]
         .map((version) => version && rows.get(identify(key, version)))
         .find((each) => each?.length)
@@ -234,8 +237,8 @@ export class IncrementalSnapshot {
   }
 
   /**
-   * Adds the rows of the chunk to `out`, and advances the offset. `watermark` starts with the id that `markWindow`
-   * got. The watermarks of other windows, such as those from before a restart, are ignored.
+   * Emits the buffered chunk of an incremental snapshot, and advances the offset. `watermark` must start with the ID
+   * that `markWindow` got for this chunk. Other watermarks, such as those from before a restart, are ignored.
    */
   closeWindow(out: ConnectRecord[], watermark: string): void {
     const window = this.#window
@@ -273,7 +276,7 @@ export class IncrementalSnapshot {
   }
 }
 
-/** An event with placeholders cannot replace the chunk's row, so its other values are copied into that row. */
+/** Drops a buffered snapshot row that a change event supersedes. If the event lacks values, updates the row instead. */
 function applyChange(held: HeldRow[], event: Envelope, unavailable: readonly string[]): void {
   if (unavailable.length === 0) held.shift()
   else {

@@ -1,6 +1,6 @@
 import type { ConfigOf, UnsupportedKey } from '@samsa/connect/api'
 
-/** Debezium's keys that all databases share. A connector spreads them into its own table. */
+/** The Debezium config keys that the PostgreSQL, MySQL and MariaDB connectors share. */
 export const cdcKeys = {
   'topic.prefix': {
     type: 'string',
@@ -220,7 +220,7 @@ export type CdcConfig = ConfigOf<typeof cdcKeys>
 
 const javaOnly = 'Samsa cannot load Java classes.'
 
-/** Debezium's options for all databases that would change the result. */
+/** Debezium config keys for all databases that Samsa rejects, because ignoring them would change the result. */
 export const cdcUnsupported: readonly UnsupportedKey[] = [
   {
     key: 'converters',

@@ -2,13 +2,13 @@ import { Decimal, logicalTypes, type Schema, type Value } from '@samsa/connect/a
 import type { CdcConfig } from './keys.table.ts'
 import { logical, required, struct } from './schemas.ts'
 
-/** A required schema, and the conversion of a database's value to it. */
+/** The non-optional Connect schema for a database type, and the function that converts values to it. */
 export interface Mapping<Input extends unknown[]> {
   readonly schema: Schema
   readonly convert: (...input: Input) => Value
 }
 
-/** The Gregorian calendar repeats after 400 years. That extends JavaScript's dates, which end before PostgreSQL's. */
+/** The Gregorian calendar's 400-year cycle. Shifting by it brings PostgreSQL's far dates into JavaScript's range. */
 export const CYCLE_SECONDS: number = 146_097 * 86_400
 const DAY_MICROS = 86_400e6
 
@@ -24,7 +24,7 @@ export function mapDate(mode: TimeMode): Mapping<[days: number]> {
   return { schema: logical('int32', name), convert: (days) => days }
 }
 
-/** `digits` is the number of fractional digits of the column's seconds. */
+/** Maps a TIME column by `time.precision.mode`. `digits` is the number of fractional digits of its seconds. */
 export function mapTime(mode: TimeMode, digits: number): Mapping<[micros: number]> {
   if (mode === 'isostring')
     return {
@@ -50,7 +50,7 @@ export function mapTime(mode: TimeMode, digits: number): Mapping<[micros: number
   return { schema: logical('int64', 'io.debezium.time.MicroTime'), convert: (micros) => micros }
 }
 
-/** For a timestamp without a time zone, as seconds since 1970 and the microseconds after them. */
+/** Maps a timestamp column without a time zone. Its values are given as seconds since 1970 plus microseconds. */
 export function mapTimestamp(
   mode: TimeMode,
   digits: number,
@@ -101,7 +101,7 @@ export function formatInstant(seconds: number, micros: number, digits?: number):
   return `${formatDateTime(seconds)}${fraction === '' ? '' : '.'}${fraction}Z`
 }
 
-/** As in Java, a year has at least four digits, and a sign if it is outside 0 to 9999. */
+/** Formats a time in ISO 8601 as Java does: the year has at least four digits, and a sign outside 0 to 9999. */
 function formatDateTime(seconds: number): string {
   const date = new Date((seconds % CYCLE_SECONDS) * 1000)
   const year = date.getUTCFullYear() + 400 * Math.trunc(seconds / CYCLE_SECONDS)
@@ -111,13 +111,13 @@ function formatDateTime(seconds: number): string {
 
 /** Counts the days since 1970 in the Gregorian calendar. Months start at 1, and year 0 is 1 BC. */
 export function countDays(year: number, month: number, day: number): number {
-  // Years start in March here, so that the leap day is the last one.
+  // The day count treats March as the first month, so that a leap day is the last day of its year.
   const years = month > 2 ? year : year - 1
   const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400)
   return years * 365 + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day - 719_469
 }
 
-/** For a number in plain notation. Without a scale, each value has its own. */
+/** Maps decimal text by `decimal.handling.mode`. If the column declares no scale, each value carries its own. */
 export function mapDecimal(
   mode: CdcConfig['decimal.handling.mode'],
   precision: number | undefined,
@@ -162,12 +162,12 @@ function stripZeros({ unscaled, scale }: Decimal): Decimal {
   return new Decimal(BigInt(digits.slice(0, length)), scale - digits.length + length)
 }
 
-/** The bytes are not copied. */
+/** Maps a binary column by `binary.handling.mode`. In the mode `bytes`, a value shares its input's memory. */
 export function mapBinary(mode: CdcConfig['binary.handling.mode']): Mapping<[bytes: Buffer]> {
   if (mode === 'bytes') return { schema: required('bytes'), convert: (bytes) => bytes }
   const schema = required('string')
   if (mode !== 'base64-url-safe') return { schema, convert: (bytes) => bytes.toString(mode) }
-  // Node's own URL-safe encoding lacks the padding that Java writes.
+  // Node's `base64url` is not used, because it lacks the padding that Debezium writes.
   return {
     schema,
     convert: (bytes) => bytes.toString('base64').replaceAll('+', '-').replaceAll('/', '_'),

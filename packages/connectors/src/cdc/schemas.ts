@@ -7,7 +7,7 @@ import {
   type Value,
 } from '@samsa/connect/api'
 
-/** The release whose events these connectors reproduce. Consumers read it from `source.version`. */
+/** The Debezium release whose change events Samsa reproduces. Consumers read it from `source.version`. */
 export const DEBEZIUM_VERSION = '3.7.1.Final'
 
 export function required(type: PrimitiveSchema['type']): PrimitiveSchema {
@@ -18,7 +18,7 @@ export function optional(type: PrimitiveSchema['type']): PrimitiveSchema {
   return { type, isOptional: true }
 }
 
-/** A required logical type in version 1. */
+/** Builds the non-optional Connect schema of a logical type, with schema version 1. */
 export function logical(
   type: PrimitiveSchema['type'],
   name: string,
@@ -27,7 +27,7 @@ export function logical(
   return { type, isOptional: false, name, version: 1, parameters }
 }
 
-/** A required struct. The names of its fields must not be numbers, which an object would reorder. */
+/** Builds a non-optional struct schema. Field names must not be numbers, which a JavaScript object would reorder. */
 export function struct(
   name: string | undefined,
   fields: Readonly<Record<string, Schema>>,
@@ -83,7 +83,7 @@ export function buildGeometrySchema(kind: 'Geometry' | 'Geography' = 'Geometry')
   return { ...struct(name, { ...fields, extensions }, 2), isOptional: true, doc: kind }
 }
 
-/** The value of a required field that has none, such as a column outside the key in the `before` of a delete. */
+/** Returns a filler for a required field without a value, such as a non-key column in the `before` of a delete. */
 export function buildEmptyValue(schema: Schema): Value {
   if (schema.isOptional) return null
   if (schema.defaultValue !== undefined && schema.defaultValue !== null) return schema.defaultValue

@@ -7,13 +7,13 @@ const OFFSET = 'samsa_signal_offset'
 const POLL_MS = 1000
 const RETRY_MS = 5000
 
-/** The part of an offset that outlives a new snapshot, so that old signals are not run again. */
+/** Extracts the signal topic's position from a source offset. A new snapshot keeps it, so that no signal runs twice. */
 export function keepSignalOffset(offset: OffsetFields | undefined): OffsetFields {
   const next = offset?.[OFFSET]
   return next === undefined ? {} : { [OFFSET]: next }
 }
 
-/** Reads signals from a topic, if `signal.enabled.channels` has `kafka`. Its position is part of the connector's offset. */
+/** Consumes Debezium signals from Kafka, if that channel is enabled, and keeps its position in the source offset. */
 export class SignalTopic {
   readonly #context: SourceContext<CdcConfig>
   #next: number | undefined
@@ -32,7 +32,7 @@ export class SignalTopic {
     return this.#next === undefined ? {} : { [OFFSET]: this.#next }
   }
 
-  /** Passes on the signals that have arrived. It never waits for Kafka, so call it between any two batches. */
+  /** Runs the signals that were fetched from the signal topic. Never waits for Kafka, so call it between batches. */
   async deliver(snapshot: IncrementalSnapshot): Promise<void> {
     const { config } = this.#context
     if (this.#isPolling || !config['signal.enabled.channels'].includes('kafka')) return

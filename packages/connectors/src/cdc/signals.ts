@@ -1,18 +1,18 @@
 import { isStruct, type Struct, type Value } from '@samsa/connect/api'
 import { compilePattern, type NameFilter } from './filters.ts'
 
-/** A row of the signal table (its first three columns), or a record of the signal topic. */
+/** A Debezium signal, such as `execute-snapshot`: a row of the signal table or a record of the signal topic. */
 export interface Signal {
   readonly id: string
   readonly type: string
-  /** A JSON object. */
+  /** The signal's arguments, as the text of a JSON object. */
   readonly data: string | null
 }
 
 export interface SignalData {
-  /** Matches qualified table names. Undefined if the signal lists no tables. */
+  /** Matches the qualified table names in a signal's `data-collections`. Undefined if the signal lists no tables. */
   readonly matches: NameFilter | undefined
-  /** SQL conditions for the rows to read. */
+  /** A signal's `additional-conditions`: SQL conditions that limit the rows of an incremental snapshot. */
   readonly conditions: readonly { readonly matches: NameFilter; readonly filter: string }[]
   readonly surrogateKey: string | undefined
   readonly message: string | undefined
@@ -25,7 +25,7 @@ export function readSignalRow(row: readonly (Value | undefined)[]): Signal {
   return { id: id ?? '', type: type ?? '', data: data ?? null }
 }
 
-/** Throws if the data is invalid. */
+/** Parses the JSON in the `data` of a Debezium signal, and throws if it is invalid. */
 export function parseSignalData(text: string | null): SignalData {
   const data = JSON.parse(text || '{}') as Value
   if (!isStruct(data)) throw new Error('its data is not a JSON object')
@@ -53,7 +53,7 @@ function readList(data: Struct, name: string): readonly Value[] {
   return list as readonly Value[]
 }
 
-/** A name with quotes, such as `"public"."My.Table"`, is literal. Any other is a pattern. */
+/** A signal's table name is literal if it has quotes, such as `"public"."My.Table"`, and otherwise a regex. */
 function compileTable(pattern: Value | undefined): NameFilter {
   if (typeof pattern !== 'string') throw new Error('a data collection is not a string')
   if (!/["`]/.test(pattern)) return compilePattern('data-collections', pattern)

@@ -22,7 +22,7 @@ export class SnapshotEvents {
     this.#buildSource = buildSource
   }
 
-  /** Keeps the row, which the caller must not reuse. */
+  /** Emits the previous snapshot row and holds this one back, so the caller must not reuse its array. */
   add(out: ConnectRecord[], table: CapturedTable, row: Row): void {
     if (table === this.#table) {
       this.#events.read(out, table, this.#row, this.#source)
@@ -42,7 +42,7 @@ export class SnapshotEvents {
     this.#row = row
   }
 
-  /** Debezium marks no row as `first` if the first table is empty. */
+  /** Ends a table's snapshot. As in Debezium, no row gets `source.snapshot=first` if the first table is empty. */
   endTable(): void {
     this.#isFirstTable = false
   }

@@ -1,7 +1,7 @@
 import type { Schema, Value } from '@samsa/connect/api'
 
 export interface TableId {
-  /** The schema in PostgreSQL, the database in MySQL. */
+  /** The table's schema in PostgreSQL, or its database in MySQL. */
   readonly namespace: string
   readonly name: string
   /** PostgreSQL's ID of the table, which a rename does not change. */
@@ -12,33 +12,33 @@ export interface Table extends TableId {
   readonly columns: readonly Column[]
   /** The names of the primary key's columns, in the key's order. */
   readonly primaryKey: readonly string[]
-  /** The columns of each constraint that need be unique only at the end of a statement or transaction. */
+  /** The columns of each DEFERRABLE unique constraint, which is checked only after a statement or transaction. */
   readonly deferrableKeys?: readonly (readonly string[])[]
-  /** Other tables whose masks and column lists apply too, because they show the same rows. */
+  /** Tables with the same rows, such as a partition's parents. Their column masks and filters apply here too. */
   readonly aliases?: readonly TableId[]
 }
 
 export interface Column {
   readonly name: string
-  /** With the column's nullability and default. Undefined leaves the column out of events. */
+  /** The column's Connect schema, with its nullability and default. Undefined omits the column from change events. */
   readonly schema: Schema | undefined
   /** The database's name of the type, such as `varchar`. */
   readonly typeName: string
   readonly length?: number | undefined
   readonly scale?: number | undefined
   readonly comment?: string | undefined
-  /** Whether the type is a character string, which can hold a mask's text. */
+  /** Whether the column's values are strings, so that a mask can replace them with asterisks or a hash. */
   readonly isText?: boolean | undefined
-  /** Stands for the value of a required column that an old row lacks, if the schema's zero would not do. */
+  /** Overrides the filler that a change event gets for this NOT NULL column if the old row lacks its value. */
   readonly empty?: Value | undefined
-  /** The placeholder for a value that the log does not contain. */
+  /** The placeholder that change events get if the database's log lacks the column's value, as with TOAST. */
   readonly unavailable?: Value | undefined
 }
 
-/** One value for each of the table's columns, in the form of its schema. Undefined if the log does not contain it. */
+/** A table row as Connect values, one per column. A value is undefined if the database's log does not contain it. */
 export type Row = readonly (Value | undefined)[]
 
-/** The name that filters and signals match. */
+/** Returns `schema.table` or `database.table`, the name that include lists and Debezium signals match. */
 export function qualifiedName(table: TableId): string {
   return `${table.namespace}.${table.name}`
 }

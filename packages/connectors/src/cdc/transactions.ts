@@ -39,7 +39,7 @@ const COUNT_PREFIX = 'transaction_data_collection_order_'
 /** Implements `provide.transaction.metadata`. If that is off, the methods do nothing. */
 export class TransactionMetadata {
   readonly isEnabled: boolean
-  /** Appended to the id in events. PostgreSQL's ids end with the position of each event. */
+  /** Appended to the transaction ID in change events. For PostgreSQL, it is a colon and the event's LSN. */
   idSuffix = ''
   readonly #topic: string
 
@@ -73,7 +73,7 @@ export class TransactionMetadata {
     this.#reset(undefined)
   }
 
-  /** Counts an event, and returns its `transaction` field. */
+  /** Counts a change event in the current database transaction, and returns the event's `transaction` field. */
   count(table: string): Struct | null {
     if (this.#id === undefined) return null
     const order = (this.#counts.get(table) ?? 0) + 1
@@ -85,7 +85,7 @@ export class TransactionMetadata {
     }
   }
 
-  /** Continues the numbering of a transaction from a stored offset, instead of `begin`. */
+  /** Restores a database transaction's event counts from the source offset, after a restart in its middle. */
   resume(id: string, offset: OffsetFields): void {
     if (!this.isEnabled) return
     this.#reset(id)

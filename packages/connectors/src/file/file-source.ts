@@ -42,7 +42,7 @@ export const fileSource: SourcePlugin = defineSource({
   checkOffsets: (offsets) => offsets.forEach(checkOffset),
 })
 
-/** Any partition may be deleted, so that users can clean up offsets that are invalid. */
+/** Validates a file source's offset. Null is valid for any source partition, so that users can delete bad offsets. */
 function checkOffset({ partition, offset }: SourceOffset): void {
   if (offset === null) return
   const { position } = offset
@@ -59,7 +59,7 @@ async function* readLines(context: SourceContext<Config>): AsyncGenerator<Source
   const partition = { filename: config.file }
   const stored = (await context.offsetOf(partition)) ?? null
   checkOffset({ partition, offset: stored })
-  /** The position in the file of `rest`, which is what has been read but not yet yielded. */
+  /** The byte position in the file of the first line that has not been emitted yet. */
   let position = Number(stored?.['position'] ?? 0)
   let rest = Buffer.alloc(0)
   const chunk = Buffer.alloc(CHUNK_BYTES)
@@ -93,7 +93,7 @@ async function openWhenPresent({
 }: SourceContext<Config>): Promise<FileHandle> {
   for (let isFirst = true; ; isFirst = false) {
     try {
-      // Without blocking, because opening a pipe that has no writer would occupy one of the process's I/O threads.
+      // The file is opened with O_NONBLOCK, because a pipe without a writer would block one of Node's I/O threads.
       return await open(config.file, constants.O_RDONLY | constants.O_NONBLOCK)
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error

@@ -6,7 +6,7 @@ import type { Headers, HttpSettings, TokenRequest } from './settings.ts'
 
 const RESPONSE_BYTES_MAX = 256 * 1024
 const REDIRECTS_MAX = 5
-/** A token is renewed after this share of its lifetime. */
+/** An OAuth access token is renewed after this share of its lifetime. */
 const TOKEN_LIFETIME_SHARE = 0.9
 
 export interface SinkRequest {
@@ -15,12 +15,12 @@ export interface SinkRequest {
   readonly body: string | Uint8Array | undefined
 }
 
-/** Whether a status means that the server cannot take any request now. */
+/** Whether an HTTP status means that the server cannot take any request now, so the sink must retry later. */
 export function isUnavailable(status: number): boolean {
   return [408, 429, 502, 503, 504].includes(status)
 }
 
-/** Sends requests with the login, and follows redirects. Messages name only origins, since a path may be secret. */
+/** Sends the HTTP sink's requests with its credentials. Errors omit the URL's path, which may be secret. */
 export class Sender {
   readonly #settings: HttpSettings
   readonly #signal: AbortSignal
@@ -31,12 +31,12 @@ export class Sender {
   constructor(settings: HttpSettings, signal: AbortSignal) {
     this.#settings = settings
     this.#signal = signal
-    // A resumed session would have no certificate chain to check.
+    // TLS sessions are not cached, because a resumed session would have no certificate chain to check.
     const pooling = { keepAlive: true, maxCachedSessions: 0 }
     this.#httpsAgent = new HttpsAgent({ ...tlsClientOptions(settings.tls), ...pooling })
   }
 
-  /** Rejects with `RetriableError` if no response arrives. The text of the response is free of the login. */
+  /** Sends a request, and redacts credentials in the response body. Throws `RetriableError` if no response arrives. */
   async send(request: SinkRequest): Promise<HttpResponse> {
     const { tokenRequest } = this.#settings
     const isCached = this.#token !== undefined && performance.now() < this.#token.renewAtMs
@@ -59,12 +59,12 @@ export class Sender {
     this.#httpsAgent.destroy()
   }
 
-  /** Only 307 and 308 are followed. After the other redirects a client would send a GET without the records. */
+  /** Follows only HTTP 307 and 308, because after other redirects a client would send a GET without the records. */
   async #follow(request: SinkRequest, headers: Headers): Promise<HttpResponse> {
     let url = new URL(request.url)
     let isTrusted = true
     for (let redirectsCount = 0; ; redirectsCount++) {
-      // Any configured header may be an API key.
+      // After a redirect to another origin only Content-Type is sent, because any other header may be an API key.
       const sent = Object.entries(headers).filter(([name]) => isTrusted || name === 'content-type')
       const response = await this.#exchange(
         { ...request, url: url.href },
@@ -92,7 +92,7 @@ export class Sender {
       return await sendHttp({
         ...request,
         headers,
-        // The client certificate is a credential too, and a pooled connection has presented it.
+        // After a redirect to another origin, neither the client certificate nor a pooled connection with it is used.
         tls: !isHttps ? undefined : isTrusted ? tls : { ...tls, identity: undefined },
         agent: isTrusted ? agent : undefined,
         signal: this.#signal,

@@ -1,4 +1,4 @@
-// Translates the keys of Confluent's and Aiven's connectors into the settings of one sink.
+// Translates the config keys of Confluent's and Aiven's HTTP sink connectors into one set of settings.
 import { validateHeaderName, validateHeaderValue } from 'node:http'
 import type { TlsSettings } from '@samsa/base'
 import { readSmallFile } from '@samsa/base/node'
@@ -21,7 +21,7 @@ export interface TokenRequest {
   readonly url: string
   readonly headers: Headers
   readonly body: string
-  /** The member of the response that has the token. */
+  /** The JSON property of the OAuth token endpoint's response that holds the access token. */
   readonly tokenProperty: string
 }
 
@@ -34,7 +34,7 @@ interface Framing {
 export interface HttpSettings {
   readonly url: UrlTemplate
   readonly method: string
-  /** With lower-case names. */
+  /** The headers of the HTTP sink's requests, with lower-case names. */
   readonly headers: Headers
   readonly tokenRequest: TokenRequest | undefined
   readonly tls: TlsSettings
@@ -52,7 +52,7 @@ export interface HttpSettings {
 const JSON_ARRAY = { prefix: '[', separator: ',', suffix: ']' } as const
 const MANAGED_HEADERS = ['content-length', 'transfer-encoding', 'connection']
 
-/** Rejects with `ConfigError`. */
+/** Reads the config of Confluent's HTTP sink connector, and rejects with `ConfigError` if it is invalid. */
 export async function readConfluentSettings({
   config,
   properties,
@@ -106,7 +106,7 @@ export async function readConfluentSettings({
   }
 }
 
-/** Rejects with `ConfigError`. */
+/** Reads the config of Aiven's HTTP sink connector, and rejects with `ConfigError` if it is invalid. */
 export async function readAivenSettings({
   config,
   properties,
@@ -155,7 +155,7 @@ export async function readAivenSettings({
   }
 }
 
-/** Reporter topics are not written. That loses records only if the error topic would be the only trace of them. */
+/** Samsa never writes to `reporter.error.topic.name`, so it rejects a config that keeps skipped records only there. */
 function checkErrorReporter(properties: Properties, skipsRejected: boolean): void {
   const key = 'reporter.error.topic.name'
   const dropsRecords = isTolerant(properties)
@@ -176,7 +176,7 @@ function requireKey<Key extends string>(
   throw new ConfigError(key, `The chosen type of authentication needs ${key}.`)
 }
 
-/** Reads the properties, because the parsed config is trimmed and these texts are often white space. */
+/** Reads a batch's prefix, separator and suffix from the raw properties, because parsing would trim white space. */
 function readFraming(properties: Properties, separator: string, suffix: string): Framing {
   return {
     prefix: properties['batch.prefix'] ?? '',

@@ -11,9 +11,9 @@ import { isTolerant } from '../sinks/records.ts'
 import { isUnavailable, Sender } from './sender.ts'
 import type { HttpSettings } from './settings.ts'
 
-/** The worker does longer waits, because it keeps polling meanwhile and can stop the task. */
+/** The longest backoff inside the sink task. Longer ones are left to the worker, which keeps polling meanwhile. */
 const SLEEP_MS_MAX = 3000
-/** After this time a write returns to the worker, well before the default of `max.poll.interval.ms`. */
+/** The HTTP sink returns from one `write` after this time, well before the default of `max.poll.interval.ms`. */
 const WRITE_MS_MAX = 60_000
 const RETRY_AFTER_MS_MAX = 3_600_000
 const SHOWN_RESPONSE_CHARS_MAX = 200
@@ -30,15 +30,15 @@ interface Batch {
   retriesLeft: number
 }
 
-/** Sends one request at a time, which keeps the records in order. */
+/** The HTTP sink's task. It sends one request at a time, which keeps the records in order. */
 export class HttpTask implements SinkTask {
   readonly #context: SinkContext<unknown>
   readonly #settings: HttpSettings
   readonly #sender: Sender
-  /** The worker repeats its records after a `RetriableError`. These are queued, sent or skipped already. */
+  /** The records already queued, sent or skipped. They are ignored when the worker redelivers them in a retry. */
   readonly #taken = new WeakSet<SinkRecord>()
   #queue: Batch[] = []
-  /** The last failure, and when the next request may be sent. */
+  /** The current backoff: when the next HTTP request may be sent, and the failure that caused the wait. */
   #pause = { untilMs: 0, reason: '' }
 
   constructor(context: SinkContext<unknown>, settings: HttpSettings) {
@@ -121,7 +121,7 @@ export class HttpTask implements SinkTask {
     const { method, url } = batch
     const response = await this.#sender.send({ method, url, body: this.#buildBody(batch) })
     const { status } = response
-    // A repeated DELETE finds nothing to delete.
+    // HTTP 404 for the DELETE of a record's own URL is a success, because an earlier attempt may have deleted it.
     if (status < 300 || (method === 'DELETE' && status === 404 && settings.url.hasPlaceholders))
       return void this.#queue.shift()
     const reason = `${method} to ${settings.url.origin} returned HTTP ${status}`
@@ -142,7 +142,7 @@ export class HttpTask implements SinkTask {
     this.#reject(batch.items[0]!.record, new DataError(text ? `${reason}: ${text}` : reason))
   }
 
-  /** Halves a failed batch to find the records at fault. Only a server error may differ in another try. */
+  /** Halves a rejected batch to find the bad records. The halves get retries only after a 5xx, which may pass. */
   #split(batch: Batch, status: number): void {
     const middle = batch.items.length >> 1
     const retriesLeft = status >= 500 ? this.#settings.retriesMax : 0
@@ -183,7 +183,7 @@ function describe({ origin }: SinkRecord): string {
   return `the record at ${origin.topic}-${origin.partition} offset ${origin.offset}`
 }
 
-/** Returns advice for a status that every record would get. Skipping such records would drop the whole topic. */
+/** Returns advice if an HTTP status means a wrong config. The task then fails, or else it would skip every record. */
 function findConfigAdvice(status: number, isUrlPerRecord: boolean): string | undefined {
   if (status < 400) return 'This redirect is not followed. Configure the final URL.'
   if ([401, 403, 407].includes(status)) return 'Check the credentials.'

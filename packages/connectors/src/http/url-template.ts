@@ -5,14 +5,14 @@ import { findField, parseHttpUrl } from '../sinks/records.ts'
 export interface UrlTemplate {
   readonly origin: string
   readonly hasPlaceholders: boolean
-  /** Throws `DataError`. */
+  /** Builds a record's URL. Throws `DataError` if the record has no usable value for a placeholder. */
   expand(record: SinkRecord): string
 }
 
 const PLACEHOLDER = /\$\{([^}]+)\}/g
 const URL_CHARS_MAX = 8192
 
-/** Compiles a URL with `${topic}`, `${key}` and `${field}`. A record can change neither its host nor its structure. */
+/** Compiles a URL with `${topic}`, `${key}` and `${field}`. No record can change the URL's host or structure. */
 export function compileUrlTemplate(key: string, template: string): UrlTemplate {
   if (/^[^/]*\/*[^/?]*\$\{/.test(template))
     throw new ConfigError(key, `${key} may have placeholders only in its path and query.`)
@@ -25,7 +25,7 @@ export function compileUrlTemplate(key: string, template: string): UrlTemplate {
       const text = readText(record, name)
       if (text === undefined)
         throw new DataError(`The record has no value for ${placeholder} in ${key}.`)
-      // With these, /items/${key} would name the collection or its parent.
+      // With an empty key, `.` or `..`, a URL such as /items/${key} would name the whole collection or its parent.
       if (at < pathEnd && /^\.{0,2}$/.test(text))
         throw new DataError(
           `The value for ${placeholder} in ${key} is empty, . or .., which a path cannot have.`,

@@ -12,21 +12,21 @@ import { type HistoryRecord, INCLUDES_OWN_GTID, type RecoveredHistory } from './
 import { checkLoggedDml, reportLostRows } from './lost-rows.ts'
 import { type Position, readPosition, toOffset } from './position.ts'
 
-/** The number of finished rows events. Unlike Debezium's `event`, it does not depend on `include.query`. */
+/** The offset field that counts a transaction's rows events so far. Debezium's `event` varies with `include.query`. */
 const ROWS_EVENTS = 'samsa_rows_events'
 const MAPPED_TABLES_MAX = 10_000
 
 interface Transaction {
   readonly gtid: string | undefined
   readonly commitMicros: number | undefined
-  /** False for a statement that is logged alone, such as DDL. */
+  /** Whether the transaction has had its BEGIN. False for a statement that is alone in the binlog, such as DDL. */
   hasBegun: boolean
   thread: number | null
   query: string | null
-  /** The events since BEGIN, which Debezium counts in its offset. */
+  /** The number of binlog events since BEGIN, which Debezium stores as `event` in its source offset. */
   events: number
   rowsEvents: number
-  /** The number of rows events of captured tables, in total and at each savepoint. */
+  /** Counts the transaction's rows events for captured tables, to detect a rollback of rows already emitted. */
   captured: number
   readonly savepoints: Map<string, number>
   xid: string | undefined
@@ -36,19 +36,19 @@ interface MappedTable {
   readonly map: binlog.TableMapEvent
   readonly isCaptured: boolean
   readonly isSignalTable: boolean
-  /** Set by the first rows event. */
+  /** The table's row decoder, which is created at its first rows event in the binlog. */
   decoder?: { readonly table: TableReader; readonly read: RowReader } | undefined
 }
 
 /** Turns binlog events into records, and tracks the offset after them. It does no I/O. */
 export class BinlogFollower {
-  /** The driver takes these after each event. It must store `history` before it passes on `records`. */
+  /** The output of the binlog events so far. The caller must store the schema `history` before it emits `records`. */
   records: ConnectRecord[] = []
   readonly history: HistoryRecord[] = []
   readonly signals: Signal[] = []
-  /** Captured tables whose rows come next, and whose definitions the driver must try to supply first. */
+  /** Captured tables without a known definition. The caller tries to fetch it before the next binlog event. */
   readonly undefinedTables: TableName[] = []
-  /** For the `TableMonitor`, by name: the captured tables to compare with the server's, and those that DDL has changed. */
+  /** The captured tables whose definitions `TableMonitor` must compare with the server's, and those changed by DDL. */
   readonly unchecked: Map<string, TableName> = new Map()
   readonly altered: Set<string> = new Set()
   readonly #tableIds = new Map<string, number>()
@@ -57,10 +57,10 @@ export class BinlogFollower {
   readonly #tables = new Map<number, MappedTable>()
   /** Prepared XA transactions without captured rows, whose rollback is harmless. */
   readonly #harmlessXids = new Set<string>()
-  /** The stored offset, until the first transaction after it has been read. */
+  /** The source offset at which the task resumed. It is cleared once the first transaction has been read. */
   #stored: OffsetFields | undefined
   #gtids: GtidSet | undefined
-  /** The start of the current transaction, or else the end of the last event. */
+  /** The binlog position to resume at: the start of the current transaction, or else the end of the last event. */
   #file: string
   #pos: number
   #transaction: Transaction | undefined
@@ -98,7 +98,7 @@ export class BinlogFollower {
     return this.#transaction === undefined
   }
 
-  /** Returns undefined while the stream is behind the stored offset, which must not move back. */
+  /** Returns the source offset, or undefined while a resumed transaction is reread, so that it never moves back. */
   toOffset(): OffsetFields | undefined {
     if (this.#isRepeating()) return undefined
     const transaction = this.#transaction
@@ -113,7 +113,7 @@ export class BinlogFollower {
     }
   }
 
-  /** Whether the next event was passed on before the stored offset. */
+  /** Whether the next binlog event was already emitted before the task restarted, according to the stored offset. */
   #isRepeating(): boolean {
     const stored = this.#stored
     if (stored === undefined) return false
@@ -129,7 +129,7 @@ export class BinlogFollower {
     if (type === EventType.rotate) {
       this.#pos = Number(body.int64(true))
       this.#file = body.rest().toString()
-      // A restarted server numbers its tables from the start.
+      // Table IDs are forgotten at each new binlog file, because a restarted server assigns them from the start.
       this.#tables.clear()
       return
     }
@@ -191,7 +191,7 @@ export class BinlogFollower {
     }
   }
 
-  /** Fails the task, unless the config says to go on without the event. */
+  /** Fails the task on a binlog event that cannot be decoded, unless the config says to skip such events. */
   #reject(event: BinlogEvent, error: unknown): void {
     const isMismatch = error instanceof SchemaMismatchError
     if (!isMismatch && !(error instanceof BinlogError)) throw error
@@ -214,9 +214,9 @@ export class BinlogFollower {
 
   #open(event: BinlogEvent, gtid?: string, commitMicros?: number): Transaction {
     if (this.#transaction !== undefined) this.#commit(event)
-    // The server gives a table a new ID whenever it reopens it.
+    // The cache of binlog table IDs needs a limit, because MySQL gives a table a new ID whenever it reopens it.
     if (this.#tables.size >= MAPPED_TABLES_MAX) this.#tables.clear()
-    // A set without this transaction would not describe the position.
+    // After a transaction without a GTID, the GTID set no longer identifies the binlog position, so it is dropped.
     if (gtid === undefined) this.#gtids = undefined
     this.#pos = event.start
     this.#applyRecordedDefinitions()
@@ -239,8 +239,8 @@ export class BinlogFollower {
   }
 
   /**
-   * The stored count of rows events holds only in the binlog in which it was taken. Another server may order its
-   * transactions differently, or divide their rows differently, so skipping by that count could lose rows.
+   * Rereads a half-emitted transaction in full if it is not at the stored binlog position, as after a failover. Another
+   * server may order transactions or split their rows differently, so skipping events by count could lose rows.
    */
   #checkResumption(): void {
     if (this.#stored?.[ROWS_EVENTS] === undefined) return
@@ -336,10 +336,10 @@ export class BinlogFollower {
         capture.toHistoryRecord(statement, changes, { ...position, [INCLUDES_OWN_GTID]: true }),
       )
     }
-    // Debezium's offset after a statement has the position after it, but not its GTID.
+    // Debezium's offset after DDL has the next binlog position but lacks the DDL's GTID, so the DDL can arrive again.
     const isStored = this.#stored?.['file'] === after.file && this.#stored['pos'] === after.pos
     if (isStored || (this.#transaction!.hasBegun && this.#isRepeating())) return
-    // Debezium gives the time of a statement in whole milliseconds.
+    // Debezium truncates the source timestamp of a schema change event to whole milliseconds.
     const origin = this.#originOf(event)
     const micros = origin.micros - (origin.micros % 1000)
     capture.emitChanges(this.records, statement.sql, changes, { ...origin, micros })
@@ -390,7 +390,7 @@ export class BinlogFollower {
       )
     if (!mapped.isCaptured) return
     transaction.captured++
-    // Debezium's offset may be inside an event.
+    // An offset stored by Debezium may point inside a rows event, whose first `row` rows are then skipped.
     const isPartlyDone = this.#stored?.['row'] && this.#stored['event'] === transaction.events
     if (!isPartlyDone && this.#isRepeating()) return
     const firstRow = isPartlyDone ? Number(this.#stored!['row']) : 0

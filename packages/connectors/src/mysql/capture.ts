@@ -35,7 +35,7 @@ export const SYSTEM_DATABASES: readonly string[] = [
 const STATEMENT_CHARS_MAX = 2000
 /** The copy of a table that pt-online-schema-change, gh-ost or Spirit builds, and then renames into its place. */
 const COPY_NAME = /^_(.+)_(?:new|gho)$/
-/** Fields of a history record's position that keep the settings of the statement's session. */
+/** Samsa's extra fields in a schema history record. They keep the session settings needed to parse its DDL again. */
 const NO_ESCAPES = 'samsa_no_backslash_escapes'
 const SERVER_CHARSET = 'samsa_character_set_server'
 
@@ -57,7 +57,7 @@ export interface Origin {
   readonly query: string | null
 }
 
-/** What follows from the config alone. */
+/** The MySQL connector's table filters and event builders, which need only the config and no database connection. */
 export interface Rules {
   readonly connector: Flavor
   readonly sourceSchema: StructSchema
@@ -71,7 +71,7 @@ export function readLists(config: MySqlConfig): string[] {
   return keys.map((key) => config[`${key}.list`] ?? '')
 }
 
-/** `lists` is a result of `readLists`. Throws `ConfigError`. */
+/** Compiles the database and table filters from the result of `readLists`. Throws `ConfigError` for invalid ones. */
 export function compileLists(
   config: MySqlConfig,
   lists: readonly string[],
@@ -82,7 +82,7 @@ export function compileLists(
   return { includesDatabase, filter: createTableFilter({ ...config, ...tables }, includesDatabase) }
 }
 
-/** Throws `ConfigError`. */
+/** Compiles the MySQL connector's filters and event schemas. Throws `ConfigError` if the config is invalid. */
 export function compileRules(context: PluginContext<MySqlConfig>, connector: Flavor): Rules {
   const { config } = context
   const sourceSchema = buildSourceSchema(connector, {
@@ -116,13 +116,13 @@ export interface CaptureOptions {
   readonly rules: Rules
   readonly server: Server
   readonly history: HistoryStore
-  /** For short queries. */
+  /** The database connection for short queries, which is separate from the one that streams the binlog. */
   readonly control: Connection
-  /** The caller closes the connection. */
+  /** Opens another database connection, which the caller must close. */
   readonly connect: () => Promise<Connection>
 }
 
-/** The state that the snapshot and the stream of one run share: above all, the current definitions of the tables. */
+/** The state that a MySQL task's snapshot and binlog stream share: above all, the current table definitions. */
 export class Capture {
   readonly context: SourceContext<MySqlConfig>
   readonly config: MySqlConfig
@@ -176,7 +176,7 @@ export class Capture {
     const decode = createTextDecode(charsets.get(collation) ?? '') ?? decodeUtf8
     const session = { hasEscapes, serverCharset: charsets.get(serverCollation) }
     let sql = decode(statement, 0, statement.length).trim()
-    // MariaDB logs a CREATE OR REPLACE TABLE that failed after it dropped the old table.
+    // MariaDB logs a failed CREATE OR REPLACE TABLE if it had dropped the old table, so that counts as DROP TABLE.
     if (errorCode !== 0 && /\bCREATE\s+OR\s+REPLACE\s+TABLE\b/i.test(sql)) {
       const [table] = this.createCatalog().apply(sql, database, session).flatMap(listChangedTables)
       if (table) sql = `DROP TABLE IF EXISTS ${quoteName(table.database, table.name)}`
@@ -184,7 +184,7 @@ export class Capture {
     return { thread, database, session, sql }
   }
 
-  /** Returns the captured table of which a table is, by its name, the copy of an online schema change. */
+  /** If a table is named like an online schema change's copy (`_orders_new`), returns the captured original. */
   findOriginal({ database, name: copy }: TableName): TableName | undefined {
     const [, name] = COPY_NAME.exec(copy) ?? []
     return name !== undefined && this.isCaptured({ database, name })
@@ -196,7 +196,7 @@ export class Capture {
     return this.rules.filter.isCaptured(toTableId(table))
   }
 
-  /** Compares the masks and the exclude list with the definitions, once in a run. */
+  /** Warns, once per task start, of column masks and exclusions that match nothing or that `include.query` defeats. */
   checkHiddenColumns(): void {
     const { columns, hidden } = this.rules.events
     if (this.#hasCheckedColumns) return
@@ -213,7 +213,7 @@ export class Capture {
       )
   }
 
-  /** Keeps the columns of renamed tables hidden. */
+  /** Keeps masked and excluded columns hidden when DDL renames their table. */
   followRenames(changes: readonly SchemaChange[]): void {
     const { hidden } = this.rules.events
     for (const change of changes) {
@@ -260,7 +260,7 @@ export class Capture {
     }
   }
 
-  /** Whether the history gets the statements about a table or database. */
+  /** Whether the DDL of a table or database is stored in the schema history topic. */
   isTracked(database: string, table?: string): boolean {
     const prefix = 'schema.history.internal.store.only.captured'
     if (database === '' || (table !== undefined && this.isCaptured({ database, name: table })))
@@ -271,14 +271,14 @@ export class Capture {
     return !SYSTEM_DATABASES.includes(database)
   }
 
-  /** Applies the history. It lacks statements about the tables that are not tracked, so their definitions are dropped. */
+  /** Rebuilds table definitions from the schema history, except for tables whose DDL the config keeps out of it. */
   recover(records: readonly HistoryRecord[]): void {
     for (const record of records) this.replay(record)
     for (const table of this.catalog.tables())
       if (!this.isTracked(table.database, table.name)) this.catalog.forget(table)
   }
 
-  /** Applies a statement of the history. A table that it leaves in doubt loses its definition. */
+  /** Applies one DDL statement of the schema history. One that cannot be parsed only logs a warning. */
   replay({ ddl, databaseName, position }: HistoryRecord): void {
     const session = {
       hasEscapes: position[NO_ESCAPES] !== true,
@@ -289,14 +289,14 @@ export class Capture {
     )
   }
 
-  /** Applies a new statement, and returns its tracked changes. Throws if it is about a captured table and not understood. */
+  /** Applies DDL, and returns its changes for the schema history. Throws on unparseable DDL of a captured table. */
   applyStatement(statement: Statement): SchemaChange[] {
     const changes = this.#apply(statement, (problem) => {
       throw new DdlError(
         `${problem}\nIf the statement changes no column, set schema.history.internal.skip.unparseable.ddl=true. Otherwise exclude the table, or reset the connector's offsets to take a new snapshot.`,
       )
     })
-    // The default character set of a database that is not tracked is unknown.
+    // A table in a database that the schema history omits is forgotten, because its default character set is unknown.
     for (const table of changes.flatMap(listChangedTables))
       if (!this.isTracked(table.database) && !this.isTracked(table.database, table.name))
         this.catalog.forget(table)
@@ -307,7 +307,7 @@ export class Capture {
     )
   }
 
-  /** Returns the records that the history needs before the last statement, if that built on tables that are not tracked. */
+  /** Returns schema history records for the tables that the last DDL built on (as with LIKE) but the history omits. */
   describeSources(position: Position): HistoryRecord[] {
     return [...this.catalog.sources.values()]
       .filter(([{ database, name }]) => !this.isTracked(database, name))
@@ -366,7 +366,7 @@ export class Capture {
     const comments = this.config['include.schema.comments']
     const tableChanges = changes.flatMap((change) => describeChange(change, comments))
     const source = { server: this.config['topic.prefix'] }
-    // Debezium's reader takes an absent field for an unset one, but fails on some nulls.
+    // Schema history records omit null fields, because Debezium fails on some nulls when it reads the topic.
     const dropNull = (_: string, value: unknown) => value ?? undefined
     const compact = JSON.parse(JSON.stringify(tableChanges, dropNull)) as unknown[]
     return { source, position, ts_ms: Date.now(), databaseName, ddl, tableChanges: compact }
@@ -383,7 +383,7 @@ export class Capture {
     return listChangedTables(change).some((table) => this.isCaptured(table))
   }
 
-  /** Adds the events of a statement: one for each table or database that it changes. */
+  /** Adds the schema change or truncate events of a DDL statement: one for each table or database that it changes. */
   emitChanges(
     out: ConnectRecord[],
     sql: string,

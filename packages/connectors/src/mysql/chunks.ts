@@ -13,9 +13,9 @@ import { selectColumns } from './snapshot.ts'
 const ER_BAD_FIELD_ERROR = 1054
 const COMMIT_WAIT_SECONDS = 30
 
-/** Reads the chunks of incremental snapshots. The end of the binlog serves as the watermark, so nothing is written. */
+/** Reads incremental snapshot chunks from MySQL. Their watermark is the end of the binlog, not a signal table row. */
 export class BinlogChunks implements ChunkSource {
-  /** The window to close when the stream reaches its position. */
+  /** The binlog position that the stream must reach before the buffered snapshot chunk is emitted. */
   watermark: { readonly id: string; readonly position: Position } | undefined
   readonly #capture: Capture
   readonly #streamPosition: () => Position
@@ -64,7 +64,7 @@ export class BinlogChunks implements ChunkSource {
     const payloads: Buffer[] = []
     let next: ChunkKey | undefined
     try {
-      // MySQL has no LIMIT with ties, so the key of the chunk's last row is found first.
+      // A snapshot chunk must not split rows with equal keys. MySQL has no WITH TIES, so its last key is queried first.
       const [end] = await control.query(
         `SELECT ${keys.map(selectKey).join(', ')} FROM ${from} WHERE ${where} ORDER BY ${order} LIMIT ${limit - 1}, 1`,
       )
@@ -73,7 +73,7 @@ export class BinlogChunks implements ChunkSource {
       for await (const { rows } of control.stream(sql)) payloads.push(...rows)
     } catch (error) {
       if (!(error instanceof ServerError) || error.errno !== ER_BAD_FIELD_ERROR) throw error
-      // If the table's own columns are unknown, the stream has yet to reach an ALTER TABLE.
+      // If MySQL no longer has a column of the known definition, the binlog stream has yet to reach an ALTER TABLE.
       await control.query(`${select} LIMIT 0`).catch(() => {
         throw new RetriableError(`${query.table.name} was altered during its incremental snapshot.`)
       })
@@ -89,7 +89,7 @@ export class BinlogChunks implements ChunkSource {
     else this.watermark = { id, position: await readBinlogEnd(control, server) }
   }
 
-  /** A transaction is in the binlog before queries see it. A chunk read in between would undo its streamed changes. */
+  /** Waits until queries see all transactions streamed from the binlog, so that a snapshot emits no stale rows. */
   async #awaitCommits(): Promise<void> {
     const { control, server, config } = this.#capture
     const position = this.#streamPosition()
@@ -109,7 +109,7 @@ export class BinlogChunks implements ChunkSource {
     } else if (signalTable === undefined) {
       throw new Error('without GTIDs it needs signal.data.collection')
     } else {
-      // Transactions commit in the order of the binlog, so all earlier ones are visible after this one.
+      // MySQL commits in binlog order, so once this insert has committed, queries see all streamed transactions.
       const table = quoteName(...signalTable.replaceAll(/["`]/g, '').split('.'))
       await control.query(`INSERT INTO ${table} VALUES (UUID(), 'snapshot-window-open', NULL)`)
       return
@@ -143,7 +143,7 @@ export class BinlogChunks implements ChunkSource {
   }
 }
 
-/** ENUM, SET and BIT are ordered by their numbers. */
+/** The column types whose keys are compared as numbers. MySQL also sorts ENUM, SET and BIT by their numbers. */
 const NUMERIC_KINDS = new Set('integer boolean decimal float double year enum set bit'.split(' '))
 
 const isBinary = ({ type, charset }: ColumnDefinition) =>
@@ -156,13 +156,13 @@ function selectKey(column: ColumnDefinition): string {
   return isBinary(column) ? `HEX(${name})` : name
 }
 
-/** Keys come back from the stored offset, so none is put into a statement unchecked. */
+/** Formats a row's key as an SQL literal. It may come from the stored offset, so it is always validated or quoted. */
 function toLiteral(column: ColumnDefinition, text: string): string {
   if (NUMERIC_KINDS.has(column.type.kind) && /^-?[\d.]+(e[+-]?\d+)?$/.test(text)) return text
   return isBinary(column) ? `UNHEX(${quoteText(text)})` : quoteText(text)
 }
 
-/** The optimizer uses an index for this form, but not for a comparison of rows. */
+/** Builds `a > x OR a = x AND b > y` for a composite key, because MySQL uses no index for `(a, b) > (x, y)`. */
 function isAbove(columns: readonly ColumnDefinition[], key: ChunkKey): string {
   const compare = (index: number, operator: string) =>
     `${quoteName(columns[index]!.name)} ${operator} ${toLiteral(columns[index]!, key[index]!)}`

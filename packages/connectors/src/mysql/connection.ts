@@ -9,7 +9,7 @@ import type { SslOptions } from 'mysql2'
 import { Cursor } from './binlog/cursor.ts'
 import type { MySqlConfig } from './keys.table.ts'
 
-/** An error response of the server. */
+/** An error response of the MySQL or MariaDB server, with its error number. */
 export class ServerError extends Error {
   override readonly name: string = 'ServerError'
   readonly errno: number
@@ -20,15 +20,15 @@ export class ServerError extends Error {
   }
 }
 
-/** Access denied to a database, for a user, a table or a column, or for lack of a global privilege. */
+/** MySQL's error codes for denied access: to a database, a login, a table or a column, or for a missing privilege. */
 const ACCESS_ERRORS = new Set([1044, 1045, 1142, 1143, 1227])
-/** Too many connections, shutdown, network errors and timeouts, lock waits, deadlocks and killed queries. */
+/** MySQL's retriable errors: too many connections, shutdown, network errors, timeouts, deadlocks and killed queries. */
 const PASSING_ERRORS = new Set([
   1040, 1053, 1152, 1158, 1159, 1160, 1161, 1203, 1205, 1213, 1317, 1927, 3032, 4031,
 ])
 const PACKET_BYTES_MAX = 0xff_ffff
 const COM_QUERY = 3
-/** The connections sit idle or unread while the task is paused. The other variables make results predictable. */
+/** MySQL session settings: long timeouts, so that a paused task stays connected, and fixed formats for results. */
 const SESSION =
   "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = '', sql_quote_show_create = 1, autocommit = 1, net_write_timeout = 2147483, wait_timeout = 2147483"
 
@@ -40,14 +40,14 @@ export function quoteName(...parts: readonly string[]): string {
   return parts.map((part) => `\`${part.replaceAll('`', '``')}\``).join('.')
 }
 
-/** The form does not depend on the SQL mode, and takes the collation of the column that it is compared with. */
+/** Quotes text as a hex literal, which works in any SQL mode and, in a comparison, takes the column's collation. */
 export function quoteText(text: string): string {
   return `_utf8mb4 x'${Buffer.from(text).toString('hex')}'`
 }
 
 export type TextRow = readonly (string | null)[]
 
-/** A batch of a result's rows, each a sequence of length-encoded values. */
+/** A batch of rows from a MySQL query, each still a sequence of length-encoded values. */
 export interface ResultRows {
   readonly columns: readonly string[]
   readonly rows: readonly Buffer[]
@@ -64,7 +64,7 @@ export class Connection {
   readonly #signal: AbortSignal
   readonly #onAbort = (): void => this.close()
   #rest: Buffer = Buffer.alloc(0)
-  /** The parts so far of a payload of 16 MB or more. */
+  /** The packets received so far of a payload of 16 MB or more, which MySQL splits. */
   #parts: Buffer[] = []
 
   constructor(socket: Socket, address: string, signal: AbortSignal) {
@@ -87,7 +87,7 @@ export class Connection {
     this.#socket.write(Buffer.concat([header, payload]))
   }
 
-  /** Returns the payloads that have arrived, at least one. Throws if the first is an error. */
+  /** Waits for at least one MySQL packet, and returns the payloads received. Throws if the first is an error. */
   async receive(silenceMsMax?: number): Promise<Buffer[]> {
     const payloads: Buffer[] = []
     for (;;) {
@@ -144,7 +144,7 @@ export class Connection {
     return new RetriableError(`The database at ${this.#address} reported: ${error.message}`)
   }
 
-  /** Runs a statement. A caller that stops reading early must close the connection. */
+  /** Runs a query and yields its rows in batches. A caller that stops reading early must close the connection. */
   async *stream(sql: string): AsyncGenerator<ResultRows> {
     this.send(Buffer.concat([Buffer.of(COM_QUERY), Buffer.from(sql)]))
     const columns: string[] = []
@@ -156,7 +156,7 @@ export class Connection {
         if (state === 'count') state = payload[0] === 0 ? 'done' : 'columns'
         else if (isEnd) state = state === 'columns' ? 'rows' : 'done'
         else if (state === 'rows') rows.push(payload)
-        // The name follows the catalog, the database, and the table's alias and name.
+        // A column's name is the fifth string of its definition packet, after catalog, database, table alias and table.
         else columns.push(readTextRow(payload, 5)[4]!)
       }
       if (rows.length > 0) yield { columns, rows }
@@ -188,7 +188,7 @@ function readTextRow(payload: Buffer, count: number): TextRow {
 type Context = ConnectorContext<MySqlConfig>
 type TlsMode = NonNullable<MySqlConfig['database.ssl.mode']>
 
-/** Throws `RetriableError` if the server cannot be reached. */
+/** Connects and logs in to MySQL. Throws `RetriableError` if the server cannot be reached. */
 export async function openConnection(context: Context, defaultMode: TlsMode): Promise<Connection> {
   const { config } = context
   const mode = config['database.ssl.mode'] ?? defaultMode
@@ -228,7 +228,7 @@ async function logIn({ config, signal }: Context, ssl: SslOptions | undefined): 
   const host = config['database.hostname']
   const port = config['database.port']
   const stream = connectSocket({ host, port, noDelay: true, keepAlive: true })
-  // TLS verifies the certificate against `_host`, which Node leaves unset for an IP address.
+  // TLS verifies the server's certificate against the socket's `_host`, which Node leaves unset for an IP address.
   Object.assign(stream, { _host: host })
   const driver = createConnection({
     host,
@@ -242,7 +242,7 @@ async function logIn({ config, signal }: Context, ssl: SslOptions | undefined): 
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const onAbort = () => reject(signal.reason)
   signal.addEventListener('abort', onAbort)
-  // With some server character sets, mysql2 sends a query of its own after the login. The ping waits for its response.
+  // mysql2 may send a query of its own after the login. A ping waits for that to end before the socket is taken over.
   const ping = () => driver.ping((error) => (error ? reject(error) : resolve()))
   driver.on('error', reject).once('connect', ping)
   try {
@@ -272,7 +272,7 @@ async function readTlsOptions(context: Context, mode: TlsMode): Promise<SslOptio
     else if (password !== undefined) stores[`ssl.${kind}.password`] = password
   }
   if (Object.keys(stores).length === 0) return options
-  // Kafka's clients read Java's stores, so the options of a client that never connects supply the certificates.
+  // Samsa's Kafka client can read Java keystores, so the database's certificates are loaded as a dummy client config.
   const properties: Properties = {
     ...stores,
     'bootstrap.servers': 'unused.invalid:1',

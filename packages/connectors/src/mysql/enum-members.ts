@@ -1,5 +1,5 @@
 /**
- * SHOW CREATE TABLE and information_schema print a question mark for what utf8mb3 lacks, such as an emoji. The binlog has
+ * SHOW CREATE TABLE and information_schema print `?` for characters that utf8mb3 lacks, such as emoji. The binlog has
  * only the numbers of the members of an ENUM or SET, so their real text must come from a query.
  */
 import { type Connection, quoteName, ServerError } from './connection.ts'
@@ -11,11 +11,11 @@ const MEMBER = /x?(?:'[^']*')+/g
 
 export interface RestoredTable {
   readonly ddl: string
-  /** Why members may still have the wrong text. */
+  /** Why the ENUM or SET members in the table's DDL could not be corrected, and may still be garbled. */
   readonly problem?: string
 }
 
-/** Takes the result of SHOW CREATE TABLE, and corrects the members that have a question mark. */
+/** Corrects the ENUM and SET members in which SHOW CREATE TABLE has printed `?` for a character such as an emoji. */
 export async function restoreMembers(
   connection: Pick<Connection, 'query'>,
   table: TableName,
@@ -30,7 +30,7 @@ export async function restoreMembers(
     if (wanted.length === 0) continue
     const name = quoteName(table.database, table.name)
     try {
-      // A recursive query stores its rows in the types of its first part, which turns a number into its member.
+      // A recursive query casts rows to the types of its first SELECT, which turns ENUM or SET numbers into their text.
       const rows = await connection.query(`WITH RECURSIVE samsa_members (i, v) AS (
         SELECT -100000, ${name}.${column} FROM (SELECT 1) samsa_row LEFT JOIN ${name} ON FALSE
         UNION ALL SELECT w.i, w.n FROM samsa_members m, (${wanted.join(' UNION ALL ')}) w WHERE m.i < 0

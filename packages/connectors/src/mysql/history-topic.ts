@@ -114,7 +114,7 @@ class HistoryTopic implements HistoryStore {
   }
 }
 
-/** Keeps only what recovery needs, since `tableChanges` is most of a record. */
+/** Parses a schema history record, and drops `tableChanges`, which is most of it and is not needed for recovery. */
 function parseRecord(value: Uint8Array, offset: number): HistoryRecord {
   try {
     const record = JSON.parse(new TextDecoder().decode(value)) as HistoryRecord
@@ -122,7 +122,7 @@ function parseRecord(value: Uint8Array, offset: number): HistoryRecord {
     if (typeof position['file'] === 'string')
       return { source: { ...source }, position, databaseName, ddl }
   } catch {
-    // Reported below, with the offset.
+    // A schema history record that cannot be parsed is reported by the error below, which names its offset.
   }
   throw new Error(
     `the record at offset ${offset} is not a schema history record. Give the connector a topic of its own.`,

@@ -14,44 +14,44 @@ export interface HistoryRecord {
 
 export interface StoredHistory {
   readonly records: readonly HistoryRecord[]
-  /** Whether the topic has lost its oldest records. */
+  /** Whether the schema history topic has lost its oldest records: its log start offset is above 0. */
   readonly isTruncated: boolean
 }
 
 export interface HistoryStore {
-  /** Returns no records if the topic does not exist. */
+  /** Reads the whole schema history topic. Returns no records if the topic does not exist. */
   read(): Promise<StoredHistory>
-  /** Resolves when the records are durable. */
+  /** Appends to the schema history topic, and resolves when the records are durable. */
   append(records: readonly HistoryRecord[]): Promise<void>
   close(): void
 }
 
 /**
- * Marks a position whose `gtids` include the statement's own transaction. Debezium records the GTIDs before it, so
- * its record of a statement has the same GTIDs as an offset just before that statement.
+ * Marks a schema history record whose `gtids` include its own DDL statement. Debezium records only the GTIDs before the
+ * statement, so its record has the same GTIDs as a source offset just before that statement.
  */
 export const INCLUDES_OWN_GTID = 'samsa_includes_own_gtid'
 
 /**
- * Marks a record that is not from the binlog. It gives a table the definition that it has at the position, and is applied
- * before the transaction that starts there.
+ * Marks a schema history record that is not DDL from the binlog, but a table's whole definition at a binlog position.
+ * It is applied before the transaction that starts there.
  */
 export const IS_DEFINITION = 'samsa_definition'
 
-/** The first statement of every snapshot, in Debezium's history as in ours. */
+/** The statement that marks the start of each snapshot in the schema history topic, in Debezium as in Samsa. */
 export const SNAPSHOT_START = 'SET character_set_server='
 
 export interface RecoveredHistory {
-  /** The statements before the position, in order. */
+  /** The schema history's DDL statements before the binlog position at which the task resumes, in order. */
   readonly past: readonly HistoryRecord[]
-  /** Whether a statement after the position, which the connector will read again, has been recorded already. */
+  /** Whether the schema history already has a DDL statement that the task reads again after a restart. */
   isRecorded(before: Position, after: Position): boolean
-  /** Returns, only once, the definition records that are not in `past` and apply at a position. */
+  /** Returns, once each, the schema history's table definitions that the binlog stream has now reached. */
   takeDefinitions(at: Position): HistoryRecord[]
   hasDefinitions(): boolean
 }
 
-/** Divides the history at a position. Returns undefined if it does not describe the tables at that position. */
+/** Splits the schema history at the binlog position to resume from. Returns undefined if its earlier part is lost. */
 export function recoverHistory(
   { records, isTruncated }: StoredHistory,
   server: string,
@@ -71,7 +71,7 @@ export function recoverHistory(
     if (record.source.server !== server || !record.ddl) continue
     const recorded = readPosition(record.position)
     if (record.position[IS_DEFINITION] === true) {
-      // File names say nothing once GTIDs are on, because the position may be from another server.
+      // A history record from before GTIDs were enabled counts as past: its binlog file may be another server's.
       const predatesGtids = !recorded.gtids && Boolean(position.gtids)
       const isBefore =
         predatesGtids ||
@@ -83,7 +83,7 @@ export function recoverHistory(
     const includesOwn = isSnapshot || record.position[INCLUDES_OWN_GTID] === true
     const identity = identify(recorded, includesOwn)
     const isStart = isSnapshot && record.ddl.startsWith(SNAPSHOT_START)
-    // A snapshot replaces what came before, which may even be from the binlog of a server before its restore.
+    // A snapshot supersedes all earlier schema history, which may even be from before the database was restored.
     if (isStart) for (const set of [seen, future]) set.clear()
     if (isStart) definitions = []
     if (!isPast(flavor, recorded, includesOwn, position)) {
@@ -92,7 +92,7 @@ export function recoverHistory(
     }
     if (isStart) past.length = 0
     hasStart ||= isStart
-    // Debezium records a statement again if it restarts before the statement's offset is stored.
+    // Duplicate DDL is skipped. Debezium writes it to the history again if it restarts before committing its offset.
     const statement = `${identity} ${record.ddl}`
     if (isSnapshot || !seen.has(statement)) past.push(record)
     seen.add(statement)

@@ -1,7 +1,7 @@
 import type { ConfigOf, UnsupportedKey } from '@samsa/connect/api'
 import { type cdcKeys, cdcUnsupported } from '../cdc/keys.table.ts'
 
-/** The keys of the MySQL and MariaDB connectors on top of `cdcKeys`. */
+/** The config keys of the MySQL and MariaDB connectors, besides those that all change capture connectors share. */
 export const binlogKeys = {
   'database.port': { type: 'int', default: 3306, min: 1, max: 65_535, about: 'The port.' },
   'database.server.id': {

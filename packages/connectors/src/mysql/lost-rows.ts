@@ -1,4 +1,4 @@
-/** Finds the statements in the binlog that change rows without rows events. */
+/** Detects statements that change table rows without logging those rows in the binlog, so that capture misses them. */
 import { listOriginals } from '../cdc/hidden-columns.ts'
 import { BinlogError } from './binlog/cursor.ts'
 import { type Capture, formatName, type Statement, SYSTEM_DATABASES, toTableId } from './capture.ts'
@@ -38,7 +38,7 @@ export function checkLoggedDml(capture: Capture, { sql, database, session }: Sta
     throw new BinlogError(
       `A statement that writes to ${formatName(table)} was logged instead of its rows. ${ADVICE}`,
     )
-  // Hosted databases log their own housekeeping as statements.
+  // Writes to system databases get no warning, because hosted MySQL services log their housekeeping as statements.
   if (tables.length > 0 && tables.every((each) => SYSTEM_DATABASES.includes(each.database)))
     return true
   const action = tables[0] ? `writes to ${formatName(tables[0])}` : 'calls a stored function'
@@ -48,7 +48,7 @@ export function checkLoggedDml(capture: Capture, { sql, database, session }: Sta
   return true
 }
 
-/** Reports the captured tables that a DDL statement gives or takes rows, for which the binlog has no events. */
+/** Warns of DDL that adds rows to a captured table or removes them, because the binlog has no events for those rows. */
 export function reportLostRows(capture: Capture, changes: readonly SchemaChange[]): void {
   const { context, rules } = capture
   const { incomplete } = rules.events
@@ -87,7 +87,7 @@ export function reportLostRows(capture: Capture, changes: readonly SchemaChange[
     if (change.type === 'DROP') {
       context.warn(`The table ${name} was dropped.`)
       incomplete.remove(name)
-      // DROP TABLE IF EXISTS is logged even if there is no such table.
+      // Only the drop of a known table is remembered, because MySQL logs DROP TABLE IF EXISTS for a missing one too.
       if (!change.wasUnknown) remember(table, 'dropped')
     } else if (change.type === 'TRUNCATE' && capture.catalog.tableOf(table) === undefined)
       incomplete.addMissed(name, 'the table was truncated while its definition was unknown')

@@ -4,14 +4,14 @@ import { DataError, type OffsetFields } from '@samsa/connect/api'
 export interface Position {
   readonly file: string
   readonly pos: number
-  /** The transactions before the point. Undefined if the server logs no GTIDs. */
+  /** The GTID set of the transactions before this binlog position. Undefined if the server logs no GTIDs. */
   readonly gtids: string | undefined
 }
 
 /** The binlog no longer has the stored position. */
 export class PositionLostError extends Error {
   override readonly name: string = 'PositionLostError'
-  /** The message without its advice. */
+  /** Why the binlog position is lost: the error's message without the advice to take a new snapshot. */
   readonly problem: string
 
   constructor(position: Position, cause: string) {

@@ -47,7 +47,7 @@ const changeSchema = struct(
   1,
 )
 
-/** Builds the records of the topic that `topic.prefix` names. */
+/** Builds Debezium's schema change events, which go to the topic that `topic.prefix` names. */
 export class SchemaChangeEvents {
   readonly #topic: string
   readonly #headers: readonly Header[] | undefined
@@ -88,7 +88,7 @@ export class SchemaChangeEvents {
   }
 }
 
-/** Returns the entry of `tableChanges` for a change, if it has one. */
+/** Builds the `tableChanges` of a schema change event, which is empty unless a table is created, altered or dropped. */
 export function describeChange(change: SchemaChange, includesComments: boolean): Struct[] {
   if (change.type === 'DROP') return [{ type: 'DROP', id: formatId(change.table), table: null }]
   if (change.type !== 'CREATE' && change.type !== 'ALTER') return []

@@ -11,7 +11,7 @@ import type { MySqlConfig } from './keys.table.ts'
 import { compareInFiles, type Position, PositionLostError } from './position.ts'
 
 export interface Server {
-  /** What the server is, whichever of the two connectors reads it. */
+  /** Whether the server is MySQL or MariaDB, regardless of which connector class is configured. */
   readonly flavor: Flavor
   readonly variables: ReadonlyMap<string, string>
   /** The character set of each collation ID. */
@@ -31,7 +31,7 @@ const ER_PARSE_ERROR = 1064
 const ER_BINLOG_UNREADABLE = 1236
 const SILENCE_MS_MAX = 60_000
 
-/** Throws if the server's binlog cannot serve change capture. */
+/** Reads the MySQL server's settings, and throws if they rule out change capture, as `binlog_format=MIXED` does. */
 export async function inspectServer(connection: Connection, config: MySqlConfig): Promise<Server> {
   const variables = await connection.queryMap(
     `SHOW GLOBAL VARIABLES WHERE variable_name IN ('${VARIABLES.join("', '")}')`,
@@ -74,7 +74,7 @@ async function readBinlogStatus(connection: Connection): Promise<TextRow> {
   const [status] = await connection
     .query('SHOW MASTER STATUS')
     .catch((error: unknown) => {
-      // MySQL 8.4 knows only the new name.
+      // MySQL 8.4 has replaced SHOW MASTER STATUS with SHOW BINARY LOG STATUS.
       if (!(error instanceof ServerError) || error.errno !== ER_PARSE_ERROR) throw error
       return connection.query('SHOW BINARY LOG STATUS')
     })
@@ -107,7 +107,7 @@ export async function readBinlogFilter(
 }
 
 async function isReplica(connection: Connection): Promise<boolean> {
-  // Older servers know only the second name, and MariaDB shows both only with a privilege that capture does not need.
+  // Old servers lack SHOW REPLICA STATUS, and MariaDB requires an extra privilege for it, so three queries are tried.
   for (const sql of [
     'SHOW REPLICA STATUS',
     'SHOW SLAVE STATUS',
@@ -135,7 +135,7 @@ export async function readBinlogEnd(connection: Connection, server: Server): Pro
   }
 }
 
-/** Throws `PositionLostError` if the server lacks what was read before the position, or what follows it. */
+/** Throws `PositionLostError` if the server cannot resume at a binlog position, as after a purge or a restore. */
 export async function checkPosition(
   connection: Connection,
   server: Server,
@@ -213,7 +213,7 @@ function encodeDump(
   const set = gtids === undefined ? undefined : parseGtidSet(flavor, gtids)
   if (set instanceof MySqlGtidSet) {
     const encoded = set.encode()
-    // COM_BINLOG_DUMP_GTID: flags, the server ID, an empty file name, position 4, and the set with its length.
+    // COM_BINLOG_DUMP_GTID has flags, the server ID, an empty file name, position 4, and the GTID set with its length.
     const head = Buffer.alloc(23)
     head[0] = 0x1e
     head.writeUInt32LE(id, 3)
@@ -221,7 +221,7 @@ function encodeDump(
     head.writeUInt32LE(encoded.length, 19)
     return Buffer.concat([head, encoded])
   }
-  // COM_BINLOG_DUMP: the position, flags, the server ID and the file. MariaDB sends statements only with flag 2.
+  // COM_BINLOG_DUMP has the position, flags, server ID and file. Flag 2 makes MariaDB send the SQL behind row changes.
   const head = Buffer.alloc(11)
   head[0] = 0x12
   head.writeUInt32LE(set === undefined ? position.pos : 4, 1)

@@ -24,10 +24,10 @@ type Statement = readonly [database: string, sql: string]
 const BATCH_BYTES_MAX = 1 << 20
 const UNLOCKED_ATTEMPTS_MAX = 20
 const START = 'START TRANSACTION WITH CONSISTENT SNAPSHOT'
-/** An unknown database, column or table, and a definition that is newer than the transaction. */
+/** MySQL's errors after DDL during a snapshot: unknown database, column or table, and a changed table definition. */
 const CHANGED_TABLE_ERRORS = new Set([1049, 1054, 1146, 1412])
 
-/** The server prints a FLOAT with six digits, and a DOUBLE with all. */
+/** Builds a snapshot's SELECT list. It converts FLOAT to DOUBLE, because MySQL prints only six digits of a FLOAT. */
 export function selectColumns(columns: readonly ColumnDefinition[]): string {
   const list = columns.map(({ name, type }) =>
     type.kind === 'float' ? `${quoteName(name)} + 0e0 AS ${quoteName(name)}` : quoteName(name),
@@ -35,7 +35,7 @@ export function selectColumns(columns: readonly ColumnDefinition[]): string {
   return list.join(', ') || '1'
 }
 
-/** Records today's definitions as those of an earlier position, for `snapshot.mode=recovery`. */
+/** For `snapshot.mode=recovery`: writes the current table definitions to the schema history at the stored position. */
 export async function rebuildHistory(capture: Capture, position: Position): Promise<void> {
   const tables = await listTables(capture, capture.control)
   await recordDefinitions(
@@ -45,7 +45,10 @@ export async function rebuildHistory(capture: Capture, position: Position): Prom
   )
 }
 
-/** Reads the definitions, and optionally the rows, as they are at one position of the binlog. Returns that position. `kept` goes into its offsets. */
+/**
+ * Takes a snapshot of the table definitions, and optionally the rows, at one binlog position, which it returns. The
+ * fields in `kept` are copied into the snapshot's source offsets.
+ */
 export async function* takeSnapshot(
   capture: Capture,
   readsRows: boolean,
@@ -74,7 +77,7 @@ export async function* takeSnapshot(
     }
     const selected = tables.filter((table) => capture.rules.filter.isInSnapshot(toTableId(table)))
     const last = yield* readRows(capture, reader, readsRows ? selected : [], position)
-    // The transaction blocks DDL, and the worker may be slow to take the last batch.
+    // The snapshot's transaction blocks DDL, so it ends before the last batch, which the worker may be slow to take.
     reader.close()
     const { incomplete } = capture.rules.events
     incomplete.report()
@@ -99,7 +102,7 @@ async function blockWrites(capture: Capture, locker: Connection): Promise<void> 
   await locker.query(`SET lock_wait_timeout = ${seconds}`)
   try {
     await locker.query('FLUSH TABLES WITH READ LOCK').catch(async (error: unknown) => {
-      // Hosted databases allow no global lock.
+      // Hosted MySQL services deny the global read lock, so the snapshot locks the captured tables instead.
       if (!isAccessDenied(error)) throw error
       const tables = (await listTables(capture, locker)).filter((each) => capture.isCaptured(each))
       const locks = tables.map(({ database, name }) => `${quoteName(database, name)} READ`)
@@ -124,7 +127,7 @@ async function beginTransaction(
     await reader.query(START)
     await checkNoPreparedXa(reader)
     if (server.flavor === 'mariadb') {
-      // MariaDB knows the position of a transaction's view, even without locks.
+      // MariaDB reports the binlog position of a transaction's consistent snapshot, even without locks.
       const status = await reader.queryMap("SHOW STATUS LIKE 'binlog_snapshot_%'")
       const file = status.get('binlog_snapshot_file')!
       const pos = Number(status.get('binlog_snapshot_position'))
@@ -140,10 +143,10 @@ async function beginTransaction(
   }
 }
 
-/** The rows of a prepared XA transaction are before the position in the binlog, yet invisible to the snapshot. */
+/** Throws if an XA transaction is prepared: the snapshot cannot see its rows, and streaming would start after them. */
 async function checkNoPreparedXa(reader: Connection): Promise<void> {
   const prepared = await reader.query('XA RECOVER').catch((error: unknown) => {
-    // MySQL shows them only to users with XA_RECOVER_ADMIN.
+    // The check for prepared XA transactions is skipped if MySQL denies it, as to a user without XA_RECOVER_ADMIN.
     if (error instanceof ServerError) return []
     throw error
   })
@@ -166,7 +169,10 @@ export async function listTables(capture: Capture, connection: Connection): Prom
     .filter(({ database, name }) => capture.isTracked(database, name))
 }
 
-/** While tables are locked, only `locker` can query them without waiting behind DDL that waits for its locks. */
+/**
+ * Returns the DDL that recreates the databases and tables. Queries of a table use `locker`, the connection that holds
+ * the snapshot's locks, because any other could block behind DDL that waits for those locks.
+ */
 async function readDefinitions(
   capture: Capture,
   connection: Connection,
@@ -216,7 +222,7 @@ function originOf({ file, pos }: Position, snapshot: string, micros: number): Or
   return { snapshot, micros, serverId: 0, gtid: null, file, pos, thread: null, query: null }
 }
 
-/** Replaces the known definitions, stores them in the history, and returns their schema change events. */
+/** Applies a snapshot's table definitions, writes them to the schema history, and returns schema change events. */
 async function recordDefinitions(
   capture: Capture,
   statements: readonly Statement[],
@@ -237,7 +243,7 @@ async function recordDefinitions(
   return out
 }
 
-/** Returns the last records, which belong in one batch with the offset that completes the snapshot. */
+/** Yields a snapshot's rows, but returns the last batch, which must be sent with the offset that ends the snapshot. */
 async function* readRows(
   capture: Capture,
   connection: Connection,

@@ -12,10 +12,10 @@ import { compareInFiles, type Position, readPosition } from './position.ts'
 import { dumpBinlog, readBinlogEnd } from './server.ts'
 import { TableMonitor } from './table-monitor.ts'
 
-/** How often the offset is stored while only other tables change, so that their binlogs may be purged. */
+/** How often the source offset advances while no captured table changes, so that old binlogs can safely be purged. */
 const IDLE_OFFSET_MS = 1000
 
-/** Drives a `BinlogFollower`: feeds it events, stores its history, and runs incremental snapshots in between. */
+/** Streams the binlog through `BinlogFollower`, writes the schema history, and runs incremental snapshots. */
 export class BinlogStream {
   readonly #capture: Capture
   readonly #start: Position
@@ -25,7 +25,7 @@ export class BinlogStream {
   readonly #chunks: BinlogChunks
   readonly #snapshot: IncrementalSnapshot
   readonly #signalTopic: SignalTopic
-  /** The end of the binlog at the start. Before it, the known definitions may be older than the tables. */
+  /** The binlog's end at task start. Incremental snapshots wait for it, since table definitions may be stale before. */
   #backlogEnd: Position | undefined
   #lastOffset = ''
   #idleOffsetDueMs = 0
@@ -77,7 +77,7 @@ export class BinlogStream {
       try {
         follower.handle(event)
       } catch (error) {
-        // The changes before the event that stops the task are still delivered.
+        // If a binlog event fails the task, the changes before it are still delivered.
         yield* this.#flush(true)
         throw error
       }
@@ -101,7 +101,7 @@ export class BinlogStream {
     yield* this.#flush(false)
     if (this.#backlogEnd !== undefined && !this.#hasReached(this.#backlogEnd)) return
     this.#backlogEnd = undefined
-    // While the binlog stands still, each chunk's watermark is reached as soon as it is read.
+    // While the binlog does not grow, each snapshot chunk can be emitted at once, so the loop reads the next one.
     for (;;) {
       const { watermark } = this.#chunks
       if (watermark !== undefined) {
@@ -120,7 +120,7 @@ export class BinlogStream {
     const { position } = this.#follower
     const { flavor } = this.#capture.server
     if (compareInFiles(position, target) >= 0) return true
-    // The server skips the transactions that the connector has, so the position in the file may stay behind.
+    // GTID sets are compared too: MySQL skips transactions that the connector has, so the file position may lag.
     if (!position.gtids || !target.gtids || !this.#follower.isBetweenTransactions) return false
     return parseGtidSet(flavor, position.gtids).contains(parseGtidSet(flavor, target.gtids))
   }

@@ -1,9 +1,8 @@
 /**
- * Checks the captured tables against the server: at the start, after a statement about a table, and when the binlog
- * gives a table a new ID, as it does after DDL that was not logged.
- *
- * The server shows only today's definition. That is also the definition at a position of the binlog if no statement about
- * the table lies between that position and the end that the binlog had after the definition was read.
+ * Compares the schema history with the server's definitions of the captured tables: at task start, after DDL, and when
+ * the binlog gives a table a new ID, as it does after DDL that was not logged. The server shows only a table's current
+ * definition. That also holds at an earlier binlog position if the binlog has no DDL for the table between that
+ * position and the time at which the definition was read.
  */
 import type { OffsetFields } from '@samsa/connect/api'
 import type { BinlogFollower } from './binlog-follower.ts'
@@ -19,7 +18,7 @@ import { compareInFiles, type Position } from './position.ts'
 import { dumpBinlog, readBinlogEnd, readBinlogFilter } from './server.ts'
 import { listTables } from './snapshot.ts'
 
-/** The include and exclude lists that the offset was stored with. */
+/** The offset field that stores the include and exclude lists, so that a restart detects newly included tables. */
 const LISTS = 'samsa_table_lists'
 const ROUND_TABLES_MAX = 50
 const CASCADE =
@@ -34,7 +33,7 @@ export class TableMonitor {
   readonly #capture: Capture
   readonly #follower: BinlogFollower
   readonly #lists: string
-  /** Definitions that are compared once the stream has reached `#end`. */
+  /** Results of SHOW CREATE TABLE, which are compared with the schema history once the binlog stream has caught up. */
   readonly #shown = new Map<string, Shown>()
   readonly #blocked = new Map<string, string>()
   #end: Position | undefined
@@ -108,7 +107,7 @@ export class TableMonitor {
     for (const [name, table] of [...unchecked].slice(0, ROUND_TABLES_MAX)) {
       unchecked.delete(name)
       const shown = await this.#show(table)
-      // With lower_case_table_names=2, only the parsed name is spelled like the names in parsed DDL.
+      // The table's parsed name is the map key: with lower_case_table_names=2, only that matches the names from DDL.
       if (shown !== undefined && shown.problem === undefined)
         this.#shown.set(formatName(shown.table), shown)
       const problem = shown && (shown.problem ?? this.#findProblem(shown))
@@ -120,7 +119,7 @@ export class TableMonitor {
     }
     incomplete.setBlocked(this.#blocked)
     this.#end = await readBinlogEnd(control, server)
-    // A server with more tables than it can keep open gives out new IDs all the time. The stream keeps most of the time.
+    // Table checks are throttled, because MySQL assigns new table IDs all the time if its table cache is too small.
     this.#dueMs = performance.now() + Math.min(2000, 10 * (performance.now() - startMs))
   }
 
@@ -128,7 +127,7 @@ export class TableMonitor {
     const [, engine] = REMOTE_ENGINE.exec(ddl) ?? []
     if (engine !== undefined)
       return `the engine ${engine} shows rows whose changes are logged elsewhere`
-    // MySQL logs cascaded changes from release 9.6 on, unless this variable is ON.
+    // The binlog has the changes of foreign key cascades only from MySQL 9.6 on, with innodb_native_foreign_keys=OFF.
     if (
       CASCADE.test(ddl) &&
       this.#capture.server.variables.get('innodb_native_foreign_keys') !== 'OFF'
@@ -137,7 +136,7 @@ export class TableMonitor {
     return this.#explainFilter(table.database)
   }
 
-  /** Returns undefined for a view, and for a table that is gone, not readable or not understood. */
+  /** Parses SHOW CREATE TABLE. Returns undefined for a view, or a table that is gone, unreadable or unparseable. */
   async #show(name: TableName): Promise<Shown | undefined> {
     const capture = this.#capture
     const [row] = await capture.control
@@ -149,7 +148,7 @@ export class TableMonitor {
     if (!row?.[1]) return undefined
     const restored = await restoreMembers(capture.control, name, row[1])
     const [change] = capture.createCatalog().apply(restored.ddl, name.database)
-    // RENAME TABLE does not say whether it renames a view.
+    // RENAME TABLE also renames views, so a view may have been listed by mistake as a table with missed changes.
     if (change === undefined) capture.rules.events.incomplete.remove(formatName(name))
     const isSequence = capture.catalog.tableOf(name)?.columns.length === 0
     return change?.type === 'CREATE' && !isSequence
@@ -157,7 +156,7 @@ export class TableMonitor {
       : undefined
   }
 
-  /** Gives a table whose rows come next the server's definition, unless it has been altered since. */
+  /** Fetches an unknown table's definition from the server, and uses it unless later DDL in the binlog alters it. */
   async define(name: TableName): Promise<void> {
     const shown = await this.#show(name)
     if (shown !== undefined && !(await this.#isAlteredLater(shown.table))) await this.#adopt(shown)
@@ -170,7 +169,7 @@ export class TableMonitor {
     const at = { ...this.#follower.position, gtids: undefined }
     const connection = await capture.connect()
     try {
-      // The connector's own ID would end its stream. Any number of readers can have the ID 0.
+      // This second binlog reader uses server ID 0, because reusing `database.server.id` would end the main stream.
       for await (const events of dumpBinlog(
         connection,
         server,

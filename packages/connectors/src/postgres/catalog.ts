@@ -11,12 +11,12 @@ export interface ListedTable extends TableId {
   /** The partitioned table of a partition, or the tables that a table inherits from. */
   readonly parentOids: readonly number[]
   readonly namespaceOid: number
-  /** Changes when the table is truncated or rewritten. */
+  /** The table's `relfilenode`, which changes when the table is truncated or rewritten. */
   readonly fileOid: number
-  /** The transactions that last attached the table, and that last changed its name, schema or owner. */
+  /** The IDs of the transactions that last attached the table to a parent, and changed its name, schema or owner. */
   readonly attachXid: string | null
   readonly nameXid: string
-  /** Negative if the table was never analyzed. */
+  /** PostgreSQL's estimate of the table's row count. Negative if the table was never analyzed. */
   readonly rowEstimate: number
 }
 
@@ -26,7 +26,7 @@ export interface CatalogColumn {
   readonly modifier: number
   readonly isRequired: boolean
   readonly isGenerated?: boolean
-  /** The SQL expression. */
+  /** The SQL expression of the column's default. */
   readonly default?: string | null
   readonly comment?: string | null
 }
@@ -45,13 +45,13 @@ export interface CatalogTable extends TableId {
 export interface CatalogType {
   readonly oid: number
   readonly name: string
-  /** A domain's underlying type, or 0. */
+  /** The OID of the underlying type if this PostgreSQL type is a domain, and otherwise 0. */
   readonly baseOid: number
   readonly baseModifier: number
-  /** An array's element type, or 0. */
+  /** The OID of the element type if this PostgreSQL type is an array, and otherwise 0. */
   readonly elementOid: number
   readonly delimiter: string
-  /** The values of an enum. */
+  /** The allowed values if this PostgreSQL type is an enum, and otherwise null. */
   readonly labels: readonly string[] | null
 }
 
@@ -81,8 +81,8 @@ export async function listColumnNames(sql: Connection): Promise<TableOutline[]> 
 }
 
 /**
- * Whether a table has rows that are older than one of the catalog rows that make its changes arrive, or any rows if
- * there is no `path`. Old rows are stored first, so the first thousand decide.
+ * Whether a table has rows from before it was published, renamed or attached, which were thus never streamed. Without
+ * `path`, any row counts. Old rows are stored first, so only the first thousand are checked.
  */
 export async function hasEarlierRows(
   { sql, serverVersion }: { readonly sql: Connection; readonly serverVersion: number },
@@ -98,12 +98,12 @@ export async function hasEarlierRows(
     `pg_publication_rel WHERE oid = ${path.entryOid}`,
     ...(serverVersion >= 15 ? [`pg_publication_namespace WHERE oid = ${path.entryOid}`] : []),
   ]
-  // The ID of a frozen row can have wrapped around, and then has a negative age.
+  // A row's age is read as unsigned, because the transaction ID of a frozen row can have wrapped around.
   const selectAge = 'SELECT age(xmin)::int8 & 4294967295 AS age, -cmin::text::int8 AS command FROM'
   const condition = sources
     ? `(age, command) > ANY (${sources.map((source) => `${selectAge} ${source}`).join(' UNION ALL ')})`
     : 'true'
-  // The stream waits for this query, so it must not wait long for a lock.
+  // The lock timeout is short, because the replication stream is not read while this query waits.
   await sql.query("BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL lock_timeout = '2s'")
   try {
     const rows = `${selectAge} ONLY ${quoteName(table.namespace, table.name)} LIMIT 1000`
@@ -113,12 +113,12 @@ export async function hasEarlierRows(
   } finally {
     await sql.query('ROLLBACK')
   }
-  // The table is locked, gone or not readable. It has no earlier rows if its changes have arrived since it was created.
+  // If the table is locked, gone or unreadable, it is assumed to have missed rows unless it was captured from creation.
   const creation = `SELECT age(xmin) AS age, -4294967296 AS command FROM pg_attribute WHERE attrelid = ${table.oid} AND attnum = -1`
   return (await sql.query(`SELECT FROM (${creation}) r WHERE ${condition}`)).length > 0
 }
 
-/** The server streams a transaction a moment before other sessions see it, or longer if a synchronous standby is slow. */
+/** Whether queries see these transactions yet. PostgreSQL streams a commit before other sessions can see it. */
 export async function areVisible(sql: Connection, txIds: readonly number[]): Promise<boolean> {
   const [snapshot] = await sql.query('SELECT txid_current_snapshot() AS text')
   const [, next = 0, ...running] = snapshot!
@@ -128,7 +128,7 @@ export async function areVisible(sql: Connection, txIds: readonly number[]): Pro
   return !txIds.some((txId) => running.includes(txId) || (txId - next) >>> 0 < 2 ** 20)
 }
 
-/** Tables that no longer exist are left out. */
+/** Reads the columns and keys of tables from PostgreSQL's catalog. Tables that no longer exist are left out. */
 export async function describeTables(
   sql: Connection,
   oids: readonly number[],
@@ -157,7 +157,7 @@ export async function describeTables(
   return (await sql.queryJson<CatalogTable[]>(query, [oids])) ?? []
 }
 
-/** Also returns the types that domains and arrays are built on. */
+/** Reads types from PostgreSQL's catalog, together with the base types of domains and the element types of arrays. */
 export async function describeTypes(
   sql: Connection,
   oids: readonly number[],

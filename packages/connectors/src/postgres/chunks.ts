@@ -13,9 +13,9 @@ import { readPublication } from './publication.ts'
 
 const RECENT_TRANSACTIONS_MAX = 1024
 
-/** Reads the chunks of incremental snapshots. The watermark is the end of the WAL, so nothing is written. */
+/** Reads incremental snapshot chunks from PostgreSQL. Their watermark is the end of the WAL, not a signal table row. */
 export class PostgresChunks implements ChunkSource {
-  /** The open window, and the LSN that closes it. */
+  /** The ID of the buffered snapshot chunk, and the LSN that the stream must reach before the chunk is emitted. */
   window: { readonly id: string; readonly lsn: number } | undefined
   readonly #task: Task
   readonly #position: Position
@@ -34,8 +34,8 @@ export class PostgresChunks implements ChunkSource {
   }
 
   /**
-   * A transaction is streamed before other sessions can see it, for as long as it waits for a synchronous standby.
-   * A chunk that was read in that time would follow the transaction's events with older rows.
+   * Whether queries see the recently streamed transactions, which they do not while one waits for a synchronous
+   * standby. A snapshot chunk that was read in that time would emit stale rows after the transaction's events.
    */
   seesStreamedChanges(): Promise<boolean> {
     return areVisible(this.#task.sql, this.#recent)
@@ -45,7 +45,7 @@ export class PostgresChunks implements ChunkSource {
     const { sql, filter } = this.#task
     const tables = await listTables(sql)
     const published = (await readPublication(this.#task))?.tables ?? {}
-    // The table of an earlier snapshot may have been renamed, or have other partitions now.
+    // Forgets the table cached by the previous snapshot, which may since have been renamed or repartitioned.
     this.#table = undefined
     return listSnapshotTables(filter, tables, ({ oid }) => oid in published).filter(
       (table) => !filter.isSignalTable(table),
@@ -118,7 +118,7 @@ export class PostgresChunks implements ChunkSource {
     return { table: decoder.captured, rows, next }
   }
 
-  /** The filter is SQL from a signal. Parameters keep it to one statement, and the transaction keeps it from writing. */
+  /** A signal's filter is untrusted SQL. Bind parameters limit it to one statement, and READ ONLY prevents writes. */
   async #select(
     { filter }: ChunkQuery,
     columns: string,

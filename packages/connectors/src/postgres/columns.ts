@@ -42,7 +42,7 @@ export function buildColumn(context: TypeContext, column: CatalogColumn): Postgr
       resolved.type.name === 'numeric'
         ? (defaultValue ?? mapping?.convert(padDecimal('0', resolved.modifier)))
         : undefined,
-    // Debezium masks only the first few. A mask that left a JSON or UUID column readable would be a leak.
+    // Unlike in Debezium, column masks also cover types such as JSON and UUID, whose values would otherwise leak.
     isText:
       mapping?.schema.type === 'string' && !mapping.schema.name?.startsWith('io.debezium.time.'),
     unavailable:
@@ -55,7 +55,7 @@ export function buildColumn(context: TypeContext, column: CatalogColumn): Postgr
   }
 }
 
-/** Writes a number as a column with this modifier would hold it. Throws if that needs rounding. */
+/** Pads a number with zeros to the scale of a `numeric` column. Throws if it would have to be rounded. */
 function padDecimal(text: string, modifier: number): string {
   const decimal = Decimal.parse(text)
   return decimal.withScale(readNumericModifier(modifier)[1] ?? decimal.scale).toString()
@@ -82,7 +82,7 @@ const fixedSizes: ReadonlyMap<string, number> = new Map(
   }),
 )
 
-/** Returns the length and scale that the JDBC driver reports. */
+/** Returns a column's length and scale as PostgreSQL's JDBC driver reports them to Debezium. */
 function measure({ type, modifier }: ResolvedType): [number, number | undefined] {
   const name = type.elementOid === 0 ? type.name : type.name.slice(1)
   const size = fixedSizes.get(name) ?? UNLIMITED
@@ -98,7 +98,7 @@ function measure({ type, modifier }: ResolvedType): [number, number | undefined]
   return [size, /^float[48]$/.test(name) ? size : 0]
 }
 
-/** The types whose defaults Debezium puts into schemas, and what it puts there for a default that calls a function. */
+/** The column types whose defaults Debezium puts into schemas, each with its stand-in for a default such as `now()`. */
 const computedDefaults: ReadonlyMap<string, string> = new Map(
   Object.entries({
     bit: '0',
@@ -139,7 +139,7 @@ function parseDefault(
   )
   const text = isCall ? computed : (literal ?? expression)
   if (text === undefined || (computed === undefined && type.labels === null)) return undefined
-  // The parsers trust their input, so the text must have the column's type.
+  // The date and time parsers do not validate, so a column's default is parsed only if it is a literal of such a type.
   if (/^(date|time)/.test(typeName) && !isCall && !/^'[^']*'::(date|time)/.test(expression))
     return undefined
   try {
@@ -152,7 +152,7 @@ function parseDefault(
       ? value
       : undefined
   } catch {
-    // The default is an expression, or needs rounding.
+    // A column default that is an expression or needs rounding is left out of the Connect schema.
     return undefined
   }
 }
@@ -173,7 +173,7 @@ export function buildPlaceholder(given: string, type: string, schema: Schema): V
   return item === undefined ? undefined : [item]
 }
 
-/** A name-based UUID of version 3. */
+/** Derives a name-based UUID (version 3), which is the form of `unavailable.value.placeholder` in a UUID column. */
 function deriveUuid(bytes: Buffer): string {
   const hash = createHash('md5').update(bytes).digest()
   hash[6] = (hash[6]! & 0x0f) | 0x30

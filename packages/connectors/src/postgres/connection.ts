@@ -9,12 +9,12 @@ import type { PostgresConfig } from './keys.table.ts'
 const CONNECT_TIMEOUT_MS = 15_000
 const CLOSE_TIMEOUT_MS = 2000
 
-/** The decoders depend on these formats. A snapshot may take, and wait, for any time. */
+/** PostgreSQL session settings: the text formats that the decoders expect, and no timeouts to abort a snapshot. */
 const SESSION_SETTINGS = `SET DateStyle = ISO; SET IntervalStyle = iso_8601; SET TimeZone = UTC; SET bytea_output = hex;
   SET extra_float_digits = 3; SET client_encoding = UTF8; SET standard_conforming_strings = on;
   SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0`
 
-/** A connection whose values are all PostgreSQL's text. Its errors are those of `explainError`. */
+/** A PostgreSQL connection that returns all values as text, and throws `RetriableError` for transient failures. */
 export class Connection {
   readonly config: PostgresConfig
   readonly #client: Client
@@ -25,12 +25,12 @@ export class Connection {
     this.config = config
     this.#client = client
     this.#signal = signal
-    // A failure between two queries also fails the next query.
+    // The driver's error events can be ignored, because a connection that breaks while idle fails its next query.
     client.on('error', () => {})
     signal.addEventListener('abort', this.#abort)
   }
 
-  /** The signal breaks the connection, and so ends whatever waits for it. */
+  /** Connects to PostgreSQL. Aborting `signal` destroys the socket, which fails any pending query. */
   static async open(
     config: PostgresConfig,
     signal: AbortSignal,
@@ -62,7 +62,7 @@ export class Connection {
       port: config['database.port'],
       database: config['database.dbname'],
       user: config['database.user'],
-      // Without a function, the driver would fall back to the worker's PGPASSWORD and .pgpass.
+      // The password is a function, so that `pg` never falls back to the worker's PGPASSWORD or .pgpass.
       password: () => config['database.password'] ?? '',
       ssl: usesTls && (await readTlsOptions(config)),
       application_name: 'Samsa Connect',
@@ -102,7 +102,7 @@ export class Connection {
     ).rows
   }
 
-  /** Also returns the number of changed rows, and the columns' types. */
+  /** Runs a query, and returns the driver's whole result, with the number of changed rows and the column types. */
   queryResult(text: string, values: unknown[]): Promise<QueryResult> {
     return this.#explain(this.#client.query(text, values))
   }
@@ -117,7 +117,7 @@ export class Connection {
     return result.catch((error: unknown) => Promise.reject(explainError(this.config, error)))
   }
 
-  /** Takes the socket from the driver, which has no backpressure. The driver can run no query afterwards. */
+  /** Takes the socket over from the `pg` driver, which has no backpressure. The driver can run no query afterwards. */
   detach(): Socket {
     return this.#socket.removeAllListeners('data')
   }
@@ -166,7 +166,7 @@ async function readTlsOptions(config: PostgresConfig): Promise<ConnectionOptions
   return { ...options, cert, key: decoded.export({ format: 'pem', type: 'pkcs8' }) }
 }
 
-/** Lost connections, shutdowns, exhausted resources, lock timeouts, recovery conflicts and a slot in use. */
+/** Retriable SQLSTATEs: lost connection, shutdown, lack of resources, lock timeout, recovery conflict, slot in use. */
 const RETRIABLE_STATES = /^(08|53|57|40|55006|55P03)/
 
 const advice: Readonly<Record<string, string>> = {
@@ -176,7 +176,7 @@ const advice: Readonly<Record<string, string>> = {
   '55006': 'If another connector uses this slot, give each its own slot.name.',
 }
 
-/** Names the database in an error of the driver or the server, and makes it retriable if it can pass by itself. */
+/** Adds the server's address and advice to a PostgreSQL error, and returns a `RetriableError` if it is transient. */
 export function explainError(config: PostgresConfig, error: unknown): Error {
   const {
     message,

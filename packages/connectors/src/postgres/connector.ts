@@ -41,7 +41,7 @@ async function check(context: ConnectorContext<PostgresConfig>): Promise<ConfigP
   let connection: Connection | undefined
   try {
     compileConfig(context)
-    // A replication connection also proves that the user may replicate.
+    // Config validation opens a replication connection, which also proves that the database user may replicate.
     connection = await Connection.open(
       config,
       signal,

@@ -13,7 +13,7 @@ import type { Task } from './task.ts'
 
 const STATE = 'samsa_tables'
 const STATE_HASH = 'samsa_tables_hash'
-/** Enough for about 1,000 tables and partitions. Of a larger state, only a hash is stored. */
+/** Limits the catalog state in a source offset to about 1,000 tables. Of a larger state, only a hash is stored. */
 const STATE_CHARS_MAX = 32_768
 const STATE_BYTES_MAX = 16 << 20
 const REMOVED =
@@ -21,19 +21,22 @@ const REMOVED =
 const INTERVAL_MS_MIN = 2000
 const INTERVAL_MS_MAX = 60_000
 
-/** A table or partition whose rows are captured. */
+/** The state of a captured PostgreSQL table or partition at the last periodic check of the catalog. */
 interface Known {
-  /** The name that they are captured under. */
+  /** The qualified name of the table whose topic gets the rows. For a partition, that may be a parent table. */
   readonly name: string
   readonly targetOid: number
   readonly version: string
   readonly fileOid: number
   readonly isUnpublished?: true
-  /** For how many more comparisons a streamed TRUNCATE explains a new file. The first may predate the TRUNCATE. */
+  /**
+   * For how many more catalog checks a new `relfilenode` is explained by a streamed TRUNCATE, and so gets no warning.
+   * It starts at two, because the first check may have read the catalog before the TRUNCATE.
+   */
   readonly excused: number
 }
 
-/** Returns the fields of an offset that hold the state of the catalog. */
+/** Returns the fields of a source offset that record which PostgreSQL tables were captured and published. */
 export function keepCoverage(offset: OffsetFields): OffsetFields {
   return Object.fromEntries(
     Object.entries(offset).filter(([name]) => name === STATE || name === STATE_HASH),
@@ -43,7 +46,7 @@ export function keepCoverage(offset: OffsetFields): OffsetFields {
 export class CoverageMonitor {
   readonly #task: Task
   readonly #lists: string
-  /** By OID. Undefined until the first comparison, if the offset has no state. */
+  /** The captured tables at the last catalog check, by OID. Undefined until the offset or a check supplies them. */
   #known: Map<number, Known> | undefined
   #knownLists: string
   #fields: OffsetFields | undefined = {}
@@ -51,7 +54,7 @@ export class CoverageMonitor {
   #blocked: ReadonlyMap<string, string> = new Map()
   #dueMs = 0
   #isHurried = true
-  /** Partitions that the stream has shown and no comparison has yet, with the names that they are captured under. */
+  /** Table partitions that pgoutput has sent but no catalog check has seen yet, each with its captured parent. */
   readonly #newPartitions = new Map<number, string>()
   readonly #truncated = new Set<number>()
 
@@ -78,12 +81,12 @@ export class CoverageMonitor {
     }
   }
 
-  /** Whether an incremental snapshot must wait, because a cause that was just removed has yet to be noticed. */
+  /** Whether an incremental snapshot must wait for a catalog check, so that it can clear a missed-changes warning. */
   get delaysSnapshot(): boolean {
     return this.#isHurried && !this.#task.events.incomplete.isEmpty
   }
 
-  /** Makes the next `poll` read the catalog. */
+  /** Makes the next `poll` check PostgreSQL's catalog at once, instead of after the usual interval. */
   hurry(): void {
     this.#pending = undefined
     this.#dueMs = 0
@@ -99,17 +102,17 @@ export class CoverageMonitor {
   }
 
   #hashState(): string {
-    // A restart cannot tell which of the unpublished tables were known.
+    // The hash of the captured tables omits unpublished ones, since a restarted task cannot tell which it had tracked.
     const published = [...this.#known!].filter(([, known]) => !known.isUnpublished)
     return hashValues(published.map(([oid, { name, version }]) => [oid, name, version]))
   }
 
-  /** Takes today's catalog as the state that a snapshot or a new slot starts from. */
+  /** Records PostgreSQL's current tables as the baseline against which later catalog checks detect missed changes. */
   async begin(): Promise<void> {
     this.#remember((await this.#read()).routes)
   }
 
-  /** Every transaction before `commitLsn` has been streamed. */
+  /** Reads the catalog if due, and checks it for missed changes once the stream's `commitLsn` has caught up with it. */
   async poll(commitLsn: number): Promise<void> {
     if (performance.now() >= this.#dueMs) {
       const coverage = await this.#read()
@@ -123,7 +126,7 @@ export class CoverageMonitor {
     this.#isHurried = false
   }
 
-  /** The stream has changes of a table, which are captured under `name` or not at all. */
+  /** Reports missed changes if a known table's rows are streamed under another name, or are no longer captured. */
   recordChange(oid: number, name: string | undefined): void {
     if (this.#knownLists !== this.#lists) return
     for (const [each, known] of this.#known ?? [])
@@ -138,7 +141,7 @@ export class CoverageMonitor {
     if (this.#known?.has(oid) !== true) this.#newPartitions.set(oid, name)
   }
 
-  /** Finds the partitions that came and went between two comparisons. */
+  /** Reports table partitions that were added and removed between two catalog checks: their rows got no deletes. */
   async #checkNewPartitions(): Promise<void> {
     for (const [oid, name] of this.#newPartitions) {
       if (!this.#known!.has(oid)) {
@@ -165,7 +168,7 @@ export class CoverageMonitor {
     // A large catalog is read less often, so that reading it takes about a twentieth of the time.
     const intervalMs = Math.min(INTERVAL_MS_MAX, 20 * (performance.now() - startMs))
     this.#dueMs = performance.now() + Math.max(INTERVAL_MS_MIN, intervalMs)
-    // A table stays listed until the comparison has recorded that it missed changes.
+    // A table whose problem was fixed stays in the warning until the catalog check has recorded its missed changes.
     this.#blocked = new Map([...this.#blocked, ...coverage.problems])
     this.#task.events.incomplete.setBlocked(this.#blocked)
     return coverage
@@ -187,7 +190,7 @@ export class CoverageMonitor {
         )
       return
     }
-    // A new table that was never published has written nothing to its topic, so it stays new until it is.
+    // A new table is tracked only once the publication includes it, because until then its topic has got nothing.
     const current = routes.filter(({ chain, published }) => published || before.has(chain[0]!.oid))
     const targets = new Map(
       current.map(({ chain, target }) => [chain[0]!.oid, qualifiedName(target)]),
@@ -213,7 +216,7 @@ export class CoverageMonitor {
     this.#remember(current)
   }
 
-  /** Returns why changes of a table or partition may have been missed since the last comparison. */
+  /** Returns why changes of a table or partition may have been missed since the last check of PostgreSQL's catalog. */
   async #findCause(route: CoveredRoute, known: Known | undefined): Promise<string | undefined> {
     const { config, context, events, filter } = this.#task
     const { chain, target } = route
@@ -230,7 +233,7 @@ export class CoverageMonitor {
         return `${subject} already had rows when it was included, published, renamed or attached`
     } else if (known.version !== route.version)
       return `the publication ${config['publication.name']} was altered, or did not cover ${subject} all the time`
-    // The first file of a table has the table's OID.
+    // A table's `relfilenode` equals its OID until the table is first rewritten or truncated.
     const isRewritten = leaf.fileOid !== (known?.fileOid ?? leaf.oid)
     const isExplained = route.problem !== undefined || known?.excused || this.#isTruncated(route)
     if (isRewritten && !isExplained) {

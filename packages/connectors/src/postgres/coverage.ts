@@ -1,4 +1,4 @@
-/** Reads from the catalog which captured tables the publication covers, and why the changes of the others cannot arrive. */
+/** Finds which captured tables the PostgreSQL publication covers, and why changes of the others are not streamed. */
 import { createHash } from 'node:crypto'
 import { qualifiedName } from '../cdc/table.ts'
 import { listTables, readWalEnd, type ListedTable } from './catalog.ts'
@@ -7,21 +7,21 @@ import { listChains, listRoutes, type Route } from './routes.ts'
 import type { Task } from './task.ts'
 
 export interface CoveredRoute extends Route {
-  /** Why some or all changes cannot arrive. */
+  /** Why PostgreSQL does not stream some or all changes of the table, such as a row filter in the publication. */
   readonly problem: string | undefined
-  /** The tables of the chain, and the entry of the publication, on which the arrival of changes depends. */
+  /** The OIDs of the table, the parents through which it is captured or published, and its publication entry. */
   readonly pathOids: readonly number[]
   readonly entryOid: number
-  /** A hash of the versions of those catalog rows. It differs after a change, even if that was undone. */
+  /** A hash of the catalog row versions that publish the table. It differs after a change, even one that was undone. */
   readonly version: string
 }
 
 export interface Coverage {
-  /** The end of the WAL after the catalog was read. */
+  /** The end of the WAL when the catalog was read. The stream must reach it before the tables are compared. */
   readonly lsn: number
   readonly tables: readonly ListedTable[]
   readonly routes: readonly CoveredRoute[]
-  /** The problem of each captured table that has one. */
+  /** By name, the captured tables whose changes PostgreSQL does not fully stream, each with the reason. */
   readonly problems: ReadonlyMap<string, string>
 }
 
@@ -52,7 +52,7 @@ function coverRoute(
 ): CoveredRoute {
   const { chain, target, published } = route
   const lowest = publication?.isViaRoot && published ? chain.indexOf(published) : 0
-  // One entry is enough to publish a table. The oldest counts, so that adding another changes nothing.
+  // If several publication entries cover a table, the oldest is tracked, so that adding another raises no warning.
   const [entry] = chain
     .flatMap((table, at) => [
       { at, oid: publication?.tableEntries[table.oid], nameXid: '' },
@@ -108,7 +108,7 @@ function findProblem(
   return `${name} leaves out columns that are generated or not in its column list (${columns.join(', ')}); publish or exclude them`
 }
 
-/** Finds the captured tables in which a query shows rows that no topic gets. */
+/** Finds the captured tables with rows that reach no topic, because a child table or partition is not captured. */
 function findUnroutedRows(
   { filter }: Rules,
   tables: readonly ListedTable[],

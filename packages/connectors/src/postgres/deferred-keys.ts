@@ -5,13 +5,13 @@ import type { Row } from '../cdc/table.ts'
 const KEYS_CHARS_MAX = 4 << 20
 
 /**
- * Watches the DEFERRABLE keys of one transaction, in which two rows can have the same key for a while. When one of them
- * gives the key up, its delete event also removes the other from a copy. The events cannot be corrected, because the
- * WAL can look the same for a single row that takes a key and gives it up again.
+ * Warns if two rows may have shared a DEFERRABLE key within a transaction. When one of them gives the key up, its
+ * delete event also removes the other from a sink's copy of the table. The events cannot be corrected, because the WAL
+ * can look the same for a single row that takes a key and gives it up again.
  */
 export class DeferredKeys {
   readonly #incomplete: IncompleteTables
-  /** The keys that rows have taken. Undefined if that may be any key. */
+  /** The keys that rows got in this transaction. Undefined if they are unknown, after a restart or too many keys. */
   #taken: Set<string> | undefined
   #chars = 0
 

@@ -70,7 +70,7 @@ function encodeShape(type: string, numbers: number[]): Buffer {
   return encodeWkb([POLYGON, 1, ring.length / 2], ring)
 }
 
-/** Well-known binary in little-endian order: the kind of shape and its counts, then its coordinates. */
+/** Encodes a geometry as little-endian well-known binary (WKB): the kind of shape and its counts, then coordinates. */
 function encodeWkb(header: readonly number[], coordinates: readonly number[]): Buffer {
   const wkb = Buffer.alloc(1 + header.length * 4 + coordinates.length * 8)
   let at = wkb.writeUInt8(1)

@@ -1,7 +1,7 @@
 import type { ConfigOf, UnsupportedKey } from '@samsa/connect/api'
 import type { CdcConfig } from '../cdc/keys.table.ts'
 
-/** The keys of the PostgreSQL connector on top of those that all databases share. */
+/** The config keys of the PostgreSQL connector, besides those that all change capture connectors share. */
 export const postgresKeys = {
   'database.port': {
     type: 'int',

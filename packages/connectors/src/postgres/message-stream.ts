@@ -51,7 +51,7 @@ export class MessageStream {
     this.send('Q', Buffer.from(`${text}\0`))
   }
 
-  /** Advances to the next message. Returns false if it has not arrived yet, and throws if it is an error. */
+  /** Advances to PostgreSQL's next message. Returns false if it has not arrived yet, and throws if it is an error. */
   next(): boolean {
     for (;;) {
       const left = this.bytes.length - this.end
@@ -81,7 +81,7 @@ export class MessageStream {
     return hasArrived
   }
 
-  /** After `next` returned false, waits for more bytes. Returns false after the timeout, and throws if the connection is lost. */
+  /** Waits for more bytes from PostgreSQL. Returns false after the timeout, and throws if the connection is lost. */
   async wait(timeoutMs: number): Promise<boolean> {
     if (this.#queuedBytes >= this.#missingBytes) return true
     if (this.#failure !== undefined) throw explainError(this.#connection.config, this.#failure)
@@ -110,7 +110,7 @@ export class MessageStream {
     return this.readInt32() >>> 0
   }
 
-  /** For LSNs and times, which stay below 2^53. */
+  /** Reads a 64-bit integer as a number, which is exact for LSNs and timestamps because they stay below 2^53. */
   readInt64(): number {
     return this.readInt32() * 2 ** 32 + this.readUint32()
   }

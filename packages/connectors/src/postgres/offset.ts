@@ -1,20 +1,20 @@
 import { DataError, type OffsetFields } from '@samsa/connect/api'
 
-/** A point in the stream of changes. */
+/** How far the connector has read PostgreSQL's replication stream. It is stored in the source offset. */
 export interface Position {
   /** Every transaction whose commit record starts before this LSN has been read. */
   commitLsn: number
-  /** The LSN of the last change, or `commitLsn`. A transaction's changes can lie before earlier commits. */
+  /** The LSN of the last change read, or else `commitLsn`. It can be below that, because transactions interleave. */
   lsn: number
-  /** How many changes with that LSN have been read. COPY logs many rows under one LSN. */
+  /** How many changes at the current LSN have been read. COPY logs many rows under one LSN. */
   count: number
-  /** Debezium's name of the last message, such as INSERT or COMMIT. */
+  /** Debezium's name for the type of the last pgoutput message, such as INSERT or COMMIT. */
   messageType: string
   txId: number | undefined
   timeMicros: number
 }
 
-/** The history that LSNs belong to. A restored or replaced database has another. */
+/** The PostgreSQL system ID and timeline that an LSN belongs to. They reveal a restored or replaced database. */
 export interface WalHistory {
   readonly systemId: string
   readonly timeline: number
@@ -24,7 +24,7 @@ export interface StoredOffset {
   readonly fields: OffsetFields
   readonly position: Position
   readonly isSnapshotRunning: boolean
-  /** Undefined in Debezium's offsets. */
+  /** The database's system ID and timeline when the offset was stored. Undefined if Debezium stored it. */
   readonly history: WalHistory | undefined
 }
 
@@ -39,12 +39,12 @@ export function startAt(lsn: number): Position {
   }
 }
 
-/** Whether part of the transaction `txId` has been read. */
+/** Whether a stream position is in the middle of a PostgreSQL transaction. */
 export function isInTransaction({ messageType, txId }: Position): boolean {
   return messageType !== 'COMMIT' && txId !== undefined
 }
 
-/** Reads an offset of Debezium's or our own. Throws `DataError` if it is invalid. */
+/** Parses a PostgreSQL source offset that Debezium or Samsa stored. Throws `DataError` if it is invalid. */
 export function decodeOffset(fields: OffsetFields): StoredOffset {
   const readNumber = (name: string) => {
     const value = fields[name] ?? undefined
@@ -61,7 +61,7 @@ export function decodeOffset(fields: OffsetFields): StoredOffset {
   if (lsn === undefined)
     throw new DataError('An offset of the PostgreSQL connector needs the field lsn.')
   const messageType = String(fields['messageType'] ?? 'COMMIT')
-  // Debezium counts only row changes, so with other messages its count belongs to an earlier LSN.
+  // Debezium's `lsn_events_processed` counts only row changes, so it is stale in an offset at BEGIN or MESSAGE.
   const count =
     messageType === 'BEGIN'
       ? 0

@@ -11,7 +11,7 @@ import type { DecodedRow, TableDecoder } from './table-decoder.ts'
 import type { Relation } from './tables.ts'
 import type { Task } from './task.ts'
 
-/** PostgreSQL counts time from the year 2000. */
+/** PostgreSQL's epoch, 2000-01-01, in microseconds since 1970. */
 export const EPOCH_MICROS: number = 946_684_800_000_000
 
 const NEW_TUPLE = 0x4e
@@ -26,7 +26,7 @@ interface CapturedRelation {
 
 export interface PgoutputListener {
   onBegin(txId: number): void
-  /** Called for the first change after a relation was described, with the name that it is captured under. */
+  /** Called for a table's first change after its Relation message. `name` is the table whose topic gets the rows. */
   onChange(oid: number, name: string | undefined): void
   /** Called when rows of a partition go to the topic of the partitioned table `name`. */
   onPartition(oid: number, name: string): void
@@ -39,24 +39,24 @@ export interface PgoutputListener {
  * https://www.postgresql.org/docs/current/protocol-logicalrep-message-formats.html.
  */
 export class PgoutputReader {
-  /** The events since the caller last replaced this array. */
+  /** The change events decoded so far. The caller takes them by replacing this array. */
   records: ConnectRecord[] = []
-  /** Whether the stream has reached `endLsn`. The caller must then read no more. */
+  /** Whether the replication stream has reached the LSN at which a snapshot takes over. The caller must then stop. */
   isAtEnd = false
   readonly #task: Task
   readonly #stream: MessageStream
   readonly #position: Position
   readonly #endLsn: number
   readonly #listener: PgoutputListener
-  /** Null for a table that is not captured. */
+  /** The tables from pgoutput's Relation messages, by OID. The entry is null for a table that is not captured. */
   readonly #relations = new Map<number, CapturedRelation | null>()
-  /** The relations that have had no change since they were described. */
+  /** The OIDs of the tables that have had no row change since pgoutput sent their Relation message. */
   readonly #unchanged = new Set<number>()
-  /** The last relation that was described since the last change. */
+  /** The latest Relation message since the last row change. It can reveal which table partition the next row is in. */
   #described: Relation | undefined
-  /** Set between BEGIN and COMMIT. */
+  /** Builds the `source` field of the current transaction's change events. Undefined between transactions. */
   #source: SourceBuilder | undefined
-  /** While a transaction that was read in part is sent again: how many changes at the position's LSN are still to skip. */
+  /** After a restart inside a transaction: how many changes at the stored LSN were already emitted, and are skipped. */
   #skipCount: number | undefined
   #deferredKeys: DeferredKeys | undefined
 
@@ -78,7 +78,7 @@ export class PgoutputReader {
     return this.#source === undefined
   }
 
-  /** The server has sent every transaction that committed before the LSN. */
+  /** Advances the stream position, given that PostgreSQL has sent every transaction that committed before `lsn`. */
   advance(lsn: number): void {
     const position = this.#position
     if (this.#source !== undefined) return
@@ -87,7 +87,7 @@ export class PgoutputReader {
     if (!isInTransaction(position)) position.lsn = position.commitLsn
   }
 
-  /** Reads the stream's current message. Returns a promise only if it must wait, as for the catalog. */
+  /** Decodes the current pgoutput message. Returns a promise only if it must wait, such as for a catalog query. */
   read(lsn: number): Promise<void> | void {
     const stream = this.#stream
     const type = String.fromCharCode(stream.readByte())
@@ -112,7 +112,7 @@ export class PgoutputReader {
         this.#source!.origin = { lsn: stream.readInt64(), name: stream.readString() }
         return undefined
       case 'Y':
-        // Types are read from the catalog, which knows more than their names.
+        // pgoutput's Type messages are ignored: they have only a type's name, so types are read from the catalog.
         return undefined
       default:
         throw new Error(
@@ -179,7 +179,7 @@ export class PgoutputReader {
     )
   }
 
-  /** Advances the position to a change. Returns false if the change was read before the task restarted. */
+  /** Advances the stream position to a change. Returns false if that change was emitted before the task restarted. */
   #accept(lsn: number, messageType: string): boolean {
     const position = this.#position
     if (this.#skipCount !== undefined) {
@@ -205,7 +205,7 @@ export class PgoutputReader {
 
   #readChange(lsn: number, messageType: string): Promise<void> | void {
     const relation = this.#findRelation()
-    // With publish_via_partition_root, the server describes a partition after its root, before the partition's first change.
+    // With publish_via_partition_root, a change names the root table. Only the preceding Relation names the partition.
     const described = this.#described
     this.#described = undefined
     if (described && relation && qualifiedName(described) !== relation.decoder.captured.name)
@@ -258,7 +258,7 @@ export class PgoutputReader {
     return undefined
   }
 
-  /** Adding a value to an enum does not make the server describe its tables again. */
+  /** Reloads a table's types after an unknown enum value, because pgoutput does not announce that an enum has grown. */
   async #refresh(relation: CapturedRelation): Promise<void> {
     const { tables, sql } = this.#task
     relation.decoder =
@@ -291,7 +291,7 @@ export class PgoutputReader {
     }
   }
 
-  /** A truncate event empties the whole copy, so it must not stand for only some of a table's partitions. */
+  /** Whether a TRUNCATE covers all of a table's partitions. If not, its event would make sinks delete too much. */
   async #isWholeTable(name: string, parts: readonly Relation[]): Promise<boolean> {
     if (parts.some((part) => qualifiedName(part) === name)) return true
     const oids = new Set(parts.map(({ oid }) => oid))
@@ -313,12 +313,15 @@ export class PgoutputReader {
         this.#source ?? new SourceBuilder(this.#task.config, Date.now() * 1000, null, lsn)
       this.#task.addMessage(this.records, prefix, content, source.build(NO_TABLE, lsn, 'false'))
     }
-    // The LSN of a message is the end of its WAL record.
+    // The stream can resume at a non-transactional logical decoding message's LSN, which is the end of its WAL record.
     if (!isTransactional) this.advance(lsn)
   }
 }
 
-/** The values decide if there is an old row, because a partition can have another replica identity than its root. */
+/**
+ * Whether an update or delete lacks part of the old row's key. If there is an old row, its values decide, because a
+ * partition can have another replica identity than the root table that pgoutput describes.
+ */
 function lacksOldKey(
   { relation, decoder }: CapturedRelation,
   old: DecodedRow | undefined,
@@ -329,8 +332,8 @@ function lacksOldKey(
 }
 
 /**
- * An unchanged TOAST value is in the old row if it belongs to the replica identity. A key column outside the replica
- * identity is only in the new row, and must not look like a change of the key.
+ * Fills the gaps in an update's old and new row from each other. An unchanged TOAST value may be only in the old row. A
+ * key column outside the replica identity is only in the new row, and must not look like a change of the key.
  */
 function completeRows(
   decoder: TableDecoder,

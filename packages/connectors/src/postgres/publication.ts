@@ -14,11 +14,11 @@ export interface Publication {
   /** The transaction that last changed the publication's options, name or owner. */
   readonly xid: string
   readonly publishes: Readonly<Record<string, boolean>>
-  /** By OID, the tables that changes are reported as. */
+  /** The tables under whose names the publication reports changes (`pg_publication_tables`), by OID. */
   readonly tables: Readonly<
     Record<number, { readonly hasRowFilter: boolean; readonly omittedColumns: readonly string[] }>
   >
-  /** The OID of the entry for each listed table and schema. An entry that is changed or added again gets a new one. */
+  /** The OID of the publication's entry for each table and schema. A changed or re-added entry gets a new OID. */
   readonly tableEntries: Readonly<Record<number, number>>
   readonly schemaEntries: Readonly<Record<number, number>>
 }
@@ -28,7 +28,7 @@ export function readPublication({
   config,
   serverVersion,
 }: Task): Promise<Publication | undefined> {
-  // Row filters, column lists and schemas came with release 15, and published generated columns with release 18.
+  // Publications have row filters, column lists and schemas since PostgreSQL 15, and generated columns since 18.
   const since = (version: number, text: string, otherwise: string) =>
     serverVersion >= version ? text : otherwise
   const query = `
@@ -57,7 +57,7 @@ export async function preparePublication(
   const statement = await planPublication(task, existing, all)
   if (statement !== undefined) {
     await sql.query(statement).catch((error: Error) => {
-      // Another connector has just made the same change.
+      // A duplicate error means that another connector has just made the same change to the publication, so retry.
       if (['42710', '23505'].includes(sqlStateOf(error) ?? ''))
         throw new RetriableError(error.message, { cause: error })
       if (sqlStateOf(error) !== '42501') throw error
@@ -100,7 +100,7 @@ async function planPublication(
     return `CREATE PUBLICATION ${quoteName(name)} ${scope} WITH (publish_via_partition_root = ${config['publish.via.partition.root']})`
   }
   if (mode !== 'filtered' || existing.isForAllTables) return undefined
-  // SET TABLE would remove row filters and column lists, and the tables of any other reader of the publication.
+  // The publication is changed with ADD and DROP: SET TABLE would remove row filters, column lists and others' tables.
   const slots = await sql.query(
     'SELECT slot_name FROM pg_replication_slots WHERE database = current_database()',
   )
@@ -123,7 +123,7 @@ interface IdentityRule {
   readonly index: string | undefined
 }
 
-/** Throws `ConfigError`. */
+/** Parses `replica.identity.autoset.values`, and throws `ConfigError` if it is invalid. */
 export function parseReplicaIdentities(config: PostgresConfig): IdentityRule[] {
   const key = 'replica.identity.autoset.values'
   return config[key].map((entry) => {
@@ -147,7 +147,7 @@ async function setReplicaIdentities(
     filter.isCaptured(table)
       ? rules.find(({ matches }) => matches(qualifiedName(table)))
       : undefined
-  // The WAL has the old values that a partition's own replica identity asks for, whatever its ancestors have.
+  // REPLICA IDENTITY FULL is also set on a table's partitions, because only their own setting affects the WAL.
   const inherited = new Map(
     listChains(tables).map((chain) => [
       chain[0]!,
@@ -157,7 +157,7 @@ async function setReplicaIdentities(
   for (const table of tables) {
     const rule = findRule(table) ?? (filter.isExcluded(table) ? undefined : inherited.get(table))
     if (rule === undefined) continue
-    // ALTER TABLE locks the table exclusively, so it runs only if needed.
+    // ALTER TABLE locks the table exclusively, so it runs only if the replica identity differs from the config.
     const [current] = await sql.query(
       `SELECT t.relreplident AS kind, i.relname AS index FROM pg_class t
        LEFT JOIN pg_index ON indrelid = t.oid AND indisreplident LEFT JOIN pg_class i ON i.oid = indexrelid WHERE t.oid = $1`,

@@ -24,7 +24,7 @@ import type { Task } from './task.ts'
 
 const VERSION_MIN = 13
 
-/** Compiles everything that depends only on the config. Throws `ConfigError`. */
+/** Compiles the PostgreSQL connector's filters and event builders. Throws `ConfigError` if the config is invalid. */
 export function compileConfig(
   context: PluginContext<PostgresConfig>,
 ): Pick<Task, 'events' | 'filter' | 'addMessage'> {
@@ -57,7 +57,7 @@ export function compileConfig(
   }
 }
 
-/** Returns the server's major version. Throws if the server cannot serve the connector. */
+/** Returns PostgreSQL's major version. Throws if that is too old, or if `wal_level` rules out streaming. */
 export async function checkServer(sql: Connection): Promise<number> {
   const [settings] = await sql.query(
     `SELECT current_setting('server_version_num') AS version, current_setting('wal_level') AS level`,
@@ -113,7 +113,7 @@ export async function* readPostgres(
       yield* readSnapshot(task, await beginSnapshot(task, sql, undefined, undefined), lsn)
     }
   } catch (error) {
-    // Stopping breaks the connections.
+    // Stopping the task destroys its database connections, so the errors that follow are ignored.
     if (!signal.aborted) throw error
   } finally {
     await Promise.all(connections.map((connection) => connection.close()))
@@ -146,7 +146,7 @@ async function* capture(
       await readPublication(task),
     )
     await replication.close()
-    // An existing slot's changes come first. They may delete rows that an earlier snapshot has written to Kafka.
+    // An existing slot is drained before a new snapshot, because it may hold deletes of rows that are already in Kafka.
     if (position !== undefined)
       yield* streamChanges(task, { position, fields, endLsn: lsn, acceptsNoPublication })
     task.tables.resetIncomplete()
@@ -162,7 +162,7 @@ async function* capture(
     task.events.incomplete.restore(offset?.fields)
     if (offset !== undefined && plan.isSlotAhead) {
       fields = { ...fields, ...keepCoverage(offset.fields) }
-      // Debezium may confirm an LSN that it never stores. Samsa does not, so another reader has taken the changes.
+      // Unlike Debezium, Samsa confirms only stored LSNs. If the slot is further ahead, another reader took changes.
       if (offset.history !== undefined && config['offset.mismatch.strategy'] !== 'trust_slot')
         task.events.incomplete.addMissed(
           ANY_TABLE,
@@ -181,9 +181,9 @@ async function* capture(
 }
 
 interface StartPlan {
-  /** Undefined if the slot has yet to be created. */
+  /** The position from which streaming starts. Undefined if the replication slot has yet to be created. */
   readonly position: Position | undefined
-  /** The stored offset, if it is still of use. */
+  /** The stored source offset, unless the replication slot can no longer resume from it. */
   readonly stored: StoredOffset | undefined
   readonly isSlotAhead: boolean
   readonly takesSnapshot: boolean

@@ -23,17 +23,17 @@ const COPY_DONE = 0x63
 const COMMAND_COMPLETE = 0x43
 const XLOG_DATA = 0x77
 
-/** How often an offset is passed on without records, which lets the slot of an idle database advance. */
+/** How often a source offset is emitted without records, so that the slot advances while the tables are idle. */
 const IDLE_OFFSET_INTERVAL_MS = 1000
 const WAIT_MS = 200
 
 export interface StreamStart {
   readonly position: Position
-  /** The stored offset, for the state of incremental snapshots and transaction metadata. */
+  /** The stored source offset, from which incremental snapshots and transaction metadata resume. */
   readonly fields: OffsetFields
-  /** Where a snapshot takes over. Infinity streams forever. */
+  /** The LSN at which streaming stops because a snapshot takes over, or Infinity to stream forever. */
   readonly endLsn: number
-  /** Whether the WAL may be older than the publication, without changes being lost. */
+  /** Whether the task goes on if PostgreSQL skips changes that were made before the publication existed. */
   readonly acceptsNoPublication: boolean
 }
 
@@ -49,7 +49,7 @@ export async function* streamChanges(task: Task, start: StreamStart): AsyncGener
   }
 }
 
-/** Throws `ConfigError`. */
+/** Translates `slot.stream.params` to pgoutput options, and throws `ConfigError` for one that is not supported. */
 export function parseStreamParams(config: PostgresConfig): string[] {
   const key = 'slot.stream.params'
   const entries = (config[key] ?? '')
@@ -126,7 +126,7 @@ class Replication {
     await this.#checkSlot()
     this.#task.events.incomplete.report()
     context.logger.log('info', 'streaming started', { slot: config['slot.name'], lsn })
-    // While the task is paused or Kafka is slow, the server's keepalives stay unread. The timer keeps the connection.
+    // A timer sends status updates, or PostgreSQL would disconnect while a paused task leaves keepalives unread.
     const timer = setInterval(
       () => this.#sendStatus(this.#confirmedLsn, this.#silentMs > 0),
       Math.min(config['status.update.interval.ms'], this.#serverTimeoutMs / 3),
@@ -163,7 +163,7 @@ class Replication {
     }
   }
 
-  /** Until the stream holds the slot, as during a snapshot, another reader can advance it. The server then skips ahead. */
+  /** Throws if another reader advanced the slot before streaming began, since PostgreSQL would silently skip ahead. */
   async #checkSlot(): Promise<void> {
     const { confirmedLsn } = (await readSlot(this.#task))!
     if (confirmedLsn > Math.max(this.#position.commitLsn, this.#position.lsn))
@@ -172,7 +172,7 @@ class Replication {
       )
   }
 
-  /** Reads up to a batch. Returns true if it has read all messages that have arrived. */
+  /** Decodes replication messages until a batch is full. Returns true if it has read all that have arrived. */
   async #readMessages(): Promise<boolean> {
     const stream = this.#stream
     const reader = this.#reader
@@ -202,7 +202,7 @@ class Replication {
     this.#reader.advance(this.#receivedLsn)
     // Skips the server's clock in the keepalive message.
     stream.at += 8
-    // A server that shuts down waits until the flushed LSN has caught up, unless the reply has none.
+    // The keepalive reply has no flushed LSN, because PostgreSQL would delay its shutdown until that LSN caught up.
     if (stream.readByte() === 1) this.#sendStatus(0, false)
   }
 
@@ -214,7 +214,7 @@ class Replication {
       )
     if (type !== NOTICE_RESPONSE) return
     const { code, message } = this.#stream.readNotice()
-    // From release 18 on, a missing publication is only a warning, and the server skips the changes.
+    // From PostgreSQL 18 on, a missing publication is only a warning and changes are skipped, so the task fails itself.
     if (code === '55000' && !this.#start.acceptsNoPublication)
       throw new Error(
         `PostgreSQL skips changes: ${message}. The publication did not exist when they were made. ` +
@@ -279,7 +279,7 @@ class Replication {
     this.#sendStatus(lsn, false)
   }
 
-  /** The slot advances to the flushed LSN. Zero leaves it where it is. */
+  /** Sends a standby status update, which advances the replication slot to `flushedLsn` unless that is zero. */
   #sendStatus(flushedLsn: number, wantsReply: boolean): void {
     const status = Buffer.alloc(34)
     let at = status.write('r')

@@ -1,7 +1,7 @@
 /**
- * Decides under which name the rows of each table are captured. Snapshots, the stream and the check of the publication
- * all follow this one rule: start at the table that the publication reports the changes as, and take the nearest
- * captured table among it and its partitioned ancestors.
+ * Decides which table's topic gets the rows of a PostgreSQL table or partition. Snapshots, streaming and the check of
+ * the publication follow one rule: start at the table under whose name the publication reports the changes, and take
+ * the nearest captured table among it and its partitioned ancestors.
  */
 import type { TableFilter } from '../cdc/filters.ts'
 import type { TableId } from '../cdc/table.ts'
@@ -9,21 +9,21 @@ import type { ListedTable } from './catalog.ts'
 import { quoteName } from './connection.ts'
 
 export interface Route {
-  /** A table that stores rows, followed by its partitioned ancestors. */
+  /** A table or leaf partition, followed by the partitioned tables above it, nearest first. */
   readonly chain: readonly ListedTable[]
-  /** The member of the chain whose topic gets the rows. */
+  /** The table whose topic gets the rows: the one that stores them, or a partitioned table above it. */
   readonly target: ListedTable
-  /** The member of the chain that the publication reports changes as. */
+  /** The table or partitioned ancestor under whose name the publication reports the changes, if it does. */
   readonly published: ListedTable | undefined
 }
 
-/** What a snapshot reads for one topic. */
+/** A table, with any partitions, that a snapshot reads into one topic. */
 export interface SnapshotTable extends ListedTable {
-  /** The partitions that are excluded, or have topics of their own. */
+  /** The table partitions that the snapshot's query skips, because they are excluded or have topics of their own. */
   readonly omittedOids: readonly number[]
 }
 
-/** A partition that an exclude list names is not captured through its ancestors. */
+/** Returns the nearest captured table among a partition and its parents, unless an excluded one comes before it. */
 export function findTarget<Table extends TableId>(
   filter: TableFilter,
   chain: readonly Table[],
@@ -54,8 +54,8 @@ export function listRoutes(
 }
 
 /**
- * Returns the tables to read so that each row appears once, under the name that its changes will have. The rows of a
- * partition are wanted if it or one of its ancestors is.
+ * Returns the tables that a snapshot must read so that each row appears once, in the topic that will get its changes. A
+ * table partition is read if `isWanted` accepts it or one of its ancestors.
  */
 export function listSnapshotTables(
   filter: TableFilter,
@@ -74,7 +74,7 @@ export function listSnapshotTables(
   )
 }
 
-/** Returns the text after FROM. It ends in a condition, to which AND can add others. */
+/** Returns `table WHERE condition` for a snapshot's SELECT. The caller can append more conditions with AND. */
 export function buildFrom({ namespace, name, isPartitioned, omittedOids }: SnapshotTable): string {
   const condition = omittedOids.length === 0 ? 'true' : `tableoid NOT IN (${omittedOids.join()})`
   return `${isPartitioned ? '' : 'ONLY '}${quoteName(namespace, name)} WHERE ${condition}`

@@ -5,19 +5,19 @@ import { formatLsn, parseLsn, type StoredOffset } from './offset.ts'
 import type { Task } from './task.ts'
 
 export interface Slot {
-  /** The LSN from which the slot can stream. */
+  /** The replication slot's `confirmed_flush_lsn`, which is the earliest position that it can stream from. */
   readonly confirmedLsn: number
-  /** Why the slot can no longer stream. */
+  /** Why PostgreSQL has invalidated the replication slot, or undefined if it is still usable. */
   readonly invalidation: string | undefined
 }
 
-/** Throws if the slot exists but can never serve this connector. */
+/** Reads the replication slot's state. Throws if it belongs to another database or does not use pgoutput. */
 export async function readSlot({
   sql,
   config,
 }: Pick<Task, 'sql' | 'config'>): Promise<Slot | undefined> {
   const name = config['slot.name']
-  // The view's columns differ between releases.
+  // The slot is read as JSON, because the columns of `pg_replication_slots` differ between PostgreSQL releases.
   const slot = await sql.queryJson<Record<string, string | boolean | null>>(
     'SELECT to_json(s) FROM pg_replication_slots s WHERE slot_name = $1',
     [name],
@@ -89,7 +89,7 @@ async function findReplacement(
   if (timeline === history.timeline) return undefined
   const [file] =
     history.timeline === 1 ? [] : await replication.query(`TIMELINE_HISTORY ${history.timeline}`)
-  // Each line has an earlier timeline, and the LSN at which the server left it.
+  // Each line of PostgreSQL's timeline history has an earlier timeline, and the LSN at which the server left it.
   const [, left] = new RegExp(`^${timeline}\\t(\\S+)`, 'm').exec(file?.['content'] ?? '') ?? []
   return left !== undefined && parseLsn(left) >= lsn
     ? undefined
@@ -98,11 +98,11 @@ async function findReplacement(
 
 export interface SlotStart {
   readonly lsn: number
-  /** Shows exactly the transactions before `lsn`. Valid until the replication connection's next command. */
+  /** The exported snapshot of all commits before the slot's LSN. It expires at the connection's next command. */
   readonly snapshotName: string
 }
 
-/** A temporary slot only provides a snapshot with its LSN, and disappears with the connection. */
+/** Creates a replication slot. A temporary one only exports a snapshot with its LSN, and ends with the connection. */
 export async function createSlot(
   task: Task,
   replication: Connection,

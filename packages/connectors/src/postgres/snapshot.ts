@@ -70,7 +70,7 @@ export async function beginSnapshot(
   return { connection, tables, txId: txId! }
 }
 
-/** Reads the tables. The last batch has the offset from which streaming continues. */
+/** Yields the rows of the initial snapshot. The last batch has the source offset from which streaming continues. */
 export async function* readSnapshot(
   task: Task,
   plan: SnapshotPlan,
@@ -153,8 +153,7 @@ function buildSelect(
 function readRowDescription(stream: MessageStream, decoder: TableDecoder): number[] {
   return Array.from({ length: stream.readInt16() }, () => {
     const name = stream.readString()
-    // Skips a result column's table OID (4 bytes), number (2), type OID (4), type size (2), modifier (4) and format
-    // (2).
+    // Skips a result column's table OID (4 bytes), number (2), type OID (4), size (2), modifier (4) and format (2).
     stream.at += 18
     return decoder.captured.table.columns.findIndex((column) => column.name === name)
   })

@@ -17,7 +17,7 @@ export const sourceSchema: StructSchema = buildSourceSchema('postgresql', {
   origin_lsn: optional('int64'),
 })
 
-/** Builds the `source` of the events of one transaction or snapshot. */
+/** Builds Debezium's `source` field for the change events of one transaction or snapshot. */
 export class SourceBuilder {
   /** The replication origin, if the transaction was replicated from another server. */
   origin: { readonly name: string; readonly lsn: number } | undefined

@@ -11,10 +11,10 @@ const TUPLE_TEXT = 0x74
 const TUPLE_UNCHANGED = 0x75
 const MINUS = 0x2d
 
-/** Decodes the rows of one version of a table. */
+/** Decodes the rows of a PostgreSQL table to Connect values. DDL that changes the table requires a new decoder. */
 export class TableDecoder {
   captured: CapturedTable
-  /** For each column, its conversion, or undefined if no event contains it. */
+  /** For each column, the function that parses PostgreSQL's text, or undefined if change events omit the column. */
   readonly converters: readonly PostgresColumn['convert'][]
   readonly hasDeferrableKey: boolean
   readonly #events: ChangeEvents
@@ -55,7 +55,7 @@ export class TableDecoder {
     return row
   }
 
-  /** Reads a DataRow. `indexes` has the table's column for each column of the result, or -1. */
+  /** Decodes a query's DataRow message. `indexes` maps each result column to a table column, or to -1 to skip it. */
   readDataRow(stream: MessageStream, indexes: readonly number[]): DecodedRow {
     const row: DecodedRow = this.converters.map(() => null)
     // Skips the DataRow message's column count, which is known from the RowDescription.
@@ -89,7 +89,7 @@ export class TableDecoder {
     } catch (error) {
       const { table, hiddenColumns } = this.captured
       const column = table.columns[index]!
-      // The error can quote the value, and the task's status is stored in Kafka.
+      // A masked column's conversion error is withheld, because it could quote the value in the task's status.
       const reason = hiddenColumns.includes(column)
         ? 'the column is masked, so the value is not shown'
         : error
@@ -115,7 +115,7 @@ export class TableDecoder {
     }
   }
 
-  /** The table for a delete that lacks key columns. A zero or a default in their place would be the key of another row. */
+  /** The table's schemas with nullable key columns, for a delete without them: a filler could be another row's key. */
   get withOptionalKey(): CapturedTable {
     if (this.#withOptionalKey !== undefined) return this.#withOptionalKey
     const { table, keyColumns } = this.captured

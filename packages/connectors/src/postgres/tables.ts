@@ -31,7 +31,7 @@ export interface Relation extends TableId {
 
 const VISIBILITY_WAIT_MS_MAX = 5000
 
-/** Builds decoders, and reuses them while a table stays the same, because converters cache by a schema's identity. */
+/** Builds row decoders, and reuses each until its table changes, because converters cache by schema identity. */
 export class Tables {
   /** Set when a decoder meets an enum value that was added after the decoder was built. */
   hasNewLabel = false
@@ -43,7 +43,7 @@ export class Tables {
     { table: CatalogTable; signature: string; decoder: TableDecoder }
   >()
   readonly #reported = new Set<string>()
-  /** For each table that was described for a snapshot, why that snapshot lacks rows or columns. */
+  /** By table name, why a snapshot of the table lacks rows or columns, such as row-level security. */
   readonly #snapshotLosses = new Map<string, string[]>()
   #awaitedTxId: number | undefined
   #moneyScale: number | undefined
@@ -60,7 +60,7 @@ export class Tables {
     )
   }
 
-  /** Describes a table as it is now. Returns undefined if it is gone. */
+  /** Builds a snapshot's row decoder from the table's current definition. Returns undefined if the table is gone. */
   async describe(sql: Connection, oid: number): Promise<TableDecoder | undefined> {
     const [table] = await describeTables(sql, [oid])
     if (table === undefined) return undefined
@@ -76,7 +76,7 @@ export class Tables {
     return decoder
   }
 
-  /** Leaves in the list of incomplete tables only what the initial snapshot cannot read. */
+  /** Clears the warnings about missed changes before an initial snapshot, except for data that it cannot read. */
   resetIncomplete(): void {
     const { incomplete } = this.#events
     incomplete.clear()
@@ -96,8 +96,8 @@ export class Tables {
   }
 
   /**
-   * Returns undefined if the relation is not captured. The message has no nullability, defaults, key order or partitioned
-   * table, so they come from today's catalog where it still fits.
+   * Builds the row decoder for a Relation message, or returns undefined if the table is not captured. The message lacks
+   * nullability, defaults, key order and parent tables, so these come from the current catalog if it still matches.
    */
   async describeRelation(
     sql: Connection,
@@ -131,7 +131,7 @@ export class Tables {
     const isSameKey = key.length === identity.length && key.every((each) => identity.includes(each))
     if (
       isIdentityKey &&
-      // A partition's own key need not be unique in its partitioned table.
+      // A partition's key is not used as the record key of a keyless parent table, in which it need not be unique.
       (isCaptured || table?.key.length !== 0) &&
       identity.length > 0 &&
       !isSameKey &&
@@ -149,7 +149,7 @@ export class Tables {
     return decoder
   }
 
-  /** The transaction may have made the relation a partition of a captured table. */
+  /** Waits until queries see a streamed transaction, which may have attached this table to a captured one. */
   async #waitUntilVisible(sql: Connection, relation: Relation, txId: number): Promise<void> {
     if (txId === this.#awaitedTxId || this.#filter.isExcluded(relation)) return
     this.#awaitedTxId = txId
@@ -163,7 +163,7 @@ export class Tables {
     }
   }
 
-  /** `oid` is that of the table whose topic gets the rows. */
+  /** Builds or reuses a table's row decoder. `oid` identifies the table whose topic gets the rows. */
   async #build(
     sql: Connection,
     table: CatalogTable,
@@ -188,7 +188,7 @@ export class Tables {
       types: new Map(types.map((type) => [type.oid, type])),
       moneyScale,
       onNewLabel: (type: CatalogType, label: string) => {
-        // A renamed value never appears in the catalog again, so each table asks for a value only once.
+        // An unknown enum value reloads the table's types only once, because a renamed value would never be found.
         if (this.#isFirst(`${table.oid} ${type.oid} ${label}`)) this.hasNewLabel = true
       },
     }

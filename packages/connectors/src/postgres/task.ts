@@ -7,7 +7,7 @@ import type { WalHistory } from './offset.ts'
 import type { AddMessage } from './source.ts'
 import type { Tables } from './tables.ts'
 
-/** What the phases of one run of a task share. */
+/** The state that the snapshot and the replication stream of a PostgreSQL source task share. */
 export interface Task {
   readonly context: SourceContext<PostgresConfig>
   readonly config: PostgresConfig
@@ -15,7 +15,7 @@ export interface Task {
   readonly events: ChangeEvents
   readonly addMessage: AddMessage
   readonly tables: Tables
-  /** For the catalog, heartbeat queries and incremental snapshots. */
+  /** The ordinary SQL connection, which runs catalog queries, heartbeat queries and incremental snapshots. */
   readonly sql: Connection
   readonly serverVersion: number
   readonly history: WalHistory

@@ -24,7 +24,7 @@ export function parseDays(text: string): number {
   )
 }
 
-/** Returns the seconds since midnight of the time at `start`. */
+/** Parses the `hh:mm:ss` at index `start` of a text to seconds since midnight. */
 export function parseClock(text: string, start: number): number {
   return (
     readDigits(text, start, start + 2) * 3600 +
@@ -38,7 +38,7 @@ export function parseSeconds(text: string): number {
   return parseDays(text) * 86_400 + parseClock(text, text.indexOf(' ') + 1)
 }
 
-/** Returns the fraction of the seconds of a time or timestamp. */
+/** Returns the fractional seconds of a time or timestamp, in microseconds. */
 export function parseMicros(text: string): number {
   const point = text.indexOf('.')
   let micros = 0
@@ -60,7 +60,7 @@ export function parseZonedClock(text: string): number {
   return (parseClock(text, 0) - offset + 86_400) % 86_400
 }
 
-/** Returns years, months, days, hours, minutes and seconds. */
+/** Parses a PostgreSQL interval in ISO 8601 to years, months, days, hours, minutes and seconds. */
 export function parseInterval(text: string): number[] {
   const parts =
     /^P(?:(-?\d+)Y)?(?:(-?\d+)M)?(?:(-?\d+)D)?(?:T(?:(-?\d+)H)?(?:(-?\d+)M)?(?:(-?[\d.]+)S)?)?$/.exec(
@@ -85,7 +85,7 @@ export function parseArray(
   parse: (text: string) => Value,
 ): Value[] {
   const values: Value[] = []
-  // The brace follows the bounds, if they do not start at 1.
+  // Parsing starts at the brace, because PostgreSQL prints an array's bounds first if they are unusual: `[0:1]={a,b}`.
   for (let at = text.indexOf('{') + 1; at < text.length - 1; at++) {
     if (text[at] === '{')
       throw new RangeError('the array has more than one dimension, and needs a JSON or text column')
@@ -128,7 +128,7 @@ function unescape(text: string): string {
   return text.includes('\\') ? text.replaceAll(/\\(.)/gs, '$1') : text
 }
 
-/** Returns the numbers of a geometric value or a vector. */
+/** Extracts all numbers from PostgreSQL's text for a geometric value or a vector. */
 export function parseNumbers(text: string): number[] {
   return (text.match(/[^()[\]{}<>,:/]+/g) ?? []).map(Number)
 }

@@ -26,7 +26,7 @@ import {
   parseZonedClock,
 } from './text-formats.ts'
 
-/** Converts PostgreSQL's text of a value. Throws if the schema cannot hold the value. */
+/** A Connect schema, and the conversion of PostgreSQL's text to it, which throws if a value does not fit. */
 export type TextMapping = Mapping<[text: string]>
 
 export interface TypeContext {
@@ -34,7 +34,7 @@ export interface TypeContext {
   readonly types: ReadonlyMap<number, CatalogType>
   /** The fractional digits of `money` in the database's locale. */
   readonly moneyScale: number
-  /** Called for an enum value that the type did not have when it was read. */
+  /** Called if a row has an enum value that the type lacked when it was read from PostgreSQL's catalog. */
   onNewLabel(type: CatalogType, label: string): void
 }
 
@@ -45,7 +45,7 @@ export interface ResolvedType {
 
 export const UNLIMITED: number = 2 ** 31 - 1
 
-/** Resolves domains. A type that has been dropped since the change was logged is read as text. */
+/** Resolves a PostgreSQL domain to its base type. A type dropped after the change was logged is read as text. */
 export function resolveType(
   types: TypeContext['types'],
   oid: number,
@@ -65,7 +65,7 @@ export function resolveType(
     : resolveType(types, type.baseOid, type.baseModifier)
 }
 
-/** Returns undefined for a type that Debezium does not know, unless `include.unknown.datatypes` is set. */
+/** Maps a PostgreSQL type as Debezium does. An unknown one gives undefined without `include.unknown.datatypes`. */
 export function mapType(
   context: TypeContext,
   { type, modifier }: ResolvedType,
@@ -89,7 +89,7 @@ function mapArray(
   array: CatalogType,
   modifier: number,
 ): TextMapping | undefined {
-  // Debezium leaves these arrays out.
+  // Debezium omits columns with arrays of some types, such as `money[]`, from change events, so Samsa does too.
   if (/^_(money|name|interval|varbit|xml|point|refcursor)$/.test(array.name)) return undefined
   const element = resolveType(context.types, array.elementOid, modifier)
   const items = mapType(context, element)
@@ -185,7 +185,7 @@ function mapNumber(
 export function readNumericModifier(
   modifier: number,
 ): [precision: number | undefined, scale: number | undefined] {
-  // The scale is an 11-bit number with a sign.
+  // The type modifier of `numeric`, less 4, has the precision in its high 16 bits and a signed scale in its low 11.
   return modifier < 0
     ? [undefined, undefined]
     : [(modifier - 4) >> 16, ((modifier - 4) << 21) >> 21]
@@ -260,7 +260,7 @@ function isInfinite(text: string): boolean {
 function convertInfinity({ type, name }: Schema, text: string): Value {
   if (type === 'string') return text
   if (type === 'int32') return text === 'infinity' ? 2 ** 31 - 1 : -(2 ** 31)
-  // In milliseconds, these are the JDBC driver's values, which sinks turn back into infinity.
+  // An infinite timestamp in milliseconds gets the JDBC driver's special value, which sinks turn back into infinity.
   if (name?.endsWith('.Timestamp'))
     return text === 'infinity' ? 9_223_372_036_825_200_000n : -9_223_372_036_832_400_000n
   return text === 'infinity' ? 2n ** 63n - 1n : -(2n ** 63n)
@@ -281,7 +281,7 @@ function formatInterval(text: string): string {
 
 function countIntervalMicros(text: string): Value {
   const [years = 0, months = 0, days = 0, hours = 0, minutes = 0, seconds = 0] = parseInterval(text)
-  // A month counts as a twelfth of 365.25 days.
+  // To convert an interval to microseconds, a month counts as a twelfth of 365.25 days.
   const whole = (years * 12 + months) * 2_629_800 + days * 86_400 + hours * 3600 + minutes * 60
   const micros = BigInt(whole) * 1_000_000n + BigInt(Math.round(seconds * 1e6))
   if (BigInt.asIntN(64, micros) !== micros)

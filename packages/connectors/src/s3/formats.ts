@@ -7,20 +7,20 @@ import { SnappyBlockCompressor, snappyBound } from '@samsa/protocol'
 import { SerdeError } from '@samsa/serde'
 import type { S3Config } from './keys.table.ts'
 
-/** A file format. The same records under the same key always give the same bytes. */
+/** A file format of the S3 sink. The same records under the same object key always give the same bytes. */
 export interface Format {
   readonly extension: string
-  /** Follows each record. */
+  /** The text that is written after each record in an S3 object, such as a newline. */
   readonly separator: string
-  /** Throws `DataError`. */
+  /** Serializes a record's value, and throws `DataError` if the file format cannot hold it. */
   encode(value: Value, schema: Schema | undefined): string | Uint8Array
   createContainer(key: string, schema: Schema | undefined): Container
 }
 
-/** Wraps the encoded records of one object. */
+/** The framing around the encoded records of one S3 object, such as gzip or an Avro container file. */
 export interface Container {
   readonly header: Uint8Array
-  /** The result must not share memory with `records`. */
+  /** Frames and compresses a block of encoded records. The result must not share memory with `records`. */
   wrapBlock(records: Buffer, count: number): Uint8Array
   trailer(): Uint8Array
 }
@@ -40,7 +40,7 @@ export async function loadFormat(config: S3Config, properties: Properties): Prom
   const isJson = config['format.class'].endsWith('.JsonFormat')
   return {
     extension: extensionOf(config),
-    // The parsed config is trimmed, and a separator is usually white space.
+    // The record separator comes from the raw properties, because config parsing would trim its white space.
     separator: isJson ? '\n' : (properties['format.bytearray.separator'] ?? '\n'),
     encode: isJson ? createJsonFormatter(config['json.decimal.format']) : requireBytes,
     createContainer: () =>
@@ -57,7 +57,7 @@ function requireBytes(value: Value): Uint8Array {
   )
 }
 
-/** Writes one gzip member from separately compressed blocks, so that an open object holds no zlib state. */
+/** Writes one gzip stream from separately compressed blocks, so that an unfinished S3 object holds no zlib state. */
 function createGzipContainer(level: number): Container {
   let checksum = 0
   let sizeBytes = 0
@@ -66,11 +66,11 @@ function createGzipContainer(level: number): Container {
     wrapBlock(records) {
       checksum = crc32(records, checksum)
       sizeBytes += records.length
-      // The result of zlib is a view of a larger buffer, which the copy releases.
+      // The compressed block is copied, because zlib returns a view that would keep a larger buffer in memory.
       return new Uint8Array(deflateRawSync(records, { level, finishFlush: constants.Z_SYNC_FLUSH }))
     },
     trailer() {
-      // The first two bytes are an empty final block.
+      // A gzip stream ends with an empty final deflate block (2 bytes), the CRC32 and the uncompressed size.
       const trailer = Buffer.alloc(10)
       trailer[0] = 3
       trailer.writeUInt32LE(checksum, 2)
@@ -109,7 +109,7 @@ async function loadAvroFormat(config: S3Config): Promise<Format> {
       }
     },
     createContainer(key, schema) {
-      // Avro's writers choose a random marker, with which a replay would write other bytes.
+      // Avro's sync marker is a hash of the object key instead of random, so that a replay writes identical bytes.
       const marker = hash('md5', key, 'buffer')
       const metadata = [
         'avro.schema',

@@ -5,15 +5,15 @@ import { findField } from '../sinks/records.ts'
 import type { S3Config } from './keys.table.ts'
 import { compileTimeZone } from './time-zone.ts'
 
-/** Decides where records go. Its methods throw `DataError` for a record that has no place in the layout. */
+/** Decides the S3 directory and object key of each record. Throws `DataError` if a record cannot be partitioned. */
 export interface Layout {
   readonly isByTime: boolean
   readonly usesWallclock: boolean
   timeOf(record: SinkRecord, nowMs: number): number
   directoryOf(record: SinkRecord, timeMs: number): string
-  /** The key of the object that starts with this record. */
+  /** Returns the key of the S3 object whose first record is the given one. */
   keyOf(directory: string, record: SinkRecord): string
-  /** The first scheduled rotation after a time, or Infinity. */
+  /** Returns when `rotate.schedule.interval.ms` next closes the open S3 objects, or Infinity if it is not set. */
   nextRotationMs(nowMs: number): number
 }
 
@@ -24,7 +24,7 @@ const HOUR_MS = 3_600_000
 const YEAR_10000_MS = 253_402_300_800_000
 const ISO_TIME = /^\d{4}-\d\d(-\d\d(T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d)?)?)?$/
 
-/** Throws `ConfigError`. */
+/** Compiles the S3 sink's partitioner and object naming. Throws `ConfigError` if their config is invalid. */
 export function compileLayout(config: S3Config, extension: string): Layout {
   const { 'directory.delim': delimiter, 'file.delim': plus } = config
   const prefix = config['topics.dir'] === '' ? '' : config['topics.dir'] + delimiter
@@ -51,7 +51,7 @@ export function compileLayout(config: S3Config, extension: string): Layout {
     directoryOf: (record, timeMs) =>
       prefix + escapeName(record.topic) + delimiter + partition(record, timeMs),
     keyOf(directory, { origin }) {
-      // The original topic keeps names unique if a transform sends several topics to one directory.
+      // Object keys have the topic from before any transform, so they stay unique if topics share a directory.
       const offset = String(origin.offset).padStart(config['filename.offset.zero.pad.width'], '0')
       const key =
         directory + delimiter + [origin.topic, origin.partition, offset].join(plus) + extension
@@ -68,7 +68,7 @@ export function compileLayout(config: S3Config, extension: string): Layout {
   }
 }
 
-/** Keeps text from a record within one directory name. Hive, Spark and Athena decode these escapes. */
+/** Percent-encodes a record's text so that it is one S3 directory name. Hive, Spark and Athena decode the escapes. */
 function escapeName(text: string): string {
   if (text === '.' || text === '..') return text.replaceAll('.', '%2E')
   return text.replace(/[%/\\\p{Cc}\p{Cs}]/gu, (character) =>
@@ -121,7 +121,7 @@ function compileTimePartitioner(
   }
 }
 
-/** Confluent's patterns are Joda-Time's, whose `Y` is the calendar year. Other letters that differ are rejected. */
+/** Translates `path.format` from Joda-Time, whose `Y` is Java's `y`. Other letters that differ are rejected. */
 function translateJodaPattern(pattern: string, locale: string): string {
   return pattern.replace(/'[^']*'|([A-Za-z])\1*/g, (text, letter?: string) => {
     if (letter === undefined) return text
@@ -159,6 +159,6 @@ function readTime(record: SinkRecord, field: string): number | undefined {
     return timeMsOf(value, schema) ?? (typeof value === 'number' ? value : undefined)
   if (/^-?\d{1,19}$/.test(value)) return Number(value)
   const match = ISO_TIME.exec(value)
-  // A time without a zone is UTC, so that all workers agree.
+  // A record's ISO timestamp without a zone is read as UTC, so that all workers choose the same S3 directory.
   return match === null ? undefined : Date.parse(match[2] && !match[5] ? `${value}Z` : value)
 }

@@ -3,15 +3,15 @@ import type { ObjectStore, Upload } from '@samsa/object-store'
 import type { Container, Format } from './formats.ts'
 
 const BLOCK_BYTES = 64 * 1024
-/** An estimate of the heap that an object takes besides its bytes. */
+/** An estimate of the heap that an unfinished S3 object takes besides its buffered bytes. */
 const OVERHEAD_BYTES = 1024
 const EMPTY = Buffer.alloc(0)
 
-/** An object that is not complete in the store yet. A method that has failed may be called again. */
+/** An S3 object that is still being filled or uploaded. A method that has failed may be called again. */
 export class OpenObject {
   readonly key: string
   readonly schema: Schema | undefined
-  /** The size of the bytes that are ready for upload. */
+  /** How many bytes of the S3 object are encoded and wait for upload. */
   readyBytes = 0
   readonly #container: Container
   readonly #separator: string
@@ -51,7 +51,7 @@ export class OpenObject {
     if (end >= BLOCK_BYTES) this.#endBlock()
   }
 
-  /** Ends the object. Call it once, before `complete`. */
+  /** Adds the S3 object's last block and its trailer. Call it once, before `complete` uploads them. */
   seal(): void {
     if (this.#blockCount > 0) this.#endBlock()
     this.#addReady(this.#container.trailer())

@@ -4,13 +4,13 @@ import type { S3Config } from './keys.table.ts'
 
 type Fits = (given: Schema | undefined, current: Schema | undefined) => boolean
 
-/** A type can be written as any later one. An int64 may be a bigint, which no writer of floats takes. */
+/** Numeric types, each of which can be widened to those after it. An int64 may be a bigint, so it is never a float. */
 const PROMOTIONS: readonly (readonly string[])[] = [
   ['int8', 'int16', 'int32', 'int64'],
   ['int8', 'int16', 'int32', 'float32', 'float64'],
 ]
 
-/** Returns a function that decides whether a value of one schema may be written to an object of another. */
+/** Applies `schema.compatibility`: whether a record may be added to an S3 object that was begun with another schema. */
 export function compileSchemaCheck(mode: S3Config['schema.compatibility']): Fits {
   const results = new WeakMap<Schema, WeakMap<Schema, boolean>>()
   const fits = (given: Schema, current: Schema): boolean => {
@@ -31,7 +31,7 @@ export function compileSchemaCheck(mode: S3Config['schema.compatibility']): Fits
   }
 }
 
-/** Writers match fields by name and fill in defaults, so a value that passes needs no conversion. */
+/** Whether values of one schema can be written with another, whose encoder matches fields by name and adds defaults. */
 function canProject(from: Schema, to: Schema, parents: readonly Schema[]): boolean {
   if (parents.includes(from)) return true
   const isPromoted = PROMOTIONS.some(

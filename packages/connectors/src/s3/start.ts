@@ -11,7 +11,7 @@ import type { S3Config } from './keys.table.ts'
 import { compileLayout } from './layout.ts'
 import { S3Task, translateStoreError } from './task.ts'
 
-/** Throws `ConfigError`. Does not connect, so that a connector can be created during an outage. */
+/** Validates the S3 sink's config without contacting S3, so that a connector can be created during an outage. */
 export function checkS3Config(config: S3Config): void {
   compileLayout(config, extensionOf(config))
   readStoreOptions(config)

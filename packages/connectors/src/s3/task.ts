@@ -19,24 +19,24 @@ import { compileSchemaCheck } from './schema-changes.ts'
 const CONCURRENT_UPLOADS_MAX = 8
 
 /**
- * Consecutive records of one Kafka partition, whose objects all end together. Offsets are committed only between
- * spans, and a span inherits nothing from the one before it, so a replay divides the records in the same way.
+ * A span is a run of records of one Kafka partition whose S3 objects are all closed together. Offsets are committed
+ * only between spans, and no span depends on the one before it, so a replay divides the records in the same way.
  */
 interface Span {
   readonly firstOffset: number
   readonly firstTimeMs: number
-  /** When the clock ends the span. */
+  /** The wall-clock time at which rotation closes these S3 objects, or Infinity. */
   readonly endsAtMs: number
-  /** The objects that are not uploaded yet, by directory. */
+  /** The S3 objects that are not uploaded yet, by directory. */
   readonly objects: Map<string, OpenObject>
   recordsCount: number
 }
 
 interface PartitionState {
-  /** The offset after the last record that was taken. */
+  /** The offset after the last record that the S3 sink has buffered or skipped in this partition. */
   nextOffset: number
   open: Span | undefined
-  /** Spans that have ended and wait for upload, oldest first. */
+  /** The partition's groups of S3 objects that are closed and wait for upload, oldest first. */
   sealed: Span[]
 }
 
@@ -55,7 +55,7 @@ export class S3Task implements SinkTask {
   readonly #fits: ReturnType<typeof compileSchemaCheck>
   readonly #partitions = new Map<string, PartitionState>()
   #hasWarnedOfMemory = false
-  /** After a failed upload the worker repeats its batch, whose records were taken already. */
+  /** Set after a failed upload, when the worker redelivers a batch whose records are already buffered. */
   #isRepeating = false
 
   constructor(context: SinkContext<S3Config>, store: ObjectStore, format: Format) {
@@ -79,7 +79,7 @@ export class S3Task implements SinkTask {
       const state = this.#partitions.get(idOf(record.origin))!
       if (record.origin.offset < state.nextOffset) {
         if (this.#isRepeating) continue
-        // The partition was truncated or created again, so these are other records.
+        // An offset that goes back outside a retry means a truncated or recreated partition, so new S3 objects begin.
         seal(state)
       }
       state.nextOffset = record.origin.offset + 1
@@ -134,7 +134,7 @@ export class S3Task implements SinkTask {
       this.#context.reject(record, new DataError(subject))
   }
 
-  /** Everything that can throw `DataError` comes first, so that an invalid record changes nothing. */
+  /** Adds a record to its S3 object. Steps that can throw `DataError` come first, so a bad record changes nothing. */
   #append(state: PartitionState, record: SinkRecord, nowMs: number): void {
     const { config } = this.#context
     const timeMs = this.#layout.timeOf(record, nowMs)
@@ -179,7 +179,7 @@ export class S3Task implements SinkTask {
     await this.#uploadSealed()
     await this.#uploadParts(config['s3.part.size'])
     if (this.#countExcessBytes() <= 0) return
-    // Smaller parts free memory without moving the end of any object.
+    // If the buffer is full, smaller multipart parts are tried first: they free memory without closing an object early.
     await this.#uploadParts(PART_BYTES_MIN)
     let excessBytes = this.#countExcessBytes()
     if (excessBytes <= 0) return

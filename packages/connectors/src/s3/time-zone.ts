@@ -1,11 +1,11 @@
 import { ConfigError } from '@samsa/connect/api'
 import { BoundedCache } from '@samsa/serde'
 
-/** Time zones change their offsets only at multiples of this. */
+/** Time zones change their UTC offsets only at quarter hours, so one lookup is cached for each. */
 const STEP_MS = 15 * 60_000
 const CACHED_STEPS_MAX = 10_000
 
-/** Returns a function that adds the zone's offset to a time, so that the result reads as local time in UTC. */
+/** Returns a function that converts epoch milliseconds to a time zone's local time, by adding its UTC offset. */
 export function compileTimeZone(timeZone: string): (timeMs: number) => number {
   if (timeZone === 'UTC' || timeZone === '') return (timeMs) => timeMs
   let format: Intl.DateTimeFormat

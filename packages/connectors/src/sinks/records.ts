@@ -36,7 +36,7 @@ export function findField(record: SinkRecord, path: string): FoundField | undefi
   return { value, schema }
 }
 
-/** Whether `reject` skips a record instead of failing the task. */
+/** Whether the connector has `errors.tolerance=all`, so that a rejected record does not fail the task. */
 export function isTolerant(properties: Properties): boolean {
   return properties['errors.tolerance']?.trim().toLowerCase() === 'all'
 }

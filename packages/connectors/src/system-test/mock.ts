@@ -27,7 +27,7 @@ async function* plan({ config: given, signal }: Context): AsyncGenerator<TaskPla
   throw new Error('The connector failed, as mock_mode demands.')
 }
 
-/** Returns a function that throws once the task is due to fail. */
+/** Returns a function that throws after `delay_ms` if the mock connector has `mock_mode=task-failure`. */
 function startCountdown({ config: given }: Context): () => void {
   const dueMs = given.mock_mode === 'task-failure' ? performance.now() + given.delay_ms : Infinity
   return () => {

@@ -24,7 +24,7 @@ const secondSchema: Schema = { ...struct, version: 2, fields: [...head, added, .
 const keySchema = required('string')
 const constants = { boolean: true, int: 12, long: 12, float: Math.fround(12.2), double: 12.2 }
 
-/** Writes structs, optionally in two alternating versions of their schema. */
+/** A source connector for Kafka's system tests that writes structs, optionally alternating two schema versions. */
 export const schemaSource: SourcePlugin = defineSource({
   name: 'org.apache.kafka.connect.tools.SchemaSourceConnector',
   taskClass: 'org.apache.kafka.connect.tools.SchemaSourceTask',

@@ -29,7 +29,7 @@ export function planNumberedTasks(_context: unknown, tasksMax: number): TaskPlan
   return Array.from({ length: tasksMax }, (_, id) => ({ id: String(id) }))
 }
 
-/** Prints JSON lines at once, because the system tests read them after they have killed the worker. */
+/** Prints JSON lines synchronously, because Kafka's system tests read them after they have killed the worker. */
 export function printLines(lines: readonly object[]): void {
   let bytes = Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(''))
   while (bytes.length > 0) {
@@ -43,12 +43,12 @@ export function printLines(lines: readonly object[]): void {
 
 export interface Run {
   readonly seqnos: readonly number[]
-  /** How many numbers the task has yielded before these since it started. */
+  /** How many sequence numbers the task has produced between its start and this batch. */
   readonly before: number
   readonly offsets: readonly SourceOffset[]
 }
 
-/** Yields up to `countMax` consecutive numbers after the stored one, at the configured rate, and then stays idle. */
+/** Yields up to `countMax` sequence numbers after the stored source offset, at the configured rate, and then idles. */
 export async function* countUp(
   context: SourceContext<{ readonly id: number; readonly throughput: number }>,
   countMax: number,

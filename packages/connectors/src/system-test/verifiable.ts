@@ -28,7 +28,7 @@ const completeSchema: Schema = {
   }),
 }
 
-/** Writes consecutive numbers, and prints each when it is read and when Kafka has it. */
+/** A source for Kafka's system tests. It prints each sequence number when produced, and again when acknowledged. */
 export const verifiableSource: SourcePlugin = defineSource({
   name: 'org.apache.kafka.connect.tools.VerifiableSourceConnector',
   taskClass: 'org.apache.kafka.connect.tools.VerifiableSourceTask',
@@ -65,7 +65,7 @@ export const verifiableSource: SourcePlugin = defineSource({
   },
 })
 
-/** Prints each record when it is written and when it is flushed. */
+/** A sink for Kafka's system tests. It prints each record when it is received, and again when it is flushed. */
 export const verifiableSink: SinkPlugin = defineSink({
   name: 'org.apache.kafka.connect.tools.VerifiableSinkConnector',
   taskClass: 'org.apache.kafka.connect.tools.VerifiableSinkTask',

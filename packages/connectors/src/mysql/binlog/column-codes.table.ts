@@ -1,4 +1,4 @@
-/** The column types in a table map event. */
+/** MySQL's codes for column types, as they appear in the binlog's table map events. */
 export const ColumnCode = {
   tiny: 1,
   short: 2,

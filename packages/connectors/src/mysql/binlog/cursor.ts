@@ -15,7 +15,7 @@ export class Cursor {
     this.end = end
   }
 
-  /** Moves past `length` bytes and returns their start. */
+  /** Advances the cursor by `length` bytes, and returns the position at which they start. */
   skip(length: number): number {
     const start = this.at
     this.at += length
@@ -27,7 +27,7 @@ export class Cursor {
     return this.bytes[this.skip(1)]!
   }
 
-  /** Reads 1 to 6 bytes. */
+  /** Reads a little-endian unsigned integer of 1 to 6 bytes. */
   uint(length: number): number {
     return this.bytes.readUIntLE(this.skip(length), length)
   }
@@ -36,12 +36,12 @@ export class Cursor {
     return this.bytes.readIntLE(this.skip(length), length)
   }
 
-  /** Reads 0 to 6 bytes. */
+  /** Reads a big-endian unsigned integer of 0 to 6 bytes. */
   uintBigEndian(length: number): number {
     return length === 0 ? 0 : this.bytes.readUIntBE(this.skip(length), length)
   }
 
-  /** Returns a bigint only if a number would lose digits. */
+  /** Reads a 64-bit integer, as a bigint only if a number would lose digits. */
   int64(isUnsigned: boolean): number | bigint {
     const at = this.skip(8)
     const high = isUnsigned ? this.bytes.readUInt32LE(at + 4) : this.bytes.readInt32LE(at + 4)

@@ -1,7 +1,7 @@
 import { Decimal } from '@samsa/connect/api'
 import type { Cursor } from './cursor.ts'
 
-/** The size of a group of 0 to 9 digits. */
+/** How many bytes MySQL's binary DECIMAL format uses for a group of 0 to 9 digits. */
 const GROUP_BYTES = [0, 1, 1, 2, 2, 3, 3, 4, 4, 4]
 
 /**

@@ -29,21 +29,21 @@ export const EventType = {
 } as const
 
 /**
- * Events that change no rows: stop, the context of a statement (5, 9, 11, 13, 14, 17), ignorable, previous GTIDs, group
- * replication's (36, 37), and MariaDB's checkpoint, GTID list and start of encryption.
+ * Binlog event types that change no rows: stop, a statement's context (5, 9, 11, 13, 14, 17), format description,
+ * ignorable, previous GTIDs, group replication's (36, 37), and MariaDB's checkpoint, GTID list and start of encryption.
  */
 const TYPES_WITHOUT_EFFECT = new Set([3, 5, 9, 11, 13, 14, 15, 17, 28, 35, 36, 37, 161, 163, 164])
 const FLAG_IGNORABLE = 0x80
 const NO_BACKSLASH_ESCAPES = 1 << 20
 const HEADER_BYTES = 19
-/** The limit of `max_allowed_packet`. */
+/** No binlog event is larger than the highest value of MySQL's `max_allowed_packet`. */
 const EVENT_BYTES_MAX = 2 ** 30
 
 export interface BinlogEvent {
   readonly type: number
   readonly seconds: number
   readonly serverId: number
-  /** The event's position in its file. Both are 0 for an event that the server creates for this connection. */
+  /** The event's start and end in its binlog file. Both are 0 if the server created it only for this connection. */
   readonly start: number
   readonly end: number
   readonly flags: number
@@ -54,16 +54,16 @@ export function hasNoEffect({ type, flags }: BinlogEvent): boolean {
   return TYPES_WITHOUT_EFFECT.has(type) || (flags & FLAG_IGNORABLE) !== 0
 }
 
-/** Reads the headers of events and verifies their checksums. */
+/** Reads the headers of binlog events and verifies their checksums. */
 export class EventDecoder {
   #hasChecksums: boolean
 
-  /** `hasChecksums` applies until the first format description. */
+  /** `hasChecksums` says whether binlog events end in a CRC32, until a format description event overrides it. */
   constructor(hasChecksums: boolean) {
     this.#hasChecksums = hasChecksums
   }
 
-  /** Decodes the event that fills `bytes` from `at` on. */
+  /** Decodes the binlog event that fills `bytes` from `at` to the end. */
   decode(bytes: Buffer, at: number): BinlogEvent {
     const header = new Cursor(bytes, at)
     const seconds = header.uint(4)
@@ -74,7 +74,8 @@ export class EventDecoder {
     const flags = header.uint(2)
     if (length !== bytes.length - at)
       throw new BinlogError(`An event of ${length} bytes arrived with ${bytes.length - at}.`)
-    // A format description names the algorithm for its file. The server alters its flags after computing its checksum.
+    // A format description event says whether its binlog file has checksums. Its own checksum is not verified, because
+    // the server alters the event's flags after computing it.
     const isFormat = type === EventType.formatDescription
     if (isFormat) this.#hasChecksums = bytes[bytes.length - 5] === 1
     const bodyEnd = bytes.length - (this.#hasChecksums ? 4 : 0)
@@ -86,7 +87,7 @@ export class EventDecoder {
   }
 }
 
-/** Yields the events of a MySQL transaction payload as they are decompressed. They get the payload's position. */
+/** Yields the binlog events inside a compressed MySQL transaction. All get the position of the enclosing event. */
 export async function* unpackPayload(payload: BinlogEvent): AsyncGenerator<BinlogEvent[]> {
   const { body, start, end } = payload
   let isCompressed = true
@@ -122,7 +123,7 @@ export async function* unpackPayload(payload: BinlogEvent): AsyncGenerator<Binlo
   if (size > 0) throw new BinlogError('A compressed transaction ends inside an event.')
 }
 
-/** Decompresses the rest of a MariaDB event or value. The low bits of its first byte are the size of its length. */
+/** Decompresses a MariaDB binlog event or value. Its first byte gives the size of the length field that follows. */
 export function inflate(cursor: Cursor): Buffer {
   const header = cursor.byte()
   const maxOutputLength = Math.min(cursor.uintBigEndian(header & 7) + 1, EVENT_BYTES_MAX)
@@ -132,13 +133,13 @@ export function inflate(cursor: Cursor): Buffer {
 export interface QueryEvent {
   readonly thread: number
   readonly database: string
-  /** The ID of a collation of the statement's character set. */
+  /** A MySQL collation ID that identifies the character set of the statement's text. */
   readonly collation?: number
   /** The ID of the session's `collation_server`. */
   readonly serverCollation?: number
-  /** False with NO_BACKSLASH_ESCAPES. */
+  /** Whether backslashes escape in the statement's strings. False in the SQL mode NO_BACKSLASH_ESCAPES. */
   readonly hasEscapes: boolean
-  /** Not 0 if the statement failed after it had changed something. */
+  /** MySQL's error code if the logged statement failed after it had changed something, and otherwise 0. */
   readonly errorCode: number
   readonly statement: Buffer
 }
@@ -186,9 +187,9 @@ function parseSession(
 }
 
 export interface GtidEvent {
-  /** Undefined if the server has GTIDs turned off. */
+  /** The transaction's GTID, or undefined if the server has GTIDs turned off. */
   readonly gtid: string | undefined
-  /** MariaDB logs no BEGIN after the GTID. */
+  /** Whether the GTID event also stands for BEGIN, which MariaDB does not log separately. */
   readonly beginsTransaction: boolean
   readonly commitMicros: number | undefined
 }
@@ -223,10 +224,10 @@ export function formatUuid(bytes: Buffer): string {
   return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
 }
 
-/** How a column is stored in rows events. */
+/** A column's type in the binlog, which decides how rows events encode its values. */
 export interface StoredColumn {
   readonly code: number
-  /** A length or precision, depending on the type. Two bytes are little-endian. */
+  /** The column's little-endian metadata in a table map event: a length or precision, depending on the type. */
   readonly meta: number
 }
 
@@ -234,7 +235,7 @@ export interface TableMapEvent {
   readonly tableId: number
   readonly database: string
   readonly name: string
-  /** The encoded columns, for `parseStoredColumns`. */
+  /** The column types and metadata of a table map event, still encoded. `parseStoredColumns` decodes them. */
   readonly layout: Buffer
 }
 
@@ -264,7 +265,8 @@ export function parseStoredColumns(layout: Buffer): StoredColumn[] {
     const size = META_BYTES.get(code)
     const meta = size === undefined ? 0 : metadata.uint(size)
     if (code !== C.string) return { code, meta }
-    // CHAR, ENUM and SET share a code. The first byte holds the real one, and two inverted high bits of the length.
+    // CHAR, ENUM and SET share a type code in the binlog. The first byte of the column's metadata holds the real type,
+    // and two inverted high bits of the length.
     return { code: (meta & 0xff) | 0x30, meta: (meta >> 8) | ((~meta & 0x30) << 4) }
   })
 }
@@ -277,7 +279,7 @@ interface RowsFormat {
   readonly isCompressed: boolean
 }
 
-/** Write, update and delete have consecutive types: in version 1 and 2, and in MariaDB's compressed forms of both. */
+/** The binlog's rows event types. Write, update and delete are consecutive in v1, v2 and MariaDB's compressed forms. */
 const ROWS_FORMATS = new Map<number, RowsFormat>(
   [23, 30, 166, 169].flatMap((first) =>
     (['c', 'u', 'd'] as const).map((operation, index): [number, RowsFormat] => [
@@ -295,7 +297,7 @@ export function tableIdOf({ body }: BinlogEvent): number {
   return new Cursor(body.bytes, body.at, body.end).uint(6)
 }
 
-/** Returns the row images of an event. Throws `BinlogError` unless they have every column. */
+/** Returns the row images of a binlog rows event. Throws `BinlogError` unless they have every column. */
 export function parseRows(event: BinlogEvent): { operation: RowOperation; rows: Cursor } {
   const { type } = event
   const body = new Cursor(event.body.bytes, event.body.at, event.body.end)

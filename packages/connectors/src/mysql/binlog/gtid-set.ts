@@ -18,7 +18,7 @@ export function parseGtidSet(flavor: Flavor, text: string): GtidSet {
 export const TAGGED_GTIDS: string =
   'GTIDs with tags are not supported. Capture from a server whose transactions do not set a tag in gtid_next.'
 
-/** Both ends are included. */
+/** A range of transaction numbers in a MySQL GTID set, including both ends. */
 type Interval = [first: number, last: number]
 
 export class MySqlGtidSet implements GtidSet {
@@ -58,7 +58,7 @@ export class MySqlGtidSet implements GtidSet {
       .join(',')
   }
 
-  /** Encodes the set for COM_BINLOG_DUMP_GTID, in which an interval excludes its end. */
+  /** Encodes a GTID set for MySQL's COM_BINLOG_DUMP_GTID, in which an interval excludes its end. */
   encode(): Buffer {
     const int64 = (value: number) => {
       const bytes = Buffer.alloc(8)
@@ -74,7 +74,7 @@ export class MySqlGtidSet implements GtidSet {
   }
 }
 
-/** MariaDB orders the transactions of a replication domain, so the set is the last GTID of each domain. */
+/** MariaDB orders the transactions of a replication domain, so its GTID set is the last GTID of each domain. */
 class MariaDbGtidSet implements GtidSet {
   readonly #domains = new Map<number, { readonly gtid: string; readonly sequence: bigint }>()
 

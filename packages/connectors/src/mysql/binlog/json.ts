@@ -2,7 +2,7 @@ import { ColumnCode } from './column-codes.table.ts'
 import { BinlogError, Cursor } from './cursor.ts'
 import { createDecimalReader } from './decimal.ts'
 
-/** The server rejects documents that are nested more than 100 levels deep. */
+/** Limits the recursion on corrupt binary JSON. MySQL itself rejects documents nested more than 100 levels deep. */
 const DEPTH_MAX = 150
 const LITERALS = ['null', 'true', 'false']
 
@@ -54,7 +54,7 @@ function formatContainer(isObject: boolean, width: number, cursor: Cursor, depth
     if (isObject)
       text += `${JSON.stringify(new Cursor(bytes, start + keys.uint(width)).text(keys.uint(2)))}:`
     const type = cursor.byte()
-    // A value that fits is stored in place of its offset.
+    // In MySQL's binary JSON, a literal or small integer is stored in the field that would hold its offset.
     const isInline = type >= 4 && type <= (width === 4 ? 8 : 6)
     const at = isInline ? cursor.skip(width) : start + cursor.uint(width)
     text += formatValue(type, new Cursor(bytes, at), depth)
@@ -73,7 +73,7 @@ function readLength(cursor: Cursor): number {
 
 const pad = (value: bigint, digits = 2) => String(value).padStart(digits, '0')
 
-/** Formats a value of an SQL type that JSON lacks. */
+/** Formats a value in MySQL's binary JSON whose SQL type JSON lacks, such as a decimal, a date or a blob. */
 function formatOpaque(code: number, cursor: Cursor): string {
   if (code === ColumnCode.decimal)
     return createDecimalReader(cursor.byte(), cursor.byte())(cursor).toString()

@@ -1,4 +1,4 @@
-// Warnings and errors for the values and defaults that events cannot carry unchanged.
+// Warnings and errors for MySQL values and column defaults that change events cannot represent exactly.
 import { DataError } from '@samsa/connect/api'
 import type { ChangeEvents } from '../../cdc/events.ts'
 import type { ColumnDefinition } from '../ddl/column-definition.ts'
@@ -41,7 +41,7 @@ export function watchValueDates(
   }
 }
 
-/** A changed date can give its row the key of another, and a sink or a compacted topic then keeps only one of them. */
+/** Reports a key column's date that had to be changed: two rows could then share a record key, and one be lost. */
 export function watchKeyDates(
   table: string,
   column: ColumnDefinition,
@@ -58,12 +58,12 @@ export function watchKeyDates(
   }
 }
 
-/** Statements are decoded as UTF-8, which replaces other bytes with U+FFFD. */
+/** Whether a column's default had bytes that are not UTF-8, which decoding its DDL has replaced with U+FFFD. */
 export function hasUnreadableDefault(column: ColumnDefinition): boolean {
   return column.default?.kind === 'text' && column.default.text.includes('\uFFFD')
 }
 
-/** SHOW CREATE TABLE can print `?` for whatever utf8mb3 lacks, which looks the same as a real question mark. */
+/** Returns a warning if a column's default may be garbled: SHOW CREATE TABLE can print `?` for what utf8mb3 lacks. */
 export function findDefaultProblem(table: string, column: ColumnDefinition): string | undefined {
   const { name, type, charset = '', default: literal } = column
   const subject = `The default of ${table}.${name}`

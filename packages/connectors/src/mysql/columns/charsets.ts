@@ -48,7 +48,7 @@ const decodeUtf32: TextDecode = (bytes, start, end) => {
   return text
 }
 
-/** Returns undefined for a character set that is not supported. */
+/** Returns the decoder for a MySQL character set, or undefined if that is not supported. */
 export function createTextDecode(charset: string): TextDecode | undefined {
   if (charset.startsWith('utf8') || charset === 'ascii') return decodeUtf8
   if (charset === 'latin1') return decodeLatin1

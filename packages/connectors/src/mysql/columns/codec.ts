@@ -7,12 +7,12 @@ export type CellReader = (cursor: Cursor) => Value
 /** Throws for a value that the column's schema cannot hold. */
 export type Fail = (problem: string) => never
 
-/** Converts the values of one column, from result rows and from the binlog. */
+/** Converts one MySQL column's values to Connect values, both from query results and from the binlog. */
 export interface Codec {
-  /** Required and without a default. */
+  /** The Connect schema of the column's type, before the column's nullability and default are added. */
   readonly schema: Schema
-  /** Converts a value of a result row, whose text is UTF-8. */
+  /** Converts the column's value in a query result, in which MySQL sends text as UTF-8. */
   readonly fromResult: (bytes: Buffer, start: number, end: number) => Value
-  /** Returns undefined if a column of this type cannot be stored that way. */
+  /** Returns a reader of the column's binlog values, or undefined if the binlog's type contradicts its definition. */
   readonly createReader: (stored: StoredColumn) => CellReader | undefined
 }

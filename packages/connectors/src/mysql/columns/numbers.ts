@@ -96,7 +96,7 @@ export function createDecimalCodec(column: ColumnDefinition, config: MySqlConfig
     schema,
     fromResult(bytes, start, end) {
       const text = bytes.toString('latin1', start, end)
-      // ZEROFILL, which implies UNSIGNED, adds leading zeros.
+      // Strips the leading zeros that MySQL sends for a ZEROFILL decimal, which is always UNSIGNED.
       return convert(column.isUnsigned ? text.replace(/^0+(?=\d)/, '') : text)
     },
     createReader({ code, meta }) {
@@ -107,7 +107,7 @@ export function createDecimalCodec(column: ColumnDefinition, config: MySqlConfig
   }
 }
 
-/** The server sends bits in big-endian order, and Debezium's Bits are little-endian. */
+/** Reverses the bytes of a BIT column, because MySQL sends them big-endian and Debezium's Bits are little-endian. */
 export function createBitCodec({ length = 1 }: ColumnDefinition): Codec {
   const fromResult: Codec['fromResult'] = (bytes, start, end) =>
     length === 1 ? bytes[start] !== 0 : Buffer.from(bytes.subarray(start, end).toReversed())

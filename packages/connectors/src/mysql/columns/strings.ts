@@ -15,7 +15,7 @@ import { shortenFloat } from './numbers.ts'
 type Convert = Codec['fromResult']
 const C = ColumnCode
 
-/** Returns a reader of a value that follows its length, if the column is stored as a string or blob. */
+/** Returns a reader of length-prefixed binlog values, or undefined if the column is not a string or blob there. */
 function readString({ code, meta }: StoredColumn, convert: Convert): CellReader | undefined {
   const isShort = code === C.string || code === C.varchar || code === C.compressedVarchar
   if (!isShort && code !== C.blob && code !== C.compressedBlob) return undefined
@@ -30,7 +30,7 @@ function readString({ code, meta }: StoredColumn, convert: Convert): CellReader 
   }
 }
 
-/** The binlog omits the trailing zeros of a fixed-length value. */
+/** Restores the trailing zero bytes that the binlog omits from a fixed-length value, such as a BINARY(16). */
 function readPadded(stored: StoredColumn, convert: (bytes: Buffer) => Value) {
   return readString(stored, (bytes, start, end) => {
     const value = bytes.subarray(start, end)
@@ -68,7 +68,7 @@ export function createMembersCodec({ type, members = [] }: ColumnDefinition): Co
   const readEnum = (size: number) => (cursor: Cursor) => {
     const index = cursor.uint(size)
     if (index > members.length) throw unknown()
-    // Index 0 stands for a value that was not a member.
+    // MySQL stores an invalid ENUM value as index 0, which reads as the empty string.
     return members[index - 1] ?? ''
   }
   const readSet = (size: number) => (cursor: Cursor) => {
@@ -83,7 +83,7 @@ export function createMembersCodec({ type, members = [] }: ColumnDefinition): Co
   }
 }
 
-/** MariaDB stores JSON as text. */
+/** Reads a JSON column, which the binlog has in a binary format in MySQL, and as text in MariaDB. */
 export function createJsonCodec(): Codec {
   return {
     schema: logical('string', 'io.debezium.data.Json'),
@@ -95,7 +95,7 @@ export function createJsonCodec(): Codec {
   }
 }
 
-/** For types that have the same bytes in results and in the binlog. */
+/** Builds the codec of a geometry or vector column, which has the same bytes in query results and in the binlog. */
 function createBlobCodec(schema: Schema, code: number, convert: (bytes: Buffer) => Value): Codec {
   const fromResult: Convert = (bytes, start, end) =>
     start === end ? null : convert(bytes.subarray(start, end))
@@ -107,7 +107,7 @@ function createBlobCodec(schema: Schema, code: number, convert: (bytes: Buffer) 
   }
 }
 
-/** A geometry is its SRID followed by its well-known binary form. */
+/** MySQL stores a geometry as a 4-byte spatial reference ID (SRID), followed by its well-known binary form (WKB). */
 export function createGeometryCodec({ type }: ColumnDefinition): Codec {
   const split = (bytes: Buffer) => ({ wkb: bytes.subarray(4), srid: bytes.readInt32LE(0) || null })
   if (type.kind === 'geometry') return createBlobCodec(buildGeometrySchema(), C.geometry, split)
@@ -129,7 +129,7 @@ export function createVectorCodec(): Codec {
   )
 }
 
-/** For MariaDB's UUID, INET4 and INET6, which are text in results and bytes in the binlog. */
+/** Reads MariaDB's UUID, INET4 and INET6, which are text in query results and bytes in the binlog. */
 export function createIdentifierCodec({ type: { kind } }: ColumnDefinition): Codec {
   const formatInet6 = (bytes: Buffer) => {
     const address = bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:')

@@ -21,18 +21,18 @@ import * as numbers from './numbers.ts'
 import * as strings from './strings.ts'
 import * as times from './times.ts'
 
-/** The binlog's columns are not those of the known definition. */
+/** Thrown if a table's columns in the binlog do not match its definition in the schema history. */
 export class SchemaMismatchError extends Error {
   override readonly name: string = 'SchemaMismatchError'
 }
 
 export type RowReader = (cursor: Cursor) => Row
 
-/** Converts the rows of one version of a table. */
+/** Converts the rows of a MySQL table to Connect values. DDL that changes the table requires a new reader. */
 export class TableReader {
   readonly definition: TableDefinition
   readonly captured: CapturedTable
-  /** The columns that events contain. */
+  /** The table's columns that appear in the key or value of change events. */
   readonly usedColumns: readonly ColumnDefinition[]
   readonly #codecs: readonly Codec[]
 
@@ -68,7 +68,7 @@ export class TableReader {
       const watch = captured.key?.indexes.includes(at) ? watchKeyDates : watchValueDates
       codecs[at] = codecOf(column, config, watch(captured.name, column, events, config))
     }
-    // The binlog also has the other columns, whose values must not stop the task.
+    // The binlog also has the excluded columns. They are decoded leniently, so that their values cannot fail the task.
     const lenient: MySqlConfig = {
       ...config,
       'bigint.unsigned.handling.mode': 'precise',
@@ -81,7 +81,7 @@ export class TableReader {
     )
   }
 
-  /** Returns a reader of result rows with the given columns. The table's other columns are null. */
+  /** Returns a decoder for the rows of a query that selects the named columns. The table's other columns are null. */
   createResultReader(names: readonly string[]): (payload: Buffer) => Row {
     const { columns } = this.definition
     const indexes = names.map((name) =>
@@ -103,7 +103,7 @@ export class TableReader {
     }
   }
 
-  /** Returns a reader of row images. Throws `SchemaMismatchError`. */
+  /** Returns a decoder for binlog rows. Throws `SchemaMismatchError` if their columns differ from the definition. */
   createBinlogReader(stored: readonly StoredColumn[], mayHaveHashes: boolean): RowReader {
     const { columns, indexes } = this.definition
     // MariaDB implements a unique key on a long value with a hidden BIGINT column after the others.
@@ -191,7 +191,7 @@ function isText(column: ColumnDefinition): boolean {
 function describe(column: ColumnDefinition, codec: Codec): Column {
   const { name, typeName, length, scale, comment, isOptional } = column
   const schema = { ...codec.schema, isOptional, defaultValue: convertDefault(column, codec) }
-  // A mask that left a JSON, ENUM or UUID column readable would be a leak.
+  // Masks apply to all string types but times, because leaving a JSON, ENUM or UUID column readable would leak it.
   const isMaskable = schema.type === 'string' && !schema.name?.startsWith('io.debezium.time.')
   return { name, schema, typeName, length, scale, comment, isText: isMaskable }
 }
@@ -203,16 +203,16 @@ function convertDefault(column: ColumnDefinition, codec: Codec): Value | undefin
   const text = formatDefault(column)
   if (text === undefined || hasUnreadableDefault(column)) return undefined
   try {
-    // A required column whose default is the zero date needs a value for it.
+    // The default 0000-00-00 converts to null, so a NOT NULL column gets 1970-01-01 as its default instead.
     return convert(text) ?? (column.isOptional ? undefined : convert(Buffer.from(EPOCH)))
   } catch (error) {
-    // The schema cannot hold the default, which matters only once a row has that value.
+    // A column default that its Connect schema cannot hold is omitted. The task fails only once a row has that value.
     if (error instanceof DataError) return undefined
     throw error
   }
 }
 
-/** Returns a column's default as a result row would have it, or undefined if it has no constant that is understood. */
+/** Formats a column's default like a value in a query result. Returns undefined unless it is a supported constant. */
 function formatDefault(column: ColumnDefinition): Buffer | undefined {
   const { default: literal, type, length = 1 } = column
   const isDate = isDateColumn(column)
@@ -238,14 +238,14 @@ function formatDefault(column: ColumnDefinition): Buffer | undefined {
   return toBytes(BigInt(prefix + text), Math.ceil(text.length / (literal.kind === 'hex' ? 2 : 8)))
 }
 
-/** Rounds half away from zero, as the server does. */
+/** Rounds a decimal half away from zero, as MySQL does. */
 function round(decimal: Decimal, scale: number): Decimal {
   if (decimal.scale <= scale) return decimal.withScale(scale)
   const unit = 10n ** BigInt(decimal.scale - scale)
   return new Decimal((decimal.unscaled + (decimal.unscaled < 0n ? -unit : unit) / 2n) / unit, scale)
 }
 
-/** The server accepts any punctuation, and omitted leading zeros. */
+/** Normalizes a date literal from DDL, in which MySQL accepts any punctuation and omitted leading zeros. */
 function formatDate(text: string): Buffer | undefined {
   const parts = text === '0' ? ['0', '0', '0'] : (text.match(/\d+/g) ?? [])
   if (parts.length < 3) return undefined

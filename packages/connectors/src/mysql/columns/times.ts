@@ -7,10 +7,10 @@ import type { ColumnDefinition } from '../ddl/column-definition.ts'
 import type { MySqlConfig } from '../keys.table.ts'
 import type { Codec, Fail } from './codec.ts'
 
-/** Converts a date with the seconds and microseconds of its day. A date with a zero month or day is null. */
+/** Converts a MySQL date and time (`time` in seconds) to a Connect value, which is null for a zero month or day. */
 type FromParts = (year: number, month: number, day: number, time: number, micros: number) => Value
 
-/** Why a date is written as another one: a zero month or day, a day that its month lacks, or `enable.time.adjuster`. */
+/** Why an event's date differs from MySQL's: a zero month or day, an impossible day, or `enable.time.adjuster`. */
 export type DateChange = 'zero' | 'invalid' | 'adjusted'
 export type OnDateChange = (change: DateChange) => void
 
@@ -28,14 +28,14 @@ function fromDays(
     const century = adjustsYears && year < 100 ? (year < 70 ? 2000 : 1900) : 0
     const days = countDays(century + year, month, day)
     if (century > 0) onChange('adjusted')
-    // The mode ALLOW_INVALID_DATES stores any day up to 31.
+    // With ALLOW_INVALID_DATES, MySQL stores dates such as February 31, which overflow into the next month here.
     if (day > 28 && month < 12 && days >= countDays(century + year, month + 1, 1))
       onChange('invalid')
     return convert(days, time, micros)
   }
 }
 
-/** Reads a number, and counts the digits beyond `end` as zeros. */
+/** Parses `count` ASCII digits of a date or time. Digits beyond the end of the text count as zeros. */
 function readDigits(bytes: Buffer, start: number, count: number, end: number): number {
   let value = 0
   for (let at = start; at < start + count; at++)
@@ -52,15 +52,15 @@ function parseWith(convert: FromParts): Codec['fromResult'] {
   }
 }
 
-/** A fraction takes one byte for every two digits. */
+/** Reads the fractional seconds of a time in the binlog, which take one byte for every two digits. */
 function readMicros(cursor: Cursor, digits: number): number {
   const size = (digits + 1) >> 1
   return cursor.uintBigEndian(size) * 100 ** (3 - size)
 }
 
-/** Converts hours, six bits of minutes and six bits of seconds. */
+/** Converts a packed binlog time (hours, six bits of minutes, six bits of seconds) to seconds. */
 const unpackTime = (bits: number) => (bits >> 12) * 3600 + ((bits >> 6) & 63) * 60 + (bits & 63)
-/** Converts the decimal number hhmmss of the formats before MySQL 5.6. */
+/** Converts a time that is stored as the decimal number hhmmss, as before MySQL 5.6, to seconds. */
 const unpackOldTime = (digits: number) =>
   Math.trunc(digits / 1e4) * 3600 + (Math.trunc(digits / 100) % 100) * 60 + (digits % 100)
 
@@ -103,7 +103,7 @@ export function createDatetimeCodec(
     createReader({ code, meta }) {
       if (code === ColumnCode.oldDatetime && length === 0) return readOld
       if (code !== ColumnCode.datetime) return undefined
-      // A sign bit, 17 bits of year × 13 + month, 5 of the day, and 17 of the time.
+      // A DATETIME in the binlog has a sign bit, 17 bits for year × 13 + month, 5 for the day, and 17 for the time.
       return (cursor) => {
         const bits = cursor.uintBigEndian(5) - 2 ** 39
         const months = Math.floor(bits / 2 ** 22)
@@ -163,7 +163,7 @@ export function createTimeCodec(
       if (code === ColumnCode.oldTime && length === 0)
         return (cursor) => convert(unpackOldTime(cursor.int(3)) * 1e6)
       if (code !== ColumnCode.time) return undefined
-      // The time and its fraction are one signed number, stored with an offset of half its range.
+      // A TIME in the binlog is one signed number including the fraction, stored with half its range added.
       const size = (meta + 1) >> 1
       const unit = 256 ** size
       return (cursor) => {
@@ -176,7 +176,7 @@ export function createTimeCodec(
   }
 }
 
-/** The year 0000 is stored as 0, which Debezium reports as 1900. */
+/** MySQL stores the YEAR 0000 as 0, which Debezium reports as 1900. */
 export function createYearCodec(): Codec {
   return {
     schema: logical('int32', 'io.debezium.time.Year'),

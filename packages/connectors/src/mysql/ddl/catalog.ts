@@ -6,7 +6,7 @@ import { DdlError, tokenize, Tokens } from './tokens.ts'
 interface TableChange {
   readonly table: TableName
   readonly previous?: TableName | undefined
-  /** The clause that adds or removes rows without logging them, and the tables that it affects. */
+  /** A DDL clause that adds or removes rows without binlog rows events, such as DROP PARTITION, and its tables. */
   readonly unlogged?: { readonly clause: string; readonly tables: readonly TableName[] } | undefined
 }
 
@@ -21,12 +21,12 @@ export type SchemaChange =
 type TableSchemaChange =
   | (TableChange & { readonly type: 'DROP' | 'TRUNCATE'; readonly wasUnknown?: boolean })
   | (TableChange & { readonly type: 'CREATE' | 'ALTER'; readonly table: TableDefinition })
-  /** The statement builds on a table without a known definition, or renames a view. */
+  /** The DDL's result is unknown, because it builds on a table without a known definition, or renames a view. */
   | (TableChange & { readonly type: 'UNKNOWN' })
-  /** The statement was not understood. The table keeps its definition, if it had one. */
+  /** The DDL could not be parsed or applied. The table keeps its definition, if it had one. */
   | (TableChange & { readonly type: 'FAILED'; readonly reason: string })
 
-/** The settings of a statement's session that change its meaning. */
+/** The MySQL session settings that change the meaning of a DDL statement. */
 export interface Session {
   readonly hasEscapes?: boolean
   readonly serverCharset?: string | undefined
@@ -51,9 +51,9 @@ const UNLOGGED_CLAUSES = [
 const TABLE_STATEMENT =
   /\b(CREATE|ALTER|RENAME|DROP)\s+((OR\s+REPLACE|ONLINE|IGNORE)\s+)*TABLES?\b/i
 
-/** The databases and tables of a server, as a sequence of DDL statements leaves them. */
+/** An in-memory model of a MySQL server's databases and tables, which is built by applying DDL statements in order. */
 export class Catalog {
-  /** The tables that the last statement built on, with the definitions that they had before it. */
+  /** The tables that the last DDL statement altered, renamed or copied, with their definitions before it. */
   readonly sources: Map<string, readonly [TableName, TableDefinition | undefined]> = new Map()
   readonly #written = new Set<string>()
   readonly #isMySql: boolean
@@ -86,8 +86,8 @@ export class Catalog {
   }
 
   /**
-   * Applies a statement and returns its changes: none if it concerns neither tables nor databases. Throws `DdlError`
-   * if not even the name of its table can be read.
+   * Applies a DDL statement to the known definitions, and returns its changes: none if it concerns neither tables nor
+   * databases. Throws `DdlError` if not even the name of its table can be read.
    */
   apply(sql: string, database: string, session: Session = {}): SchemaChange[] {
     this.sources.clear()
@@ -151,7 +151,7 @@ export class Catalog {
     ]
   }
 
-  /** MariaDB logs the state of a sequence as rows. A definition without columns marks them as no table's. */
+  /** Defines a MariaDB sequence as a table without columns, so that the binlog rows with its state are skipped. */
   #createSequence(tokens: Tokens): SchemaChange[] {
     tokens.accept('IF NOT EXISTS')
     this.#put(this.#emptyTable(this.#parseName(tokens)))
@@ -281,7 +281,7 @@ export class Catalog {
     name: TableName,
     table: TableDefinition | undefined,
   ): TableSchemaChange {
-    // With IF EXISTS, MariaDB also logs a rename that did nothing. No real one has an existing table as its target.
+    // MariaDB also logs a RENAME TABLE IF EXISTS that did nothing. That is the case if the new name is already taken.
     if (table === undefined && this.#use(name) !== undefined)
       return { type: 'UNKNOWN', table: previous }
     this.forget(previous)

@@ -3,14 +3,14 @@ import { type SqlType, sqlTypes } from './types.table.ts'
 
 export type ColumnDefault =
   | { readonly kind: 'text'; readonly text: string }
-  /** A literal such as `x'ff'` or `b'101'`. `text` holds its digits. */
+  /** A column default such as `x'ff'` or `b'101'`. `text` holds its digits. */
   | { readonly kind: 'hex' | 'bits'; readonly text: string }
   | { readonly kind: 'now' }
 
 export interface ColumnDefinition {
   readonly name: string
   readonly type: SqlType
-  /** The type as it was written, in upper case, with UNSIGNED and ZEROFILL. */
+  /** The column's type as the DDL spells it, in upper case, with UNSIGNED and ZEROFILL. */
   readonly typeName: string
   readonly isUnsigned: boolean
   readonly length: number | undefined
@@ -20,7 +20,7 @@ export interface ColumnDefinition {
   readonly isAutoIncremented: boolean
   readonly isGenerated: boolean
   readonly isInvisible: boolean
-  /** Undefined also for NULL and for an expression. */
+  /** The column's default. Undefined if it has none, or if that is NULL or an expression. */
   readonly default: ColumnDefault | undefined
   /** The members of an ENUM or SET. */
   readonly members: readonly string[] | undefined
@@ -34,7 +34,7 @@ export interface ParsedColumn {
 
 type Draft = { -readonly [Key in keyof ColumnDefinition]: ColumnDefinition[Key] }
 
-/** Longer spellings come first, so that CHAR does not match the start of CHAR VARYING. */
+/** The names of MySQL's column types, longest first, so that CHAR does not match the start of CHAR VARYING. */
 const SPELLINGS = sqlTypes
   .flatMap((type) => type.names.split(',').map((name) => ({ name, type })))
   .toSorted((a, b) => b.name.length - a.name.length)
@@ -49,7 +49,7 @@ const OPTIONS_WITHOUT_EFFECT =
     ',',
   )
 
-/** Parses a column's name, type and attributes, up to the end or to FIRST or AFTER. */
+/** Parses a column's name, type and attributes in DDL, and stops before a FIRST or AFTER clause. */
 export function parseColumn(tokens: Tokens): ParsedColumn {
   let name = tokens.name()
   while (tokens.accept('.')) name = tokens.name()
@@ -155,7 +155,7 @@ export function isAtCharset(tokens: Tokens): boolean {
   return tokens.isAt(...CHARSET, 'COLLATE')
 }
 
-/** Parses a CHARACTER SET or COLLATE clause. Returns undefined if it leaves the character set to the context. */
+/** Returns the character set of a CHARACTER SET or COLLATE clause, or undefined if the default one applies. */
 export function parseCharset(tokens: Tokens): string | undefined {
   tokens.accept(...CHARSET, 'COLLATE')
   // A collation's name starts with its character set, except for MariaDB's uca1400 family.
@@ -165,7 +165,7 @@ export function parseCharset(tokens: Tokens): string | undefined {
 
 export function parseDefault(tokens: Tokens): ColumnDefault | undefined {
   let value = parseOperand(tokens)
-  // MariaDB accepts expressions without parentheses.
+  // MariaDB accepts an expression without parentheses as a column's default. It is skipped, since it is no constant.
   while (tokens.peek()?.kind === 'symbol') {
     while (tokens.peek()?.kind === 'symbol') tokens.next()
     parseOperand(tokens)

@@ -2,8 +2,8 @@ import type { ColumnDefinition } from './column-definition.ts'
 import type { TableDefinition } from './table-definition.ts'
 
 /**
- * Compares a tracked definition with the one that the server shows, in what decides the keys and values of events. The
- * server spells many types in its own way, which is no difference.
+ * Compares a table's definition in the schema history with SHOW CREATE TABLE, as far as it affects change events. MySQL
+ * prints many types under another name than the DDL used, which does not count as a difference.
  */
 export function findDifference(known: TableDefinition, shown: TableDefinition): string | undefined {
   const { length } = shown.columns
@@ -18,7 +18,7 @@ export function findDifference(known: TableDefinition, shown: TableDefinition): 
 
 function isSameColumn(known: ColumnDefinition, shown: ColumnDefinition): boolean {
   if (known.name !== shown.name || (!known.isOptional && shown.isOptional)) return false
-  // MariaDB's JSON is LONGTEXT.
+  // MariaDB shows a column that was declared as JSON as LONGTEXT, so the two types count as equal.
   if (known.type.kind === 'json' && shown.type.kind === 'text')
     return shown.charset!.startsWith('utf8')
   return describeType(known) === describeType(shown)

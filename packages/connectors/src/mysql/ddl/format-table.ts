@@ -3,11 +3,11 @@ import type { ColumnDefault, ColumnDefinition } from './column-definition.ts'
 import { PRIMARY } from './indexes.ts'
 import type { TableDefinition } from './table-definition.ts'
 
-/** Returns a CREATE TABLE statement from which the catalog builds the same definition. */
+/** Formats a table's definition as a CREATE TABLE statement that parses back to the same definition. */
 export function formatTable(table: TableDefinition): string {
   const name = quoteName(table.database, table.name)
   if (table.columns.length === 0) return `CREATE SEQUENCE ${name}`
-  // Of several unique keys, the first becomes the key of the records.
+  // The index that supplies the record key is written first, because the DDL parser picks the first unique one.
   const rank = (columns: readonly string[]) => Number(columns.join() !== table.key.join())
   const indexes = table.indexes
     .toSorted((a, b) => rank(a.columns) - rank(b.columns))
@@ -18,7 +18,7 @@ export function formatTable(table: TableDefinition): string {
     })
   const body = [...table.columns.map(formatColumn), ...indexes].join(', ')
   const comment = table.comment === undefined ? '' : ` COMMENT ${quote(table.comment)}`
-  // The catalog keeps only whether a table is partitioned, so any method will do.
+  // A table's definition records only whether it is partitioned, so any PARTITION BY clause will do.
   const partitioning = table.isPartitioned ? ' PARTITION BY KEY ()' : ''
   return `CREATE TABLE ${name} (${body}) ENGINE ${table.engine} CHARSET ${table.charset}${comment}${partitioning}`
 }

@@ -3,9 +3,9 @@ import type { Tokens } from './tokens.ts'
 export const PRIMARY = 'primary'
 
 export interface Index {
-  /** In lower case. */
+  /** The index's name, in lower case. */
   readonly name: string
-  /** A key part that is an expression has an empty name. */
+  /** The names of the indexed columns, with an empty string for a part of the index that is an expression. */
   readonly columns: readonly string[]
   readonly isUnique: boolean
 }
@@ -25,7 +25,7 @@ export class IndexEditor {
     this.#added.push({ ...index, name: index.name?.toLowerCase() })
   }
 
-  /** Parses a key or constraint of CREATE TABLE or ADD. */
+  /** Parses an index or constraint in CREATE TABLE or ALTER TABLE … ADD. */
   parse(tokens: Tokens): void {
     let name: string | undefined
     if (tokens.accept('CONSTRAINT')) {
@@ -52,7 +52,7 @@ export class IndexEditor {
     this.#renamed.set(from.toLowerCase(), to.toLowerCase())
   }
 
-  /** `kept` are the old indexes, with the new names of their remaining columns. */
+  /** Returns a table's indexes after the DDL. `kept` are the old ones, with column renames and drops applied. */
   finish(kept: readonly Index[]): Index[] {
     const indexes = kept
       .filter(({ name, columns }) => columns.length > 0 && !this.#dropped.has(name))
@@ -63,7 +63,7 @@ export class IndexEditor {
       let name = index.name ?? base
       if (index.name === undefined)
         for (let number = 2; name === PRIMARY || isTaken(name); number++) name = `${base}_${number}`
-      // The server accepts a name that is taken only with IF NOT EXISTS.
+      // An index whose name is taken is skipped: the server can have accepted that DDL only with IF NOT EXISTS.
       if (!isTaken(name)) indexes.push({ ...index, name })
     }
     return indexes

@@ -18,22 +18,22 @@ export interface TableName {
 export interface TableDefinition extends TableName {
   readonly charset: string
   readonly columns: readonly ColumnDefinition[]
-  /** The primary key, or else the first unique key whose columns are all NOT NULL. */
+  /** The columns of the record key: the primary key, or else the first unique key whose columns are all NOT NULL. */
   readonly key: readonly string[]
   readonly indexes: readonly Index[]
   readonly comment: string | undefined
-  /** In lower case. A table that names none is taken for InnoDB, because the binlog lacks the session's default. */
+  /** The storage engine, in lower case. InnoDB is assumed if the DDL names none, as the binlog lacks the default. */
   readonly engine: string
   readonly isPartitioned: boolean
 }
 
 export const INNODB = 'innodb'
 
-/** An added column, or the new definition of the column `replaces`. */
+/** A column that a DDL statement adds, or its new definition of the existing column named in `replaces`. */
 interface ColumnEdit {
   readonly replaces: string | undefined
   readonly column: ColumnDefinition
-  /** The column that it follows; null for FIRST. */
+  /** The column named in the DDL's AFTER clause: null for FIRST, and undefined if it gives no position. */
   readonly after: string | null | undefined
 }
 
@@ -61,7 +61,7 @@ const TABLE_OPTIONS =
 
 const isSameName = (a: string | undefined, b: string) => a?.toLowerCase() === b.toLowerCase()
 
-/** MySQL recognizes its generated invisible primary key by the definition, even if a user wrote that. */
+/** Finds the invisible primary key `my_row_id`. MySQL treats it as generated even if a user declared it that way. */
 function findGeneratedKey({
   columns: [first],
   indexes,
@@ -89,7 +89,7 @@ export class TableEditor {
   readonly #dropped = new Set<ColumnDefinition>()
   readonly #defaults = new Map<string, ColumnDefinition['default']>()
   readonly #invisible = new Map<string, boolean>()
-  /** The character set of CONVERT TO. MariaDB lets another clause give the table a different default. */
+  /** The character set of ALTER TABLE … CONVERT TO. In MariaDB, another clause can set a different table default. */
   #converted: string | undefined
   #charset: string | undefined
   #comment: string | undefined
@@ -105,21 +105,21 @@ export class TableEditor {
     this.#isPartitioned = table.isPartitioned
   }
 
-  /** Takes the whole statement, because its partitioning follows any other clause without a comma. */
+  /** Searches the whole DDL statement for its partitioning clause, which can follow any other without a comma. */
   parsePartitioning(statement: Tokens): void {
     const tokens = new Tokens(statement.all)
     tokens.skipTo('PARTITION BY', 'REMOVE PARTITIONING')
     if (tokens.hasMore()) this.#isPartitioned = tokens.isAt('PARTITION BY')
   }
 
-  /** Parses a column, key or constraint. */
+  /** Parses a column, index or constraint in DDL, and adds it to the table's definition. */
   add(tokens: Tokens, skipsExisting = false): void {
     if (tokens.isAt(...KEYS)) return this.indexes.parse(tokens)
     const name = tokens.peek()?.text ?? ''
     const isAdded = this.#edits.some((edit) => isSameName(edit.column.name, name))
     if (!skipsExisting || (!isAdded && this.#find(name) === undefined))
       return this.#defineColumn(tokens, undefined)
-    // MariaDB skips the column, but still adds its key.
+    // With ADD COLUMN IF NOT EXISTS, MariaDB skips an existing column, but still adds the key that it declares.
     const { key } = parseColumn(tokens)
     if (key !== undefined)
       this.indexes.add({
@@ -177,7 +177,7 @@ export class TableEditor {
     const mayBeMissing = tokens.accept('IF EXISTS')
     const name = verb === 'MODIFY' ? (tokens.peek()?.text ?? '') : tokens.name()
     const old = this.#find(name)
-    // If the old column is gone, MariaDB redefines the column that the statement adds under the new name.
+    // If CHANGE or MODIFY names a column that is gone, MariaDB applies it to one that the same ALTER TABLE adds.
     const newName = verb === 'MODIFY' || verb === 'CHANGE' ? tokens.peek()?.text : undefined
     const added = this.#edits.findIndex((edit) => isSameName(newName, edit.column.name))
     if (verb === 'ALTER') {
@@ -219,7 +219,7 @@ export class TableEditor {
     this.#charset ??= this.#converted ?? this.#table.charset
     const columns = this.#arrangeColumns()
     const find = (name: string) => columns.find((column) => isSameName(column.name, name))
-    // The server also keeps a key part for a column that the statement drops and adds again.
+    // Indexes follow renamed columns, and keep a column that the same ALTER TABLE drops and adds again.
     const keep = (names: readonly string[]) =>
       names.flatMap((name) => {
         const edit =
@@ -280,7 +280,7 @@ export class TableEditor {
   }
 
   #complete(column: ColumnDefinition, key: readonly string[]): ColumnDefinition {
-    // MariaDB's JSON is LONGTEXT, so CONVERT TO applies to it.
+    // MariaDB's JSON is an alias of LONGTEXT, so ALTER TABLE … CONVERT TO changes its character set too.
     if (
       this.#isMariaDb &&
       column.type.kind === 'json' &&

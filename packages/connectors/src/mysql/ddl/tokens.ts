@@ -4,19 +4,19 @@ export class DdlError extends Error {
 }
 
 export interface Token {
-  /** `name` is in backticks. A `string` in double quotes is a name if the session had ANSI_QUOTES. */
+  /** The kind of SQL token. A `name` is in backticks. With ANSI_QUOTES, a double-quoted `string` is a name too. */
   readonly kind: 'word' | 'name' | 'string' | 'symbol' | 'group'
   readonly text: string
-  /** A word in upper case, or a symbol; otherwise empty. */
+  /** The token's text for matching SQL keywords: a word in upper case, or a symbol. Empty for quoted text. */
   readonly keyword: string
-  /** The tokens between a group's parentheses. */
+  /** If the token is a group in parentheses, the SQL tokens inside it. */
   readonly items?: readonly Token[]
 }
 
-/** The server runs the text of a comment that starts with `/*!`, so only its delimiters are skipped. */
+/** Matches white space and SQL comments. MySQL executes a comment that starts with `/*!`, so its text is kept. */
 const SKIPPED = /\s+|(?:#|--(?=\s|$))[^\n]*|\/\*M?!\d*|\/\*[^]*?\*\//y
 const MARIADB_COMMENT = /\/\*M![^]*?\*\//y
-/** Directly after a name, a dot and digits are the next part of that name, as in `sales.2024`. */
+/** Matches an SQL number or unquoted word. In a name such as `sales.2024`, the `.2024` is not a number. */
 const WORD =
   /(?:\d+\.\d*|(?<![\w$\u0080-\uffff])\.\d+|\d+)(?:e[+-]?\d+)?(?![\w$\u0080-\uffff])|[\w$\u0080-\uffff]+/iy
 const ESCAPES = new Map(
@@ -24,9 +24,9 @@ const ESCAPES = new Map(
 )
 
 export interface Dialect {
-  /** MySQL takes MariaDB's executable comments for plain ones. */
+  /** Whether the server is MySQL, which ignores the `/*M!` comments that MariaDB executes. */
   readonly isMySql?: boolean
-  /** False with NO_BACKSLASH_ESCAPES. */
+  /** Whether backslashes escape in SQL strings. False in the SQL mode NO_BACKSLASH_ESCAPES. */
   readonly hasEscapes?: boolean
 }
 
@@ -39,7 +39,7 @@ export function tokenize(sql: string, dialect: Dialect = {}): Tokens {
   return new Tokens(tokens)
 }
 
-/** Like `tokenize`, but ends at the rows of an INSERT, which can be large, or where binary data breaks the syntax. */
+/** Tokenizes enough of a DML statement to find its tables. It stops early in a large INSERT, or at a syntax error. */
 export function tokenizeStart(sql: string, dialect: Dialect): Tokens {
   const tokens: Token[] = []
   scan(/^(INSERT|REPLACE)\b/i.test(sql) ? sql.slice(0, 65_536) : sql, dialect, tokens)
@@ -96,7 +96,7 @@ function scanQuoted(sql: string, start: number, quote: string, hasEscapes: boole
   return undefined
 }
 
-/** A cursor over tokens. */
+/** A cursor over the tokens of an SQL statement. */
 export class Tokens {
   readonly all: readonly Token[]
   #at = 0
@@ -118,26 +118,26 @@ export class Tokens {
     return this.all[this.#at++]!
   }
 
-  /** Whether one of the phrases comes next. A phrase is keywords separated by blanks. */
+  /** Whether the SQL continues with one of the phrases, such as `IF NOT EXISTS`. Consumes no token. */
   isAt(...phrases: readonly string[]): boolean {
     return phrases.some((phrase) =>
       phrase.split(' ').every((word, index) => this.peek(index)?.keyword === word),
     )
   }
 
-  /** Consumes the first of the phrases that comes next, and returns whether there was one. */
+  /** If the SQL continues with one of the keyword phrases, consumes it and returns true. */
   accept(...phrases: readonly string[]): boolean {
     const phrase = phrases.find((each) => this.isAt(each))
     if (phrase !== undefined) this.#at += phrase.split(' ').length
     return phrase !== undefined
   }
 
-  /** Skips tokens up to one of the phrases, or to the end. */
+  /** Skips SQL tokens up to one of the keyword phrases, or to the end. */
   skipTo(...phrases: readonly string[]): void {
     while (this.hasMore() && !this.isAt(...phrases)) this.#at++
   }
 
-  /** Like `skipTo`, and returns the skipped tokens. */
+  /** Consumes and returns the SQL tokens up to one of the keyword phrases, or to the end. */
   takeUntil(...phrases: readonly string[]): Tokens {
     const start = this.#at
     this.skipTo(...phrases)
@@ -150,13 +150,13 @@ export class Tokens {
     return this.next().text
   }
 
-  /** Reads the value of an option, which may follow an equals sign. */
+  /** Reads the value of a DDL option such as `ENGINE = InnoDB`, whose equals sign is optional. */
   optionValue(): string {
     this.accept('=')
     return this.next().text
   }
 
-  /** Reads a list in parentheses. */
+  /** Reads a comma-separated SQL list in parentheses, and returns the tokens of each item. */
   list(): Tokens[] {
     if (!this.isAt('(')) throw this.unexpected()
     return new Tokens(this.next().items!).splitRest()

@@ -23,14 +23,14 @@ export type ColumnKind =
   | 'inet6'
 
 export interface SqlType {
-  /** Spellings, separated by commas. */
+  /** The column type's name and its synonyms in DDL, separated by commas. */
   readonly names: string
   readonly kind: ColumnKind
   /** The constant of `java.sql.Types` that Debezium puts in schema change events. */
   readonly jdbcType: number
-  /** The size of an integer. */
+  /** The size in bytes of an integer column type. */
   readonly bytes?: number
-  /** The length if the definition gives none. */
+  /** The column type's default length, for DDL that gives none. */
   readonly length?: number
   readonly charset?: string
   /** Whether values are padded to the column's length. */

@@ -31,7 +31,7 @@ export function findWrittenTables(
   if (tokens.accept('WITH', 'ANALYZE FORMAT'))
     tokens.skipTo('INSERT', 'REPLACE', 'UPDATE', 'DELETE')
   tokens.accept('ANALYZE')
-  // The server logs a call of a stored function that changed rows as SELECT or DO.
+  // MySQL logs a call of a stored function that changed rows as SELECT or DO, which does not name the changed tables.
   if (tokens.accept('SELECT', 'DO')) return []
   if (!tokens.isAt('INSERT', 'REPLACE', 'LOAD', 'UPDATE', 'DELETE')) return undefined
   const verb = tokens.next().keyword
@@ -68,7 +68,7 @@ function findDeleted(tokens: Tokens, database: string): TableName[] {
   return targets.flatMap(({ name }) => resolve(references, name))
 }
 
-/** An alias that is not found could mean any of the tables. */
+/** Resolves a table alias in an UPDATE or DELETE. An unknown alias could mean any table, so it returns them all. */
 function resolve(references: Reference[], alias: string): Reference[] {
   const found = references.filter((each) => each.alias.toLowerCase() === alias.toLowerCase())
   return found.length > 0 ? found : references

@@ -6,9 +6,9 @@ export type Dialect = 'postgres' | 'mysql'
 export interface JdbcUrl {
   readonly dialect: Dialect
   readonly database: string
-  /** The same connection in the keys of the change-capture connectors, whose code opens it. */
+  /** The JDBC URL's settings as Debezium's `database.*` keys, since the change capture code opens the connection. */
   readonly properties: Properties
-  /** By name in lower case. */
+  /** The JDBC driver's parameters, from the URL and the `connection.*` keys, by lower-case name. */
   readonly parameters: ReadonlyMap<string, string>
 }
 
@@ -19,7 +19,7 @@ const TLS_MODES = {
   mysql: /^(disabled?|preferred|required|trust|verify[-_]ca|verify_identity|verify-full)$/,
 }
 
-/** Throws `ConfigError`. Its message never contains the URL, which may hold a password. */
+/** Parses `connection.url`, or throws a `ConfigError` that omits the URL, because that may hold a password. */
 export function parseJdbcUrl(config: Properties): JdbcUrl {
   const [, scheme, host = '', port, path = '', query = ''] =
     URL_FORM.exec(config['connection.url']?.trim() ?? '') ?? []

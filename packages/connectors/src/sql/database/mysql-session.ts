@@ -22,13 +22,13 @@ import {
 const PREPARED_COUNT_MAX = 32
 const NO_SUCH_TABLE = 1146
 const INCOMPLETE_ROLLBACK = 1196
-/** Nulls, duplicates, bad or long values and names, foreign keys, JSON, geometry, checks, partitions and triggers. */
+/** The MySQL error codes that a bad record causes, such as a duplicate key, a value too long or a failed constraint. */
 const DATA_ERRORS = new Set([
   1048, 1059, 1060, 1062, 1067, 1103, 1118, 1166, 1216, 1217, 1263, 1264, 1265, 1292, 1299, 1300,
   1364, 1365, 1366, 1367, 1369, 1406, 1411, 1416, 1441, 1451, 1452, 1526, 1586, 1644, 1690, 3037,
   3140, 3144, 3157, 3548, 3617, 3643, 3819, 3854, 3988, 4025,
 ])
-/** In strict mode the server rejects a value that does not fit, instead of changing it. */
+/** Turns on strict mode, in which MySQL rejects a value that does not fit its column instead of changing it. */
 const SESSION = `SET sql_mode = CONCAT_WS(',', 'STRICT_ALL_TABLES',
   NULLIF(REPLACE(REPLACE(@@global.sql_mode, 'NO_BACKSLASH_ESCAPES', 'STRICT_ALL_TABLES'),
     'EMPTY_STRING_IS_NULL', 'STRICT_ALL_TABLES'), ''))`
@@ -37,7 +37,7 @@ const READ_TRAITS = `SELECT VERSION(), @@character_set_database, @@lower_case_ta
     WHERE collation_name IN ('utf8mb4_0900_bin', 'utf8mb4_nopad_bin'))`
 const COMMENT_LOCK = "'samsa.table.comment'"
 
-/** By the protocol's type code: the type, and the one for an unsigned column if that differs. */
+/** Maps MySQL's column type codes to result types. A second entry is the wider type for an UNSIGNED column. */
 const resultTypes: Readonly<Record<number, readonly [ResultType, ResultType?]>> = {
   1: ['int8', 'int16'],
   2: ['int16', 'int32'],
@@ -63,7 +63,7 @@ export class MySqlSession implements Session {
   readonly dialect: Dialect = 'mysql'
   readonly mySql: MySqlTraits
   readonly #connection: Connection
-  /** Statement IDs by their text, the least recently used first. */
+  /** The IDs of the prepared statements by their SQL, the least recently used first. */
   readonly #prepared = new Map<string, number>()
 
   private constructor(connection: Connection, traits: MySqlTraits) {
@@ -114,7 +114,7 @@ export class MySqlSession implements Session {
   }
 
   async describeTable(table: TableName): Promise<readonly TableColumn[] | undefined> {
-    // The table may have changed, and MySQL would go on converting parameters to the old types of its columns.
+    // Prepared statements are closed, because after ALTER TABLE MySQL would convert their parameters to the old types.
     for (const id of this.#prepared.values()) closeStatement(this.#connection, id)
     this.#prepared.clear()
     try {
@@ -130,7 +130,7 @@ export class MySqlSession implements Session {
     }
   }
 
-  /** A view has no engine, and its tables may have any. */
+  /** Whether the table's storage engine has transactions. False for a view, whose tables may have any engine. */
   async isTransactional(table: TableName): Promise<boolean> {
     const rows = await this.#connection.query(`SELECT transactions FROM information_schema.engines
       WHERE engine IN (SELECT engine FROM information_schema.tables WHERE ${matchTable(table)})`)
@@ -156,7 +156,7 @@ export class MySqlSession implements Session {
     if (isLocked !== '1')
       throw new RetriableError(`Another connection holds the lock ${COMMENT_LOCK}.`)
     try {
-      // While ALTER TABLE waits for an open transaction, it blocks all other queries of the table.
+      // The lock timeout is short, because a waiting ALTER TABLE blocks all other queries of the table.
       await this.run('SET lock_wait_timeout = 1')
       const comment = quoteMySqlText(update(await this.readComment(table)))
       await this.run(`ALTER TABLE ${quoteName(...table)} COMMENT = ${comment}`)
@@ -215,7 +215,7 @@ export class MySqlSession implements Session {
   }
 }
 
-/** The session's `sql_mode` lets a backslash start an escape. */
+/** Quotes a MySQL string with backslash escapes, which relies on the session not having NO_BACKSLASH_ESCAPES. */
 export function quoteMySqlText(text: string): string {
   return `'${text.replaceAll(/['\\]/g, '$&$&').replaceAll('\0', '\\0')}'`
 }
@@ -234,7 +234,7 @@ function readRow(payload: Buffer, isBinary: readonly boolean[]): ResultRow {
   })
 }
 
-/** A definition starts with the catalog, the database, two names of the table and the name, and ends in 12 bytes. */
+/** Parses MySQL's column definition packet: the name is its fifth string, and its last 12 bytes describe the type. */
 export function readColumn(payload: Buffer): ResultColumn {
   const cursor = new Cursor(payload)
   const name = Array.from({ length: 5 }, () => cursor.text(cursor.packed()))[4]!
@@ -249,7 +249,7 @@ export function readColumn(payload: Buffer): ResultColumn {
     type: code === BIT_TYPE && length === 1 ? 'bit' : isUnsigned ? unsigned : signed,
     isOptional: (flags & FLAG.notNull) === 0,
     isGenerated: (flags & FLAG.autoIncrement) !== 0,
-    // The length counts the sign and the point.
+    // MySQL's length of a DECIMAL column includes the sign and the decimal point, which its precision does not.
     precision: code === DECIMAL_TYPE ? length - Math.sign(scale) - Number(!isUnsigned) : undefined,
     scale,
   }

@@ -1,4 +1,4 @@
-// Prepared statements in MySQL's binary protocol, on the connection that change capture uses.
+// Adds prepared statements, in MySQL's binary protocol, to the connection class of the change capture connectors.
 import type { Connection } from '../../mysql/connection.ts'
 import type { Parameter } from './session.ts'
 
@@ -8,7 +8,7 @@ const COM_STMT_SEND_LONG_DATA = 0x18
 const COM_STMT_CLOSE = 0x19
 const TYPE = { double: 5, null: 6, integer: 8, decimal: 246, blob: 252, text: 253 }
 const UNSIGNED = 0x8000
-/** A command holds less than 16 MB, so longer values are sent ahead in parts. */
+/** Longer parameters are sent ahead with COM_STMT_SEND_LONG_DATA, because a MySQL packet holds less than 16 MB. */
 const INLINE_LENGTH_MAX = 1 << 16
 const PART_BYTES_MAX = 1 << 20
 
@@ -23,7 +23,7 @@ export async function prepareStatement(connection: Connection, sql: string): Pro
   const payloads = await connection.receive()
   const head = payloads[0]!
   const [columnCount, parameterCount] = [head.readUInt16LE(5), head.readUInt16LE(7)]
-  // Each list of definitions that is not empty ends with an EOF packet.
+  // MySQL responds to a prepare with parameter and column definitions. Each non-empty list ends with an EOF packet.
   const start = 1 + parameterCount + Math.sign(parameterCount)
   while (payloads.length < start + columnCount + Math.sign(columnCount))
     for (const payload of await connection.receive()) payloads.push(payload)
@@ -46,7 +46,7 @@ export async function executeStatement(
   const values = parameters.map(simplify)
   const size = values.reduce<number>((sum, value) => sum + measure(value), at)
   const command = startCommand(COM_STMT_EXECUTE, id, size)
-  // One iteration, and the types of the parameters follow.
+  // Sets COM_STMT_EXECUTE's iteration count to 1, and its flag that the types of the parameters follow.
   command[6] = command[typesAt - 1] = 1
   for (const [index, value] of values.entries()) {
     command.writeUInt16LE(typeOf(parameters[index]!, value), typesAt + 2 * index)
@@ -55,7 +55,7 @@ export async function executeStatement(
     else if (typeof value === 'bigint') at = command.writeBigInt64LE(BigInt.asIntN(64, value), at)
     else if (value.length > INLINE_LENGTH_MAX) sendAhead(connection, id, index, value)
     else {
-      // A length-encoded integer of three bytes.
+      // A string or blob parameter is prefixed with MySQL's marker 0xfd and its length in three bytes.
       const length = typeof value === 'string' ? command.write(value, at + 4) : value.length
       if (typeof value !== 'string') command.set(value, at + 4)
       at = command.writeUInt32LE(length * 256 + 0xfd, at) + length
@@ -83,7 +83,7 @@ function typeOf(given: Parameter, value: WireValue): number {
   return typeof given === 'string' ? TYPE.text : TYPE.decimal
 }
 
-/** An upper bound: a character takes at most three bytes for each of its UTF-16 units. */
+/** Returns an upper bound of a parameter's encoded size. UTF-8 takes at most three bytes for each UTF-16 unit. */
 function measure(value: WireValue): number {
   if (value === null || typeof value === 'number' || typeof value === 'bigint') return 8
   return value.length > INLINE_LENGTH_MAX ? 0 : 4 + 3 * value.length

@@ -11,7 +11,7 @@ export async function openSession(context: ConnectorContext<unknown>): Promise<S
   try {
     return await (url.dialect === 'postgres' ? PostgresSession : MySqlSession).open(context, url)
   } catch (error) {
-    // The advice in these errors names the keys of the change-capture connectors.
+    // Connection errors name Debezium's `database.*` keys, which are replaced here with the JDBC connectors' keys.
     if (error instanceof Error && !context.signal.aborted)
       error.message = error.message
         .replace('database.user and database.password', 'the user and connection.password')
@@ -22,7 +22,7 @@ export async function openSession(context: ConnectorContext<unknown>): Promise<S
   }
 }
 
-/** Validates the URL and whatever `validate` does, without connecting: a connector may be created before its database. */
+/** Validates a JDBC connector's URL and config without connecting, since it may be created before its database. */
 export function findProblems(
   context: ConnectorContext<unknown>,
   validate: () => unknown,

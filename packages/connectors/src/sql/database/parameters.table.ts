@@ -43,7 +43,7 @@ export const ignoredParameters: readonly string[] = [
   'zerodatetimebehavior',
 ]
 
-/** The parameters that are implemented, in lower case. */
+/** The JDBC driver parameters that Samsa implements, in lower case. */
 export const knownParameters = {
   postgres: [
     'user',
@@ -80,7 +80,7 @@ export const knownParameters = {
   ],
 } as const
 
-/** Keys that start with `connection.` and belong to the connectors. The others are parameters of the driver. */
+/** Matches the `connection.*` keys that configure the connector itself. All others are JDBC driver parameters. */
 export const CONNECTOR_KEY: RegExp =
   /^connection\.(url|attempts|backoff\.ms|provider|pool\..*|restart\.on\.errors)$/
 
@@ -92,7 +92,7 @@ export const connectionKeys = {
   'connection.password': { type: 'password', default: null, about: 'The password of the user.' },
 } as const
 
-/** What Confluent's source and sink have in common. */
+/** The config keys that Confluent's JDBC source and sink connectors share. */
 export const confluentKeys = {
   'connection.user': { type: 'string', default: null, about: 'The database user.' },
   'db.timezone': {

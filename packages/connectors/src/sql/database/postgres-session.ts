@@ -16,7 +16,7 @@ import {
   type TableName,
 } from './session.ts'
 
-/** By the type's OID. Every other type is read as text. */
+/** Maps the OIDs of PostgreSQL's column types to the JDBC source's result types. Any other type is read as text. */
 const resultTypes: Readonly<Record<number, ResultType>> = {
   16: 'boolean',
   17: 'bytes',
@@ -33,16 +33,16 @@ const resultTypes: Readonly<Record<number, ResultType>> = {
   1266: 'timetz',
   1700: 'numeric',
 }
-/** The scale that Confluent's connector gives a `numeric` that declares none. */
+/** The scale that Confluent's JDBC source gives a PostgreSQL `numeric` column that declares none. */
 const UNDECLARED_SCALE = 127
 /**
- * Two changes to one row, bad values, constraints, a view's check, bad names, and triggers. 2200H is a sequence that
- * has run out, which is not the fault of a record.
+ * The SQLSTATEs that a bad record causes: two changes to one row, bad values, constraints, a view's check, bad names,
+ * and triggers. 2200H, an exhausted sequence, is excluded because it is not the record's fault.
  */
 const DATA_STATES = /^(21|22(?!00H)|23|44|42602|42701|P0001)/
-/** The state 54000 also means that a table has its largest size, or that writes have stopped to avoid a wraparound. */
+/** Recognizes an oversized row by its message, since SQLSTATE 54000 also covers limits that are no record's fault. */
 const ROW_TOO_LARGE = /index row|row is too big/
-/** Values are parsed, formatted and quoted for the session's own settings. */
+/** The PostgreSQL settings that a JDBC URL's `options` cannot change, because parsing and quoting depend on them. */
 const FIXED_SETTINGS =
   /^(timezone|datestyle|intervalstyle|bytea_output|extra_float_digits|client_encoding|standard_conforming_strings)$/i
 
@@ -121,13 +121,13 @@ export class PostgresSession implements Session {
   async updateComment(table: TableName, update: (comment: string) => string): Promise<void> {
     const quoted = quoteName(...table)
     try {
-      // This lock blocks neither readers nor writers.
+      // SHARE UPDATE EXCLUSIVE serializes updates of the table's comment, but blocks neither readers nor writers.
       await this.run(`BEGIN; LOCK TABLE ONLY ${quoted} IN SHARE UPDATE EXCLUSIVE MODE`)
       await this.run(
         `COMMENT ON TABLE ${quoted} IS ${quoteText(update(await this.readComment(table)))}`,
       )
     } finally {
-      // After an error, COMMIT rolls back.
+      // COMMIT is right after an error too, because PostgreSQL then rolls the transaction back.
       await this.run('COMMIT')
     }
   }
@@ -152,7 +152,7 @@ export class PostgresSession implements Session {
       }
       if (type !== 'numeric') return { ...column, scale: modifier < 0 ? 6 : modifier }
       if (modifier < 0) return { ...column, scale: UNDECLARED_SCALE }
-      // The scale is a signed number in the lowest 11 bits.
+      // The type modifier of `numeric`, less 4, has the precision in its high 16 bits and a signed scale in its low 11.
       return { ...column, precision: (modifier - 4) >> 16, scale: ((modifier - 4) << 21) >> 21 }
     })
   }
@@ -182,7 +182,7 @@ export class PostgresSession implements Session {
   }
 }
 
-/** Returns PostgreSQL's input text for a value. */
+/** Formats a statement's parameter in PostgreSQL's text format. */
 export function formatParameter(value: NonNullable<Parameter>): string {
   if (typeof value === 'string') return value
   if (Object.is(value, -0)) return '-0'

@@ -3,18 +3,18 @@ import type { Dialect } from './jdbc-url.ts'
 
 export type Parameter = null | string | number | bigint | Decimal | Uint8Array
 
-/** A table's name, after that of its schema or database if it has one. */
+/** The parts of a table's qualified name, such as `['public', 'orders']`. The schema or database is optional. */
 export type TableName = readonly string[]
 
 export interface TableColumn {
   readonly name: string
-  /** The database's own name without a size, such as `int8` or `datetime`. For an array, that of its items. */
+  /** The column's SQL type without a size, such as `int8` or `datetime`. For an array, the type of its items. */
   readonly type: string
-  /** The first number of the type: the characters of text, the digits of a decimal, or those of a second's fraction. */
+  /** The first number in a column type such as `varchar(20)`, `decimal(10,2)` or `time(3)`. */
   readonly size?: number | undefined
-  /** The digits after the point of a decimal number, if they are limited. */
+  /** A decimal column's number of digits after the point, if its type limits them. */
   readonly scale?: number | undefined
-  /** Only in MySQL and MariaDB. */
+  /** The column's collation, which is read only from MySQL and MariaDB. */
   readonly collation?: string | undefined
 }
 
@@ -28,7 +28,7 @@ export function parseColumnType(text: string): Omit<TableColumn, 'name'> {
   }
 }
 
-/** The differences among MySQL and MariaDB servers that matter for new tables. */
+/** The differences among MySQL and MariaDB servers that matter when the JDBC sink creates a table. */
 export interface MySqlTraits {
   /** A collation in which texts that differ in case, accents or trailing spaces are not equal. */
   readonly exactCollation: string
@@ -70,40 +70,40 @@ export interface ResultColumn {
   readonly type: ResultType
   readonly isOptional: boolean
   readonly isGenerated: boolean
-  /** The digits of a decimal number, if they are limited. */
+  /** A decimal column's total number of digits, if its type limits them. */
   readonly precision?: number | undefined
-  /** The digits after the point, of a decimal number or of seconds. */
+  /** The column's number of fractional digits, for a decimal or for the seconds of a time. */
   readonly scale: number
 }
 
-/** The database's text for each value, with times in UTC. Binary values are in hexadecimal, after `\x`. */
+/** A row of a query result as the database's text, with times in UTC. Binary values are in hexadecimal, after `\x`. */
 export type ResultRow = readonly (string | null)[]
 
-/** `data`: the values or names in the statement are at fault. `table`: a table does not exist. */
+/** Why an SQL statement failed: `data` if a record's values or names are at fault, `table` if a table is missing. */
 export type FailureKind = 'data' | 'table' | 'other'
 
-/** One connection. Its methods throw `RetriableError` for a failure that can pass, and it must then be closed. */
+/** A JDBC connector's database connection. A transient failure throws `RetriableError`, and it must then be closed. */
 export interface Session {
   readonly dialect: Dialect
-  /** Undefined for PostgreSQL. */
+  /** The properties of a MySQL or MariaDB server that affect new tables. Undefined for PostgreSQL. */
   readonly mySql?: MySqlTraits | undefined
   quote(...name: TableName): string
   /** Runs statements that have neither parameters nor a result. */
   run(sql: string): Promise<void>
-  /** Returns the number of rows that the statement matched. */
+  /** Runs an SQL statement with parameters, and returns the number of rows that it matched. */
   execute(sql: string, parameters: readonly Parameter[]): Promise<number>
-  /** Returns undefined if the table does not exist. */
+  /** Returns a table's columns, or undefined if the table does not exist. */
   describeTable(table: TableName): Promise<readonly TableColumn[] | undefined>
   /** Whether a rollback is known to undo writes to the table. */
   isTransactional(table: TableName): Promise<boolean>
-  /** Whether the last statement rolled back, but could not undo everything. Only MySQL and MariaDB have such rollbacks. */
+  /** Whether the last statement rolled back but could not undo everything, as with MySQL's MyISAM tables. */
   wasRollbackPartial?(): Promise<boolean>
   readComment(table: TableName): Promise<string>
-  /** Replaces a table's comment, under a lock against the same call in other sessions. Call it outside a transaction. */
+  /** Replaces a table's comment, under a lock against concurrent updates. Call it outside a transaction. */
   updateComment(table: TableName, update: (comment: string) => string): Promise<void>
   listTables(): Promise<readonly ListedTable[]>
   describeQuery(sql: string): Promise<readonly ResultColumn[]>
-  /** Reads only as fast as the caller does. Call it in a transaction, and close the session after stopping early. */
+  /** Streams a query's rows with backpressure. Call it in a transaction, and close the session if you stop early. */
   read(sql: string, columns: readonly ResultColumn[], rowsMax: number): AsyncIterable<ResultRow[]>
   /** The database's clock, as a timestamp in UTC. */
   readClock(): Promise<string>

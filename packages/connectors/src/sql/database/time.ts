@@ -3,16 +3,16 @@ import { CYCLE_SECONDS } from '../../cdc/modes.ts'
 import type { Dialect } from './jdbc-url.ts'
 
 export const DAY_SECONDS = 86_400
-/** Offsets change only at multiples of a quarter of an hour. */
+/** Time zones change their UTC offsets only at quarter hours, so a lookup is reused within one. */
 const OFFSET_STEP_SECONDS = 900
 
-/** Converts between seconds since 1970 and what a clock in the zone shows, counted in the same way. */
+/** Converts between UTC and a time zone's local time, both counted in seconds since 1970. */
 export class TimeZone {
   readonly #format: Intl.DateTimeFormat | undefined
   #step = NaN
   #offsetSeconds = 0
 
-  /** Throws `ConfigError` under the given key. */
+  /** Throws a `ConfigError` for the config key `key` if the time zone's name is unknown. */
   constructor(key: string, name: string) {
     const timeZone = name.replace(/^(GMT|UTC)(?=[+-]\d\d:\d\d$)/, '')
     try {
@@ -42,7 +42,7 @@ export class TimeZone {
   }
 }
 
-/** Splits a count of units into whole seconds, rounded down, and microseconds. */
+/** Splits a time in units such as milliseconds or nanoseconds into whole seconds, rounded down, and microseconds. */
 export function splitSeconds(value: number | bigint, perSecond: number): [number, number] {
   if (typeof value === 'number') {
     const rest = ((value % perSecond) + perSecond) % perSecond
@@ -55,9 +55,9 @@ export function splitSeconds(value: number | bigint, perSecond: number): [number
 
 const pad = (value: number, digits: number): string => String(value).padStart(digits, '0')
 
-/** Throws `RangeError` for a time that the dialect cannot express. */
+/** Formats an SQL timestamp, and throws `RangeError` if the database cannot express its year. */
 export function formatTimestamp(dialect: Dialect, seconds: number, micros: number): string {
-  // PostgreSQL's dates reach further than JavaScript's.
+  // The date is shifted by 400-year calendar cycles, because PostgreSQL's dates reach further than JavaScript's.
   const date = new Date((seconds % CYCLE_SECONDS) * 1000)
   const year = date.getUTCFullYear() + 400 * Math.trunc(seconds / CYCLE_SECONDS)
   if (Number.isNaN(year) || (dialect === 'mysql' && (year < 0 || year > 9999)))
@@ -67,7 +67,7 @@ export function formatTimestamp(dialect: Dialect, seconds: number, micros: numbe
   return `${day} ${formatClock(wrapDay(seconds), micros)}${isBc ? ' BC' : ''}`
 }
 
-/** The hours may exceed 23, as in MySQL's `TIME`. */
+/** Formats a time as `hh:mm:ss.ffffff`. It may be negative or exceed 23 hours, as MySQL's `TIME` can. */
 export function formatClock(seconds: number, micros: number): string {
   if (seconds < 0)
     return `-${micros === 0 ? formatClock(-seconds, 0) : formatClock(-seconds - 1, 1e6 - micros)}`

@@ -1,4 +1,4 @@
-// Converts the values of a field to parameters for the column that the table actually has.
+// Converts the values of a record's field to SQL parameters that suit the actual type of the target column.
 import { Decimal, getField, type Schema, type Struct, type Value } from '@samsa/connect/api'
 import { shortenFloat } from '@samsa/serde'
 import { formatParameter } from '../database/postgres-session.ts'
@@ -38,7 +38,7 @@ function bindLogical(column: BoundColumn, schema: Schema): Binder | undefined {
   if (Object.hasOwn(timeUnits, name) && (isTime || (isConnectType && !isNumberType(type))))
     return bindTime(column, name, isConnectType && settings.flavor === 'confluent')
   if (isTime && /^io\.debezium\.time\.(Zoned|Iso)/.test(name)) return bindIsoTime(column, name)
-  // Debezium writes MySQL's year 0000 as 1900, which is not a value of YEAR.
+  // Debezium writes MySQL's year 0000 as 1900, which a YEAR column cannot hold, so the sink turns it back into 0.
   if (name === 'io.debezium.time.Year' && type === 'year')
     return (value) => (value === 1900 ? 0 : (value as number))
   if (name === 'io.debezium.data.Bits' && isBits) return bindBits(column, schema)
@@ -50,7 +50,7 @@ function bindLogical(column: BoundColumn, schema: Schema): Binder | undefined {
   }
   const needsName = isTime ? schema.type.startsWith('int') : isBits && schema.type === 'bytes'
   if (!needsName || !isProtobufScalar(schema)) return undefined
-  // MySQL would store 1,000 microseconds as 00:10:00, and bits in the wrong order.
+  // Times and bits whose logical type Protobuf has lost are rejected: MySQL would store 1,000 microseconds as 00:10:00.
   return () => {
     throw new RangeError(
       `Protobuf does not say how to read its ${schema.type} as ${type}. Use AvroConverter or JsonConverter, or for a time set time.precision.mode=connect in the source`,
@@ -76,7 +76,7 @@ function bindPlain(column: BoundColumn, schema: Schema): Binder {
   }
 }
 
-/** Databases drop the spaces that do not fit, and PostgreSQL's error for other characters does not name the column. */
+/** Checks that text fits its column: databases silently drop excess spaces, and PostgreSQL's error omits the column. */
 function checkLength(column: BoundColumn, text: string, lengthMax: number): void {
   let end = 0
   for (let count = 0; count < lengthMax && end < text.length; count++)
@@ -87,7 +87,7 @@ function checkLength(column: BoundColumn, text: string, lengthMax: number): void
     column.reportChange(`the column drops spaces after ${lengthMax} characters`)
 }
 
-/** MySQL's JSON holds a number as a 64-bit integer or as a double, which keeps any 15 digits. */
+/** Reports JSON numbers that MySQL would round: it stores 64-bit integers or doubles, which are exact to 15 digits. */
 function checkJsonNumbers(column: BoundColumn, json: string): void {
   if (!/[\d.]{16}/.test(json)) return
   for (const [token] of json.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|-?[\d.]{16,}(?:e[+-]?\d+)?/gi)) {
@@ -100,7 +100,7 @@ function checkJsonNumbers(column: BoundColumn, json: string): void {
   }
 }
 
-/** The bytes are a little-endian number. */
+/** Converts Debezium's Bits, a little-endian number, to a parameter for a BIT column. */
 function bindBits({ dialect, type }: BoundColumn, schema: Schema): Binder {
   const length = type === 'bit' ? Number(schema.parameters?.['length']) : 0
   return (value) => {
@@ -119,7 +119,7 @@ function formatGeometry(column: BoundColumn, { x, y, wkb, srid }: Struct): Param
   if (!(wkb instanceof Uint8Array)) throw new RangeError('the geometry has no wkb')
   const id = Number(srid ?? 0)
   if (dialect === 'postgres') return `SRID=${id};${Buffer.from(wkb).toString('hex')}`
-  // MySQL stores a geometry as its SRID and its WKB.
+  // MySQL stores a geometry as a 4-byte spatial reference ID (SRID), followed by its well-known binary form (WKB).
   const stored = Buffer.concat([Buffer.alloc(4), wkb])
   stored.writeUInt32LE(id)
   return stored
@@ -143,7 +143,7 @@ function formatHstore(value: Value): string {
   return entries.map(([key, item]) => `${quoteItem(key)}=>${quoteItem(item)}`).join(',')
 }
 
-/** Unlike `JSON.stringify`, this keeps every digit of 64-bit integers and decimals, and NaN and infinity as strings. */
+/** Formats a Connect value as JSON, with all digits of int64s and decimals, and with NaN and infinity as strings. */
 function formatJson(value: Value | undefined, schema: Schema): string {
   if (value === null || value === undefined) return 'null'
   if (typeof value === 'bigint' || value instanceof Decimal) return value.toString()

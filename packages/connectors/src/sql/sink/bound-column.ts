@@ -6,10 +6,10 @@ import type { SinkSettings } from './settings.ts'
 /** Converts a field's value to a statement's parameter. Throws if the value does not fit the column. */
 export type Binder = (value: NonNullable<Value>) => Parameter
 
-/** The column that a binder converts values for. */
+/** The target column of a record's field, with the sink's settings that affect how values are converted for it. */
 export interface BoundColumn extends Omit<TableColumn, 'name'> {
   readonly dialect: Dialect
   readonly settings: SinkSettings
-  /** Reports that the database would accept a value, but store another one. Throws if that is not allowed. */
+  /** Reports that the column would silently alter a value, such as by rounding. Throws if that is not allowed. */
   reportChange(reason: string): void
 }

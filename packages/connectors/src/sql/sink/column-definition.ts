@@ -9,7 +9,7 @@ import { confluentTypes, debeziumTypes, propagatedTypes } from './column-types.t
 import { logicalNameOf } from './logical-types.ts'
 import type { SinkSettings } from './settings.ts'
 
-/** InnoDB indexes at most 3,072 bytes, and counts four for a character. */
+/** The most characters in a MySQL primary key: InnoDB indexes at most 3,072 bytes, and counts four per character. */
 const MYSQL_KEY_LENGTH_MAX = 768
 const MYSQL_DIGITS_MAX = 65
 
@@ -17,7 +17,7 @@ export interface Target {
   readonly dialect: Dialect
   readonly mySql: MySqlTraits | undefined
   readonly settings: SinkSettings
-  /** The fields of the primary key. */
+  /** The record fields that form the primary key of the table to create. */
   readonly keys: readonly { readonly schema: Schema }[]
 }
 
@@ -25,11 +25,11 @@ export interface ColumnDefinition {
   readonly type: string
   /** What follows the column's name in CREATE TABLE. */
   readonly sql: string
-  /** False if the field has no default, or one that the column cannot hold. */
+  /** Whether the new column gets a default. False if the field has none, or one that the column cannot hold. */
   readonly hasDefault: boolean
 }
 
-/** Throws `DataError` if no column type fits. */
+/** Builds the SQL definition of a new column for a record's field. Throws `DataError` if no column type fits. */
 export function defineColumn(
   target: Target,
   name: string,
@@ -42,7 +42,7 @@ export function defineColumn(
       `No column type fits the field ${name}, whose type is ${schema.name ?? schema.type}. Flatten or drop it with a transform, or create a JSON column for it.`,
     )
   const type = isKey ? chooseKeyType(target, chosen) : chosen
-  // With MySQL's default collations, the keys `a`, `A` and `á` would be one row.
+  // Text keys and enums get a binary collation, because MySQL's default ones treat `a`, `A` and `á` as equal.
   const isCompared = /^(enum|set)\(/.test(type) || (isKey && /^(var)?char/.test(type))
   const collation = target.mySql && isCompared ? ` COLLATE ${target.mySql.exactCollation}` : ''
   const sql = `${type}${collation} ${isKey || !schema.isOptional ? 'NOT NULL' : 'NULL'}`
@@ -59,7 +59,7 @@ function refuseChange(reason: string): never {
   throw new RangeError(reason)
 }
 
-/** DDL takes no parameters. Every record carries its own value, so a default that does not fit is left out. */
+/** Formats a field's default as a DDL literal. One that does not fit is omitted, since records carry their values. */
 function formatDefault(target: Target, schema: Schema, type: string): string | undefined {
   const { defaultValue = null } = schema
   if (defaultValue === null) return undefined
@@ -79,7 +79,7 @@ function formatDefault(target: Target, schema: Schema, type: string): string | u
     return isInvalid ? undefined : quoteText(text)
   }
   if (type.startsWith('enum(') && !type.includes(quoteMySqlText(text))) return undefined
-  // MySQL takes only an expression as the default of these types, and mangles the escapes of a string in one.
+  // MySQL takes only an expression as the default of TEXT, BLOB and JSON, and mangles a string's escapes in one.
   const isExpression = /^(\w*text|\w*blob|json)$/.test(type)
   if (value instanceof Uint8Array)
     return isExpression ? `(x'${text.slice(2)}')` : `x'${text.slice(2)}'`
@@ -108,19 +108,19 @@ function chooseType(target: Target, schema: Schema, isKey: boolean): string | un
     : type
 }
 
-/** Replaces a type that the database cannot index. */
+/** Chooses the type of a primary key column, replacing types that the database cannot index, such as MySQL's TEXT. */
 function chooseKeyType({ dialect, settings, keys }: Target, type: string): string {
   if (dialect === 'postgres') return type.replace(/^json\b/, 'jsonb')
   if (type.endsWith('blob')) return 'varbinary(255)'
   if (!type.endsWith('text') && type !== 'json') return type
   const count = (kind: RegExp) => keys.filter(({ schema }) => kind.test(schema.type)).length
-  // A binary column takes as much of the index as 64 characters, and a number as two.
+  // Text columns share what is left of MySQL's key length: a binary column counts as 64 characters, a number as two.
   const free = MYSQL_KEY_LENGTH_MAX - 64 * count(/bytes/) - 2 * count(/int|float|boolean/)
   const share = Math.floor(free / count(/string|array|map|struct/))
   return `varchar(${Math.min(share, settings.flavor === 'debezium' ? 255 : 256)})`
 }
 
-/** Parameters come from records, so only whole numbers may pass into a statement. */
+/** Reads a schema parameter as a positive integer, or else 0. It comes from a record, and must not inject SQL. */
 function readCount(schema: Schema, parameter: string): number {
   const value = Number(schema.parameters?.[parameter])
   return Number.isSafeInteger(value) && value > 0 ? value : 0
@@ -129,7 +129,7 @@ function readCount(schema: Schema, parameter: string): number {
 function chooseDecimal({ mySql, settings }: Target, schema: Schema): string {
   const scale = readCount(schema, 'scale')
   const precision = readCount(schema, 'connect.decimal.precision') || 38
-  // With a negative scale, or one above the precision, the precision is not the number of digits.
+  // A decimal's precision is kept only with a scale from 0 to that precision. Otherwise it is not the digit count.
   const isRegular = Number(schema.parameters?.['scale']) >= 0 && scale <= precision
   const keepsPrecision = settings.flavor === 'debezium' && isRegular
   if (mySql === undefined) return keepsPrecision ? `decimal(${precision},${scale})` : 'decimal'
@@ -147,7 +147,7 @@ function chooseDebeziumType(dialect: Dialect, schema: Schema, isKey: boolean): s
   const isEnum = schema.name === 'io.debezium.data.Enum'
   if (dialect === 'mysql' && allowed && (isEnum || schema.name === 'io.debezium.data.EnumSet')) {
     const values = allowed.split(/(?<!\\),/).map((value) => value.replaceAll('\\,', ','))
-    // MySQL trims members, lists them in three-byte UTF-8, and reads a number that is not one as a position.
+    // No ENUM or SET is created for values that MySQL could mangle: outer spaces, emoji, or digits read as a position.
     if (
       values.some((value) => /^ | $|^\d+$|[\u{10000}-\u{10ffff}]/u.test(value)) ||
       new Set(values).size < values.length

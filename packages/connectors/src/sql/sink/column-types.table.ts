@@ -1,4 +1,4 @@
-/** The column type for a schema's name or type: in PostgreSQL, and in MySQL and MariaDB. */
+/** Maps a Connect type or logical type to the column type that the sink creates in PostgreSQL and in MySQL. */
 export type ColumnTypes = Readonly<Record<string, readonly [postgres: string, mysql: string]>>
 
 const plainTypes: ColumnTypes = {
@@ -42,7 +42,7 @@ export const debeziumTypes: ColumnTypes = {
   'io.debezium.time.Timestamp': timestamp,
   'io.debezium.time.MicroTimestamp': timestamp,
   'io.debezium.time.NanoTimestamp': timestamp,
-  // MySQL's TIMESTAMP holds only the years 1970 to 2038.
+  // Zoned timestamps become DATETIME in MySQL, because its TIMESTAMP holds only the years 1970 to 2038.
   'io.debezium.time.ZonedTimestamp': ['timestamptz(6)', 'datetime(6)'],
   'io.debezium.time.ZonedTime': ['timetz(6)', 'time(6)'],
   'io.debezium.time.MicroDuration': ['interval', 'bigint'],
@@ -56,14 +56,14 @@ export const debeziumTypes: ColumnTypes = {
   'io.debezium.data.DoubleVector': ['vector', 'json'],
 }
 
-/** Types of the source's column that are used as they are, if the source propagates them. */
+/** The source column types that the sink reuses for new columns, if Debezium propagates them in the schema. */
 export const propagatedTypes: Readonly<Record<'postgres' | 'mysql', RegExp>> = {
   postgres:
     /^(citext|cidr|inet|jsonb?|macaddr8?|money|oid|xml|(small|big)?serial|(int[48]|num|ts|tstz|date)range)$/,
   mysql: /^(mediumint|(tiny|medium|long)?blob)$/,
 }
 
-/** For the logical types that count time: what they describe, and their units in a second. */
+/** For each logical type that stores a date or time as a number: its kind, and how many units make a second. */
 export const timeUnits: Readonly<
   Record<string, readonly ['date' | 'time' | 'timestamp' | 'duration', number]>
 > = {

@@ -2,7 +2,7 @@ import { Decimal, type Schema, type Struct } from '@samsa/connect/api'
 
 export const VARIABLE_DECIMAL = 'io.debezium.data.VariableScaleDecimal'
 
-/** By the simple name and the fields, which are all that ProtobufConverter keeps of Debezium's structs. */
+/** Recognizes Debezium's struct types by their short name and fields, which are all that ProtobufConverter keeps. */
 const structNames: ReadonlyMap<string, string> = new Map([
   ['VariableScaleDecimal scale,value', VARIABLE_DECIMAL],
   ['SparseDoubleVector dimensions,vector', 'io.debezium.data.SparseDoubleVector'],
@@ -12,7 +12,7 @@ const structNames: ReadonlyMap<string, string> = new Map([
   ['Geography wkb,srid', 'io.debezium.data.geometry.Geography'],
 ])
 
-/** Returns an empty string for a schema without a name. */
+/** Returns a schema's logical type name, restoring one that ProtobufConverter shortened, or '' if it has none. */
 export function logicalNameOf(schema: Schema): string {
   const { name = '' } = schema
   if (schema.type !== 'struct') return name

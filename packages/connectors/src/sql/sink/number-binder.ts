@@ -8,7 +8,7 @@ const INTEGER_TYPE = /^((tiny|small|medium|big)?int([248]|eger)?|year|boolean)$/
 const DECIMAL_TYPE = /^(numeric|decimal)$/
 const SINGLE_TYPE = /^(float4?|real)$/
 const DOUBLE_TYPE = /^(float8|double)$/
-/** The texts of `decimal.handling.mode=string`. */
+/** The strings that Debezium writes for NaN and infinity with `decimal.handling.mode=string`. */
 const SPECIAL_TEXTS: ReadonlyMap<unknown, number> = new Map([
   ['NAN', NaN],
   ['POSITIVE_INFINITY', Infinity],
@@ -21,7 +21,7 @@ export function isNumberType(type: string): boolean {
   return [INTEGER_TYPE, DECIMAL_TYPE, SINGLE_TYPE, DOUBLE_TYPE].some((each) => each.test(type))
 }
 
-/** Whether the shortest text of a floating-point number has the digits of another number. */
+/** Whether a number survives being stored as floating point, that is, whether `float` prints as the value `exact`. */
 export function keepsDigits(float: number, exact: Numeric): boolean {
   if (typeof exact === 'number' || !Number.isFinite(float)) return float === exact
   const [a, b] = [toDecimal(float), toDecimal(exact)]
@@ -33,7 +33,7 @@ function toDecimal(value: Numeric): Decimal {
   return value instanceof Decimal ? value : Decimal.parse(String(value))
 }
 
-/** MySQL compares a number with text as floating point, so a key must be sent in the type of its column. */
+/** Converts values for a numeric column. A key must not be sent as text, which MySQL compares as floating point. */
 export function bindNumber(column: BoundColumn, schema: Schema): Binder {
   const { dialect, type } = column
   const fit =
@@ -42,7 +42,7 @@ export function bindNumber(column: BoundColumn, schema: Schema): Binder {
     if (given instanceof Uint8Array) return given
     if (typeof given === 'boolean') return Number(given)
     let value = SPECIAL_TEXTS.get(given) ?? (given as Numeric | string)
-    // PostgreSQL reads more than decimal numbers, such as `inf` and `0x1F`.
+    // Text such as `inf` or `0x1F` is passed on unchanged, because PostgreSQL can parse it as a number.
     if (typeof value === 'string' && dialect === 'postgres' && /[^\s\d.e+-]/i.test(value))
       return value
     if (typeof value === 'string') value = Decimal.parse(value.trim())
@@ -55,7 +55,7 @@ export function bindNumber(column: BoundColumn, schema: Schema): Binder {
 
 function fitFloat(column: BoundColumn): (value: Numeric) => Parameter {
   const isSingle = SINGLE_TYPE.test(column.type)
-  // MySQL's FLOAT(M,D) and DOUBLE(M,D) also round to decimal places.
+  // MySQL's FLOAT(M,D) and DOUBLE(M,D) round to D decimal places, so their values are also checked like decimals.
   const checkPlaces = column.scale === undefined ? undefined : fitDigits(column)
   return (value) => {
     const double = typeof value === 'number' ? value : Number(value.toString())

@@ -11,7 +11,7 @@ import {
 import { findField, readChangeEvent } from '../../cdc-transforms/envelope.ts'
 import type { SinkSettings } from './settings.ts'
 
-/** What a record asks of its table. */
+/** The operation that the JDBC sink performs on a table for one record. */
 export interface Change {
   readonly action: 'write' | 'delete' | 'truncate'
   readonly row?: Struct | undefined
@@ -26,13 +26,13 @@ export interface RecordField {
   read(record: SinkRecord, row: Struct | undefined): Value | undefined
 }
 
-/** Returns undefined for a record that the settings leave out. Throws `DataError`. */
+/** Interprets a sink record as a write, delete or truncate, or undefined to skip it. A bad one throws `DataError`. */
 export function readChange(settings: SinkSettings, record: SinkRecord): Change | undefined {
   const { value, valueSchema } = record
   if (value === null) {
     if (!settings.deletes && settings.flavor === 'confluent')
       throw new DataError('The record is a tombstone. Set delete.enabled=true, or filter it out.')
-    // In these cases only the delete event before the tombstone identifies the row.
+    // A tombstone is skipped if the table or key comes from the record's value. The delete event before it has both.
     const isAnonymous = settings.routesBySource || settings.keyMode === 'record_value'
     return settings.deletes && !isAnonymous ? { action: 'delete' } : undefined
   }
@@ -57,7 +57,7 @@ export function readChange(settings: SinkSettings, record: SinkRecord): Change |
   throw new DataError('The change event has no row in its field "after".')
 }
 
-/** Lists the fields that a change writes, those of the key first. Throws `DataError`. */
+/** Lists the record fields that the sink writes, key fields first. Throws `DataError` if required ones are missing. */
 export function listFields(
   settings: SinkSettings,
   record: SinkRecord,

@@ -1,6 +1,6 @@
 import type { Session } from '../database/session.ts'
 
-/** A trigger has written to a table without transactions. Every further attempt would write there again. */
+/** A rollback could not undo what a trigger wrote to a non-transactional table, so a retry would write there again. */
 export class PartialRollbackError extends Error {
   constructor(cause: Error) {
     super(
@@ -12,7 +12,7 @@ export class PartialRollbackError extends Error {
 
 /** Undoes a write that failed with `cause`, or throws `PartialRollbackError`. */
 export async function rollBack(session: Session, cause: Error, sql = 'ROLLBACK'): Promise<void> {
-  // After a deadlock, the server has already rolled back.
+  // A partial rollback is also checked for before ROLLBACK, because after a deadlock MySQL has already rolled back.
   const wasPartial = await session.wasRollbackPartial?.()
   await session.run(sql)
   if (wasPartial || (await session.wasRollbackPartial?.())) throw new PartialRollbackError(cause)

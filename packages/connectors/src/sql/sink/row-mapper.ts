@@ -24,7 +24,7 @@ export interface Row {
 
 export const COLUMN_ADVICE = 'Give the column a type that holds the value, or leave the field out.'
 
-/** A value does not fit its column, as the column was when the table was last described. */
+/** A value does not fit its column according to the sink's cached table definition, which may be stale. */
 export class ColumnError extends Error {}
 
 export interface RowTarget {
@@ -40,12 +40,12 @@ interface Slot {
   readonly placeholders: readonly Value[]
 }
 
-/** Turns the records of one shape into rows of one table. */
+/** Converts sink records with the same schemas and operation to SQL parameters for one table. */
 export class RowMapper {
   readonly #slots: readonly Slot[]
   readonly #replacesNull: boolean
   readonly #whole: Statement
-  /** By the indexes of the columns that are left out, each followed by a comma. */
+  /** Returns the statement without the columns whose values are unavailable, given their indexes as in `2,5,`. */
   readonly #partial: (omitted: string) => Statement
 
   constructor(
@@ -82,7 +82,7 @@ export class RowMapper {
     }))
   }
 
-  /** Throws `DataError` or `ColumnError`. */
+  /** Converts a record to a row. Throws `ColumnError` if a value does not fit, or `DataError`, as for a null key. */
   map(record: SinkRecord, row: Struct | undefined): Row {
     const values: Parameter[] = []
     let omitted = ''
@@ -133,7 +133,10 @@ function createChangeHandler(
   }
 }
 
-/** An hstore and an array of UUIDs have their own placeholders. Protobuf drops the names that identify these types. */
+/**
+ * Lists the forms that `unavailable.value.placeholder` can take in a field. Those for hstore and UUID arrays are always
+ * included, because Protobuf drops the schema names that identify these types.
+ */
 function listPlaceholders(given: string, schema: Schema): Value[] {
   const all = [buildPlaceholder(given, '', schema)]
   if (schema.type === 'map' || schema.type === 'string')

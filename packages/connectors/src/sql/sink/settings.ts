@@ -13,7 +13,7 @@ import type { confluentSinkKeys, debeziumSinkKeys } from './keys.table.ts'
 type ConfluentConfig = ConfigOf<typeof confluentSinkKeys>
 type DebeziumConfig = ConfigOf<typeof debeziumSinkKeys>
 
-/** What the writer needs from the config of either connector. */
+/** The JDBC sink's settings, which are read from the config keys of either Confluent's or Debezium's connector. */
 export interface SinkSettings {
   readonly flavor: 'confluent' | 'debezium'
   readonly insertMode: DebeziumConfig['insert.mode']
@@ -29,16 +29,16 @@ export interface SinkSettings {
   readonly placeholder: string
   readonly zone: TimeZone
   readonly postgisSchema: string
-  /** Whether the table depends on the `source` of a change event. */
+  /** Whether the target table's name depends on a change event's `source`, as with `${source.table}`. */
   readonly routesBySource: boolean
-  /** How messages refer to a setting in this connector's keys. */
+  /** The names of settings in Confluent's or Debezium's config, for use in error messages. */
   readonly names: Readonly<
     Record<'keyMode' | 'keyFields' | 'create' | 'evolve' | 'keepCase', string>
   >
   /** Whether the config names one table for all records. */
   readonly hasFixedTable: boolean
   tableOf(topic: string, source: Value | undefined): TableName
-  /** The table's name with the topic unchanged. Records may share a table only if they agree in this name. */
+  /** The table's name before the topic's dots are replaced. It reveals if two topics would collide in one table. */
   requestedNameOf(topic: string, source: Value | undefined): TableName
   includesField(topic: string, field: string): boolean
 }
@@ -53,7 +53,7 @@ function readShared(config: ConfluentConfig | DebeziumConfig) {
   }
 }
 
-/** Throws `ConfigError`. */
+/** Reads the config of Confluent's JDBC sink connector, and throws `ConfigError` if it is invalid. */
 export function readConfluentSettings(config: ConfluentConfig): SinkSettings {
   const fields = config['fields.whitelist']
   const format = config['table.name.format']
@@ -84,7 +84,7 @@ export function readConfluentSettings(config: ConfluentConfig): SinkSettings {
   })
 }
 
-/** Throws `ConfigError`. */
+/** Reads the config of Debezium's JDBC sink connector, and throws `ConfigError` if it is invalid. */
 export function readDebeziumSettings(config: DebeziumConfig): SinkSettings {
   const { 'field.include.list': included, 'field.exclude.list': excluded } = config
   if (included.length > 0 && excluded.length > 0)
@@ -94,7 +94,7 @@ export function readDebeziumSettings(config: DebeziumConfig): SinkSettings {
     )
   const evolves = config['schema.evolution'] === 'basic'
   const format = config['collection.name.format']
-  // Splitting comes first, so that a dot in a record cannot choose another schema.
+  // The table name format is split before it is filled in, so that a dot in a record cannot select another schema.
   const parts = format.split(/(?<!\$\{source)\./)
   const lists = (list: readonly string[], topic: string, field: string) =>
     list.includes(field) || list.includes(`${topic}:${field}`)

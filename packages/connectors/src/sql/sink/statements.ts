@@ -1,8 +1,8 @@
 import type { Parameter, Session } from '../database/session.ts'
 
-/** One kind of change to some columns of a table. All names are quoted, and a row has the key's values first. */
+/** Describes an SQL statement of the sink. Its table and column names are quoted, and the key columns come first. */
 export interface Statement {
-  /** `patch` is an upsert that lacks some columns, and so must not insert a row that exists. */
+  /** The SQL operation. `patch` is an upsert that lacks some columns, and so tries UPDATE before INSERT. */
   readonly kind: 'insert' | 'upsert' | 'update' | 'patch' | 'delete' | 'truncate'
   readonly table: string
   readonly columns: readonly string[]
@@ -11,11 +11,11 @@ export interface Statement {
 
 type Rows = readonly (readonly Parameter[])[]
 
-/** Applies rows in their order. If `needsDistinctKeys`, no two of them may have the same key. */
+/** Runs an SQL statement for the rows, in order. If `needsDistinctKeys` is true, their keys must all differ. */
 export async function applyRows(session: Session, statement: Statement, rows: Rows): Promise<void> {
   const { kind, table } = statement
   if (kind === 'truncate')
-    // MySQL's TRUNCATE would commit the transaction.
+    // A MySQL table is emptied with DELETE, because TRUNCATE would commit the transaction.
     await session.run(`${session.dialect === 'postgres' ? 'TRUNCATE' : 'DELETE FROM'} ${table}`)
   else if (kind === 'delete')
     await session.execute(buildDelete(session, statement, rows), rows.flat())
@@ -24,7 +24,7 @@ export async function applyRows(session: Session, statement: Statement, rows: Ro
   else await session.execute(buildInsert(session, statement, rows), rows.flat())
 }
 
-/** PostgreSQL cannot change a row twice in one statement. */
+/** Whether a statement's rows must have distinct keys, since PostgreSQL cannot change a row twice in one statement. */
 export function needsDistinctKeys({ dialect }: Session, { kind }: Statement): boolean {
   return dialect === 'postgres' && (kind === 'upsert' || kind === 'update' || kind === 'patch')
 }
@@ -52,7 +52,7 @@ function buildInsert(session: Session, statement: Statement, rows: Rows): string
   return `${insert} ON CONFLICT (${columns.slice(0, keyCount).join(',')}) DO ${action}`
 }
 
-/** Joins the table `t` with the rows `v`. A first row of nulls gives PostgreSQL the types of the parameters. */
+/** Builds a VALUES list `v` joined by key to the table `t`. A first row of typed nulls sets the parameters' types. */
 function joinRows(session: Session, { table, columns, keyCount }: Statement, rows: Rows): string {
   const typed = columns.map((name) => `(SELECT ${name} FROM ${table} LIMIT 0)`)
   const matches = columns.slice(0, keyCount).map((name) => `t.${name}=v.${name}`)
@@ -69,7 +69,7 @@ function buildDelete(session: Session, statement: Statement, rows: Rows): string
   return `DELETE FROM ${table} WHERE ${rows.map(() => match).join(' OR ')}`
 }
 
-/** Returns the number of rows that exist. */
+/** Updates rows by their keys, and returns how many of them were found in the table. */
 async function update(session: Session, statement: Statement, rows: Rows): Promise<number> {
   const { table, columns, keyCount } = statement
   const start = keyCount < columns.length ? keyCount : 0
@@ -78,7 +78,7 @@ async function update(session: Session, statement: Statement, rows: Rows): Promi
     const sql = `UPDATE ${table} t SET ${assigned.join(',')} FROM ${joinRows(session, statement, rows)}`
     return session.execute(sql, rows.flat())
   }
-  // In MySQL, a derived table of parameters would lose the columns' types and collations.
+  // MySQL gets one UPDATE per row, because a derived table of parameters would lose the columns' types and collations.
   const pairs = columns.map((name) => `${name}=?`)
   const sql = `UPDATE ${table} SET ${pairs.slice(start).join(',')} WHERE ${pairs.slice(0, keyCount).join(' AND ')}`
   let count = 0
@@ -87,7 +87,7 @@ async function update(session: Session, statement: Statement, rows: Rows): Promi
   return count
 }
 
-/** An upsert would fail on a missing column that is NOT NULL, even if the row exists. */
+/** Writes partial rows by UPDATE, else INSERT. An upsert fails on an omitted NOT NULL column even if the row exists. */
 async function patch(session: Session, statement: Statement, rows: Rows): Promise<void> {
   const triesAll = session.dialect === 'postgres' && rows.length > 1
   if (triesAll && (await update(session, statement, rows)) === rows.length) return

@@ -5,19 +5,19 @@ import { RetriableError, type Value } from '@samsa/connect/api'
 import type { Session, TableName } from '../database/session.ts'
 import type { SinkSettings } from './settings.ts'
 
-/** PostgreSQL truncates a longer name without an error. */
+/** PostgreSQL silently truncates table and column names to this many bytes. */
 export const POSTGRES_NAME_BYTES_MAX = 63
 const TABLE_COUNT_MAX = 10_000
 const COMMENT_START = 'Samsa Connect writes to this table as '
 const COMMENT_LINE = new RegExp(`^${COMMENT_START}(\\S+)$`, 'gm')
 const ADVICE = 'Give each its own table, for example with the RegexRouter transform.'
 
-/** A table was dropped, or belongs to another name. A restarted task may not notice either. */
+/** The sink's table was dropped, or is used by another topic. An automatic restart of the task could hide that. */
 export class TableConflictError extends Error {}
 
 export interface ChosenTable {
   readonly requested: TableName
-  /** The name in the database. */
+  /** The table's actual name in the database, after any case folding and truncation. */
   readonly stored: TableName
 }
 
@@ -28,12 +28,12 @@ function truncateName(name: string): string {
   )
 }
 
-/** A name without its schema matches the same name with one. */
+/** Compares two table names, ignoring the schema if only one of them has it. */
 function isSameName(a: TableName, b: TableName): boolean {
   return a.toReversed().every((part, index) => part === (b.at(-1 - index) ?? part))
 }
 
-/** A collision is not a `DataError`, with which `errors.tolerance=all` would skip a whole topic. */
+/** Fails the task if two topics map to one table. A `DataError` would let `errors.tolerance=all` skip a topic. */
 function failCollision(
   session: Session,
   table: ChosenTable,
@@ -47,7 +47,7 @@ function failCollision(
 
 export class TableNames {
   readonly #settings: SinkSettings
-  /** By the stored name, as JSON. */
+  /** The tables that this sink task has used, by the JSON of their name in the database. */
   readonly #chosen = new Map<string, ChosenTable>()
   readonly #claimed = new WeakSet<ChosenTable>()
 
@@ -55,7 +55,7 @@ export class TableNames {
     this.#settings = settings
   }
 
-  /** Throws if this task has used the same table for another name. */
+  /** Returns a record's target table. Throws if a different name has already led this task to the same table. */
   choose(session: Session, topic: string, source: Value | undefined): ChosenTable {
     const stored = this.#settings
       .tableOf(topic, source)
@@ -69,7 +69,7 @@ export class TableNames {
     return known
   }
 
-  /** Throws if the comment of an existing table has another name. Otherwise adds this one, if that is needed. */
+  /** Reserves a table for a topic's name with a line in the table's comment, if needed. Throws if another has it. */
   async claim(session: Session, table: ChosenTable): Promise<void> {
     if (this.#claimed.has(table)) return
     const { requested, stored } = table
@@ -88,7 +88,7 @@ export class TableNames {
       }
       await session.updateComment(stored, addLine).catch((error: Error) => {
         if (error instanceof RetriableError) throw error
-        // A user who may only write rows cannot change comments.
+        // The database user may lack the right to change table comments. That is an error only for a truncated name.
         if (isTruncated)
           throw new Error(
             `PostgreSQL truncates ${requested.join('.')} to ${session.quote(...stored)}, which other topics could share. Have the table's owner add the line '${line}' to its comment. ${error.message}`,
@@ -111,7 +111,7 @@ export class TableNames {
     return dialect === 'postgres' ? truncateName(folded) : folded
   }
 
-  /** A table that was renamed or copied has a comment with a name that no longer leads to it. */
+  /** Reads from a table's comment which name has reserved it, ignoring lines left over from a rename or copy. */
   #findOwner(session: Session, { stored }: ChosenTable, comment: string): TableName | undefined {
     const simplify = (name: TableName) =>
       name.map((part) => this.#toStored(session, part.toLowerCase().replaceAll('.', '_')))

@@ -14,13 +14,13 @@ const TABLE_COUNT_MAX = 10_000
 const MYSQL_NAME_LENGTH_MAX = 64
 const EXTENSION_TYPE = /^(hstore|ltree|citext|vector)\b|"geo\w+"/
 
-/** Finds the column for each field, and creates tables and columns if the settings allow it. */
+/** Finds the table column for each field of a sink record, and creates tables and columns if the config allows it. */
 export class Tables {
   readonly #settings: SinkSettings
   readonly #names: TableNames
-  /** By quoted name. Undefined for a table that existed, and must be described again. */
+  /** Caches each table's columns by its quoted name. Undefined marks a table that existed but must be read again. */
   readonly #known = new Map<string, readonly TableColumn[] | undefined>()
-  /** By quoted name, the fields for which the table was last described. */
+  /** For each table, the names and types of the record fields at the time when its columns were last read. */
   readonly #shapes = new Map<string, string>()
 
   constructor(settings: SinkSettings, names: TableNames) {
@@ -32,7 +32,7 @@ export class Tables {
     for (const name of this.#known.keys()) this.#known.set(name, undefined)
   }
 
-  /** Returns undefined if the table is missing, but would be created by its first row. */
+  /** Returns each field's column, after any needed DDL. Returns undefined for a delete from a table not yet created. */
   async resolve(
     session: Session,
     chosen: ChosenTable,
@@ -55,7 +55,7 @@ export class Tables {
       )
     const findMissing = (columns: readonly TableColumn[] | undefined) =>
       fields.filter((field) => this.#find(session, columns ?? [], field) === undefined)
-    // Records with other types often follow a change of the table.
+    // A table's columns are read again when the records' field types change, because the table has often changed too.
     const shape = JSON.stringify(
       fields.map(({ name, schema }) => [name, schema.type, schema.name, schema.parameters]),
     )
@@ -129,7 +129,7 @@ export class Tables {
     return columns
   }
 
-  /** A failure does not matter if another task has made the same change in the meantime. */
+  /** Runs CREATE or ALTER TABLE, and ignores a failure if another task has made the same change in the meantime. */
   async #alter(
     session: Session,
     table: TableName,
@@ -203,7 +203,7 @@ export class Tables {
   }
 }
 
-/** Adds what was being done to an error of the database. The result is a `DataError` if a record is at fault. */
+/** Prefixes a database error with the operation that failed. The result is a `DataError` if a record is at fault. */
 export function explain(session: Session, activity: string, error: Error, advice?: string): Error {
   if (error instanceof RetriableError) return error
   const Kind = session.classify(error) === 'data' ? DataError : Error

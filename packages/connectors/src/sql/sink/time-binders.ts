@@ -10,11 +10,11 @@ import {
 import type { Binder, BoundColumn } from './bound-column.ts'
 import { timeUnits } from './column-types.table.ts'
 
-/** Change capture writes PostgreSQL's infinite timestamps and dates as numbers beyond these. */
+/** A timestamp or date beyond these limits is how change events encode PostgreSQL's `infinity`. */
 const INFINITE = 9_223_372_036_000_000_000n
 const INFINITE_DAYS = 2 ** 31 - 2
 
-/** An instant is a point in time. Otherwise the value is what a clock shows, in no particular zone. */
+/** Converts a numeric date or time to SQL text. `isInstant` says that it is in UTC, not a local time without a zone. */
 export function bindTime(column: BoundColumn, name: string, isInstant: boolean): Binder {
   const [kind, perSecond] = timeUnits[name]!
   const { dialect, settings } = column
@@ -55,7 +55,7 @@ export function bindIsoTime(column: BoundColumn, name: string): Binder {
   }
 }
 
-/** Parses the same day in the years 1601 to 2399, because JavaScript's dates end before PostgreSQL's. */
+/** Parses an ISO timestamp. Its year is shifted by 400-year cycles, as JavaScript's dates end before PostgreSQL's. */
 function parseIsoSeconds(text: string): number {
   const year = Number.parseInt(text)
   const shifted = text.replace(/^[+-]?\d+/, String(2000 + (year % 400))).replace(/\.\d+/, '')
@@ -75,7 +75,10 @@ function hasZone({ dialect, type }: BoundColumn): boolean {
   return type === (dialect === 'postgres' ? 'timestamptz' : 'timestamp')
 }
 
-/** The session's time zone is UTC. */
+/**
+ * Formats an SQL timestamp. If either the value or the column has no time zone, but the other has, the value is
+ * converted with the connector's time zone. The database session itself is in UTC.
+ */
 function formatMoment(
   column: BoundColumn,
   seconds: number,

@@ -17,21 +17,21 @@ import { applyRows, needsDistinctKeys } from './statements.ts'
 import { TableConflictError, TableNames } from './table-names.ts'
 import { explain, Tables } from './tables.ts'
 
-/** Both protocols count parameters in 16 bits. */
+/** Limits the parameters of one SQL statement, because PostgreSQL's and MySQL's protocols count them in 16 bits. */
 const PARAMETER_COUNT_MAX = 30_000
 const STATEMENT_LENGTH_MAX = 1 << 20
 const MAPPER_COUNT_MAX = 10_000
 const WARNING_COUNT_MAX = 10_000
 
 /**
- * How a batch is written. `fast` fails on any bad record. `careful` finds bad records with savepoints. `immediate`
- * also finds those that violate a deferred constraint.
+ * How the JDBC sink writes a batch. `fast` fails on any bad record. `careful` finds bad records with savepoints.
+ * `immediate` also finds those that violate a deferred constraint.
  */
 type Attempt = 'fast' | 'careful' | 'immediate'
 
-/** Writes each batch in the order of its records, and in one transaction if its tables have transactions. */
+/** The JDBC sink's task. It writes each batch in record order, and in one transaction if its tables support that. */
 export class SqlWriter implements SinkTask {
-  /** False from the moment that rows may be stored until the write has succeeded. */
+  /** Whether a failed write has stored nothing. False from when rows may be committed until the write succeeds. */
   isAtomic: boolean = true
   readonly #context: SinkContext<unknown>
   readonly #settings: SinkSettings
@@ -41,7 +41,7 @@ export class SqlWriter implements SinkTask {
   readonly #warnings = new Set<string>()
   readonly #mappers = new Map<string, RowMapper>()
   readonly #schemaIds = new WeakMap<Schema, number>()
-  /** A batch can be written several times, but skips the records that are already rejected or stored. */
+  /** The records that are already stored or rejected, which a retry of their batch skips. */
   readonly #finished = new WeakSet<SinkRecord>()
   /** The quoted names of tables in which a rollback may undo nothing, such as MyISAM tables. */
   readonly #nonTransactional = new Set<string>()
@@ -65,7 +65,7 @@ export class SqlWriter implements SinkTask {
     const { topics = '', transforms } = context.properties
     try {
       const session = await writer.#connect()
-      // Listed topics that would share a table are found before any of them is written.
+      // Checks at task start that no two of the configured `topics` map to one table, before any record is written.
       if (!transforms && !settings.routesBySource)
         for (const topic of topics.match(/[^\s,]+/g) ?? [])
           writer.#names.choose(session, topic, undefined)
@@ -78,7 +78,7 @@ export class SqlWriter implements SinkTask {
 
   async #connect(): Promise<Session> {
     const session = (this.#session = await this.#open(this.#context))
-    // MySQL would replace the key 0 in an AUTO_INCREMENT column with a new number.
+    // Without NO_AUTO_VALUE_ON_ZERO, MySQL would replace the key 0 in an AUTO_INCREMENT column with a new number.
     if (session.dialect === 'mysql' && this.#settings.keyMode !== 'none')
       await session.run(
         "SET sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'NO_AUTO_VALUE_ON_ZERO')",
@@ -95,13 +95,13 @@ export class SqlWriter implements SinkTask {
           this.isAtomic = true
           return
         }
-        // The cause may be that a table has changed.
+        // The write may have failed because a table was altered, so the next attempt reads the columns again.
         this.#tables.invalidate()
         this.#mappers.clear()
       }
     } catch (cause) {
       const error = await this.#abandon(cause as Error)
-      // An automatic restart could replace a dropped table with an empty one, or mix two topics in a table.
+      // Prevents an automatic task restart, which could recreate a dropped table empty or mix two topics in a table.
       if (error instanceof TableConflictError) this.isAtomic = false
       if (error instanceof PartialRollbackError) this.isAtomic = false
       await this.stop()
@@ -109,7 +109,7 @@ export class SqlWriter implements SinkTask {
     }
   }
 
-  /** Returns the error to throw. Closing the session would also roll back, but not tell whether that undid everything. */
+  /** Rolls a failed MySQL write back explicitly, to learn if that undid everything. Returns the error to throw. */
   async #abandon(cause: Error): Promise<Error> {
     if (this.#session?.dialect !== 'mysql' || cause instanceof PartialRollbackError) return cause
     const failure = await rollBack(this.#session, cause).catch((error: unknown) => error)
@@ -127,7 +127,7 @@ export class SqlWriter implements SinkTask {
     records: readonly SinkRecord[],
     attempt: Attempt,
   ): Promise<boolean> {
-    // Tables change before the transaction begins, because MySQL commits at every DDL statement.
+    // Tables are created and altered before the transaction begins, because MySQL commits at every DDL statement.
     const mapped = await this.#map(session, records, attempt)
     if (mapped === undefined) return false
     if (mapped.some(({ statement }) => this.#nonTransactional.has(statement.table)))
@@ -150,11 +150,11 @@ export class SqlWriter implements SinkTask {
     }
   }
 
-  /** Without transactions, a failed statement of several rows would leave an unknown number of them behind. */
+  /** Writes row by row, since a failed multi-row statement leaves an unknown part in a non-transactional table. */
   async #writeEach(session: Session, rows: readonly Row[], attempt: Attempt): Promise<boolean> {
     this.isAtomic = false
     for (const row of rows) {
-      // Only the rollback of an explicit transaction tells what it could not undo.
+      // Each row gets an explicit transaction, because only then does MySQL report what a rollback could not undo.
       await session.run('BEGIN')
       const failure = await apply(session, [row]).catch((error: Error) =>
         explainRow(session, row, error),
@@ -169,7 +169,7 @@ export class SqlWriter implements SinkTask {
     return true
   }
 
-  /** Halves the rows until it has found those that the database rejects. */
+  /** Writes rows under a savepoint, and bisects them after a failure to find those that the database rejects. */
   async #applyValid(session: Session, rows: readonly Row[]): Promise<void> {
     await session.run('SAVEPOINT samsa')
     const failure = await apply(session, rows).catch((error: Error) =>
@@ -184,7 +184,7 @@ export class SqlWriter implements SinkTask {
     await this.#applyValid(session, rows.slice(rows.length >> 1))
   }
 
-  /** This comes before the commit, so that a task that tolerates no errors writes nothing after a bad record. */
+  /** Reports a bad record before the commit, so that with `errors.tolerance=none` no later record is written. */
   #reject(record: SinkRecord, error: Error): void {
     this.#context.reject(record, error)
     this.#finished.add(record)
@@ -197,7 +197,7 @@ export class SqlWriter implements SinkTask {
     this.#context.warn(message)
   }
 
-  /** Returns undefined if the tables must be described again, because a column that seems too small may have grown. */
+  /** Converts records to rows. Returns undefined to reload the tables if a value does not fit a cached column type. */
   async #map(
     session: Session,
     records: readonly SinkRecord[],
@@ -224,7 +224,7 @@ export class SqlWriter implements SinkTask {
     return mayBeStale ? undefined : rows
   }
 
-  /** Records of the same shape share a mapper. A delete event and its tombstone do, and so share a statement. */
+  /** Returns a record's cache key for its `RowMapper`. A delete event and its tombstone share one, and so a DELETE. */
   #shapeOf(record: SinkRecord, { action, rowSchema, source }: Change): string {
     const { keyMode, routesBySource } = this.#settings
     const usesRow = action === 'write' || keyMode === 'record_value'
@@ -244,7 +244,7 @@ export class SqlWriter implements SinkTask {
     return this.#schemaIds.get(schema)!
   }
 
-  /** Returns undefined if there is no table yet to delete from. */
+  /** Builds the `RowMapper` for a record's schemas. Returns undefined for a delete from a table not yet created. */
   async #compile(session: Session, record: SinkRecord, change: Change, shape: string) {
     const settings = this.#settings
     const { action } = change
@@ -268,7 +268,7 @@ export class SqlWriter implements SinkTask {
   }
 }
 
-/** For a value that it cannot parse, PostgreSQL names only the number of the parameter. MySQL names the column. */
+/** Adds the table and column to a write error. For an unparseable value, PostgreSQL names only a parameter number. */
 function explainRow(session: Session, { statement }: Row, error: Error): Error {
   const context = (error.cause as { where?: string } | undefined)?.where ?? ''
   const column = statement.columns[Number(/parameter \$(\d+)/.exec(context)?.[1]) - 1]
@@ -290,7 +290,7 @@ function apply(session: Session, rows: readonly Row[]): Promise<void> {
   return applyRows(session, rows[0]!.statement, values)
 }
 
-/** Joins consecutive rows that can share a statement. Nothing is reordered, so foreign keys see the topic's order. */
+/** Groups consecutive rows that can share an SQL statement. Nothing is reordered, which could violate foreign keys. */
 function groupRows(session: Session, rows: readonly Row[], rowsMax: number): Row[][] {
   const groups: Row[][] = []
   const keys = new Set<string>()

@@ -1,4 +1,4 @@
-// Confluent's mapping from column types to Connect's.
+// Maps SQL column types to Connect schemas as Confluent's JDBC source connector does.
 import { Decimal, logicalTypes, type PrimitiveSchema, type Value } from '@samsa/connect/api'
 import { shortenFloat } from '@samsa/serde'
 import { countDays, countMillis, formatInstant } from '../../cdc/modes.ts'
@@ -15,7 +15,7 @@ import type { SourceConfig } from './keys.table.ts'
 
 export interface ColumnReader {
   readonly schema: Omit<PrimitiveSchema, 'isOptional'>
-  /** Throws `RangeError` for a value that the schema cannot hold. */
+  /** Parses the database's text for a column's value. Throws `RangeError` if the Connect schema cannot hold it. */
   parse(text: string): Value
 }
 
@@ -109,7 +109,7 @@ function mapNumeric(config: SourceConfig, column: ResultColumn): ColumnReader | 
   return { schema: { type }, parse: parseInt64 }
 }
 
-/** MySQL's dates with a zero month or day stand for a missing value. */
+/** Returns false for a MySQL date with a zero month or day, which becomes null. Throws for an impossible date. */
 function isDate(text: string, reportChange: ReportChange): boolean {
   if (text.endsWith('infinity')) throw new RangeError(`Connect's types cannot hold ${text}`)
   if (text.includes('-00')) {
@@ -119,7 +119,7 @@ function isDate(text: string, reportChange: ReportChange): boolean {
       )
     return false
   }
-  // MySQL's mode ALLOW_INVALID_DATES stores any day up to 31.
+  // With ALLOW_INVALID_DATES, MySQL stores dates such as February 31, which Connect's types cannot hold.
   const [, year, month] = /^(\d+)-(02|04|06|09|11)-(?:29|3)[^B]*$/.exec(text) ?? []
   if (year !== undefined && parseDays(text) >= countDays(Number(year), Number(month) + 1, 1))
     throw new RangeError('the month has no such day')
@@ -138,7 +138,7 @@ function parseTime(text: string, type: 'time' | 'timetz', zone: TimeZone): numbe
   return (shift === 0 ? total : wrapDay(total - shift)) * 1000 + millis
 }
 
-/** Returns the whole seconds since 1970. */
+/** Parses a timestamp to whole seconds since 1970. One without a time zone is read as local time in `zone`. */
 export function parseInstant(text: string, type: ResultColumn['type'], zone: TimeZone): number {
   return type === 'timestamp' ? zone.toInstant(parseSeconds(text)) : parseSeconds(text)
 }

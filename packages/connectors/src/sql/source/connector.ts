@@ -18,7 +18,7 @@ import { type SourceConfig, sqlSourceKeys, sqlSourceUnsupported } from './keys.t
 import { createTableFilter, findTrackedNames, type SourceTable } from './selection.ts'
 import { TablePoller } from './table-poller.ts'
 
-/** A task's tables, as JSON. */
+/** The key in a task's config that lists, as JSON, the tables assigned to that task. */
 const TABLES_KEY = 'samsa.tables'
 const LIST_RETRY_MS = 2000
 
@@ -88,7 +88,7 @@ async function listTables(context: Context): Promise<SourceTable[]> {
   })
 }
 
-/** There is always a task, so that its status can say why nothing is read. */
+/** Divides the tables among the tasks. Even without tables there is one task, whose status says why nothing is read. */
 async function* planTables(context: Context, tasksMax: number): AsyncGenerator<TaskPlan> {
   const { config, logger, signal } = context
   let planned: readonly SourceTable[] | undefined
@@ -142,7 +142,7 @@ export async function* pollTables(
           missing.push(message)
           await session.run('ROLLBACK')
         }
-      // The other tables are read on, until the next plan leaves a dropped table out.
+      // A dropped table does not stop the task from polling its other tables until the connector reassigns them.
       if (missing.length === pollers.length) throw new RetriableError(missing.join(' '))
       context.progress(missing.length === 0 ? null : { activity: missing.join(' '), done: 0 })
       await pause(config['poll.interval.ms'], signal)
@@ -152,7 +152,7 @@ export async function* pollTables(
   }
 }
 
-/** Ends early, without an error, if the signal is aborted. */
+/** Sleeps for the given time, but ends early and without an error if the signal is aborted. */
 function pause(delayMs: number, signal: AbortSignal): Promise<void> {
   return sleep(delayMs, undefined, { signal }).catch(() => {})
 }

@@ -1,4 +1,4 @@
-// Which tables the config selects, and by which columns each is followed.
+// Decides which tables the JDBC source reads, and which incrementing and timestamp columns reveal their new rows.
 import { ConfigError } from '@samsa/connect/api'
 import { compilePattern, compilePatterns, type NameFilter } from '../../cdc/filters.ts'
 import type { JdbcUrl } from '../database/jdbc-url.ts'
@@ -11,7 +11,7 @@ function listQualifiedNames(url: JdbcUrl, { schema, name }: SourceTable): string
   return [`${schema}.${name}`, `${url.database}.${schema}.${name}`]
 }
 
-/** Throws `ConfigError`. */
+/** Compiles the JDBC source's table filters. Throws `ConfigError` if they are invalid or contradict each other. */
 export function createTableFilter(
   config: SourceConfig,
   url: JdbcUrl,
@@ -50,12 +50,12 @@ function compileLike(key: string, pattern: string): NameFilter {
 }
 
 export interface TrackedNames {
-  /** Undefined if the mode has no such column, and empty for the auto-increment column. */
+  /** The incrementing column's name. Empty selects the auto-increment column; undefined means `mode` uses none. */
   readonly incrementing: string | undefined
   readonly timestamps: readonly string[]
 }
 
-/** Without a table, the names are those for the query. Throws `ConfigError`. */
+/** Returns the incrementing and timestamp columns of a table, or else of `query`. A bad config throws `ConfigError`. */
 export function findTrackedNames(
   config: SourceConfig,
   url: JdbcUrl,

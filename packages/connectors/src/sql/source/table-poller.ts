@@ -18,15 +18,15 @@ import { findTrackedNames, type SourceTable, type TrackedNames } from './selecti
 import { Tracker } from './tracker.ts'
 
 interface Layout {
-  /** Changes with the columns. The schema keeps its identity as long as this does. */
+  /** The query's columns as JSON. The Connect schema object is reused until they change. */
   readonly signature: string
   readonly schema: StructSchema
   readonly readers: readonly ColumnReader[]
 }
 
-/** Reads one table, or the config's query. */
+/** Polls one table, or the configured `query`, for the JDBC source connector. */
 export class TablePoller {
-  /** Names the table or the query in messages. */
+  /** How errors and warnings name what is polled: "table NAME" or "the query". */
   readonly subject: string
   readonly #context: SourceContext<SourceConfig>
   readonly #table: SourceTable | undefined
@@ -71,7 +71,7 @@ export class TablePoller {
     const suffix = config['query.suffix']
     let sql = `${query}\n${suffix}`
     if (table || tracker) sql = `SELECT ${names} FROM ${from} ${clauses}\n${suffix}`
-    // A subquery would lose the order of a bulk query.
+    // A bulk query with ORDER BY only gets a warning: converting its FLOATs needs a subquery, which loses the order.
     else if (/\border\s+by\b/i.test(sql))
       for (const { name } of floats)
         this.#reportChange(
@@ -91,7 +91,7 @@ export class TablePoller {
   async *#loadOffset(session: Session): AsyncGenerator<SourceBatch> {
     const context = this.#context
     const table = this.#table
-    // Confluent's connector includes the database with newer PostgreSQL drivers, and once used only the name.
+    // Confluent's connector may have stored the offset under `database.schema.table` or the bare table name instead.
     const { database } = parseJdbcUrl(context.properties)
     const others = table
       ? [
@@ -108,7 +108,7 @@ export class TablePoller {
     const initial = context.config['timestamp.initial']
     this.#offset = { timestamp: initial }
     if (initial !== -1 || this.#names.timestamps.length === 0) return
-    // This is stored at once, or a restart before the first row would skip the rows in between.
+    // With `timestamp.initial=-1`, the start time is stored at once, or a restart would pick a later one and skip rows.
     const now = await session.readClock()
     yield this.#toBatch([], {
       timestamp: parseSeconds(now) * 1000 + Math.floor(parseMicros(now) / 1000),
@@ -133,12 +133,12 @@ export class TablePoller {
     const { config } = this.#context
     if (new Set(columns.map(({ name }) => name)).size < columns.length)
       throw new Error('Two columns of the query have the same name. Rename one with AS.')
-    // PostgreSQL reports a column as NOT NULL even if an outer join or a total can make it null.
+    // With an outer join or ROLLUP, all fields are optional, because even a NOT NULL column can then be null.
     const mayAddNulls = /\b(left|right|full|rollup|cube|grouping)\b/i.test(config.query)
     const readers = columns.map((column) =>
       mapColumn(config, this.#zone, column, (reason) => this.#reportChange(column.name, reason)),
     )
-    // MySQL's zero dates become null, also in a column that is NOT NULL.
+    // MySQL's date fields are always optional, because 0000-00-00 becomes null even in a NOT NULL column.
     const mayBeZero = (type: string) => dialect === 'mysql' && /^(date|year|timestamp)/.test(type)
     const fields = columns.map(({ name, type, isOptional }, index) => ({
       name,

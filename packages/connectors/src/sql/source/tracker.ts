@@ -6,7 +6,7 @@ import { parseInstant } from './columns.ts'
 import type { SourceConfig } from './keys.table.ts'
 import type { TrackedNames } from './selection.ts'
 
-/** Selects the rows after an offset, and computes offsets in Confluent's format, during one query. */
+/** For one poll of the JDBC source, selects the rows after the source offset, and computes Confluent-style offsets. */
 export class Tracker {
   readonly #config: SourceConfig
   readonly #zone: TimeZone
@@ -15,7 +15,7 @@ export class Tracker {
   readonly #timestamps: readonly number[]
   #last: ResultRow | undefined
 
-  /** `subject` names the table or the query in errors. */
+  /** Finds the incrementing and timestamp columns, or throws an error that names the table or query as `subject`. */
   constructor(
     config: SourceConfig,
     zone: TimeZone,
@@ -58,7 +58,7 @@ export class Tracker {
         )
   }
 
-  /** Returns the WHERE and ORDER BY clauses. Their values are numbers and times that are formatted here. */
+  /** Builds the WHERE and ORDER BY for the rows after a source offset. No text from the offset reaches the SQL. */
   async buildClauses(session: Session, offset: OffsetFields): Promise<string> {
     const quote = (index: number) => session.quote(this.#columns[index]!.name)
     const id = this.#incrementing === undefined ? undefined : quote(this.#incrementing)
@@ -75,7 +75,7 @@ export class Tracker {
     return `WHERE ${time} >= ${start} AND ${time} < ${end} AND (${time} > ${start} OR ${isAfterId}) ORDER BY ${time}, ${id}`
   }
 
-  /** The end is rounded down to the columns' precision, because more rows can still get the current timestamp. */
+  /** Returns a poll's upper time bound, rounded down to the column's precision, as new rows can still get that time. */
   async #findEnd(session: Session): Promise<string> {
     const now = await session.readClock()
     const delayMicros = this.#config['timestamp.delay.interval.ms'] * 1000
@@ -92,19 +92,19 @@ export class Tracker {
     return `'${formatTimestamp(dialect, hasZone ? seconds : this.#zone.toLocal(seconds), micros)}'`
   }
 
-  /** Returns where to resume after these rows, if that has advanced. */
+  /** Returns the source offset to resume from after a batch of rows, or undefined if it cannot advance yet. */
   advance(rows: readonly ResultRow[]): OffsetFields | undefined {
     const previous = this.#last
     const last = (this.#last = rows.at(-1)!)
     if (this.#incrementing !== undefined) return this.#offsetOf(last)
-    // More rows may share the last timestamp, so only an earlier one is complete.
+    // The next batch may have more rows with the last row's timestamp, so the offset advances only to an earlier one.
     const isEarlier = (row: ResultRow) => this.#timeOf(row) !== this.#timeOf(last)
     const complete =
       rows.findLast(isEarlier) ?? (previous && isEarlier(previous) ? previous : undefined)
     return complete && this.#offsetOf(complete)
   }
 
-  /** Returns the offset that `advance` has held back, once the query has no more rows. */
+  /** Once a query in `mode=timestamp` has no more rows, returns its last row's offset, which was unsafe until then. */
   finish(): OffsetFields | undefined {
     return this.#incrementing === undefined && this.#last ? this.#offsetOf(this.#last) : undefined
   }
@@ -128,7 +128,7 @@ export class Tracker {
   }
 }
 
-/** A name in a config may differ in case, or start with the alias of a table in the query. */
+/** Finds a configured column in a query's result. Its name may differ in case, or start with a table alias. */
 function findColumn(columns: readonly ResultColumn[], wanted: string): number {
   if (wanted === '') return columns.findIndex(({ isGenerated }) => isGenerated)
   const exact = columns.findIndex(({ name }) => name === wanted)
