@@ -63,7 +63,7 @@ function startDamaged(world: ClusterWorld, one: DamageCase): Promise<Outcome> {
     await writeAndCompact(world, written)
     const unread = await readBack(world, written)
     const missing = kind.acceptsLoss === true && cluster.role === 'single' ? [] : unread
-    const problems = await listProblems(world)
+    const problems = await fetchProblems(world)
     world.trace(JSON.stringify({ missing, problems }))
     checkReported(missing, problems)
     if (missing.length > 0 && findings.length === 0) throw new Error('verify missed the loss')
@@ -103,7 +103,7 @@ async function checkRepair(world: ClusterWorld, written: WrittenRecord[]): Promi
   await world.awaitHealthy('after the repair', WITHIN_MS)
   await writeAndCompact(world, written)
   const missing = await readBack(world, written)
-  const [problem] = await listProblems(world)
+  const [problem] = await fetchProblems(world)
   if (problem !== undefined) throw new Error(`after a repair: ${problem}`)
   // A transaction that its coordinator has lost hangs until an administrator aborts it.
   if (damaged.values().some((path) => path.includes('__transaction_state'))) return
@@ -166,7 +166,7 @@ async function writeAndCompact(world: ClusterWorld, written: WrittenRecord[]): P
   await world.operator.sleep(1500)
 }
 
-async function listProblems({ admin, operator }: ClusterWorld): Promise<readonly string[]> {
+async function fetchProblems({ admin, operator }: ClusterWorld): Promise<readonly string[]> {
   const nowMs = operator.options.clock.wallMs()
   return listProblems(await fetchHealthReport(admin, nowMs), nowMs)
 }
