@@ -19,6 +19,9 @@ const CONNECT_API = 'connect-api'
 /** Entry points of the package. Each gets an ES module, a CommonJS module and type declarations. */
 const entries: Entries = { '.': 'index', './testing': 'testing', './connect': CONNECT_API }
 
+/** The package's README is published up to this heading. The rest describes the sources. */
+const CONTRIBUTORS_HEADING = '\n## In the repository\n'
+
 /** The oldest Node.js version that has all the APIs that Samsa uses. */
 const target = 'node22.15'
 
@@ -38,7 +41,7 @@ export async function buildPackage(root: string): Promise<PackageFiles> {
   const lz4Module = findLz4Module(root)
   const files = new Map<string, string | Uint8Array>([
     ['package.json', `${JSON.stringify(manifest, null, 2)}\n`],
-    ['README.md', read('README.md')],
+    ['README.md', read('README.md').split(CONTRIBUTORS_HEADING)[0]!],
     ['LICENSE', read('../../LICENSE')],
     [NOTICES_FILE, buildNotices(root, metafiles, [dirname(lz4Module)])],
     ['lz4_wasm_bg.wasm', readFileSync(lz4Module)],
@@ -46,6 +49,7 @@ export async function buildPackage(root: string): Promise<PackageFiles> {
   ])
   for (const file of programs.flatMap(({ outputFiles }) => outputFiles)) {
     files.set(basename(file.path), file.contents)
+    for (const page of findNamedPages(file.text)) files.set(page, read(`../../${page}`))
   }
   for (const name of Object.values(entries)) {
     const declarations = read(`types/${name}.d.ts`)
@@ -56,6 +60,11 @@ export async function buildPackage(root: string): Promise<PackageFiles> {
     for (const [file, text] of await modules) files.set(file, text)
   }
   return files
+}
+
+/** Finds the pages of the manual that a script's messages name. The bundler may have wrapped a line within a name. */
+function findNamedPages(script: string): readonly string[] {
+  return script.replaceAll('\\\n', '').match(/(?<![\w/])docs\/[a-z\d/-]+\.md\b/g) ?? []
 }
 
 /** Builds the scripts, and the two files that load them: the executable `samsa.mjs`, and `library.cjs`. */

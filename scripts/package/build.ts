@@ -1,5 +1,5 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { buildPackage } from './build-package.ts'
 
 /** Builds the package into packages/samsa/dist, for installs from git. Must run in the repository root. */
@@ -7,7 +7,7 @@ const directory = 'packages/samsa/dist'
 
 const files = await buildPackage(process.cwd())
 rmSync(directory, { recursive: true, force: true })
-mkdirSync(directory, { recursive: true })
 for (const [path, contents] of files) {
+  mkdirSync(dirname(join(directory, path)), { recursive: true })
   writeFileSync(join(directory, path), contents, { mode: path === 'samsa.mjs' ? 0o755 : 0o644 })
 }

@@ -45,6 +45,14 @@ export function buildExports(
   return { ...Object.fromEntries(subpaths), './package.json': './package.json' }
 }
 
+/** Maps each subpath to its types for TypeScript's `node10` module resolution, which does not read `exports`. */
+function buildSubpathTypes(entries: Entries): Readonly<Record<string, readonly string[]>> {
+  const subpaths = Object.entries(entries).filter(([subpath]) => subpath !== '.')
+  return Object.fromEntries(
+    subpaths.map(([subpath, name]) => [subpath.slice('./'.length), [`./${name}.d.cts`]]),
+  )
+}
+
 /** Builds the published `package.json`, which has no scripts, required dependencies or workspace references. */
 export function buildPublishedManifest(
   manifest: PackageManifest,
@@ -59,6 +67,7 @@ export function buildPublishedManifest(
     ...fields,
     main: './index.cjs',
     types: './index.d.cts',
+    typesVersions: { '*': buildSubpathTypes(entries) },
     exports: buildExports(entries, '.'),
     bin: { samsa: './samsa.mjs' },
   }

@@ -103,6 +103,11 @@ test('the package has the licences of its direct and indirect third-party depend
   )
 })
 
+test('the package has the pages that its messages name', () => {
+  for (const page of ['docs/operations/disaster-recovery.md', 'docs/connect/workers.md'])
+    expect(readFileSync(installed(page), 'utf8')).toBe(readFileSync(join(repository, page), 'utf8'))
+})
+
 test("the repository's package.json, used for git installs, matches the published one", () => {
   const read = (path: string): Record<string, unknown> =>
     JSON.parse(readFileSync(path, 'utf8')) as Record<string, unknown>
