@@ -5,7 +5,6 @@ export { errorOfReply, isComputeWorker, serveComputeTasks } from './doors/node-c
 export { NodeDisk } from './doors/node-disk.ts'
 export { createNodeDoors, type NodeDoors, type NodeDoorsOptions } from './doors/node-doors.ts'
 export { fetchHttp, fetchHttps, type HttpResponse, sendHttp } from './doors/node-https.ts'
-export { syncTextWriter } from './doors/node-line-writer.ts'
 export { NodeNet, type NodeNetOptions } from './doors/node-net.ts'
 export { runNetThread } from './doors/node-net-threads.ts'
 export { NodeRandom } from './doors/node-random.ts'

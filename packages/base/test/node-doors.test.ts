@@ -1,12 +1,8 @@
-import { mkdtemp, open, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-
 import { expect, test } from 'vitest'
 
 import { diskError, netError } from '../src/doors/node-errors.ts'
 import { DiskError, NetError, type Address, type Listener, type Net } from '../src/index.ts'
-import { createNodeDoors, NodeStallMonitor, syncTextWriter } from '../src/node.ts'
+import { createNodeDoors, NodeStallMonitor } from '../src/node.ts'
 
 function systemError(code: string): Error {
   return Object.assign(new Error(`${code}: something`), { code })
@@ -156,19 +152,5 @@ test('a stall is counted once, with its approximate length', async () => {
     expect(monitor.read().stallCount).toBeGreaterThanOrEqual(stallCount)
   } finally {
     monitor.stop()
-  }
-})
-
-test('the synchronous writer has written the text when it returns', async () => {
-  const directory = await mkdtemp(join(tmpdir(), 'samsa-text-'))
-  try {
-    const file = await open(join(directory, 'out'), 'w')
-    const write = syncTextWriter(file.fd)
-    write('one line\n')
-    write(`${'ü'.repeat(50_000)}\n`)
-    expect(await readFile(join(directory, 'out'), 'utf8')).toBe(`one line\n${'ü'.repeat(50_000)}\n`)
-    await file.close()
-  } finally {
-    await rm(directory, { recursive: true })
   }
 })

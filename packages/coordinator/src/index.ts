@@ -20,7 +20,6 @@ export {
 export { commitErrorResponse } from './group/offsets/commit.ts'
 export { offsetFetchTopicError } from './group/offsets/fetch.ts'
 export {
-  blocksFromController,
   blocksThroughChannel,
   ProducerIdAllocator,
   type NextProducerId,

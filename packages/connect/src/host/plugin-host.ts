@@ -10,8 +10,6 @@ import type {
 } from '../api/index.ts'
 import type { RestartBlocker } from './restart-rule.ts'
 
-export type ConnectorType = 'source' | 'sink'
-
 export interface TaskId {
   readonly connector: string
   readonly task: number

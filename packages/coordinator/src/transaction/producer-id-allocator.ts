@@ -1,12 +1,6 @@
 import { Completion, type ProducerId, NO_PRODUCER_ID, producerId, type NodeId } from '@samsa/base'
 import { allocateProducerIdsApi, allocateProducerIdsRequest, ErrorCode } from '@samsa/protocol'
-import {
-  allocateProducerIds,
-  type Controller,
-  type ControllerChannel,
-  noProducerIds,
-  type ProducerIdsBlock,
-} from '@samsa/metadata'
+import { type ControllerChannel, noProducerIds, type ProducerIdsBlock } from '@samsa/metadata'
 import { mapCompletion } from '../runtime/completions.ts'
 
 export interface NextProducerId {
@@ -43,19 +37,6 @@ export function blocksThroughChannel(
         const { errorCode, producerIdStart, producerIdLen } = response
         return { errorCode, first: producerIdStart, size: producerIdLen }
       })
-    },
-  }
-}
-
-/** Allocates producer id blocks from the controller in this process. */
-export function blocksFromController(
-  controller: Controller,
-  brokerId: NodeId,
-  brokerEpoch: () => number,
-): ProducerIdAllocatorOptions {
-  return {
-    allocateBlock() {
-      return controller.submit(allocateProducerIds(brokerId, brokerEpoch()), noProducerIds).response
     },
   }
 }

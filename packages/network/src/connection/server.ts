@@ -100,10 +100,6 @@ export class Server {
     this.#lastRequestMs = -Infinity
   }
 
-  get connectionCount(): number {
-    return this.#table.size
-  }
-
   get connections(): Iterable<ConnectionInfo> {
     return this.#table.all()
   }

@@ -3,12 +3,9 @@ import {
   type Disk,
   leaderEpoch,
   type LeaderEpoch,
-  NO_LEADER_EPOCH,
-  NO_NODE_ID,
   type NodeId,
   nodeId,
   type Uuid,
-  ZERO_UUID,
 } from '@samsa/base'
 import { readTextFile, replaceFile } from '@samsa/log'
 import {
@@ -35,13 +32,6 @@ export interface QuorumState {
 
 const QUORUM_STATE_FILE = 'quorum-state'
 const QUORUM_STATE_BYTES_MAX = 1_048_576
-
-export const emptyQuorumState: QuorumState = {
-  leaderEpoch: NO_LEADER_EPOCH,
-  leaderId: NO_NODE_ID,
-  votedId: NO_NODE_ID,
-  votedDirectoryId: ZERO_UUID,
-}
 
 /**
  * Formats the `quorum-state` file (`docs/formats/quorum-state.md`). Version 0, for `kraft.version` 0, lists the

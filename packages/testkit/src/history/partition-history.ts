@@ -73,10 +73,6 @@ export class PartitionHistory {
     return reader
   }
 
-  isReadBy(client: string): boolean {
-    return this.#readers.has(client)
-  }
-
   /** Records that the partition is no longer assigned to the client. */
   leave(client: string): void {
     this.#readers.delete(client)
