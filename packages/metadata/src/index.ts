@@ -172,7 +172,6 @@ export {
 } from './image/placed-partitions.ts'
 export { scramKey } from './image/record-keys.ts'
 export { MetadataReplay } from './image/replay.ts'
-export { sameImage } from './image/same.ts'
 export {
   inspectStorage,
   inspectLogDirectory,

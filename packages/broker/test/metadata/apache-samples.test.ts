@@ -17,10 +17,9 @@ import {
   ListInterner,
   type MetadataImage,
   MetadataReplay,
-  sameImage,
 } from '@samsa/metadata'
 import { batchesIn, replayed } from './support/log-replay.ts'
-import { plainImage } from '@samsa/metadata/test-support'
+import { plainImage, sameImage } from '@samsa/metadata/test-support'
 import { copySample, type Expected, propertyOf, type Sample, samples } from './support/samples.ts'
 import { tools, MetadataFixture } from './support/metadata-fixture.ts'
 

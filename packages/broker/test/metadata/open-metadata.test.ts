@@ -24,11 +24,10 @@ import {
   FeatureLevelError,
   featureRecords,
   MetadataVersionError,
-  sameImage,
   updateFeatures,
   writeBootstrap,
 } from '@samsa/metadata'
-import { level, plainRules, neverRejected } from '@samsa/metadata/test-support'
+import { level, neverRejected, plainRules, sameImage } from '@samsa/metadata/test-support'
 import { batchesIn, replayed } from './support/log-replay.ts'
 import { type Opened, SELF, tools, MetadataFixture } from './support/metadata-fixture.ts'
 

@@ -16,11 +16,10 @@ import {
   type MetadataImage,
   MetadataLoader,
   MetadataReplay,
-  sameImage,
   SnapshotGenerator,
 } from '@samsa/metadata'
 import { FrozenClock, testUuid } from '@samsa/testkit/by-hand'
-import { config, partition, topic, neverRejected } from '@samsa/metadata/test-support'
+import { config, neverRejected, partition, sameImage, topic } from '@samsa/metadata/test-support'
 import { type Opened, quietSnapshots, tools, MetadataFixture } from './support/metadata-fixture.ts'
 
 const often = { ...quietSnapshots, recordBytesMax: 4000 }

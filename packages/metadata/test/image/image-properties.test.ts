@@ -7,10 +7,10 @@ import { emptyImage } from '../../src/image/empty-image.ts'
 import type { MetadataImage } from '../../src/image/image.ts'
 import { ListInterner } from '../../src/image/interner.ts'
 import { MetadataReplay } from '../../src/image/replay.ts'
-import { sameImage } from '../../src/image/same.ts'
 import { commands, recordsOf } from '../support/commands.ts'
 import { NaiveMetadata } from '../support/naive-metadata.ts'
 import { plainImage } from '../support/plain-image.ts'
+import { sameImage } from '../support/same-image.ts'
 
 interface Step {
   readonly image: MetadataImage

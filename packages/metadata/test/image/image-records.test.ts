@@ -7,10 +7,10 @@ import { emptyImage } from '../../src/image/empty-image.ts'
 import type { MetadataImage } from '../../src/image/image.ts'
 import { ListInterner } from '../../src/image/interner.ts'
 import { MetadataReplay } from '../../src/image/replay.ts'
-import { sameImage } from '../../src/image/same.ts'
 import { imageRecords } from '../../src/snapshot/image-records.ts'
 import { commands, recordsOf } from '../support/commands.ts'
 import { level } from '../support/records.ts'
+import { sameImage } from '../support/same-image.ts'
 
 function imageOf(records: readonly MetadataRecord[]): MetadataImage {
   const replay = new MetadataReplay(emptyImage, new ListInterner())

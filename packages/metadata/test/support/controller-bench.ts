@@ -15,10 +15,10 @@ import type { MetadataImage } from '../../src/image/image.ts'
 import { ListInterner } from '../../src/image/interner.ts'
 import { MetadataLoader } from '../../src/image/loader.ts'
 import { MetadataReplay } from '../../src/image/replay.ts'
-import { sameImage } from '../../src/image/same.ts'
 import { CountingRandom, FrozenClock, testUuid } from '@samsa/testkit/by-hand'
 import { MemoryRaft } from './memory-raft.ts'
 import { level } from './records.ts'
+import { sameImage } from './same-image.ts'
 
 /** The error handler for operations that a test expects the controller to accept. */
 export function neverRejected(errorCode: number): never {

@@ -5,3 +5,4 @@ export { ControllerBench, plainRules, registrationOf, neverRejected } from './co
 export { partitionImage } from './partition-image.ts'
 export { plainImage } from './plain-image.ts'
 export { change, config, level, nodes, partition, topic } from './records.ts'
+export { sameImage } from './same-image.ts'
