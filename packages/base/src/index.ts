@@ -26,6 +26,7 @@ export {
   keysWithTrailingComment,
   parseProperties,
   propertyText,
+  splitList,
   unescapeProperty,
 } from './properties.ts'
 export { labelText, numberText } from './prometheus-text.ts'
@@ -44,3 +45,4 @@ export type * from './doors/https.ts'
 export * from './doors/compute.ts'
 export * from './doors/doors.ts'
 export { decodeTextFile } from './text-file.ts'
+export * from './json.ts'

@@ -119,3 +119,11 @@ export function propertyText(value: string): string {
     return `\\u${code.toString(16).padStart(4, '0')}`
   })
 }
+
+/** Splits a comma-separated value into trimmed entries, and drops the empty ones. */
+export function splitList(text: string = ''): string[] {
+  return text
+    .split(',')
+    .map((entry) => entry.trim())
+    .filter((entry) => entry !== '')
+}

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { splitList } from '../src/index.ts'
 import { parseProperties, propertyText } from '../src/properties.ts'
 import { decodeTextFile } from '../src/text-file.ts'
 
@@ -141,4 +142,9 @@ test('names such as __proto__ are ordinary keys', () => {
       ['constructor', 'y'],
     ]),
   })
+})
+
+test('a list is split at commas, without spaces and empty entries', () => {
+  expect(splitList(' a b,, c ,')).toEqual(['a b', 'c'])
+  expect(splitList(undefined)).toEqual([])
 })

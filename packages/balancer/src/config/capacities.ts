@@ -1,7 +1,6 @@
-import { messageOf } from '@samsa/base'
+import { isObject, messageOf } from '@samsa/base'
 import type { BrokerCapacity } from '@samsa/reassignment'
 import { SettingsError } from '@samsa/service'
-import { isRecord } from '../is-record.ts'
 import { KIB, MIB } from '../units.ts'
 
 export const CAPACITY_KEY = 'capacity.config.file'
@@ -14,9 +13,9 @@ const DEFAULT_BROKER = -1
 export function parseCapacities(text: string): (brokerId: number) => BrokerCapacity | undefined {
   const byBroker = new Map<number, BrokerCapacity>()
   for (const entry of parseEntries(text)) {
-    const { brokerId, capacity } = isRecord(entry) ? entry : {}
+    const { brokerId, capacity } = isObject(entry) ? entry : {}
     const id = numberOf(brokerId)
-    if (!Number.isInteger(id) || id < DEFAULT_BROKER || !isRecord(capacity)) {
+    if (!Number.isInteger(id) || id < DEFAULT_BROKER || !isObject(capacity)) {
       throw new SettingsError(
         CAPACITY_KEY,
         'each entry needs a brokerId, or -1 for the default, and a capacity',
@@ -35,7 +34,7 @@ function parseEntries(text: string): readonly unknown[] {
   } catch (error) {
     throw new SettingsError(CAPACITY_KEY, `invalid JSON: ${messageOf(error)}`)
   }
-  const entries = isRecord(file) ? file['brokerCapacities'] : undefined
+  const entries = isObject(file) ? file['brokerCapacities'] : undefined
   if (Array.isArray(entries)) return entries
   throw new SettingsError(CAPACITY_KEY, 'expected an object with the list brokerCapacities')
 }
@@ -61,7 +60,7 @@ function parseCapacity(id: number, capacity: Readonly<Record<string, unknown>>):
   const optional = (name: string, value: unknown, unit: number): number | undefined =>
     value === undefined ? undefined : amount(name, value, unit)
   return {
-    diskBytes: isRecord(disk)
+    diskBytes: isObject(disk)
       ? new Map(
           Object.entries(disk).map(([path, size]) => [
             path.replace(/(?<=.)\/$/, ''),
@@ -69,7 +68,7 @@ function parseCapacity(id: number, capacity: Readonly<Record<string, unknown>>):
           ]),
         )
       : optional('DISK', disk, MIB),
-    cpuCores: isRecord(cpu)
+    cpuCores: isObject(cpu)
       ? amount('CPU num.cores', cpu['num.cores'], 1)
       : optional('CPU', cpu, 0.01),
     bytesInPerSecondMax: optional('NW_IN', inbound, KIB),

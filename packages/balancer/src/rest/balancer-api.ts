@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
+import { isObject } from '@samsa/base'
 import type { HttpResponse } from '@samsa/service/http'
 import type { ErrorResponse } from '../api/index.ts'
 import { BalancerError, explainError } from '../balancer-error.ts'
 import { type ApiUser, roles } from '../config/users.ts'
 import type { BalancerCore } from '../core/balancer-core.ts'
 import type { TaskResponse } from '../core/history.ts'
-import { isRecord } from '../is-record.ts'
 import { outlineText } from '../views/text.ts'
 import { controlEndpoints } from './control-endpoints.ts'
 import { type Call, type Endpoint, render, type TaskWork } from './endpoint.ts'
@@ -229,7 +229,7 @@ function validate({ endpoint, user, body }: ApiRequest, parameters: Parameters):
   }
   // The Cruise Control UI posts the options of its HTTP library as the body.
   const isEmpty =
-    isRecord(body) && Object.keys(body).every((key) => ['withCredentials', 'headers'].includes(key))
+    isObject(body) && Object.keys(body).every((key) => ['withCredentials', 'headers'].includes(key))
   if (body !== undefined && name !== 'topic_configuration' && !isEmpty) {
     throw badRequest(`${name} takes no JSON body. Send the parameters in the query or as a form.`)
   }

@@ -1,3 +1,4 @@
+import { isObject } from '@samsa/base'
 import {
   type BrokerDirectory,
   type ClusterModel,
@@ -13,7 +14,6 @@ import type { OptimizationResult } from '../api/index.ts'
 import { BalancerError } from '../balancer-error.ts'
 import type { TaskResponse } from '../core/history.ts'
 import { type Plan, type PlanOrder, topicsOf } from '../core/planner.ts'
-import { isRecord } from '../is-record.ts'
 import { compilePattern, type TopicFilter } from '../pattern.ts'
 import {
   executionProposalOf,
@@ -228,10 +228,10 @@ function readFactors({ body, parameters }: Call): readonly (readonly [number, To
   const filter = parameters.pattern('topic')
   const factor = parameters.integer('replication_factor', 1, REPLICATION_FACTOR_MAX)
   if (body === undefined && filter !== undefined && factor !== undefined) return [[factor, filter]]
-  const section = isRecord(body) ? body['replication_factor'] : undefined
-  const patterns = isRecord(section) ? section['topic_by_replication_factor'] : undefined
+  const section = isObject(body) ? body['replication_factor'] : undefined
+  const patterns = isObject(section) ? section['topic_by_replication_factor'] : undefined
   const entries =
-    isRecord(patterns) && filter === undefined && factor === undefined
+    isObject(patterns) && filter === undefined && factor === undefined
       ? Object.entries(patterns)
       : []
   if (

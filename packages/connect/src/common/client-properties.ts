@@ -1,6 +1,7 @@
+import { splitList } from '@samsa/base'
 import { type ClientKind, classifyProperty } from '@samsa/client/properties'
 import type { ConfigProblem, Properties } from '../api/index.ts'
-import { splitList, withPrefix } from './properties.ts'
+import { withPrefix } from './properties.ts'
 
 export const clientKinds: readonly ClientKind[] = ['admin', 'producer', 'consumer']
 

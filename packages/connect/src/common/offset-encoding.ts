@@ -1,3 +1,4 @@
+import { tryParseJson } from '@samsa/base'
 import { DataError, type OffsetFields } from '../api/index.ts'
 
 export interface OffsetKey {
@@ -79,11 +80,7 @@ function inJavaOrder(entries: readonly Entry[]): readonly Entry[] {
 
 function parseJson(bytes: Uint8Array | null): unknown {
   if (bytes === null) return undefined
-  try {
-    return JSON.parse(new TextDecoder().decode(bytes), keepLargeIntegers)
-  } catch {
-    return undefined
-  }
+  return tryParseJson(new TextDecoder().decode(bytes), keepLargeIntegers)
 }
 
 function keepLargeIntegers(_key: string, value: unknown, context?: { source?: string }): unknown {

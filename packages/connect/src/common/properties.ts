@@ -8,11 +8,3 @@ export function withPrefix(properties: Properties, prefix: string): Properties {
       .map(([key, value]) => [key.slice(prefix.length), value]),
   )
 }
-
-/** Splits a list at its commas, and drops empty entries. */
-export function splitList(text: string | undefined): readonly string[] {
-  return (text ?? '')
-    .split(',')
-    .map((entry) => entry.trim())
-    .filter(Boolean)
-}

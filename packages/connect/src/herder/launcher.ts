@@ -1,7 +1,6 @@
-import { backoffMs, messageOf, type Timer } from '@samsa/base'
+import { backoffMs, messageOf, type Timer, tryParseObject } from '@samsa/base'
 import type { Properties } from '../api/index.ts'
 import { CONNECTOR } from '../storage/job.ts'
-import { parseObject } from '../storage/log.ts'
 import type { Launched, Run } from './job-runner.ts'
 import { hasTasks, type Leader } from './leader.ts'
 import { ALGORITHM_HEADER, type SendToPeer, sign, SIGNATURE_HEADER } from './peers.ts'
@@ -189,7 +188,7 @@ export class Launcher {
     const response = await this.#send(leaderUrl, { method, path, headers, body })
     if (response.status < 300) return
     throw new Error(
-      `the leader ${leaderUrl} responded with ${response.status}: ${String(parseObject(response.body)?.['message'])}`,
+      `the leader ${leaderUrl} responded with ${response.status}: ${String(tryParseObject(response.body)?.['message'])}`,
     )
   }
 

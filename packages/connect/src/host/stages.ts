@@ -1,3 +1,4 @@
+import { splitList } from '@samsa/base'
 import {
   ConfigError,
   type ConfigKeys,
@@ -13,7 +14,7 @@ import {
   type Transform,
   type TransformPlugin,
 } from '../api/index.ts'
-import { splitList, withPrefix } from '../common/index.ts'
+import { withPrefix } from '../common/index.ts'
 import type { HostEnvironment } from './environment.ts'
 import { requireConfig, requirePlugin } from './registry.ts'
 

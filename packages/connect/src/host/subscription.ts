@@ -1,6 +1,6 @@
+import { splitList } from '@samsa/base'
 import type { TopicPattern } from '@samsa/client'
 import { ConfigError, type Properties } from '../api/index.ts'
-import { splitList } from '../common/index.ts'
 import { compileTopicPattern } from './patterns.ts'
 
 /** Returns the topics that a sink reads. Throws `ConfigError`. */

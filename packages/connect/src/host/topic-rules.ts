@@ -1,6 +1,7 @@
+import { splitList } from '@samsa/base'
 import type { NewTopic } from '@samsa/client'
 import { ConfigError, type Properties } from '../api/index.ts'
-import { splitList, withPrefix } from '../common/index.ts'
+import { withPrefix } from '../common/index.ts'
 import { compileTopicPattern } from './patterns.ts'
 import { requireConfig } from './registry.ts'
 

@@ -1,4 +1,4 @@
-import { messageOf } from '@samsa/base'
+import { messageOf, splitList } from '@samsa/base'
 import {
   ConfigError,
   type ConfigKey,
@@ -15,7 +15,6 @@ import {
   isExactlyOnceEnabled,
   sinkKeys,
   sourceKeys,
-  splitList,
 } from '../common/index.ts'
 import { createBuiltInContext, type HostEnvironment, readConnectorClients } from './environment.ts'
 import type { Validation } from './plugin-host.ts'

@@ -3,9 +3,8 @@ import { readdir, readFile, stat } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { decodeTextFile, messageOf } from '@samsa/base'
+import { decodeTextFile, messageOf, splitList } from '@samsa/base'
 import type { Plugin, Properties } from '../api/index.ts'
-import { splitList } from '../common/index.ts'
 
 export interface LoadedPlugins {
   readonly plugins: readonly Plugin[]

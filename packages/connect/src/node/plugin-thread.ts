@@ -1,9 +1,9 @@
 import { parentPort, workerData } from 'node:worker_threads'
-import { entryLogger, type LogEntry, messageOf } from '@samsa/base'
+import { entryLogger, type LogEntry, messageOf, splitList } from '@samsa/base'
 import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators, nodeCredentialAccess } from '@samsa/client/node'
 import type { Plugin, Properties } from '../api/index.ts'
-import { findPlugin, splitList } from '../common/index.ts'
+import { findPlugin } from '../common/index.ts'
 import type { HostEnvironment } from '../host/environment.ts'
 import type {
   ConnectorListener,

@@ -1,5 +1,4 @@
-import { parseProperties } from '@samsa/base'
-import { isObject } from '../storage/log.ts'
+import { isObject, parseProperties } from '@samsa/base'
 import { type NewConnector, parseNewConnector } from './put-connector.ts'
 
 /**

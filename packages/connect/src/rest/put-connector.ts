@@ -1,9 +1,9 @@
 import { Buffer } from 'node:buffer'
+import { isObject } from '@samsa/base'
 import type { Properties } from '../api/index.ts'
 import type { Herder } from '../herder/herder.ts'
 import { RequestError } from '../herder/request-error.ts'
 import { configEntries, isSameConfig, type TargetState } from '../storage/config-state.ts'
-import { isObject } from '../storage/log.ts'
 import { configOf, validate } from './plugin-endpoints.ts'
 import { unmaskSecrets } from './secrets.ts'
 

@@ -1,9 +1,8 @@
-import { KAFKA_VERSION } from '@samsa/base'
+import { isObject, KAFKA_VERSION } from '@samsa/base'
 import { isLevel } from '../herder/loggers.ts'
 import { ALGORITHM_HEADER, isSigned, SIGNATURE_HEADER } from '../herder/peers.ts'
 import { RequestError } from '../herder/request-error.ts'
 import { configEntries } from '../storage/config-state.ts'
-import { isObject } from '../storage/log.ts'
 import { type Call, type Endpoint, json } from './endpoint.ts'
 import { configOf } from './plugin-endpoints.ts'
 

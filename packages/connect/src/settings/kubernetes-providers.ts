@@ -1,7 +1,12 @@
 import { Buffer } from 'node:buffer'
-import { addressText, escapeUnprintable, type FetchHttps, type HttpsResponse } from '@samsa/base'
+import {
+  addressText,
+  escapeUnprintable,
+  type FetchHttps,
+  type HttpsResponse,
+  splitList,
+} from '@samsa/base'
 import { type SecretSources, SecurityConfigError } from '@samsa/security'
-import { splitList } from '../common/index.ts'
 
 type Kind = 'Secret' | 'ConfigMap'
 type Data = Readonly<Record<string, string>>

@@ -1,6 +1,7 @@
 /** The records of Apache's config topic, and the state that they add up to. */
+import { isObject, tryParseObject } from '@samsa/base'
 import type { Properties } from '../api/index.ts'
-import { entryOf, isObject, type LogEntry, parseObject } from './log.ts'
+import { entryOf, type LogEntry } from './log.ts'
 
 export type TargetState = 'STARTED' | 'PAUSED' | 'STOPPED'
 
@@ -92,7 +93,7 @@ export class ConfigState {
       if (prefix === 'target-state-') this.#targetStates.delete(name)
       return undefined
     }
-    const value = parseObject(text)
+    const value = tryParseObject(text)
     if (value === undefined || prefix === undefined) return INVALID
     if (prefix === 'logger-cluster-')
       return { kind: 'logLevel', logger: name, level: String(value['level']) }

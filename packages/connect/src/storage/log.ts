@@ -35,17 +35,3 @@ export function openMemoryLog(replay: Replay): Log {
 export function entryOf(key: string, value: object | null): LogEntry {
   return { key, value: value === null ? null : JSON.stringify(value) }
 }
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-}
-
-/** Returns undefined if the text is not a JSON object. */
-export function parseObject(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(text)
-    return isObject(value) ? value : undefined
-  } catch {
-    return undefined
-  }
-}

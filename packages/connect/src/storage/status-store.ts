@@ -1,8 +1,8 @@
-import { type Clock, type Logger, messageOf, type Timer } from '@samsa/base'
+import { type Clock, type Logger, messageOf, type Timer, tryParseObject } from '@samsa/base'
 import type { Progress } from '../api/index.ts'
 import type { RestartBlocker } from '../host/restart-rule.ts'
 import { CONNECTOR, type Job, jobKey } from './job.ts'
-import { entryOf, type Log, type LogEntry, type OpenLog, parseObject } from './log.ts'
+import { entryOf, type Log, type LogEntry, type OpenLog } from './log.ts'
 
 export type JobState = 'UNASSIGNED' | 'RUNNING' | 'PAUSED' | 'FAILED' | 'RESTARTING' | 'STOPPED'
 
@@ -123,7 +123,7 @@ export class StatusStore {
       this.#statuses.delete(jobKey(job))
       return this.#onChange(job)
     }
-    const status = parseObject(value) as Status | undefined
+    const status = tryParseObject(value) as Status | undefined
     if (typeof status?.state !== 'string' || isStale(status, this.get(job))) return
     this.#statuses.set(jobKey(job), { job, status })
     this.#onChange(job)

@@ -1,5 +1,5 @@
+import { splitList } from '@samsa/base'
 import { type ConnectRecord, type Converter, DataError, type RecordPart } from '../api/index.ts'
-import { splitList } from '../common/index.ts'
 import { createConverter, createTransform, findConverter, findTransform } from '../host/stages.ts'
 import type { FailureSite } from './error-policy.ts'
 import type { TaskScope } from './task-scope.ts'

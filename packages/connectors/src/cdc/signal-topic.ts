@@ -1,3 +1,4 @@
+import { tryParseObject } from '@samsa/base'
 import { Consumer, type ConsumedRecord } from '@samsa/client'
 import { builtInContextOf, type OffsetFields, type SourceContext } from '@samsa/connect/api'
 import type { IncrementalSnapshot } from './incremental-snapshot.ts'
@@ -39,7 +40,7 @@ export class SignalTopic {
     for (const { key, value, offset } of this.#received) {
       this.#next = offset + 1
       if (decode(key) !== config['topic.prefix']) continue
-      const signal = parseJson(decode(value))
+      const signal = tryParseObject(decode(value))
       if (typeof signal?.['type'] !== 'string')
         this.#context.warn(
           `The signal at offset ${offset} was rejected: it is not a JSON object with a type`,
@@ -109,12 +110,4 @@ export class SignalTopic {
 
 function decode(bytes: Uint8Array | null): string {
   return new TextDecoder().decode(bytes ?? undefined)
-}
-
-function parseJson(text: string): Record<string, unknown> | null {
-  try {
-    return JSON.parse(text) as Record<string, unknown> | null
-  } catch {
-    return null
-  }
 }

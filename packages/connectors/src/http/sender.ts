@@ -1,5 +1,6 @@
 import { Agent as HttpAgent } from 'node:http'
 import { Agent as HttpsAgent } from 'node:https'
+import { tryParseObject } from '@samsa/base'
 import { type HttpResponse, sendHttp, tlsClientOptions } from '@samsa/base/node'
 import { RetriableError } from '@samsa/connect/api'
 import type { Headers, HttpSettings, TokenRequest } from './settings.ts'
@@ -112,19 +113,11 @@ export class Sender {
     const { status, text } = await this.#exchange({ method: 'POST', url, body }, headers, true)
     const subject = `The token endpoint at ${new URL(url).origin} returned HTTP ${status}`
     if (isUnavailable(status) || status >= 500) throw new RetriableError(`${subject}.`)
-    const members = status < 300 ? parseObject(text) : {}
+    const members = status < 300 ? (tryParseObject(text) ?? {}) : {}
     const token = members[tokenProperty]
     if (typeof token !== 'string')
       throw new Error(`${subject} without ${tokenProperty}. Check the oauth2.* keys.`)
     const lifetimeMs = Number(members['expires_in']) * 1000 || Infinity
     this.#token = { text: token, renewAtMs: performance.now() + lifetimeMs * TOKEN_LIFETIME_SHARE }
-  }
-}
-
-function parseObject(text: string): Readonly<Record<string, unknown>> {
-  try {
-    return { ...(JSON.parse(text) as object) }
-  } catch {
-    return {}
   }
 }

@@ -1,3 +1,4 @@
+import { splitList } from '@samsa/base'
 import type { Plugin, Properties } from '@samsa/connect/api'
 import {
   CONNECTION_KEY,
@@ -8,7 +9,7 @@ import {
   sharedWorkerPrefixes,
 } from './keys.table.ts'
 import { findLoop } from './loops.ts'
-import { type PlannedFlow, filterKeys, isTrue, splitList, withoutPrefix } from './planned-flow.ts'
+import { type PlannedFlow, filterKeys, isTrue, withoutPrefix } from './planned-flow.ts'
 import { reviewKeys } from './review-keys.ts'
 
 export interface MirrorPlan {

@@ -1,3 +1,4 @@
+import { splitList } from '@samsa/base'
 import type { Properties } from '@samsa/connect/api'
 
 /** A pair of clusters, with the worker that runs on the target and its connectors. */
@@ -14,13 +15,6 @@ export interface PlannedFlow {
 }
 
 export const isTrue = (text: string | undefined): boolean => text?.trim().toLowerCase() === 'true'
-
-export function splitList(text: string = ''): string[] {
-  return text
-    .split(',')
-    .map((each) => each.trim())
-    .filter((each) => each !== '')
-}
 
 export function filterKeys(given: Properties, accepts: (key: string) => boolean): Properties {
   return Object.fromEntries(Object.entries(given).filter(([key]) => accepts(key)))

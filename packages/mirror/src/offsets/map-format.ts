@@ -1,4 +1,4 @@
-import type { TopicPartition } from '@samsa/base'
+import { type TopicPartition, tryParseJson } from '@samsa/base'
 import type { Route, Run } from './run.ts'
 
 /** A record of the offset map topic. Keys and values are JSON, so that any consumer can show them. */
@@ -116,9 +116,9 @@ export function decodeMapRecord(record: {
 }): MapEntry | undefined {
   const decoder = new TextDecoder()
   const key = decoder.decode(record.key ?? undefined)
-  const fields = parseJson(key)
+  const fields = tryParseJson(key)
   if (!Array.isArray(fields)) return undefined
-  const value = (parseJson(decoder.decode(record.value ?? undefined)) ?? {}) as JsonObject
+  const value = (tryParseJson(decoder.decode(record.value ?? undefined)) ?? {}) as JsonObject
   if (fields[0] === 'synced' && isText(fields[1])) {
     const { offsets, upstream } = value
     const content = Array.isArray(offsets) && offsets.every(isOffset) ? offsets : undefined
@@ -194,11 +194,3 @@ const toBytes = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.st
 const isText = (value: unknown): value is string => typeof value === 'string'
 const isOffset = (value: unknown): value is number =>
   Number.isSafeInteger(value) && (value as number) >= 0
-
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
-}

@@ -1,6 +1,6 @@
+import { tryParseJson } from '@samsa/base'
 import { ClientError, type ConsumedRecord, isRetriable } from '@samsa/client'
 import { ClusterView } from '../offsets/cluster-view.ts'
-import { parseJson } from '../offsets/map-format.ts'
 import type { TopicTail } from '../offsets/topic-tail.ts'
 import type { OwnedConfigs } from './rules.ts'
 import type { Sides } from './sides.ts'
@@ -67,7 +67,7 @@ export class ConfigOwners {
 
   #replay({ key, value }: ConsumedRecord): void {
     const decode = (bytes: Uint8Array | null): unknown =>
-      parseJson(new TextDecoder().decode(bytes ?? undefined))
+      tryParseJson(new TextDecoder().decode(bytes ?? undefined))
     const fields = decode(key)
     if (!Array.isArray(fields) || fields[0] !== KEY_TYPE) return
     const owned = decode(value) ?? {}

@@ -1,3 +1,5 @@
+import { tryParseObject } from '@samsa/base'
+
 /** Maximum length of the extracted failure. Kubernetes keeps up to 4 KiB of a container's termination message. */
 const LENGTH_MAX = 600
 /** The prefix of an error message printed by the `samsa` command. */
@@ -28,11 +30,7 @@ export function extractFailure(log: string): string {
 function fatalErrorOf(line: string): string | undefined {
   if (line.startsWith('FATAL ERROR: ')) return line.slice('FATAL ERROR: '.length)
   if (!line.startsWith('{')) return undefined
-  try {
-    const { level, error, msg } = JSON.parse(line) as Readonly<Record<string, unknown>>
-    const text = typeof error === 'string' ? error : msg
-    return level === 'fatal' && typeof text === 'string' ? text : undefined
-  } catch {
-    return undefined
-  }
+  const { level, error, msg } = tryParseObject(line) ?? {}
+  const text = typeof error === 'string' ? error : msg
+  return level === 'fatal' && typeof text === 'string' ? text : undefined
 }

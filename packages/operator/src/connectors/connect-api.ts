@@ -1,4 +1,4 @@
-import { messageOf } from '@samsa/base'
+import { messageOf, tryParseJson } from '@samsa/base'
 import type { Fields, Labels } from '../kube/objects.ts'
 import type { ConnectorStatus } from '../resources/connect.ts'
 import type { SendHttp } from '../runtime/send-http.ts'
@@ -116,11 +116,7 @@ const pathOf = (name: string): string => `/connectors/${encodeURIComponent(name)
 
 /** Drops null fields, as Kubernetes may do in a status. The status would otherwise differ on every comparison. */
 function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text, (_key, value: unknown) => value ?? undefined)
-  } catch {
-    return undefined
-  }
+  return tryParseJson(text, (_key, value: unknown) => value ?? undefined)
 }
 
 async function unlessStatus<Value>(

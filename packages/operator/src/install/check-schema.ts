@@ -1,6 +1,6 @@
-import { nearestName } from '@samsa/base'
+import { isObject, nearestName } from '@samsa/base'
 import type { Fields } from '../kube/objects.ts'
-import { type FieldPath, isFields } from './field-path.ts'
+import type { FieldPath } from './field-path.ts'
 import type { Schema } from './schema.ts'
 
 export interface SchemaViolation {
@@ -34,14 +34,14 @@ export function validateSchema(
       ? []
       : value.flatMap((one, at) => validateSchema(items, one, [...path, at]))
   }
-  return isFields(value) ? fieldFaults(schema, value, path) : []
+  return isObject(value) ? fieldFaults(schema, value, path) : []
 }
 
 /** Removes null values of fields that are in the schema, as the API server does. */
 export function withoutNulls(schema: Schema | undefined, value: unknown): unknown {
   if (schema === undefined) return value
   if (Array.isArray(value)) return value.map((item) => withoutNulls(schema.items, item))
-  if (!isFields(value)) return value
+  if (!isObject(value)) return value
   const entries = Object.entries(value).flatMap(([name, field]) => {
     const part = partOf(schema, name)
     return part !== undefined && field === null ? [] : [[name, withoutNulls(part, field)]]

@@ -1,13 +1,7 @@
-import type { Fields } from '../kube/objects.ts'
-
 export type FieldPath = readonly (string | number)[]
 
 /** Formats a field path, such as `spec.kafka.listeners[0].port`. */
 export function pathText(path: FieldPath): string {
   const steps = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`))
   return steps.join('').slice(1)
-}
-
-export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -1,3 +1,4 @@
+import { isObject } from '@samsa/base'
 import {
   type Document,
   isAlias,
@@ -12,7 +13,7 @@ import {
 } from 'yaml'
 import type { KubeObject } from '../kube/objects.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
-import { type FieldPath, isFields } from './field-path.ts'
+import type { FieldPath } from './field-path.ts'
 import { kubectlScalars } from './kubectl-scalars.ts'
 
 /** Maximum number of characters that YAML aliases may expand to in one document. */
@@ -100,7 +101,7 @@ function manifestsIn(value: unknown, locationOf: Manifest['locationOf']): Manife
   const reject = (fault: string): never => {
     throw new InvalidResourceError(`${locationOf([])}: ${fault}.`)
   }
-  if (!isFields(value)) return reject('a manifest must be a map with apiVersion, kind and metadata')
+  if (!isObject(value)) return reject('a manifest must be a map with apiVersion, kind and metadata')
   const { apiVersion, kind, metadata, items } = value
   if (typeof kind !== 'string') return reject('this manifest has no kind')
   if (kind.endsWith('List') && (Array.isArray(items) || items === null)) {
@@ -109,7 +110,7 @@ function manifestsIn(value: unknown, locationOf: Manifest['locationOf']): Manife
     )
   }
   if (typeof apiVersion !== 'string') return reject(`this ${kind} has no apiVersion`)
-  if (!isFields(metadata) || typeof metadata['name'] !== 'string') {
+  if (!isObject(metadata) || typeof metadata['name'] !== 'string') {
     return reject(`metadata.name of this ${kind} must be a string`)
   }
   return [{ object: value as KubeObject, locationOf }]

@@ -1,4 +1,5 @@
 /** Recovers a cluster's current nodes from its StrimziPodSets, or from its PVCs if a set was deleted. */
+import { tryParseJson } from '@samsa/base'
 import type { Pod } from '../kube/objects.ts'
 import { annotation, label } from '../resources/labels.ts'
 import type { NodePoolSpec } from '../resources/node-pool.ts'
@@ -89,9 +90,5 @@ export function nodeIdIn(podName: string): number {
 
 /** Parses a JSON annotation; undefined if it is missing or malformed. */
 export function parsedAnnotation(json: string | undefined): unknown {
-  try {
-    return JSON.parse(json ?? 'null') ?? undefined
-  } catch {
-    return undefined
-  }
+  return tryParseJson(json ?? 'null') ?? undefined
 }

@@ -1,3 +1,4 @@
+import { tryParseJson } from '@samsa/base'
 import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import type { KubeObject } from '../kube/objects.ts'
 import type { KubeResponse } from './kube-transport.ts'
@@ -52,9 +53,5 @@ export function withoutManagedFields<Of extends KubeObject>(object: Of): Of {
  * page.
  */
 function parseStatus(text: string): KubeStatus {
-  try {
-    return (JSON.parse(text) as KubeStatus | null) ?? {}
-  } catch {
-    return {}
-  }
+  return (tryParseJson(text) as KubeStatus | null) ?? {}
 }

@@ -6,7 +6,7 @@ import type {
   UserTaskInfo,
   UserTaskState,
 } from '@samsa/balancer/api'
-import { messageOf } from '@samsa/base'
+import { messageOf, tryParseJson } from '@samsa/base'
 import type { Labels } from '../kube/objects.ts'
 import type { SendHttp } from '../runtime/send-http.ts'
 
@@ -57,7 +57,8 @@ function isTransient(message: string): boolean {
 
 /** Returns the error of a failed task that was fetched with its response. */
 export function errorOfTask({ originalResponse = '', Outcome }: UserTaskInfo): BalancerApiError {
-  const { errorMessage = Outcome } = (parseJson(originalResponse) ?? {}) as Partial<ErrorResponse>
+  const { errorMessage = Outcome } = (tryParseJson(originalResponse) ??
+    {}) as Partial<ErrorResponse>
   return new BalancerApiError(errorMessage ?? "The task failed. See the balancer's log.")
 }
 
@@ -126,7 +127,7 @@ export class BalancerApi {
       const message = `The operator cannot reach the balancer at ${origin}: ${messageOf(error)}.`
       throw new BalancerApiError(message, true)
     })
-    const body = parseJson(text)
+    const body = tryParseJson(text) ?? undefined
     if (status <= ACCEPTED && body !== undefined) {
       return { status, taskId: headers?.['user-task-id'], body }
     }
@@ -136,13 +137,5 @@ export class BalancerApi {
       `The balancer at ${origin} responded to ${endpoint} with status ${status}. ${message ?? ''}`.trim(),
       true,
     )
-  }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text) ?? undefined
-  } catch {
-    return undefined
   }
 }

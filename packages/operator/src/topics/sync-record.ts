@@ -1,4 +1,5 @@
 /** What bidirectional mode remembers about a topic, in an annotation of its KafkaTopic. No I/O. */
+import { tryParseJson } from '@samsa/base'
 import type { Fields } from '../kube/objects.ts'
 import { annotation } from '../resources/labels.ts'
 import type { KafkaTopic } from '../resources/topic.ts'
@@ -32,7 +33,7 @@ export function hasRecord({ metadata }: KafkaTopic): boolean {
 
 /** Reads a KafkaTopic's record. One that is damaged or describes another topic counts as missing. */
 export function recordOf(resource: KafkaTopic): SyncRecord | undefined {
-  const record = parse(resource.metadata.annotations?.[annotation.syncedTopic] ?? 'null')
+  const record = tryParseJson(resource.metadata.annotations?.[annotation.syncedTopic] ?? 'null')
   return isRecord(record) && record.topic === claimedName(resource) ? record : undefined
 }
 
@@ -45,14 +46,6 @@ export function ownRecordOf(resource: KafkaTopic): SyncRecord | undefined {
 /** Returns the annotations that store a record. */
 export function annotationsOf(record: SyncRecord): Readonly<Record<string, string>> {
   return { [annotation.syncedTopic]: canonicalJson(record) }
-}
-
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }
 
 const isFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null

@@ -1,4 +1,4 @@
-import { escapeUnprintable } from '@samsa/base'
+import { escapeUnprintable, splitList } from '@samsa/base'
 import { SecurityConfigError } from '../security-config-error.ts'
 import type { SecurityProperties } from '../security-properties.ts'
 
@@ -16,10 +16,7 @@ export function textOf(properties: SecurityProperties, key: string): string | un
 }
 
 export function listOf(properties: SecurityProperties, key: string): string[] {
-  return (properties.get(key) ?? '')
-    .split(',')
-    .map((item) => item.trim())
-    .filter((item) => item !== '')
+  return splitList(properties.get(key))
 }
 
 /** Returns the entry of `choices` that matches the value, ignoring case. */

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { backoffMs, type TlsSettings } from '@samsa/base'
+import { backoffMs, type TlsSettings, tryParseObject } from '@samsa/base'
 import { fetchHttp, readSmallFile } from '@samsa/base/node'
 import { readTlsSettings } from '@samsa/security'
-import { isJsonObject, type JsonObject } from '../json.ts'
+import type { JsonObject } from '../json.ts'
 import { SerdeError } from '../serde-error.ts'
 import type { RegistrySettings } from './settings.ts'
 
@@ -65,7 +65,7 @@ export class RegistryHttp {
     if (status === 401 || status === 403)
       throw new Error(`HTTP ${status}: check basic.auth.user.info or bearer.auth.token`)
     if (status >= 500 || UNAVAILABLE_STATUSES.includes(status)) throw new Error(`HTTP ${status}`)
-    const json = parseObject(text)
+    const json = tryParseObject(text) as JsonObject | undefined
     // A plain 404 means a wrong URL. A registry says what is missing with a code such as 40403.
     const isOwnError =
       status >= 400 && json?.['error_code'] !== undefined && json['error_code'] !== 404
@@ -82,14 +82,5 @@ export class RegistryHttp {
       'client',
       { readFile: readSmallFile, nowMs: Date.now() },
     )
-  }
-}
-
-function parseObject(text: string): JsonObject | undefined {
-  try {
-    const json: unknown = JSON.parse(text)
-    return isJsonObject(json) ? json : undefined
-  } catch {
-    return undefined
   }
 }
