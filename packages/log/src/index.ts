@@ -66,6 +66,7 @@ export {
 } from './errors.ts'
 export {
   isNotFound,
+  openIfThere,
   readTextFile,
   replaceFile,
   syncFile,

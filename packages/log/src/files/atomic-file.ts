@@ -129,7 +129,7 @@ export async function readSmallFile(
   }
 }
 
-async function openIfThere(disk: Disk, path: string): Promise<FileDescriptor | undefined> {
+export async function openIfThere(disk: Disk, path: string): Promise<FileDescriptor | undefined> {
   try {
     return await disk.open(path, 'read')
   } catch (error) {

@@ -1,5 +1,5 @@
-import { type Clock, type Disk, DiskError, type FileDescriptor } from '@samsa/base'
-import { isNotFound, syncFile, transferred, writeFully } from '@samsa/log'
+import { type Clock, type Disk, DiskError } from '@samsa/base'
+import { openIfThere, syncFile, transferred, writeFully } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import { isOfNewerRelease } from '../errors.ts'
 import { PART_SUFFIX } from '../store/snapshot-files.ts'
@@ -113,13 +113,4 @@ async function decoded(
 
 function partPath(directory: string, id: SnapshotId): string {
   return `${directory}/${snapshotFileName(id)}${PART_SUFFIX}`
-}
-
-async function openIfThere(disk: Disk, path: string): Promise<FileDescriptor | undefined> {
-  try {
-    return await disk.open(path, 'read')
-  } catch (error) {
-    if (isNotFound(error)) return undefined
-    throw error
-  }
 }
