@@ -1,4 +1,4 @@
-import type { Address, Doors, Random, Uuid } from '@samsa/base'
+import { type Address, type Doors, type Random, SerialQueue, type Uuid } from '@samsa/base'
 import { NodeCompute, NodeNet } from '@samsa/base/node'
 import {
   fastRebalanceProperties,
@@ -35,8 +35,8 @@ export class RestartableNode {
   #clusterId: string | undefined
   #isStarting: boolean
   #running: RunningNode | undefined
-  /** A promise chain that runs the node's starts and stops one at a time. */
-  #changing: Promise<unknown>
+  /** Runs the node's starts and stops one at a time. */
+  readonly #changes = new SerialQueue()
 
   constructor(options: RestartableNodeOptions) {
     const { id, settings } = options
@@ -46,7 +46,6 @@ export class RestartableNode {
     this.#clusterId = undefined
     this.#isStarting = false
     this.#running = undefined
-    this.#changing = Promise.resolve()
   }
 
   /** The address that `samsa/testing` itself connects to. It needs no authentication. */
@@ -84,7 +83,7 @@ export class RestartableNode {
    * first.
    */
   begin(signal: AbortSignal, clusterId?: string): Promise<void> {
-    return this.#next(async () => {
+    return this.#changes.run(async () => {
       if (this.#running !== undefined) return
       this.#clusterId = clusterId ?? this.#clusterId
       this.#isStarting = true
@@ -101,7 +100,7 @@ export class RestartableNode {
    * first.
    */
   end(end: (running: RunningNode) => Promise<void>): Promise<void> {
-    return this.#next(async () => {
+    return this.#changes.run(async () => {
       const running = this.#running
       if (running === undefined) return
       this.#running = undefined
@@ -109,12 +108,6 @@ export class RestartableNode {
       await end(running)
       this.#options.storage.close()
     })
-  }
-
-  #next(change: () => Promise<void>): Promise<void> {
-    const changed = this.#changing.then(change, change)
-    this.#changing = changed.catch(() => {})
-    return changed
   }
 
   async #start(signal: AbortSignal): Promise<RunningNode> {
