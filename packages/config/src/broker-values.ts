@@ -9,11 +9,10 @@ const numbers: readonly ConfigType[] = ['int', 'short', 'long', 'double']
 /** Effective values of broker configs, parsed on first use and cached until they change. */
 export class BrokerValues {
   #layers: ConfigLayers
-  readonly #read: Map<string, ConfigValue | null>
+  readonly #read = new Map<string, ConfigValue | null>()
 
   constructor(layers: ConfigLayers) {
     this.#layers = layers
-    this.#read = new Map()
   }
 
   get layers(): ConfigLayers {

@@ -34,12 +34,10 @@ const synchronousOperations: readonly Operation[] = ['readNow', 'writevNow']
 /** Wraps a disk so that a test can fail or block calls by operation and path. */
 export class FailingDisk {
   readonly disk: Disk
-  readonly #paths: Map<FileDescriptor, string>
-  readonly #rules: Set<Rule>
+  readonly #paths = new Map<FileDescriptor, string>()
+  readonly #rules = new Set<Rule>()
 
   constructor(below: Disk) {
-    this.#paths = new Map()
-    this.#rules = new Set()
     this.disk = new Proxy(below, {
       get: (target, name: Operation) => {
         const value: unknown = Reflect.get(target, name)

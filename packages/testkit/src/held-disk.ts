@@ -11,16 +11,12 @@ export class HeldDisk {
    * A log of the disk calls so far, such as `sync FILE`, `rename FROM TO` and `syncDirectory DIR`. Paths are
    * shortened to their base names.
    */
-  readonly events: string[]
-  isHolding: boolean
-  isSyncFailing: boolean
-  #held: (() => void)[]
+  readonly events: string[] = []
+  isHolding = false
+  isSyncFailing = false
+  #held: (() => void)[] = []
 
   constructor(below: Disk) {
-    this.events = []
-    this.isHolding = false
-    this.isSyncFailing = false
-    this.#held = []
     const paths = new Map<FileDescriptor, string>()
     const overridden: Partial<Disk> = {
       open: async (path: string, mode: OpenMode) => {

@@ -9,26 +9,17 @@ import type {
 /** Cluster-wide partition counts for the controller's metrics, updated on each metadata change. */
 export class ControllerTotals implements MetadataPublisher {
   readonly name = 'controller totals'
-  partitions: number
+  partitions = 0
   /** Partitions without a leader. */
-  offlinePartitions: number
+  offlinePartitions = 0
   /** Partitions with a leader and an ISR smaller than the replica set, not counting replicas being added. */
-  underReplicatedPartitions: number
+  underReplicatedPartitions = 0
   /** Partitions not led by their preferred replica. */
-  imbalancedPartitions: number
+  imbalancedPartitions = 0
   /** Number of elections of a leader from outside the ISR and ELR. Such a leader may lack committed records. */
-  uncleanElections: number
+  uncleanElections = 0
   /** Elections of an eligible leader replica (KIP-966), which is outside the ISR but has all committed records. */
-  eligibleElections: number
-
-  constructor() {
-    this.partitions = 0
-    this.offlinePartitions = 0
-    this.underReplicatedPartitions = 0
-    this.imbalancedPartitions = 0
-    this.uncleanElections = 0
-    this.eligibleElections = 0
-  }
+  eligibleElections = 0
 
   publish({ before, topics }: MetadataDelta, _image: MetadataImage): void {
     for (const { id } of topics.deleted) {

@@ -7,11 +7,10 @@ const WAIT_MS_MAX = 50
 /** Caches the size and free space of each log directory's volume, so that a hung disk cannot block a scrape. */
 export class VolumeWatch {
   readonly #clock: Clock
-  readonly #known: Map<string, VolumeStatus>
+  readonly #known = new Map<string, VolumeStatus>()
 
   constructor(clock: Clock) {
     this.#clock = clock
-    this.#known = new Map()
   }
 
   get known(): ReadonlyMap<string, VolumeStatus> {

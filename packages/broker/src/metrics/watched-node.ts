@@ -44,42 +44,30 @@ export interface ServedParts {
 export class WatchedNode {
   readonly config: StaticConfig
   readonly metrics: Metrics
-  stage: NodeStage
+  stage: NodeStage = 'opening directories'
   /** The fatal error that is stopping the node, if any. */
-  failure: Error | undefined
-  authorizer: StandardAuthorizer | undefined
-  logs: LogManager | undefined
-  metadata: NodeMetadata | undefined
-  metadataLog: PartitionLog | undefined
+  failure: Error | undefined = undefined
+  authorizer: StandardAuthorizer | undefined = undefined
+  logs: LogManager | undefined = undefined
+  metadata: NodeMetadata | undefined = undefined
+  metadataLog: PartitionLog | undefined = undefined
   /** The Raft requests that this node sends, and their responses. */
   readonly raftTraffic: Traffic
   readonly totals: ControllerTotals
-  quotas: NodeQuotas | undefined
-  serving: ServedParts | undefined
+  quotas: NodeQuotas | undefined = undefined
+  serving: ServedParts | undefined = undefined
   /** The network servers of the broker and controller roles. */
-  readonly servers: Server[]
-  certificates: readonly ListenerCertificates[]
+  readonly servers: Server[] = []
+  certificates: readonly ListenerCertificates[] = []
   /** Login counters, one per SASL listener. */
-  logins: readonly LoginTally[]
+  logins: readonly LoginTally[] = []
   /** Request metrics; undefined if the node has no HTTP port to expose them. */
-  requests: RequestMetrics | undefined
+  requests: RequestMetrics | undefined = undefined
 
   constructor(config: StaticConfig, metrics: Metrics) {
     this.config = config
     this.metrics = metrics
-    this.stage = 'opening directories'
-    this.failure = undefined
-    this.authorizer = undefined
-    this.logs = undefined
-    this.metadata = undefined
-    this.metadataLog = undefined
     this.raftTraffic = new Traffic()
     this.totals = new ControllerTotals()
-    this.quotas = undefined
-    this.serving = undefined
-    this.servers = []
-    this.certificates = []
-    this.logins = []
-    this.requests = undefined
   }
 }

@@ -33,31 +33,25 @@ const RETRY_MS = 500
 export class DirectoryReports {
   readonly #options: DirectoryReportsOptions
   /** Directories that have gone offline since startup. Every heartbeat lists them. */
-  readonly #lost: Set<Uuid>
+  readonly #lost = new Set<Uuid>()
   /**
    * Offline log directories not yet reported to the controller. Pending directory assignments are sent first, so
    * that replicas that have already moved to another directory stay online.
    */
-  #lostNow: Uuid[]
+  #lostNow: Uuid[] = []
   /** The latest log directory assignment of each partition, kept until the controller acknowledges it. */
-  readonly #assignments: Map<string, DirectoryAssignment>
+  readonly #assignments = new Map<string, DirectoryAssignment>()
   /**
    * The target log directory of each replica that is being moved, once the controller has been asked to assign the
    * replica to that directory.
    */
-  readonly #moves: Map<string, Uuid>
+  readonly #moves = new Map<string, Uuid>()
   /** One AssignReplicasToDirs request is in flight at a time, so that the controller gets the assignments in order. */
-  #isSending: boolean
-  #isClosed: boolean
+  #isSending = false
+  #isClosed = false
 
   constructor(options: DirectoryReportsOptions) {
     this.#options = options
-    this.#lost = new Set()
-    this.#lostNow = []
-    this.#assignments = new Map()
-    this.#moves = new Map()
-    this.#isSending = false
-    this.#isClosed = false
   }
 
   /** Stops sending log directory assignments to the controller. */

@@ -47,23 +47,18 @@ export class DynamicListeners implements MetadataPublisher {
   readonly #logger: Logger
   readonly #throttle: LogThrottle
   /** The TLS and SASL setup of each listener that was opened at runtime. */
-  readonly #added: Map<string, NodeSecurity>
+  readonly #added = new Map<string, NodeSecurity>()
   #current: StaticConfig
-  #broker: ListeningBroker | undefined
-  #isRegistered: boolean
-  #updating: Promise<void>
-  #timer: Timer | undefined
+  #broker: ListeningBroker | undefined = undefined
+  #isRegistered = true
+  #updating: Promise<void> = Promise.resolve()
+  #timer: Timer | undefined = undefined
 
   constructor(options: DynamicListenersOptions) {
     this.#options = options
     this.#logger = options.loggers.get('kafka.network')
     this.#throttle = new LogThrottle(options.doors.clock, LOG_INTERVAL_MS)
-    this.#added = new Map()
     this.#current = options.config.startup
-    this.#broker = undefined
-    this.#isRegistered = true
-    this.#updating = Promise.resolve()
-    this.#timer = undefined
   }
 
   /** The static configuration, with the listeners that the node has now. */

@@ -30,9 +30,9 @@ export class LayeredNodeConfig implements NodeConfig, MetadataPublisher {
   readonly #logger: Logger
   readonly #values: BrokerValues
   readonly #topics: LayeredTopicConfigs
-  readonly #listeners: Set<KeyListener>
+  readonly #listeners = new Set<KeyListener>()
   /** Incremented on every change of dynamic broker configs, to invalidate cached values. */
-  #generation: number
+  #generation = 0
 
   constructor(startup: StaticConfig, logger: Logger) {
     const layers = { perBroker: new Map(), clusterDefault: new Map(), given: startup.given }
@@ -40,8 +40,6 @@ export class LayeredNodeConfig implements NodeConfig, MetadataPublisher {
     this.#logger = logger
     this.#values = new BrokerValues(layers)
     this.#topics = new LayeredTopicConfigs(layers)
-    this.#listeners = new Set()
-    this.#generation = 0
   }
 
   get topics(): TopicConfigs {

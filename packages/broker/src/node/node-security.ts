@@ -53,16 +53,14 @@ export class NodeSecurity {
   #config: SecurityConfig
   readonly #failures: LogThrottle
   readonly #closed: AbortController
-  #certificates: NodeCertificates | undefined
-  #sasl: NodeSasl | undefined
+  #certificates: NodeCertificates | undefined = undefined
+  #sasl: NodeSasl | undefined = undefined
 
   constructor(options: NodeSecurityOptions) {
     this.#options = options
     this.#config = scopedConfig(options)
     this.#failures = new LogThrottle(options.doors.clock, LOG_INTERVAL_MS)
     this.#closed = new AbortController()
-    this.#certificates = undefined
-    this.#sasl = undefined
   }
 
   /** Rejects with `SecurityConfigError` if a new listener could not use the proposed configs. */

@@ -70,13 +70,11 @@ export interface QuorumReportOptions {
 /** Logs each new leader of the metadata quorum, and a warning every ten seconds while there is none. */
 export class QuorumReport {
   readonly #options: QuorumReportOptions
-  #timer: Timer | undefined
-  #unsubscribe: (() => void) | undefined
+  #timer: Timer | undefined = undefined
+  #unsubscribe: (() => void) | undefined = undefined
 
   constructor(options: QuorumReportOptions) {
     this.#options = options
-    this.#timer = undefined
-    this.#unsubscribe = undefined
   }
 
   start(): void {

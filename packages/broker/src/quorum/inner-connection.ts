@@ -13,8 +13,8 @@ export class InnerConnection implements ConnectionInfo {
   readonly local: Address
   readonly remote: Address
   readonly principal: Principal
-  softwareName: string
-  softwareVersion: string
+  softwareName = 'unknown'
+  softwareVersion = 'unknown'
   readonly isOpen = true
 
   constructor(
@@ -27,8 +27,6 @@ export class InnerConnection implements ConnectionInfo {
     this.local = local
     this.remote = remote
     this.principal = principal
-    this.softwareName = 'unknown'
-    this.softwareVersion = 'unknown'
   }
 
   /**

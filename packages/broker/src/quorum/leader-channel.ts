@@ -41,17 +41,14 @@ export class LeaderChannel implements ControllerChannel {
   readonly #options: LeaderChannelOptions
   readonly #stopWatching: () => void
   /** Wake-up callbacks for requests that are waiting to retry. They are called early when the KRaft leader changes. */
-  readonly #pauses: Set<() => void>
-  #connection: ClientConnection | undefined
-  #isClosed: boolean
+  readonly #pauses = new Set<() => void>()
+  #connection: ClientConnection | undefined = undefined
+  #isClosed = false
   /** Called when the connection to the active controller closes, unless this channel closed it. */
   onDisconnected: () => void
 
   constructor(options: LeaderChannelOptions) {
     this.#options = options
-    this.#pauses = new Set()
-    this.#connection = undefined
-    this.#isClosed = false
     this.onDisconnected = () => {}
     this.#stopWatching = options.leaders.onChange(() => this.#leaderChanged())
   }

@@ -2,11 +2,7 @@ import type { RaftListener } from '@samsa/raft'
 
 /** Calls its subscribers when the quorum leader changes or becomes unknown. */
 export class LeaderWatch implements RaftListener {
-  readonly #callbacks: Set<() => void>
-
-  constructor() {
-    this.#callbacks = new Set()
-  }
+  readonly #callbacks = new Set<() => void>()
 
   /** Subscribes to changes of the KRaft leader. Returns a function that unsubscribes. */
   onChange(callback: () => void): () => void {

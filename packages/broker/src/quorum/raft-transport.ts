@@ -52,8 +52,8 @@ export class NetRaftTransport implements RaftTransport {
   readonly #options: NetRaftTransportOptions
   readonly #connecting: ClientConnectionOptions
   /** Open connections, least recently used first. */
-  readonly #pool: PooledConnection[]
-  #isClosed: boolean
+  readonly #pool: PooledConnection[] = []
+  #isClosed = false
 
   constructor(options: NetRaftTransportOptions) {
     const { clock, net, nodeId } = options
@@ -67,8 +67,6 @@ export class NetRaftTransport implements RaftTransport {
       responseBytesMax: RESPONSE_BYTES_MAX,
       traffic: options.traffic,
     }
-    this.#pool = []
-    this.#isClosed = false
   }
 
   send(to: Peer, request: RaftRequest, done: (outcome: RaftOutcome) => void): void {

@@ -100,34 +100,26 @@ type State = 'fenced' | 'gone' | 'leaving' | 'open' | 'opening' | 'unregistered'
 
 export class BrokerLifecycle {
   readonly #options: BrokerLifecycleOptions
-  #state: State
-  #brokerEpoch: number
-  #hasSentRegistration: boolean
-  #timer: Timer | undefined
-  #isHeartbeatInFlight: boolean
+  #state: State = 'unregistered'
+  #brokerEpoch = -1
+  #hasSentRegistration = false
+  #timer: Timer | undefined = undefined
+  #isHeartbeatInFlight = false
   /**
    * Whether another heartbeat must follow the one in flight, because the broker's state has changed since that one
    * was sent.
    */
-  #isStale: boolean
+  #isStale = false
   /** Error code of the last heartbeat; 0 if none. */
-  #heartbeatError: number
+  #heartbeatError = 0
   /** Time of the last heartbeat response. Used during controlled shutdown. */
-  #lastResponseMs: number
+  #lastResponseMs = 0
   /** Error code of the last registration attempt; 0 if none. */
   #registrationError: number
   readonly #gone: PromiseWithResolvers<void>
 
   constructor(options: BrokerLifecycleOptions) {
     this.#options = options
-    this.#state = 'unregistered'
-    this.#brokerEpoch = -1
-    this.#hasSentRegistration = false
-    this.#timer = undefined
-    this.#isHeartbeatInFlight = false
-    this.#isStale = false
-    this.#heartbeatError = 0
-    this.#lastResponseMs = 0
     this.#registrationError = ErrorCode.NONE
     this.#gone = Promise.withResolvers<void>()
   }

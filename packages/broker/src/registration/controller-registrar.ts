@@ -32,19 +32,15 @@ export interface ControllerRegistrarOptions {
 export class ControllerRegistrar implements MetadataPublisher {
   readonly name = 'controller registration'
   readonly #options: ControllerRegistrarOptions
-  #isInFlight: boolean
+  #isInFlight = false
   /** Whether this controller process has been registered at some point. */
-  #wasRegistered: boolean
+  #wasRegistered = false
   /** Whether another process has since registered with this node id. */
-  #isReplaced: boolean
-  #image: MetadataImage | undefined
+  #isReplaced = false
+  #image: MetadataImage | undefined = undefined
 
   constructor(options: ControllerRegistrarOptions) {
     this.#options = options
-    this.#isInFlight = false
-    this.#wasRegistered = false
-    this.#isReplaced = false
-    this.#image = undefined
   }
 
   publish(_delta: MetadataDelta, image: MetadataImage): void {

@@ -11,13 +11,8 @@ interface Waiting {
  */
 export class ImageConditions implements MetadataPublisher {
   readonly name = 'conditions'
-  #image: MetadataImage | undefined
-  #waiting: readonly Waiting[]
-
-  constructor() {
-    this.#image = undefined
-    this.#waiting = []
-  }
+  #image: MetadataImage | undefined = undefined
+  #waiting: readonly Waiting[] = []
 
   publish(_delta: MetadataDelta, image: MetadataImage): void {
     this.#image = image

@@ -25,15 +25,12 @@ export interface VotersCheckOptions {
 export class VotersCheck implements MetadataPublisher {
   readonly name = 'voters check'
   readonly #options: VotersCheckOptions
-  #warning: string | undefined
-  #timer: Timer | undefined
-  #isClosed: boolean
+  #warning: string | undefined = undefined
+  #timer: Timer | undefined = undefined
+  #isClosed = false
 
   constructor(options: VotersCheckOptions) {
     this.#options = options
-    this.#warning = undefined
-    this.#timer = undefined
-    this.#isClosed = false
   }
 
   publish(_delta: MetadataDelta, image: MetadataImage): void {

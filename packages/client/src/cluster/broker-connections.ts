@@ -25,15 +25,12 @@ interface PooledConnection {
 /** Keeps at most one connection per broker and purpose, opened on first use. */
 export class BrokerConnections {
   readonly #settings: ClusterSettings
-  readonly #pool: Map<string, PooledConnection>
-  readonly #failing: Map<string, Failing>
-  #isClosed: boolean
+  readonly #pool = new Map<string, PooledConnection>()
+  readonly #failing = new Map<string, Failing>()
+  #isClosed = false
 
   constructor(settings: ClusterSettings) {
     this.#settings = settings
-    this.#pool = new Map()
-    this.#failing = new Map()
-    this.#isClosed = false
   }
 
   /**

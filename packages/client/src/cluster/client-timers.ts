@@ -9,13 +9,11 @@ interface Pending {
 /** The timers of one client. They keep the process alive, so closing the client cancels them all. */
 export class ClientTimers {
   readonly #clock: Clock
-  readonly #pending: Set<Pending>
-  #isClosed: boolean
+  readonly #pending = new Set<Pending>()
+  #isClosed = false
 
   constructor(clock: Clock) {
     this.#clock = clock
-    this.#pending = new Set()
-    this.#isClosed = false
   }
 
   /** Runs `callback` after `delayMs`, unless the client is closed first. */

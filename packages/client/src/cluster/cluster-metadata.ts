@@ -19,20 +19,12 @@ export interface KnownTopic {
 
 /** The client's cache of the cluster metadata. */
 export class ClusterMetadata {
-  readonly brokers: Map<number, Address>
-  readonly #topics: Map<string, KnownTopic>
+  readonly brokers: Map<number, Address> = new Map()
+  readonly #topics = new Map<string, KnownTopic>()
   /** The last error code of each topic that could not be described. */
-  readonly #errors: Map<string, number>
-  clusterId: string | null
-  controllerId: number
-
-  constructor() {
-    this.brokers = new Map()
-    this.#topics = new Map()
-    this.#errors = new Map()
-    this.clusterId = null
-    this.controllerId = -1
-  }
+  readonly #errors = new Map<string, number>()
+  clusterId: string | null = null
+  controllerId = -1
 
   topic(name: string): KnownTopic | undefined {
     return this.#topics.get(name)

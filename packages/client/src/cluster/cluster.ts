@@ -24,25 +24,19 @@ export class Cluster {
   readonly metadata: ClusterMetadata
   readonly #connections: BrokerConnections
   /** Topics whose metadata is refreshed: all that the client has used. */
-  readonly #tracked: Set<string>
-  #onTopics: ((names: readonly string[]) => void) | undefined
-  #isCreationSuspended: boolean
-  #refreshing: Promise<void> | undefined
+  readonly #tracked = new Set<string>()
+  #onTopics: ((names: readonly string[]) => void) | undefined = undefined
+  #isCreationSuspended = false
+  #refreshing: Promise<void> | undefined = undefined
   /** When the cached metadata expires, on the monotonic clock. */
-  #freshUntilMs: number
+  #freshUntilMs = 0
   /** The number of consecutive metadata refreshes that failed or lacked a topic that the client uses. */
-  #incomplete: number
+  #incomplete = 0
 
   constructor(options: ClusterOptions) {
     this.settings = clusterSettings(options)
     this.metadata = new ClusterMetadata()
     this.#connections = new BrokerConnections(this.settings)
-    this.#tracked = new Set()
-    this.#onTopics = undefined
-    this.#isCreationSuspended = false
-    this.#refreshing = undefined
-    this.#freshUntilMs = 0
-    this.#incomplete = 0
   }
 
   /** Fetches metadata for the tracked topics from one broker. Concurrent calls share one request. */

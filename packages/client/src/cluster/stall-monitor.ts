@@ -46,15 +46,13 @@ export class StallMonitor {
   readonly #clock: Clock
   readonly #throttle: ThrottleTime
   readonly #onStall: ((stall: Stall) => void) | undefined
-  readonly #operations: Set<MonitoredOperation>
-  #timer: Timer | undefined
+  readonly #operations = new Set<MonitoredOperation>()
+  #timer: Timer | undefined = undefined
 
   constructor(clock: Clock, throttle: ThrottleTime, onStall: ((stall: Stall) => void) | undefined) {
     this.#clock = clock
     this.#throttle = throttle
     this.#onStall = onStall
-    this.#operations = new Set()
-    this.#timer = undefined
   }
 
   /**
@@ -115,7 +113,7 @@ class MonitoredOperation implements ProgressTracker {
   readonly #clock: Clock
   readonly #onEnd: (progress: MonitoredOperation) => void
   #sinceMs: number
-  #error: ClientError | undefined
+  #error: ClientError | undefined = undefined
 
   constructor(
     operation: string,
@@ -130,7 +128,6 @@ class MonitoredOperation implements ProgressTracker {
     this.#clock = clock
     this.#onEnd = onEnd
     this.#sinceMs = clock.monotonicMs()
-    this.#error = undefined
   }
 
   begun(): void {

@@ -73,35 +73,35 @@ export class ConsumerMembership {
   /** Wakes the consumer's `poll` when it has to apply a new assignment, rejoin the group or report an error. */
   readonly #onChange: () => void
   readonly #memberId: string
-  #state: 'out' | 'joining' | 'member' | 'lost'
+  #state: 'out' | 'joining' | 'member' | 'lost' = 'out'
   #epoch: number
   /** A counter that rises whenever the member stops sending heartbeats, so that late responses can be discarded. */
-  #incarnation: number
-  #subscription: Subscription | undefined
+  #incarnation = 0
+  #subscription: Subscription | undefined = undefined
   /** The subscription that the coordinator last confirmed with a successful heartbeat response. */
-  #confirmed: Subscription | undefined
-  #target: PartitionsById | undefined
+  #confirmed: Subscription | undefined = undefined
+  #target: PartitionsById | undefined = undefined
   /**
    * The partitions that the member's heartbeats report as owned: its latest assignment, plus earlier partitions
    * that the consumer has not given up yet. Partitions that it has not started to read are included, because the
    * coordinator may give any unreported partition to another member at once.
    */
-  #owned: PartitionsById
+  #owned: PartitionsById = new Map()
   /**
    * Whether the next heartbeat must include unchanged fields too. The coordinator then responds with the
    * assignment.
    */
-  #sendsAllFields: boolean
-  #isHeartbeatDue: boolean
-  #endPause: (() => void) | undefined
-  #epochWaiters: (() => void)[]
+  #sendsAllFields = true
+  #isHeartbeatDue = false
+  #endPause: (() => void) | undefined = undefined
+  #epochWaiters: (() => void)[] = []
   #sessionEndMs: number
-  #sessionTimer: Timer | undefined
+  #sessionTimer: Timer | undefined = undefined
   /** When the last poll returned, on the monotonic clock; Infinity during a poll. */
   #idleSinceMs: number
   /** The last request to leave the group. The next join waits for it, so that the two arrive in order. */
-  #leaving: Promise<boolean> | undefined
-  #failure: Error | undefined
+  #leaving: Promise<boolean> | undefined = undefined
+  #failure: Error | undefined = undefined
 
   constructor(
     cluster: Cluster,
@@ -116,22 +116,9 @@ export class ConsumerMembership {
     this.#link = link
     this.#onChange = onChange
     this.#memberId = cluster.settings.random.uuid()
-    this.#state = 'out'
     this.#epoch = JOIN_EPOCH
-    this.#incarnation = 0
-    this.#subscription = undefined
-    this.#confirmed = undefined
-    this.#target = undefined
-    this.#owned = new Map()
-    this.#sendsAllFields = true
-    this.#isHeartbeatDue = false
-    this.#endPause = undefined
-    this.#epochWaiters = []
     this.#sessionEndMs = Number.POSITIVE_INFINITY
-    this.#sessionTimer = undefined
     this.#idleSinceMs = Number.POSITIVE_INFINITY
-    this.#leaving = undefined
-    this.#failure = undefined
   }
 
   get identity(): CommitIdentity {

@@ -14,19 +14,17 @@ export class CoordinatorLink {
   readonly #cluster: Cluster
   readonly #key: string
   readonly #type: CoordinatorType
-  #address: Address | undefined
+  #address: Address | undefined = undefined
   /**
    * The address of the last coordinator that did not respond. FindCoordinator tries that broker last: if its host
    * is down, connections to it still look open, and a request on one would wait for the whole request timeout.
    */
-  #unresponsive: Address | undefined
+  #unresponsive: Address | undefined = undefined
 
   constructor(cluster: Cluster, key: string, type: CoordinatorType = 'group') {
     this.#cluster = cluster
     this.#key = key
     this.#type = type
-    this.#address = undefined
-    this.#unresponsive = undefined
   }
 
   /**

@@ -67,21 +67,21 @@ export class Membership {
   readonly #link: CoordinatorLink
   /** Wakes `poll` when the member must rejoin or has failed. */
   readonly #onChange: () => void
-  #memberId: string
+  #memberId = ''
   #generationId: number
-  #state: MemberState
+  #state: MemberState = 'out'
   /**
    * Counts attempts to join or leave the group, so that work still pending from an earlier attempt can be
    * discarded.
    */
-  #calls: number
-  #topics: readonly string[]
+  #calls = 0
+  #topics: readonly string[] = []
   /** The partition counts that the assignment was based on; undefined unless this member is the group leader. */
-  #assignedCounts: PartitionCounts | undefined
+  #assignedCounts: PartitionCounts | undefined = undefined
   /** When the last poll returned, on the monotonic clock; Infinity during a poll. */
   #idleSinceMs: number
-  #heartbeat: Timer | undefined
-  #failure: Error | undefined
+  #heartbeat: Timer | undefined = undefined
+  #failure: Error | undefined = undefined
 
   constructor(
     cluster: Cluster,
@@ -95,15 +95,8 @@ export class Membership {
     this.#groupId = groupId
     this.#link = link
     this.#onChange = onChange
-    this.#memberId = ''
     this.#generationId = NO_GENERATION
-    this.#state = 'out'
-    this.#calls = 0
-    this.#topics = []
-    this.#assignedCounts = undefined
     this.#idleSinceMs = Number.POSITIVE_INFINITY
-    this.#heartbeat = undefined
-    this.#failure = undefined
   }
 
   /** Whether the member still owns its last assignment, so that its commits are accepted. */

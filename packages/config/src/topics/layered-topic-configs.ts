@@ -22,15 +22,13 @@ const inheritedKeys: ReadonlySet<string> = new Set([
 
 /** Effective topic configs: each topic's overrides on top of the broker's defaults. */
 export class LayeredTopicConfigs implements TopicConfigs {
-  readonly #overridden: Map<string, Overridden>
-  readonly #listeners: Set<(topic: string | null) => void>
+  readonly #overridden = new Map<string, Overridden>()
+  readonly #listeners = new Set<(topic: string | null) => void>()
   #layers: ConfigLayers
   #inherited: TopicValues
   #shared: TopicConfig
 
   constructor(layers: ConfigLayers) {
-    this.#overridden = new Map()
-    this.#listeners = new Set()
     this.#layers = layers
     this.#inherited = inheritedValues(layers)
     this.#shared = readTopicConfig(this.#inherited, layers)

@@ -49,9 +49,9 @@ export class BatchWriter {
   readonly #clock: Clock
   readonly #logger: Logger
   readonly #listener: BatchListener
-  #queued: QueuedPart[]
-  #isWriting: boolean
-  #isFlushing: boolean
+  #queued: QueuedPart[] = []
+  #isWriting = false
+  #isFlushing = false
 
   constructor(
     log: BatchLog,
@@ -64,9 +64,6 @@ export class BatchWriter {
     this.#clock = clock
     this.#logger = logger
     this.#listener = listener
-    this.#queued = []
-    this.#isWriting = false
-    this.#isFlushing = false
   }
 
   /** Queues records that fit in one batch. The second argument is the expected log end offset after these records. */

@@ -53,12 +53,11 @@ export class CoordinatorRuntime<State extends ShardState> {
   /** Why the last load of a partition that this node leads failed, by partition name. */
   readonly loadFailures: Map<string, string> = new Map()
   readonly #options: CoordinatorRuntimeOptions<State>
-  readonly #shards: Map<number, ShardEntry<State>>
+  readonly #shards = new Map<number, ShardEntry<State>>()
 
   constructor(options: CoordinatorRuntimeOptions<State>) {
     this.loadTimes = { count: 0, totalMs: 0, longestMs: 0 }
     this.#options = options
-    this.#shards = new Map()
   }
 
   /**

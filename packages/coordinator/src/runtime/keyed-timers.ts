@@ -4,14 +4,12 @@ import type { Clock, Timer, Wheel } from '@samsa/base'
 export class KeyedTimers {
   readonly #clock: Clock
   readonly #wheel: Wheel
-  readonly #timers: Map<string, Timer>
-  #isClosed: boolean
+  readonly #timers = new Map<string, Timer>()
+  #isClosed = false
 
   constructor(clock: Clock, wheel: Wheel) {
     this.#clock = clock
     this.#wheel = wheel
-    this.#timers = new Map()
-    this.#isClosed = false
   }
 
   has(key: string): boolean {

@@ -14,7 +14,7 @@ export class PartitionShardLog implements ShardLog {
   readonly #tools: BatchTools
   readonly #codec: number
   readonly #batchBytesMaxNow: () => number
-  #builder: BatchBuilder | undefined
+  #builder: BatchBuilder | undefined = undefined
 
   constructor(
     partition: CoordinatorLog,
@@ -26,7 +26,6 @@ export class PartitionShardLog implements ShardLog {
     this.#tools = tools
     this.#codec = codec
     this.#batchBytesMaxNow = batchBytesMaxNow
-    this.#builder = undefined
   }
 
   get batchBytesMax(): number {

@@ -23,15 +23,13 @@ export class PendingOperations {
   readonly #wheel: Wheel
   readonly #nowMs: () => number
   readonly #timeoutMs: () => number
-  #entries: PendingOperation[]
-  #timer: Timer | undefined
+  #entries: PendingOperation[] = []
+  #timer: Timer | undefined = undefined
 
   constructor(wheel: Wheel, nowMs: () => number, timeoutMs: () => number) {
     this.#wheel = wheel
     this.#nowMs = nowMs
     this.#timeoutMs = timeoutMs
-    this.#entries = []
-    this.#timer = undefined
   }
 
   get length(): number {

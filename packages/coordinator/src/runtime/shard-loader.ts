@@ -54,13 +54,12 @@ export class ShardLoader {
   readonly #partition: CoordinatorLog
   readonly #options: LoadOptions
   readonly #cursor: RecordCursor
-  #recordsCount: number
+  #recordsCount = 0
 
   constructor(partition: CoordinatorLog, options: LoadOptions) {
     this.#partition = partition
     this.#options = options
     this.#cursor = new RecordCursor()
-    this.#recordsCount = 0
   }
 
   run(done: Done): void {

@@ -16,11 +16,10 @@ interface UnwrittenProducer extends ProducerEpochs {
 export class ShardProducers {
   readonly #log: Pick<PartitionLog, 'activeProducer'>
   /** The producers that have queued batches, ordered by the end offset of each one's last batch. */
-  readonly #unwritten: Map<number, UnwrittenProducer>
+  readonly #unwritten = new Map<number, UnwrittenProducer>()
 
   constructor(log: Pick<PartitionLog, 'activeProducer'>) {
     this.#log = log
-    this.#unwritten = new Map()
   }
 
   /** Returns the error code with which the log would reject the batch, or NONE. */

@@ -30,12 +30,11 @@ interface Step {
 export class SnapshotRegistry {
   #committedEpoch: number
   #writingEpoch: number
-  #steps: Step[]
+  #steps: Step[] = []
 
   constructor(committedEpoch: number = -1) {
     this.#committedEpoch = committedEpoch
     this.#writingEpoch = committedEpoch
-    this.#steps = []
   }
 
   get committedEpoch(): number {

@@ -16,13 +16,11 @@ export class TimelineMap<
   Value extends object | string | number | boolean,
 > implements Revertible {
   readonly #registry: SnapshotRegistry
-  readonly #latest: Map<Key, Value>
-  readonly #past: Map<Key, Past<Value>[]>
+  readonly #latest = new Map<Key, Value>()
+  readonly #past = new Map<Key, Past<Value>[]>()
 
   constructor(registry: SnapshotRegistry) {
     this.#registry = registry
-    this.#latest = new Map()
-    this.#past = new Map()
   }
 
   get size(): number {

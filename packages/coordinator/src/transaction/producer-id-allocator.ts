@@ -50,22 +50,16 @@ const PREFETCH_AT = 0.9
  */
 export class ProducerIdAllocator implements ProducerIds {
   readonly #options: ProducerIdAllocatorOptions
-  readonly #waiting: Completion<NextProducerId>[]
-  #next: number
-  #end: number
+  readonly #waiting: Completion<NextProducerId>[] = []
+  #next = 0
+  #end = 0
   /** Once this producer ID is handed out, the next block of IDs is requested from the controller. */
-  #prefetchAt: number
-  #prefetched: ProducerIdsBlock | undefined
-  #isRequesting: boolean
+  #prefetchAt = 0
+  #prefetched: ProducerIdsBlock | undefined = undefined
+  #isRequesting = false
 
   constructor(options: ProducerIdAllocatorOptions) {
     this.#options = options
-    this.#waiting = []
-    this.#next = 0
-    this.#end = 0
-    this.#prefetchAt = 0
-    this.#prefetched = undefined
-    this.#isRequesting = false
   }
 
   next(): Completion<NextProducerId> {

@@ -90,23 +90,23 @@ export class TransactionShard implements ShardState {
   /**
    * The transactional ids whose transaction could not be completed because a write failed, and that wait for a retry.
    */
-  readonly retrying: Set<string>
+  readonly retrying: Set<string> = new Set()
   readonly #context: ShardContext<TransactionShard>
   readonly #options: TransactionShardOptions
   /**
    * The transactional IDs that may have an open transaction, in either the latest or the committed state. IDs whose
    * transaction has ended are removed lazily.
    */
-  readonly #open: Set<string>
+  readonly #open = new Set<string>()
   /**
    * The transactional IDs whose latest readable record is `Ongoing` and is followed by a corrupt batch. That batch
    * may have held their commit or abort decision.
    */
-  readonly #inDoubt: Set<string>
+  readonly #inDoubt = new Set<string>()
   /** For how long the timeout checks have seen each ongoing transaction. Setting the wall clock back does not change that. */
-  #ages: Map<string, { readonly startMs: number; readonly openMsMin: number }>
-  readonly #endings: Map<Transaction, Ending>
-  readonly #waiting: Map<string, Completion<void>[]>
+  #ages = new Map<string, { readonly startMs: number; readonly openMsMin: number }>()
+  readonly #endings = new Map<Transaction, Ending>()
+  readonly #waiting = new Map<string, Completion<void>[]>()
   /**
    * The last record that this coordinator wrote, and the transaction state that it encodes. Applying the record
    * reuses this state instead of decoding it, because the state has fields that the record cannot store.
@@ -116,14 +116,8 @@ export class TransactionShard implements ShardState {
 
   constructor(context: ShardContext<TransactionShard>, options: TransactionShardOptions) {
     this.transactions = new TimelineMap(context.registry)
-    this.retrying = new Set()
     this.#context = context
     this.#options = options
-    this.#open = new Set()
-    this.#inDoubt = new Set()
-    this.#ages = new Map()
-    this.#endings = new Map()
-    this.#waiting = new Map()
     this.#written = undefined
   }
 

@@ -21,18 +21,15 @@ export class LogChecker {
   readonly #task: ComputeTask<CheckInput, CheckOutput>
   readonly #signal: CleanerStopSignal
   /** Wall-clock time of each segment's last check, or of its last write if it was never checked. */
-  readonly #lastCheckedMs: WeakMap<Segment, number>
-  #timer: Timer | undefined
-  #running: Promise<void> | undefined
+  readonly #lastCheckedMs = new WeakMap<Segment, number>()
+  #timer: Timer | undefined = undefined
+  #running: Promise<void> | undefined = undefined
 
   constructor(environment: LogEnvironment, logs: () => Iterable<Log>) {
     this.#environment = environment
     this.#logs = logs
     this.#task = createCheckTask(environment)
     this.#signal = new CleanerStopSignal(environment.clock)
-    this.#lastCheckedMs = new WeakMap()
-    this.#timer = undefined
-    this.#running = undefined
   }
 
   start(): void {

@@ -11,12 +11,11 @@ import { Segment } from '../segment/segment.ts'
 export class CleanedSegment {
   readonly segment: Segment
   readonly #core: LogCore
-  #writing: Promise<void>
+  #writing: Promise<void> = Promise.resolve()
 
   private constructor(core: LogCore, segment: Segment) {
     this.#core = core
     this.segment = segment
-    this.#writing = Promise.resolve()
   }
 
   /** Creates an empty segment, overwriting files left by an earlier cleaning. Rejects with `DiskError`. */

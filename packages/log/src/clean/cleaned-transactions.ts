@@ -25,17 +25,10 @@ interface OpenAborted {
  */
 export class CleanedTransactions {
   /** Aborted transactions that the scan has not reached yet, in descending order of first offset. */
-  #aborted: AbortedTransaction[]
-  readonly #openAborted: Map<ProducerId, OpenAborted>
-  readonly #openCommitted: Set<ProducerId>
-  #hasSkipped: boolean
-
-  constructor() {
-    this.#aborted = []
-    this.#openAborted = new Map()
-    this.#openCommitted = new Set()
-    this.#hasSkipped = false
-  }
+  #aborted: AbortedTransaction[] = []
+  readonly #openAborted = new Map<ProducerId, OpenAborted>()
+  readonly #openCommitted = new Set<ProducerId>()
+  #hasSkipped = false
 
   get hasSkipped(): boolean {
     return this.#hasSkipped

@@ -13,15 +13,13 @@ export class CleanerMetrics {
   readonly bytesRead: Counter
   readonly bytesWritten: Counter
   /** The most recent compaction of each concurrent log cleaner, keyed by the cleaner's index. */
-  readonly #last: Map<number, LastCleaning>
-  #dirtiestRatio: number
+  readonly #last = new Map<number, LastCleaning>()
+  #dirtiestRatio = 0
   #lastRunMs: number
 
   constructor(metrics: Metrics, clock: Clock) {
     this.bytesRead = metrics.counter('samsa_log_cleaner_read_bytes')
     this.bytesWritten = metrics.counter('samsa_log_cleaner_written_bytes')
-    this.#last = new Map()
-    this.#dirtiestRatio = 0
     this.#lastRunMs = clock.monotonicMs()
     const gauge = (name: string, read: () => number): void =>
       metrics.gaugeOf(`samsa_log_cleaner_${name}`, () => Math.floor(read()))

@@ -3,15 +3,9 @@ import { CleanerStopSignal } from './stop-signal.ts'
 
 /** Ensures that at most one cleaning runs on a log, and lets other operations abort it. */
 export class ExclusiveCleaning {
-  #signal: CleanerStopSignal | undefined
-  #ended: Promise<unknown>
-  #pauses: number
-
-  constructor() {
-    this.#signal = undefined
-    this.#ended = Promise.resolve()
-    this.#pauses = 0
-  }
+  #signal: CleanerStopSignal | undefined = undefined
+  #ended: Promise<unknown> = Promise.resolve()
+  #pauses = 0
 
   get isRunning(): boolean {
     return this.#signal !== undefined

@@ -4,15 +4,13 @@ import { HASHED_MAX, type OffsetMap } from './offset-map.ts'
 /** First cleaner pass: records the newest offset of each key from `startOffset` on, until the offset map is full. */
 export class KeyCollector implements RecordSelector {
   /** Set once a record does not fit in the offset map. No later record is added either. */
-  isFull: boolean
+  isFull = false
   /** Last offset that was added to the offset map. */
-  latestOffset: number
+  latestOffset = -1
   readonly #map: OffsetMap
   readonly #startOffset: number
 
   constructor(map: OffsetMap, startOffset: number) {
-    this.isFull = false
-    this.latestOffset = -1
     this.#map = map
     this.#startOffset = startOffset
   }
@@ -47,11 +45,11 @@ export type RecordRetention = 'keep all' | 'keep none' | 'keep the newest'
  * only until their delete horizon.
  */
 export class NewestRecordFilter implements RecordSelector {
-  retention: RecordRetention
+  retention: RecordRetention = 'keep the newest'
   /** Whether the current batch's delete horizon has passed. */
-  dropsTombstones: boolean
+  dropsTombstones = false
   /** Number of records without a key, which a compacted topic cannot keep. */
-  keylessCount: number
+  keylessCount = 0
   readonly #map: OffsetMap
   readonly #latestOffset: number
 
@@ -60,9 +58,6 @@ export class NewestRecordFilter implements RecordSelector {
    * kept.
    */
   constructor(map: OffsetMap, latestOffset: number) {
-    this.retention = 'keep the newest'
-    this.dropsTombstones = false
-    this.keylessCount = 0
     this.#map = map
     this.#latestOffset = latestOffset
   }

@@ -24,10 +24,10 @@ export class LogCleaner {
   readonly #host: CleanerHost
   readonly #work: CleanerWork
   /** The running compactions, keyed by the index of the concurrent cleaner that runs each. */
-  readonly #running: Map<number, Promise<boolean>>
-  #choosing: Promise<void> | undefined
-  #timer: Timer | undefined
-  #isClosed: boolean
+  readonly #running = new Map<number, Promise<boolean>>()
+  #choosing: Promise<void> | undefined = undefined
+  #timer: Timer | undefined = undefined
+  #isClosed = false
 
   constructor(
     environment: LogEnvironment,
@@ -39,10 +39,6 @@ export class LogCleaner {
     this.#config = config
     this.#host = host
     this.#work = new CleanerWork(environment, metrics, config, host)
-    this.#running = new Map()
-    this.#choosing = undefined
-    this.#timer = undefined
-    this.#isClosed = false
   }
 
   /** Starts background cleaning. Does nothing if `log.cleaner.enable` is false. */

@@ -9,11 +9,10 @@ const STEP_BYTES = 262_144
  */
 export class OffsetMapBuffers {
   readonly #jobs: JobRunner
-  readonly #memories: Map<number, SharedArrayBuffer>
+  readonly #memories = new Map<number, SharedArrayBuffer>()
 
   constructor(jobs: JobRunner) {
     this.#jobs = jobs
-    this.#memories = new Map()
   }
 
   /**

@@ -8,13 +8,11 @@ export class CleaningStopped extends Error {
 /** Signals long-running background work to stop, and interrupts its pauses. */
 export class CleanerStopSignal {
   readonly #clock: Clock
-  #isStopped: boolean
-  #wake: (() => void) | undefined
+  #isStopped = false
+  #wake: (() => void) | undefined = undefined
 
   constructor(clock: Clock) {
     this.#clock = clock
-    this.#isStopped = false
-    this.#wake = undefined
   }
 
   get isStopped(): boolean {

@@ -4,10 +4,9 @@ import { uncleanedBytesOf } from './cleanable-range.ts'
 
 /** Logs whose cleaning failed with a permanent error. The cleaner skips them until the node restarts. */
 export class UncleanableLogs {
-  readonly #logs: Set<Log>
+  readonly #logs = new Set<Log>()
 
   constructor(metrics: Metrics, directories: readonly string[]) {
-    this.#logs = new Set()
     for (const logDirectory of directories) {
       const gauge = (name: string, of: (log: Log) => number): void =>
         metrics.gaugeOf(`samsa_log_cleaner_${name}`, () => this.#sum(logDirectory, of), {

@@ -8,16 +8,14 @@ export class FileWindow {
   readonly #disk: Disk
   readonly #file: FileDescriptor
   #buffer: Uint8Array
-  #start: number
-  #end: number
+  #start = 0
+  #end = 0
 
   constructor(disk: Disk, file: FileDescriptor, sizeBytes: number) {
     this.sizeBytes = sizeBytes
     this.#disk = disk
     this.#file = file
     this.#buffer = new Uint8Array(Math.min(WINDOW_BYTES, sizeBytes))
-    this.#start = 0
-    this.#end = 0
   }
 
   /** The part of the file that is currently in memory. The next `load` may overwrite it. */

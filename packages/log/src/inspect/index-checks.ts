@@ -18,14 +18,12 @@ export interface BatchCheck {
 
 /** Checks that every `.index` entry has the last offset and the start position of a batch. */
 export class OffsetIndexCheck implements BatchCheck {
-  fault: string
+  fault = ''
   readonly #entries: readonly OffsetIndexEntry[]
-  #next: number
+  #next = 0
 
   constructor(entries: readonly OffsetIndexEntry[]) {
-    this.fault = ''
     this.#entries = entries
-    this.#next = 0
   }
 
   take(batch: BatchView, position: number): void {
@@ -52,18 +50,14 @@ export class OffsetIndexCheck implements BatchCheck {
 
 /** Checks that every `.timeindex` entry has the largest timestamp up to the batch that contains its offset. */
 export class TimeIndexCheck implements BatchCheck {
-  fault: string
+  fault = ''
   readonly #entries: readonly TimeIndexEntry[]
-  #next: number
-  #largest: number
-  #isSure: boolean
+  #next = 0
+  #largest = -1
+  #isSure = true
 
   constructor(entries: readonly TimeIndexEntry[]) {
-    this.fault = ''
     this.#entries = entries
-    this.#next = 0
-    this.#largest = -1
-    this.#isSure = true
   }
 
   take(batch: BatchView): void {
@@ -97,14 +91,12 @@ export class TimeIndexCheck implements BatchCheck {
 
 /** Checks that every batch has the leader epoch that `leader-epoch-checkpoint` gives for its offset. */
 export class EpochCheck implements BatchCheck {
-  fault: string
+  fault = ''
   readonly #entries: readonly EpochEntry[]
-  #at: number
+  #at = -1
 
   constructor(entries: readonly EpochEntry[]) {
-    this.fault = ''
     this.#entries = entries
-    this.#at = -1
   }
 
   take({ baseOffset, leaderEpoch }: BatchView): void {
@@ -123,24 +115,22 @@ export class EpochCheck implements BatchCheck {
  * the log has an entry. Without the entry, read_committed consumers would see aborted records.
  */
 export class TransactionIndexCheck implements BatchCheck {
-  fault: string
+  fault = ''
   readonly #entries: readonly AbortedTransaction[]
   readonly #isAbort: (batch: BatchView) => boolean
   /** Producers that have records of an open transaction in this segment or an earlier one. */
   readonly #open: Set<number>
   #hasSkipped = false
-  #next: number
+  #next = 0
 
   constructor(
     entries: readonly AbortedTransaction[],
     isAbort: (batch: BatchView) => boolean,
     open: Set<number>,
   ) {
-    this.fault = ''
     this.#entries = entries
     this.#isAbort = isAbort
     this.#open = open
-    this.#next = 0
   }
 
   take(batch: BatchView): void {

@@ -20,13 +20,12 @@ export class ByteThrottle {
   readonly #clock: Clock
   readonly #bytesPerSecondMax: () => number
   /** Bytes read or written in excess of what the rate limit has allowed so far. */
-  #owedBytes: number
+  #owedBytes = 0
   #settledMs: number
 
   constructor(clock: Clock, bytesPerSecondMax: () => number) {
     this.#clock = clock
     this.#bytesPerSecondMax = bytesPerSecondMax
-    this.#owedBytes = 0
     this.#settledMs = clock.monotonicMs()
   }
 

@@ -5,13 +5,11 @@
  */
 export class ConcurrencyLimiter {
   readonly #countMax: () => number
-  readonly #waiting: (() => void)[]
-  #running: number
+  readonly #waiting: (() => void)[] = []
+  #running = 0
 
   constructor(countMax: () => number) {
     this.#countMax = countMax
-    this.#waiting = []
-    this.#running = 0
   }
 
   /** Runs `work` once the concurrency limit allows, in FIFO order. */

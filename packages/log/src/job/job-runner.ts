@@ -22,13 +22,11 @@ interface RunningJob {
 /** Runs a node's jobs round-robin for at most `TURN_MS_MAX` per event loop turn, so that I/O continues in between. */
 export class JobRunner {
   readonly #clock: Clock
-  readonly #jobs: RunningJob[]
-  #isScheduled: boolean
+  readonly #jobs: RunningJob[] = []
+  #isScheduled = false
 
   constructor(clock: Clock) {
     this.#clock = clock
-    this.#jobs = []
-    this.#isScheduled = false
   }
 
   /** Runs a job step by step between I/O. Resolves with its return value, or rejects with the error it throws. */

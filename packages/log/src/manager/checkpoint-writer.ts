@@ -15,8 +15,8 @@ export class CheckpointWriter {
   readonly #name: string
   readonly #collect: () => Iterable<OffsetCheckpointEntry>
   readonly #writes = new SerialQueue()
-  #waiting: Promise<void> | undefined
-  #written: Uint8Array | undefined
+  #waiting: Promise<void> | undefined = undefined
+  #written: Uint8Array | undefined = undefined
 
   constructor(
     disk: Disk,
@@ -28,8 +28,6 @@ export class CheckpointWriter {
     this.#directory = directory
     this.#name = name
     this.#collect = collect
-    this.#waiting = undefined
-    this.#written = undefined
   }
 
   /** Writes the checkpoint file, and resolves once it is durable with the current offsets. Rejects with `DiskError`. */

@@ -10,8 +10,8 @@ export class LoadProgress {
   readonly #leftGauge: Gauge
   readonly #startMs: number
   readonly #startBytes: number
-  #found: number
-  #loaded: number
+  #found = 0
+  #loaded = 0
   #timer: Timer | undefined
 
   constructor(environment: LogEnvironment) {
@@ -20,8 +20,6 @@ export class LoadProgress {
     this.#leftGauge = metrics.logsToLoad
     this.#startMs = clock.monotonicMs()
     this.#startBytes = metrics.recoveredBytes.value
-    this.#found = 0
-    this.#loaded = 0
     this.#scheduleReport()
   }
 

@@ -6,14 +6,12 @@ import type { OpenDirectory } from './open-directory.ts'
 export class LogDirectoryChooser {
   readonly #directories: readonly OpenDirectory[]
   /** The log directory chosen for each partition whose log is still being created. */
-  readonly #pending: OpenDirectory[]
+  readonly #pending: OpenDirectory[] = []
   /** Paths of cordoned log directories, which get no new partitions while others are available. */
-  cordoned: ReadonlySet<string>
+  cordoned: ReadonlySet<string> = new Set()
 
   constructor(directories: readonly OpenDirectory[]) {
     this.#directories = directories
-    this.#pending = []
-    this.cordoned = new Set()
   }
 
   /**

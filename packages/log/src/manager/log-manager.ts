@@ -66,7 +66,7 @@ const LIST_NEW_LOGS_MS = 250
 export class LocalLogManager implements LogManager, LogOwner {
   readonly directories: readonly LogDirectory[]
   readonly metadataDirectory: LogDirectory
-  lossesAtLoad: readonly LogLoss[]
+  lossesAtLoad: readonly LogLoss[] = []
   readonly lostRecords: LostRecords
   readonly #environment: LogEnvironment
   readonly #open: readonly OpenDirectory[]
@@ -75,12 +75,12 @@ export class LocalLogManager implements LogManager, LogOwner {
   readonly #files: readonly DirectoryFiles[]
   readonly #intervals: LogIntervals
   readonly #logs: PartitionMap
-  readonly #creating: Map<string, Promise<Log>>
+  readonly #creating = new Map<string, Promise<Log>>()
   /**
    * The partition directory renames in progress. Once a promise resolves, a partition with that name can be created
    * again.
    */
-  readonly #leaving: Map<string, Promise<void>>
+  readonly #leaving = new Map<string, Promise<void>>()
   readonly #partitionDirectories: PartitionDirectories
   readonly #newLogs: NewLogs
   readonly #futureLogs: FutureLogs
@@ -107,15 +107,12 @@ export class LocalLogManager implements LogManager, LogOwner {
   ) {
     this.directories = directories
     this.metadataDirectory = metadata
-    this.lossesAtLoad = []
     this.lostRecords = new LostRecords(environment)
     this.#environment = environment
     this.#open = directories
     this.#metadata = metadata
     this.#intervals = { ...defaultLogIntervals, ...options.intervals }
     this.#logs = new PartitionMap()
-    this.#creating = new Map()
-    this.#leaving = new Map()
     this.#volumes = new Volumes(environment)
     this.#work = new PeriodicWork(environment)
     this.#listNewLogs = this.#work.onDemand(LIST_NEW_LOGS_MS, () => this.#write('recoveryPoints'))

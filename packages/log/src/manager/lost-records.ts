@@ -30,17 +30,14 @@ interface StoredRange extends LostRange {
  */
 export class LostRecords {
   readonly #environment: Pick<LogEnvironment, 'disk' | 'logger'>
-  readonly #byPartition: Map<string, readonly StoredRange[]>
+  readonly #byPartition = new Map<string, readonly StoredRange[]>()
   /** Log directories whose file differs from the ranges in memory. */
-  readonly #unsaved: Set<string>
+  readonly #unsaved = new Set<string>()
   readonly #work = new SerialQueue()
-  #isClosed: boolean
+  #isClosed = false
 
   constructor(environment: Pick<LogEnvironment, 'disk' | 'logger'>) {
     this.#environment = environment
-    this.#byPartition = new Map()
-    this.#unsaved = new Set()
-    this.#isClosed = false
   }
 
   get partitions(): readonly string[] {

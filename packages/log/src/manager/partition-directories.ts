@@ -27,17 +27,14 @@ export class PartitionDirectories {
    * The value is a counter that changes with every removal, to detect removals that happen while a checkpoint is
    * being written.
    */
-  readonly #stale: Map<DirectoryState, number>
-  #removalCount: number
+  readonly #stale = new Map<DirectoryState, number>()
+  #removalCount = 0
   /** Partition directory names that are being created or renamed right now, in lower case. */
-  readonly #naming: Map<string, Promise<void>>
+  readonly #naming = new Map<string, Promise<void>>()
 
   constructor(environment: LogEnvironment, files: readonly DirectoryFiles[]) {
     this.#environment = environment
     this.#files = files
-    this.#stale = new Map()
-    this.#removalCount = 0
-    this.#naming = new Map()
   }
 
   /** Returns the checkpoint files of a log directory, or undefined if it holds only the metadata log. */

@@ -2,11 +2,7 @@ import type { Log } from '../partition/log.ts'
 
 /** The logs in use, by topic and partition. */
 export class PartitionMap {
-  readonly #topics: Map<string, Map<number, Log>>
-
-  constructor() {
-    this.#topics = new Map()
-  }
+  readonly #topics = new Map<string, Map<number, Log>>()
 
   get(topic: string, partition: number): Log | undefined {
     return this.#topics.get(topic)?.get(partition)

@@ -5,15 +5,12 @@ import { LogOfflineError } from '../errors.ts'
 /** Runs the log manager's periodic tasks until `stop` is called. */
 export class PeriodicWork {
   readonly #environment: LogEnvironment
-  #timers: Timer[]
-  readonly #working: Set<Promise<void>>
-  isStopped: boolean
+  #timers: Timer[] = []
+  readonly #working = new Set<Promise<void>>()
+  isStopped = false
 
   constructor(environment: LogEnvironment) {
     this.#environment = environment
-    this.#timers = []
-    this.#working = new Set()
-    this.isStopped = false
   }
 
   /**

@@ -20,7 +20,7 @@ export class ReplicaMoves {
   readonly #futureLogs: FutureLogs
   readonly #throttle: ByteThrottle
   readonly #slots: ConcurrencyLimiter
-  readonly #moves: Map<string, ReplicaMove>
+  readonly #moves = new Map<string, ReplicaMove>()
   /**
    * Serializes requests to move partitions between log directories, so that each sees the result of the previous
    * ones.
@@ -33,7 +33,6 @@ export class ReplicaMoves {
     this.#futureLogs = futureLogs
     this.#throttle = new ByteThrottle(clock, () => limits.copiedBytesPerSecondMax())
     this.#slots = new ConcurrencyLimiter(() => limits.movesMax)
-    this.#moves = new Map()
   }
 
   has(name: string): boolean {

@@ -49,13 +49,11 @@ type Offline = Extract<ReplicaDecision<Log>, { outcome: 'rivals' | 'leftover' | 
 export class ReplicaResolver {
   readonly #options: ReplicaResolverOptions
   /** Offline replicas by partition name. Their logs stay open so that they keep their checkpoint entries. */
-  readonly #withheld: Map<string, FoundReplica & { readonly decision: Offline }>
-  #assignments: PartitionAssignments | undefined
+  readonly #withheld = new Map<string, FoundReplica & { readonly decision: Offline }>()
+  #assignments: PartitionAssignments | undefined = undefined
 
   constructor(options: ReplicaResolverOptions) {
     this.#options = options
-    this.#withheld = new Map()
-    this.#assignments = undefined
   }
 
   /**

@@ -13,7 +13,7 @@ export class Volumes {
   readonly #disk: Disk
   readonly #wheel: Wheel
   readonly #timeoutMs: number
-  readonly #inFlight: Map<string, Promise<VolumeStatus>>
+  readonly #inFlight = new Map<string, Promise<VolumeStatus>>()
 
   constructor(
     { clock, disk, wheel }: Pick<LogEnvironment, 'clock' | 'disk' | 'wheel'>,
@@ -23,7 +23,6 @@ export class Volumes {
     this.#clock = clock
     this.#disk = disk
     this.#wheel = wheel
-    this.#inFlight = new Map()
   }
 
   /** Returns the status of the volume that contains `path`. Rejects with `DiskError`, including on a timeout. */

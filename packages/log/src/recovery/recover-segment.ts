@@ -135,9 +135,9 @@ async function scanSegment(
  * because a separate thread would take longer (docs/adr/0011-recovery-checksums.md).
  */
 class SegmentScan {
-  validBytes: number
+  validBytes = 0
   nextOffset: number
-  reason: string
+  reason = ''
   readonly #environment: LogEnvironment
   readonly #segment: Segment
   readonly #config: LogConfig
@@ -157,9 +157,7 @@ class SegmentScan {
     visitor: RecoveryVisitor,
     sizeBytes: number,
   ) {
-    this.validBytes = 0
     this.nextOffset = segment.baseOffset
-    this.reason = ''
     this.#environment = environment
     this.#segment = segment
     this.#config = config

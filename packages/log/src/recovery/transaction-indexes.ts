@@ -16,16 +16,14 @@ export class TransactionIndexes {
   readonly #segments: SegmentList
   readonly #config: LogConfig
   /** Segments whose transaction index file has not been examined yet. */
-  readonly #found: Set<Segment>
+  readonly #found = new Set<Segment>()
   /** The checksums that the indexes must have; null if an index must be rebuilt in any case. */
-  readonly #expected: Map<Segment, number | null>
+  readonly #expected = new Map<Segment, number | null>()
 
   constructor(environment: LogEnvironment, segments: SegmentList, config: LogConfig) {
     this.#environment = environment
     this.#segments = segments
     this.#config = config
-    this.#found = new Set()
-    this.#expected = new Map()
   }
 
   noteFile(segment: Segment): void {

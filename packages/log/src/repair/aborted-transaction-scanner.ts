@@ -9,11 +9,7 @@ import { endTransactionMarkerOf } from '../producer/control-marker.ts'
  */
 export class AbortedTransactionScanner {
   /** First offsets of the open transactions, oldest first. */
-  readonly #open: Map<ProducerId, Offset>
-
-  constructor() {
-    this.#open = new Map()
-  }
+  readonly #open = new Map<ProducerId, Offset>()
 
   /**
    * Returns the transaction that `batch` aborts, if any of its batches remain in the log. Throws

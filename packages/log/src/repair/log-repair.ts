@@ -39,9 +39,9 @@ export class LogRepair {
   readonly #old: readonly Segment[]
   readonly #endOffset: Offset
   /** The replacement segments written so far, one for each old segment that the repair has reached. */
-  readonly #new: CleanedSegment[]
+  readonly #new: CleanedSegment[] = []
   readonly #aborts: AbortedTransactionScanner
-  #recordCount: number
+  #recordCount = 0
   /** The lowest value that `delete.retention.ms` has had since this log repair started. */
   #deleteRetentionMs: number
 
@@ -51,9 +51,7 @@ export class LogRepair {
     this.#signal = signal
     this.#old = segments.all.slice(0, -1)
     this.#endOffset = segments.active.baseOffset
-    this.#new = []
     this.#aborts = new AbortedTransactionScanner()
-    this.#recordCount = 0
     this.#deleteRetentionMs = log.core.config.deleteRetentionMs
   }
 

@@ -87,27 +87,20 @@ export class ActiveController implements Controller, LoadedController {
   readonly #options: ActiveControllerOptions
   readonly #sessions: BrokerSessions
   /** The writer of metadata records. It and the fields below are used only while the controller is active. */
-  #log: DecisionLog | undefined
+  #log: DecisionLog | undefined = undefined
   #hasInheritedLog = false
-  #watch: SessionWatch | undefined
-  #periodicTasks: PeriodicTasks | undefined
-  #recovery: RecoveryRunner | undefined
-  #lastWriteMs: number
+  #watch: SessionWatch | undefined = undefined
+  #periodicTasks: PeriodicTasks | undefined = undefined
+  #recovery: RecoveryRunner | undefined = undefined
+  #lastWriteMs = 0
   /** Offset of the last record that this controller wrote; undefined once the node's metadata image contains it. */
-  #uncommittedOffset: Offset | undefined
-  #waiters: Waiter[]
+  #uncommittedOffset: Offset | undefined = undefined
+  #waiters: Waiter[] = []
 
   constructor(options: ActiveControllerOptions) {
     this.sums = { records: 0, commits: 0, commitMs: 0 }
     this.#options = options
     this.#sessions = new BrokerSessions()
-    this.#log = undefined
-    this.#watch = undefined
-    this.#periodicTasks = undefined
-    this.#recovery = undefined
-    this.#lastWriteMs = 0
-    this.#uncommittedOffset = undefined
-    this.#waiters = []
   }
 
   leaderChanged(

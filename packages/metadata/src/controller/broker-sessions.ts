@@ -58,11 +58,7 @@ export type BrokerSessionsReader = Pick<BrokerSessions, 'get'>
  * persisted: after a failover, the new controller gives every unfenced broker a full session.
  */
 export class BrokerSessions {
-  readonly #sessions: Map<NodeId, BrokerSession>
-
-  constructor() {
-    this.#sessions = new Map()
-  }
+  readonly #sessions = new Map<NodeId, BrokerSession>()
 
   /** Returns the session for this broker epoch; undefined if it has ended or belongs to another epoch. */
   get(brokerId: NodeId, brokerEpoch: number): BrokerSession | undefined {

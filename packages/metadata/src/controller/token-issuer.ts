@@ -11,13 +11,12 @@ export class TokenIssuer {
   readonly renewalMsMax: bigint
   readonly #secretKey: string
   /** Caches token fingerprints, which saves two HMACs per token on every search. */
-  readonly #fingerprints: WeakMap<DelegationTokenRecord, string>
+  readonly #fingerprints = new WeakMap<DelegationTokenRecord, string>()
 
   private constructor(secretKey: string, config: Pick<NodeConfig, 'number'>) {
     this.lifetimeMsMax = BigInt(config.number('delegation.token.max.lifetime.ms'))
     this.renewalMsMax = BigInt(config.number('delegation.token.expiry.time.ms'))
     this.#secretKey = secretKey
-    this.#fingerprints = new WeakMap()
   }
 
   /**

@@ -19,13 +19,11 @@ import type {
 export class ClusterDeltaBuilder {
   readonly #before: ClusterImage
   /** The new state of each changed broker; null if it was unregistered. */
-  readonly #brokers: Map<NodeId, BrokerRegistrationImage | null>
-  readonly #controllers: Map<NodeId, ControllerRegistrationImage>
+  readonly #brokers = new Map<NodeId, BrokerRegistrationImage | null>()
+  readonly #controllers = new Map<NodeId, ControllerRegistrationImage>()
 
   constructor(before: ClusterImage) {
     this.#before = before
-    this.#brokers = new Map()
-    this.#controllers = new Map()
   }
 
   get isEmpty(): boolean {

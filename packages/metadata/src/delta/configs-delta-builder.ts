@@ -10,11 +10,10 @@ interface ChangedResource {
 /** Collects config changes from metadata records. */
 export class ConfigsDeltaBuilder {
   readonly #before: SortedConfigsImage
-  readonly #changed: Map<string, ChangedResource>
+  readonly #changed = new Map<string, ChangedResource>()
 
   constructor(before: SortedConfigsImage) {
     this.#before = before
-    this.#changed = new Map()
   }
 
   get isEmpty(): boolean {

@@ -30,8 +30,8 @@ export class MetadataDeltaBuilder implements DeltaBuilder {
   readonly delegationTokens: DeltaBuilder['delegationTokens']
   zkMigration: DeltaBuilder['zkMigration']
   nextProducerId: number
-  #levels: Map<string, number> | undefined
-  #recordCount: number
+  #levels: Map<string, number> | undefined = undefined
+  #recordCount = 0
 
   constructor(before: MetadataImage, interner: ListInterner) {
     const { topics, configs } = before
@@ -53,8 +53,6 @@ export class MetadataDeltaBuilder implements DeltaBuilder {
     this.delegationTokens = new MapDeltaBuilder(before.delegationTokens)
     this.zkMigration = before.zkMigration
     this.nextProducerId = before.nextProducerId
-    this.#levels = undefined
-    this.#recordCount = 0
   }
 
   /** Number of records replayed so far. */

@@ -1,11 +1,10 @@
 /** Copy-on-write builder for one map of the metadata image. Returns the original map if no record changed it. */
 export class MapDeltaBuilder<Key, Value> {
   readonly #before: ReadonlyMap<Key, Value>
-  #changed: Map<Key, Value> | undefined
+  #changed: Map<Key, Value> | undefined = undefined
 
   constructor(before: ReadonlyMap<Key, Value>) {
     this.#before = before
-    this.#changed = undefined
   }
 
   put(key: Key, value: Value): void {

@@ -24,13 +24,12 @@ class ChangedTopic {
   readonly name: string
   readonly id: Uuid
   readonly partitions: PartitionImage[]
-  readonly changedNumbers: Set<number>
+  readonly changedNumbers: Set<number> = new Set()
 
   constructor(name: string, id: Uuid, partitions: readonly PartitionImage[]) {
     this.name = name
     this.id = id
     this.partitions = [...partitions]
-    this.changedNumbers = new Set()
   }
 
   put(number: number, partition: PartitionImage): void {
@@ -46,17 +45,14 @@ class ChangedTopic {
 export class TopicsDeltaBuilder {
   readonly #before: SortedTopicsImage
   readonly #interner: ListInterner
-  readonly #changed: Map<Uuid, ChangedTopic>
+  readonly #changed = new Map<Uuid, ChangedTopic>()
   /** Ids of the topics created by this delta, by name. */
-  readonly #created: Map<string, Uuid>
-  readonly #deleted: Map<Uuid, TopicImage>
+  readonly #created = new Map<string, Uuid>()
+  readonly #deleted = new Map<Uuid, TopicImage>()
 
   constructor(before: SortedTopicsImage, interner: ListInterner) {
     this.#before = before
     this.#interner = interner
-    this.#changed = new Map()
-    this.#created = new Map()
-    this.#deleted = new Map()
   }
 
   get isEmpty(): boolean {

@@ -9,11 +9,7 @@ const LISTS_MAX = 65_536
  * Returned arrays are shared and must not be modified.
  */
 export class ListInterner {
-  readonly #lists: Map<string, readonly (number | string)[]>
-
-  constructor() {
-    this.#lists = new Map()
-  }
+  readonly #lists = new Map<string, readonly (number | string)[]>()
 
   /** Returns a shared array with the same items as `list`, so that equal lists are stored only once. */
   intern<Item extends number | string>(list: readonly Item[]): readonly Item[] {

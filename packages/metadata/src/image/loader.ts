@@ -73,39 +73,29 @@ export class MetadataLoader implements RaftListener, MetadataReader {
   readonly interner: ListInterner
   readonly #options: LoaderOptions
   readonly #replay: MetadataReplay
-  readonly #publishers: MetadataPublisher[]
+  readonly #publishers: MetadataPublisher[] = []
   #image: MetadataImage
-  #queue: Work[]
+  #queue: Work[] = []
   /** Append timestamps of two batches: the last one fully replayed, and the last one included in the metadata image. */
-  #replayedTimestampMs: number
-  #imageTimestampMs: number
+  #replayedTimestampMs = 0
+  #imageTimestampMs = 0
   /**
    * How many records of the first queued batch have already been replayed. A large batch takes several event loop
    * turns.
    */
-  #replayedOfFirst: number
+  #replayedOfFirst = 0
   /** Number of records replayed since the publishers were last notified. */
-  #unpublishedRecords: number
-  #isScheduled: boolean
-  #failure: Error | undefined
-  #onIdle: (() => void)[]
-  #controller: LoadedController | undefined
+  #unpublishedRecords = 0
+  #isScheduled = false
+  #failure: Error | undefined = undefined
+  #onIdle: (() => void)[] = []
+  #controller: LoadedController | undefined = undefined
 
   constructor(options: LoaderOptions) {
     this.interner = new ListInterner()
     this.#options = options
     this.#replay = new MetadataReplay(emptyImage, this.interner)
-    this.#publishers = []
     this.#image = emptyImage
-    this.#queue = []
-    this.#replayedTimestampMs = 0
-    this.#imageTimestampMs = 0
-    this.#replayedOfFirst = 0
-    this.#unpublishedRecords = 0
-    this.#isScheduled = false
-    this.#failure = undefined
-    this.#onIdle = []
-    this.#controller = undefined
   }
 
   image(): MetadataImage {
@@ -265,14 +255,12 @@ export class MetadataLoader implements RaftListener, MetadataReader {
 class SliceBudget {
   readonly #clock: Clock
   readonly #endMs: number
-  #records: number
-  isSpent: boolean
+  #records = 0
+  isSpent = false
 
   constructor(clock: Clock) {
     this.#clock = clock
     this.#endMs = clock.monotonicMs() + SLICE_MS_MAX
-    this.#records = 0
-    this.isSpent = false
   }
 
   use(): void {

@@ -35,7 +35,7 @@ export interface MetadataStep {
 export class MetadataReplay {
   readonly #interner: ListInterner
   #image: MetadataImage
-  #builder: MetadataDeltaBuilder | undefined
+  #builder: MetadataDeltaBuilder | undefined = undefined
   #offset: Offset
   #leaderEpoch: LeaderEpoch
   #isInTransaction: boolean
@@ -43,7 +43,7 @@ export class MetadataReplay {
    * Metadata images, with their deltas, that were built just before a metadata transaction began and have not been
    * returned yet.
    */
-  #earlierSteps: MetadataStep[]
+  #earlierSteps: MetadataStep[] = []
 
   /**
    * Starts replay from a metadata image. If a metadata transaction is open at the image's offset, the caller must
@@ -52,11 +52,9 @@ export class MetadataReplay {
   constructor(image: MetadataImage, interner: ListInterner, isInTransaction: boolean = false) {
     this.#interner = interner
     this.#image = image
-    this.#builder = undefined
     this.#offset = image.offset
     this.#leaderEpoch = image.leaderEpoch
     this.#isInTransaction = isInTransaction
-    this.#earlierSteps = []
   }
 
   /** The most recently built metadata image. */

@@ -19,11 +19,10 @@ export const RECOVERING = 1
  */
 export class UncleanElections {
   readonly #nodeId: NodeId
-  readonly #byTopic: Map<Uuid, Set<number>>
+  readonly #byTopic = new Map<Uuid, Set<number>>()
 
   constructor(nodeId: NodeId) {
     this.#nodeId = nodeId
-    this.#byTopic = new Map()
   }
 
   has(topicId: Uuid, partition: number): boolean {

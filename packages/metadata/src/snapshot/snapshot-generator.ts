@@ -38,21 +38,16 @@ export interface SnapshotGeneratorOptions {
 export class SnapshotGenerator implements RaftListener {
   readonly #options: SnapshotGeneratorOptions
   /** Bytes committed since the last snapshot. */
-  #recordBytes: number
+  #recordBytes = 0
   #lastMs: number
-  #timer: Timer | undefined
-  #writing: Promise<void> | undefined
-  #isStarted: boolean
-  #isClosed: boolean
+  #timer: Timer | undefined = undefined
+  #writing: Promise<void> | undefined = undefined
+  #isStarted = false
+  #isClosed = false
 
   constructor(options: SnapshotGeneratorOptions) {
     this.#options = options
-    this.#recordBytes = 0
     this.#lastMs = options.clock.monotonicMs()
-    this.#timer = undefined
-    this.#writing = undefined
-    this.#isStarted = false
-    this.#isClosed = false
   }
 
   handleCommit(batches: readonly CommittedBatch[]): void {

@@ -44,20 +44,16 @@ const LINGER_MS = 1000
 export class HttpConnection {
   readonly #socket: Socket
   readonly #host: HttpConnectionHost
-  #state: 'waiting' | 'reading' | 'responding' | 'closing' | 'gone'
+  #state: 'waiting' | 'reading' | 'responding' | 'closing' | 'gone' = 'waiting'
   /** Unparsed input, decoded as Latin-1 so that one byte is one character. */
-  #received: string
+  #received = ''
   /** Whether the peer has closed its side of the connection. */
-  #hasEnded: boolean
-  #timer: Timer | undefined
+  #hasEnded = false
+  #timer: Timer | undefined = undefined
 
   constructor(socket: Socket, host: HttpConnectionHost) {
     this.#socket = socket
     this.#host = host
-    this.#state = 'waiting'
-    this.#received = ''
-    this.#hasEnded = false
-    this.#timer = undefined
   }
 
   /** Whether the connection is idle, with no request in progress. */

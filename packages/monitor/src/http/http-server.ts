@@ -47,20 +47,16 @@ export class HttpServer {
   readonly #connectionsMax: number
   readonly #host: HttpConnectionHost
   /** Open connections, oldest first. */
-  readonly #connections: Set<HttpConnection>
-  #guard: RequestGuard | undefined
-  #listener: Listener | undefined
-  #tls: TlsAcceptor | undefined
+  readonly #connections = new Set<HttpConnection>()
+  #guard: RequestGuard | undefined = undefined
+  #listener: Listener | undefined = undefined
+  #tls: TlsAcceptor | undefined = undefined
 
   constructor(options: HttpServerOptions) {
     const { handle, clock, logger } = options
     const limits = { ...defaultHttpLimits, ...options.limits }
     this.#options = options
     this.#connectionsMax = limits.connectionsMax
-    this.#connections = new Set()
-    this.#guard = undefined
-    this.#listener = undefined
-    this.#tls = undefined
     this.#host = {
       clock,
       limits,

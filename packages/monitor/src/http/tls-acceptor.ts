@@ -24,11 +24,10 @@ export interface TlsAcceptorOptions {
 export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions
   /** The handshakes in progress with their timeouts, oldest first. */
-  readonly #pending: Map<TlsHandshake, Timer>
+  readonly #pending = new Map<TlsHandshake, Timer>()
 
   constructor(options: TlsAcceptorOptions) {
     this.#options = options
-    this.#pending = new Map()
   }
 
   accept(socket: Socket): void {

@@ -32,13 +32,11 @@ interface CollectionEntry {
  */
 export class NodeProcessStats implements ProcessStats {
   readonly #collections: Map<string, { count: number; seconds: number }>
-  #observer: PerformanceObserver | undefined
-  #delays: ReturnType<typeof monitorEventLoopDelay> | undefined
+  #observer: PerformanceObserver | undefined = undefined
+  #delays: ReturnType<typeof monitorEventLoopDelay> | undefined = undefined
 
   constructor() {
     this.#collections = new Map([...kinds.values()].map((kind) => [kind, { count: 0, seconds: 0 }]))
-    this.#observer = undefined
-    this.#delays = undefined
   }
 
   async read(): Promise<ProcessFacts> {

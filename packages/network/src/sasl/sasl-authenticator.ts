@@ -74,15 +74,15 @@ class SaslAuthenticator implements Authenticator {
   readonly #connection: Connection
   readonly #host: ConnectionHost
   readonly #writer: Writer
-  #session: Session | undefined
-  #exchange: Exchange | undefined
-  #knowsVersions: boolean
-  #hasFailed: boolean
+  #session: Session | undefined = undefined
+  #exchange: Exchange | undefined = undefined
+  #knowsVersions = false
+  #hasFailed = false
   /** When the last re-authentication began and when the last frame arrived, on the monotonic clock. */
-  #renewedMs: number
-  #takenMs: number
+  #renewedMs = -Infinity
+  #takenMs = 0
   /** Timer for the login timeout, or for the delay after a failed login. */
-  #timer: Timer | undefined
+  #timer: Timer | undefined = undefined
 
   constructor(
     listener: SaslListener,
@@ -94,13 +94,6 @@ class SaslAuthenticator implements Authenticator {
     this.#connection = connection
     this.#host = host
     this.#writer = writer
-    this.#session = undefined
-    this.#exchange = undefined
-    this.#knowsVersions = false
-    this.#hasFailed = false
-    this.#renewedMs = -Infinity
-    this.#takenMs = 0
-    this.#timer = undefined
     connection.limitFrames(listener.frameBytesMax, listener.memory)
     this.#setDeadline()
   }

@@ -23,14 +23,13 @@ export class StepContext {
   readonly before: RaftState
   readonly nowMs: number
   state: RaftState
-  readonly #effects: RaftEffect[]
+  readonly #effects: RaftEffect[] = []
 
   constructor(config: RaftConfig, state: RaftState, nowMs: number) {
     this.config = config
     this.before = state
     this.nowMs = nowMs
     this.state = state
-    this.#effects = []
   }
 
   /** The voter set as of the log end. */

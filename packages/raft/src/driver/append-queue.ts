@@ -38,22 +38,16 @@ export interface QuorumAppendQueueOptions {
  */
 export class QuorumAppendQueue {
   readonly #options: QuorumAppendQueueOptions
-  #waiting: PendingBatch[]
+  #waiting: PendingBatch[] = []
   /** Number of log writes that have started but are not synced yet. Each write may contain several batches. */
-  #inFlight: number
-  #isWriting: boolean
-  #isOver: boolean
-  #linger: Timer | undefined
-  #onIdle: (() => void)[]
+  #inFlight = 0
+  #isWriting = false
+  #isOver = false
+  #linger: Timer | undefined = undefined
+  #onIdle: (() => void)[] = []
 
   constructor(options: QuorumAppendQueueOptions) {
     this.#options = options
-    this.#waiting = []
-    this.#inFlight = 0
-    this.#isWriting = false
-    this.#isOver = false
-    this.#linger = undefined
-    this.#onIdle = []
   }
 
   add(pending: PendingBatch): void {

@@ -16,16 +16,13 @@ type TimeEvent = Extract<RaftEvent, { readonly kind: 'stalled' | 'tick' }>
 export class DeadlineTimer {
   readonly #clock: Clock
   readonly #onDue: (event: TimeEvent) => void
-  #timer: Timer | undefined
-  #firesMs: number
-  #deadlineMs: number
+  #timer: Timer | undefined = undefined
+  #firesMs = Infinity
+  #deadlineMs = Infinity
 
   constructor(clock: Clock, onDue: (event: TimeEvent) => void) {
     this.#clock = clock
     this.#onDue = onDue
-    this.#timer = undefined
-    this.#firesMs = Infinity
-    this.#deadlineMs = Infinity
   }
 
   /** Sets the deadline, as a monotonic time; infinite for none. */

@@ -27,12 +27,11 @@ const REJECTION = {
 export class ForeignVoters {
   readonly #self: ReplicaKey
   readonly #logger: Logger
-  #hasLogged: boolean
+  #hasLogged = false
 
   constructor(self: ReplicaKey, logger: Logger) {
     this.#self = self
     this.#logger = logger
-    this.#hasLogged = false
   }
 
   /**

@@ -38,10 +38,10 @@ const CACHED_BYTES_MAX = 16_777_216
  */
 export class ListenerFeed {
   readonly #options: ListenerFeedOptions
-  readonly #listeners: RaftListener[]
+  readonly #listeners: RaftListener[] = []
   /** Consecutive batches appended by this leader and not yet delivered. */
-  #cached: CommittedBatch[]
-  #cachedBytes: number
+  #cached: CommittedBatch[] = []
+  #cachedBytes = 0
   #next: Offset
   #committed: Offset
   #leaderChange: PendingLeaderChange | undefined
@@ -52,9 +52,6 @@ export class ListenerFeed {
 
   constructor(options: ListenerFeedOptions) {
     this.#options = options
-    this.#listeners = []
-    this.#cached = []
-    this.#cachedBytes = 0
     // Start delivery below offset 0, so that the listeners get the newest snapshot first if there is one.
     this.#next = offset(-1)
     this.#committed = offset(0)

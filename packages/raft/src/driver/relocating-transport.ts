@@ -29,14 +29,12 @@ interface Relocation {
  */
 export class RelocatingTransport implements RaftTransport {
   readonly #options: RelocatingTransportOptions
-  readonly #relocations: Map<NodeId, Relocation>
+  readonly #relocations = new Map<NodeId, Relocation>()
   /** For each voter, the monotonic time at which the next search for its address may start. */
-  readonly #nextSearchMs: Map<NodeId, number>
+  readonly #nextSearchMs = new Map<NodeId, number>()
 
   constructor(options: RelocatingTransportOptions) {
     this.#options = options
-    this.#relocations = new Map()
-    this.#nextSearchMs = new Map()
   }
 
   send(to: Peer, request: RaftRequest, done: (outcome: RaftOutcome) => void): void {

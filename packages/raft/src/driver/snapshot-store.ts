@@ -44,11 +44,10 @@ export interface KeptSnapshot {
 export class SnapshotStore {
   readonly #options: SnapshotStoreOptions
   /** The header of the most recently validated snapshot. */
-  #checked: SnapshotHead | undefined
+  #checked: SnapshotHead | undefined = undefined
 
   constructor(options: SnapshotStoreOptions) {
     this.#options = options
-    this.#checked = undefined
   }
 
   /**

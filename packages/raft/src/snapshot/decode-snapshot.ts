@@ -49,12 +49,11 @@ export function* batchesOf(walker: BatchWalker, path: string): Generator<BatchVi
 export class SnapshotFrame {
   readonly #path: string
   readonly #id: SnapshotId
-  readonly #controls: ControlRecord[]
+  readonly #controls: ControlRecord[] = []
 
   constructor(path: string, id: SnapshotId) {
     this.#path = path
     this.#id = id
-    this.#controls = []
   }
 
   /**

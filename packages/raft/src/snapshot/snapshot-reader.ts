@@ -111,14 +111,13 @@ export class SnapshotReader {
 /** Plans the reads of a snapshot file, so that each read starts at a batch boundary. */
 class Slices {
   /** File position of the next read. */
-  position: number
+  position = 0
   readonly #sizeBytes: number
   #memory: Uint8Array
   /** Size of the next read from the file; 0 if no whole batch follows. */
   #wantedBytes: number
 
   constructor(sizeBytes: number) {
-    this.position = 0
     this.#sizeBytes = sizeBytes
     this.#memory = new Uint8Array(0)
     this.#wantedBytes = SLICE_BYTES

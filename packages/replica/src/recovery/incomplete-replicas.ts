@@ -79,21 +79,18 @@ interface IncompleteReplica {
 export class IncompleteReplicas implements MetadataPublisher {
   readonly name = 'incomplete replicas'
   readonly #options: IncompleteReplicasOptions
-  readonly #replicas: Map<string, IncompleteReplica>
+  readonly #replicas = new Map<string, IncompleteReplica>()
   readonly #writes = new SerialQueue()
   /**
    * The queued write of the file that lists replicas that may lack committed records. Changes made before the write
    * starts are included in it.
    */
-  #nextWrite: Promise<void> | undefined
-  #isClosed: boolean
+  #nextWrite: Promise<void> | undefined = undefined
+  #isClosed = false
   #hasFoundMetadataLoss = false
 
   constructor(options: IncompleteReplicasOptions) {
     this.#options = options
-    this.#replicas = new Map()
-    this.#nextWrite = undefined
-    this.#isClosed = false
   }
 
   get count(): number {

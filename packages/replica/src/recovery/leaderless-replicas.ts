@@ -66,23 +66,20 @@ export function replicaLogEnd(
 export class LeaderlessReplicas implements MetadataPublisher {
   readonly name = 'leaderless replicas'
   readonly #options: LeaderlessReplicasOptions
-  readonly #leaderless: Map<LocalPartition, PartitionImage>
+  readonly #leaderless = new Map<LocalPartition, PartitionImage>()
   /**
    * Leaderless replicas that the controller has not heard about yet. The broker sends an early heartbeat to report
    * them.
    */
-  readonly #unannounced: Set<LocalPartition>
+  readonly #unannounced = new Set<LocalPartition>()
   /** Replicas whose only data on disk is in `-stray` or `-future` directories, keyed by topic ID and partition. */
   readonly #withOnlyLeftovers: ReadonlySet<string>
-  #timer: Timer | undefined
+  #timer: Timer | undefined = undefined
 
   constructor(options: LeaderlessReplicasOptions) {
     this.#options = options
-    this.#leaderless = new Map()
-    this.#unannounced = new Set()
     const leftovers = [...options.withheld].filter(({ hasOnlyLeftovers }) => hasOnlyLeftovers)
     this.#withOnlyLeftovers = new Set(leftovers.map(keyOf))
-    this.#timer = undefined
   }
 
   publish({ topics }: MetadataDelta): void {

@@ -66,23 +66,19 @@ const EXPIRY_CHECK_MS = 60_000
 export class TruncatedRecords {
   readonly #options: TruncatedRecordsOptions
   /** The files of saved truncated records, keyed by absolute path. */
-  #files: Map<string, KeptFile>
+  #files = new Map<string, KeptFile>()
   /** Truncations whose removed records could not be saved to a file. They are reported until the broker stops. */
-  readonly #withoutFile: Map<string, KeptTruncation>
+  readonly #withoutFile = new Map<string, KeptTruncation>()
   /**
    * Runs file operations one at a time. Otherwise, saving two truncations at once could exceed the total size
    * limit.
    */
   readonly #work = new SerialQueue()
-  #timer: Timer | undefined
-  #isClosed: boolean
+  #timer: Timer | undefined = undefined
+  #isClosed = false
 
   constructor(options: TruncatedRecordsOptions) {
     this.#options = options
-    this.#files = new Map()
-    this.#withoutFile = new Map()
-    this.#timer = undefined
-    this.#isClosed = false
   }
 
   /** Number of files that hold copies of truncated records, as of the last scan of the log directories. */

@@ -18,12 +18,11 @@ export interface TruncatorOptions {
  */
 export class Truncator {
   /** Number of truncations since the broker started that may have removed acknowledged records. */
-  lossyCount: number
+  lossyCount = 0
   readonly #options: TruncatorOptions
   readonly #truncating = new Set<PartitionLog>()
 
   constructor(options: TruncatorOptions) {
-    this.lossyCount = 0
     this.#options = options
   }
 

@@ -8,34 +8,27 @@ export class SocketProbe {
   readonly connected: Promise<void>
   readonly ended: Promise<void>
   readonly closed: Promise<NetError | null>
-  receivedBytes: number
+  receivedBytes = 0
   /** Names of the socket's event handlers that were called, in order. Consecutive `data` calls appear once. */
-  readonly calls: string[]
+  readonly calls: string[] = []
   /**
    * True while the test is calling a socket method. Used to detect a socket that calls its event handlers
    * synchronously.
    */
-  isInsideMethod: boolean
-  wasCalledInside: boolean
+  isInsideMethod = false
+  wasCalledInside = false
   /** Decides whether to take an assembled frame. By default, every frame is taken and never released. */
   takesFrame: (frame: Frame) => boolean
   /** The assembled frames that were taken. They also count as received bytes, with their size prefixes. */
-  readonly frames: Frame[]
+  readonly frames: Frame[] = []
   /** Resolves when the socket first reports a partly received frame. */
   readonly partlyReceived: Promise<void>
-  readonly #chunks: Uint8Array[]
-  readonly #waiting: { readonly bytes: number; readonly resolve: () => void }[]
+  readonly #chunks: Uint8Array[] = []
+  readonly #waiting: { readonly bytes: number; readonly resolve: () => void }[] = []
 
   constructor(socket: Socket) {
     this.socket = socket
-    this.receivedBytes = 0
-    this.calls = []
-    this.isInsideMethod = false
-    this.wasCalledInside = false
     this.takesFrame = () => true
-    this.frames = []
-    this.#chunks = []
-    this.#waiting = []
     const connected = Promise.withResolvers<void>()
     const ended = Promise.withResolvers<void>()
     const closed = Promise.withResolvers<NetError | null>()

@@ -3,11 +3,10 @@ const EMPTY = new Uint8Array(0)
 /** The content of a simulated file: a growable array in which unwritten ranges are zero. */
 export class ByteStore {
   #bytes: Uint8Array
-  #sizeBytes: number
+  #sizeBytes = 0
 
   constructor() {
     this.#bytes = EMPTY
-    this.#sizeBytes = 0
   }
 
   get sizeBytes(): number {

@@ -27,11 +27,7 @@ export interface EventOwner {
  * order.
  */
 export class EventQueue {
-  readonly #heap: SimEvent[]
-
-  constructor() {
-    this.#heap = []
-  }
+  readonly #heap: SimEvent[] = []
 
   get size(): number {
     return this.#heap.length

@@ -9,11 +9,7 @@ const DELAY_MS_MAX = 2 ** 31 - 1
 const PREEMPTION_US = 3000
 
 class SimTimer implements Timer {
-  event: SimEvent | undefined
-
-  constructor() {
-    this.event = undefined
-  }
+  event: SimEvent | undefined = undefined
 
   cancel(): void {
     if (this.event !== undefined) this.event.run = undefined

@@ -3,12 +3,11 @@
  * of them are healed.
  */
 export class SimCuts {
-  readonly #paths: Set<string>
+  readonly #paths = new Set<string>()
   readonly #hostNames: () => readonly string[]
   readonly #onHealed: () => void
 
   constructor(hostNames: () => readonly string[], onHealed: () => void) {
-    this.#paths = new Set()
     this.#hostNames = hostNames
     this.#onHealed = onHealed
   }

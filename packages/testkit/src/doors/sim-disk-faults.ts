@@ -48,14 +48,9 @@ export type DiskWatcher = (operation: DiskOperation, path: string) => void
 
 /** The disk faults injected by a test. A failed datasync loses the data that it should have made durable. */
 export class DiskFaults {
-  readonly #rules: Set<Rule>
+  readonly #rules = new Set<Rule>()
   /** A test hook that is called right before every disk operation takes effect. */
-  watcher: DiskWatcher | undefined
-
-  constructor() {
-    this.#rules = new Set()
-    this.watcher = undefined
-  }
+  watcher: DiskWatcher | undefined = undefined
 
   inject(fault: DiskFault): InjectedFault {
     const rule: Rule = {

@@ -40,21 +40,18 @@ export class SimDisk implements Disk {
   readonly #volume: SimVolume
   readonly #random: Prng
   readonly #files: OpenFiles
-  readonly #descriptors: Map<FileDescriptor, Descriptor>
+  readonly #descriptors = new Map<FileDescriptor, Descriptor>()
   /** For each descriptor, the file that was last held with it. */
-  readonly #held: Map<FileDescriptor, OpenFile>
+  readonly #held = new Map<FileDescriptor, OpenFile>()
   readonly #syncs: SyncScheduler<OpenFile>
   /** Where the search for a free file descriptor starts. All lower ones are in use. */
-  #lowestFree: number
+  #lowestFree = 3
 
   constructor(process: SimProcess, volume: SimVolume) {
     this.#process = process
     this.#volume = volume
     this.#random = process.simulation.random(`disk/${process.host.name}/${process.incarnation}`)
     this.#files = new OpenFiles()
-    this.#descriptors = new Map()
-    this.#held = new Map()
-    this.#lowestFree = 3
     this.#syncs = new SyncScheduler((file, done) => this.#issueSync(file, done))
   }
 

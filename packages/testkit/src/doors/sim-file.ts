@@ -10,23 +10,18 @@ type Change =
 /** A simulated inode: its page cache content, its durable content, and the unsynced changes between them, in order. */
 export class SimFile {
   readonly inode: number
-  modifiedMs: number
-  isLinked: boolean
-  openCount: number
+  modifiedMs = 0
+  isLinked = true
+  openCount = 0
   #cached: ByteStore
   #durable: ByteStore
-  #unsynced: Change[]
-  #syncedCount: number
+  #unsynced: Change[] = []
+  #syncedCount = 0
 
   constructor(inode: number) {
     this.inode = inode
-    this.modifiedMs = 0
-    this.isLinked = true
-    this.openCount = 0
     this.#cached = new ByteStore()
     this.#durable = new ByteStore()
-    this.#unsynced = []
-    this.#syncedCount = 0
   }
 
   get sizeBytes(): number {

@@ -37,21 +37,18 @@ export class SimHost implements SimMachine {
   readonly #simulation: SimWorld
   readonly #network: SimNetwork
   #incarnation: Incarnation
-  #state: HostState
+  #state: HostState = 'running'
   /** Offset added to the wall clock; changed by `jumpClock`. */
-  wallOffsetMs: number
+  wallOffsetMs = 0
   /** The program of the node's network threads, also after a restart. Without one, its `Net` has no threads. */
-  netThreadMain: NetThreadMain | undefined
+  netThreadMain: NetThreadMain | undefined = undefined
 
   constructor(simulation: SimWorld, network: SimNetwork, name: string, index: number) {
     this.name = name
     this.address = `10.0.${index >> 8}.${(index & 255) + 1}`
     this.volume = new SimVolume(simulation.random(`volume/${name}`), simulation.settings)
-    this.wallOffsetMs = 0
-    this.netThreadMain = undefined
     this.#simulation = simulation
     this.#network = network
-    this.#state = 'running'
     this.#incarnation = this.#newIncarnation(0)
   }
 

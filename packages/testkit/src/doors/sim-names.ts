@@ -5,15 +5,12 @@ import { SimFile } from './sim-file.ts'
 /** A simulated directory, with its visible entries and its durable entries. */
 export class SimDirectory {
   readonly inode: number
-  names: Map<string, SimFile | SimDirectory>
-  readonly durableNames: Map<string, SimFile | SimDirectory>
-  modifiedMs: number
+  names: Map<string, SimFile | SimDirectory> = new Map()
+  readonly durableNames: Map<string, SimFile | SimDirectory> = new Map()
+  modifiedMs = 0
 
   constructor(inode: number) {
     this.inode = inode
-    this.names = new Map()
-    this.durableNames = new Map()
-    this.modifiedMs = 0
   }
 }
 
@@ -56,11 +53,7 @@ export function twins(): TwinOf {
  * when a directory that it touches is synced. Each entry is atomic; a rename is one entry with two changes.
  */
 export class NameJournal {
-  #entries: (readonly NameChange[])[]
-
-  constructor() {
-    this.#entries = []
-  }
+  #entries: (readonly NameChange[])[] = []
 
   change(changes: readonly NameChange[]): void {
     for (const { directory, name, node } of changes) {

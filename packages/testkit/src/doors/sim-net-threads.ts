@@ -18,13 +18,13 @@ import type { Range } from './simulation-options.ts'
  */
 export class SimNetThreads implements NetThreads {
   /** This many of the next threads fail to start. */
-  failingStarts: number
+  failingStarts = 0
   readonly #process: SimProcess
   readonly #network: SimNetwork
   readonly #disk: SimDisk
   readonly #main: () => NetThreadMain | undefined
-  #threads: SimNetThread[]
-  #startedCount: number
+  #threads: SimNetThread[] = []
+  #startedCount = 0
 
   constructor(
     process: SimProcess,
@@ -32,13 +32,10 @@ export class SimNetThreads implements NetThreads {
     disk: SimDisk,
     main: () => NetThreadMain | undefined,
   ) {
-    this.failingStarts = 0
     this.#process = process
     this.#network = network
     this.#disk = disk
     this.#main = main
-    this.#threads = []
-    this.#startedCount = 0
   }
 
   /** The threads that are starting or running, oldest first. */
@@ -83,21 +80,18 @@ export class SimNetThread implements NetThread {
   /** Computation takes no virtual time. */
   readonly busyMs: number = 0
   /** The value that the thread's program returned; undefined until it has started. */
-  program: ReturnType<NetThreadMain> | undefined
+  program: ReturnType<NetThreadMain> | undefined = undefined
   readonly #options: SimNetThreadOptions
   readonly #process: SimProcess
   readonly #net: SimNet
-  readonly #sent: unknown[]
-  #hasExited: boolean
+  readonly #sent: unknown[] = []
+  #hasExited = false
 
   constructor(options: SimNetThreadOptions) {
     const { host, incarnation, simulation } = options.parent
-    this.program = undefined
     this.#options = options
     this.#process = new SimProcess(host, simulation, incarnation)
     this.#net = new SimNet(this.#process, options.network, () => undefined)
-    this.#sent = []
-    this.#hasExited = false
     // The thread is frozen while it starts, which also delays the events of the sockets that it is sent.
     this.#process.frozenUntilUs = simulation.nowUs + this.#draw(simulation.settings.threadStartUs)
     simulation.schedule(0, Phase.io, this.#process, () => this.#run())

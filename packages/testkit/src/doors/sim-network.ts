@@ -27,10 +27,10 @@ export class SimNetwork implements Wire {
   readonly random: Prng
   readonly #simulation: SimWorld
   readonly #hosts: () => readonly SimMachine[]
-  readonly #listeners: Map<string, SimListener>
-  readonly #sockets: Map<SimProcess, Set<SimSocket>>
-  readonly #pipes: Set<Pipe>
-  readonly #causes: SimCuts[]
+  readonly #listeners = new Map<string, SimListener>()
+  readonly #sockets = new Map<SimProcess, Set<SimSocket>>()
+  readonly #pipes = new Set<Pipe>()
+  readonly #causes: SimCuts[] = []
   readonly #cuts: SimCuts
   /** Names of the hosts that refuse new connections. */
   readonly #refusing: Set<string>
@@ -42,10 +42,6 @@ export class SimNetwork implements Wire {
     this.random = simulation.random('network')
     this.#simulation = simulation
     this.#hosts = hosts
-    this.#listeners = new Map()
-    this.#sockets = new Map()
-    this.#pipes = new Set()
-    this.#causes = []
     this.#cuts = this.newCuts()
     this.#refusing = new Set()
     this.#delaysUs = new Map()

@@ -53,45 +53,34 @@ export class Pipe {
   readonly sender: PipeEnd
   readonly receiver: PipeEnd
   /** Whether all traffic on this connection is silently dropped. */
-  isSilent: boolean
+  isSilent = false
   readonly #wire: Wire
   readonly #simulation: SimWorld
   readonly #random: Prng
   readonly #windowBytes: number
   readonly #tinyChance: number
-  readonly #queue: QueuedWrite[]
+  readonly #queue: QueuedWrite[] = []
   /** Number of bytes in flight or not yet consumed by the receiver. */
-  #windowUsedBytes: number
-  #lastArrivalUs: number
-  #isPumpScheduled: boolean
-  #isFinWanted: boolean
-  #isFinSent: boolean
+  #windowUsedBytes = 0
+  #lastArrivalUs = 0
+  #isPumpScheduled = false
+  #isFinWanted = false
+  #isFinSent = false
   /** Undelivered segments that wait for retransmission, in order. */
-  #held: TcpSegment[]
-  #heldAckBytes: number
-  #stallsSinceUs: number
-  #isRetryScheduled: boolean
+  #held: TcpSegment[] = []
+  #heldAckBytes = 0
+  #stallsSinceUs = Infinity
+  #isRetryScheduled = false
 
   constructor(wire: Wire, simulation: SimWorld, sender: PipeEnd, receiver: PipeEnd) {
     this.sender = sender
     this.receiver = receiver
-    this.isSilent = false
     this.#wire = wire
     this.#simulation = simulation
     this.#random = wire.random
     const { low, high } = simulation.settings.windowBytes
     this.#windowBytes = this.#random.between(low, high)
     this.#tinyChance = simulation.settings.tinyDeliveryChance * 2 * this.#random.fraction()
-    this.#queue = []
-    this.#windowUsedBytes = 0
-    this.#lastArrivalUs = 0
-    this.#isPumpScheduled = false
-    this.#isFinWanted = false
-    this.#isFinSent = false
-    this.#held = []
-    this.#heldAckBytes = 0
-    this.#stallsSinceUs = Infinity
-    this.#isRetryScheduled = false
   }
 
   get isFinSent(): boolean {

@@ -22,15 +22,13 @@ export class SimProcess implements EventOwner {
   readonly simulation: SimWorld
   /** How often the host's process has been restarted; 0 for its first run. */
   readonly incarnation: number
-  isAlive: boolean
-  frozenUntilUs: number
+  isAlive = true
+  frozenUntilUs = 0
 
   constructor(host: SimMachine, simulation: SimWorld, incarnation: number) {
     this.host = host
     this.simulation = simulation
     this.incarnation = incarnation
-    this.isAlive = true
-    this.frozenUntilUs = 0
   }
 
   record(call: string, checksum: number): void {

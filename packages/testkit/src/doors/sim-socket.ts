@@ -28,23 +28,23 @@ export class SimSocket implements Socket, PipeEnd {
   process: SimProcess
   readonly local: Address
   readonly remote: Address
-  isConnected: boolean
-  isDestroyed: boolean
+  isConnected = false
+  isDestroyed = false
   /** The connection's two one-way pipes. The simulated network sets them once both sockets exist. */
-  outbound: Pipe | undefined
-  inbound: Pipe | undefined
+  outbound: Pipe | undefined = undefined
+  inbound: Pipe | undefined = undefined
   #scratch: Uint8Array
   readonly #onGone: () => void
-  readonly #early: { pieces: readonly Uint8Array[]; sizeBytes: number; done: WriteDone }[]
-  #handlers: SocketHandlers | undefined
-  #unsentBytes: number
-  #isPaused: boolean
-  #isDeliveryScheduled: boolean
-  #isEndSeen: boolean
-  #isEndWanted: boolean
-  #received: TcpSegment[]
+  readonly #early: { pieces: readonly Uint8Array[]; sizeBytes: number; done: WriteDone }[] = []
+  #handlers: SocketHandlers | undefined = undefined
+  #unsentBytes = 0
+  #isPaused = false
+  #isDeliveryScheduled = false
+  #isEndSeen = false
+  #isEndWanted = false
+  #received: TcpSegment[] = []
   /** Set if the socket closed before it was started. A real socket notices that only once it reads. */
-  #missedClose: { readonly error: NetError | null } | undefined
+  #missedClose: { readonly error: NetError | null } | undefined = undefined
 
   /**
    * All sockets of a simulated process share one read buffer (`scratch`). The cleanup callback (`onGone`) runs just
@@ -60,21 +60,8 @@ export class SimSocket implements Socket, PipeEnd {
     this.process = process
     this.local = local
     this.remote = remote
-    this.isConnected = false
-    this.isDestroyed = false
-    this.outbound = undefined
-    this.inbound = undefined
     this.#scratch = scratch
     this.#onGone = onGone
-    this.#early = []
-    this.#handlers = undefined
-    this.#unsentBytes = 0
-    this.#isPaused = false
-    this.#isDeliveryScheduled = false
-    this.#isEndSeen = false
-    this.#isEndWanted = false
-    this.#received = []
-    this.#missedClose = undefined
   }
 
   get unsentBytes(): number {

@@ -31,26 +31,22 @@ export class SimVolume {
   /** Capacity of the volume. Set it to `usedBytes` to simulate a full disk. */
   sizeBytesMax: number
   /** Whether names are case-preserving but case-insensitive, the default on macOS and Windows. */
-  foldsCase: boolean
+  foldsCase = false
   journal: NameJournal
   readonly faults: DiskFaults
   /** Paths locked by the running node. */
-  readonly locks: Set<string>
+  readonly locks: Set<string> = new Set()
   readonly #random: Prng
   #root: SimDirectory
-  #nextInode: number
-  #usedBytes: number
+  #nextInode = 2
+  #usedBytes = 0
 
   constructor(random: Prng, limits: { readonly diskBytesMax: number }) {
     this.sizeBytesMax = limits.diskBytesMax
-    this.foldsCase = false
     this.journal = new NameJournal()
     this.faults = new DiskFaults()
-    this.locks = new Set()
     this.#random = random
     this.#root = new SimDirectory(1)
-    this.#nextInode = 2
-    this.#usedBytes = 0
   }
 
   get usedBytes(): number {

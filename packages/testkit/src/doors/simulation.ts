@@ -54,22 +54,17 @@ export class Simulation implements SimWorld {
   readonly trace: Trace
   readonly network: SimNetwork
   readonly #queue: EventQueue
-  readonly #hosts: Map<string, SimHost>
-  #nowUs: number
-  #nextSeq: number
-  #failure: { readonly error: unknown } | undefined
-  #isRunning: boolean
+  readonly #hosts = new Map<string, SimHost>()
+  #nowUs = 0
+  #nextSeq = 0
+  #failure: { readonly error: unknown } | undefined = undefined
+  #isRunning = false
 
   constructor(options: SimulationOptions) {
     this.seed = options.seed >>> 0
     this.settings = { ...defaultSettings, ...options.settings }
     this.trace = new Trace(options.keepsTrace ?? false)
     this.#queue = new EventQueue()
-    this.#hosts = new Map()
-    this.#nowUs = 0
-    this.#nextSeq = 0
-    this.#failure = undefined
-    this.#isRunning = false
     this.network = new SimNetwork(this, () => this.hosts)
   }
 

@@ -14,17 +14,15 @@ export interface TraceEntry {
  */
 export class Trace {
   readonly #entries: TraceEntry[] | undefined
-  readonly #words: Map<string, number>
+  readonly #words = new Map<string, number>()
   #hashHigh: number
   #hashLow: number
-  #count: number
+  #count = 0
 
   constructor(keepsEntries: boolean) {
     this.#entries = keepsEntries ? [] : undefined
-    this.#words = new Map()
     this.#hashHigh = 0x2545f491
     this.#hashLow = 0x4f6cdd1d
-    this.#count = 0
   }
 
   get count(): number {

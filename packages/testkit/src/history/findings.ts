@@ -46,13 +46,8 @@ const REPORTED_MAX = 20
  * kind.
  */
 export class Findings {
-  readonly reported: Anomaly[]
-  readonly counts: Map<AnomalyName, number>
-
-  constructor() {
-    this.reported = []
-    this.counts = new Map()
-  }
+  readonly reported: Anomaly[] = []
+  readonly counts: Map<AnomalyName, number> = new Map()
 
   /**
    * Records a consistency violation, with the indexes of the client operations that prove it. Negative indexes

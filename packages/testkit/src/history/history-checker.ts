@@ -47,25 +47,20 @@ interface Client {
 export class HistoryChecker {
   readonly #findings: Findings
   readonly #rules: HistoryRules
-  readonly #topics: Map<string, TopicHistory>
-  readonly #clients: Map<string, Client>
-  readonly #offsets: Map<string, GroupOffset>
-  readonly #transactions: Map<string, TransactionHistory>
+  readonly #topics = new Map<string, TopicHistory>()
+  readonly #clients = new Map<string, Client>()
+  readonly #offsets = new Map<string, GroupOffset>()
+  readonly #transactions = new Map<string, TransactionHistory>()
   /**
    * Which group member owns each partition in each generation, and where that assignment appears in the recorded
    * history.
    */
-  readonly #owners: Map<string, { readonly client: string; readonly at: number }>
+  readonly #owners = new Map<string, { readonly client: string; readonly at: number }>()
   readonly #figures: HistoryFigures
 
   constructor(rules: HistoryRules = {}) {
     this.#findings = new Findings()
     this.#rules = rules
-    this.#topics = new Map()
-    this.#clients = new Map()
-    this.#offsets = new Map()
-    this.#transactions = new Map()
-    this.#owners = new Map()
     this.#figures = { operations: 0, keptRecords: 0, unreadRecords: 0, reads: 0 }
   }
 

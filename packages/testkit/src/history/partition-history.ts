@@ -39,21 +39,18 @@ export class PartitionHistory {
    * For each offset, the record that a consumer read there. If a consumer skipped the offset, holds the index of
    * that read in the history of client operations instead.
    */
-  readonly found: Map<number, Write | number>
+  readonly found: Map<number, Write | number> = new Map()
   readonly #gaps: GapRule
   readonly #findings: Findings
-  readonly #readers: Map<string, Reader>
-  readonly #spansByGroup: Map<string, Span[]>
+  readonly #readers = new Map<string, Reader>()
+  readonly #spansByGroup = new Map<string, Span[]>()
   /** The partition's log end offset, as a consumer observed it at the end of the test. */
   #end: { readonly offset: number; readonly from: number; readonly at: number } | undefined
 
   constructor(name: string, gaps: GapRule, findings: Findings) {
     this.name = name
-    this.found = new Map()
     this.#gaps = gaps
     this.#findings = findings
-    this.#readers = new Map()
-    this.#spansByGroup = new Map()
     this.#end = undefined
   }
 

@@ -13,21 +13,17 @@ interface Copy {
 
 /** All records sent to one topic, and the partitions and offsets at which they were read. */
 export class TopicHistory {
-  readonly partitions: Map<number, PartitionHistory>
+  readonly partitions: Map<number, PartitionHistory> = new Map()
   /** The records that producers sent, keyed by record value, in send order. */
-  readonly #writes: Map<string, Write>
-  readonly #copies: Copy[]
+  readonly #writes = new Map<string, Write>()
+  readonly #copies: Copy[] = []
   /** Acknowledged records at offsets that no consumer reached, by partition and offset. */
-  readonly #unread: Map<string, Write>
+  readonly #unread = new Map<string, Write>()
   readonly #name: string
   readonly #gaps: GapRule
   readonly #findings: Findings
 
   constructor(name: string, gaps: GapRule, findings: Findings) {
-    this.partitions = new Map()
-    this.#writes = new Map()
-    this.#copies = []
-    this.#unread = new Map()
     this.#name = name
     this.#gaps = gaps
     this.#findings = findings

@@ -29,14 +29,12 @@ interface Descriptor {
 export class MemoryDisk implements Disk {
   readonly #volume: MemoryVolume
   readonly #files: OpenFiles
-  readonly #descriptors: Map<FileDescriptor, Descriptor>
-  #lastNumber: number
+  readonly #descriptors = new Map<FileDescriptor, Descriptor>()
+  #lastNumber = 2
 
   constructor(volume: MemoryVolume) {
     this.#volume = volume
     this.#files = new OpenFiles()
-    this.#descriptors = new Map()
-    this.#lastNumber = 2
   }
 
   async open(path: string, mode: OpenMode): Promise<FileDescriptor> {

@@ -11,25 +11,20 @@ export interface MemoryUse {
 /** An in-memory sparse file: unwritten ranges read as zeros and take no memory. */
 export class MemoryFile {
   readonly inode: number
-  modifiedMs: number
-  openCount: number
-  isUnlinked: boolean
+  modifiedMs = 0
+  openCount = 0
+  isUnlinked = false
   readonly #use: MemoryUse
   /**
    * The file's content in chunks, in order; undefined for a chunk that is all zeros. The first chunk may be shorter
    * than the others.
    */
-  #chunks: (Uint8Array | undefined)[]
-  #sizeBytes: number
+  #chunks: (Uint8Array | undefined)[] = []
+  #sizeBytes = 0
 
   constructor(inode: number, use: MemoryUse) {
     this.inode = inode
-    this.modifiedMs = 0
-    this.openCount = 0
-    this.isUnlinked = false
     this.#use = use
-    this.#chunks = []
-    this.#sizeBytes = 0
   }
 
   get sizeBytes(): number {

@@ -3,13 +3,11 @@ import { MemoryFile, type MemoryUse } from './memory-file.ts'
 
 export class MemoryDirectory {
   readonly inode: number
-  readonly names: Map<string, MemoryFile | MemoryDirectory>
-  modifiedMs: number
+  readonly names: Map<string, MemoryFile | MemoryDirectory> = new Map()
+  modifiedMs = 0
 
   constructor(inode: number) {
     this.inode = inode
-    this.names = new Map()
-    this.modifiedMs = 0
   }
 }
 
@@ -27,17 +25,15 @@ interface ResolvedMemoryPath {
 export class MemoryVolume {
   readonly use: MemoryUse
   /** The directories that a running node has locked. */
-  readonly locks: Set<string>
+  readonly locks: Set<string> = new Set()
   readonly #wallMs: () => number
   readonly #root: MemoryDirectory
-  #lastInode: number
+  #lastInode = 1
 
   constructor(options: { readonly bytesMax: number; readonly wallMs: () => number }) {
     this.use = { bytes: 0, bytesMax: options.bytesMax }
-    this.locks = new Set()
     this.#wallMs = options.wallMs
     this.#root = new MemoryDirectory(1)
-    this.#lastInode = 1
   }
 
   nowMs(): number {

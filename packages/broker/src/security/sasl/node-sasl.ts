@@ -55,14 +55,13 @@ export class NodeSasl {
   #builtFrom: string
   #built: Mechanisms
   /** SCRAM credentials used until a controller has joined its quorum. */
-  #early: StoredCredentials['scramCredentials'] | undefined
+  #early: StoredCredentials['scramCredentials'] | undefined = undefined
 
   /** Throws `SecurityConfigError` if the SASL configuration is invalid. */
   constructor(options: NodeSaslOptions) {
     const { clock, config, logger, random } = options
     const tokenSecret = config.optionalText('delegation.token.secret.key')
     this.#options = options
-    this.#early = undefined
     this.#environment = {
       ...options,
       accounts: new StoredAccounts(() => this.#credentials(), tokenSecret, random),

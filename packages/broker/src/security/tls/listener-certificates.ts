@@ -29,15 +29,13 @@ export class ListenerCertificates {
   readonly use: TlsUse
   readonly #options: ListenerCertificatesOptions
   readonly #expiryWarnings: LogThrottle
-  #ends: TlsEnds | undefined
-  #rejected: { readonly inputs: TlsInputs; readonly untilMs: number } | undefined
+  #ends: TlsEnds | undefined = undefined
+  #rejected: { readonly inputs: TlsInputs; readonly untilMs: number } | undefined = undefined
 
   constructor(use: TlsUse, options: ListenerCertificatesOptions) {
     this.use = use
     this.#options = options
     this.#expiryWarnings = new LogThrottle(options.clock, DAY_MS)
-    this.#ends = undefined
-    this.#rejected = undefined
   }
 
   get ends(): TlsEnds {

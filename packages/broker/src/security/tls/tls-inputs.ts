@@ -8,14 +8,12 @@ import { type SecurityProperties, STORE_BYTES_MAX } from '@samsa/security'
 export class TlsInputs implements SecurityProperties {
   readonly #properties: SecurityProperties
   readonly #disk: Pick<Disk, 'readFile'>
-  readonly #keys: Set<string>
-  readonly #files: Map<string, Promise<Uint8Array>>
+  readonly #keys = new Set<string>()
+  readonly #files = new Map<string, Promise<Uint8Array>>()
 
   constructor(properties: SecurityProperties, disk: Pick<Disk, 'readFile'>) {
     this.#properties = properties
     this.#disk = disk
-    this.#keys = new Set()
-    this.#files = new Map()
   }
 
   get(key: string): string | undefined {

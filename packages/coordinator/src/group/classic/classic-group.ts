@@ -17,64 +17,47 @@ export const NO_ASSIGNMENT: Uint8Array = new Uint8Array(0)
  */
 export class ClassicGroup {
   readonly groupId: string
-  state: GroupState
-  previousState: GroupState
+  state: GroupState = 'Empty'
+  previousState: GroupState = 'Empty'
   /** Wall-clock time of the last state change. */
   stateTimestampMs: number
-  generation: number
+  generation = 0
   /**
    * Downgrading a consumer group to a classic group stores this generation, so that the members must rejoin after a
    * coordinator failover. The next rebalance skips this number. 0 if there is none.
    */
-  skippedGeneration: number
+  skippedGeneration = 0
   /** The group's protocol type; null until the first member joins. */
-  protocolType: string | null
+  protocolType: string | null = null
   /** The protocol selected at the end of the last rebalance; null if the group has no members. */
-  protocol: string | null
-  leaderId: string | null
+  protocol: string | null = null
+  leaderId: string | null = null
   /** Members by member id, in join order. */
-  readonly members: Map<string, Member>
+  readonly members: Map<string, Member> = new Map()
   /** Member ids by group instance id. */
-  readonly staticMembers: Map<string, string>
+  readonly staticMembers: Map<string, string> = new Map()
   /** Member ids returned with MEMBER_ID_REQUIRED whose clients have not rejoined yet. */
-  readonly pendingJoin: Set<string>
+  readonly pendingJoin: Set<string> = new Set()
   /** Members that have not sent SyncGroup in this generation yet. */
-  readonly pendingSync: Set<string>
-  awaitingJoinCount: number
+  readonly pendingSync: Set<string> = new Set()
+  awaitingJoinCount = 0
   /** True until the group's first record is committed. Until then, other clients cannot see the group. */
-  isBeingCreated: boolean
+  isBeingCreated = false
   /**
    * True if the join phase ended before the record that creates the group was committed. The generation starts once
    * that record commits.
    */
-  isJoinDue: boolean
+  isJoinDue = false
   /** True if a member joined during the initial rebalance delay, in which case the delay may be extended. */
-  hasNewMember: boolean
+  hasNewMember = false
   /** Topics subscribed to by the members of this generation; null if the subscriptions are unknown. */
-  topics: ReadonlySet<string> | null
+  topics: ReadonlySet<string> | null = null
   /** Number of members that support each protocol. */
-  readonly #supportCounts: Map<string, number>
+  readonly #supportCounts = new Map<string, number>()
 
   constructor(groupId: string, nowMs: number) {
     this.groupId = groupId
-    this.state = 'Empty'
-    this.previousState = 'Empty'
     this.stateTimestampMs = nowMs
-    this.generation = 0
-    this.skippedGeneration = 0
-    this.protocolType = null
-    this.protocol = null
-    this.leaderId = null
-    this.members = new Map()
-    this.staticMembers = new Map()
-    this.pendingJoin = new Set()
-    this.pendingSync = new Set()
-    this.awaitingJoinCount = 0
-    this.isBeingCreated = false
-    this.isJoinDue = false
-    this.hasNewMember = false
-    this.topics = null
-    this.#supportCounts = new Map()
   }
 
   static from(groupId: string, stored: StoredGroup): ClassicGroup {

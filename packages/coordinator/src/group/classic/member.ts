@@ -36,11 +36,11 @@ export class Member implements MemberIdentity {
    * True until the member's first JoinGroup response. Until then the client has no member ID for heartbeats, so its
    * session can expire while it waits for the rebalance.
    */
-  isNew: boolean
+  isNew = false
   /** The parked JoinGroup request, waiting for the other members to join. */
-  awaitingJoin: Completion<JoinGroupResponse> | undefined
+  awaitingJoin: Completion<JoinGroupResponse> | undefined = undefined
   /** The parked SyncGroup request, waiting for the group leader's assignments. */
-  awaitingSync: Completion<SyncGroupResponse> | undefined
+  awaitingSync: Completion<SyncGroupResponse> | undefined = undefined
 
   constructor(identity: MemberIdentity, settings: MemberSettings, assignment: Uint8Array) {
     this.memberId = identity.memberId
@@ -51,9 +51,6 @@ export class Member implements MemberIdentity {
     this.sessionTimeoutMs = settings.sessionTimeoutMs
     this.protocols = settings.protocols
     this.assignment = assignment
-    this.isNew = false
-    this.awaitingJoin = undefined
-    this.awaitingSync = undefined
   }
 
   get isStatic(): boolean {

@@ -42,23 +42,20 @@ type GroupSetting = keyof typeof brokerKeys
 export class ConsumerEnvironment {
   image: MetadataImage
   /** A counter that rises with every change to any topic's metadata. */
-  topicsVersion: number
+  topicsVersion = 0
   /** Offset of the latest metadata image in which a topic was created or deleted. */
-  topicNamesOffset: number
+  topicNamesOffset = -1
   /** The enabled assignors by name. The first is the default. */
   readonly assignors: ReadonlyMap<string, Assignor>
   readonly assignorNames: readonly string[]
   readonly #config: NodeConfig
-  readonly #topicHashes: WeakMap<TopicImage, bigint>
+  readonly #topicHashes = new WeakMap<TopicImage, bigint>()
 
   constructor(config: NodeConfig, logger: Logger) {
     this.assignors = findAssignors(config.list('group.consumer.assignors'), logger)
     this.assignorNames = [...this.assignors.keys()]
     this.image = emptyImage
-    this.topicsVersion = 0
-    this.topicNamesOffset = -1
     this.#config = config
-    this.#topicHashes = new WeakMap()
   }
 
   publish({ topics: { changed, deleted } }: MetadataDelta, image: MetadataImage): void {

@@ -26,19 +26,15 @@ export class GroupTimers {
   readonly #clock: Clock
   readonly #wheel: Wheel
   readonly #listener: TimerListener
-  readonly #sessions: Map<string, Session>
-  #join: Timer | undefined
-  #sync: Timer | undefined
-  #isClosed: boolean
+  readonly #sessions = new Map<string, Session>()
+  #join: Timer | undefined = undefined
+  #sync: Timer | undefined = undefined
+  #isClosed = false
 
   constructor(clock: Clock, wheel: Wheel, listener: TimerListener) {
     this.#clock = clock
     this.#wheel = wheel
     this.#listener = listener
-    this.#sessions = new Map()
-    this.#join = undefined
-    this.#sync = undefined
-    this.#isClosed = false
   }
 
   /** Sets the member's session to expire in `timeoutMs`, replacing any earlier deadline. */

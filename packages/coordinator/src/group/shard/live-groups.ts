@@ -36,19 +36,16 @@ export interface LiveGroupsOptions {
  */
 export class LiveGroups {
   readonly #options: LiveGroupsOptions
-  readonly #groups: Map<string, LiveGroup>
+  readonly #groups = new Map<string, LiveGroup>()
   /**
    * The pending side effects of group state changes, in order. They are queued because sending a response may
    * synchronously trigger the next request.
    */
-  #queue: { readonly live: LiveGroup; readonly effect: GroupEffect }[]
-  #isPerforming: boolean
+  #queue: { readonly live: LiveGroup; readonly effect: GroupEffect }[] = []
+  #isPerforming = false
 
   constructor(options: LiveGroupsOptions) {
     this.#options = options
-    this.#groups = new Map()
-    this.#queue = []
-    this.#isPerforming = false
   }
 
   get size(): number {

@@ -109,7 +109,7 @@ function responseOf(
 }
 
 class IsrUpdater {
-  readonly records: MetadataRecord[]
+  readonly records: MetadataRecord[] = []
   readonly #cluster: ClusterImage
   readonly #leaderId: NodeId
   readonly #rulesFor: PartitionRulesLookup
@@ -117,14 +117,12 @@ class IsrUpdater {
    * The partitions that this request has already changed, identified by their state before the change. Needed
    * because a request may name a partition twice.
    */
-  readonly #changed: Set<PartitionImage>
+  readonly #changed = new Set<PartitionImage>()
 
   constructor(image: MetadataImage, context: DecisionContext, leaderId: NodeId) {
-    this.records = []
     this.#cluster = image.cluster
     this.#leaderId = leaderId
     this.#rulesFor = partitionRules(image, context)
-    this.#changed = new Set()
   }
 
   alter(topic: TopicImage | undefined, requested: RequestPartition): ResponsePartition {

@@ -90,13 +90,12 @@ function validateRequest(
 
 /** Collects the partition change records for one broker's directory assignments. */
 class DirectoryAssigner {
-  readonly records: MetadataRecord[]
+  readonly records: MetadataRecord[] = []
   readonly #image: MetadataImage
   readonly #brokerId: NodeId
   readonly #rulesFor: PartitionRulesLookup
 
   constructor(image: MetadataImage, context: DecisionContext, brokerId: NodeId) {
-    this.records = []
     this.#image = image
     this.#brokerId = brokerId
     this.#rulesFor = partitionRules(image, context)

@@ -86,14 +86,13 @@ export function electLeadersErrorResponse(
 type Outcome = ElectLeadersResponseReplicaElectionResultPartitionResult
 
 class Elections {
-  readonly records: MetadataRecord[]
+  readonly records: MetadataRecord[] = []
   readonly #image: MetadataImage
   readonly #context: DecisionContext
   readonly #rulesFor: PartitionRulesLookup
   readonly #isUnclean: boolean
 
   constructor(image: MetadataImage, context: DecisionContext, electionType: number) {
-    this.records = []
     this.#image = image
     this.#context = context
     this.#rulesFor = partitionRules(image, context)

@@ -110,14 +110,12 @@ function invalidReplicationFactor(message: string): ApiError {
 class BrokerRing {
   readonly #brokers: NodeId[]
   #start: number
-  #taken: number
-  #round: number
+  #taken = 0
+  #round = 0
 
   constructor(brokers: readonly NodeId[], draw: RandomInteger) {
     this.#brokers = [...brokers].sort((a, b) => a - b)
     this.#start = brokers.length === 0 ? 0 : draw(brokers.length)
-    this.#taken = 0
-    this.#round = 0
   }
 
   get isEmpty(): boolean {

@@ -66,24 +66,19 @@ export function isProvenDead(wasReached: boolean, results: readonly DialResult[]
  */
 export class BrokerFailureDetector {
   readonly #options: BrokerFailureDetectorOptions
-  readonly #registered: Map<NodeId, RegisteredBroker>
+  readonly #registered = new Map<NodeId, RegisteredBroker>()
   /**
    * The connection of the latest heartbeat, by broker id and epoch. Older connections are ignored, because after a
    * network failure they can stay half open for a long time.
    */
-  readonly #connections: Map<string, HeartbeatConnection>
-  readonly #incarnations: Map<HeartbeatConnection, BrokerIncarnation>
-  #cluster: ClusterImage | undefined
+  readonly #connections = new Map<string, HeartbeatConnection>()
+  readonly #incarnations = new Map<HeartbeatConnection, BrokerIncarnation>()
+  #cluster: ClusterImage | undefined = undefined
   /** Callback for dead brokers; set only while this controller is active. */
-  #died: ((incarnation: BrokerIncarnation) => void) | undefined
+  #died: ((incarnation: BrokerIncarnation) => void) | undefined = undefined
 
   constructor(options: BrokerFailureDetectorOptions) {
     this.#options = options
-    this.#registered = new Map()
-    this.#connections = new Map()
-    this.#incarnations = new Map()
-    this.#cluster = undefined
-    this.#died = undefined
   }
 
   /** Tracks broker registrations. Called for every metadata image, whether or not this controller is active. */
@@ -231,24 +226,19 @@ class RegisteredBroker implements BrokerIncarnation {
   addresses: readonly Address[]
   isFenced: boolean
   /** True just after a controller failover, when the broker may be alive but not yet connected to this controller. */
-  mayBeReconnecting: boolean
+  mayBeReconnecting = false
   /** The addresses that have accepted a connection, as `host:port`. */
-  readonly reached: Set<string>
+  readonly reached: Set<string> = new Set()
   /** How many times the controller has retried connecting to a broker that it has never reached. */
-  tries: number
-  dials: number
-  timer: Timer | undefined
+  tries = 0
+  dials = 0
+  timer: Timer | undefined = undefined
 
   constructor({ id, epoch, endpoints, isFenced }: BrokerRegistrationImage) {
     this.brokerId = id
     this.brokerEpoch = epoch
     this.addresses = endpoints
     this.isFenced = isFenced
-    this.mayBeReconnecting = false
-    this.reached = new Set()
-    this.tries = 0
-    this.dials = 0
-    this.timer = undefined
   }
 
   get wasReached(): boolean {

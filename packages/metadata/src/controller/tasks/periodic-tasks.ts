@@ -57,17 +57,13 @@ interface PeriodicTask {
  */
 export class PeriodicTasks {
   readonly #options: PeriodicTasksOptions
-  readonly #timers: Map<PeriodicTask, Timer>
-  #hasBegun: boolean
-  #hasSeenTokens: boolean
-  #isOver: boolean
+  readonly #timers = new Map<PeriodicTask, Timer>()
+  #hasBegun = false
+  #hasSeenTokens = false
+  #isOver = false
 
   constructor(options: PeriodicTasksOptions) {
     this.#options = options
-    this.#timers = new Map()
-    this.#hasBegun = false
-    this.#hasSeenTokens = false
-    this.#isOver = false
   }
 
   /** Starts each periodic task once the metadata shows that it is needed. */

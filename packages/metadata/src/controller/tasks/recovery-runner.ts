@@ -42,16 +42,13 @@ const REPEAT_WARNING_MS = 60_000
 export class RecoveryRunner {
   readonly #options: RecoveryRunnerOptions
   /** Each broker's latest report of leaderless partitions, until unclean recovery processes it. */
-  readonly #due: Map<NodeId, readonly LeaderlessLog[]>
+  readonly #due = new Map<NodeId, readonly LeaderlessLog[]>()
   /** When each distinct warning about waiting for replicas was last logged. */
-  readonly #warnedMs: Map<string, number>
-  #isRunning: boolean
+  readonly #warnedMs = new Map<string, number>()
+  #isRunning = false
 
   constructor(options: RecoveryRunnerOptions) {
     this.#options = options
-    this.#due = new Map()
-    this.#warnedMs = new Map()
-    this.#isRunning = false
   }
 
   onReport(brokerId: NodeId, logs: readonly LeaderlessLog[]): void {

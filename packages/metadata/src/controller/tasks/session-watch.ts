@@ -22,14 +22,12 @@ export class SessionWatch {
   readonly #options: SessionWatchOptions
   readonly #periodMs: number
   #timer: Timer | undefined
-  #nextCheckMs: number
-  #isClosed: boolean
+  #nextCheckMs = 0
+  #isClosed = false
 
   constructor(options: SessionWatchOptions) {
     this.#options = options
     this.#periodMs = Math.max(1, Math.ceil(options.timeoutMs / CHECKS_PER_SESSION))
-    this.#nextCheckMs = 0
-    this.#isClosed = false
     this.#scheduleCheck()
   }
 

@@ -25,13 +25,12 @@ function unescaped(quoted: string): string {
 export class JaasTokens {
   readonly #text: string
   readonly #key: string
-  #at: number
+  #at = 0
 
   /** Takes the JAAS text and, for error messages, the name of the config that it came from. */
   constructor(text: string, key: string) {
     this.#text = text
     this.#key = key
-    this.#at = 0
     this.#skipBlanks()
   }
 

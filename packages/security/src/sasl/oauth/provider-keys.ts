@@ -45,29 +45,22 @@ const NO_KEYS: readonly SigningKey[] = []
  */
 export class ProviderKeys {
   readonly #options: ProviderKeysOptions
-  #keys: readonly SigningKey[]
+  #keys: readonly SigningKey[] = []
   /** The OAuth provider's key set as JSON, to detect changes. */
-  #published: string
-  #refreshing: Promise<void> | undefined
-  #hasFailed: boolean
-  #backoffMs: number
+  #published = ''
+  #refreshing: Promise<void> | undefined = undefined
+  #hasFailed = false
+  #backoffMs = 0
   /**
    * When the OAuth provider's keys were last fetched successfully, and when the next fetch may start. Both use the
    * monotonic clock.
    */
-  #fetchedMs: number
-  #nextMs: number
+  #fetchedMs = -Infinity
+  #nextMs = -Infinity
 
   /** Starts the first fetch of the OAuth provider's keys. */
   constructor(options: ProviderKeysOptions) {
     this.#options = options
-    this.#keys = []
-    this.#published = ''
-    this.#refreshing = undefined
-    this.#hasFailed = false
-    this.#backoffMs = 0
-    this.#fetchedMs = -Infinity
-    this.#nextMs = -Infinity
     void this.#refreshWithRetries()
     if (Number.isFinite(options.expiryMs)) void this.#refreshInBackground()
   }

@@ -30,7 +30,7 @@ export class ScramLogin implements SaslLogin {
   readonly #scram: ScramMechanism
   readonly #user: ScramLoginUser
   readonly #random: Random
-  readonly #salted: Map<string, Uint8Array>
+  readonly #salted = new Map<string, Uint8Array>()
 
   constructor(scram: ScramMechanism, user: ScramLoginUser, random: Random) {
     this.mechanism = scram.name
@@ -38,7 +38,6 @@ export class ScramLogin implements SaslLogin {
     this.#scram = scram
     this.#user = user
     this.#random = random
-    this.#salted = new Map()
   }
 
   begin(): SaslClient {

@@ -45,13 +45,12 @@ export class ScramServer implements SaslServer {
   readonly #mechanism: ScramMechanism
   readonly #accounts: ScramAccounts
   readonly #random: Random
-  #challenge: Challenge | undefined
+  #challenge: Challenge | undefined = undefined
 
   constructor(mechanism: ScramMechanism, accounts: ScramAccounts, random: Random) {
     this.#mechanism = mechanism
     this.#accounts = accounts
     this.#random = random
-    this.#challenge = undefined
   }
 
   evaluate(message: Uint8Array): SaslStep {
