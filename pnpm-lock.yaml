@@ -121,9 +121,6 @@ importers:
       '@samsa/service':
         specifier: workspace:*
         version: link:../service
-      re2js:
-        specifier: ^2.10.0
-        version: 2.10.0
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*
@@ -134,6 +131,9 @@ importers:
       pino:
         specifier: ^10.4.0
         version: 10.4.0
+      re2js:
+        specifier: ^2.10.0
+        version: 2.10.0
 
   packages/bridge:
     dependencies:
@@ -158,9 +158,6 @@ importers:
       '@samsa/service':
         specifier: workspace:*
         version: link:../service
-      re2js:
-        specifier: ^2.10.0
-        version: 2.10.0
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*
@@ -334,9 +331,6 @@ importers:
       '@samsa/service':
         specifier: workspace:*
         version: link:../service
-      re2js:
-        specifier: ^2.10.0
-        version: 2.10.0
       yaml:
         specifier: ^2.9.1
         version: 2.9.1
@@ -374,9 +368,6 @@ importers:
       pg:
         specifier: ^8.23.1
         version: 8.23.1
-      re2js:
-        specifier: ^2.10.0
-        version: 2.10.0
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*
@@ -402,9 +393,6 @@ importers:
       '@samsa/protocol':
         specifier: workspace:*
         version: link:../protocol
-      re2js:
-        specifier: ^2.10.0
-        version: 2.10.0
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*
@@ -430,9 +418,6 @@ importers:
       '@samsa/service':
         specifier: workspace:*
         version: link:../service
-      re2js:
-        specifier: ^2.10.0
-        version: 2.10.0
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*
@@ -490,9 +475,6 @@ importers:
       '@samsa/protocol':
         specifier: workspace:*
         version: link:../protocol
-      re2js:
-        specifier: ^2.10.0
-        version: 2.10.0
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*
@@ -718,9 +700,6 @@ importers:
       protobufjs:
         specifier: ^8.8.1
         version: 8.8.1
-      re2js:
-        specifier: ^2.10.0
-        version: 2.10.0
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*

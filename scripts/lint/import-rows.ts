@@ -59,10 +59,11 @@ export const importRows: readonly ImportRow[] = [
 
   { files: /^packages\/base\/src\/(node\.ts$|doors\/node-[^/]+$)/, may: /^node:/ },
   { files: /^packages\/base\/src\/(.+\/)?pino-[^/]+$/, may: /^pino$/ },
+  { files: /^packages\/base\/src\/pattern\.ts$/, may: /^re2js$/ },
   {
     files: /^packages\/base\/src\//,
     may: nothing,
-    within: /^packages\/base\/src\/(?!node\.ts$|doors\/node-|(.+\/)?pino-)/,
+    within: /^packages\/base\/src\/(?!(node|pattern)\.ts$|doors\/node-|(.+\/)?pino-)/,
   },
 
   {
@@ -89,7 +90,7 @@ export const importRows: readonly ImportRow[] = [
 
   {
     files: /^packages\/serde\/src\//,
-    may: only('base security', `node:.+ ${realDoors} re2js (avsc|ajv|protobufjs)(/.+)?`),
+    may: only('base security', `node:.+ ${realDoors} (avsc|ajv|protobufjs)(/.+)?`),
   },
   { files: /^packages\/object-store\/src\//, may: only('base', `node:.+ ${realDoors} s3mini`) },
 
@@ -117,7 +118,7 @@ export const importRows: readonly ImportRow[] = [
   },
   {
     files: /^packages\/coordinator\/src\//,
-    may: only('base protocol config metadata', 're2js'),
+    may: only('base protocol config metadata'),
     mayTypes: only('log'),
   },
   {
@@ -139,11 +140,11 @@ export const importRows: readonly ImportRow[] = [
   { files: /^packages\/service\/src\//, may: only(ground) },
   {
     files: /^packages\/(bridge|exporter)\/src\//,
-    may: only(`${ground} service serde`, 'node:(buffer|crypto) re2js yaml'),
+    may: only(`${ground} service serde`, 'node:(buffer|crypto) yaml'),
   },
   {
     files: /^packages\/balancer\/src\//,
-    may: only(`${ground} service reassignment`, 'node:(buffer|crypto) re2js'),
+    may: only(`${ground} service reassignment`, 'node:(buffer|crypto)'),
   },
   // Plug-ins get this API as `samsa/connect`, so it must be self-contained.
   {
@@ -161,18 +162,18 @@ export const importRows: readonly ImportRow[] = [
   },
   {
     files: /^packages\/connect\/src\//,
-    may: only(`${ground} service serde`, 'node:(buffer|crypto) re2js yaml'),
+    may: only(`${ground} service serde`, 'node:(buffer|crypto) yaml'),
   },
   {
     files: /^packages\/connectors\/src\//,
     may: only(
       'base protocol security client object-store serde',
-      `@samsa/connect/(api|formats|avro) node:.+ pg mysql2(/.+)? re2js ${realDoors}`,
+      `@samsa/connect/(api|formats|avro) node:.+ pg mysql2(/.+)? ${realDoors}`,
     ),
   },
   {
     files: /^packages\/mirror\/src\//,
-    may: only('base protocol client', '@samsa/connect/api re2js'),
+    may: only('base protocol client', '@samsa/connect/api'),
   },
   {
     files: /^packages\/operator\/src\/node\//,

@@ -1,4 +1,4 @@
-import { RE2JS, RE2JSException } from 're2js'
+import { compilePattern } from '@samsa/base/pattern'
 import { BalancerError } from './balancer-error.ts'
 
 export type TopicFilter = (topic: string) => boolean
@@ -21,19 +21,15 @@ function countCopies(pattern: string): number {
 }
 
 /** Compiles a regular expression in RE2 syntax that matches whole names. Throws `BalancerError`. */
-export function compilePattern(pattern: string, name: string): TopicFilter {
+export function compileTopicRegex(pattern: string, name: string): TopicFilter {
   const invalid = (reason: string): BalancerError =>
     new BalancerError('badRequest', `${name} is not a usable regular expression: ${reason}`)
   if (pattern.length > PATTERN_LENGTH_MAX) throw invalid('it is too long')
   const operators = pattern.match(/[*+?]/g)?.length ?? 0
   if (operators > OPERATORS_MAX || pattern.length * countCopies(pattern) > EXPANDED_LENGTH_MAX)
     throw invalid('it repeats too much')
-  try {
-    const regex = RE2JS.compile(pattern)
-    if (regex.programSize() > 2 * pattern.length + COPIED_INSTRUCTIONS_MAX)
-      throw invalid('it repeats too much')
-    return (topic) => regex.testExact(topic)
-  } catch (error) {
-    throw error instanceof RE2JSException ? invalid(error.message) : error
-  }
+  const instructionsMax = 2 * pattern.length + COPIED_INSTRUCTIONS_MAX
+  const regex = compilePattern(pattern, { instructionsMax })
+  if (!regex.ok) throw invalid(regex.failure.reason)
+  return (topic) => regex.value.testExact(topic)
 }

@@ -21,7 +21,7 @@ import type { InstanceSettings } from './instances/instance-registry.ts'
 import { bridgeKeys } from './keys.table.ts'
 import type { LoginSettings } from './login/credentials.ts'
 import type { MetricsStyle } from './metrics/sections.ts'
-import { compilePattern } from './pattern.ts'
+import { compileNamePattern } from './pattern.ts'
 import type { PeerSettings } from './peers/peer-set.ts'
 import type { StreamSettings } from './streams/stream-registry.ts'
 
@@ -164,7 +164,7 @@ function readCors({ logger, settings }: ServiceContext): CorsPolicy {
   try {
     const patterns = origins
       .filter((origin) => origin !== '')
-      .map((origin) => compilePattern(origin === '*' ? '.*' : origin, JSON.stringify(origin)))
+      .map((origin) => compileNamePattern(origin === '*' ? '.*' : origin, JSON.stringify(origin)))
     return {
       allowsOrigin: (origin) => patterns.some((pattern) => pattern.matches(origin)),
       methods: settings.list('http.cors.allowedMethods').map((method) => method.toUpperCase()),

@@ -6,7 +6,7 @@ import { readInstanceOptions } from '../src/instances/instance-options.ts'
 import { InstanceRegistry } from '../src/instances/instance-registry.ts'
 import { KafkaClients } from '../src/kafka/kafka-clients.ts'
 import { ClientStats } from '../src/metrics/client-stats.ts'
-import { compilePattern } from '../src/pattern.ts'
+import { compileNamePattern } from '../src/pattern.ts'
 
 const defaults = { commitsAutomatically: true, commitIntervalMs: 5000 }
 const withKind = (kind: string): Error => expect.objectContaining({ kind })
@@ -89,10 +89,10 @@ test('by_duration is read as an ISO 8601 duration', () => {
 })
 
 test('a pattern matches whole names, does not backtrack, and has a size limit', () => {
-  const digit = compilePattern('a\\d', 'p')
+  const digit = compileNamePattern('a\\d', 'p')
   expect(['a1', 'a12', 'ba1'].filter((name) => digit.matches(name))).toEqual(['a1'])
-  expect(compilePattern('(a+)+b', 'p').matches('a'.repeat(249))).toBe(false)
+  expect(compileNamePattern('(a+)+b', 'p').matches('a'.repeat(249))).toBe(false)
   for (const pattern of ['(', '(?=a)', 'a{1000}'.repeat(3), 'a'.repeat(1001)]) {
-    expect(() => compilePattern(pattern, 'p')).toThrow(withKind('invalid'))
+    expect(() => compileNamePattern(pattern, 'p')).toThrow(withKind('invalid'))
   }
 })

@@ -1,4 +1,4 @@
-import { RE2JS, RE2JSException } from 're2js'
+import { compilePattern } from '@samsa/base/pattern'
 
 const PATTERN_LENGTH_MAX = 32_767
 /**
@@ -16,14 +16,11 @@ export type CompiledRegex =
  * backtrack, so no pattern can stall the node.
  */
 export function compileRegex(pattern: string): CompiledRegex {
-  const tooLarge = { kind: 'invalid', reason: 'expression too large' } as const
-  if (pattern.length > PATTERN_LENGTH_MAX) return tooLarge
-  try {
-    const regex = RE2JS.compile(pattern)
-    if (regex.programSize() > INSTRUCTIONS_MAX) return tooLarge
-    return { kind: 'valid', matches: (text) => regex.testExact(text) }
-  } catch (error) {
-    if (!(error instanceof RE2JSException)) throw error
-    return { kind: 'invalid', reason: error.message }
-  }
+  const regex = compilePattern(pattern, {
+    lengthMax: PATTERN_LENGTH_MAX,
+    instructionsMax: INSTRUCTIONS_MAX,
+  })
+  if (regex.ok) return { kind: 'valid', matches: (text) => regex.value.testExact(text) }
+  const { kind, reason } = regex.failure
+  return { kind: 'invalid', reason: kind === 'tooLarge' ? 'expression too large' : reason }
 }

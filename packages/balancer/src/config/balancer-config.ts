@@ -21,7 +21,7 @@ import {
   SettingsError,
 } from '@samsa/service'
 import { unsupportedKeys } from '../unsupported-keys.table.ts'
-import { compilePattern, type TopicFilter } from '../pattern.ts'
+import { compileTopicRegex, type TopicFilter } from '../pattern.ts'
 import { CAPACITY_KEY, parseCapacities } from './capacities.ts'
 
 /** A list of goals is undefined if it is not configured, and then depends on the cluster. */
@@ -125,7 +125,7 @@ function readGoals(settings: ServiceSettings, key: string): readonly GoalName[] 
 function readPattern(settings: ServiceSettings, key: string): TopicFilter | undefined {
   const pattern = settings.text(key)
   try {
-    return pattern ? compilePattern(pattern, 'this') : undefined
+    return pattern ? compileTopicRegex(pattern, 'this') : undefined
   } catch (error) {
     throw new SettingsError(key, messageOf(error))
   }

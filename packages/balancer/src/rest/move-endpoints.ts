@@ -14,7 +14,7 @@ import type { OptimizationResult } from '../api/index.ts'
 import { BalancerError } from '../balancer-error.ts'
 import type { TaskResponse } from '../core/history.ts'
 import { type Plan, type PlanOrder, topicsOf } from '../core/planner.ts'
-import { compilePattern, type TopicFilter } from '../pattern.ts'
+import { compileTopicRegex, type TopicFilter } from '../pattern.ts'
 import {
   executionProposalOf,
   optimizationResultOf,
@@ -245,7 +245,7 @@ function readFactors({ body, parameters }: Call): readonly (readonly [number, To
   }
   return entries.map(([text, pattern]) => [
     parseInteger('A replication factor', text, 1, REPLICATION_FACTOR_MAX),
-    compilePattern(String(pattern), `The pattern of factor ${text}`),
+    compileTopicRegex(String(pattern), `The pattern of factor ${text}`),
   ])
 }
 

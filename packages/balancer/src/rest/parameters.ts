@@ -1,6 +1,6 @@
 import { nearestName } from '@samsa/base'
 import { BalancerError } from '../balancer-error.ts'
-import { compilePattern, type TopicFilter } from '../pattern.ts'
+import { compileTopicRegex, type TopicFilter } from '../pattern.ts'
 
 export const badRequest = (message: string): BalancerError =>
   new BalancerError('badRequest', message)
@@ -93,7 +93,7 @@ export class Parameters {
 
   pattern(name: string): TopicFilter | undefined {
     const text = this.text(name)
-    return text === undefined ? undefined : compilePattern(text, name)
+    return text === undefined ? undefined : compileTopicRegex(text, name)
   }
 }
 

@@ -21,7 +21,7 @@ import {
   validateInstanceName,
 } from '../instances/instance-registry.ts'
 import { validateTopicName } from '../kafka/topics.ts'
-import { compilePattern } from '../pattern.ts'
+import { compileNamePattern } from '../pattern.ts'
 import { ABSENT_HEADER } from '../peers/instance-router.ts'
 import { errorResponse } from './error-responses.ts'
 import {
@@ -301,7 +301,7 @@ function subscribe(instance: ConsumerInstance, request: HttpRequest): Promise<vo
   const body = request.body as { topics?: readonly string[]; topic_pattern?: string }
   const { topics, topic_pattern: pattern } = body
   if (topics !== undefined && pattern !== undefined) throw exclusiveSubscriptions()
-  if (pattern !== undefined) return instance.subscribe(compilePattern(pattern, 'topic_pattern'))
+  if (pattern !== undefined) return instance.subscribe(compileNamePattern(pattern, 'topic_pattern'))
   if (topics === undefined) {
     throw new BridgeError(
       'invalid',

@@ -1,6 +1,6 @@
 // The transforms that choose a record's topic or drop the record, and the predicates that select records.
+import { compilePattern, type Pattern } from '@samsa/base/pattern'
 import { BoundedCache } from '@samsa/serde'
-import { RE2JS } from 're2js'
 import {
   ConfigError,
   DataError,
@@ -13,17 +13,14 @@ import { PACKAGE } from './record-part.ts'
 
 const CACHED_TOPICS_MAX = 10_000
 
-function compilePattern(key: string, pattern: string): RE2JS {
-  try {
-    // RE2 spells a named group with a P.
-    return RE2JS.compile(pattern.replace(/(?<!\\)\(\?<(?=[A-Za-z])/g, '(?P<'))
-  } catch (error) {
-    throw new ConfigError(
-      key,
-      `Invalid regular expression in ${key}: ${(error as Error).message}. ` +
-        'Lookaround and backreferences are not supported.',
-    )
-  }
+function compileJavaRegex(key: string, pattern: string): Pattern {
+  const regex = compilePattern(pattern, { syntax: 'java' })
+  if (regex.ok) return regex.value
+  throw new ConfigError(
+    key,
+    `Invalid regular expression in ${key}: ${regex.failure.reason}. ` +
+      'Lookaround and backreferences are not supported.',
+  )
 }
 
 function cacheByTopic<Result>(compute: (topic: string) => Result): (topic: string) => Result {
@@ -32,7 +29,7 @@ function cacheByTopic<Result>(compute: (topic: string) => Result): (topic: strin
 }
 
 /** Splits a replacement in Java's syntax into literal text and the numbers of groups. */
-function parseReplacement(replacement: string, pattern: RE2JS): (string | number)[] {
+function parseReplacement(replacement: string, pattern: Pattern): (string | number)[] {
   const groups = pattern.groupCount()
   const named = new Map(Object.entries(pattern.namedGroups()))
   const tokens = replacement.matchAll(/\\(.)|\$\{(\w+)\}|\$(\d+)|([^\\$]+)|./gs)
@@ -56,7 +53,7 @@ const regexRouter = defineTransform({
     replacement: { type: 'string', about: 'The new name, in which `$1` is the first group.' },
   },
   create({ config }) {
-    const pattern = compilePattern('regex', config.regex)
+    const pattern = compileJavaRegex('regex', config.regex)
     const parts = parseReplacement(config.replacement, pattern)
     const route = cacheByTopic((topic) => {
       const matcher = pattern.matcher(topic)
@@ -130,7 +127,7 @@ export const routingPlugins: readonly Plugin[] = [
     },
     create({ config }) {
       if (config.pattern === '') throw new ConfigError('pattern', 'pattern must not be empty.')
-      const pattern = compilePattern('pattern', config.pattern)
+      const pattern = compileJavaRegex('pattern', config.pattern)
       const matches = cacheByTopic((topic) => pattern.matches(topic))
       return (record) => matches(record.topic)
     },

@@ -1,5 +1,5 @@
+import { compilePattern } from '@samsa/base/pattern'
 import { ConfigError } from '@samsa/connect/api'
-import { RE2JS } from 're2js'
 import { cacheByName } from './envelope.ts'
 
 /** Compiles a Java regex and replacement to a function that renames a topic, or returns undefined without a match. */
@@ -8,15 +8,13 @@ export function compileRename(
   regex: string,
   replacement: string,
 ): (name: string) => string | undefined {
-  let pattern: RE2JS
-  try {
-    pattern = RE2JS.compile(regex.replaceAll(/(?<!\\)\(\?<(?=[A-Za-z])/g, '(?P<'))
-  } catch (error) {
+  const compiled = compilePattern(regex, { syntax: 'java' })
+  if (!compiled.ok)
     throw new ConfigError(
       key,
-      `${key} is not a valid regular expression: ${(error as Error).message}`,
+      `${key} is not a valid regular expression: ${compiled.failure.reason}`,
     )
-  }
+  const pattern = compiled.value
   const groups: Readonly<Record<string, number>> = pattern.namedGroups()
   const parts = Array.from(
     replacement.matchAll(/\\(.)|\$\{(\w+)\}|\$(\d)|([^\\$]+)|./gs),

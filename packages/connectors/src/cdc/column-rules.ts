@@ -7,7 +7,7 @@ import {
   type Value,
 } from '@samsa/connect/api'
 import {
-  compilePattern,
+  compileNameFilter,
   compilePatterns,
   createNameFilter,
   splitPatterns,
@@ -64,14 +64,14 @@ export class ColumnRules {
       this.#addHiding(key, properties[key])
       if (key.startsWith('column.mask.'))
         for (const pattern of splitPatterns(properties[key]!))
-          this.#maskPatterns.push(compilePattern(key, pattern))
+          this.#maskPatterns.push(compileNameFilter(key, pattern))
     }
     this.#addHiding('column.exclude.list', config['column.exclude.list'])
   }
 
   #addHiding(key: string, text: string | undefined): void {
     for (const pattern of splitPatterns(text ?? ''))
-      this.#hiding.set(pattern.trim(), compilePattern(key, pattern))
+      this.#hiding.set(pattern.trim(), compileNameFilter(key, pattern))
   }
 
   get hidesColumns(): boolean {
@@ -179,8 +179,8 @@ function parseKeyColumns(text: string): { matches: NameFilter; columns: NameFilt
       if (!table || !columns || rest.length > 0)
         throw new ConfigError(key, `'${entry}' in ${key} must have the form table:column,column.`)
       return {
-        matches: compilePattern(key, table),
-        columns: columns.split(',').map((column) => compilePattern(key, column)),
+        matches: compileNameFilter(key, table),
+        columns: columns.split(',').map((column) => compileNameFilter(key, column)),
       }
     })
 }

@@ -1,26 +1,23 @@
+import { compilePattern } from '@samsa/base/pattern'
 import { ConfigError } from '@samsa/connect/api'
-import { RE2JS } from 're2js'
 import type { CdcConfig } from './keys.table.ts'
 import { qualifiedName, type TableId } from './table.ts'
 
 export type NameFilter = (name: string) => boolean
 
 /** Compiles a regex that must match a whole name, ignoring case. An invalid one throws `ConfigError` for `key`. */
-export function compilePattern(key: string, pattern: string): NameFilter {
-  try {
-    const compiled = RE2JS.compile(pattern.trim(), RE2JS.CASE_INSENSITIVE)
-    return (name) => compiled.matches(name)
-  } catch (error) {
-    throw new ConfigError(
-      key,
-      `${key} has an invalid regular expression: ${(error as Error).message}. Lookarounds and backreferences are not supported.`,
-    )
-  }
+export function compileNameFilter(key: string, pattern: string): NameFilter {
+  const regex = compilePattern(pattern.trim(), { ignoresCase: true })
+  if (regex.ok) return (name) => regex.value.matches(name)
+  throw new ConfigError(
+    key,
+    `${key} has an invalid regular expression: ${regex.failure.reason}. Lookarounds and backreferences are not supported.`,
+  )
 }
 
 /** Compiles a config's comma-separated regexes to one name filter. Returns undefined for an empty list. */
 export function compilePatterns(key: string, text: string | undefined): NameFilter | undefined {
-  const filters = splitPatterns(text ?? '').map((pattern) => compilePattern(key, pattern))
+  const filters = splitPatterns(text ?? '').map((pattern) => compileNameFilter(key, pattern))
   return filters.length === 0 ? undefined : (name) => filters.some((matches) => matches(name))
 }
 
@@ -109,7 +106,7 @@ export function createTableFilter(
       const patterns = splitPatterns(config[key] ?? '').filter(
         (pattern) =>
           !exact.has(pattern.trim().replaceAll('\\.', '.')) &&
-          !names.some(compilePattern(key, pattern)),
+          !names.some(compileNameFilter(key, pattern)),
       )
       if (names.length > 0 && patterns.length === 0) return undefined
       const subject =

@@ -1,5 +1,5 @@
 import { isStruct, type Struct, type Value } from '@samsa/connect/api'
-import { compilePattern, type NameFilter } from './filters.ts'
+import { compileNameFilter, type NameFilter } from './filters.ts'
 
 /** A Debezium signal, such as `execute-snapshot`: a row of the signal table or a record of the signal topic. */
 export interface Signal {
@@ -56,7 +56,7 @@ function readList(data: Struct, name: string): readonly Value[] {
 /** A signal's table name is literal if it has quotes, such as `"public"."My.Table"`, and otherwise a regex. */
 function compileTable(pattern: Value | undefined): NameFilter {
   if (typeof pattern !== 'string') throw new Error('a data collection is not a string')
-  if (!/["`]/.test(pattern)) return compilePattern('data-collections', pattern)
+  if (!/["`]/.test(pattern)) return compileNameFilter('data-collections', pattern)
   const literal = pattern.replaceAll(/["`]/g, '')
   return (name) => name === literal
 }

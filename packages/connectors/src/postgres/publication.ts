@@ -1,5 +1,5 @@
 import { ConfigError, RetriableError } from '@samsa/connect/api'
-import { compilePattern, type NameFilter } from '../cdc/filters.ts'
+import { compileNameFilter, type NameFilter } from '../cdc/filters.ts'
 import { qualifiedName } from '../cdc/table.ts'
 import { listTables, type ListedTable } from './catalog.ts'
 import { quoteName, sqlStateOf } from './connection.ts'
@@ -134,7 +134,7 @@ export function parseReplicaIdentities(config: PostgresConfig): IdentityRule[] {
         key,
         `'${entry}' in ${key} must be a table pattern, a colon, and DEFAULT, FULL, NOTHING or INDEX name.`,
       )
-    return { matches: compilePattern(key, pattern), kind: kind.toLowerCase(), index }
+    return { matches: compileNameFilter(key, pattern), kind: kind.toLowerCase(), index }
   })
 }
 

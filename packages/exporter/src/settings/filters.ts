@@ -1,5 +1,5 @@
+import { compilePattern } from '@samsa/base/pattern'
 import { type ServiceSettings, SettingsError } from '@samsa/service'
-import { RE2JS, RE2JSException } from 're2js'
 
 /** Returns the test for the topics or groups to report. Throws `SettingsError`. */
 export function readFilter(
@@ -20,11 +20,10 @@ function compile(settings: ServiceSettings, key: string): (name: string) => bool
   // The defaults need no regular expression engine, which is slow enough to matter for thousands of groups.
   if (pattern === '.*') return () => true
   if (pattern === '^$') return (name) => name === ''
-  try {
-    const regex = RE2JS.compile(pattern)
-    return (name) => regex.matcher(name).find()
-  } catch (error) {
-    if (!(error instanceof RE2JSException)) throw error
-    throw new SettingsError(key, `expected a regular expression in RE2 syntax: ${error.message}`)
-  }
+  const regex = compilePattern(pattern)
+  if (regex.ok) return (name) => regex.value.matcher(name).find()
+  throw new SettingsError(
+    key,
+    `expected a regular expression in RE2 syntax: ${regex.failure.reason}`,
+  )
 }

@@ -1,5 +1,5 @@
+import { compilePattern, type Pattern } from '@samsa/base/pattern'
 import { ConfigError, type ConfigOf } from '@samsa/connect/api'
-import { RE2JS, RE2JSException } from 're2js'
 import type { topicKeys } from './keys.table.ts'
 
 export type NameFilter = (name: string) => boolean
@@ -30,7 +30,7 @@ export function compilePatterns(key: string, patterns: readonly string[]): NameF
   if (patterns.length === 0) return () => false
   // Apache joins the list too, so `(a,b)` means `(a|b)`.
   const joined = patterns.join('|')
-  const compile = (pattern: string): RE2JS => compileRegex(key, joined, pattern)
+  const compile = (pattern: string): Pattern => compileRegex(key, joined, pattern)
   const plain: string[] = []
   const filters: NameFilter[] = []
   for (const branch of splitBranches(joined)) {
@@ -47,7 +47,7 @@ export function compilePatterns(key: string, patterns: readonly string[]): NameF
 
 function compileLookAhead(
   branch: string,
-  compile: (pattern: string) => RE2JS,
+  compile: (pattern: string) => Pattern,
 ): NameFilter | undefined {
   let rest = branch.replace(/^\^/, '')
   const repeated = /^\((?:\?:)?(?=\(\?!)/.exec(rest)?.[0]
@@ -58,7 +58,7 @@ function compileLookAhead(
     const regex = compile(`(?:${forbidden})`)
     return (name) => !regex.matcher(name).find()
   }
-  const prefixes: RE2JS[] = []
+  const prefixes: Pattern[] = []
   while (rest.startsWith('(?!')) {
     const [forbidden, after] = splitLookAhead(rest)
     if (after === rest) return undefined
@@ -96,21 +96,18 @@ function* operatorsOf(pattern: string): Generator<{ at: number; depth: number }>
   }
 }
 
-function compileRegex(key: string, whole: string, pattern: string): RE2JS {
+function compileRegex(key: string, whole: string, pattern: string): Pattern {
   const invalid = (problem: string): ConfigError =>
     new ConfigError(key, `Invalid regular expression ${whole} in ${key}: ${problem}`)
   // RE2 would read Java's unions and intersections as ordinary characters.
   if (/(?<!\\)\[(?:\\.|[^\\\]])*?(?:\[|&&)/.test(pattern))
     throw invalid('Samsa does not support [ or && in a character class. List the characters.')
-  try {
-    return RE2JS.compile(pattern)
-  } catch (error) {
-    if (!(error instanceof RE2JSException)) throw error
-    if (/(^|\|)\*/.test(pattern)) throw invalid('Write .* instead of * to match any text.')
-    if (!/\(\?<?[=!]/.test(pattern)) throw invalid(`${error.message}.`)
-    const other = key.endsWith('.exclude') ? 'a narrower pattern' : `${key}.exclude`
-    throw invalid(
-      `Samsa supports lookaround only as (?!…) at the start of a pattern, or as ((?!…).)*. Use ${other} instead.`,
-    )
-  }
+  const regex = compilePattern(pattern)
+  if (regex.ok) return regex.value
+  if (/(^|\|)\*/.test(pattern)) throw invalid('Write .* instead of * to match any text.')
+  if (!/\(\?<?[=!]/.test(pattern)) throw invalid(`${regex.failure.reason}.`)
+  const other = key.endsWith('.exclude') ? 'a narrower pattern' : `${key}.exclude`
+  throw invalid(
+    `Samsa supports lookaround only as (?!…) at the start of a pattern, or as ((?!…).)*. Use ${other} instead.`,
+  )
 }

@@ -1,16 +1,20 @@
+import { compilePattern } from '@samsa/base/pattern'
 import { Ajv, type Options, type ValidateFunction } from 'ajv'
 import { Ajv2019 } from 'ajv/dist/2019.js'
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import { RE2JS } from 're2js'
 import { isJsonObject, type Json, parseJson } from '../json.ts'
 import type { SchemaSource } from '../schema-source.ts'
 import { SerdeError, translateErrors } from '../serde-error.ts'
 
 /** Matches in linear time, because both a pattern and the text that it is matched against come from outside. */
-function compilePattern(pattern: string): { test(text: string): boolean; toString(): string } {
-  const compiled = RE2JS.compile(RE2JS.translateRegExp(pattern))
+function compileSchemaPattern(pattern: string): {
+  test(text: string): boolean
+  toString(): string
+} {
+  const regex = compilePattern(pattern, { syntax: 'javascript' })
+  if (!regex.ok) throw new Error(regex.failure.reason)
   // ajv tells patterns apart by their text.
-  return { test: (text) => compiled.matcher(text).find(), toString: () => pattern }
+  return { test: (text) => regex.value.matcher(text).find(), toString: () => pattern }
 }
 
 const OPTIONS: Options = {
@@ -21,7 +25,7 @@ const OPTIONS: Options = {
   validateSchema: false,
   // Without a tolerance, 19.99 is not a multiple of 0.01.
   multipleOfPrecision: 6,
-  code: { regExp: Object.assign(compilePattern, { code: 're2js' }) },
+  code: { regExp: Object.assign(compileSchemaPattern, { code: 're2js' }) },
 }
 
 /** Rewrites the keywords of draft 4 that later drafts changed, which ajv rejects. */

@@ -1,6 +1,6 @@
 // Decides which tables the JDBC source reads, and which incrementing and timestamp columns reveal their new rows.
 import { ConfigError } from '@samsa/connect/api'
-import { compilePattern, compilePatterns, type NameFilter } from '../../cdc/filters.ts'
+import { compileNameFilter, compilePatterns, type NameFilter } from '../../cdc/filters.ts'
 import type { JdbcUrl } from '../database/jdbc-url.ts'
 import type { ListedTable } from '../database/session.ts'
 import type { SourceConfig } from './keys.table.ts'
@@ -46,7 +46,7 @@ function compileLike(key: string, pattern: string): NameFilter {
       : token === '_'
         ? '.'
         : `\\x{${token.codePointAt(token.length - 1)!.toString(16)}}`
-  return compilePattern(key, pattern.replaceAll(/\\.|[\0-/:-@[-`{-~]/g, translate))
+  return compileNameFilter(key, pattern.replaceAll(/\\.|[\0-/:-@[-`{-~]/g, translate))
 }
 
 export interface TrackedNames {
@@ -65,7 +65,7 @@ export function findTrackedNames(
   const findMapped = (key: 'incrementing.column.mapping' | 'timestamp.columns.mapping') => {
     const matching = config[key].filter((entry) => {
       if (!entry.includes(':')) throw new ConfigError(key, `An entry of ${key} lacks its colon.`)
-      return names.some(compilePattern(key, entry.slice(0, entry.lastIndexOf(':'))))
+      return names.some(compileNameFilter(key, entry.slice(0, entry.lastIndexOf(':'))))
     })
     return matching[0]?.replace(/^.*:\s*\[?|\]$/g, '').split(/\s*\|\s*/)
   }

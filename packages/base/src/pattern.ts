@@ -1,0 +1,44 @@
+import { RE2JS, RE2JSException } from 're2js'
+import { failure, type Result, success } from './result.ts'
+
+export type Pattern = RE2JS
+
+export interface PatternOptions {
+  /** RE2 by default. The other two are translated to RE2, which has no lookaround and no backreferences. */
+  readonly syntax?: 'java' | 'javascript'
+  readonly ignoresCase?: boolean
+  readonly lengthMax?: number
+  /** Matching takes up to one step per instruction for each character of the text. */
+  readonly instructionsMax?: number
+}
+
+export interface PatternFailure {
+  readonly kind: 'syntax' | 'tooLarge'
+  readonly reason: string
+}
+
+/**
+ * Compiles a regular expression from a user or a client. Unlike `RegExp`, the result never backtracks, so matching
+ * takes linear time.
+ */
+export function compilePattern(
+  text: string,
+  options: PatternOptions = {},
+): Result<Pattern, PatternFailure> {
+  const { syntax, ignoresCase, lengthMax = Infinity, instructionsMax = Infinity } = options
+  if (text.length > lengthMax) return failure({ kind: 'tooLarge', reason: 'it is too long' })
+  try {
+    const pattern = RE2JS.compile(translate(text, syntax), ignoresCase ? RE2JS.CASE_INSENSITIVE : 0)
+    if (pattern.programSize() <= instructionsMax) return success(pattern)
+    return failure({ kind: 'tooLarge', reason: 'it repeats too much' })
+  } catch (error) {
+    if (!(error instanceof RE2JSException)) throw error
+    return failure({ kind: 'syntax', reason: error.message })
+  }
+}
+
+function translate(text: string, syntax: PatternOptions['syntax']): string {
+  if (syntax === 'javascript') return RE2JS.translateRegExp(text)
+  // RE2 spells a named group with a P.
+  return syntax === 'java' ? text.replaceAll(/(?<!\\)\(\?<(?=[A-Za-z])/g, '(?P<') : text
+}
