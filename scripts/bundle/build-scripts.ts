@@ -74,7 +74,6 @@ export async function buildScript(
         ownModulesPlugin(script),
         ...(script === 'client' || script === 'node' ? [] : [omitAdminPlugin]),
         siblingScriptsPlugin,
-        slimFastifyPlugin,
         slimMysqlPlugin,
         ...(options.plugins ?? []),
       ],
@@ -130,24 +129,6 @@ const omitAdminPlugin: Plugin = {
     const filter = /(kafka-tools[\\/]run-tool|completion[\\/]broker-names)\.ts$/
     build.onLoad({ filter }, () => ({
       contents: `throw new Error('the module is not in this script')`,
-    }))
-  },
-}
-
-/**
- * An esbuild plugin that leaves out the packages behind fastify's schema compilers, plugin version checks and
- * `inject`. The services use fastify only as a router, and would otherwise load this code at every start.
- */
-const slimFastifyPlugin: Plugin = {
-  name: 'unused parts of fastify',
-  setup(build) {
-    const namespace = 'unused'
-    const filter = /^(semver|light-my-request|@fastify\/(ajv|fast-json-stringify)-compiler)$/
-    build.onResolve({ filter }, ({ importer, path }) =>
-      /node_modules[\\/]fastify[\\/]/.test(importer) ? { path, namespace } : undefined,
-    )
-    build.onLoad({ filter: /./, namespace }, ({ path }) => ({
-      contents: `module.exports = () => { throw new Error('${path} is not in the bundle') }`,
     }))
   },
 }

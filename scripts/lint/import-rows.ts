@@ -134,7 +134,7 @@ export const importRows: readonly ImportRow[] = [
   // Services reach a cluster only through the client, and never import each other.
   {
     files: /^packages\/service\/src\/http\//,
-    may: only('base security monitor', 'node:.+ fastify ajv'),
+    may: only('base security monitor', 'node:.+ find-my-way ajv'),
   },
   { files: /^packages\/service\/src\/node\//, may: only(ground, `node:.+ ${realDoors}`) },
   { files: /^packages\/service\/src\//, may: only(ground) },

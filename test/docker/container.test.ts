@@ -61,7 +61,7 @@ test('the image has its own licence and those of the third-party packages', asyn
   const read = (file: string) => node.docker('exec', container, 'cat', `/opt/samsa/${file}`)
   expect(await read('LICENSE')).toContain('Apache License')
   const notices = await read('THIRD-PARTY-NOTICES')
-  for (const name of ['fastify', 'pino', 'lz4-wasm', 'koffi']) {
+  for (const name of ['find-my-way', 'pino', 'lz4-wasm', 'koffi']) {
     expect(notices).toMatch(new RegExp(`^${name} [\\d.]+\\nLicence: MIT$`, 'm'))
   }
 })

@@ -96,8 +96,8 @@ test('the package has the licences of its direct and indirect third-party depend
     readFileSync(join(repository, 'package.json'), 'utf8'),
   ) as { devDependencies: object }
   const direct = Object.keys(devDependencies).filter((name) => name !== 'esbuild')
-  expect(names).toEqual(expect.arrayContaining([...direct, 'sonic-boom', '@fastify/error']))
-  expect(names).not.toContain('light-my-request')
+  expect(names).toEqual(expect.arrayContaining([...direct, 'sonic-boom', 'fast-querystring']))
+  expect(names).not.toContain('iconv-lite')
   expect(notices).toContain(
     readFileSync(join(repository, 'node_modules/yaml/LICENSE'), 'utf8').trimEnd(),
   )

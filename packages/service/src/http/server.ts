@@ -1,12 +1,11 @@
-import { createServer, type RequestListener, type Server } from 'node:http'
+import { createServer, type RequestListener, type Server, STATUS_CODES } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:https'
+import type { Duplex } from 'node:stream'
 import { type Address, addressText, type Clock, NetError, type NetFailure } from '@samsa/base'
-import { fastify, type FastifyInstance } from 'fastify'
 import { Dispatcher } from './dispatcher.ts'
-import { HttpError } from './http-error.ts'
 import type { HttpServerOptions, HttpTls } from './options.ts'
-import type { HttpMethod } from './route.ts'
+import { createRouter } from './router.ts'
 
 export interface HttpServer {
   /** The bound address, with the actual port if port 0 was requested. */
@@ -17,18 +16,10 @@ export interface HttpServer {
   stop(clock: Clock, graceMs: number): Promise<void>
 }
 
-type Texts = Record<string, unknown>
-
-const METHODS: readonly HttpMethod[] = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
-/** Longer than any valid parameter, so that the route's schema reports the error and names the parameter. */
-const PARAMETER_LENGTH_MAX = 16_384
-
 /** Starts an HTTP/1.1 server. Rejects with `NetError`. */
 export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
   const dispatcher = new Dispatcher(options)
-  const app = createRouter(options, dispatcher)
-  await app.ready()
-  const { server } = app
+  const server = createNodeServer(options, createRouter(options.routes, dispatcher))
   const sockets = new Set<Socket>()
   server.on('connection', (socket: Socket) => {
     sockets.add(socket)
@@ -55,49 +46,6 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
   }
 }
 
-function createRouter(options: HttpServerOptions, dispatcher: Dispatcher): FastifyInstance {
-  const unused = (): never => {
-    throw new Error('routes are validated by the dispatcher')
-  }
-  const app = fastify({
-    serverFactory: (listener) => createNodeServer(options, listener),
-    // A HEAD request must not run a GET handler that changes state, such as a consumer's poll.
-    exposeHeadRoutes: false,
-    routerOptions: { ignoreTrailingSlash: true, maxParamLength: PARAMETER_LENGTH_MAX },
-    // Without these, fastify loads its own schema compilers at the start.
-    schemaController: { compilersFactory: { buildValidator: unused, buildSerializer: unused } },
-    frameworkErrors: (_error, _request, reply) => {
-      const error = new HttpError('badRequest', 'The URL is not valid. Percent-encode it as UTF-8.')
-      dispatcher.reject(reply.hijack().raw, error)
-    },
-  })
-  // The dispatcher reads the bodies, because their total size is limited and their text is needed after parsing.
-  for (const method of ['POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']) {
-    app.addHttpMethod(method, { hasBody: false, overrideExisting: true })
-  }
-  for (const route of options.routes) {
-    app.route({
-      method: route.method,
-      url: route.path.replaceAll(/\{(\w+)\}/g, ':$1'),
-      handler: ({ params, query }, reply) => {
-        dispatcher.dispatch(reply.hijack().raw, route, params as Texts, query as Texts)
-      },
-    })
-  }
-  app.setErrorHandler((_error, _request, reply) => {
-    dispatcher.reject(reply.hijack().raw, new HttpError('badRequest', 'The request is not valid.'))
-  })
-  app.setNotFoundHandler(({ url }, reply) => {
-    const response = reply.hijack().raw
-    const allowed = METHODS.filter((method) => app.findRoute({ method, url }) !== null).join(', ')
-    if (allowed === '') return dispatcher.reject(response, new HttpError('notFound', 'Not Found'))
-    response.setHeader('allow', allowed)
-    const error = new HttpError('methodNotAllowed', `Method Not Allowed. Use ${allowed}.`)
-    dispatcher.reject(response, error)
-  })
-  return app
-}
-
 function createNodeServer({ limits, tls }: HttpServerOptions, listener: RequestListener): Server {
   const timeouts = {
     headersTimeout: limits.headersMsMax,
@@ -119,7 +67,24 @@ function createNodeServer({ limits, tls }: HttpServerOptions, listener: RequestL
     throw new NetError('NET_TLS', message, { cause: error })
   }
   server.maxConnections = limits.connectionsMax
+  server.on('clientError', rejectUnparsed)
   return server
+}
+
+const parserFailures: Readonly<Record<string, readonly [status: number, message: string]>> = {
+  ERR_HTTP_REQUEST_TIMEOUT: [408, 'Client Timeout'],
+  HPE_HEADER_OVERFLOW: [431, 'Exceeded maximum allowed HTTP header size'],
+}
+
+/** Responds to a request that is late or is not valid HTTP. Node.js itself would send a status without a body. */
+function rejectUnparsed(failure: NodeJS.ErrnoException, socket: Duplex): void {
+  if (failure.code === 'ECONNRESET' || socket.destroyed) return
+  const [statusCode, message] = parserFailures[failure.code ?? ''] ?? [400, 'Client Error']
+  const error = STATUS_CODES[statusCode]!
+  const body = JSON.stringify({ error, message, statusCode })
+  const headers = `Content-Length: ${body.length}\r\nContent-Type: application/json`
+  if (socket.writable) socket.write(`HTTP/1.1 ${statusCode} ${error}\r\n${headers}\r\n\r\n${body}`)
+  socket.destroy(failure)
 }
 
 function tlsOptionsOf({ key, certificate, versions, cipherSuites }: HttpTls) {

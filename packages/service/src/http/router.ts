@@ -1,0 +1,58 @@
+import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
+import findMyWay from 'find-my-way'
+import type { Dispatcher } from './dispatcher.ts'
+import { HttpError } from './http-error.ts'
+import type { HttpMethod, Route } from './route.ts'
+
+const METHODS: readonly HttpMethod[] = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
+/** Longer than any valid parameter, so that the route's schema reports the error and names the parameter. */
+const PARAMETER_LENGTH_MAX = 16_384
+
+/**
+ * Matches requests to routes, and passes them to the dispatcher. HEAD matches no route, because it must not run a GET
+ * handler that changes state, such as a consumer's poll.
+ */
+export function createRouter(routes: readonly Route[], dispatcher: Dispatcher): RequestListener {
+  const rejectUrl = (_url: string, _request: IncomingMessage, response: ServerResponse): void => {
+    const error = new HttpError('badRequest', 'The URL is not valid. Percent-encode it as UTF-8.')
+    dispatcher.reject(response, error)
+  }
+  const rejectUnrouted = (request: IncomingMessage, response: ServerResponse): void => {
+    const url = request.url!
+    const matches = METHODS.map((method) => router.find(method, url))
+    // The router checks a URL only for a method that has routes. An invalid URL gives a match without a route.
+    if (matches.some((match) => match?.store === null)) return rejectUrl(url, request, response)
+    // RFC 10008 requires this check.
+    if (request.method === 'QUERY' && request.headers['content-type'] === undefined)
+      return dispatcher.reject(response, new HttpError('badRequest', 'The request is not valid.'))
+    const allowed = METHODS.filter((_, index) => matches[index] !== null).join(', ')
+    if (allowed === '') return dispatcher.reject(response, new HttpError('notFound', 'Not Found'))
+    response.setHeader('allow', allowed)
+    const error = new HttpError('methodNotAllowed', `Method Not Allowed. Use ${allowed}.`)
+    dispatcher.reject(response, error)
+  }
+  const router = findMyWay({
+    ignoreTrailingSlash: true,
+    maxParamLength: PARAMETER_LENGTH_MAX,
+    onBadUrl: rejectUrl,
+    onMaxParamLength: rejectUrl,
+    defaultRoute: rejectUnrouted,
+  })
+  for (const route of routes) {
+    router.on(
+      route.method,
+      route.path.replaceAll(/\{(\w+)\}/g, ':$1'),
+      (_request, response, inPath, _route, inQuery) =>
+        dispatcher.dispatch(response, route, inPath, inQuery),
+      route,
+    )
+  }
+  return (request, response) => {
+    try {
+      router.lookup(request, response)
+    } catch {
+      // A response that cannot be written, such as one with an invalid header, must not end the process.
+      if (!response.writableEnded) response.destroy()
+    }
+  }
+}
