@@ -81,13 +81,7 @@ export type { CompressionSetting, TopicConfig, TopicConfigs } from './topics/top
 export { parseAddressCounts } from './values/address-counts.ts'
 export { isJavaPattern } from './values/java-pattern.ts'
 export { listenerProperties } from './layers/listener-properties.ts'
-export {
-  checkSasl,
-  JAAS_FILE_KEY,
-  readSaslConfig,
-  type SaslConfig,
-  usesSasl,
-} from './static/read-sasl.ts'
+export { checkSasl, JAAS_FILE_KEY, readSaslConfig, usesSasl } from './static/read-sasl.ts'
 export {
   defaultLevels,
   describeUnsupportedLevels,

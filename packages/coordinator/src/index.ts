@@ -27,10 +27,6 @@ export {
 } from './transaction/producer-id-allocator.ts'
 export { describeTransactionError } from './transaction/describe.ts'
 export { hasPartition, type PartitionsByTopic } from './transaction/transaction.ts'
-export {
-  TransactionCoordinator,
-  type TransactionalProducer,
-  type TransactionCounts,
-} from './transaction/transaction-coordinator.ts'
+export { TransactionCoordinator } from './transaction/transaction-coordinator.ts'
 export type { MarkerWriter, TransactionMarker } from './transaction/transaction-shard.ts'
-export { EPOCH_BUMP_VERSION, type ProducerResult } from './transaction/transitions.ts'
+export { EPOCH_BUMP_VERSION } from './transaction/transitions.ts'

@@ -4,11 +4,9 @@ export type {
   AppendEntry,
   AppendOrigin,
   AppendOutcome,
-  CleanShutdownMarker,
   EpochEndOffset,
   LogDirectory,
   LogListener,
-  LogLoss,
   LogManager,
   LogPlacement,
   LogRead,
@@ -27,7 +25,6 @@ export type {
 export type { AbortedTransaction } from './index/aborted-transaction.ts'
 export { type CheckConfig, defaultCheckConfig } from './check/check-config.ts'
 export { createCheckTask } from './check/check-task.ts'
-export type { CorruptBatch } from './check/corrupt-batches.ts'
 export { formatOffsetRange, type LostRange } from './checkpoint/lost-records-file.ts'
 export { LOST_RECORDS_FILE, QUORUM_CHECKPOINT_FILE } from './files/names.ts'
 export { defaultLogConfig } from './config.ts'
@@ -35,33 +32,18 @@ export type { LogConfig } from './config.ts'
 export { defaultCleanerConfig } from './clean/cleaner-config.ts'
 export type { CleanerConfig } from './clean/cleaner-config.ts'
 export { createCleanerTasks } from './clean/cleaner-tasks.ts'
-export type { CleanerTasks } from './clean/cleaner-tasks.ts'
 export { defaultLogIntervals, defaultLogLimits } from './options.ts'
-export type {
-  LiveLogLimits,
-  LogDependencies,
-  LogIntervals,
-  LogLimits,
-  LogManagerOptions,
-} from './options.ts'
+export type { LiveLogLimits, LogDependencies, LogIntervals, LogLimits } from './options.ts'
 export {
-  LogCopyError,
-  LogCorruptBatchError,
-  LogDirectoriesLostError,
   LogDirectoryMissingError,
   LogDirectoryIdentityError,
   LogDirectoryUnformattedError,
-  LogDiskFullError,
-  LogFileFormatError,
   LogRepairError,
   LogOfflineError,
-  LogOldFormatError,
-  LogPathOccupiedError,
   LogPostponedError,
   LogTooManyFilesError,
   LogTopicIdMismatchError,
   LogWithheldError,
-  MetadataLogDamagedError,
   MetaPropertiesError,
 } from './errors.ts'
 export {
@@ -74,12 +56,11 @@ export {
   unlinkIfThere,
   writeFully,
 } from './files/atomic-file.ts'
-export type { FileContent, ReplaceOptions } from './files/atomic-file.ts'
+export type { FileContent } from './files/atomic-file.ts'
 export { FileShortage } from './files/file-shortage.ts'
 export { parseTruncatedFileName, truncatedFileName } from './files/truncated-file.ts'
 export { openLogManager } from './manager/open-log-manager.ts'
 export { openPartitionLog } from './manager/open-partition-log.ts'
-export type { OpenPartitionLogOptions } from './manager/open-partition-log.ts'
 export {
   isReservedDirectory,
   newDirectoryId,

@@ -29,11 +29,7 @@ export {
 } from './controller/tasks/task-rules.ts'
 export { BrokerFailureDetector } from './controller/tasks/broker-failure-detector.ts'
 export { newTopicRules } from './controller/new-topic-rules.ts'
-export {
-  type ActivationInput,
-  activationRecords,
-  featureLevel,
-} from './controller/operations/activate.ts'
+export { activationRecords, featureLevel } from './controller/operations/activate.ts'
 export { watchLeaderEpochs } from './controller/operations/skip-lost-epochs.ts'
 export {
   allocateProducerIds,
@@ -60,14 +56,12 @@ export {
   alterScramErrorResponse,
 } from './controller/operations/alter-scram-credentials.ts'
 export {
-  assignDirectories,
   assignReplicasToDirs,
   type DirectoryAssignment,
 } from './controller/operations/assign-directories.ts'
 export { brokerHeartbeat } from './controller/operations/broker-heartbeat.ts'
 export {
   brokerRegistration,
-  type BrokerRegistrationResult,
   rejectedRegistration,
 } from './controller/operations/broker-registration.ts'
 export {
@@ -76,7 +70,6 @@ export {
   unfenceBroker,
 } from './controller/operations/broker-state.ts'
 export { controllerRegistration } from './controller/operations/controller-registration.ts'
-export { cordonDirectories } from './controller/operations/cordon-directories.ts'
 export { createPartitions } from './controller/operations/create-partitions.ts'
 export { createAcls, createAclsErrorResponse } from './controller/operations/create-acls.ts'
 export { deleteAcls, deleteAclsErrorResponse } from './controller/operations/delete-acls.ts'
@@ -93,7 +86,6 @@ export {
   type TopicReference,
 } from './controller/operations/delete-topics.ts'
 export { electLeaders, electLeadersErrorResponse } from './controller/operations/elect-leaders.ts'
-export { loseDirectories } from './controller/operations/lose-directories.ts'
 export { registerBroker } from './controller/operations/register-broker.ts'
 export {
   type ControllerRegistration,

@@ -13,10 +13,5 @@ export {
   streamedSection,
   unlabeledSection,
 } from './metrics/section.ts'
-export {
-  type MonitorPage,
-  type MonitorPort,
-  type MonitorPortOptions,
-  openMonitorPort,
-} from './monitor-port.ts'
+export { type MonitorPage, type MonitorPort, openMonitorPort } from './monitor-port.ts'
 export { metricsResponse, probeResponse, renderMicrometerProcess, renderProcess } from './pages.ts'

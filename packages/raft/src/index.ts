@@ -62,7 +62,6 @@ export {
   MetadataBatchError,
   MetadataRecordError,
   RaftBatchTooLargeError,
-  RaftDataLostError,
   RaftFileFormatError,
   RaftLogFailedError,
   RaftNotLeaderError,

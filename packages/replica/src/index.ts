@@ -13,11 +13,7 @@ export {
   replicaIdOf,
   TOPIC_ID_VERSION,
 } from './fetch/fetch-params.ts'
-export {
-  createFollowers,
-  type FollowersOptions,
-  type RunningFollowers,
-} from './follower/create-followers.ts'
+export { createFollowers, type RunningFollowers } from './follower/create-followers.ts'
 export { fetchSettingsOf } from './follower/settings.ts'
 export type { FollowedPartition, Followers } from './follower/followers.ts'
 export { ResponseCollector } from './partition/response-collector.ts'
@@ -43,12 +39,7 @@ export {
   findReplicaOrError,
 } from './partition/find-partition.ts'
 export type { ReplicaManager } from './partition/replica-manager.ts'
-export {
-  type Following,
-  type Leading,
-  minInSyncOf,
-  type ReplicaRole,
-} from './partition/role/role.ts'
+export { minInSyncOf } from './partition/role/role.ts'
 export { TopicTraffic } from './partition/topic-traffic.ts'
 export {
   hasDuplicates,

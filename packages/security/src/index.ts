@@ -8,7 +8,7 @@ export {
   type ScramMechanism,
   scramMechanisms,
 } from './sasl/scram/scram-credential.ts'
-export { type NewScramUser, type ScramUser, scramUser } from './sasl/scram/scram-user.ts'
+export { type ScramUser, scramUser } from './sasl/scram/scram-user.ts'
 export { tokenHmac } from './sasl/scram/token-hmac.ts'
 export { SecurityConfigError } from './security-config-error.ts'
 export { clientProperties, type SecurityProperties } from './security-properties.ts'
@@ -18,7 +18,7 @@ export { subjectName } from './tls/principal/subject-name.ts'
 export { createPeerRules } from './tls/peer-rules.ts'
 export { readProtocols } from './tls/protocols.ts'
 export { readTlsSettings } from './tls/read-tls-settings.ts'
-export { STORE_BYTES_MAX, type TlsSources } from './tls/stores/open-store.ts'
+export { STORE_BYTES_MAX } from './tls/stores/open-store.ts'
 export { whyUntrusted } from './tls/trust.ts'
 export {
   type JaasEntry,

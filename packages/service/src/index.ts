@@ -1,4 +1,4 @@
-export { createServiceContext, type ServiceContextOptions } from './context.ts'
+export { createServiceContext } from './context.ts'
 export type {
   KafkaClientOptions,
   RunningService,

@@ -1,6 +1,5 @@
 export { mountPaths } from '../model/names.ts'
 export { startClusterProcess } from './cluster-process.ts'
-export type { KubeChoice } from './find-access.ts'
 export { initNode } from './init-node.ts'
 export { type OpenKubeApi, openKubeApi } from './open-kube-api.ts'
 export type { ProcessOptions, RunningOperator } from './operator-process.ts'

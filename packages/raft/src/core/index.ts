@@ -2,14 +2,13 @@ export { bootstrapPeers, leaderAddressOf } from './peers.ts'
 export { isCaughtUp } from './caught-up.ts'
 export { defaultTimeouts, type Peer, type RaftConfig } from './config.ts'
 export type { Election, RaftEffect } from './effects.ts'
-export type { InboundId, OutboundId, RaftEvent, SendFailure } from './events.ts'
+export type { InboundId, RaftEvent, SendFailure } from './events.ts'
 export {
   emptyLog,
   endOf,
   type EpochStart,
   isAtLeast,
   lastEpochOf,
-  type LogBeginning,
   type LogView,
   type OffsetAndEpoch,
   truncationOffset,
@@ -29,7 +28,6 @@ export {
   latestVoters,
   type VoterHistory,
   votersBelow,
-  type VotersAt,
   type VotersChange,
   withChanges,
 } from './voter-history.ts'

@@ -9,7 +9,7 @@ import { updateRaftVoterWire } from './update-raft-voter.ts'
 import { voteWire } from './vote.ts'
 import type { OutboundApi } from './wire-api.ts'
 
-export type { OutboundApi, DecodedRequest, WireApi, WireContext } from './wire-api.ts'
+export type { DecodedRequest, WireApi, WireContext } from './wire-api.ts'
 export {
   addRaftVoterWire,
   apiVersionsWire,

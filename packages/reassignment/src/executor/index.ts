@@ -8,18 +8,8 @@ export {
   ExecutionError,
   type ExecutionLimits,
   type ExecutionOptions,
-  type ExecutionSettings,
   type ExecutionStore,
-  type MovementStrategy,
   movementStrategies,
   parseMovementStrategy,
-  type StopMode,
 } from './options.ts'
-export type {
-  ExecutionResult,
-  MoveCounts,
-  MoveResult,
-  MoveState,
-  MoveType,
-  Progress,
-} from './progress.ts'
+export type { ExecutionResult, MoveCounts, MoveResult, MoveType, Progress } from './progress.ts'

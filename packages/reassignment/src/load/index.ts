@@ -1,2 +1,2 @@
-export { LoadMonitor, type LoadMonitorOptions, type LoadMonitorState } from './load-monitor.ts'
-export { type BrokerCapacity, type ModelOptions, readModel } from './read-model.ts'
+export { LoadMonitor, type LoadMonitorState } from './load-monitor.ts'
+export { type BrokerCapacity, readModel } from './read-model.ts'

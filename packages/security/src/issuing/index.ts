@@ -4,7 +4,6 @@ export {
   createKey,
   issueIntermediateCa,
   issueCertificate,
-  type IssuingOptions,
   renewCa,
   type Validity,
 } from './certificates.ts'

@@ -1,1 +1,1 @@
-export { startService, type StartServiceOptions } from './start-service.ts'
+export { startService } from './start-service.ts'
