@@ -15,7 +15,7 @@ const STOP = `
 test.each([
   [
     'a node or service',
-    `import { runUntilStopped } from ${urlOf('run-until-stopped.ts')}
+    `import { runUntilStopped } from ${urlOf('frame/run-until-stopped.ts')}
      const start = async () => ({ failed: new Promise(() => {}), stop })
      await runUntilStopped({ logger: { log() {} }, start, onReady: interrupt })`,
   ],
