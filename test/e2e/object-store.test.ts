@@ -1,4 +1,4 @@
-/** Covers what the real S3 of the other tests cannot do: temporary credentials, and errors on demand. */
+/** Covers what the real S3 of test/connect cannot do: temporary credentials, and errors on demand. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
