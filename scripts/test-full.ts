@@ -43,6 +43,6 @@ if (args.includes('--list')) {
   const { passed = [], failed = [], skipped = [] } = Object.groupBy(results, ({ status }) => status)
   const counts = { passed: passed.length, failed: failed.length, skipped: skipped.length }
   print(`\n${formatTable(results)}`)
-  process.stdout.write(formatSummary({ ...counts, skips: [] }))
+  process.stdout.write(formatSummary({ ...counts, skips: [], fileTimes: [] }))
   process.exitCode = failed.length > 0 || passed.length === 0 ? 1 : 0
 }

@@ -24,6 +24,7 @@ import {
   type StaticCheck,
   type TestGroup,
 } from './test/stages.ts'
+import { listFilterArguments } from './test/thorough-tests.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 
@@ -67,7 +68,7 @@ async function runGroup(
   const isBackground = foreground !== undefined
   if (!isBackground) print(`\n-- ${group.name}`)
   const file = join(directory, `${group.name}.json`)
-  const command = ['vitest', 'run', '--project', group.name] as const
+  const command = ['vitest', 'run', '--project', group.name, ...listFilterArguments()] as const
   const { exitCode, output, seconds } = await runCommand(command, {
     root,
     minutesMax: group.minutesMax,

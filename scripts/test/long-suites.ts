@@ -104,7 +104,12 @@ export const longSuites: readonly LongSuite[] = [
   { name: 'sim-balancer', kind: 'simulated', script: ['sim:balancer', '--seeds', '10000'] },
   { name: 'mutants', kind: 'simulated', script: ['mutants'] },
 
-  { name: 'thorough', kind: 'real', script: ['test', 'unit', 'sim', 'e2e'], environment: thorough },
+  {
+    name: 'thorough',
+    kind: 'real',
+    script: ['test', 'unit', 'sim', 'e2e', 'compat'],
+    environment: thorough,
+  },
   { name: 'apache-comparisons', kind: 'real', script: ['compat:apache'], requires: [apacheKafka] },
   { name: 'apache-tools', kind: 'real', script: ['compat:tools'], requires: [apacheKafka] },
   {

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node'
-import { formatSummary, OUTCOME_FILE, type TestCounts } from './outcome.ts'
+import { formatSummary, OUTCOME_FILE, type FileTime, type TestCounts } from './outcome.ts'
+import { THOROUGH_TAG } from './thorough-tests.ts'
 
 /** Counts the errors outside any test, such as a file that fails to load or a suite hook that throws. */
 function countErrorsOutsideTests(module: TestModule): number {
@@ -9,15 +10,23 @@ function countErrorsOutsideTests(module: TestModule): number {
   return failures
 }
 
+function measureFile(module: TestModule): FileTime {
+  const { collectDuration, duration } = module.diagnostic()
+  return { path: module.relativeModuleId, seconds: (collectDuration + duration) / 1000 }
+}
+
 /**
  * Prints `N passed, N failed, N skipped` on the last line of a run, or writes the outcome to a file for `pnpm
  * test`. A test that is skipped without a reason (`context.skip(condition, reason)`) counts as a failure.
- * Tests that `vitest -t` filters out are not counted, except in `pnpm test`, which must run every test.
+ * Tests that `vitest -t` filters out are not counted, except in `pnpm test`, which must run every test that is
+ * not tagged `thorough`.
  */
 export default class SummaryReporter implements Reporter {
   #namePattern: RegExp | undefined
+  #omitsThorough = false
 
   onInit({ config }: Vitest): void {
+    this.#omitsThorough = config.tagsFilter?.includes(`!${THOROUGH_TAG}`) ?? false
     if (process.env[OUTCOME_FILE] === undefined) this.#namePattern = config.testNamePattern
   }
 
@@ -41,6 +50,7 @@ export default class SummaryReporter implements Reporter {
       const failures = countErrorsOutsideTests(module)
       count.failed += failures
       for (const test of module.children.allTests()) {
+        if (this.#omitsThorough && test.tags.includes(THOROUGH_TAG)) continue
         if (this.#namePattern?.test(test.fullName) !== false) countTest(test, failures > 0)
       }
     }
@@ -48,7 +58,7 @@ export default class SummaryReporter implements Reporter {
       process.stdout.write(`No test's name matches ${this.#namePattern}.\n`)
       count.failed++
     }
-    this.#report({ ...count, skips })
+    this.#report({ ...count, skips, fileTimes: modules.map(measureFile) })
   }
 
   #report(outcome: TestCounts): void {

@@ -1,4 +1,4 @@
-/** The rarer ways in which a test run fails. `pnpm test:full thorough` runs this file. */
+/** The rarer ways in which a test run fails. */
 import { expect, test } from 'vitest'
 import { failing, passing, runNode, runTests, testFile } from './support/planted-tests.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { failing, passing, runTests, skipping, testFile } from './support/planted-tests.ts'
+import { failing, passing, runNode, runTests, skipping, testFile } from './support/planted-tests.ts'
 
 test('the last line sums all groups, and a skipped test is listed with its name and reason', () => {
   const run = runTests(
@@ -43,4 +43,26 @@ test('the sim group runs in parallel with the next group, and its failures are c
   expect(run.lines.filter((line) => line.startsWith('-- '))).toEqual(['-- e2e', '-- sim'])
   expect(run.lines.join('\n')).toContain('FAIL  |sim| test/sim/a.test.ts > number 1')
   expect([run.lines.at(-1), run.exitCode]).toEqual(['2 passed, 1 failed, 0 skipped', 1])
+})
+
+test.for([
+  ['0', '2 passed, 0 failed, 0 skipped'],
+  ['1', '4 passed, 0 failed, 0 skipped'],
+])(
+  'with SAMSA_TEST_THOROUGH=%s, a run with a thorough test and a thorough file ends with %s',
+  ([value, summary]) => {
+    const files = {
+      'packages/one/test/a.test.ts': testFile(passing, `{ tags: 'thorough' }, ${passing}`),
+      'test/tooling/lint.test.ts': testFile(passing),
+      'test/tooling/mutants.test.ts': testFile(passing),
+    }
+    const run = runNode(files, ['scripts/test.ts', 'unit'], { SAMSA_TEST_THOROUGH: value })
+    expect([run.lines.at(-1), run.exitCode]).toEqual([summary, 0])
+  },
+)
+
+test('the 20 slowest files are listed', () => {
+  const paths = Array.from({ length: 21 }, (_, index) => `packages/one/test/${index}.test.ts`)
+  const run = runTests(Object.fromEntries(paths.map((path) => [path, testFile(passing)])), 'unit')
+  expect(run.lines.filter((line) => /^ +[\d.]+ s {2}packages\//.test(line))).toHaveLength(20)
 })

@@ -11,12 +11,16 @@ export function runTests(files: Files, ...groups: readonly string[]): TestRun {
   return runNode(files, ['scripts/test.ts', ...groups])
 }
 
-export function runNode(files: Files, args: readonly string[]): TestRun {
+export function runNode(
+  files: Files,
+  args: readonly string[],
+  variables: NodeJS.ProcessEnv = {},
+): TestRun {
   const { root, remove } = plant(files)
   try {
     // Unset the outcome file variable, or the nested vitest would write its test counts to the outer test run's
     // file.
-    const env = { ...process.env, SAMSA_TEST_OUTCOME_FILE: undefined }
+    const env = { ...process.env, SAMSA_TEST_OUTCOME_FILE: undefined, ...variables }
     const stdout = execFileSync('node', args, {
       cwd: root,
       env,

@@ -1,0 +1,24 @@
+/** The tests that `pnpm test` leaves to `pnpm test:full thorough`. test/README.md says which kinds belong here. */
+
+/** Marks a single test or suite: `test(name, { tags: 'thorough' }, …)`. */
+export const THOROUGH_TAG = 'thorough'
+
+/** Whole files are listed instead of tagged, so that `pnpm test` does not even load them. */
+const thoroughFiles = [
+  'test/compat/written-files.test.ts',
+  'test/e2e/disaster-recovery-page.test.ts',
+  'test/e2e/kill-compaction.test.ts',
+  'test/e2e/oauth-listeners.test.ts',
+  'test/e2e/operations-page.test.ts',
+  'test/e2e/rolling-security.test.ts',
+  'test/e2e/security-page.test.ts',
+  'test/sim/mirror/exactly-once.test.ts',
+  // The two exceptions take milliseconds, and any change to the sources or the docs can break them.
+  'test/tooling/!(mutants|shown-code).test.ts',
+]
+
+/** Vitest's arguments that leave these tests out, or none with `SAMSA_TEST_THOROUGH=1`. */
+export function listFilterArguments(): readonly string[] {
+  if (process.env['SAMSA_TEST_THOROUGH'] === '1') return []
+  return [`--tags-filter=!${THOROUGH_TAG}`, ...thoroughFiles.map((file) => `--exclude=${file}`)]
+}
