@@ -37,7 +37,7 @@ async function play(commands: readonly Command[], limits: Partial<LogLimits>): P
   expect(await findingsIn(fixture)).toEqual([])
 }
 
-const bounds = { numRuns: 25, interruptAfterTimeLimit: 25_000, markInterruptAsFailure: true }
+const bounds = { numRuns: 25, interruptAfterTimeLimit: 150_000, markInterruptAsFailure: true }
 
 test.each([
   ['with the tail cache and inline I/O', {}],

@@ -48,7 +48,7 @@ test.each([
 ])('the transactions that a log reports match its batches, %s', async (_how, limits) => {
   const steps = fc.array(step, { minLength: 10, maxLength: 60 })
   const property = fc.asyncProperty(steps, (all) => play(all, { ...small, limits }))
-  const bounds = { numRuns: 25, interruptAfterTimeLimit: 25_000, markInterruptAsFailure: true }
+  const bounds = { numRuns: 25, interruptAfterTimeLimit: 150_000, markInterruptAsFailure: true }
   await expect(fc.assert(property, bounds)).resolves.toBeUndefined()
 })
 

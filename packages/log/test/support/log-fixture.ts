@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, statfsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { assert, createMemoryPool, createMetrics, uuid } from '@samsa/base'
@@ -24,6 +24,19 @@ export const DIRECTORY_ID: Uuid = uuid('7WJ-YhEzT66Lqf3izY_5PQ')
 export const tools: { readonly checksum: Checksum; readonly compression: Compression } = {
   checksum: createChecksum(),
   compression: createCompression(),
+}
+
+const TMPFS = '/dev/shm'
+const TMPFS_FREE_BYTES_MIN = 2 ** 30
+
+/**
+ * On a disk, the log's tests spend most of their time creating, syncing and deleting files. They therefore use Linux's
+ * tmpfs if it has room, except in a thorough run.
+ */
+function chooseParentDirectory(): string {
+  if (process.env['SAMSA_TEST_THOROUGH'] === '1' || !existsSync(TMPFS)) return tmpdir()
+  const { bavail, bsize } = statfsSync(TMPFS)
+  return bavail * bsize >= TMPFS_FREE_BYTES_MIN ? TMPFS : tmpdir()
 }
 
 /** A logger that records its lines. */
@@ -55,7 +68,7 @@ export interface LogFixtureOptions {
 }
 
 /**
- * Test fixture: a temporary directory on the real disk, with real I/O interfaces. Disposing it closes what was
+ * Test fixture: a temporary directory in a real file system, with real I/O interfaces. Disposing it closes what was
  * opened, removes the directory and checks that no pooled memory is still leased.
  */
 export class LogFixture implements AsyncDisposable {
@@ -71,7 +84,7 @@ export class LogFixture implements AsyncDisposable {
   readonly #managers: LogManager[]
 
   constructor(options: LogFixtureOptions = {}) {
-    this.directory = mkdtempSync(join(tmpdir(), 'samsa-log-'))
+    this.directory = mkdtempSync(join(chooseParentDirectory(), 'samsa-log-'))
     this.#doors = createNodeDoors()
     this.clock = new SettableClock()
     this.disk = (options.diskOn ?? countingDisk)(this.#doors.disk)
