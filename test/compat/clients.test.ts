@@ -6,6 +6,7 @@ import { eventually } from '../support/eventually.ts'
 import { TargetBroker } from '../support/inputs/target-broker.ts'
 import { PlainClient } from '../support/plain-client.ts'
 import { valuesOf } from '../support/rights/secured-server.ts'
+import { isThorough } from '../support/thorough.ts'
 import { addressOf } from './support/both-brokers.ts'
 import { startCluster, type ClusterUnderTest } from './support/cluster-under-test.ts'
 import {
@@ -152,6 +153,13 @@ async function step(
 }
 
 const named = testClients.map((testClient) => [testClient.name, testClient] as const)
+
+/**
+ * The clients whose processes start quickly. They run every test. The others run the variants (recompressed and emptied
+ * batches, a restart of the broker, and mTLS) only in a thorough run.
+ */
+const quickClients: ReadonlySet<string> = new Set(['kafkajs', 'kcat', 'franz-go'])
+const runsVariants = ({ name }: TestClient): boolean => isThorough || quickClients.has(name)
 const unique = randomUUID().slice(0, 8)
 
 // Test the clients concurrently, because they spend most of their time waiting for heartbeats and fetches.
@@ -172,6 +180,25 @@ describe.concurrent.each(named)('%s', (_name, testClient) => {
       expect(member.assigned.length).toBe(2)
       await member.leave()
     }))
+
+  test('shares a topic between two members, and one takes over when the other leaves', ({ skip }) =>
+    step(testClient, ['two members'], skip, async () => {
+      const topic = `${testClient.name}-shared-${unique}`
+      await createTopic(topic)
+      const group = `${topic}-group`
+      const first = join(testClient, topic, group)
+      await eventually('the first member owns both partitions', () => owns(first, 2))
+      const second = join(testClient, topic, group)
+      await eventually('each member owns one partition', () => owns(first, 1) && owns(second, 1))
+      await send(testClient, topic, 'none', 0, RECORDS)
+      await expectRecords(testClient, [first, second], 0, RECORDS)
+      await second.leave()
+      await eventually('the remaining member owns both partitions again', () => owns(first, 2))
+      await first.leave()
+      expect(first.records.length + second.records.length).toBe(RECORDS)
+    }))
+
+  if (!runsVariants(testClient)) return
 
   test('consumes records that the broker recompressed with each of these codecs', ({ skip }) =>
     step(testClient, ['broker codecs'], skip, async () => {
@@ -205,23 +232,6 @@ describe.concurrent.each(named)('%s', (_name, testClient) => {
       await expectRecords(testClient, [member], 0, 5 * RECORDS)
       await member.leave()
       expect(member.records.length).toBe(5 * RECORDS)
-    }))
-
-  test('shares a topic between two members, and one takes over when the other leaves', ({ skip }) =>
-    step(testClient, ['two members'], skip, async () => {
-      const topic = `${testClient.name}-shared-${unique}`
-      await createTopic(topic)
-      const group = `${topic}-group`
-      const first = join(testClient, topic, group)
-      await eventually('the first member owns both partitions', () => owns(first, 2))
-      const second = join(testClient, topic, group)
-      await eventually('each member owns one partition', () => owns(first, 1) && owns(second, 1))
-      await send(testClient, topic, 'none', 0, RECORDS)
-      await expectRecords(testClient, [first, second], 0, RECORDS)
-      await second.leave()
-      await eventually('the remaining member owns both partitions again', () => owns(first, 2))
-      await first.leave()
-      expect(first.records.length + second.records.length).toBe(RECORDS)
     }))
 })
 
@@ -321,6 +331,7 @@ describe.concurrent('with the consumer protocol', () => {
 
 describe('after a restart of the broker', () => {
   const topicOf = (testClient: TestClient): string => `${testClient.name}-continued-${unique}`
+  const clients = named.filter(([, testClient]) => runsVariants(testClient))
   const committed = new Map<TestClient, Promise<void>>()
 
   async function sendAndRead(
@@ -342,17 +353,19 @@ describe('after a restart of the broker', () => {
   }
 
   beforeAll(async () => {
-    for (const testClient of testClients) committed.set(testClient, commit(testClient))
+    for (const [, testClient] of clients) committed.set(testClient, commit(testClient))
     // Ignore failures here: each client's own test reports its failure.
     await Promise.allSettled(committed.values())
     await cluster.restart()
   })
 
-  test.concurrent.for(named)('%s resumes from its committed offsets', ([, testClient], { skip }) =>
-    step(testClient, ['restart'], skip, async () => {
-      await committed.get(testClient)
-      expect(await sendAndRead(testClient, RECORDS)).toHaveLength(RECORDS)
-    }),
+  test.concurrent.for(clients)(
+    '%s resumes from its committed offsets',
+    ([, testClient], { skip }) =>
+      step(testClient, ['restart'], skip, async () => {
+        await committed.get(testClient)
+        expect(await sendAndRead(testClient, RECORDS)).toHaveLength(RECORDS)
+      }),
   )
 })
 
@@ -435,7 +448,7 @@ describe('on a node with TLS, SASL and ACLs', () => {
   describe.concurrent.each(named)('%s', (name, testClient) => {
     const [denied, wrongPassword] = expectedErrors[name]!
 
-    test.for(['SCRAM', 'mTLS'] as const)(
+    test.for<'SCRAM' | 'mTLS'>(runsVariants(testClient) ? ['SCRAM', 'mTLS'] : ['SCRAM'])(
       'creates, produces and consumes with %s, and reports an authorization error for another topic',
       (method, { skip }) => {
         const { bootstrap, access } = node.connectionFor(method)

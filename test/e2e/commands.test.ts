@@ -5,6 +5,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { selectCases } from '../support/thorough.ts'
 import { eventually } from '../support/eventually.ts'
 import { programs } from '../support/samsa-server.ts'
 
@@ -69,11 +70,15 @@ test('a node keeps running and shuts down cleanly after its stdout and stderr ar
   expect(await once(dev, 'exit')).toEqual([0, null])
 })
 
-test.each([
-  ['SIGTERM', 'dev', ['-p', '0']],
-  ['SIGINT', 'dev', ['-p', '0']],
-  ['SIGTERM', 'broker start', ['-c', 'node.properties', '--format']],
-] as const)(
+test.each(
+  selectCases<[NodeJS.Signals, string, string[]]>(
+    [['SIGTERM', 'dev', ['-p', '0']]],
+    [
+      ['SIGINT', 'dev', ['-p', '0']],
+      ['SIGTERM', 'broker start', ['-c', 'node.properties', '--format']],
+    ],
+  ),
+)(
   '%s stops %s right after startup, even if the process has other open handles',
   async (signal, command, args) => {
     const properties = `node.id=1

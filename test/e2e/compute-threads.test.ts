@@ -6,6 +6,7 @@ import { createBatchTools, createRealDoors, loadNodeAccelerators } from '@samsa/
 import { Admin, Consumer, Producer } from '@samsa/client'
 import { CODEC_GZIP, CODEC_LZ4, CODEC_SNAPPY, CODEC_ZSTD } from '@samsa/protocol'
 import { BrokerProcess } from '../support/broker-process.ts'
+import { selectCases } from '../support/thorough.ts'
 import { type InProcessNode, startInProcessNode } from './support/in-process-node.ts'
 
 const tools = createBatchTools(loadNodeAccelerators())
@@ -41,9 +42,12 @@ type ClientOptions = ReturnType<typeof clientOptions>
 /** Returns deterministic bytes that compress poorly. */
 function noise(seed: number, length: number): Buffer {
   let state = seed + 1
-  return Buffer.from(
-    Uint8Array.from({ length }, () => (state = (Math.imul(state, 48_271) + 1) >>> 0) >> 16),
-  )
+  const bytes = Buffer.alloc(length)
+  for (let at = 0; at < length; at++) {
+    state = (Math.imul(state, 48_271) + 1) >>> 0
+    bytes[at] = state >> 16
+  }
+  return bytes
 }
 
 /** Sends a mix of large and small batches, to check that validation in worker threads preserves their order. */
@@ -83,12 +87,16 @@ async function createTopic(options: ClientOptions, configs: Record<string, strin
   admin.close()
 }
 
-test.each([
-  ['gzip', CODEC_GZIP],
-  ['snappy', CODEC_SNAPPY],
-  ['lz4', CODEC_LZ4],
-  ['zstd', CODEC_ZSTD],
-])(
+test.each(
+  selectCases<[string, number]>(
+    [['zstd', CODEC_ZSTD]],
+    [
+      ['gzip', CODEC_GZIP],
+      ['snappy', CODEC_SNAPPY],
+      ['lz4', CODEC_LZ4],
+    ],
+  ),
+)(
   'large %s batches are validated in worker threads, which stop with the node',
   async (_name, codec) => {
     const { address, doors } = await startThreaded()
@@ -110,7 +118,7 @@ test("a worker thread recompresses batches to the topic's compression.type", asy
   expect(await readAll(options, values.length)).toEqual(values)
 })
 
-test('two nodes in one process have separate worker threads', async () => {
+test('two nodes in one process have separate worker threads', { tags: 'thorough' }, async () => {
   const [one, other] = [await startThreaded(), await startThreaded()]
   const options = [clientOptions(one.address), clientOptions(other.address)]
   for (const each of options) await createTopic(each)
@@ -130,7 +138,7 @@ async function namesOfThreads(pid: number): Promise<string[]> {
   return (await Promise.all(names)).map((name) => name.trim())
 }
 
-test.for(['sources', 'bundle'] as const)(
+test.for(selectCases<'bundle' | 'sources'>(['bundle'], ['sources']))(
   'a broker started from the %s starts worker threads on demand',
   async (program, { skip }) => {
     skip(process.platform !== 'linux', 'needs /proc to read thread names')

@@ -47,7 +47,7 @@ async function withCluster(use: (address: string) => void): Promise<void> {
 
 test(
   "a three-node data directory still requires three nodes after one node's data is removed",
-  { timeout: 3 * COMMAND_MS_MAX },
+  { tags: 'thorough', timeout: 3 * COMMAND_MS_MAX },
   async () => {
     await withCluster((address) => {
       samsa(`produce greetings -b ${address}`, 'hello\n')

@@ -1,6 +1,7 @@
 import { globSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { isThorough } from '../support/thorough.ts'
 import { type Command, commandsOf, fencesOf } from '../support/documents/fences.ts'
 import { DocumentReader, missingTool } from '../support/documents/reader.ts'
 
@@ -34,6 +35,9 @@ const given: Readonly<Record<string, readonly string[]>> = {
 /** Pages on which a `text` block directly after commands must match their output exactly. */
 const exactOutputPages: ReadonlySet<string> = new Set(['docs/producing-and-consuming.md'])
 
+/** The pages that a new user starts with. Only a thorough run tries the commands of the others. */
+const firstPages: ReadonlySet<string> = new Set(['README.md', 'docs/clusters.md'])
+
 let reader: DocumentReader
 
 beforeEach(() => {
@@ -45,32 +49,33 @@ afterEach(() => reader.close())
 const isElsewhere = ({ text }: Command): boolean =>
   elsewhere.some(([command]) => command.test(text))
 
-test.for(commandsByPage.filter(([, commands]) => !commands.every(isElsewhere)))(
-  'the commands in %s work as documented',
-  async ([page]) => {
-    const failed: string[] = []
-    const type = async (command: Command): Promise<void> => {
-      if (isElsewhere(command) || missingTool(command) !== undefined) return
-      const failure = await reader.type(command)
-      if (failure !== undefined) failed.push(failure)
-    }
-    for (const text of given[page] ?? []) await type({ line: 0, text })
-    let isPrinted = false
-    for (const fence of fencesOf(new URL(page, root))) {
-      if (fence.language === 'properties') reader.save('server.properties', fence)
-      const printed = reader.takePrinted()
-      if (fence.language === 'text' && isPrinted) expect(printed).toBe(fence.text)
-      isPrinted = false
-      if (fence.language !== 'sh') continue
-      const commands = commandsOf(fence)
-      for (const command of commands) await type(command)
-      isPrinted =
-        exactOutputPages.has(page) &&
-        commands.every((it) => !isElsewhere(it) && missingTool(it) === undefined)
-    }
-    expect(failed).toEqual([])
-  },
+const pagesToRun = commandsByPage.filter(
+  ([page, commands]) => (isThorough || firstPages.has(page)) && !commands.every(isElsewhere),
 )
+
+test.for(pagesToRun)('the commands in %s work as documented', async ([page]) => {
+  const failed: string[] = []
+  const type = async (command: Command): Promise<void> => {
+    if (isElsewhere(command) || missingTool(command) !== undefined) return
+    const failure = await reader.type(command)
+    if (failure !== undefined) failed.push(failure)
+  }
+  for (const text of given[page] ?? []) await type({ line: 0, text })
+  let isPrinted = false
+  for (const fence of fencesOf(new URL(page, root))) {
+    if (fence.language === 'properties') reader.save('server.properties', fence)
+    const printed = reader.takePrinted()
+    if (fence.language === 'text' && isPrinted) expect(printed).toBe(fence.text)
+    isPrinted = false
+    if (fence.language !== 'sh') continue
+    const commands = commandsOf(fence)
+    for (const command of commands) await type(command)
+    isPrinted =
+      exactOutputPages.has(page) &&
+      commands.every((it) => !isElsewhere(it) && missingTool(it) === undefined)
+  }
+  expect(failed).toEqual([])
+})
 
 test('every tool that the docs use is installed', ({ skip }) => {
   const commands = commandsByPage.flatMap(([, ofPage]) => ofPage).filter((it) => !isElsewhere(it))

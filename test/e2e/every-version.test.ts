@@ -43,6 +43,12 @@ function checkForLeaks(): void {
   after(() => node.expectHealthyWithoutLeaks())
 }
 
+/** The versions in which malformed requests are sent: the oldest and the newest, and all in a thorough run. */
+function selectVersions([oldest, newest]: readonly [number, number]): number[] {
+  const all = Array.from({ length: newest - oldest + 1 }, (_, index) => oldest + index)
+  return all.filter((version) => isThorough || version === oldest || version === newest)
+}
+
 describe("every version's response matches Apache Kafka's, including error codes", () => {
   checkForLeaks()
 
@@ -56,7 +62,7 @@ describe('a request with too many elements is rejected with an error response in
 
   test.for(served)('%s', async ([name, { versions, mayExpectNoResponse }]) => {
     const expected = mayExpectNoResponse === true ? CLOSED : 'INVALID_REQUEST'
-    for (let version = versions[0]; version <= versions[1]; version++) {
+    for (const version of selectVersions(versions)) {
       const request = tooManyTags(name, version)
       if (request === undefined) continue
       const frame = await samsa.frame(request, samsa.addressFor(name))
@@ -66,12 +72,12 @@ describe('a request with too many elements is rejected with an error response in
   })
 })
 
-describe('a truncated request closes the connection in every version', () => {
+describe('a truncated request closes the connection', () => {
   checkForLeaks()
 
   test.for(served)('%s', async ([name, { versions }]) => {
     const outcomes: string[] = []
-    for (let version = versions[0]; version <= versions[1]; version++) {
+    for (const version of selectVersions(versions)) {
       const request = truncatedRequest(name, version)
       if (request !== undefined)
         outcomes.push(`${version}: ${await samsa.raw(request, samsa.addressFor(name))}`)
@@ -89,7 +95,7 @@ describe('extreme int64 values get a response in every int64 field', () => {
   test.for(apis)('%s', async ([name, { versions }]) => {
     const outcomes: string[] = []
     for (const long of [2n ** 63n - 1n, -(2n ** 63n), 2n ** 53n]) {
-      for (let version = versions[0]; version <= versions[1]; version++) {
+      for (const version of selectVersions(versions)) {
         const { name: text, topicId } = await samsa.topic('long')
         const request = filledRequest(name, version, { text, topicId, long })
         const answer = await samsa.send(name, version, request)

@@ -5,6 +5,7 @@ import type { MisbehaviourName } from '../chaos/load/misbehaviours.ts'
 import type { LoadTarget } from '../chaos/load/target.ts'
 import { eventually } from '../support/eventually.ts'
 import { PlainClient } from '../support/plain-client.ts'
+import { selectCases } from '../support/thorough.ts'
 import { startInProcessNode, type InProcessNode } from './support/in-process-node.ts'
 
 const ROUNDS = 20
@@ -35,13 +36,19 @@ async function produce(): Promise<number> {
   return Number(answer.baseOffset)
 }
 
-test.each<[string, MisbehaviourName]>([
-  ['send a thousand requests in one write', 'pipelines'],
-  ['fetch large responses and never read them', 'slowReaders'],
-  ['half-close the connection during a fetch', 'halfOpenPeers'],
-  ['connect and disconnect a thousand times a second', 'connectsAndLeaves'],
-  ['disconnect in the middle of a request', 'quitters'],
-])('other clients are served and nothing leaks while clients %s', async (_, misbehaviour) => {
+test.each(
+  selectCases<[string, MisbehaviourName]>(
+    [
+      ['send a thousand requests in one write', 'pipelines'],
+      ['fetch large responses and never read them', 'slowReaders'],
+    ],
+    [
+      ['half-close the connection during a fetch', 'halfOpenPeers'],
+      ['connect and disconnect a thousand times a second', 'connectsAndLeaves'],
+      ['disconnect in the middle of a request', 'quitters'],
+    ],
+  ),
+)('other clients are served and nothing leaks while clients %s', async (_, misbehaviour) => {
   const culprit = await startChild('misbehave.ts', [misbehaviour, JSON.stringify(target)])
   try {
     for (let round = 0; round < ROUNDS; round++) {

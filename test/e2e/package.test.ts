@@ -19,6 +19,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { SAMSA_VERSION } from '@samsa/base'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { selectCases } from '../support/thorough.ts'
 import { copyExample } from '../install/examples.ts'
 import { runSmokeTest } from '../install/smoke-test.ts'
 import { run, shellIn, type Shell } from '../install/shell.ts'
@@ -147,31 +148,35 @@ function installBrokenBinary(): void {
   writeFileSync(join(directory, 'index.js'), "throw new Error('invalid ELF header')")
 }
 
-test('a node serves under ulimit -v and with a broken native library, and logs both once', async ({
-  skip,
-}) => {
-  skip(process.platform !== 'linux', 'the native library is used only on Linux')
-  installBrokenBinary()
-  const limited = ['sh', '-c', 'ulimit -v 8000000 && exec "$0" "$@"', installed('samsa.mjs')]
-  const { output } = await runSmokeTest(inNewDirectory(), limited)
-  expect(output).toMatch(/checksums\W+JavaScript/)
-  expect(output.match(/.*cannot load the native library.*/g)).toEqual([
-    expect.stringContaining('invalid ELF header'),
-  ])
-})
+test(
+  'a node serves under ulimit -v and with a broken native library, and logs both once',
+  { tags: 'thorough' },
+  async ({ skip }) => {
+    skip(process.platform !== 'linux', 'the native library is used only on Linux')
+    installBrokenBinary()
+    const limited = ['sh', '-c', 'ulimit -v 8000000 && exec "$0" "$@"', installed('samsa.mjs')]
+    const { output } = await runSmokeTest(inNewDirectory(), limited)
+    expect(output).toMatch(/checksums\W+JavaScript/)
+    expect(output.match(/.*cannot load the native library.*/g)).toEqual([
+      expect.stringContaining('invalid ELF header'),
+    ])
+  },
+)
 
-test('a separately installed koffi replaces a native library that fails to load', async ({
-  skip,
-}) => {
-  skip(process.platform !== 'linux', 'the native library is used only on Linux')
-  installBrokenBinary()
-  const link = join(shell.cwd, 'node_modules/koffi')
-  symlinkSync(dirname(createRequire(import.meta.url).resolve('koffi')), link)
-  onTestFinished(() => rmSync(link))
-  const { output } = await runSmokeTest(inNewDirectory(), [installed('samsa.mjs')])
-  expect(output).toMatch(/sendfile\W+true/)
-  expect(output).not.toContain('cannot load')
-})
+test(
+  'a separately installed koffi replaces a native library that fails to load',
+  { tags: 'thorough' },
+  async ({ skip }) => {
+    skip(process.platform !== 'linux', 'the native library is used only on Linux')
+    installBrokenBinary()
+    const link = join(shell.cwd, 'node_modules/koffi')
+    symlinkSync(dirname(createRequire(import.meta.url).resolve('koffi')), link)
+    onTestFinished(() => rmSync(link))
+    const { output } = await runSmokeTest(inNewDirectory(), [installed('samsa.mjs')])
+    expect(output).toMatch(/sendfile\W+true/)
+    expect(output).not.toContain('cannot load')
+  },
+)
 
 test('import and require return the same API, and the program exits once the node is stopped', async () => {
   const program = `import { createRequire } from 'node:module'
@@ -199,7 +204,7 @@ test.each(['22.14.0', '23.3.0'])('Node %s is rejected with a clear error', async
   ).toHaveLength(2)
 })
 
-test.each([1, 3])(
+test.each(selectCases([1], [3]))(
   'a test that does not stop its %d nodes still exits and leaves no directory',
   async (brokers) => {
     const program = `import { startKafka } from 'samsa/testing'
@@ -245,15 +250,19 @@ test.each([
   ['node-test', /^. pass 3$/m, ['--test']],
   ['connect-plugin', /^. pass 3$/m, ['--test']],
   ['vitest', /Tests {2}2 passed/, ['node_modules/vitest/vitest.mjs', 'run']],
-] as const)('the example for %s passes its tests', async (name, passed, args) => {
-  const example = copyExample(shell, name)
-  mkdirSync(join(example.cwd, 'node_modules'))
-  for (const one of ['kafkajs', 'vitest']) {
-    symlinkSync(join(repository, 'node_modules', one), join(example.cwd, 'node_modules', one))
-  }
-  const { stdout } = await run(example, [process.execPath, ...args])
-  expect(stdout).toMatch(passed)
-})
+] as const)(
+  'the example for %s passes its tests',
+  { tags: 'thorough' },
+  async (name, passed, args) => {
+    const example = copyExample(shell, name)
+    mkdirSync(join(example.cwd, 'node_modules'))
+    for (const one of ['kafkajs', 'vitest']) {
+      symlinkSync(join(repository, 'node_modules', one), join(example.cwd, 'node_modules', one))
+    }
+    const { stdout } = await run(example, [process.execPath, ...args])
+    expect(stdout).toMatch(passed)
+  },
+)
 
 test('Connect loads TypeScript from plugin.path, and a CommonJS package from samsa.plugins', async () => {
   const project = copyExample(inNewDirectory(), 'connect-plugin')
@@ -280,9 +289,13 @@ test('Connect loads TypeScript from plugin.path, and a CommonJS package from sam
   expect([stdout, stderr]).toEqual(['{"number":2} {"number":4}\n', ''])
 })
 
-test('the type declarations compile in strict projects without skipLibCheck', async () => {
-  const module = { type: 'module', module: 'nodenext', knowsNode: false } as const
-  expect(await findTypeErrors(shell, module)).toBe('')
-  const script = { type: 'commonjs', module: 'node16', knowsNode: true } as const
-  expect(await findTypeErrors(shell, script)).toBe('')
-})
+test(
+  'the type declarations compile in strict projects without skipLibCheck',
+  { tags: 'thorough' },
+  async () => {
+    const module = { type: 'module', module: 'nodenext', knowsNode: false } as const
+    expect(await findTypeErrors(shell, module)).toBe('')
+    const script = { type: 'commonjs', module: 'node16', knowsNode: true } as const
+    expect(await findTypeErrors(shell, script)).toBe('')
+  },
+)

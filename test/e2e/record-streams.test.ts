@@ -105,27 +105,31 @@ test('on Ctrl-C a producer exits after writing the records it has read', async (
   expect([await command.ended(), command.stderr]).toEqual([130, ''])
 })
 
-test('a producer that loses its broker reports its retries, then the records that were not written', async () => {
-  await produce('waited', 'a\n')
-  const reader = new Command('consume', 'waited', '--until', '5', '--timeout', '2s')
-  await reader.waitForOutput('a\n')
-  const command = new Command('produce', 'gone', '-o', 'json', '--timeout', '4s')
-  command.child.stdin.write('a\nb\n')
-  await command.waitForOutput('"offset":1}')
-  await broker.kill()
-  command.child.stdin.write('c\nd\n')
-  const port = broker.bootstrap.split(':')[1]
-  await command.waitForOutput('Still retrying after')
-  expect(command.stderr).toMatch(
-    new RegExp(`^samsa produce: .*:${port}: .* Still retrying after \\d+ s`),
-  )
-  expect(await command.ended()).toBe(1)
-  expect(command.stderr).toMatch(
-    /line 3 and 1 more (were not|may have been) written: Produce to gone-0: timed out after 4000 ms.*\nsamsa produce: 2 records were written, 2 (were not|may have been)\.\n/,
-  )
-  // This consumer was started with a limit on what to read, so it times out instead of waiting forever for the
-  // broker.
-  if (reader.child.exitCode === null) await reader.ended()
-  expect(reader.child.exitCode).toBe(1)
-  expect(reader.stderr).toMatch(new RegExp(`^samsa consume: timed out: .*:${port}`, 'm'))
-})
+test(
+  'a producer that loses its broker reports its retries, then the records that were not written',
+  { tags: 'thorough' },
+  async () => {
+    await produce('waited', 'a\n')
+    const reader = new Command('consume', 'waited', '--until', '5', '--timeout', '2s')
+    await reader.waitForOutput('a\n')
+    const command = new Command('produce', 'gone', '-o', 'json', '--timeout', '4s')
+    command.child.stdin.write('a\nb\n')
+    await command.waitForOutput('"offset":1}')
+    await broker.kill()
+    command.child.stdin.write('c\nd\n')
+    const port = broker.bootstrap.split(':')[1]
+    await command.waitForOutput('Still retrying after')
+    expect(command.stderr).toMatch(
+      new RegExp(`^samsa produce: .*:${port}: .* Still retrying after \\d+ s`),
+    )
+    expect(await command.ended()).toBe(1)
+    expect(command.stderr).toMatch(
+      /line 3 and 1 more (were not|may have been) written: Produce to gone-0: timed out after 4000 ms.*\nsamsa produce: 2 records were written, 2 (were not|may have been)\.\n/,
+    )
+    // This consumer was started with a limit on what to read, so it times out instead of waiting forever for the
+    // broker.
+    if (reader.child.exitCode === null) await reader.ended()
+    expect(reader.child.exitCode).toBe(1)
+    expect(reader.stderr).toMatch(new RegExp(`^samsa consume: timed out: .*:${port}`, 'm'))
+  },
+)

@@ -325,17 +325,21 @@ test('while Kafka is unreachable each status reports it once, and all changes ar
   ])
 })
 
-test('a thousand topics are created within 20 s, then compared and deleted, in batches of a hundred', async () => {
-  const all = Array.from({ length: 1000 }, (_, index) => `t${index}`)
-  for (const name of all) await bench.add(name, { partitions: 1, config: { 'flush.ms': 5 } })
-  const startMs = clock.monotonicMs()
-  await bench.start()
-  expect(clock.monotonicMs() - startMs).toBeLessThan(20_000)
-  expect(bench.all().filter(({ status }) => status?.topicId !== undefined)).toHaveLength(1000)
-  await bench.resync()
-  await bench.delete(...all)
-  expect([await names(), bench.all(), bench.requests.length]).toEqual([[], [], 40])
-})
+test(
+  'a thousand topics are created within 20 s, then compared and deleted, in batches of a hundred',
+  { tags: 'thorough' },
+  async () => {
+    const all = Array.from({ length: 1000 }, (_, index) => `t${index}`)
+    for (const name of all) await bench.add(name, { partitions: 1, config: { 'flush.ms': 5 } })
+    const startMs = clock.monotonicMs()
+    await bench.start()
+    expect(clock.monotonicMs() - startMs).toBeLessThan(20_000)
+    expect(bench.all().filter(({ status }) => status?.topicId !== undefined)).toHaveLength(1000)
+    await bench.resync()
+    await bench.delete(...all)
+    expect([await names(), bench.all(), bench.requests.length]).toEqual([[], [], 40])
+  },
+)
 
 /** Runs a scenario that kills and restarts the Topic Operator just before or after its nth admin call. */
 async function runWithKill(killAt: number, when: 'before' | 'after') {
@@ -377,19 +381,23 @@ async function runWithKill(killAt: number, when: 'before' | 'after') {
   return { calls, end }
 }
 
-test('the operator reaches the same final state if it is killed at any call', async () => {
-  const { calls, end } = await runWithKill(0, 'before')
-  expect(end).toEqual({
-    topics: ['t'],
-    made: { partitions: 2, configs: {} },
-    resources: [['b', [FINALIZER], 'Ready=True', true]],
-  })
-  for (let call = 1; call <= calls; call++) {
-    for (const when of ['before', 'after'] as const) {
-      expect((await runWithKill(call, when)).end, `${when} call ${call}`).toEqual(end)
+test(
+  'the operator reaches the same final state if it is killed at any call',
+  { tags: 'thorough' },
+  async () => {
+    const { calls, end } = await runWithKill(0, 'before')
+    expect(end).toEqual({
+      topics: ['t'],
+      made: { partitions: 2, configs: {} },
+      resources: [['b', [FINALIZER], 'Ready=True', true]],
+    })
+    for (let call = 1; call <= calls; call++) {
+      for (const when of ['before', 'after'] as const) {
+        expect((await runWithKill(call, when)).end, `${when} call ${call}`).toEqual(end)
+      }
     }
-  }
-})
+  },
+)
 
 const bidirectional = { importLabels: { 'strimzi.io/cluster': 'c' } }
 const MARKER = '__samsa_topic_operator'

@@ -238,14 +238,11 @@ test('balance moves nothing without confirmation, and evens out the brokers with
 })
 
 test.for([
-  ['broker empty 9', 1, 'broker 9 does not exist. Online brokers: 1, 2, 3.'],
-  ['broker fill 9', 1, 'broker 9 is offline.'],
   ['broker fill four', 2, '"four" is not a valid node ID'],
   ['balance --goals RackAwereGoal', 2, 'Did you mean RackAwareGoal?'],
   ['balance --disks --replace-offline', 2, '--disks cannot be used with --replace-offline'],
   ['balance --empty-log-dir /mnt/disk2', 2, 'expects a broker ID and a path'],
   ['partition reassign wide --replication-factor 4', 1, 'needs 4 online brokers'],
-  ['broker unregister 1', 1, 'run "samsa broker empty 1" first.'],
   ['controller add 4 localhost:9093', 2, 'is not a valid listener'],
   ['controller remove 3', 1, 'samsa cluster upgrade --feature kraft.version=1'],
   ['cluster downgrade', 2, 'specify what to downgrade'],
@@ -254,6 +251,20 @@ test.for([
   const ended = await samsa(line)
   expect([ended.code, ended.stderr]).toEqual([code, expect.stringContaining(reason)])
 })
+
+// Each of these commands retries for two seconds before it fails, so they run at the same time.
+test.for([
+  ['broker empty 9', 'broker 9 does not exist. Online brokers: 1, 2, 3.'],
+  ['broker fill 9', 'broker 9 is offline.'],
+  ['broker unregister 1', 'run "samsa broker empty 1" first.'],
+] as const)(
+  'samsa %s fails with the state of the broker',
+  { concurrent: true },
+  async ([line, reason]) => {
+    const ended = await run(line.split(' '), environment)
+    expect([ended.code, ended.stderr]).toEqual([1, expect.stringContaining(reason)])
+  },
+)
 
 test('a feature is downgraded and upgraded, and a dry run or a declined prompt changes nothing', async () => {
   const name = 'eligible.leader.replicas.version'

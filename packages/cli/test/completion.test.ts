@@ -90,7 +90,7 @@ test('fish completes commands with their descriptions, and files', ({ skip }) =>
   expect(complete('samsa config check serv')).toMatch(/^server\.properties/)
 })
 
-test('zsh completes what is typed at its prompt', ({ skip }) => {
+test('zsh completes what is typed at its prompt', { tags: 'thorough' }, ({ skip }) => {
   skip(!hasShell('zsh'), 'zsh is not installed')
   // Runs a real zsh prompt. After Tab, a key binding writes the completed line to a file.
   writeFileSync(

@@ -103,39 +103,47 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
     expect(compared).toBeGreaterThan(0)
   })
 
-  test('is unchanged after Samsa shuts down cleanly and restarts', async () => {
-    await using fixture = new LogFixture()
-    const manager = await openCopy(fixture, node)
-    const before = new Map<string, unknown>()
-    for (const log of manager.all()) {
-      before.set(log.name, [log.logStartOffset, log.logEndOffset, await visibleRecords(log)])
-    }
-    await manager.close()
-    const again = await openCopyAgain(fixture, manager)
-    for (const log of again.all()) {
-      const after = [log.logStartOffset, log.logEndOffset, await visibleRecords(log)]
-      expect([log.name, after]).toEqual([log.name, before.get(log.name)])
-    }
-    expect([...again.all()].length).toBe(before.size)
-  })
-
-  test('timestamp lookups return the first record at or after the timestamp', async () => {
-    await using fixture = new LogFixture()
-    const manager = await openCopy(fixture, node)
-    for (const log of manager.all()) {
-      if (isDamaged(node, log.name)) continue
-      const seen = await visibleRecords(log)
-      for (const timestamp of new Set(seen.map((record) => record.timestamp))) {
-        const first = seen.find((record) => record.timestamp >= timestamp)!
-        const found = await log.offsetForTimestamp(timestamp, log.logEndOffset)
-        if (found!.offset === first.offset) continue
-        // The timestamp lookup may return a transaction marker, which a consumer does not see.
-        const before = seen.filter((record) => record.offset === found!.offset)
-        expect([log.name, timestamp, before]).toEqual([log.name, timestamp, []])
-        expect(found!.offset).toBeLessThan(first.offset)
+  test(
+    'is unchanged after Samsa shuts down cleanly and restarts',
+    { tags: 'thorough' },
+    async () => {
+      await using fixture = new LogFixture()
+      const manager = await openCopy(fixture, node)
+      const before = new Map<string, unknown>()
+      for (const log of manager.all()) {
+        before.set(log.name, [log.logStartOffset, log.logEndOffset, await visibleRecords(log)])
       }
-    }
-  })
+      await manager.close()
+      const again = await openCopyAgain(fixture, manager)
+      for (const log of again.all()) {
+        const after = [log.logStartOffset, log.logEndOffset, await visibleRecords(log)]
+        expect([log.name, after]).toEqual([log.name, before.get(log.name)])
+      }
+      expect([...again.all()].length).toBe(before.size)
+    },
+  )
+
+  test(
+    'timestamp lookups return the first record at or after the timestamp',
+    { tags: 'thorough' },
+    async () => {
+      await using fixture = new LogFixture()
+      const manager = await openCopy(fixture, node)
+      for (const log of manager.all()) {
+        if (isDamaged(node, log.name)) continue
+        const seen = await visibleRecords(log)
+        for (const timestamp of new Set(seen.map((record) => record.timestamp))) {
+          const first = seen.find((record) => record.timestamp >= timestamp)!
+          const found = await log.offsetForTimestamp(timestamp, log.logEndOffset)
+          if (found!.offset === first.offset) continue
+          // The timestamp lookup may return a transaction marker, which a consumer does not see.
+          const before = seen.filter((record) => record.offset === found!.offset)
+          expect([log.name, timestamp, before]).toEqual([log.name, timestamp, []])
+          expect(found!.offset).toBeLessThan(first.offset)
+        }
+      }
+    },
+  )
 })
 
 const withTransactions = sampleNodes().filter(({ sample }) => sample.startsWith('single-'))

@@ -54,30 +54,34 @@ function read(log: PartitionLog, from: number): Promise<LogRead> {
   return new Promise((resolve) => log.read(offset(from), options, resolve))
 }
 
-test('hundreds of old segments are read concurrently with few open files', async () => {
-  const files = new OpenFiles()
-  await using fixture = new LogFixture({
-    diskOn: (below) => countingDisk(files.watch(below)),
-    config: { segmentBytes: BATCHES * 90, indexIntervalBytes: 80 },
-    limits: { openFilesMax: OPEN_FILES_MAX },
-  })
-  const written = await fixture.open()
-  const batches = Array.from({ length: BATCHES }, (_, seed) => batchOf({ seed }))
-  for (let segment = 0; segment < SEGMENTS; segment += 1) {
-    const bytes = Buffer.concat(batches)
-    const entry = { origin: 'client', leaderEpoch: leaderEpoch(0), bytes } as const
-    await new Promise((resolve) => written.append(entry, resolve))
-  }
-  await written.close()
-  const log = await fixture.open({ isCleanStop: true })
-  expect(log.segmentCount).toBe(SEGMENTS)
-  files.most = 0
-  const last = Array.from({ length: SEGMENTS }, (_, at) => at * BATCHES + BATCHES - 1)
-  const reads = await Promise.all(last.map((from) => read(log, from)))
-  for (const found of reads) found.release()
-  expect(reads.map(({ errorCode, baseOffset }) => errorCode || baseOffset)).toEqual(last)
-  expect(files.most).toBeLessThan(OPEN_FILES_MAX + RECENT)
-})
+test(
+  'hundreds of old segments are read concurrently with few open files',
+  { tags: 'thorough' },
+  async () => {
+    const files = new OpenFiles()
+    await using fixture = new LogFixture({
+      diskOn: (below) => countingDisk(files.watch(below)),
+      config: { segmentBytes: BATCHES * 90, indexIntervalBytes: 80 },
+      limits: { openFilesMax: OPEN_FILES_MAX },
+    })
+    const written = await fixture.open()
+    const batches = Array.from({ length: BATCHES }, (_, seed) => batchOf({ seed }))
+    for (let segment = 0; segment < SEGMENTS; segment += 1) {
+      const bytes = Buffer.concat(batches)
+      const entry = { origin: 'client', leaderEpoch: leaderEpoch(0), bytes } as const
+      await new Promise((resolve) => written.append(entry, resolve))
+    }
+    await written.close()
+    const log = await fixture.open({ isCleanStop: true })
+    expect(log.segmentCount).toBe(SEGMENTS)
+    files.most = 0
+    const last = Array.from({ length: SEGMENTS }, (_, at) => at * BATCHES + BATCHES - 1)
+    const reads = await Promise.all(last.map((from) => read(log, from)))
+    for (const found of reads) found.release()
+    expect(reads.map(({ errorCode, baseOffset }) => errorCode || baseOffset)).toEqual(last)
+    expect(files.most).toBeLessThan(OPEN_FILES_MAX + RECENT)
+  },
+)
 
 test('pinned files stay open, however many other files are opened', async () => {
   await using fixture = new LogFixture()

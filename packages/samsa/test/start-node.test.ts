@@ -50,24 +50,28 @@ async function endOffsetOf(brokers: string[], message?: string): Promise<string 
   return first?.high
 }
 
-test('cluster nodes run in one process, each from its server.properties, and re-form the cluster after a restart', async () => {
-  const nodes = await startAll('orders')
-  expect(nodes.map(({ clusterId, nodeId }) => [clusterId, nodeId])).toEqual([
-    ['orders', 1],
-    ['orders', 2],
-    ['orders', 3],
-  ])
-  const brokers = nodes.flatMap((node) => node.brokers)
-  expect(await endOffsetOf(brokers, 'hello')).toBe('1')
-  await nodes[0]!.stop()
-  expect(await endOffsetOf(brokers, 'again')).toBe('2')
-  await Promise.all(nodes.map((node) => node.stop()))
-  // A formatted node does not need `clusterId` again when a log directory is added.
-  appendFileSync(files[0]!, `,${join(folder, 'another')}`)
-  const later = await startAll()
-  expect(await endOffsetOf(brokers)).toBe('2')
-  await Promise.all(later.map((node) => node.stop()))
-})
+test(
+  'cluster nodes run in one process, each from its server.properties, and re-form the cluster after a restart',
+  { tags: 'thorough' },
+  async () => {
+    const nodes = await startAll('orders')
+    expect(nodes.map(({ clusterId, nodeId }) => [clusterId, nodeId])).toEqual([
+      ['orders', 1],
+      ['orders', 2],
+      ['orders', 3],
+    ])
+    const brokers = nodes.flatMap((node) => node.brokers)
+    expect(await endOffsetOf(brokers, 'hello')).toBe('1')
+    await nodes[0]!.stop()
+    expect(await endOffsetOf(brokers, 'again')).toBe('2')
+    await Promise.all(nodes.map((node) => node.stop()))
+    // A formatted node does not need `clusterId` again when a log directory is added.
+    appendFileSync(files[0]!, `,${join(folder, 'another')}`)
+    const later = await startAll()
+    expect(await endOffsetOf(brokers)).toBe('2')
+    await Promise.all(later.map((node) => node.stop()))
+  },
+)
 
 test('a new node of a multi-node cluster requires clusterId, and leaves no files behind', async () => {
   const reason = 'node 1 is not formatted, and a multi-node cluster needs clusterId'

@@ -116,22 +116,26 @@ test('a transaction survives the loss of its coordinator, and faults spare its m
   await writer.close()
 })
 
-test('after a rolling restart, each node serves the records that it missed', async () => {
-  await kafka.createTopic('rolled')
-  for (const node of kafka.nodes) {
-    await node.stop()
-    await kafka.produce('rolled', `without ${node.id}`)
-    await node.start()
-  }
-  const expected = ['without 1', 'without 2', 'without 3']
-  for (const { broker } of kafka.nodes) {
-    const leader = await kafka.leaderOf('rolled')
-    expect([broker, valuesOf(await kafka.read('rolled'))]).toEqual([broker, expected])
-    await leader.stop()
-    expect(valuesOf(await kafka.read('rolled'))).toEqual(expected)
-    await leader.start()
-  }
-})
+test(
+  'after a rolling restart, each node serves the records that it missed',
+  { tags: 'thorough' },
+  async () => {
+    await kafka.createTopic('rolled')
+    for (const node of kafka.nodes) {
+      await node.stop()
+      await kafka.produce('rolled', `without ${node.id}`)
+      await node.start()
+    }
+    const expected = ['without 1', 'without 2', 'without 3']
+    for (const { broker } of kafka.nodes) {
+      const leader = await kafka.leaderOf('rolled')
+      expect([broker, valuesOf(await kafka.read('rolled'))]).toEqual([broker, expected])
+      await leader.stop()
+      expect(valuesOf(await kafka.read('rolled'))).toEqual(expected)
+      await leader.start()
+    }
+  },
+)
 
 test('a fault applies to the node that receives the request, whichever node executes it', async () => {
   const topics = [{ topic: 'struck' }]
@@ -174,25 +178,33 @@ test('topics have three replicas by default, and tolerate one offline node', asy
   expect(valuesOf(await kafka.read('copies'))).toEqual(['written'])
 })
 
-test('a cluster whose nodes are all killed restarts with its data', async () => {
-  const own = await startKafka({ brokers: 3, storage: 'memory', timeoutMs: 60_000 })
-  await own.produce('kept', 'one')
-  await own.kill()
-  await expect(own.read('kept')).rejects.toThrow(
-    'This cluster is stopped. Call start() to restart it',
-  )
-  await own.start()
-  expect(valuesOf(await own.read('kept'))).toEqual(['one'])
-  await own.stop()
-})
+test(
+  'a cluster whose nodes are all killed restarts with its data',
+  { tags: 'thorough' },
+  async () => {
+    const own = await startKafka({ brokers: 3, storage: 'memory', timeoutMs: 60_000 })
+    await own.produce('kept', 'one')
+    await own.kill()
+    await expect(own.read('kept')).rejects.toThrow(
+      'This cluster is stopped. Call start() to restart it',
+    )
+    await own.start()
+    expect(valuesOf(await own.read('kept'))).toEqual(['one'])
+    await own.stop()
+  },
+)
 
-test('a node that is started without a quorum times out with the reason', async () => {
-  const own = await startKafka({ brokers: 3, storage: 'memory', timeoutMs: 3000 })
-  for (const node of own.nodes) await node.stop()
-  const reason =
-    'timed out after 3000 ms waiting for node 2 to start. Last seen: 0 of 3 nodes are running, too few to elect a controller.'
-  await expect(own.nodes[1]!.start()).rejects.toThrow(reason)
-})
+test(
+  'a node that is started without a quorum times out with the reason',
+  { tags: 'thorough' },
+  async () => {
+    const own = await startKafka({ brokers: 3, storage: 'memory', timeoutMs: 3000 })
+    for (const node of own.nodes) await node.stop()
+    const reason =
+      'timed out after 3000 ms waiting for node 2 to start. Last seen: 0 of 3 nodes are running, too few to elect a controller.'
+    await expect(own.nodes[1]!.start()).rejects.toThrow(reason)
+  },
+)
 
 test('a given directory has one subdirectory per node, and is rejected for a different number of nodes', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'samsa-kept-'))
@@ -216,7 +228,7 @@ test('a given directory has one subdirectory per node, and is rejected for a dif
   }
 })
 
-test('clusters run side by side independently', async () => {
+test('clusters run side by side independently', { tags: 'thorough' }, async () => {
   const options = { brokers: 3, topics: { own: 1 }, timeoutMs: 60_000 }
   const clusters = await Promise.all(
     ['disk', 'memory', 'memory'].map((storage) =>

@@ -203,7 +203,7 @@ describe('with openssl', () => {
   })
 })
 
-describe('with keytool', () => {
+describe('with keytool', { tags: 'thorough' }, () => {
   const named: string[] = []
   const keyPassword = { 'ssl.key.password': 'key-secret' }
 

@@ -46,7 +46,7 @@ export class MeasuredNode {
   /** Starts the node. Each override is a `key=value` config. */
   static async start(overrides: readonly string[] = []): Promise<MeasuredNode> {
     const entry = new URL('measured-process.ts', import.meta.url)
-    const child = fork(entry, overrides, { execArgv: ['--expose-gc'] })
+    const child = fork(entry, overrides, { execArgv: [] })
     const started = await Promise.race([once(child, 'message'), once(child, 'exit')])
     if (typeof started[0] !== 'object') throw new Error('the measured node did not start')
     return new MeasuredNode(child, started[0] as Addresses)

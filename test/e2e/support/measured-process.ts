@@ -1,6 +1,8 @@
 import { connect } from 'node:net'
 import { openSync, readdirSync, readlinkSync } from 'node:fs'
 import { setTimeout } from 'node:timers'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import { createMemoryPool } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { startInProcessNode } from './in-process-node.ts'
@@ -8,9 +10,13 @@ import type { ResourceUsage, LeakKind, MeasuredMessage } from './measured-messag
 
 /**
  * Child process of `MeasuredNode`, controlled by IPC messages. It runs only a node, so the process's resource usage
- * is the node's. Needs `--expose-gc`. Importing this file starts a node, so shared types are in
+ * is the node's. Importing this file starts a node, so shared types are in
  * `measured-messages.ts`.
  */
+
+// With this flag on the command line, the process could not use the compile cache that other processes have filled.
+setFlagsFromString('--expose-gc')
+const collectGarbage = runInNewContext('gc') as () => void
 
 const HEAP_LEAK_BYTES = 12 * 1024 * 1024
 
@@ -83,7 +89,7 @@ process.on('message', (message: MeasuredMessage) => {
     process.send?.('planted')
   } else if (message.ask === 'stop') void samsa.dispose().then(() => process.exit(0))
   else {
-    if (message.ask === 'collected') globalThis.gc?.()
+    if (message.ask === 'collected') collectGarbage()
     process.send?.(measureUsage())
   }
 })

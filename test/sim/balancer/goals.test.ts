@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest'
+import { isThorough } from '../../support/thorough.ts'
 import { runSeed } from './campaign.ts'
 
+const SEEDS = isThorough ? 150 : 50
+
 test('proposals for random clusters meet hard goals, keep earlier goals, and leave nothing for a second run', () => {
-  const outcomes = Array.from({ length: 150 }, (_, index) => {
+  const outcomes = Array.from({ length: SEEDS }, (_, index) => {
     try {
       return runSeed(index + 1)
     } catch (cause) {
@@ -10,6 +13,6 @@ test('proposals for random clusters meet hard goals, keep earlier goals, and lea
     }
   })
   const moving = outcomes.filter((one) => one.kind === 'proposed' && one.moves > 0)
-  expect(moving.length).toBeGreaterThan(75)
+  expect(moving.length).toBeGreaterThan(SEEDS / 2)
   expect(outcomes.filter((one) => one.kind === 'refused' && one.isAvoidable)).toEqual([])
 })

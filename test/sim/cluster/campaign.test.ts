@@ -3,7 +3,7 @@ import { selectCases } from '../../support/thorough.ts'
 import { runSeed, type SeedRequest, replayCommand } from './campaign.ts'
 
 const orders: readonly SeedRequest[] = [
-  ...selectCases([1, 2], [3, 4, 5, 6]).map((seed) => ({ nodes: 1, seed })),
+  ...selectCases([1], [2, 3, 4, 5, 6]).map((seed) => ({ nodes: 1, seed })),
   // With seed 638, a partition leader restarts as a follower with an empty log while a consumer is still
   // connecting to it.
   ...selectCases([638], [8]).map((seed) => ({ nodes: 4, seed, hasMoves: true })),
@@ -17,11 +17,15 @@ test.for(orders.map((order): [number, number, SeedRequest] => [order.nodes, orde
   },
 )
 
-test.for([
-  [3, 'a node is restarted in a rolling restart'],
-  [10, 'a node has a failing disk'],
-  [654, 'the active controller loses power'],
-] as const)('a cluster of 3 keeps its guarantees with seed %i, where %s', async ([seed, event]) => {
+test.for(
+  selectCases<[number, string]>(
+    [[654, 'the active controller loses power']],
+    [
+      [3, 'a node is restarted in a rolling restart'],
+      [10, 'a node has a failing disk'],
+    ],
+  ),
+)('a cluster of 3 keeps its guarantees with seed %i, where %s', async ([seed, event]) => {
   const order = { nodes: 3, seed }
   const { failure, seen } = await runSeed(order)
   expect(failure, replayCommand(order)).toBeUndefined()

@@ -6,7 +6,7 @@ import { MetadataWorld, type MetadataWorldOptions } from '../support/metadata-wo
 beforeAll(keepGuardsInstalled)
 
 /** Number of random operation sequences to crash-test. A one-off run with 1,500 passed. */
-const SEEDS = isThorough ? 40 : 12
+const SEEDS = isThorough ? 40 : 8
 
 /**
  * Crashes while a directory is being formatted. It must end up either fully formatted, or unformatted and ready to

@@ -1,6 +1,7 @@
 /** Tests a controller that restarts from an older disk, and so has forgotten its votes and acknowledgements. */
 import { readTextFile, replaceFile } from '@samsa/log'
 import { describe, expect, test } from 'vitest'
+import { selectCases } from '../../support/thorough.ts'
 import { type ClusterNode, copy, removeRecursively } from '../cluster/cluster-node.ts'
 import { compareReplicas } from '../cluster/replicas.ts'
 import { DATA } from '../support/simulated-node.ts'
@@ -190,7 +191,7 @@ describe('a voter with metadata that the restored majority has lost', () => {
   })
 })
 
-test.for(['123', '132', '213', '231', '312', '321'])(
+test.for(selectCases(['123', '312'], ['132', '213', '231', '321']))(
   'after a kill of all nodes with disk 3 rolled back, they can start in the order %s',
   (order) => {
     const it = new Restore()

@@ -2,6 +2,7 @@
 import { sleep } from '@samsa/base'
 import { Consumer, Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
+import { selectCases } from '../../support/thorough.ts'
 import { type ClientWorld, inClientWorld, textOf } from '../support/client-world.ts'
 import { type Tampering, TamperingNet } from '../support/tampering-net.ts'
 
@@ -32,7 +33,7 @@ async function runMember(
 }
 
 test('every record is consumed, and none twice once the faults have ended', async () => {
-  for (let seed = 1; seed <= 2; seed++) {
+  for (const seed of selectCases([1], [2])) {
     await inClientWorld(seed, async (world) => {
       const random = world.simulation.random(`faults/${seed}`)
       const { clock } = world

@@ -4,7 +4,6 @@ import { decodeCheckpoint, encodeOffsetSync, type Flow, flowKeys, readFlow } fro
 import { failOverGroup, type GroupStatus, readMirrorStatus } from '@samsa/mirror/status'
 import { parseConfig, type Properties } from '@samsa/connect/api'
 import { expect, test } from 'vitest'
-import { isThorough } from '../../support/thorough.ts'
 import { textOf } from '../support/client-world.ts'
 import { type Alias, MirrorWorld, type SimCluster } from './mirror-world.ts'
 
@@ -175,35 +174,38 @@ test('a synced offset moves back once a second mirror has recorded copies that i
     expect(await unread(B, 'A.t')).toBe('')
   }))
 
-test('offsets of a deleted remote topic are not used for its successor', ({ skip }) => {
-  skip(!isThorough, 'SAMSA_TEST_THOROUGH is not set')
-  return new MirrorWorld().run(async (world) => {
-    const { A, B } = world
-    const flow = await flowOf(world, 'A')
-    const recreate = async (): Promise<void> => {
-      await B.admin.deleteTopic('A.t')
-      await B.admin.createTopic({ name: 'A.t' })
-    }
-    await A.admin.createTopic({ name: 't' })
-    await produce(A, 'abcdef')
-    await commit(A, 't', 4)
-    await world.mirror('Source', 'A', { topics: 't' })
-    await world.mirror('Checkpoint', 'A', SYNC)
-    await untilUnread(world, 'B', 'A.t', 'ef')
-    await A.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 3 }])
-    await recreate()
-    await untilUnread(world, 'B', 'A.t', 'ef')
-    expect((await B.read('A.t')).map(textOf).join('')).toBe('def')
+test(
+  'offsets of a deleted remote topic are not used for its successor',
+  { tags: 'thorough' },
+  () => {
+    return new MirrorWorld().run(async (world) => {
+      const { A, B } = world
+      const flow = await flowOf(world, 'A')
+      const recreate = async (): Promise<void> => {
+        await B.admin.deleteTopic('A.t')
+        await B.admin.createTopic({ name: 'A.t' })
+      }
+      await A.admin.createTopic({ name: 't' })
+      await produce(A, 'abcdef')
+      await commit(A, 't', 4)
+      await world.mirror('Source', 'A', { topics: 't' })
+      await world.mirror('Checkpoint', 'A', SYNC)
+      await untilUnread(world, 'B', 'A.t', 'ef')
+      await A.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 3 }])
+      await recreate()
+      await untilUnread(world, 'B', 'A.t', 'ef')
+      expect((await B.read('A.t')).map(textOf).join('')).toBe('def')
 
-    await world.stopWorker('B1')
-    await recreate()
-    await using onB = new Producer(B.options())
-    await onB.sendAll('ef'.split('').map((value) => ({ topic: 'A.t', value })))
-    A.nodes[0]!.kill('process')
-    const { partitions } = await failOverGroup(flow, GROUP, ALL)
-    expect(partitions).toMatchObject([{ action: 'untranslated' }])
-  })
-})
+      await world.stopWorker('B1')
+      await recreate()
+      await using onB = new Producer(B.options())
+      await onB.sendAll('ef'.split('').map((value) => ({ topic: 'A.t', value })))
+      A.nodes[0]!.kill('process')
+      const { partitions } = await failOverGroup(flow, GROUP, ALL)
+      expect(partitions).toMatchObject([{ action: 'untranslated' }])
+    })
+  },
+)
 
 test("without a map, Apache's syncs are used, and a group with members on the target is left alone", () =>
   new MirrorWorld().run(async (world) => {
@@ -234,81 +236,82 @@ test("without a map, Apache's syncs are used, and a group with members on the ta
     expect(await groupOf(flow)).toMatchObject({ state: 'would-reread', rereadRecords: 3 })
   }))
 
-test('old offsets translate through transforms that rename and drop, until the source deletes them', ({
-  skip,
-}) => {
-  skip(!isThorough, 'SAMSA_TEST_THOROUGH is not set')
-  return new MirrorWorld().run(async (world) => {
-    const { A, B } = world
-    const flow = await flowOf(world, 'A')
-    await A.admin.createTopic({ name: 't' })
-    await B.admin.createTopic({ name: 'renamed' })
-    await using producer = new Producer(A.options())
-    // Each dropped record ends a run, so that the map has four chunks.
-    const values = Array.from({ length: 1600 }, (_, at) => (at % 2 === 0 ? 'x' : null))
-    await producer.sendAll(values.map((value) => ({ topic: 't', key: 'k', value })))
-    await commit(A, 't', 101)
-    await world.mirror('Source', 'A', {
-      topics: 't',
-      transforms: 'drop,rename',
-      'transforms.drop.type': 'Filter',
-      'transforms.drop.predicate': 'empty',
-      'transforms.rename.type': 'RegexRouter',
-      'transforms.rename.regex': 'A.t',
-      'transforms.rename.replacement': 'renamed',
-      predicates: 'empty',
-      'predicates.empty.type': 'RecordIsTombstone',
+test(
+  'old offsets translate through transforms that rename and drop, until the source deletes them',
+  { tags: 'thorough' },
+  () => {
+    return new MirrorWorld().run(async (world) => {
+      const { A, B } = world
+      const flow = await flowOf(world, 'A')
+      await A.admin.createTopic({ name: 't' })
+      await B.admin.createTopic({ name: 'renamed' })
+      await using producer = new Producer(A.options())
+      // Each dropped record ends a run, so that the map has four chunks.
+      const values = Array.from({ length: 1600 }, (_, at) => (at % 2 === 0 ? 'x' : null))
+      await producer.sendAll(values.map((value) => ({ topic: 't', key: 'k', value })))
+      await commit(A, 't', 101)
+      await world.mirror('Source', 'A', {
+        topics: 't',
+        transforms: 'drop,rename',
+        'transforms.drop.type': 'Filter',
+        'transforms.drop.predicate': 'empty',
+        'transforms.rename.type': 'RegexRouter',
+        'transforms.rename.regex': 'A.t',
+        'transforms.rename.replacement': 'renamed',
+        predicates: 'empty',
+        'predicates.empty.type': 'RecordIsTombstone',
+      })
+      const topicOf = async () => (await readMirrorStatus(flow, ALL)).topics[0]!
+      const translate = async () =>
+        (await groupOf(flow))!.partitions.find((it) => it.remoteTopic === 'renamed')
+      await world.until('t is copied', async () => (await topicOf()).lagRecords === 0)
+      expect((await topicOf()).remoteTopic).toBe('renamed')
+      expect(await translate()).toMatchObject({ translatedOffset: 51, isExact: true })
+
+      await A.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 1100 }])
+      await world.sleep(61_000)
+      expect(await translate()).toMatchObject({ translatedOffset: 0, isExact: false })
+      await commit(A, 't', 1100)
+      expect(await translate()).toMatchObject({ translatedOffset: 550, isExact: true })
     })
-    const topicOf = async () => (await readMirrorStatus(flow, ALL)).topics[0]!
-    const translate = async () =>
-      (await groupOf(flow))!.partitions.find((it) => it.remoteTopic === 'renamed')
-    await world.until('t is copied', async () => (await topicOf()).lagRecords === 0)
-    expect((await topicOf()).remoteTopic).toBe('renamed')
-    expect(await translate()).toMatchObject({ translatedOffset: 51, isExact: true })
+  },
+)
 
-    await A.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 1100 }])
-    await world.sleep(61_000)
-    expect(await translate()).toMatchObject({ translatedOffset: 0, isExact: false })
-    await commit(A, 't', 1100)
-    expect(await translate()).toMatchObject({ translatedOffset: 550, isExact: true })
-  })
-})
+test(
+  'a user who may not read the offset map gets a warning, and offsets from the syncs',
+  { tags: 'thorough' },
+  () => {
+    const B = [
+      'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found=true',
+    ]
+    return new MirrorWorld({ properties: { B } }).run(async (world) => {
+      const flow = await flowOf(world, 'A')
+      await world.A.admin.createTopic({ name: 't' })
+      await produce(world.A, 'abc')
+      await commit(world.A, 't', 3)
+      await world.mirror('Source', 'A', { topics: 't' })
+      const isExact = async () => (await groupOf(flow))?.partitions[0]?.isExact === true
+      await world.until('the offset is translated', isExact)
+      const resource = { resourceType: 'topic', resourceName: 'mm2-offset-map.A.internal' } as const
+      const rule = {
+        principal: 'User:*',
+        host: '*',
+        permission: 'allow',
+        operation: 'write',
+      } as const
+      await world.B.admin.createAcls([{ ...resource, patternType: 'literal', ...rule }])
+      await world.sleep(1000)
+      const { groups, warnings } = await readMirrorStatus(flow, ALL)
+      expect(warnings).toEqual([
+        expect.stringContaining('cannot read topic mm2-offset-map.A.internal'),
+      ])
+      expect(groups[0]!.partitions).toMatchObject([{ translatedOffset: 3, isExact: false }])
+    })
+  },
+)
 
-test('a user who may not read the offset map gets a warning, and offsets from the syncs', ({
-  skip,
-}) => {
-  skip(!isThorough, 'SAMSA_TEST_THOROUGH is not set')
-  const B = [
-    'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'allow.everyone.if.no.acl.found=true',
-  ]
-  return new MirrorWorld({ properties: { B } }).run(async (world) => {
-    const flow = await flowOf(world, 'A')
-    await world.A.admin.createTopic({ name: 't' })
-    await produce(world.A, 'abc')
-    await commit(world.A, 't', 3)
-    await world.mirror('Source', 'A', { topics: 't' })
-    const isExact = async () => (await groupOf(flow))?.partitions[0]?.isExact === true
-    await world.until('the offset is translated', isExact)
-    const resource = { resourceType: 'topic', resourceName: 'mm2-offset-map.A.internal' } as const
-    const rule = {
-      principal: 'User:*',
-      host: '*',
-      permission: 'allow',
-      operation: 'write',
-    } as const
-    await world.B.admin.createAcls([{ ...resource, patternType: 'literal', ...rule }])
-    await world.sleep(1000)
-    const { groups, warnings } = await readMirrorStatus(flow, ALL)
-    expect(warnings).toEqual([
-      expect.stringContaining('cannot read topic mm2-offset-map.A.internal'),
-    ])
-    expect(groups[0]!.partitions).toMatchObject([{ translatedOffset: 3, isExact: false }])
-  })
-})
-
-test('with the identity policy, a group fails over and back too', ({ skip }) => {
-  skip(!isThorough, 'SAMSA_TEST_THOROUGH is not set')
+test('with the identity policy, a group fails over and back too', { tags: 'thorough' }, () => {
   return new MirrorWorld().run(async (world) => {
     const { A, B } = world
     const policy = {

@@ -10,6 +10,7 @@ import {
   produceApi,
 } from '@samsa/protocol'
 import { describe, expect, test } from 'vitest'
+import { isThorough } from '../../support/thorough.ts'
 import { TamperingNet } from '../support/tampering-net.ts'
 import {
   type CopyWorld,
@@ -21,7 +22,6 @@ import {
   SYNCS_TOPIC,
 } from './copy-world.ts'
 
-const isThorough = process.env['SAMSA_TEST_THOROUGH'] === '1'
 const TOLERANT = { 'errors.tolerance': 'all' }
 const WITH_TRANSFORM = {
   transforms: 'drop',
@@ -375,8 +375,7 @@ describe('a problem on the target', () => {
       expect(task.seen.warnings).toEqual([expect.stringMatching(/t-0 offset 1: .*INVALID_RECORD/)])
     }))
 
-  test('the task stops reading while the target is down', ({ skip }) => {
-    skip(!isThorough, 'SAMSA_TEST_THOROUGH is not set')
+  test('the task stops reading while the target is down', { tags: 'thorough' }, () => {
     return inCopyWorld(
       async (world) => {
         // Each of these records is encoded again, so the metric counts those that the task has read.
@@ -395,33 +394,34 @@ describe('a problem on the target', () => {
     )
   })
 
-  test('fetched bytes count toward the limit even if little is left of them to send', ({
-    skip,
-  }) => {
-    skip(!isThorough, 'SAMSA_TEST_THOROUGH is not set')
-    return inCopyWorld(
-      async (world) => {
-        await recreate(world.a, 't', { 'message.timestamp.type': 'LogAppendTime' })
-        await world.a.write([['0']])
-        const task = world.mirror({ 'source.consumer.isolation.level': 'read_committed' })
-        await world.untilCopied(1)
-        world.b.host.kill()
-        await using producer = new Producer({ ...world.a.options, transactionalId: 'x' })
-        await producer.initTransactions()
-        for (let round = 0; round < 50; round++) {
-          producer.beginTransaction()
-          await producer.send({ topic: 't', value: 'x'.repeat(1_000_000) })
-          await world.a.write([['kept']])
-          await producer.abortTransaction()
-        }
-        await sleep(world.clock, 10_000)
-        expect(metricOf(task, 'reencoded_records_total')).toSatisfy(
-          (count: number) => count > 10 && count < 40,
-        )
-      },
-      { tinyDeliveryChance: 0 },
-    )
-  })
+  test(
+    'fetched bytes count toward the limit even if little is left of them to send',
+    { tags: 'thorough' },
+    () => {
+      return inCopyWorld(
+        async (world) => {
+          await recreate(world.a, 't', { 'message.timestamp.type': 'LogAppendTime' })
+          await world.a.write([['0']])
+          const task = world.mirror({ 'source.consumer.isolation.level': 'read_committed' })
+          await world.untilCopied(1)
+          world.b.host.kill()
+          await using producer = new Producer({ ...world.a.options, transactionalId: 'x' })
+          await producer.initTransactions()
+          for (let round = 0; round < 50; round++) {
+            producer.beginTransaction()
+            await producer.send({ topic: 't', value: 'x'.repeat(1_000_000) })
+            await world.a.write([['kept']])
+            await producer.abortTransaction()
+          }
+          await sleep(world.clock, 10_000)
+          expect(metricOf(task, 'reencoded_records_total')).toSatisfy(
+            (count: number) => count > 10 && count < 40,
+          )
+        },
+        { tinyDeliveryChance: 0 },
+      )
+    },
+  )
 
   test('a reader whose buffer is full stops fetching', () =>
     inCopyWorld(async ({ a, clock }) => {

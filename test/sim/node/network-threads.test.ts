@@ -63,15 +63,19 @@ class ThreadedNode extends SaslWorld {
   }
 }
 
-test('a cluster keeps its guarantees while network threads stall and die', async () => {
-  const order = { nodes: 3, seed: 4, hasNetworkThreads: true }
-  const { failure, seen } = await runSeed(order)
-  expect(failure, replayCommand(order)).toBeUndefined()
-  const { fetchResponse, inlineRead, kill, produceRequest, stall } = threadEvents
-  expect(seen.map(([what]) => what)).toEqual(
-    expect.arrayContaining([produceRequest, fetchResponse, inlineRead, kill, stall]),
-  )
-})
+test(
+  'a cluster keeps its guarantees while network threads stall and die',
+  { tags: 'thorough' },
+  async () => {
+    const order = { nodes: 3, seed: 4, hasNetworkThreads: true }
+    const { failure, seen } = await runSeed(order)
+    expect(failure, replayCommand(order)).toBeUndefined()
+    const { fetchResponse, inlineRead, kill, produceRequest, stall } = threadEvents
+    expect(seen.map(([what]) => what)).toEqual(
+      expect.arrayContaining([produceRequest, fetchResponse, inlineRead, kill, stall]),
+    )
+  },
+)
 
 test('a thread assembles and checks Produce requests only after a SASL login', () => {
   const world = new ThreadedNode()

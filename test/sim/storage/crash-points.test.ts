@@ -14,6 +14,11 @@ beforeAll(keepGuardsInstalled)
 const STRIDE = isThorough ? 83 : 249
 const OPERATIONS_MIN = 100
 
+/** Two of the three long scripts of random operations run only in a thorough run. */
+const scripts = crashScripts.filter(
+  ({ name }) => isThorough || !/^anything(-compacted)?$/.test(name),
+)
+
 const reportsByScript = new Map<CrashScript, ScriptReport>()
 
 /** Runs a crash test script and caches its report, because two tests need it. */
@@ -24,7 +29,7 @@ async function reportOf(script: CrashScript): Promise<ScriptReport> {
   return report
 }
 
-test.each(crashScripts)(
+test.each(scripts)(
   'a crash before any disk operation loses no guaranteed data: $name',
   async (script) => {
     const { operations, tried, failures } = await reportOf(script)
@@ -38,7 +43,7 @@ test('every operation of the Disk interface occurs in the scripts', async () => 
   const { disk } = new Simulation({ seed: 1 }).host('node').doors
   const door = Object.getOwnPropertyNames(Object.getPrototypeOf(disk))
   const reports = []
-  for (const script of crashScripts) reports.push(await reportOf(script))
+  for (const script of scripts) reports.push(await reportOf(script))
   const calls = new Set(reports.flatMap((report) => [...report.calls]))
   expect(door.length).toBeGreaterThan(15)
   const outsideInterface = ['constructor', 'heldPaths', 'readBorrowed']

@@ -6,7 +6,7 @@ import { crashAt, eventsOf } from '../support/log-crash.ts'
 beforeAll(keepGuardsInstalled)
 
 /** Number of random operation sequences to crash-test. A one-off run with 18,000 passed. */
-const SEEDS = isThorough ? 60 : 18
+const SEEDS = isThorough ? 60 : 8
 
 const modes = ['process', ...crashModes] as const
 /** The crash modes take turns, so that every event is tried in one mode. A thorough run tries it in all modes. */

@@ -6,7 +6,7 @@ import { crashAt, eventsOf } from '../support/log-crash.ts'
 beforeAll(keepGuardsInstalled)
 
 /** Number of random operation sequences to crash-test. A one-off run with 4,000 passed. */
-const SEEDS = isThorough ? 40 : 12
+const SEEDS = isThorough ? 40 : 8
 
 const modes = ['process', ...crashModes] as const
 

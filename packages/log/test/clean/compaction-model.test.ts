@@ -98,6 +98,7 @@ test.each([
   async (_how, dedupeBufferBytes) => {
     const steps = fc.array(step, { minLength: 5, maxLength: 60, size: 'max' })
     const property = fc.asyncProperty(steps, (all) => play(all, dedupeBufferBytes))
-    await expect(fc.assert(property, { numRuns: 10 })).resolves.toBeUndefined()
+    const numRuns = process.env['SAMSA_TEST_THOROUGH'] === '1' ? 10 : 4
+    await expect(fc.assert(property, { numRuns })).resolves.toBeUndefined()
   },
 )

@@ -10,6 +10,9 @@ import { stories } from '../stories/stories.ts'
 import { ClusterWorld } from '../support/cluster-world.ts'
 
 const isEverywhere = process.env['SAMSA_KILL_EVERYWHERE'] === '1'
+const isThorough = process.env['SAMSA_TEST_THOROUGH'] === '1'
+/** The first stories create, reconfigure, roll and scale a cluster. Only a thorough run plays the others. */
+const SAMPLED_STORIES = 6
 const SEED = 1
 const SETTLINGS_MAX = 30
 const TEST_MS_MAX = 900_000
@@ -32,7 +35,9 @@ let killed: ReturnType<typeof inMemory>
 beforeAll(() => void ([calm, killed] = [inMemory(), inMemory()]))
 afterAll(() => Promise.all([calm.operator.stop(), killed.operator.stop()]))
 
-test.for(stories.map((story, at) => [story.name, story, SEED + at] as const))(
+const cases = stories.map((story, at) => [story.name, story, SEED + at] as const)
+
+test.for(isEverywhere || isThorough ? cases : cases.slice(0, SAMPLED_STORIES))(
   'however often the operator is killed, the final state is the same when %s',
   { timeout: TEST_MS_MAX },
   async ([, story, seed]) => {

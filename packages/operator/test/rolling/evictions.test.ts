@@ -21,7 +21,6 @@ import type { KafkaNodePool } from '../../src/resources/node-pool.ts'
 import { cluster, kafka, named, pool, Story } from '../cluster/fixture.ts'
 import { changeSpec } from './fixture.ts'
 
-const isThorough = process.env['SAMSA_TEST_THOROUGH'] === '1'
 const POLL_MS = 10_000
 const CRASH_LOOP = {
   phase: 'Running',
@@ -153,93 +152,95 @@ test('the budget closes before a pod is created or restarted, and an earlier che
   expect(story.names(podKind).sort()).toEqual(ALL)
 })
 
-test('a degraded cluster lets only a pod go that it can spare, within maxUnavailable', async ({
-  skip,
-}) => {
-  skip(!isThorough, 'set SAMSA_TEST_THOROUGH=1 to run it')
-  const story = await guardedStory(pool('b', { roles: ['broker'] }))
-  const { outOfSync } = story.kafka.memoryOf(cluster)
-  outOfSync.add(2)
-  await story.pass(POLL_MS)
-  expect(evictable(story)).toEqual([])
-  // A reconciliation neither opens nor deletes the closed budget.
-  const reconcile = () =>
-    story.change(podKind, 'my-a-0', { metadata: { labels: { wakes: 'all' } } })
-  expect(await story.writesOf(reconcile)).toHaveLength(1)
-  // A drain that starts while the budget is closed is reported too.
-  await host(story, 'my-a-0', { unschedulable: true })
-  expect(blockedNotes(story)).toEqual([messageOf(story)])
-  story.failing.set('get Node', httpStatus.forbidden)
-  await host(story, 'my-b-3', { taints: [{ key: 'karpenter.sh/disrupted' }] })
-  expect(evictable(story)).toEqual(['my-a-2'])
-  story.failing.clear()
-  const switched = await story.writesOf(() => story.pass(1000))
-  expect(switched).toHaveLength(2)
-  expect(evictable(story)).toEqual(['my-b-3'])
+test(
+  'a degraded cluster lets only a pod go that it can spare, within maxUnavailable',
+  { tags: 'thorough' },
+  async () => {
+    const story = await guardedStory(pool('b', { roles: ['broker'] }))
+    const { outOfSync } = story.kafka.memoryOf(cluster)
+    outOfSync.add(2)
+    await story.pass(POLL_MS)
+    expect(evictable(story)).toEqual([])
+    // A reconciliation neither opens nor deletes the closed budget.
+    const reconcile = () =>
+      story.change(podKind, 'my-a-0', { metadata: { labels: { wakes: 'all' } } })
+    expect(await story.writesOf(reconcile)).toHaveLength(1)
+    // A drain that starts while the budget is closed is reported too.
+    await host(story, 'my-a-0', { unschedulable: true })
+    expect(blockedNotes(story)).toEqual([messageOf(story)])
+    story.failing.set('get Node', httpStatus.forbidden)
+    await host(story, 'my-b-3', { taints: [{ key: 'karpenter.sh/disrupted' }] })
+    expect(evictable(story)).toEqual(['my-a-2'])
+    story.failing.clear()
+    const switched = await story.writesOf(() => story.pass(1000))
+    expect(switched).toHaveLength(2)
+    expect(evictable(story)).toEqual(['my-b-3'])
 
-  expect(messageOf(story)).toMatch(/^Only pod my-b-3 can be evicted. Pod my-a-0 .* orders-0/)
+    expect(messageOf(story)).toMatch(/^Only pod my-b-3 can be evicted. Pod my-a-0 .* orders-0/)
 
-  // A pod's failure ends the exemption without a query of the cluster, which could take seconds.
-  story.kubelet.hold('my-a-2', { phase: 'Pending' })
-  await story.kubelet.step()
-  await turn()
-  expect([evictable(story), messageOf(story)]).toEqual([[], 'Pod my-a-2 is not ready.'])
-  await story.settle()
-  expect(messageOf(story)).toContain('pod my-a-2 is not ready, and maxUnavailable is 1')
-  // The Pending pod does not take the exemption, although it is on a cordoned node too.
-  await host(story, 'my-a-2', { unschedulable: true })
-  await limit(story, 2)
-  expect(evictable(story)).toEqual(['my-b-3'])
-  story.kafka.setTopic(cluster, 'pairs', [[2, 3]], 2)
-  await story.pass(POLL_MS)
-  expect(evictable(story)).toEqual([])
-  // A pod without a process can go even if more than maxUnavailable pods are down.
-  await limit(story, 1)
-  story.kubelet.hold('my-b-3', CRASH_LOOP)
-  await story.settle()
-  expect(blockOf(budgetOf(story))?.exempt).toBe('my-b-3')
-  story.kubelet.release('my-b-3')
+    // A pod's failure ends the exemption without a query of the cluster, which could take seconds.
+    story.kubelet.hold('my-a-2', { phase: 'Pending' })
+    await story.kubelet.step()
+    await turn()
+    expect([evictable(story), messageOf(story)]).toEqual([[], 'Pod my-a-2 is not ready.'])
+    await story.settle()
+    expect(messageOf(story)).toContain('pod my-a-2 is not ready, and maxUnavailable is 1')
+    // The Pending pod does not take the exemption, although it is on a cordoned node too.
+    await host(story, 'my-a-2', { unschedulable: true })
+    await limit(story, 2)
+    expect(evictable(story)).toEqual(['my-b-3'])
+    story.kafka.setTopic(cluster, 'pairs', [[2, 3]], 2)
+    await story.pass(POLL_MS)
+    expect(evictable(story)).toEqual([])
+    // A pod without a process can go even if more than maxUnavailable pods are down.
+    await limit(story, 1)
+    story.kubelet.hold('my-b-3', CRASH_LOOP)
+    await story.settle()
+    expect(blockOf(budgetOf(story))?.exempt).toBe('my-b-3')
+    story.kubelet.release('my-b-3')
 
-  await limit(story, 4)
-  expect(evictable(story)).toHaveLength(3)
-  await limit(story, 0)
-  outOfSync.clear()
-  story.kubelet.release('my-a-2')
-  await story.pass(POLL_MS)
-  expect([evictable(story), messageOf(story)]).toEqual([[], undefined])
-  await limit(story, 2)
-  expect(budgetOf(story)).toHaveProperty('spec.minAvailable', 3)
-})
+    await limit(story, 4)
+    expect(evictable(story)).toHaveLength(3)
+    await limit(story, 0)
+    outOfSync.clear()
+    story.kubelet.release('my-a-2')
+    await story.pass(POLL_MS)
+    expect([evictable(story), messageOf(story)]).toEqual([[], undefined])
+    await limit(story, 2)
+    expect(budgetOf(story)).toHaveProperty('spec.minAvailable', 3)
+  },
+)
 
-test('the budget stays strict during a stalled scale-down or a pause, and is guarded again after its deletion', async ({
-  skip,
-}) => {
-  skip(!isThorough, 'set SAMSA_TEST_THOROUGH=1 to run it')
-  const story = await guardedStory(pool('b', { roles: ['broker'] }))
-  story.failing.set('apply StrimziPodSet', httpStatus.forbidden)
-  const writes = await story.writesOf(() =>
-    story.change(nodePoolKind, 'b', { spec: { replicas: 0 } }),
-  )
-  expect(story.names(podKind)).toHaveLength(4)
-  expect(writes).not.toContainEqual(expect.stringContaining('Budget'))
-  story.failing.clear()
-  await story.pass(POLL_MS)
-  expect(budgetOf(story)).toHaveProperty('spec.minAvailable', 2)
+test(
+  'the budget stays strict during a stalled scale-down or a pause, and is guarded again after its deletion',
+  { tags: 'thorough' },
+  async () => {
+    const story = await guardedStory(pool('b', { roles: ['broker'] }))
+    story.failing.set('apply StrimziPodSet', httpStatus.forbidden)
+    const writes = await story.writesOf(() =>
+      story.change(nodePoolKind, 'b', { spec: { replicas: 0 } }),
+    )
+    expect(story.names(podKind)).toHaveLength(4)
+    expect(writes).not.toContainEqual(expect.stringContaining('Budget'))
+    story.failing.clear()
+    await story.pass(POLL_MS)
+    expect(budgetOf(story)).toHaveProperty('spec.minAvailable', 2)
 
-  await story.remove(disruptionBudgetKind, 'my-kafka')
-  await story.clock.advance(POLL_MS)
-  const { outOfSync } = story.kafka.memoryOf(cluster)
-  outOfSync.add(2)
-  await story.change(nodePoolKind, 'b', { metadata: { labels: { wakes: 'reconciler' } } })
-  await story.pass(POLL_MS)
-  expect(evictable(story)).toEqual([])
+    await story.remove(disruptionBudgetKind, 'my-kafka')
+    await story.clock.advance(POLL_MS)
+    const { outOfSync } = story.kafka.memoryOf(cluster)
+    outOfSync.add(2)
+    await story.change(nodePoolKind, 'b', { metadata: { labels: { wakes: 'reconciler' } } })
+    await story.pass(POLL_MS)
+    expect(evictable(story)).toEqual([])
 
-  outOfSync.clear()
-  await story.change(kafkaKind, cluster.name, PAUSED)
-  expect(evictable(story)).toEqual(ALL)
-  await limit(story, 0)
-  expect(evictable(story)).toEqual([])
-})
+    outOfSync.clear()
+    await story.change(kafkaKind, cluster.name, PAUSED)
+    expect(evictable(story)).toEqual(ALL)
+    await limit(story, 0)
+    expect(evictable(story)).toEqual([])
+  },
+)
 
 test('a single node can always be evicted', async () => {
   const story = new Story({ guardsEvictions: true })

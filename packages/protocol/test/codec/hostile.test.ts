@@ -135,7 +135,7 @@ function encoded(codec: MessageCodec<unknown>, message: object, version: number)
 }
 
 function repeat<Item>(count: number, item: Item): Item[] {
-  return Array.from({ length: count }, () => item)
+  return Array<Item>(count).fill(item)
 }
 
 const blowups: readonly Blowup[] = [
@@ -204,12 +204,16 @@ describe('memory', () => {
   }
 
   for (const blowup of blowups) {
-    test(`the largest message of ${blowup.name} takes at most 32 times its frame`, () => {
-      const frame = largestAllowed(blowup)
-      const growth = growthBytes(() => blowup.codec.decode(new Reader(frame), blowup.version))
-      expect(growth).toBeGreaterThan(frameBytes)
-      expect(growth).toBeLessThan(32 * frameBytes)
-    })
+    test(
+      `the largest message of ${blowup.name} takes at most 32 times its frame`,
+      { tags: 'thorough' },
+      () => {
+        const frame = largestAllowed(blowup)
+        const growth = growthBytes(() => blowup.codec.decode(new Reader(frame), blowup.version))
+        expect(growth).toBeGreaterThan(frameBytes)
+        expect(growth).toBeLessThan(32 * frameBytes)
+      },
+    )
 
     test(`one more of ${blowup.name} throws PROTOCOL_TOO_MANY_ELEMENTS`, () => {
       const body = blowup.bodyOf(Math.floor(elementsMaxOf(frameBytes) / blowup.elements) + 1)
@@ -270,7 +274,7 @@ describe('memory', () => {
   })
 })
 
-describe('time', () => {
+describe('time', { tags: 'thorough' }, () => {
   const SAMPLES_MIN = 5
   const SAMPLES_MAX = 50
 

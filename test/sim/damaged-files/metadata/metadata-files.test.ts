@@ -1,7 +1,6 @@
 import { Admin } from '@samsa/client'
 import { initProducerIdApi, initProducerIdRequest } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { isThorough } from '../../../support/thorough.ts'
 import { DATA } from '../../support/simulated-node.ts'
 import type { Change } from '../damages.ts'
 import { listMetadataCases } from './cases.ts'
@@ -139,29 +138,31 @@ test("no leader epoch repeats after the controller's whole disk is restored, if 
     expect(await readEpoch()).toBeGreaterThan(lostEpoch)
   }))
 
-test('a replica that was offline while a lost leader epoch was assigned again is copied again', ({
-  skip,
-}) => {
-  skip(!isThorough, 'SAMSA_TEST_THOROUGH is not set')
-  return play('static-combined', async (cluster) => {
-    const restored = ['c1', 'c2']
-    await cluster.writeTopic('t', ['c1', 'c3'])
-    await cluster.stop('c3', 'c1', 'c2')
-    const backups = restored.map((name) => cluster.volumeOf(name).image())
-    await cluster.launch('c1', 'c2', 'c3')
-    await cluster.status()
-    await cluster.produce('t', 'lost')
-    await cluster.stop('c3', 'c1', 'c2')
-    for (const [index, name] of restored.entries()) cluster.volumeOf(name).restore(backups[index]!)
-    await cluster.launch(...restored)
-    await cluster.produce('t', 'new')
-    await cluster.restoreMetadata('c3', new Map())
-    await cluster.launch('c3')
-    await cluster.sleep(2000)
-    await cluster.stop('c1')
-    expect(await cluster.read('t')).toEqual(['t', 'new'])
-  })
-})
+test(
+  'a replica that was offline while a lost leader epoch was assigned again is copied again',
+  { tags: 'thorough' },
+  () => {
+    return play('static-combined', async (cluster) => {
+      const restored = ['c1', 'c2']
+      await cluster.writeTopic('t', ['c1', 'c3'])
+      await cluster.stop('c3', 'c1', 'c2')
+      const backups = restored.map((name) => cluster.volumeOf(name).image())
+      await cluster.launch('c1', 'c2', 'c3')
+      await cluster.status()
+      await cluster.produce('t', 'lost')
+      await cluster.stop('c3', 'c1', 'c2')
+      for (const [index, name] of restored.entries())
+        cluster.volumeOf(name).restore(backups[index]!)
+      await cluster.launch(...restored)
+      await cluster.produce('t', 'new')
+      await cluster.restoreMetadata('c3', new Map())
+      await cluster.launch('c3')
+      await cluster.sleep(2000)
+      await cluster.stop('c1')
+      expect(await cluster.read('t')).toEqual(['t', 'new'])
+    })
+  },
+)
 
 test('a voter without its quorum-state votes only after contact with all voters', () =>
   play('static-controller', async (cluster) => {
