@@ -10,7 +10,7 @@ export async function runTool(program: string, args: readonly string[]): Promise
   child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text))
   const [code] = (await once(child, 'close')) as [number | null]
   process.removeListener('exit', killChild)
-  if (code !== 0)
-    throw new Error(`${program} ${args.join(' ')} exited with code ${code}:\n${output}`)
-  return output
+  if (code === 0) return output
+  const shown = args.map((arg, index) => (args[index - 1] === '-cp' ? 'CLASS_PATH' : arg))
+  throw new Error(`${program} ${shown.join(' ')} exited with code ${code}:\n${output}`)
 }
