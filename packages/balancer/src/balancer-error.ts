@@ -2,7 +2,7 @@ import { BrokerError } from '@samsa/base'
 import { DeliveryError, ClientError } from '@samsa/client'
 import { ExecutionError, ProposalError } from '@samsa/reassignment'
 
-/** The status and the Java exception with which Cruise Control reports each failure. Its clients search for the name. */
+/** The HTTP status and Java exception that Cruise Control reports for each failure. Its clients match the name. */
 const failures = {
   badRequest: [400, 'com.linkedin.kafka.cruisecontrol.servlet.UserRequestException'],
   unauthenticated: [401, 'java.lang.SecurityException'],
@@ -14,7 +14,7 @@ const failures = {
   other: [500, 'com.linkedin.kafka.cruisecontrol.exception.KafkaCruiseControlException'],
 } as const
 
-/** A request that fails for a reason that its sender can understand. */
+/** An expected failure of a REST request, with an HTTP status and a message that is meant for the client. */
 export class BalancerError extends Error {
   override readonly name = 'BalancerError'
   readonly kind: keyof typeof failures
@@ -28,7 +28,7 @@ export class BalancerError extends Error {
   }
 }
 
-/** Returns undefined if the error is a bug. */
+/** Converts an expected error into one that the REST API can report. Returns undefined if the error is a bug. */
 export function explainError(error: unknown): BalancerError | undefined {
   if (error instanceof BalancerError) return error
   if (error instanceof ExecutionError) return new BalancerError('other', error.message)

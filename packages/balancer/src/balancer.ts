@@ -52,7 +52,7 @@ export const balancer: ServiceDefinition = {
   start,
 }
 
-/** Creates the balancer without its ports. Rejects with `SettingsError`. */
+/** Creates the balancer without opening its HTTP ports. Rejects with `SettingsError` if the config is invalid. */
 export async function createBalancer(
   context: ServiceContext,
 ): Promise<{ readonly core: BalancerCore; readonly api: BalancerApi }> {
@@ -82,7 +82,7 @@ async function start(context: ServiceContext): Promise<RunningService> {
     renderSections(sections, { core, api }),
     await renderProcess(processStats),
   ]
-  // The probes ignore the cluster, because a restart of the balancer would not help it.
+  // The health probes do not check the Kafka cluster, because restarting the balancer would not fix the cluster.
   const pages = {
     '/healthy': () => textResponse(200, 'healthy'),
     '/ready': () => textResponse(200, 'ready'),
@@ -160,7 +160,7 @@ function startApi(
       allowsCredentials: (origin) => origins.includes(origin),
       methods: http.corsMethods,
       headers: ['content-type', 'user-task-id'],
-      // The Cruise Control UI sets the last two.
+      // CORS must allow the `cache-control` and `cache-buster` headers, because the Cruise Control UI sends them.
       headersOnRequest: ['authorization', 'cache-control', 'cache-buster'],
       rejection: httpResponseOf(errorResultOf(rejection, true)),
     },

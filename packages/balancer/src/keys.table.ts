@@ -20,7 +20,7 @@ const range = (min: number, max: number | null = null): Limit => ({
 
 const port = range(0, 65_535)
 const share = range(0, 1)
-/** A longer delay would overflow a timer. */
+/** Configured intervals are limited to 2^31 - 1 ms, because a longer delay would overflow a Node.js timer. */
 const interval = range(10, 2 ** 31 - 1)
 
 const resources = [

@@ -12,7 +12,7 @@ export interface BalancerScrape {
 type Family = MetricFamily<BalancerScrape, BalancerScrape>
 type Read = (scrape: BalancerScrape) => number
 
-/** The names are those that the JMX exporter gives Cruise Control's metrics under Strimzi's rules. */
+/** Metrics are named as the JMX exporter names Cruise Control's metrics under Strimzi's rules. */
 const gauge = (name: string, help: string, read: Read): Family => ({
   name: `kafka_cruisecontrol_${name}`,
   type: 'gauge',

@@ -3,15 +3,15 @@ import { BalancerError } from './balancer-error.ts'
 
 export type TopicFilter = (topic: string) => boolean
 
-/** Strimzi's Topic Operator joins the names of a batch of topics with `|`. */
+/** Topic patterns may be long, because Strimzi's Topic Operator joins a whole batch of topic names with `|`. */
 const PATTERN_LENGTH_MAX = 32_000
-/** Compiling and matching run on the event loop, and a count such as `{100}` copies what it repeats. */
+/** Limits a regex's size with counts such as `{100}` expanded, since compiling and matching block the event loop. */
 const EXPANDED_LENGTH_MAX = 200_000
 const COPIED_INSTRUCTIONS_MAX = 500
-/** Each `*`, `+` and `?` can add a step for every character of a name. */
+/** Limits the `*`, `+` and `?` in a regex, because each can add a matching step per character of a topic name. */
 const OPERATORS_MAX = 200
 
-/** The most copies that counts can make of one character. RE2 refuses nested counts whose product exceeds 1000. */
+/** An upper bound on how much counts such as `{100}` expand a regex. RE2 rejects nested counts above 1000 in all. */
 function countCopies(pattern: string): number {
   const counts = pattern.matchAll(/\{(\d+)(?:,(\d*))?\}/g)
   return counts.reduce(

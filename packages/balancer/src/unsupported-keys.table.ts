@@ -1,9 +1,9 @@
 const words = (text: string): readonly string[] => text.trim().split(/\s+/)
 
-/** Features that the balancer lacks, by key: the values that are accepted all the same, and what to use instead. */
+/** The config keys of a Cruise Control feature that Samsa lacks, with their harmless values and an error message. */
 export interface UnsupportedKey {
   readonly names: readonly string[]
-  /** Matches the values that ask for nothing that is missing. */
+  /** Matches the config values that are accepted because they do not turn the unsupported feature on. */
   readonly accepted: RegExp
   readonly problem: string
 }
@@ -69,7 +69,7 @@ export const unsupportedKeys: readonly UnsupportedKey[] = [
   },
 ]
 
-/** Keys about the JVM, ZooKeeper, the metrics reporter and its samples, and the tuning of features that are absent. */
+/** Ignored Cruise Control keys: those for the JVM, ZooKeeper, metric sampling and features that Samsa lacks. */
 export const ignoredKeys: readonly string[] = words(`
   zookeeper.connect zookeeper.security.enabled zookeeper.ssl.client.enable zookeeper.client.socket
   zookeeper.ssl.keystore.location zookeeper.ssl.keystore.password zookeeper.ssl.keystore.type

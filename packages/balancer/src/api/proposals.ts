@@ -4,7 +4,7 @@ export interface HostStats {
   readonly Host: string
   readonly Rack: string
   readonly DiskMB: number
-  /** 0 if the capacity is unknown. */
+  /** The percentage of the disk capacity that is in use, or 0 if the capacity is unknown. */
   readonly DiskPct: number
   readonly CpuPct: number
   readonly LeaderNwInRate: number
@@ -13,7 +13,7 @@ export interface HostStats {
   readonly PnwOutRate: number
   readonly Replicas: number
   readonly Leaders: number
-  /** Capacities are -1 if unknown. */
+  /** The disk, network and CPU capacities are reported as -1 if they are unknown. */
   readonly DiskCapacityMB: number
   readonly NetworkInCapacity: number
   readonly NetworkOutCapacity: number
@@ -33,7 +33,7 @@ export interface BrokerStats extends HostStats {
   readonly DiskState?: Readonly<Record<string, DiskStats>>
 }
 
-/** The response of `load`, and the load before and after a proposal. */
+/** The load per host and broker, which the `load` endpoint returns and proposals show before and after their moves. */
 export interface ClusterLoad {
   readonly version?: number
   readonly hosts: readonly HostStats[]
@@ -41,14 +41,14 @@ export interface ClusterLoad {
 }
 
 export interface ExecutionProposal {
-  /** `TOPIC-PARTITION`, as Cruise Control's OpenAPI files say. */
+  /** The partition's name in the form `TOPIC-PARTITION`, as Cruise Control's OpenAPI files specify. */
   readonly topicPartition: string
   readonly oldLeader: number
   readonly oldReplicas: readonly number[]
   readonly newReplicas: readonly number[]
-  /** Samsa's addition: the goals or the operation behind the move. */
+  /** The goals or the operation that caused the partition to move. Cruise Control has no such field. */
   readonly reasons: readonly string[]
-  /** Samsa's addition: the moves between the log directories of a broker. */
+  /** The partition's moves between the log directories of a broker. Cruise Control has no such field. */
   readonly logDirMoves?: readonly {
     readonly brokerId: number
     readonly from: string
@@ -56,7 +56,7 @@ export interface ExecutionProposal {
   }[]
 }
 
-/** Strimzi copies this to the `optimizationResult` of a KafkaRebalance. */
+/** The summary of a proposal, which Strimzi copies to the `optimizationResult` of a KafkaRebalance. */
 export interface OptimizerResult {
   readonly numReplicaMovements: number
   readonly dataToMoveMB: number
@@ -100,10 +100,10 @@ export interface ClusterModelStats {
 export interface GoalStatus {
   readonly goal: string
   readonly status: 'VIOLATED' | 'FIXED' | 'NO-ACTION'
-  /** The cluster after the whole proposal. */
+  /** The cluster's load statistics after the whole proposal, so every goal reports the same figures. */
   readonly clusterModelStats: ClusterModelStats
   readonly optimizationTimeMs: number
-  /** Samsa's addition: what is still wrong. */
+  /** Describes how the goal is still violated after the proposal. Cruise Control has no such field. */
   readonly violation?: string
 }
 
@@ -112,9 +112,9 @@ export interface OptimizationResult {
   readonly version: number
   readonly summary: OptimizerResult
   readonly goalSummary: readonly GoalStatus[]
-  /** Only with `verbose=true`. */
+  /** The individual partition moves are listed only if the request has `verbose=true`. */
   readonly proposals?: readonly ExecutionProposal[]
-  /** Only with `verbose=true`. */
+  /** The load before the proposed moves is included only if the request has `verbose=true`. */
   readonly loadBeforeOptimization?: ClusterLoad
   readonly loadAfterOptimization: ClusterLoad
 }

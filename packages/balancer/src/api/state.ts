@@ -8,7 +8,7 @@ export interface ExecutionTask {
   readonly brokerId: number
 }
 
-/** The optional fields are present during an execution. Amounts of data are in MiB. */
+/** The executor's part of the `state` response. Move counts and data sizes (MiB) appear only during an execution. */
 export interface ExecutorState {
   readonly state:
     | 'NO_TASK_IN_PROGRESS'
@@ -22,7 +22,7 @@ export interface ExecutorState {
   readonly recentlyDemotedBrokers: readonly number[]
   readonly triggeredUserTaskId?: string
   readonly triggeredSelfHealingTaskId?: string
-  /** Ends with the start time, as in `(Client: 10.0.0.1, Date: 2026-01-31T12:00:00Z)`. */
+  /** Why the execution was started, with a suffix such as `(Client: 10.0.0.1, Date: 2026-01-31T12:00:00Z)`. */
   readonly triggeredTaskReason?: string
   readonly numTotalPartitionMovements?: number
   readonly numPendingPartitionMovements?: number
@@ -46,13 +46,13 @@ export interface ExecutorState {
   readonly numCancelledLeadershipMovements?: number
   readonly clusterLeaderMovementConcurrency?: number
   readonly maximumBrokerLeaderMovementConcurrency?: number
-  /** Only with `verbose=true`. */
+  /** The partition moves in flight are listed only if the request has `verbose=true`. */
   readonly inProgressPartitionMovement?: readonly ExecutionTask[]
   readonly inProgressIntraBrokerPartitionMovement?: readonly ExecutionTask[]
-  /** Samsa's additions. */
+  /** Unlike Cruise Control, Samsa also reports an execution's remaining time and what it is waiting for. */
   readonly estimatedTimeToCompletionMs?: number
   readonly waitingFor?: string
-  /** Why this balancer cannot execute at present. */
+  /** Why this balancer cannot execute proposals at present: its state topic is unavailable or not read yet. */
   readonly error?: string
 }
 
@@ -72,7 +72,7 @@ export interface MonitorState {
 export interface AnalyzerState {
   readonly isProposalReady: boolean
   readonly readyGoals: readonly string[]
-  /** Only with `verbose=true`. */
+  /** The readiness of each goal is listed only if the request has `verbose=true`. */
   readonly goalReadiness?: readonly GoalReadiness[]
 }
 
@@ -104,7 +104,7 @@ export interface AnomalyDetails {
     | 'CHECK_WITH_DELAY'
     | 'FIX_STARTED'
     | 'FIX_FAILED_TO_START'
-  /** What is wrong, and why it has this status. */
+  /** Describes the anomaly, and why self-healing has or has not started to fix it. */
   readonly description: string
   readonly fixableViolatedGoals?: readonly string[]
   readonly unfixableViolatedGoals?: readonly string[]
@@ -133,7 +133,7 @@ export interface AnomalyDetectorState {
   readonly balancednessScore: number
 }
 
-/** The response of `state`, with the parts that `substates` names. */
+/** The response of the `state` endpoint. The request's `substates` parameter selects its sections. */
 export interface BalancerState {
   readonly version: number
   readonly MonitorState?: MonitorState

@@ -9,7 +9,7 @@
 export interface ErrorResponse {
   readonly version: number
   readonly errorMessage: string
-  /** The exception's name and message, without frames. */
+  /** In place of a Java stack trace, an error response has only the exception's name and message. */
   readonly stackTrace: string
 }
 
@@ -28,7 +28,7 @@ export interface ProgressResult {
   }[]
 }
 
-/** An execution that was stopped is `Completed`. One in which a move failed is `CompletedWithError`. */
+/** A user task is `Completed` even if its execution was stopped, and `CompletedWithError` if a move failed. */
 export type UserTaskStatus = 'Active' | 'InExecution' | 'Completed' | 'CompletedWithError'
 
 export interface UserTaskInfo {
@@ -37,13 +37,13 @@ export interface UserTaskInfo {
   readonly ClientIdentity: string
   readonly StartMs: string
   readonly Status: UserTaskStatus
-  /** With `fetch_completed_task=true`: the response as text, such as the JSON of an `OptimizationResult`. */
+  /** The task's own response as text, such as a proposal's JSON. Included only with `fetch_completed_task=true`. */
   readonly originalResponse?: string
-  /** Samsa's addition: how the execution ended, or why the request failed. */
+  /** How the task's execution ended, or why its request failed. Cruise Control has no such field. */
   readonly Outcome?: string
 }
 
-/** The response of `user_tasks`. */
+/** The response of Cruise Control's `user_tasks` endpoint. */
 export interface UserTaskState {
   readonly version: number
   readonly userTasks: readonly UserTaskInfo[]

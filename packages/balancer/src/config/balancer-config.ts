@@ -24,7 +24,7 @@ import { unsupportedKeys } from '../unsupported-keys.table.ts'
 import { compileTopicRegex, type TopicFilter } from '../pattern.ts'
 import { CAPACITY_KEY, parseCapacities } from './capacities.ts'
 
-/** A list of goals is undefined if it is not configured, and then depends on the cluster. */
+/** The goal settings. If the default or hard goals are not configured, they are chosen to suit the cluster. */
 export interface GoalConfig {
   readonly allowed: readonly GoalName[]
   readonly defaults: readonly GoalName[] | undefined
@@ -84,7 +84,7 @@ export interface BalancerConfig {
   readonly tasks: TaskConfig
 }
 
-/** Rejects with `SettingsError`. */
+/** Reads and validates the balancer's config. Rejects with `SettingsError` for an invalid or unsupported value. */
 export async function readBalancerConfig(context: ServiceContext): Promise<BalancerConfig> {
   const { settings } = context
   for (const { names, accepted, problem } of unsupportedKeys) {
@@ -132,7 +132,7 @@ function readPattern(settings: ServiceSettings, key: string): TopicFilter | unde
 }
 
 function readGoalConfig({ logger, settings }: ServiceContext): GoalConfig {
-  // Cruise Control's sample file allows goals that it does not use by default, so these must not prevent a start.
+  // An unsupported name in `goals` only causes a warning, because Cruise Control's sample config lists such goals.
   const listed = settings.list('goals')
   const unknown = listed.filter((name) => parseGoalName(name) === undefined)
   if (unknown.length > 0)
@@ -240,7 +240,7 @@ function readAnomalyConfig(settings: ServiceSettings): AnomalyConfig {
     detectionGoals: readGoals(settings, 'anomaly.detection.goals'),
     thresholdMultiplier: settings.number('goal.violation.distribution.threshold.multiplier'),
     recentMax: settings.number('num.cached.recent.anomaly.states'),
-    // With this notifier, Cruise Control ignores every anomaly.
+    // `NoopNotifier` turns self-healing off, because Cruise Control ignores every anomaly with that notifier.
     healed: settings.text('anomaly.notifier.class')?.endsWith('NoopNotifier') ? [] : healed,
     healingGoals: readGoals(settings, 'self.healing.goals'),
     excludesRemoved: settings.boolean('self.healing.exclude.recently.removed.brokers'),

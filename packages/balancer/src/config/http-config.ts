@@ -13,10 +13,10 @@ import { ApiUsers, CREDENTIALS_KEY } from './users.ts'
 export interface HttpConfig {
   readonly address: Address
   readonly managementAddress: Address | undefined
-  /** Starts and ends with a slash. */
+  /** The URL path before each endpoint's name, such as `/kafkacruisecontrol/`. It starts and ends with a slash. */
   readonly prefix: string
   readonly tls: HttpTls | undefined
-  /** Undefined if the API needs no login. */
+  /** The users who may log in to the REST API, or undefined if authentication is off. */
   readonly users: ApiUsers | undefined
   /** The origins of the web pages that may send requests. */
   readonly origins: readonly string[]
@@ -24,7 +24,7 @@ export interface HttpConfig {
   readonly corsMethods: readonly string[]
 }
 
-/** Rejects with `SettingsError`. */
+/** Reads the REST server's address, TLS, login and CORS settings. Rejects with `SettingsError` if one is invalid. */
 export async function readHttpConfig(context: ServiceContext): Promise<HttpConfig> {
   const { settings } = context
   const host = settings.text('webserver.http.address') || '127.0.0.1'
@@ -64,7 +64,7 @@ async function readUsers(context: ServiceContext): Promise<ApiUsers | undefined>
     if (text === undefined) throw new SettingsError(CREDENTIALS_KEY, `${key}=true needs this key`)
     return new ApiUsers(text)
   }
-  // A misspelled key is otherwise only a warning, and the balancer would serve everyone.
+  // Reject unknown `webserver.security` keys: with only a warning, a typo would leave the API open to everyone.
   const unknown = [...settings.withPrefix('webserver.security').keys()]
     .map((rest) => `webserver.security${rest}`)
     .find((given) => !balancerKeys.some(({ name }) => name === given))
@@ -74,7 +74,7 @@ async function readUsers(context: ServiceContext): Promise<ApiUsers | undefined>
   throw new SettingsError(CREDENTIALS_KEY, `set ${key} to true to use this file, or to false`)
 }
 
-/** Cruise Control's key for each of Kafka's. */
+/** Maps each of Kafka's `ssl.*` config keys to the corresponding key of the balancer's web server. */
 const tlsKeys: Readonly<Record<string, string>> = {
   'ssl.keystore.location': 'webserver.ssl.keystore.location',
   'ssl.keystore.type': 'webserver.ssl.keystore.type',

@@ -5,7 +5,7 @@ import { SettingsError } from '@samsa/service'
 
 export const CREDENTIALS_KEY = 'webserver.auth.credentials.file'
 
-/** Each role may do what the earlier ones may. */
+/** The REST API's roles, from least to most privileged. Each includes the permissions of the lower ones. */
 export const roles = ['VIEWER', 'USER', 'ADMIN'] as const
 export type ApiRole = (typeof roles)[number]
 
@@ -26,7 +26,7 @@ const digestOf = (algorithm: string, password: string): Buffer =>
 export class ApiUsers {
   readonly #accounts: ReadonlyMap<string, Account>
 
-  /** Throws `SettingsError`, whose message has no password. */
+  /** Parses the credentials file. A malformed file causes a `SettingsError` that never quotes a password. */
   constructor(text: string) {
     const parsed = parseProperties(text)
     if (!parsed.ok || parsed.value.size === 0) {
@@ -49,7 +49,7 @@ export class ApiUsers {
   }
 }
 
-/** Errors give the entry's number, because the name of a malformed entry may be a password. */
+/** Parses one credentials entry. Errors identify it by number, because a malformed entry's name may be a password. */
 function parseAccount(name: string, value: string, entry: number): Account {
   const invalid = (problem: string): SettingsError =>
     new SettingsError(CREDENTIALS_KEY, `user number ${entry} ${problem}`)
@@ -70,7 +70,7 @@ function parseAccount(name: string, value: string, entry: number): Account {
   return { name, roles: granted, algorithm: 'sha256', digest: digestOf('sha256', plain) }
 }
 
-/** Jetty writes each byte as four digits in base 36, which mix it with the byte at the mirrored position. */
+/** Decodes a Jetty `OBF:` password. Four base-36 digits hold each byte, mixed with one from the opposite end. */
 function deobfuscate(text: string): string {
   const bytes = (text.match(/U?[\da-z]{4}/g) ?? []).map((group) => {
     const value = Number.parseInt(group.slice(-4), 36)

@@ -20,18 +20,18 @@ export interface AnomalyDetectorOptions {
   readonly signal: AbortSignal
   createId(): string
   isBusy(): boolean
-  /** Resolves once the fix has started. */
+  /** Plans and executes the moves that fix an anomaly. Resolves once the execution has started. */
   fix(order: PlanOrder, reason: string): Promise<void>
 }
 
-/** One type of anomaly over time. */
+/** The detection history and the self-healing retry state for one type of anomaly, such as broker failures. */
 export class AnomalyTrack {
-  /** Oldest first. */
+  /** The most recently detected anomalies of one type, oldest first. */
   readonly recent: AnomalyDetails[] = []
   count = 0
-  /** Identifies the anomaly that is present, which is the last of `recent`. */
+  /** Identifies the ongoing anomaly, for example by its offline brokers, so that it is recorded only once. */
   key: string | undefined = undefined
-  /** The fixes that were tried for this failure, or since no goal was last violated. */
+  /** Counts self-healing attempts, for backoff. Reset when the anomaly ends or the failed brokers or disks change. */
   attempts = 0
   retryAtMs = 0
 }
@@ -42,7 +42,7 @@ interface Finding {
   readonly problem: string
   readonly details: Partial<AnomalyDetails>
   readonly operation: Operation
-  /** Why no fix may start. */
+  /** If self-healing must not start for the anomaly, the status and the explanation to report instead. */
   readonly hold: readonly [AnomalyDetails['status'], string] | undefined
 }
 
@@ -70,7 +70,7 @@ export class AnomalyDetector {
   }
   balancedness = 100
   readonly #options: AnomalyDetectorOptions
-  /** Both clocks at the time that each broker was first seen offline. A jump of the wall clock must not start a fix. */
+  /** When each broker was first seen offline. Self-healing uses monotonic time, so a clock jump cannot start it. */
   #offlineSince = new Map<
     number,
     { readonly wallMs: number; readonly monotonicMs: number; isLogged: boolean }
@@ -88,7 +88,7 @@ export class AnomalyDetector {
     await this.#handle('BROKER_FAILURE', brokers)
     const disks = this.#findFailedDisks(model, brokers !== undefined)
     await this.#handle('DISK_FAILURE', disks)
-    // Goals say little about a cluster whose replicas are offline or moving.
+    // Skip the check for goal violations while replicas are offline or moving, because the result would say little.
     const isUnsettled =
       this.#options.isBusy() || model.partitions.some((it) => it.offlineReplicas.length > 0)
     if (isUnsettled || clock.monotonicMs() < this.#goalsDueMs) return
@@ -96,7 +96,7 @@ export class AnomalyDetector {
     await this.#handle('GOAL_VIOLATION', await this.#findViolations(model))
   }
 
-  /** Call this if the cluster cannot be observed, because a broker may be online meanwhile. */
+  /** Resets the brokers' offline times when the cluster is unreachable, because a broker may return unobserved. */
   forgetOfflineBrokers(): void {
     this.#offlineSince.clear()
   }
@@ -166,7 +166,7 @@ export class AnomalyDetector {
     )
     const key = failed.map(({ id, paths }) => `${paths.join(', ')} on broker ${id}`).join('; ')
     let hold: Finding['hold']
-    // The fix would also replace the replicas of an offline broker, without the wait that applies to it.
+    // Fixing a failed disk would also replace the replicas of offline brokers, before their grace period has ended.
     if (hasFailedBrokers) hold = ['CHECK_WITH_DELAY', 'Self-healing waits for the offline brokers.']
     else if (model.partitions.every((it) => it.offlineReplicas.length === 0))
       hold = ['IGNORED', 'No replica is offline.']
@@ -233,7 +233,7 @@ export class AnomalyDetector {
   #orderFor(operation: Operation): PlanOrder {
     const { excludesDemoted, excludesRemoved, healingGoals } = this.#options.config
     return {
-      // The fix reads the cluster again, and a broker may have come back or failed by then.
+      // Self-healing reads the cluster again before it plans, and a broker may have come back or failed by then.
       operationFor({ brokers, partitions }) {
         const offline = new Set(brokers.filter(({ isOnline }) => !isOnline).map(({ id }) => id))
         const hasChanged =
@@ -262,7 +262,7 @@ export class AnomalyDetector {
       const nowMs = clock.wallMs()
       track.key = finding.key
       track.count++
-      // A new failure must not wait for up to a day because an earlier one could not be fixed.
+      // Reset the self-healing backoff, so that a new failure does not wait up to a day because of an earlier one.
       if (type !== 'GOAL_VIOLATION') Object.assign(track, { attempts: 0, retryAtMs: 0 })
       const anomalyId = this.#options.createId()
       track.recent.push({
@@ -290,7 +290,7 @@ export class AnomalyDetector {
     })
   }
 
-  /** Resolves with the anomaly's new status, or undefined if the result of the last attempt still stands. */
+  /** Starts self-healing if allowed. Resolves with the anomaly's new status, or undefined if that is unchanged. */
   async #heal(
     track: AnomalyTrack,
     { type, hold, operation, problem }: Finding,
@@ -320,7 +320,7 @@ export class AnomalyDetector {
       logger.log('warn', `self-healing cannot start: ${known.message}`, { type })
       result = ['FIX_FAILED_TO_START', known.message]
     }
-    // An anomaly that outlasts its fix is retried ever more rarely.
+    // If the anomaly persists, self-healing is retried with exponential backoff.
     track.retryAtMs =
       clock.monotonicMs() + backoffMs(++track.attempts, 2 * config.goalIntervalMs, RETRY_MS_MAX)
     return result

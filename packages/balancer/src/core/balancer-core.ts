@@ -11,9 +11,9 @@ import { Planner, type PlanOrder } from './planner.ts'
 import { Sampler } from './sampler.ts'
 import { SharedState } from './shared-state.ts'
 
-/** The time between two checks for an execution to resume, and before a failed sample is retried. */
+/** How often the balancer checks for an interrupted execution to resume, and retries a failed load sample. */
 const RETRY_MS = 1000
-/** A stop waits this long for the execution's current step. Kubernetes allows 30 seconds in all. */
+/** How long shutdown waits for the execution's current step. Kubernetes kills a pod after 30 seconds by default. */
 const STOP_MS_MAX = 10_000
 const STATE_MS_MAX = 3000
 const OPERATION_MS_MAX = 30_000
@@ -80,7 +80,7 @@ export class BalancerCore {
     })
   }
 
-  /** Aborted once the balancer stops. */
+  /** A signal that is aborted when the balancer shuts down. */
   get signal(): AbortSignal {
     return this.#stopping.signal
   }
@@ -94,7 +94,7 @@ export class BalancerCore {
     void this.#repeat(() => this.#detectAnomalies())
   }
 
-  /** Gives the topic a moment to be read after the start. Dry runs work without it. */
+  /** After startup, waits briefly for the state topic to be read. A timeout is no error: dry runs work without it. */
   async waitForState(): Promise<void> {
     const untilMs = this.clock.monotonicMs() + STATE_MS_MAX
     const { signal, state } = this
@@ -116,12 +116,12 @@ export class BalancerCore {
     return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-a$4-')
   }
 
-  /** Adds the client and the time. Strimzi's operator reads an execution's start from this text. */
+  /** Appends the client and the time to a request's reason, where Strimzi's operator reads an execution's start. */
   stampReason(reason: string, client: string): string {
     return `${reason} (Client: ${client}, Date: ${isoTime(this.clock.wallMs()).slice(0, 19)}Z)`
   }
 
-  /** Leaves an execution in progress to the next balancer, and logs whether there is one. */
+  /** Shuts the balancer down. An execution in progress is not cancelled, but left for the next balancer to resume. */
   async stop(): Promise<void> {
     this.#stopping.abort(new BalancerError('notReady', 'The balancer is stopping. Retry later.'))
     const wasExecuting = this.executor.run?.execution !== undefined
@@ -140,7 +140,7 @@ export class BalancerCore {
     )
   }
 
-  /** `work` resolves with the delay before its next run. */
+  /** Runs a periodic task until shutdown. Each run resolves with the delay before the next one. */
   async #repeat(work: () => Promise<number>): Promise<void> {
     while (!this.signal.aborted) {
       const delayMs = await work().catch((error: unknown) => {
@@ -165,12 +165,12 @@ export class BalancerCore {
   }
 
   async #detectAnomalies(): Promise<number> {
-    // The first sample is the sampler's, and a check right after it would only delay the first proposal.
+    // Anomaly detection waits for the first load sample, so that it does not delay the first proposal.
     if (this.sampler.state.samples === 0) return RETRY_MS
     try {
       await this.detector.check(await this.sampler.model())
     } catch (error) {
-      // The sampler logs that the cluster is unreachable.
+      // An expected error, such as an unreachable cluster, is not logged here because the load sampler logs it.
       if (explainError(error) === undefined) throw error
       this.detector.forgetOfflineBrokers()
     }

@@ -20,7 +20,7 @@ export interface ExecutorOptions extends LeaseOptions {
   readonly history: History
   readonly kafka: ClusterOptions
   readonly logger: Logger
-  /** Aborted when the balancer stops. */
+  /** A signal that is aborted when the balancer shuts down. */
   readonly signal: AbortSignal
 }
 
@@ -28,7 +28,7 @@ export interface PreparedExecution {
   readonly operation: Operation
   readonly moves: readonly Move[]
   readonly shortfall: string | undefined
-  /** Must fit into a record. */
+  /** The HTTP response is stored with the task in the state topic, so it must fit into one Kafka record. */
   readonly response: TaskResponse
 }
 
@@ -38,11 +38,11 @@ export interface ExecutionOrder {
   readonly isSelfHealing: boolean
   readonly stopsOngoing: boolean
   readonly options: ExecutionOptions
-  /** Called once no other execution can change the cluster. */
+  /** Computes the moves. It is called while the lease is held, so that no other execution changes the cluster. */
   prepare(signal: AbortSignal): Promise<PreparedExecution>
 }
 
-/** What this balancer is doing. It has no execution while it computes the proposal or takes the lease. */
+/** The task that this balancer process is working on, from taking the lease and planning to executing the moves. */
 export interface LocalRun {
   readonly task: Pick<StoredTask, 'id' | 'reason' | 'isSelfHealing'>
   readonly stopped: AbortController
@@ -60,7 +60,7 @@ export class Executor {
   readonly #options: ExecutorOptions
   readonly #clock: Clock
   #run: LocalRun | undefined
-  /** The stored execution that this balancer ran last, in case the topic is deleted before it ends. */
+  /** An in-memory copy of the unfinished execution, from which it is restored if the state topic is deleted. */
   #copy: { readonly task: StoredTask; readonly values: Map<string, unknown> } | undefined
   #resumeAtMs = 0
   #ended: Promise<void> = Promise.resolve()
@@ -74,7 +74,7 @@ export class Executor {
     return this.#run
   }
 
-  /** The execution that is being prepared here, or that is unfinished anywhere. */
+  /** The task that this balancer is planning or executing, or else any balancer's unfinished task. */
   get ongoing(): LocalRun['task'] | undefined {
     return this.#run?.task ?? this.#unfinished
   }
@@ -89,7 +89,7 @@ export class Executor {
     return this.#ended
   }
 
-  /** Resolves once the execution is stored, and goes on with it. */
+  /** Starts executing a proposal. Resolves once it is saved in the state topic; the moves go on in the background. */
   async execute(order: ExecutionOrder): Promise<void> {
     if (order.stopsOngoing) await this.stop()
     await this.#waitWhile(() => this.#isEnding(), STOP_MS_MAX)
@@ -192,7 +192,7 @@ export class Executor {
       await sleep(this.#clock, POLL_MS, signal)
   }
 
-  /** Reports a failure only once the executor is free again, so that a client can retry at once. */
+  /** Marks the executor busy during the work. Reports a failure once it is free, so a client can retry at once. */
   #occupy(run: LocalRun, work: () => Promise<void>, onFailure: (error: unknown) => void): void {
     this.#run = run
     this.#ended = work()
@@ -200,7 +200,7 @@ export class Executor {
       .catch(onFailure)
   }
 
-  /** The lease of a balancer that crashed while planning has to expire first. */
+  /** Acquires the lease to execute proposals. If a balancer crashed while planning, its lease has to expire first. */
   async #waitForLease(run: LocalRun): Promise<Lease> {
     const { history, leaseMs, signal, state } = this.#options
     await state.readToEnd()
@@ -210,7 +210,7 @@ export class Executor {
       run.stopped.signal.throwIfAborted()
       const lease = await Lease.acquire(this.#options)
       if (lease !== undefined) return lease
-      // Random delays separate two balancers that try at the same time.
+      // Jitter keeps two balancers that compete for the lease from colliding again.
       await sleep(this.#clock, POLL_MS + this.#options.kafka.random.integer(4 * POLL_MS), signal)
     }
     throw new BalancerError('busy', 'Another balancer is starting an execution. Retry later.')
@@ -223,7 +223,7 @@ export class Executor {
   ): Promise<void> {
     const { kafka, state } = this.#options
     const admin = new Admin(kafka)
-    // Closing also ends the requests that are being retried, which must not outlive the lease.
+    // Close the admin client when the lease ends, so that no retried request changes the cluster afterwards.
     lease.signal.addEventListener('abort', () => admin.close())
     const guard =
       <Args extends unknown[], Value>(call: (...args: Args) => Promise<Value>) =>
@@ -249,13 +249,13 @@ export class Executor {
           load: () => Promise.resolve(this.#readValues()),
           save: guard((key: string, value: unknown) => {
             this.#copy?.values.set(key, value)
-            // Without its lease the execution is resumed later, whereas any other error would cancel it.
+            // If saving fails, give up the lease, so that the execution is resumed later instead of being cancelled.
             return state.write([[PREFIX + key, value]]).catch((error: unknown) => {
               lease.lose()
               throw error
             })
           }),
-          // The moves are deleted only after the task has its outcome, so that a crash cannot lose both.
+          // The stored moves are deleted only after the task's outcome is saved, so that a crash cannot lose both.
           clear: () => {
             run.isClean = true
             return Promise.resolve()
@@ -272,7 +272,7 @@ export class Executor {
     return new Map(entries.map(([key, { value }]) => [key, value]))
   }
 
-  /** Writes the execution to a topic that was created again, because only the execution can clear its throttles. */
+  /** Saves the execution again if the state topic was recreated, because only it can clear its throttles. */
   async #restoreCopy(): Promise<void> {
     const { history, logger, state } = this.#options
     if (this.#copy === undefined || !history.isEmpty) return
@@ -362,7 +362,7 @@ export class Executor {
     return task
   }
 
-  /** If this rejects or the balancer stops, the task stays unfinished, and `resume` continues it. */
+  /** Runs the moves and saves the outcome. After a lost lease or a shutdown, the task is left to be resumed. */
   async #drive(run: LocalRun, task: StoredTask, lease: Lease): Promise<void> {
     const { history, logger } = this.#options
     const execution = run.execution!
@@ -420,7 +420,7 @@ export class Executor {
 
 const EXAMPLES_MAX = 3
 
-/** Moves that a stop prevented, or whose topic was deleted, are no error. */
+/** Summarizes an execution. A move that a stop request prevented, or whose topic was deleted, is not a failure. */
 function describeResult(
   { moves, progress, wasStopped }: ExecutionResult,
   { shortfall }: StoredTask,

@@ -4,11 +4,11 @@ import type { UserTaskStatus } from '../api/index.ts'
 import type { BalancerConfig } from '../config/balancer-config.ts'
 import type { SharedState } from './shared-state.ts'
 
-/** A request, or a fix by self-healing. */
+/** Describes what started a task: a REST request, or self-healing. */
 export interface TaskOrigin {
   readonly id: string
   readonly endpoint: string
-  /** The same for repetitions of a request. */
+  /** A hash of the endpoint, parameters, body and user, by which a repeated request finds its task. */
   readonly requestKey: string
   readonly url: string
   readonly client: string
@@ -21,13 +21,13 @@ export interface TaskResponse {
   readonly body: string
 }
 
-/** The record of an execution. The execution exists from the time that this is written with `InExecution`. */
+/** A task's record in the state topic. Once it is written with status `InExecution`, any balancer can resume it. */
 export interface StoredTask extends TaskOrigin {
   readonly reason: string
   readonly isSelfHealing: boolean
   readonly status: UserTaskStatus
   readonly response: TaskResponse
-  /** What the proposal had to leave undone. */
+  /** A message about the partitions that the proposal could not move because they have no leader. */
   readonly shortfall?: string | undefined
   readonly outcome?: string | undefined
   readonly endMs?: number | undefined
@@ -38,7 +38,7 @@ export type RecentKind = 'removed' | 'demoted'
 const TASK = 'task/'
 const STOP = 'stop/'
 
-/** The executions, and the brokers that they removed or demoted. */
+/** Keeps current and past executions, and the recently removed or demoted brokers, in the balancer's state topic. */
 export class History {
   readonly #state: SharedState
   readonly #clock: Clock
@@ -50,7 +50,7 @@ export class History {
     this.#config = config
   }
 
-  /** Oldest first. */
+  /** The stored tasks that are unfinished or within their retention time, oldest first. */
   get tasks(): readonly StoredTask[] {
     const sinceMs = this.#clock.wallMs() - this.#config.tasks.finishedMsMax
     return this.#allTasks().filter(({ endMs = Infinity }) => endMs >= sinceMs)
@@ -61,7 +61,7 @@ export class History {
     return this.#allTasks().find(({ status }) => status === 'InExecution')
   }
 
-  /** Whether the topic is new, because the latest task is never deleted. */
+  /** A state topic without tasks must be unused or recreated, because the latest task is never deleted from it. */
   get isEmpty(): boolean {
     return this.#state.list(TASK).size === 0
   }
@@ -79,7 +79,7 @@ export class History {
     return this.#state.write(brokerIds.map((id) => [`${kind}/${id}`, null]))
   }
 
-  /** Also deletes the oldest tasks. */
+  /** Stores a new task, updates the recently removed and demoted brokers, and deletes the oldest tasks. */
   begin(task: StoredTask, operation: Operation): Promise<void> {
     const mark = (kind: RecentKind, value: number | null) =>
       ('brokerIds' in operation ? operation.brokerIds : []).map(
@@ -114,7 +114,7 @@ export class History {
     ])
   }
 
-  /** The request reaches the balancer that executes the task, or that resumes it later. */
+  /** Writes a stop request to the state topic, so that it reaches whichever balancer executes or resumes the task. */
   requestStop(taskId: string): Promise<void> {
     return this.#state.write([[STOP + taskId, true]])
   }

@@ -5,7 +5,7 @@ import type { SharedState } from './shared-state.ts'
 export interface LeaseOptions {
   readonly state: Pick<SharedState, 'list' | 'write' | 'reset'>
   readonly clock: Clock
-  /** Differs for each start of a balancer. */
+  /** Identifies this process as a lease holder. A balancer gets a new ID each time it starts. */
   readonly holderId: string
   readonly leaseMs: number
 }
@@ -27,7 +27,7 @@ export class Lease {
   readonly #options: LeaseOptions
   readonly #ended = new AbortController()
   #untilMs = 0
-  /** The monotonic clock may stand still while a machine is suspended. */
+  /** The lease also expires by the wall clock, because the monotonic clock may pause while a machine is suspended. */
   #untilWallMs = 0
   #expiry: Timer | undefined
 
@@ -49,12 +49,12 @@ export class Lease {
       return undefined
     }
     const lease = new Lease(options, sinceMs)
-    // If this fails, the next holder deletes them.
+    // Deleting other balancers' expired lease records may fail harmlessly: the next lease holder tries again.
     state.write(expired).catch(() => {})
     return lease
   }
 
-  /** Aborted once the lease is lost or released. */
+  /** A signal that is aborted once this balancer loses or releases its lease to execute proposals. */
   get signal(): AbortSignal {
     return this.#ended.signal
   }
@@ -66,7 +66,7 @@ export class Lease {
     this.signal.throwIfAborted()
   }
 
-  /** Never rejects, because a lease that cannot be released expires. */
+  /** Releases the lease. A failed write is ignored, because the lease then expires by itself. */
   async release(): Promise<void> {
     if (this.signal.aborted) return
     this.#expiry?.cancel()
@@ -82,7 +82,7 @@ export class Lease {
         this.check()
         const sinceMs = clock.monotonicMs()
         await state.write([[PREFIX + holderId, leaseMs]])
-        // Another balancer finds no lease if the topic was deleted meanwhile.
+        // If the state topic was deleted meanwhile, another balancer may have found the lease free and taken it.
         if (isTaken(this.#options, sinceMs)) this.lose()
         this.check()
         this.#extend(sinceMs)
@@ -102,14 +102,14 @@ export class Lease {
     )
   }
 
-  /** Ends the lease without a write, after one has failed or the topic has changed unexpectedly. */
+  /** Gives up the lease without writing to the state topic, after a failed write or an unexpected change there. */
   lose(): void {
     if (this.signal.aborted) return
     this.#expiry?.cancel()
     this.#ended.abort(
       new BalancerError('other', 'The balancer could not renew the lease in its topic.'),
     )
-    // A write that is still being retried must not overwrite the next holder's.
+    // Drop pending writes to the state topic, so that a retry cannot overwrite the next lease holder's records.
     this.#options.state.reset()
   }
 }

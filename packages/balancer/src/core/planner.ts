@@ -20,7 +20,7 @@ import type { TopicFilter } from '../pattern.ts'
 import type { History } from './history.ts'
 import { Timings } from './timings.ts'
 
-/** What a request or a fix asks of the planner, before the cluster is known. */
+/** The options with which a REST request or self-healing asks for a proposal, before the cluster is read. */
 export interface PlanOrder {
   operationFor(model: ClusterModel): Operation
   readonly goals?: readonly GoalName[] | undefined
@@ -29,11 +29,11 @@ export interface PlanOrder {
   readonly isExcludedTopic?: TopicFilter | undefined
   readonly excludesRemoved?: boolean
   readonly excludesDemoted?: boolean
-  /** If not empty, only these brokers get new replicas. */
+  /** The only brokers that may get new replicas. An empty list means no restriction. */
   readonly destinations?: readonly number[]
-  /** A demotion leaves under-replicated partitions alone. */
+  /** Whether demoting a broker leaves under-replicated partitions unchanged (`skip_urp_demotion`). */
   readonly skipsUnderReplicated?: boolean
-  /** A demotion leaves the order of followers alone. */
+  /** Whether demoting a broker skips the partitions in which only the order of the followers would change. */
   readonly keepsFollowers?: boolean
 }
 
@@ -41,12 +41,12 @@ export interface Plan {
   readonly model: ClusterModel
   readonly request: ProposalRequest
   readonly proposal: Proposal
-  /** A sentence about what the operation requires but the proposal cannot do. */
+  /** A message about the partitions that the proposal could not move because they have no leader. */
   readonly shortfall: string | undefined
   readonly durationMs: number
 }
 
-/** Planning lets the event loop serve requests after this time. */
+/** How long the planner computes before it yields to the event loop, so that HTTP requests are still served. */
 const SLICE_MS = 10
 const rackGoals: readonly GoalName[] = ['RackAwareGoal', 'RackAwareDistributionGoal']
 
@@ -84,7 +84,7 @@ export class Planner {
     return { ...thresholds, topicsWithMinLeaders: topicsOf(model, needsMinLeaders) }
   }
 
-  /** Rejects with `BalancerError`, `ProposalError` or the signal's reason. */
+  /** Computes a proposal. Rejects with `BalancerError` or `ProposalError`, or with the signal's reason if aborted. */
   async plan(model: ClusterModel, order: PlanOrder, signal: AbortSignal): Promise<Plan> {
     const clock = this.#clock
     const request = this.#buildRequest(model, order)
@@ -126,7 +126,7 @@ export class Planner {
       ...destinations,
       ...withDisks.map(({ brokerId }) => brokerId),
     ].filter((id) => !all.includes(id))
-    // Strimzi's operator searches for these words.
+    // Keep the wording "Broker … does not exist", because Strimzi's operator searches error messages for it.
     if (unknown.length > 0)
       throw new BalancerError('invalid', `Broker [${unknown.join(', ')}] does not exist.`)
     const wanted = operation.kind === 'add-brokers' ? named : destinations
@@ -172,7 +172,7 @@ export class Planner {
   }
 }
 
-/** Rejects a proposal that the execution would refuse, so that a dry run does not approve it. */
+/** Rejects lowering a replication factor below `min.insync.replicas` in a dry run, just as the execution would. */
 function checkFactors(model: ClusterModel, { moves }: Proposal): void {
   const lowering = moves.filter(({ from, replicas }) => replicas.length < from.length)
   if (lowering.length === 0) return

@@ -2,11 +2,11 @@ import { type Clock, type Logger, messageOf } from '@samsa/base'
 import type { ClusterModel, LoadMonitor, LoadMonitorState } from '@samsa/reassignment'
 import { Timings } from './timings.ts'
 
-/** The cluster's load, with the state of its sampling. */
+/** Samples the cluster's load, and tracks whether sampling is paused or failing. */
 export class Sampler {
   readonly modelTimings: Timings = new Timings()
   failures = 0
-  /** Why the latest sample failed. */
+  /** Why the latest attempt to sample the cluster's load failed, or undefined if it succeeded. */
   problem: string | undefined = undefined
   isPaused = false
   pauseReason: string | undefined = undefined
@@ -24,7 +24,7 @@ export class Sampler {
     return this.#monitor.state()
   }
 
-  /** Logs only the first of a series of failures. */
+  /** Samples the cluster's load unless sampling is paused. Of consecutive failures, only the first is logged. */
   async sample(signal: AbortSignal): Promise<void> {
     if (this.isPaused) return
     try {

@@ -6,16 +6,16 @@ import type { ExecutorConfig } from '../config/balancer-config.ts'
 
 export interface StateEntry<Value> {
   readonly value: Value
-  /** When this process read the entry, by the monotonic clock. */
+  /** When this process consumed the record, by the monotonic clock. Other balancers' leases are timed from then. */
   readonly readAtMs: number
 }
 
 /** Small segments let compaction remove the records of finished executions. */
 const SEGMENT_BYTES = 16 * 1024 * 1024
 
-/** JSON values by key in a compacted topic of one partition, which all balancers of a cluster read. */
+/** The state topic: JSON values by key in one compacted partition, which all balancers of a cluster read. */
 export class SharedState {
-  /** Why the topic cannot be used at present. */
+  /** Why the last read or write of the balancer's state topic failed, or undefined if it succeeded. */
   problem: string | undefined = undefined
   readonly #context: Pick<ServiceContext, 'doors' | 'kafka'>
   readonly #admin: Admin
@@ -36,7 +36,7 @@ export class SharedState {
     this.#config = config
   }
 
-  /** False until the topic has been read once, when every key seems absent. */
+  /** Whether the state topic has been read to its end once. Until then, every key seems to be absent. */
   get wasRead(): boolean {
     return this.#wasRead
   }
@@ -51,7 +51,7 @@ export class SharedState {
     )
   }
 
-  /** Creates and reads the topic, unless that is done. Rejects with `BalancerError`, like the other methods. */
+  /** Creates the state topic if needed and reads it, unless it is open already. Rejects with `BalancerError`. */
   async open(): Promise<void> {
     await this.#use(() => Promise.resolve())
   }
@@ -60,7 +60,7 @@ export class SharedState {
     await this.#use((store) => store.readToEnd())
   }
 
-  /** Resolves once the values and all earlier ones are read back. Null deletes a key. */
+  /** Writes to the state topic, and resolves once the records are consumed back. A null value deletes its key. */
   async write(values: Iterable<readonly [key: string, value: unknown]>): Promise<void> {
     const records = [...values].map(([key, value]) => ({
       key,
@@ -69,7 +69,7 @@ export class SharedState {
     if (records.length > 0) await this.#use((store) => store.write(records))
   }
 
-  /** Gives up the pending writes. The next use reads the topic again, and creates it if it was deleted. */
+  /** Drops the pending writes. The next access reads the state topic again, and creates it if it was deleted. */
   reset(): void {
     this.#store?.close()
     this.#store = undefined
@@ -101,7 +101,7 @@ export class SharedState {
       name: topic,
       partitions: 1,
       replicationFactor: factor,
-      // Self-healing must be able to write while a broker is down.
+      // Keep min ISR below the replication factor, so that self-healing can save its state while a broker is down.
       configs: {
         'min.insync.replicas': String(Math.max(1, factor - 1)),
         'segment.bytes': String(SEGMENT_BYTES),
@@ -119,7 +119,7 @@ export class SharedState {
       producer: { ...producer, allowsTopicCreation: false },
       replay: (records) => {
         for (const record of records) {
-          // The consumer starts over without an error if another balancer has created the topic again.
+          // An offset that goes backwards means that the state topic was recreated: the consumer reports no error.
           if (record.offset <= lastOffset) entries.clear()
           lastOffset = record.offset
           this.#replay(entries, record)
@@ -144,7 +144,7 @@ export class SharedState {
       if (value !== null)
         entries.set(key, { value, readAtMs: this.#context.doors.clock.monotonicMs() })
     } catch (error) {
-      // Another program's record is no part of the state.
+      // Ignore a record in the state topic that is not JSON, because another program must have written it.
       if (!(error instanceof SyntaxError)) throw error
     }
   }

@@ -1,6 +1,6 @@
 const RECENT_MAX = 1000
 
-/** The latest durations of an activity, in milliseconds. */
+/** Keeps an activity's most recent durations in milliseconds, to report their mean and quantiles as metrics. */
 export class Timings {
   readonly #recent: number[] = []
 

@@ -17,7 +17,7 @@ import { type TaskResult, UserTasks } from './user-tasks.ts'
 
 export interface ApiRequest {
   readonly endpoint: Endpoint
-  /** The query string, followed by the form of the body if there is one. */
+  /** The request's URL-encoded parameters: the query string, followed by the body if that is a form. */
   readonly forms: readonly string[]
   readonly body?: unknown
   readonly taskId?: string | undefined
@@ -45,7 +45,7 @@ export const endpoints: readonly Endpoint[] = [
 
 const commonParameters = ['json', 'reason', 'doas', 'get_response_schema']
 const URL_LENGTH_MAX = 2000
-/** Cruise Control's client decides by this header whether a status other than 202 is final. */
+/** Cruise Control's client uses the server's version header to decide whether a status other than 202 is final. */
 const VERSION_HEADER = { 'Cruise-Control-Version': '2.5.0' }
 
 export function httpResponseOf(
@@ -81,7 +81,7 @@ export function errorResultOf(error: BalancerError, isJson: boolean): TaskResult
 
 /** Cruise Control's REST API, without its transport. */
 export class BalancerApi {
-  /** By endpoint. */
+  /** The number of requests that each endpoint has received, for the metrics. */
   readonly requestCounts: Map<string, number> = new Map()
   readonly #core: BalancerCore
   readonly #tasks: UserTasks
@@ -91,7 +91,7 @@ export class BalancerApi {
     this.#tasks = new UserTasks(core.config.tasks, core.clock, core.history)
   }
 
-  /** Never rejects. */
+  /** Handles a REST request. It never rejects, because every error becomes an error response. */
   async handle(request: ApiRequest): Promise<HttpResponse> {
     const { endpoint, body, client, user } = request
     const parameters = new Parameters(...request.forms)
@@ -107,7 +107,7 @@ export class BalancerApi {
     }
   }
 
-  /** Also logs an error that is a bug. */
+  /** Converts an error for the client. An unexpected one is logged, and reported only as an internal error. */
   explain(error: unknown): BalancerError {
     const known = explainError(error)
     if (known === undefined) this.#core.logger.log('error', 'request failed', { error })
@@ -127,7 +127,7 @@ export class BalancerApi {
     const cookie = `samsa-task-${requestKey}`
     const session = new RegExp(`(?:^|; *)${cookie}=([\\w-]+)`).exec(request.cookies ?? '')?.[1]
     const givenId = request.taskId ?? session
-    // Strimzi's operator may take minutes to repeat its request for a proposal.
+    // An undelivered dry-run result is reused for longer, as Strimzi's operator may take minutes to ask again.
     const mayBeOld =
       moveEndpoints.includes(endpoint) &&
       parameters.flag('dryrun', true) &&
@@ -181,7 +181,7 @@ export class BalancerApi {
     )
   }
 
-  /** Returns undefined if the task is forgotten but harmless to repeat. */
+  /** Finds the task that a client polls. Returns undefined if it is unknown but the request is safe to run again. */
   #findPolled(
     id: string,
     requestKey: string,
@@ -189,7 +189,7 @@ export class BalancerApi {
     endpoint: Endpoint,
   ): string | undefined {
     const task = this.#tasks.find(id)
-    // Strimzi's operator leaves out the parameters when it polls.
+    // Strimzi's operator polls a task by its ID, without repeating the original request's parameters.
     const isBare = parameters.names.every((name) => name === 'json')
     if (task === undefined) {
       if (parameters.flag('dryrun', true) && !(isBare && endpoint.method === 'POST'))
@@ -204,7 +204,7 @@ export class BalancerApi {
   }
 }
 
-/** The end of a text response, which is otherwise the same for a dry run and an execution. */
+/** The last line of a plain-text proposal, which says whether it was a dry run or is being executed. */
 function hintFor(endpoint: Endpoint, parameters: Parameters): string {
   if (endpoint.method !== 'POST') return ''
   return parameters.flag('dryrun', true)
@@ -227,7 +227,7 @@ function validate({ endpoint, user, body }: ApiRequest, parameters: Parameters):
     const value = parameters.text(parameter)?.toLowerCase() ?? accepted
     if (value !== accepted) throw badRequest(`${parameter} is not supported: ${reason}.`)
   }
-  // The Cruise Control UI posts the options of its HTTP library as the body.
+  // Treat a body with only HTTP client options as empty, because the Cruise Control UI posts such bodies.
   const isEmpty =
     isObject(body) && Object.keys(body).every((key) => ['withCredentials', 'headers'].includes(key))
   if (body !== undefined && name !== 'topic_configuration' && !isEmpty) {

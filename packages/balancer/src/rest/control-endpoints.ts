@@ -6,7 +6,7 @@ import { type Call, type Endpoint, names, reasonOf } from './endpoint.ts'
 import { limitParameters, readLimits } from './move-endpoints.ts'
 import { badRequest } from './parameters.ts'
 
-/** Waits for the end, because Strimzi's operator starts the next execution right after a stop. */
+/** Stops the execution and waits for its end, because Strimzi's operator starts the next one right after a stop. */
 async function respondStop({ core: { config, executor } }: Call): Promise<View> {
   const taskId = await executor.stop()
   if (taskId === undefined) return messageView('No execution is in progress.')
@@ -39,7 +39,7 @@ async function respondAdmin(call: Call): Promise<View> {
       `${changes[0]} applies to the execution in progress, and this balancer runs none.`,
     )
   }
-  // The steps that can fail come first, so that an error leaves the other settings as they were.
+  // Apply the changes that can fail first, so that a failed `admin` request leaves self-healing as it was.
   await history.forgetBrokers('removed', removed)
   await history.forgetBrokers('demoted', demoted)
   if (changes.length > 0) execution?.adjust(limits)

@@ -9,9 +9,9 @@ export interface Call {
   readonly core: BalancerCore
   readonly tasks: UserTasks
   readonly parameters: Parameters
-  /** The JSON body, if there is one. */
+  /** The request's parsed JSON body, if it has one. */
   readonly body: unknown
-  /** Undefined if the API needs no login. */
+  /** The authenticated user, or undefined if the REST API needs no login. */
   readonly user: ApiUser | undefined
   readonly client: string
 }
@@ -24,7 +24,7 @@ export type Endpoint = {
   readonly name: string
   readonly method: 'GET' | 'POST'
   readonly role: ApiRole
-  /** The parameters besides those that every endpoint has. Undefined if it refuses every request. */
+  /** The parameters that the endpoint accepts besides the common ones. Undefined for an unsupported endpoint. */
   readonly parameters: readonly string[] | undefined
 } & ({ prepare(call: Call): TaskWork } | { respond(call: Call): View | Promise<View> })
 
@@ -35,7 +35,7 @@ export function render(view: View, isJson: boolean): TaskResponse {
 /** Splits a list of names at its white space. */
 export const names = (text: string): readonly string[] => text.trim().split(/\s+/)
 
-/** The request's reason with its client and time. */
+/** Returns the request's `reason` parameter, with the client's address and the current time appended. */
 export function reasonOf({ client, core, parameters }: Call): string {
   return core.stampReason(parameters.text('reason')?.slice(0, 500) ?? 'No reason provided', client)
 }

@@ -25,7 +25,7 @@ import { type Call, type Endpoint, names, reasonOf, render, type TaskWork } from
 import { badRequest, type Parameters, parseInteger } from './parameters.ts'
 import type { RunningTask } from './user-tasks.ts'
 
-/** Leaves room in a record of 1 MB for the escapes of the JSON around a response. */
+/** Limits the length of a stored response, so that it still fits into a 1 MB Kafka record after JSON escaping. */
 const STORED_LENGTH_MAX = 600_000
 const REPLICATION_FACTOR_MAX = 32_767
 
@@ -51,7 +51,7 @@ const rebalanceParameters = [
   ...names('destination_broker_ids ignore_proposal_cache rebalance_disk'),
 ]
 
-/** Reads the limits that the request sets. The others are undefined. */
+/** Reads a request's concurrency limits, throttle and progress check interval. Omitted ones are undefined. */
 export function readLimits({ core, parameters }: Call): ExecutionLimits {
   const limit = (name: string) => parameters.integer(name, 1, core.config.executor.concurrencyMax)
   return {
@@ -110,7 +110,7 @@ function viewOf(result: OptimizationResult): View {
   return { json: () => result, text: () => optimizationResultText(result) }
 }
 
-/** The response that outlives a restart has no moves, and no loads if the cluster has very many brokers. */
+/** Renders a proposal's response for the state topic. The brokers' loads are dropped if they would not fit a record. */
 function renderForStorage(result: OptimizationResult, isJson: boolean): TaskResponse {
   const whole = render(viewOf(result), isJson)
   if (whole.body.length <= STORED_LENGTH_MAX) return whole

@@ -12,7 +12,7 @@ export class Parameters {
   readonly #values = new Map<string, string>()
   #conflict: string | undefined
 
-  /** Each text is a query string or a form. */
+  /** Parses and merges URL-encoded parameters from query strings and form bodies. */
   constructor(...texts: readonly string[]) {
     for (const [given, value] of new URLSearchParams(texts.join('&'))) {
       const name = given.toLowerCase()
@@ -25,19 +25,19 @@ export class Parameters {
     return [...this.#values.keys()]
   }
 
-  /** The same for equal parameters in any order. */
+  /** The parameters sorted by name, so that a repeated request is recognized whatever their order. */
   get canonicalText(): string {
     return new URLSearchParams(
       this.names.toSorted().map((name): [string, string] => [name, this.#values.get(name)!]),
     ).toString()
   }
 
-  /** Never throws, because the format of an error depends on it. */
+  /** Whether the request has `json=true`. It never throws, because the format of error responses depends on it. */
   get wantsJson(): boolean {
     return this.#values.get('json')?.toLowerCase() === 'true'
   }
 
-  /** Throws if a parameter is unknown or has two values. Like all other methods, it throws `BalancerError`. */
+  /** Throws `BalancerError` if a request parameter is unknown or has two different values. */
   ensureOnly(known: readonly string[]): void {
     if (this.#conflict !== undefined)
       throw badRequest(
@@ -55,7 +55,7 @@ export class Parameters {
     return this.#values.get(name) || undefined
   }
 
-  /** Unlike Cruise Control, it rejects other words, which would turn `dryrun=yes` into an execution. */
+  /** Accepts only `true` and `false`. Cruise Control takes other words as false, so its `dryrun=yes` executes. */
   flag(name: string, fallback = false): boolean {
     const text = this.text(name)?.toLowerCase()
     if (text === undefined) return fallback
@@ -77,7 +77,7 @@ export class Parameters {
     return [...new Set(this.list(name).map((text) => parseInteger(name, text, 0, INT_MAX)))]
   }
 
-  /** Reads a list whose items must be among `choices`. `parse` replaces the comparison that ignores case. */
+  /** Reads a comma-separated parameter whose items must be among the given choices. By default, case is ignored. */
   choices<Choice extends string>(
     name: string,
     choices: readonly Choice[],

@@ -117,7 +117,7 @@ async function respondUserTasks({ core, parameters, tasks }: Call): Promise<View
     list.length === 0 || list.some((it) => it.toLowerCase() === value.toLowerCase())
   const hasResponses = parameters.flag('fetch_completed_task')
   await core.waitForState()
-  // Strimzi's operator takes a missing task for a lost one, and starts over.
+  // Do not report a task as missing before the state topic is read, or Strimzi's operator would start over.
   if (!core.state.wasRead && ids.some((id) => tasks.find(id) === undefined)) {
     throw new BalancerError(
       'notReady',
@@ -142,7 +142,7 @@ async function respondUserTasks({ core, parameters, tasks }: Call): Promise<View
       ...(it.outcome !== undefined && { Outcome: it.outcome }),
       ...(hasResponses && it.response !== undefined && { originalResponse: it.response.body }),
     }))
-  // A client that follows its task here does not repeat the request, so an equal request is a new one.
+  // Once a client has seen its task's result in `user_tasks`, an identical request must start a new task.
   for (const { UserTaskId, Status } of ids.length === 0 ? [] : userTasks) {
     if (Status !== 'Active') tasks.markDelivered(UserTaskId)
   }

@@ -4,7 +4,7 @@ const NO_TRAINING =
 const NO_HISTORY = 'only the current load is known'
 const NO_ADJUSTER = 'there is no concurrency adjuster. Use replication_throttle'
 
-/** Cruise Control's endpoints that have no meaning here, with their methods. */
+/** The Cruise Control endpoints that Samsa does not support, each with its HTTP method and the reason. */
 export const unsupportedEndpoints: Readonly<Record<string, readonly ['GET' | 'POST', string]>> = {
   bootstrap: ['GET', NO_TRAINING],
   train: ['GET', NO_TRAINING],
@@ -13,7 +13,7 @@ export const unsupportedEndpoints: Readonly<Record<string, readonly ['GET' | 'PO
   rightsize: ['POST', 'the balancer adds neither brokers nor partitions'],
 }
 
-/** Parameters that are refused, each with the value that is accepted because it asks for nothing, and the reason. */
+/** Unsupported Cruise Control parameters, each with the one harmless value that is accepted, and the reason. */
 export const unsupportedParameters: Readonly<Record<string, readonly [string, string]>> = {
   doas: ['', 'there are no trusted proxies'],
   get_response_schema: ['false', "the schemas are in Cruise Control's OpenAPI files"],

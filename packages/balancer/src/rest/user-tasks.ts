@@ -8,13 +8,13 @@ export interface RunningTask {
   readonly origin: TaskOrigin
   /** Names the step that the task has reached, for the response with status 202. */
   beginStep(step: string, description: string): void
-  /** From now on, only the stored task says whether the execution has ended. */
+  /** Marks the task as saved in the state topic. From then on, its status is read only from that topic. */
   markStored(): void
 }
 
 export interface UserTask extends TaskOrigin {
   readonly status: UserTaskStatus
-  /** Undefined while the task is active. */
+  /** The task's final HTTP response, or undefined while it is still being computed. */
   readonly response: TaskResponse | undefined
   readonly outcome?: string | undefined
 }
@@ -35,15 +35,15 @@ interface LocalTask {
   isStored?: boolean
 }
 
-/** The limit for all kept responses together. A verbose proposal for a large cluster has over 10 MB. */
+/** Limits the total size of cached task responses. A verbose proposal for a large cluster has over 10 MB. */
 const RESPONSES_LENGTH_MAX = 64 * 1024 * 1024
 
-/** The requests whose work may outlast them: those of this process, and the stored executions of all balancers. */
+/** Tracks Cruise Control's user tasks: this process's asynchronous requests, and the executions of all balancers. */
 export class UserTasks {
   readonly #config: TaskConfig
   readonly #clock: Clock
   readonly #history: Pick<History, 'tasks'>
-  /** The finished ones are in the order of their end. */
+  /** This process's tasks by ID. Finished tasks are kept in the order in which they ended, for eviction. */
   readonly #local = new Map<string, LocalTask>()
 
   constructor(config: TaskConfig, clock: Clock, history: Pick<History, 'tasks'>) {
@@ -52,7 +52,7 @@ export class UserTasks {
     this.#history = history
   }
 
-  /** Oldest first. */
+  /** Lists this process's user tasks together with those in the state topic, oldest first. */
   list(): readonly UserTask[] {
     this.#evict()
     const tasks = new Map<string, UserTask>(this.#history.tasks.map((task) => [task.id, task]))
@@ -67,7 +67,7 @@ export class UserTasks {
           response: result,
           outcome: result?.problem,
         })
-      // The local response also lists the moves.
+      // Prefer the response in memory, because the copy in the state topic omits the list of partition moves.
       else if (result?.status === 200) tasks.set(id, { ...stored, response: result })
     }
     return [...tasks.values()].sort((one, other) => one.startMs - other.startMs)
@@ -88,11 +88,11 @@ export class UserTasks {
       )?.origin.id
   }
 
-  /** `work` must not reject. Throws `BalancerError` if too many tasks are active. */
+  /** Starts a user task, whose work must never reject. Throws `BalancerError` if too many tasks are active. */
   start(origin: TaskOrigin, work: (task: RunningTask) => Promise<TaskResult>): void {
     const active = [...this.#local.values()].filter(({ result }) => result === undefined).length
     if (active >= this.#config.activeMax) {
-      // Strimzi's operator recognizes this sentence, and retries.
+      // Keep the wording of the "servlet capacity" error, because Strimzi's operator recognizes it and retries.
       throw new BalancerError(
         'other',
         `There are already ${active} active user tasks, which has reached the servlet capacity.`,
@@ -127,7 +127,7 @@ export class UserTasks {
     return task.result
   }
 
-  /** An equal request is a new one from now on. */
+  /** Records that the client has received the task's result, so that an identical request starts a new task. */
   markDelivered(id: string): void {
     const task = this.#local.get(id)
     if (task !== undefined) task.isDelivered = true

@@ -5,9 +5,9 @@ import { tableText, type View } from './text.ts'
 
 export interface ClusterViewOptions {
   readonly controllerId: number
-  /** Selects the listed partitions. The brokers' counts include all topics. */
+  /** Selects the topics whose partitions are listed. The counts per broker always include all topics. */
   readonly isListed: TopicFilter
-  /** Also lists the healthy partitions. */
+  /** Whether `kafka_cluster_state` lists healthy partitions too, and not only those with a problem. */
   readonly isVerbose: boolean
 }
 
@@ -66,7 +66,7 @@ function brokerStateOf({ brokers, partitions }: ClusterModel, controllerId: numb
   }
 }
 
-/** The response of `kafka_cluster_state`. */
+/** Builds the `kafka_cluster_state` response: replica and leader counts per broker, and unhealthy partitions. */
 export function clusterView(
   model: ClusterModel,
   { controllerId, isListed, isVerbose }: ClusterViewOptions,

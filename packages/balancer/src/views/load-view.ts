@@ -20,7 +20,7 @@ export interface LoadViewOptions {
   readonly operation?: Operation
 }
 
-/** Adds up the brokers of a host. Without a CPU capacity, `CpuPct` is a percentage of one core. */
+/** Adds up the load of a host's brokers. If the CPU capacity is unknown, CPU use is a percentage of one core. */
 function statsOf(brokers: readonly LoadedBroker[]): HostStats {
   const used = (valueOf: (load: BrokerLoad) => number): number =>
     sumOf(brokers, ({ load }) => valueOf(load))
@@ -86,7 +86,7 @@ function disksOf({ broker, load }: LoadedBroker): Record<string, DiskStats> {
   )
 }
 
-/** `loads` are in the order of the model's brokers. */
+/** Builds the load report per host and broker. The loads must be in the same order as the cluster model's brokers. */
 export function clusterLoadOf(
   model: ClusterModel,
   loads: readonly BrokerLoad[],
@@ -152,7 +152,7 @@ export function clusterLoadText({ brokers }: ClusterLoad): string {
   return `${table}\n${tableText([['BROKER', 'LOGDIR', 'DISK(MB)', 'DISK(%)', 'LEADERS', 'REPLICAS'], ...disks], 2)}`
 }
 
-/** What `partition_load` can sort by, under the names of its parameter `resource`. */
+/** The sort keys of the `partition_load` endpoint, by the value of its `resource` parameter. */
 export const partitionResources: Readonly<Record<string, (partition: ModelPartition) => number>> = {
   disk: (it) => it.sizeBytes,
   cpu: (it) => it.leaderCpu,
@@ -162,7 +162,7 @@ export const partitionResources: Readonly<Record<string, (partition: ModelPartit
   networkoutbound: (it) => it.bytesOutPerSecond,
 }
 
-/** The OpenAPI files declare the figures as integers, so JSON has them rounded. */
+/** Builds the `partition_load` response. JSON figures are rounded, as Cruise Control's OpenAPI files say integer. */
 export function partitionLoadView(partitions: readonly ModelPartition[]): View {
   const recordsOf = (round: (value: number) => number) =>
     partitions.map((it) => ({

@@ -31,7 +31,7 @@ export function executionProposalOf(move: Move): ExecutionProposal {
   }
 }
 
-/** The spread of each quantity over the online brokers after the proposal. */
+/** The mean, extremes and standard deviation of each kind of load over the online brokers, after the proposal. */
 function statsAfter({ model, proposal }: Plan): ClusterModelStats {
   const loads = proposal.after.filter((_, at) => model.brokers[at]!.isOnline)
   const over = (valueOf: (load: BrokerLoad) => number): Spread => spreadOf(loads.map(valueOf))
@@ -80,7 +80,7 @@ function summaryOf(
   { proposal: { cost, goals, moves }, request, shortfall }: Plan,
   monitoredShare: number,
 ): OptimizerResult {
-  // Cruise Control also counts a move that only removes a replica.
+  // Removing a replica copies no data, but counts as a replica movement, as it does in Cruise Control.
   const removed = sumOf(moves, ({ from, replicas }) => Math.max(from.length - replicas.length, 0))
   return {
     numReplicaMovements: cost.replicaMoves + removed,
@@ -102,7 +102,7 @@ function summaryOf(
   }
 }
 
-/** The result without the moves, which can be many. */
+/** Builds the response for a proposal, without the list of partition moves, which can be very long. */
 export function optimizationResultOf(
   plan: Plan,
   monitoredShare: number,

@@ -9,7 +9,7 @@ export function sumOf<Item>(items: readonly Item[], valueOf: (item: Item) => num
   return items.reduce((sum, item) => sum + valueOf(item), 0)
 }
 
-/** All zero if there are no values. */
+/** Returns the mean, maximum, minimum and standard deviation of the values, or all zeros if there are none. */
 export function spreadOf(values: readonly number[]): Spread {
   if (values.length === 0) return { AVG: 0, MAX: 0, MIN: 0, STD: 0 }
   const mean = sumOf(values, (value) => value) / values.length

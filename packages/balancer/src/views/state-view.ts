@@ -52,7 +52,7 @@ export function analyzerStateOf(
   const isProposalReady = sampler.state.samples > 0
   const readyGoals = goals.defaults ?? defaultGoals.filter((goal) => goals.allowed.includes(goal))
   const status = isProposalReady ? 'ready' : 'notReady'
-  // One sample is enough for every goal.
+  // Cruise Control reports how much load data each goal needs. In Samsa, one load sample is enough for every goal.
   const modelCompleteRequirement = {
     requiredNumSnapshots: 1,
     minMonitoredPartitionsPercentage: 0,

@@ -30,7 +30,7 @@ export function outlineText(data: object, indent = ''): string {
     .join('')
 }
 
-/** A result in both of the API's formats. */
+/** An endpoint's result, which can be rendered as JSON or as plain text. */
 export interface View {
   json(): object
   text(): string
