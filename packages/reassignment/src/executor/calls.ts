@@ -2,7 +2,7 @@ import type { Clock } from '@samsa/base'
 import { type ClientError, isRetriable } from '@samsa/client'
 
 const ITEMS_PER_REQUEST_MAX = 500
-/** The client retries a request to a dead broker for a minute, which must not hold up the other brokers' moves. */
+/** Limits the wait for one broker. The admin client retries a dead broker for a minute, which would stall all moves. */
 const BROKER_MS_MAX = 10_000
 
 /** Sends the items in requests of limited size, one after the other, and joins the results. */
@@ -17,7 +17,7 @@ export async function inChunks<Item, Value>(
   return values
 }
 
-/** Awaits a call to one broker that the step can do without. Resolves with undefined if it takes too long. */
+/** Awaits a broker request whose result is optional. Resolves with undefined if the broker takes too long. */
 export function within<Value>(clock: Clock, call: Promise<Value>): Promise<Value | undefined> {
   const { promise, resolve } = Promise.withResolvers<undefined>()
   const timer = clock.setTimer(BROKER_MS_MAX, () => resolve(undefined))

@@ -22,20 +22,20 @@ import { createTask, isSameOrder, isSameSet, resultOf, type Task } from './task.
 import { CLUSTER, Throttles } from './throttles.ts'
 import { AWAITING_METADATA, nextAction } from './next-action.ts'
 
-/** The pause after a step in which a move started or ended. It doubles up to `pollMs` while none does. */
+/** The poll interval right after a partition move starts or ends. It doubles up to `pollMs` while none does. */
 const POLL_MS_MIN = 25
 const MEASURE_MS = 1000
-/** How often one step refills the slots of moves that turned out to be over or blocked. */
+/** How many batches of queued moves one poll may try, to replace moves that turn out to be finished or blocked. */
 const REFILLS_MAX = 8
 const THROTTLED_ACTIONS: readonly string[] = ['reassign', 'redirect', 'copy']
 
 export interface RunOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined
-  /** Makes `run` reject with the signal's reason after the current step, and leaves the execution to `resume`. */
+  /** Aborting interrupts the execution after its current step without cancelling any move, so it can be resumed. */
   readonly signal?: AbortSignal | undefined
 }
 
-/** Carries out moves in a sliding window. Use either `step` or `run`, and one call at a time. */
+/** Executes partition moves within concurrency limits. Drive it with either `step` or `run`, one call at a time. */
 export class Execution {
   readonly #context: ExecutionContext
   readonly #observer: Observer
@@ -47,11 +47,11 @@ export class Execution {
   #stop: StopMode | undefined
   #hasUnsavedChanges = false
   #hasEnded = false
-  /** Why the last step failed, or why the last changes could not be saved. */
+  /** Why the last poll of the cluster failed, and why the execution's state could not be saved. */
   #stepError: string | undefined
   #saveError: string | undefined
   #measuredAtMs: number
-  /** The progress after the first step, from which the speed is computed. */
+  /** The execution's progress after its first step, from which its speed and remaining time are estimated. */
   #baseline: { readonly atMs: number; readonly bytes: number; readonly moves: number } | undefined
   #pause = new AbortController()
 
@@ -103,8 +103,8 @@ export class Execution {
   }
 
   /**
-   * A dry run: returns the moves that an execution could not start now, by the execution's own rules. Changes nothing.
-   * Rejects like `start`.
+   * A dry run: returns the partition moves that could not start now, with the reasons, and changes nothing. Rejects
+   * with `ExecutionError` for invalid moves or options, and with `ClientError`.
    */
   static async check(
     context: ExecutionContext,
@@ -133,7 +133,7 @@ export class Execution {
       .filter(({ reason }) => reason !== undefined)
   }
 
-  /** Continues the execution in the store, if there is one. Call `stop` on it to only clean up. */
+  /** Loads the unfinished execution from the store, if any. To clean up instead of continuing, call `stop` on it. */
   static async resume(context: ExecutionContext): Promise<Execution | undefined> {
     const saved = context.store && (await loadExecution(context.store))
     if (saved === undefined) return undefined
@@ -143,7 +143,7 @@ export class Execution {
     return new Execution(context, survey, tasks, saved.state)
   }
 
-  /** The options in effect, with the attachment. */
+  /** The execution's current options, including the JSON value that the caller stored with it. */
   get options(): ExecutionSettings {
     return this.#settings
   }
@@ -163,7 +163,7 @@ export class Execution {
     }
   }
 
-  /** The state of each move, in the given order. */
+  /** The state of each partition move, in the order in which the caller passed the moves. */
   results(): readonly MoveResult[] {
     return this.#tasks.map(resultOf)
   }
@@ -171,7 +171,7 @@ export class Execution {
   /** Observes the cluster once, settles finished moves and starts the next ones. Rejects with `ClientError`. */
   async step(): Promise<Progress> {
     if (this.#hasEnded) return this.progress
-    // A stop that arrives later waits for the next step, so that it is saved before anything is cancelled.
+    // A stop requested during this step applies from the next one, so that it is saved before any move is cancelled.
     const stop = this.#stop
     await this.#saveChanges()
     const { tally } = this.#schedule
@@ -185,8 +185,8 @@ export class Execution {
   }
 
   /**
-   * Steps until the end, and retries while the cluster is unreachable. After any other error, it cancels the moves and
-   * clears the throttles as far as it can, and then rejects.
+   * Runs the execution to its end, and retries while the cluster is unreachable. After any other error, it cancels the
+   * moves and clears the throttles as far as it can, and then rejects.
    */
   async run({ onProgress, signal }: RunOptions = {}): Promise<ExecutionResult> {
     const errors: unknown[] = []
@@ -223,7 +223,7 @@ export class Execution {
     this.#pause.abort()
   }
 
-  /** Takes effect in the next step. Throws `ExecutionError` for a limit below 1. */
+  /** Changes the concurrency, throttle or poll interval from the next step on. Throws for a limit below 1. */
   adjust({ concurrency, throttleBytesPerSecond, pollMs }: ExecutionLimits): void {
     this.#settings = withOptions(this.#settings, { concurrency, throttleBytesPerSecond, pollMs })
     this.#hasUnsavedChanges = true
@@ -258,7 +258,7 @@ export class Execution {
     await this.#measure(observation)
   }
 
-  /** Throttles the moves that are in flight or about to start, and returns the decisions that may go ahead. */
+  /** Sets replication throttles for running and starting moves, and holds back new moves whose throttle failed. */
   async #throttle(decisions: readonly Decision[], round: Round): Promise<readonly Decision[]> {
     const { observation, settings } = round
     const starts = decisions.filter(({ action }) => ['reassign', 'redirect'].includes(action.kind))
@@ -321,7 +321,7 @@ export class Execution {
     this.#schedule.resetTimers()
   }
 
-  /** The first error stops the execution, the second leaves only the throttles to clear, and the third ends `run`. */
+  /** Escalates fatal errors: the first cancels the moves, the second only clears throttles, and the third throws. */
   #giveUp(error: unknown, errors: unknown[]): void {
     errors.push(error)
     const isClosed = error instanceof ClientError && error.code === 'CLIENT_CLOSED'
@@ -330,7 +330,7 @@ export class Execution {
     else this.#schedule.abandon(messageOf(errors[0]))
   }
 
-  /** Extrapolates from the bytes copied so far or, if there are none to copy, from the moves that have ended. */
+  /** Estimates the remaining time from the bytes copied so far or, if none are left to copy, from the ended moves. */
   #estimate(totals: Pick<Progress, 'totalBytes' | 'copiedBytes'>): number | undefined {
     const { unfinished } = this.#schedule.tally
     if (unfinished === 0) return 0
@@ -370,7 +370,7 @@ async function surveyCluster(
   return { observer, observation }
 }
 
-/** Whether the cluster shows a part of the move. */
+/** Whether the cluster's state shows that a partition move is partly or fully done, as it may be after a restart. */
 function hasBegun({ move, name, type }: Task, observation: Observation): boolean {
   const { replicas = [], leaderId } = partitionOf(observation, move) ?? {}
   if (type === 'replica') return isSameSet(replicas, move.replicas)

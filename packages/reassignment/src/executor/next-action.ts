@@ -28,16 +28,16 @@ export type Action = (
       readonly elects: boolean
     }
 ) & {
-  /** The action to take instead once the same key has been returned for this long. */
+  /** A fallback action for a stuck move, taken once the same condition, named by `key`, has lasted for `afterMs`. */
   readonly timeout?: { readonly key: string; readonly afterMs: number; readonly action: Action }
 }
 
 export interface Situation {
   readonly observation: Observation
   readonly settings: ExecutionSettings
-  /** Set once the execution is stopped. */
+  /** After a stop request, whether the moves in flight are cancelled or may finish. Undefined until then. */
   readonly stop: StopMode | undefined
-  /** The brokers that have been offline for the whole grace time. */
+  /** The brokers that have been offline for the whole grace period, so the moves that need them are given up. */
   readonly lost: ReadonlySet<number>
 }
 
@@ -74,7 +74,7 @@ function chooseAction(task: Task, situation: Situation): Action {
   return changeDirectories(task, situation) ?? changeLeader(task, partition, situation)
 }
 
-/** A reassignment with the move's target is adopted, because an earlier execution may have started it. */
+/** A reassignment to the move's target replicas counts as our own, because an earlier execution may have started it. */
 export function isOwn({ type, move }: Task, listed: Reassignment): boolean {
   return type === 'replica' && isSameSet(targetOf(listed), move.replicas)
 }
@@ -162,7 +162,7 @@ function watchReassignment(
           ...failed(`${cause} The reassignment stays in progress, because ${objection}`),
         }
   const { addingReplicas, removingReplicas } = listed
-  // If the number of replicas falls, the controller waits for all remaining ones.
+  // If a reassignment lowers the replication factor, the controller waits for all target replicas to be in the ISR.
   const awaited =
     addingReplicas.length < removingReplicas.length ? targetOf(listed) : addingReplicas
   const missing = without(awaited, partition.inSyncReplicas)
@@ -186,7 +186,7 @@ function objectToCancelling(
   listed: Reassignment,
   observation: Observation,
 ): string | undefined {
-  // After a redirection, the controller counts the replicas that the earlier reassignment was adding as original ones.
+  // If a reassignment replaced another, cancelling it keeps the replicas that the earlier one was adding.
   const left = listed.replicas.length - listed.addingReplicas.length
   if (left > Math.max(move.from.length, move.replicas.length)) {
     return `cancelling it would raise the replication factor to ${left}.`
@@ -194,7 +194,7 @@ function objectToCancelling(
   return canCancel(partition, listed, observation) ? undefined : TOO_FEW_IN_SYNC
 }
 
-/** Cancelling drops the new replicas, also from the ISR. If no other is in sync, the controller may elect uncleanly. */
+/** Whether a reassignment is safe to cancel. Its new replicas would leave the ISR, risking an unclean election. */
 function canCancel(
   { inSyncReplicas }: PartitionDescription,
   { topic, replicas, addingReplicas }: Reassignment,
@@ -220,7 +220,7 @@ function yieldOrRedirect(
   }
   const obstacle = findObstacle(task, partition, situation)
   if (obstacle !== undefined) return obstacle
-  // If the new target adds no broker, Apache Kafka keeps waiting for the replicas that the old one was adding.
+  // Cancel the old reassignment first if the new one adds no broker, or Kafka keeps waiting for the old additions.
   const cancelsFirst = without(move.replicas, listed.replicas).length === 0
   return cancelsFirst && !canCancel(partition, listed, situation.observation)
     ? awaitGrace(
@@ -231,14 +231,14 @@ function yieldOrRedirect(
     : { kind: 'redirect', cancelsFirst }
 }
 
-/** Returns undefined once every replica is in its log directory. */
+/** Chooses the next action for a partition's log directory moves, or undefined once all of them are done. */
 function changeDirectories(task: Task, situation: Situation): Action | undefined {
   const actions = task.move.directories.flatMap((it) => changeDirectory(task, it, situation) ?? [])
   for (const kind of ['cancel-copy', 'copy'] as const) {
     const copies = actions.flatMap((action) => (action.kind === kind ? action.copies : []))
     if (copies.length > 0) return { kind, copies }
   }
-  // A copy stays throttled until it ends, even if the copy on another broker has failed.
+  // Keep the move in flight, and thus throttled, while any broker still copies, even if another broker's copy failed.
   return actions.find(({ kind }) => kind === 'watch') ?? actions[0]
 }
 
@@ -268,8 +268,8 @@ function changeDirectory(
   const { path, future } = locationOf(observation, brokerId, task.name) ?? {}
   if (path === to && future === undefined) return undefined
   const replica = { topic: task.move.topic, partition: task.move.partition, brokerId }
-  // A move to the replica's current directory makes the broker delete the copy. If the copy has just finished, that
-  // request starts a move back instead, which is cancelled in turn.
+  // To cancel a log directory move, request the replica's current directory: the broker then deletes the future
+  // replica. If the move has just finished, that request starts a move back instead, which is cancelled in turn.
   const isOwnCopy = future?.path === to || (path === to && future?.path === from)
   if (stop === 'cancel' && isOwnCopy && path !== undefined) {
     return { kind: 'cancel-copy', copies: [{ ...replica, path }] }
@@ -285,7 +285,7 @@ function changeDirectory(
     return stop === undefined ? { kind: 'copy', copies: [{ ...replica, path: to }] } : stopped(task)
   }
   if (stop === 'cancel') return stopped(task)
-  // A replica may be invisible for a moment while the broker creates or renames its directory.
+  // DescribeLogDirs may omit a replica for a moment while the broker creates or renames its directory.
   const reason = isAccepted
     ? `Broker ${brokerId} did not finish the move to ${to}. See its log.`
     : `Broker ${brokerId} has no online replica of the partition.`
@@ -308,14 +308,14 @@ function changeLeader(task: Task, partition: PartitionDescription, situation: Si
     return { kind: 'elect', leader, reorders, elects, timeout }
   }
   const reason = `The preferred leader, broker ${preferred}, is not in the ISR.`
-  // The data has moved, and the controller elects the preferred leader once it has caught up.
+  // The move counts as done without an election: the controller elects the preferred leader once it has caught up.
   if (type !== 'leader' || situation.settings.isManual) return { ...done, reason }
   if (situation.stop !== undefined) return stopped(task)
   const giveUpFor = (why: string): Action => giveUp(task, why)
   return awaitBrokers([preferred], situation, giveUpFor) ?? awaitGrace(reason, situation, giveUpFor)
 }
 
-/** Returns undefined if all the brokers are online. */
+/** Makes a move wait for an offline broker, or give up after the grace period. Undefined if all brokers are online. */
 function awaitBrokers(
   brokerIds: readonly number[],
   { observation, lost, settings }: Situation,

@@ -8,27 +8,27 @@ export const METADATA_LAG_MS_MAX = 10_000
 export interface ReplicaLocation extends TopicPartition {
   readonly path?: string
   readonly sizeBytes?: number
-  /** The copy that a move between log directories is writing. */
+  /** The future replica, which a broker writes while it moves a partition between its log directories. */
   readonly future?: { readonly path: string; readonly sizeBytes: number }
 }
 
 export interface BrokerDirectories {
   /** Whether each log directory is online, by path. */
   readonly paths: ReadonlyMap<string, boolean>
-  /** By partition name. */
+  /** The log directory and size of the broker's replicas, by partition name. */
   readonly replicas: ReadonlyMap<string, ReplicaLocation>
 }
 
-/** The part of the cluster's state that one step needs. */
+/** The part of the cluster's state that the executor reads in one poll to decide how each move continues. */
 export interface Observation {
   readonly online: ReadonlySet<number>
   /** All reassignments in progress, by partition name. They come from the controller, so they are never stale. */
   readonly reassignments: ReadonlyMap<string, Reassignment>
-  /** One broker's metadata, which may lag behind the controller's. */
+  /** Topic descriptions by name. They come from one broker's metadata, which may lag behind the controller's. */
   readonly topics: Map<string, Outcome<TopicDescription>>
-  /** By topic. Read only if a decision depends on it, and undefined if the client may not read it. */
+  /** Each topic's `min.insync.replicas`. It is read only if needed, and undefined if the client may not read it. */
   readonly minIsr: Map<string, number | undefined>
-  /** By broker ID. A broker that is offline or slow to respond is missing. */
+  /** The DescribeLogDirs results by broker ID. A broker that is offline or slow to respond is missing. */
   readonly directories: Map<number, Outcome<BrokerDirectories>>
 }
 

@@ -13,7 +13,7 @@ import type { Task } from './task.ts'
 /** Reads the cluster's state, and only as much of it as the given moves need. */
 export class Observer {
   readonly #context: ExecutionContext
-  /** The partitions that each broker was last seen moving between its log directories, including other clients' moves. */
+  /** The partitions that each broker was last seen moving between its log directories, for any client. */
   readonly #copying = new Map<number, readonly TopicPartition[]>()
 
   constructor(context: ExecutionContext) {
@@ -39,7 +39,7 @@ export class Observer {
     return observation
   }
 
-  /** Adds what the decisions about these tasks need. */
+  /** Reads the topic metadata, min ISR and log directories that are needed to decide how the given moves continue. */
   async extend(observation: Observation, tasks: readonly Task[]): Promise<void> {
     const moves = tasks.map(({ move }) => move)
     await this.readTopics(observation, moves)

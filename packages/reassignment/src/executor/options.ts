@@ -22,30 +22,30 @@ export interface ExecutionStore {
   load(): Promise<ReadonlyMap<string, unknown>>
   /** Replaces one value atomically, and resolves once it is durable. */
   save(key: string, value: unknown): Promise<void>
-  /** Deletes all values. It need not be atomic. */
+  /** Deletes everything that is stored about the execution. The deletion need not be atomic. */
   clear(): Promise<void>
 }
 
 export interface ExecutionContext {
   readonly admin: ExecutionAdmin
   readonly clock: Clock
-  /** Without a store, a crash leaves the throttles behind. */
+  /** Persists the execution so that it can be resumed. Without a store, a crash leaves replication throttles set. */
   readonly store?: ExecutionStore | undefined
 }
 
 /** The most moves in flight at one time. Reassignments that other clients started count too. */
 export interface Concurrency {
-  /** Partitions that a broker copies from or to other brokers. */
+  /** The most partitions that one broker may copy from or to other brokers at a time. */
   readonly replicaMovesPerBroker: number
   readonly replicaMovesPerCluster: number
   readonly directoryMovesPerBroker: number
   readonly directoryMovesPerCluster: number
-  /** Leaderships that a broker gains or loses. */
+  /** The most partition leaderships that one broker may gain or lose at a time. */
   readonly leaderMovesPerBroker: number
   readonly leaderMovesPerCluster: number
 }
 
-/** Cruise Control's defaults. */
+/** The limits on concurrent replica, log directory and leader moves default to Cruise Control's. */
 export const defaultConcurrency: Concurrency = {
   replicaMovesPerBroker: 5,
   replicaMovesPerCluster: 1250,
@@ -67,7 +67,7 @@ export const movementStrategies = [
 
 export type MovementStrategy = (typeof movementStrategies)[number]
 
-/** Accepts a simple or a full class name. */
+/** Finds a replica movement strategy by its simple or fully qualified Java class name. */
 export function parseMovementStrategy(text: string): MovementStrategy | undefined {
   const name = text.trim().split('.').at(-1)
   return movementStrategies.find((strategy) => strategy === name)
@@ -79,25 +79,25 @@ export type StopMode = 'cancel' | 'finish'
 /** The options that can change during an execution. An omitted option keeps its value. */
 export interface ExecutionLimits {
   readonly concurrency?: { readonly [Key in keyof Concurrency]?: number | undefined } | undefined
-  /** Limits what each broker sends, receives, and copies between its log directories. Null, the default, is no limit. */
+  /** The throttle on each broker's replication and log directory copies. Null, the default, means no limit. */
   readonly throttleBytesPerSecond?: number | null | undefined
-  /** The longest time between two steps of `run`. Defaults to 1 second. */
+  /** The longest time between two checks of the moves in flight. Defaults to 1 second. */
   readonly pollMs?: number | undefined
 }
 
 export interface ExecutionOptions extends ExecutionLimits {
   /** The order of the moves. A later strategy breaks the ties of an earlier one. Defaults to the given order. */
   readonly strategies?: readonly MovementStrategy[] | undefined
-  /** Set this only if the user chose the number of replicas. Defaults to false. */
+  /** Whether moves may change the replication factor. Set this only if the user asked for it. Defaults to false. */
   readonly allowsReplicationFactorChange?: boolean | undefined
   /**
    * Whether the user chose the brokers, as with kafka-reassign-partitions. The replication factor may then fall below
    * `min.insync.replicas`, and a new order of replicas does not wait for its preferred leader. Defaults to false.
    */
   readonly isManual?: boolean | undefined
-  /** Whether a move replaces a reassignment in progress whose target is the move's `from`. Defaults to false. */
+  /** Whether a move may replace a running reassignment whose target it was planned from. Defaults to false. */
   readonly redirects?: boolean | undefined
-  /** Defaults to `cancel`. */
+  /** Whether stopping the execution cancels the moves in flight (the default) or lets them finish. */
   readonly stopMode?: StopMode | undefined
   /** How long a move waits for an offline broker, a leader or a lagging replica. Defaults to 5 minutes. */
   readonly graceMs?: number | undefined
@@ -110,7 +110,7 @@ export class ExecutionError extends Error {
   override readonly name = 'ExecutionError'
 }
 
-/** The options with their defaults. */
+/** An execution's options, with defaults filled in for those that the caller omitted. */
 export interface ExecutionSettings {
   readonly concurrency: Concurrency
   readonly throttleBytesPerSecond: number | null
@@ -136,7 +136,7 @@ export const defaultSettings: ExecutionSettings = {
   graceMs: 300_000,
 }
 
-/** Throws `ExecutionError` for a limit with which the moves would never end. */
+/** Merges options into the settings. Throws for a concurrency or throttle below 1, with which no move would end. */
 export function withOptions(
   settings: ExecutionSettings,
   options: ExecutionOptions,

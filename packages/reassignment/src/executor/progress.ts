@@ -1,6 +1,6 @@
 import type { Move } from '../model/index.ts'
 
-/** A move's most expensive part: it changes the set of replicas, a log directory, or only the order and the leader. */
+/** Classifies a partition move by its costliest change: the replica set, a log directory, or only order and leader. */
 export type MoveType = 'replica' | 'directory' | 'leader'
 
 /**
@@ -29,16 +29,16 @@ export interface Progress {
   /** The part of `totalBytes` and `copiedBytes` that is copied between log directories. */
   readonly directoryBytes: { readonly total: number; readonly copied: number }
   readonly inFlight: readonly MoveResult[]
-  /** The estimated time until the end; undefined until there is progress to estimate from. */
+  /** The execution's estimated remaining time. Undefined until there is progress to estimate from. */
   readonly remainingMs: number | undefined
   /** A sentence about what holds moves up, such as an offline broker or an unreachable cluster. */
   readonly waitingFor: string | undefined
-  /** Sentences about throttles that do not apply or could not be cleared. */
+  /** Warnings about replication throttles that are overridden or could not be cleared, and about unsaved state. */
   readonly warnings: readonly string[]
 }
 
 export interface ExecutionResult {
-  /** In the order of the given moves. */
+  /** The result of each partition move, in the order in which the caller passed the moves. */
   readonly moves: readonly MoveResult[]
   readonly progress: Progress
   readonly wasStopped: boolean

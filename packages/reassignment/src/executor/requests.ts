@@ -1,4 +1,4 @@
-/** Sends the requests that a step has decided on, and records their outcomes in the tasks. */
+/** Sends the admin requests that start or cancel partition moves, and records each outcome with its move. */
 import { ClientError, type NewReassignment, type Outcome, type ReplicaMove } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import { inChunks, isFinal, within } from './calls.ts'
@@ -18,12 +18,12 @@ export class Requests {
   async cancel(decisions: readonly Decision[], { observation }: Round): Promise<void> {
     const tasks = decisions.flatMap(({ task, action }) => {
       if (action.kind !== 'cancel') return []
-      // Recorded first, because a request that times out may still take effect.
+      // Record the cancellation before sending it, because a request that times out may still take effect.
       task.cancelled = action.ending
       return task
     })
     const cancelled = await this.#cancelReassignments(tasks)
-    // A cancellation leaves the replicas in another order, and thus with another preferred leader.
+    // Cancelling a reassignment can reorder the replicas and so change the preferred leader. Restore their order.
     const reordered = cancelled.filter(({ name, move }) => {
       const { replicas, addingReplicas } = observation.reassignments.get(name)!
       const left = without(replicas, addingReplicas)
@@ -82,7 +82,7 @@ export class Requests {
       admin
         .alterPartitionReassignments(chunk, { allowsReplicationFactorChange })
         .catch((error: unknown) => {
-          // Apache Kafka has this check from version 4.1.
+          // Before Kafka 4.1, controllers cannot reject a replication factor change, so retry without that option.
           if (!(error instanceof ClientError) || error.code !== 'CLIENT_UNSUPPORTED') throw error
           return admin.alterPartitionReassignments(chunk)
         }),
@@ -117,7 +117,7 @@ export class Requests {
     )
     for (const [index, [task, { brokerId }]] of copies.entries()) {
       const outcome = outcomes[index]!
-      // The replica is visible, so these retriable errors mean that its log directory or the target has a problem.
+      // The replica is known to exist, so even a retriable AlterReplicaLogDirs error means a log directory problem.
       if (!outcome.ok && outcome.failure.code === 'CLIENT_REFUSED')
         this.#fail(task, outcome.failure)
       else if (this.#check(task, outcome)) task.copyingBrokers = [...task.copyingBrokers, brokerId]
@@ -145,7 +145,7 @@ export class Requests {
     if (task.state === 'pending') this.#schedule.setState(task, 'moving')
   }
 
-  /** Returns whether a request succeeded. After a retriable error, the next step decides again. */
+  /** Returns whether a move's admin request succeeded. An error fails the move, unless the next poll can retry. */
   #check(task: Task, outcome: Outcome<void>): boolean {
     if (outcome.ok) return true
     task.reason = outcome.failure.message

@@ -26,7 +26,7 @@ export interface SavedState {
 
 const keyOf = (firstIndex: number): string => `moves-${firstIndex / MOVES_PER_VALUE}`
 
-/** Save the moves before the state, which marks the execution as complete in the store. */
+/** Saves the planned moves. Call this before `saveState`, whose value marks the execution as completely saved. */
 export async function saveMoves(
   store: ExecutionStore,
   moves: readonly PlannedMove[],

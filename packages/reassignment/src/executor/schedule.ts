@@ -15,16 +15,16 @@ import { copiedDirectoriesOf, Tally } from './tally.ts'
 import { TaskQueue } from './task-queue.ts'
 import type { Task } from './task.ts'
 
-/** No more moves leave the queue while this many are in flight or waiting. This bounds the work of a step. */
+/** The most moves that the executor tracks at a time, in flight or waiting. This bounds the work of each poll. */
 const WINDOW_MOVES_MAX = 4000
 
-/** An action that needs a request. */
+/** A partition move's next action, if that action needs an admin request. */
 export interface Decision {
   readonly task: Task
   readonly action: Exclude<Action, { kind: 'end' | 'wait' | 'watch' }>
 }
 
-/** What the decisions of one step share. */
+/** The cluster state, time and free concurrency that all scheduling decisions of one poll share. */
 export interface Round extends Situation {
   readonly nowMs: number
   readonly slots: SlotsByType
@@ -33,7 +33,7 @@ export interface Round extends Situation {
 /** Decides which moves start, wait and end. It does no I/O. */
 export class Schedule {
   readonly tally: Tally
-  /** The unfinished moves that have left the queue. Only they are observed. */
+  /** The unfinished moves that have left the queue. The executor polls the cluster only for these moves. */
   readonly window: Set<Task> = new Set()
   readonly #tasks: ReadonlyMap<string, Task>
   readonly #queue: TaskQueue
@@ -41,10 +41,10 @@ export class Schedule {
   readonly #offlineSinceMs = new Map<number, number>()
   /** An offline broker that queued moves wait for. */
   #awaitedBroker: number | undefined
-  /** Whether reassignments in progress took slots in the last round. */
+  /** Whether running reassignments, from any client, counted against the concurrency limits in the last poll. */
   #areSlotsTaken = false
 
-  /** The tasks are in order of priority. */
+  /** The partition moves must be sorted by priority, with the most urgent first. */
   constructor(tasks: readonly Task[]) {
     this.tally = new Tally(tasks)
     this.#tasks = new Map(tasks.map((task) => [task.name, task]))
@@ -68,7 +68,7 @@ export class Schedule {
     this.window.add(task)
   }
 
-  /** Admits the moves whose partitions are being reassigned, whatever their position in the queue. */
+  /** Starts tracking the moves whose partitions are already being reassigned, wherever they are in the queue. */
   adopt({ reassignments }: Observation): void {
     for (const [name, listed] of reassignments) {
       const task = this.#tasks.get(name)
@@ -81,7 +81,7 @@ export class Schedule {
     }
   }
 
-  /** Counts what is in flight. The observation must cover the window and all reassignments. */
+  /** Counts the moves in flight against the concurrency limits. All of them must have been observed first. */
   begin(
     observation: Observation,
     settings: ExecutionSettings,
@@ -99,7 +99,7 @@ export class Schedule {
     for (const listed of observation.reassignments.values()) {
       const leader = partitionOf(observation, listed)?.leaderId
       const targets = listed.addingReplicas.filter((id) => observation.online.has(id))
-      // A reassignment that cannot copy anything must not keep the others from starting.
+      // A reassignment without a leader or an online target copies nothing, so it does not count against the limits.
       if (leader === -1 || targets.length === 0) continue
       slots.replica.add(leader === undefined ? targets : [...targets, leader])
       this.#areSlotsTaken = true
@@ -112,7 +112,7 @@ export class Schedule {
     return { observation, settings, stop, lost, nowMs, slots }
   }
 
-  /** Admits and returns the next moves for which the round has slots. */
+  /** Takes the next moves that fit within the concurrency limits from the queue, and returns them. */
   admitNext(round: Round): readonly Task[] {
     const room = WINDOW_MOVES_MAX - this.window.size
     if (round.stop !== undefined || room < 1) return []
@@ -122,7 +122,7 @@ export class Schedule {
     return tasks
   }
 
-  /** Ends the tasks that are over, and returns the requests for the others. */
+  /** Updates the state of each move, and returns the admin requests that are needed and fit the concurrency limits. */
   decide(tasks: readonly Task[], round: Round): readonly Decision[] {
     return tasks.flatMap((task) => {
       const action = this.#choose(task, round)
@@ -156,7 +156,7 @@ export class Schedule {
     this.#awaitedBroker = undefined
   }
 
-  /** Ends all moves without regard to the cluster. */
+  /** Marks all unfinished moves as failed or skipped, without cancelling their reassignments in the cluster. */
   abandon(reason: string): void {
     for (const task of this.window) this.setState(task, 'failed', reason)
     this.skipQueued()
@@ -201,7 +201,7 @@ function isUnderWay({ state, reason }: Task): boolean {
   return state === 'moving' || reason === AWAITING_METADATA
 }
 
-/** Returns the part of an action that fits into the free slots, if any. */
+/** Counts a move's next request against the concurrency limits, and returns the part of it that fits, if any. */
 function takeSlots(
   task: Task,
   action: Decision['action'],
@@ -216,7 +216,7 @@ function takeSlots(
       const copies = action.copies.filter(({ brokerId }) => slots.directory.tryAdd([brokerId]))
       return copies.length > 0 ? { kind: 'copy', copies } : undefined
     }
-    // A redirected reassignment already has a slot.
+    // Replacing or cancelling a move in flight is always allowed, as it already counts against the concurrency limits.
     case 'redirect':
     case 'cancel':
     case 'cancel-copy':

@@ -1,7 +1,7 @@
 import type { Concurrency } from './options.ts'
 import type { MoveType } from './progress.ts'
 
-/** Counts the moves of one type that are in flight, against their limits. */
+/** Counts the replica, log directory or leader moves in flight against their limits per broker and per cluster. */
 export class Slots {
   readonly #perBroker: number
   readonly #used: Map<number, number>
@@ -20,7 +20,7 @@ export class Slots {
     return room
   }
 
-  /** Counts a move even if it exceeds a limit. */
+  /** Counts a move as in flight even if it exceeds a concurrency limit, as another client's reassignment may. */
   add(brokerIds: readonly number[]): void {
     this.#free--
     for (const id of new Set(brokerIds)) this.#used.set(id, (this.#used.get(id) ?? 0) + 1)

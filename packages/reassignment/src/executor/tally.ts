@@ -3,7 +3,7 @@ import type { Task } from './task.ts'
 
 type Counts = Record<keyof MoveCounts, number>
 
-/** The totals of an execution, updated move by move so that a step never visits all moves. */
+/** An execution's move and byte counts, updated incrementally so that a poll never has to visit all moves. */
 export class Tally {
   readonly #counts: Record<MoveType | 'all', Counts> = {
     all: noCounts(),
@@ -28,7 +28,7 @@ export class Tally {
     return this.#counts.all.pending + this.#counts.all.moving
   }
 
-  /** Call this before the task's state changes. */
+  /** Updates the totals for a move's new state. Call it before changing the move, because it reads the old state. */
   count(task: Task, state: MoveState): void {
     for (const counts of [this.#counts.all, this.#counts[task.type]]) {
       counts[task.state]--

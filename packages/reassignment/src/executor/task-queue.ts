@@ -18,7 +18,7 @@ interface Lane {
 export class TaskQueue {
   readonly #lanes = new Map<string, Lane>()
 
-  /** The tasks are in order of priority. */
+  /** The partition moves must be sorted by priority, with the most urgent first. */
   constructor(tasks: readonly Task[]) {
     for (let rank = tasks.length - 1; rank >= 0; rank--) {
       const task = tasks[rank]!
@@ -32,8 +32,8 @@ export class TaskQueue {
   }
 
   /**
-   * Returns the most urgent tasks that fit into the free slots, and one offline broker that others wait for. A task
-   * leaves the queue when the caller marks it as admitted.
+   * Returns the most urgent queued moves that fit within the concurrency limits, and an offline broker that other moves
+   * wait for. A move leaves the queue only when the caller sets its `isAdmitted`.
    */
   peek(
     slots: SlotsByType,
@@ -48,7 +48,7 @@ export class TaskQueue {
       const needsTarget = type !== 'leader' || !settings.isManual
       if (entries.length === 0) this.#lanes.delete(key)
       else if (needsTarget && lost.has(target)) {
-        // These moves need no slot, because they will be skipped.
+        // Moves to a broker that stayed offline too long will be skipped, so concurrency limits do not apply to them.
         doomed.push(...lastOf(entries, countMax - doomed.length).map(({ task }) => task))
       } else if (needsTarget && !observation.online.has(target)) offline = target
       else
@@ -70,7 +70,7 @@ function lastOf(entries: Lane['entries'], count: number): Lane['entries'] {
   return count < 1 ? [] : entries.slice(-count).filter(({ task }) => !task.isAdmitted)
 }
 
-/** The brokers whose slots a move is expected to need: its targets, and then its source. */
+/** The brokers against whose concurrency limits a move is expected to count: its targets, and then its source. */
 function plannedBrokersOf({ type, move, adding }: Task): readonly number[] {
   if (type === 'directory') return move.directories.slice(0, 1).map(({ brokerId }) => brokerId)
   const targets = type === 'replica' && adding.length > 0 ? adding : move.replicas.slice(0, 1)

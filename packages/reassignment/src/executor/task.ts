@@ -8,7 +8,7 @@ export interface Ending {
   readonly reason: string | undefined
 }
 
-/** A move with what the execution remembers about it. All of this can be lost in a crash. */
+/** A partition move with its progress. The progress is not saved: after a crash, it is read from the cluster again. */
 export interface Task {
   readonly move: Move
   readonly name: string
@@ -19,7 +19,7 @@ export interface Task {
   readonly adding: readonly number[]
   state: MoveState
   reason: string | undefined
-  /** Whether the task has left the queue. */
+  /** Whether the scheduler has taken the partition move from its queue. */
   isAdmitted: boolean
   /** Whether the controller has accepted or listed the reassignment. */
   isAccepted: boolean
@@ -60,7 +60,7 @@ export function resultOf({ move, type, state, reason }: Task): MoveResult {
   return { move, type, state, reason }
 }
 
-/** The replicas that a reassignment in progress will leave. */
+/** The replicas that a partition will have once its reassignment in progress completes. */
 export function targetOf({ replicas, removingReplicas }: Reassignment): readonly number[] {
   return without(replicas, removingReplicas)
 }

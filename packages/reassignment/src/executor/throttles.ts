@@ -14,13 +14,13 @@ const DIRECTORY_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second'
 const LEADERS = 'leader.replication.throttled.replicas'
 const FOLLOWERS = 'follower.replication.throttled.replicas'
 
-/** The name of the cluster-wide defaults. Every other resource name is a topic's. */
+/** The empty config resource name means the cluster-wide broker defaults. All other throttled resources are topics. */
 export const CLUSTER = ''
 
 /** Config values by key; null for a key that is not set. */
 type Values = Readonly<Record<string, string | null>>
 
-/** The resources that may be throttled, each with the values that it had before. */
+/** The topics and broker defaults on which a throttle may be set, each with the config values to restore afterwards. */
 export type HeldThrottles = readonly (readonly [name: string, before: Values])[]
 
 export class Throttles {
@@ -29,18 +29,18 @@ export class Throttles {
   readonly #tasksByTopic: ReadonlyMap<string, readonly Task[]>
   readonly #rateKeys: readonly string[]
   readonly #held: Set<string>
-  /** Kept after a resource is released, because a stale broker may then still report the execution's own values. */
+  /** The original throttle configs. Kept even once restored, as a stale broker may still report the execution's. */
   readonly #before: Map<string, Values>
-  /** The wanted values of each resource's last successful write, as JSON. */
+  /** The throttle last written to each config resource, as JSON, so that an unchanged one is not written again. */
   readonly #written = new Map<string, string>()
-  /** All entries that the execution may add to a topic's list, by key and topic. */
+  /** All entries that the execution may add to the `*.throttled.replicas` lists, by config key and topic. */
   readonly #planned = new Map<string, ReadonlySet<string>>()
   readonly #stuck = new Map<string, string>()
   #overrides: readonly string[] | undefined
-  /** When the rates were first restored. */
+  /** When the original throttle rates were first written back, to limit the wait for a read that confirms them. */
   #restoredAtMs: number | undefined
 
-  /** `save` must make `held` durable. */
+  /** The `save` callback must persist the original throttle configs, so that they can be restored after a crash. */
   constructor(
     context: ExecutionContext,
     tasks: readonly Task[],
@@ -92,7 +92,7 @@ export class Throttles {
     const rates = current.get(CLUSTER) ?? {}
     const removed = Object.keys(rates).filter((key) => rates[key] === null)
     await this.#forget(removed)
-    // Rates that another client has changed are not set again, or two executions would take turns for ever.
+    // Leave throttle rates that another client has changed, or two executions would overwrite each other forever.
     if (isWritten(CLUSTER) && removed.length === 0) current.delete(CLUSTER)
     const added = [...current.keys()].filter((name) => !this.#held.has(name))
     for (const name of added) {
@@ -109,7 +109,7 @@ export class Throttles {
     return rejections
   }
 
-  /** Returns the resources that `apply` could not throttle, without changing any. */
+  /** Tries the throttle configs with `validateOnly`, and returns the error of each resource that rejects them. */
   async validate(
     bytesPerSecond: number | null,
     tasks: readonly Task[],
@@ -126,7 +126,7 @@ export class Throttles {
     )
   }
 
-  /** Finds the brokers whose own rates take precedence over the execution's. Only the first call reads them. */
+  /** Warns of brokers whose own throttle rates override the cluster-wide ones. Only the first call reads them. */
   async checkOverrides(brokerIds: ReadonlySet<number>): Promise<void> {
     if (this.#overrides !== undefined || !this.#held.has(CLUSTER)) return
     const { admin, clock } = this.#context
@@ -144,8 +144,8 @@ export class Throttles {
   }
 
   /**
-   * Gives up restoring the rates that another client has removed. They may have been those of an overlapping execution
-   * that has ended, and nobody would remove them again.
+   * Gives up restoring the original throttle rates if another client has removed them. They may have belonged to an
+   * overlapping execution that has ended, and would then stay set forever.
    */
   async #forget(keys: readonly string[]): Promise<void> {
     const before = this.#before.get(CLUSTER)
@@ -200,14 +200,14 @@ export class Throttles {
     rejections: Map<string, ClientError>,
   ): Promise<void> {
     const nowMs = this.#context.clock.monotonicMs()
-    // An overlapping execution sets its rates again, so the confirming read may never come.
+    // Limit the wait for the restored throttle rates to show, because an overlapping execution may set its own again.
     const isOverdue = nowMs - (this.#restoredAtMs ?? Infinity) >= METADATA_LAG_MS_MAX
     const writes = [...current].flatMap(([name, values]) => {
       const target = this.#merge(name, values, wanted.get(name))
       const isShown = Object.keys(target).every((key) => target[key] === values[key])
       const signature = JSON.stringify(wanted.get(name) ?? null)
-      // A resource is released only after a write and a read that confirms it. A read alone could be stale, and
-      // without the read the next execution could take these values for an administrator's.
+      // A throttle counts as cleared only after a write and a read that confirms it. A read alone could be stale, and
+      // without the read the next execution could mistake this throttle for an administrator's.
       const isConfirmed = isShown || (name === CLUSTER && isOverdue)
       if (isConfirmed && !wanted.has(name) && this.#written.get(name) === signature) {
         this.#release(name)
@@ -241,7 +241,7 @@ export class Throttles {
     }
   }
 
-  /** Computes a resource's new values. List entries that the execution did not add are kept, and so is `*`. */
+  /** Computes the throttle configs to write. Throttled replicas that others have listed are kept, and so is `*`. */
   #merge(name: string, current: Values, wanted: Values | undefined): Values {
     const before = this.#before.get(name)!
     if (name === CLUSTER) return wanted ?? before
@@ -265,7 +265,7 @@ export class Throttles {
     return entries
   }
 
-  /** Handles a failed read or write. `rejections` is undefined if the resource was to be cleared. */
+  /** Handles a failed read or write of throttle configs. `rejections` is undefined if they were being cleared. */
   #reject(
     name: string,
     failure: ClientError,

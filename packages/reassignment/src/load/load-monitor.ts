@@ -13,9 +13,9 @@ export interface LoadMonitorOptions extends ModelOptions {
 
 export interface LoadMonitorState {
   readonly samples: number
-  /** The time between the first and the last sample. */
+  /** The time between the first and the latest sample of the cluster's load. */
   readonly observedMs: number
-  /** In ms since 1970. */
+  /** When the cluster's load was last sampled, in milliseconds since the Unix epoch. */
   readonly lastSampleMs: number | undefined
   /** The share of the partitions whose leader responded to the last sample, from 0 to 1. */
   readonly monitoredShare: number
@@ -23,7 +23,7 @@ export interface LoadMonitorState {
 }
 
 const DEFAULT_WINDOW_MS = 300_000
-/** The time between the first two samples. The second finds traffic whose record timestamps are old. */
+/** The time between the first two load samples. The second reveals traffic whose records carry old timestamps. */
 const FIRST_INTERVAL_MS = 500
 
 /** Rough CPU costs in seconds. Only their proportions matter unless a CPU capacity is given. */
@@ -36,7 +36,7 @@ const cpuSecondsPer = { byteProduced: 2e-9, record: 1e-7, byteSent: 5e-10, byteR
 export class LoadMonitor {
   readonly #options: LoadMonitorOptions
   readonly #windowMs: number
-  /** By topic ID and partition. */
+  /** The traffic estimate of each partition. The key includes the topic ID, so that a recreated topic starts over. */
   #traffic = new Map<string, PartitionTraffic>()
   #state: LoadMonitorState = {
     samples: 0,
@@ -119,7 +119,7 @@ export class LoadMonitor {
     return reading
   }
 
-  /** Keeps the known readers if the groups cannot be listed, as while a coordinator fails over. */
+  /** Finds the consumer groups of each partition. Keeps the known ones if ListGroups fails, as during a failover. */
   async #sampleGroups(reading: ClusterReading): Promise<void> {
     const { admin } = this.#options
     const groups = await admin.listGroups().catch((error: unknown) => {
@@ -165,7 +165,7 @@ function keyOf(
   return `${topicIds.get(partition.topic)} ${partitionNameOf(partition)}`
 }
 
-/** Leaves out the partitions whose leader does not respond or has no such offset. */
+/** Calls ListOffsets, and leaves out the partitions whose leader does not respond or has no matching offset. */
 async function lookUp(
   admin: Admin,
   partitions: readonly ModelPartition[],

@@ -1,4 +1,4 @@
-/** What one sample saw of a partition. */
+/** A partition's offsets and size at one point in time. */
 export interface PartitionSample {
   readonly atMs: number
   readonly startOffset: number
@@ -6,7 +6,7 @@ export interface PartitionSample {
   readonly sizeBytes: number
 }
 
-/** The first record within the averaging window, as found by its timestamp. */
+/** A partition's first record within the time window over which traffic is averaged, as found by its timestamp. */
 export interface RecentRecord {
   readonly offset: number
   readonly timestamp: number
@@ -15,7 +15,7 @@ export interface RecentRecord {
 /** Records that arrived just now are averaged over at least this time, so that one burst is not taken for a rate. */
 const AVERAGE_MS_MIN = 10_000
 
-/** How many intervals' record sizes are kept. An interval in which a segment was deleted shows too small a size. */
+/** How many estimates of the record size are kept. One is not enough, because a deleted segment makes it too small. */
 const RECORD_SIZES_MAX = 3
 /** Sizes and offsets are not read at the same moment, so the growth of a log gives only a rough record size. */
 const RECORD_SIZE_ERROR_MAX = 4
@@ -25,14 +25,14 @@ export class PartitionTraffic {
   readonly #windowMs: number
   #last: PartitionSample
   #recordsPerSecond = 0
-  /** The time that `#recordsPerSecond` is an average of. */
+  /** The length of time over which the current records-per-second rate was averaged. */
   #averagedMs = 0
   /** The bytes per appended record in the last intervals in which the log grew. */
   #recordSizes: readonly number[] = []
-  /** By group ID. */
+  /** Each consumer group's committed offset and when it last changed, by group ID. */
   readonly #commits = new Map<string, { offset: number; advancedAtMs: number }>()
 
-  /** Record timestamps give a rate from the first sample on. Without usable ones, later samples measure it. */
+  /** Estimates the first produce rate from record timestamps. If they are unusable, later samples measure it. */
   constructor(windowMs: number, first: PartitionSample, recent: RecentRecord | undefined) {
     this.#windowMs = windowMs
     this.#last = first
@@ -51,7 +51,7 @@ export class PartitionTraffic {
     const records = sample.endOffset - this.#last.endOffset
     const bytes = sample.sizeBytes - this.#last.sizeBytes
     this.#last = sample
-    // The end offset falls after an unclean election, and the time when the clock is set back.
+    // Skip the interval if the end offset fell, as after an unclean election, or if the clock was set back.
     if (elapsedMs <= 0 || records < 0) return
     const keptMs = Math.min(this.#averagedMs, this.#windowMs)
     this.#averagedMs = keptMs + elapsedMs
@@ -76,7 +76,7 @@ export class PartitionTraffic {
     return isPurged && appended > 0 ? appended : stored
   }
 
-  /** A group with members counts as a reader at first sight. After that, only advancing offsets count. */
+  /** A newly seen group counts as consuming if it has members. Later, it counts only while its offset keeps moving. */
   addCommit(groupId: string, offset: number, hasMembers: boolean): void {
     const known = this.#commits.get(groupId)
     if (known?.offset === offset) return
@@ -88,7 +88,7 @@ export class PartitionTraffic {
     for (const id of this.#commits.keys()) if (!groupIds.has(id)) this.#commits.delete(id)
   }
 
-  /** The number of groups that read the partition within the window. */
+  /** The number of consumer groups that read the partition within the time over which traffic is averaged. */
   get readers(): number {
     const sinceMs = this.#last.atMs - this.#windowMs
     return [...this.#commits.values()].filter((it) => it.advancedAtMs >= sinceMs).length

@@ -23,7 +23,7 @@ export interface BrokerCapacity {
   readonly cpuCores?: number | undefined
   readonly bytesInPerSecondMax?: number | undefined
   readonly bytesOutPerSecondMax?: number | undefined
-  /** Of all log directories together, or of each by its path. */
+  /** The broker's disk capacity: one total for all log directories, or a size for each by its path. */
   readonly diskBytes?: number | ReadonlyMap<string, number> | undefined
 }
 
@@ -34,7 +34,7 @@ export interface ModelOptions {
 /** What the brokers report about their replicas. */
 export interface ClusterReading {
   readonly model: ClusterModel
-  /** Tells a topic from an earlier one of the same name. */
+  /** Topic IDs by name, which distinguish a recreated topic from an earlier one of the same name. */
   readonly topicIds: ReadonlyMap<string, TopicDescription['topicId']>
   readonly compactedTopics: ReadonlySet<string>
 }
@@ -44,7 +44,7 @@ interface ReplicaOnDisk {
   readonly sizeBytes: number
 }
 
-/** Replicas by partition name and broker ID. */
+/** The log directory and size of each replica, by partition name and broker ID. */
 type ReplicasOnDisk = ReadonlyMap<string, ReadonlyMap<number, ReplicaOnDisk>>
 
 /** Reads the assignments and sizes of all topics that the client may describe. All traffic in the model is zero. */
@@ -98,7 +98,7 @@ export async function readCluster(
   }
 }
 
-/** Leaves out brokers that do not respond, since the other replicas of their partitions give the sizes. */
+/** Calls DescribeLogDirs. A broker's failure is ignored, since the other replicas give its partitions' sizes. */
 async function readDirectories(
   admin: ModelAdmin,
   brokers: readonly BrokerDescription[],
@@ -197,7 +197,7 @@ function brokerOf(
 
 function directoryOf(directory: LogDirectory, givenBytes: number | undefined): ModelDirectory {
   const { path, errorCode, usableBytes, replicas, isCordoned = false } = directory
-  // The file system's total size would count the space that other programs use.
+  // Capacity is free space plus the replicas' sizes. The volume's total would include space that other programs use.
   const reportedBytes =
     usableBytes < 0 ? Infinity : replicas.reduce((sum, it) => sum + it.sizeBytes, usableBytes)
   const isOnline = errorCode === 0

@@ -2,9 +2,9 @@ import type { TopicPartition } from '@samsa/base'
 
 /** A cluster's replica assignments and load at one time. It is plain data, so that it can be sent to a thread. */
 export interface ClusterModel {
-  /** Sorted by ID. Includes every broker that a partition lists, even if it is not registered. */
+  /** The brokers, sorted by ID. Includes every broker that a partition lists, even if it is not registered. */
   readonly brokers: readonly ModelBroker[]
-  /** Sorted by topic and partition. */
+  /** The cluster's partitions, sorted by topic name and partition number. */
   readonly partitions: readonly ModelPartition[]
 }
 
@@ -15,9 +15,9 @@ export interface ModelBroker {
   readonly rack: string | undefined
   /** False if the broker is fenced or not registered. */
   readonly isOnline: boolean
-  /** Empty if the broker did not describe them. Its disk capacity is then unknown. */
+  /** The broker's log directories. Empty if it did not describe them, in which case its disk capacity is unknown. */
   readonly directories: readonly ModelDirectory[]
-  /** Capacities are `Infinity` if unknown. */
+  /** A broker's CPU and network capacities are `Infinity` if they are unknown. */
   readonly cpuCores: number
   readonly bytesInPerSecondMax: number
   readonly bytesOutPerSecondMax: number
@@ -31,26 +31,26 @@ export interface ModelDirectory {
   readonly isCordoned: boolean
 }
 
-/** A partition that is being reassigned has its target replicas. */
+/** A partition's replicas and load. During a reassignment, the partition is shown with its target replicas. */
 export interface ModelPartition extends TopicPartition {
-  /** Broker IDs, with the preferred leader first. */
+  /** The broker IDs of the partition's replicas, with the preferred leader first. */
   readonly replicas: readonly number[]
   /** The log directory of each replica, if known. */
   readonly directories: readonly (string | undefined)[]
-  /** -1 if the partition has no leader. Such a partition cannot move, because there is no replica to copy from. */
+  /** The leader's broker ID, or -1. A leaderless partition cannot move, because there is no replica to copy from. */
   readonly leader: number
   readonly isr: readonly number[]
   /** The replicas in a failed log directory or on an offline broker. */
   readonly offlineReplicas: readonly number[]
   readonly minIsr: number
-  /** The size of one replica. */
+  /** The size of one replica of the partition, not the sum over all replicas. */
   readonly sizeBytes: number
   readonly recordsInPerSecond: number
-  /** What producers send to the leader, and what each follower fetches. */
+  /** The byte rate that producers send to the partition's leader, which is also the rate that each follower fetches. */
   readonly bytesInPerSecond: number
-  /** What consumers fetch. The leader also sends `bytesInPerSecond` to each follower. */
+  /** The byte rate that consumers fetch from the partition. Replication to followers is not included. */
   readonly bytesOutPerSecond: number
-  /** Estimated CPU use in cores. */
+  /** The estimated CPU use of the partition's leader and of each follower, in cores. */
   readonly leaderCpu: number
   readonly followerCpu: number
 }

@@ -1,6 +1,6 @@
 import type { TopicPartition } from '@samsa/base'
 
-/** Cruise Control's goals by their simple class names, and `TopicLeaderReplicaDistributionGoal` for even leaders per topic. */
+/** Cruise Control's goals by simple class name, plus `TopicLeaderReplicaDistributionGoal` for even topic leaders. */
 export type GoalName =
   | 'RackAwareGoal'
   | 'RackAwareDistributionGoal'
@@ -29,14 +29,14 @@ export interface BrokerDirectory {
   readonly path: string
 }
 
-/** What a user asks for. The goals decide where replicas go. */
+/** The change that a user requests, such as a rebalance or a broker's removal. The goals decide where replicas go. */
 export type Operation =
   | { readonly kind: 'rebalance' }
-  /** Moves replicas only to these brokers. */
+  /** Adding brokers moves replicas only to the added brokers, never between the existing ones. */
   | { readonly kind: 'add-brokers'; readonly brokerIds: readonly number[] }
-  /** Moves all replicas off these brokers, which may be offline, and others only if a hard goal needs it. */
+  /** Moves all replicas off the given brokers, even offline ones. Other replicas move only for a hard goal. */
   | { readonly kind: 'remove-brokers'; readonly brokerIds: readonly number[] }
-  /** Moves leadership off these brokers and directories, and puts their replicas last. Copies no data. */
+  /** Moves leadership off the given brokers and log directories, and lists their replicas last. Copies no data. */
   | {
       readonly kind: 'demote-brokers'
       readonly brokerIds: readonly number[]
@@ -49,34 +49,34 @@ export type Operation =
   | { readonly kind: 'remove-disks'; readonly directories: readonly BrokerDirectory[] }
   | { readonly kind: 'change-replication-factor'; readonly topics: ReadonlyMap<string, number> }
 
-/** A quantity that goals limit or even out. */
+/** A broker resource whose use the balancing goals limit or even out. */
 export type Resource = 'disk' | 'bytesIn' | 'bytesOut' | 'cpu'
 
 /** The goals' parameters. They mean the same as Cruise Control's config keys, which the comments name. */
 export interface Thresholds {
   /** `*.capacity.threshold`: the usable share of a capacity, such as 0.8. */
   readonly capacity: Readonly<Record<Resource, number>>
-  /** `*.balance.threshold`: 1.1 allows 10 % around the mean. */
+  /** `*.balance.threshold`: how far a broker's load may be from the mean. For example, 1.1 allows 10 %. */
   readonly balance: Readonly<
     Record<Resource | 'replicas' | 'leaders' | 'topicReplicas' | 'topicLeaders', number>
   >
-  /** `*.low.utilization.threshold`: if every broker uses less than this share of its capacity, none is balanced. */
+  /** `*.low.utilization.threshold`: a resource is not balanced while all brokers use less than this share of it. */
   readonly lowUtilization: Readonly<Record<Resource, number>>
-  /** Differences between brokers below these amounts are not worth a move. Cruise Control has no such limit. */
+  /** For each resource, the imbalance that is too small to be worth a move. Cruise Control has no such limit. */
   readonly negligible: Readonly<Record<Resource, number>>
-  /** `max.replicas.per.broker` */
+  /** `max.replicas.per.broker`: the most replicas that `ReplicaCapacityGoal` allows on one broker. */
   readonly replicasPerBrokerMax: number
-  /** `topic.replica.count.balance.min.gap` and `.max.gap` */
+  /** `topic.replica.count.balance.min.gap`, `.max.gap`: bound the tolerance around a topic's mean replica count. */
   readonly topicReplicaGapMin: number
   readonly topicReplicaGapMax: number
-  /** `topics.with.min.leaders.per.broker` and `min.topic.leaders.per.broker` */
+  /** `topics.with.min.leaders.per.broker`: topics that need `min.topic.leaders.per.broker` leaders on each broker. */
   readonly topicsWithMinLeaders: ReadonlySet<string>
   readonly topicLeadersPerBrokerMin: number
 }
 
 export interface ProposalRequest {
   readonly operation: Operation
-  /** In order of priority. Defaults to the goals that suit the operation. */
+  /** The goals to optimize, in order of priority. Defaults to the goals that suit the operation. */
   readonly goals?: readonly GoalName[] | undefined
   readonly thresholds?: Thresholds | undefined
   /** Topics whose replicas move only if the operation requires it. */
@@ -102,7 +102,7 @@ export interface Move extends TopicPartition {
   readonly replicas: readonly number[]
   /** Moves between the log directories of a broker. */
   readonly directories: readonly DirectoryMove[]
-  /** The size of one replica. */
+  /** The size of one replica of the partition, which is how much each new replica has to copy. */
   readonly sizeBytes: number
   /** The goals that caused the move, in order of priority, or the operation if it required the move. */
   readonly reasons: readonly (GoalName | Operation['kind'])[]
@@ -114,7 +114,7 @@ export interface DirectoryMove {
   readonly to: string
 }
 
-/** The totals of a broker's replicas. */
+/** A broker's load, summed over the replicas that it hosts. */
 export interface BrokerLoad {
   readonly id: number
   readonly replicas: number
@@ -122,7 +122,7 @@ export interface BrokerLoad {
   readonly diskBytes: number
   readonly leaderBytesInPerSecond: number
   readonly followerBytesInPerSecond: number
-  /** To consumers and followers. */
+  /** The byte rate that the broker sends to consumers and followers together. */
   readonly bytesOutPerSecond: number
   /** What the broker would send if it led all its partitions. */
   readonly potentialBytesOutPerSecond: number
@@ -141,25 +141,25 @@ export interface GoalResult {
   readonly goal: GoalName
   readonly isHard: boolean
   readonly wasViolated: boolean
-  /** What is still wrong after the proposal, as a sentence. Absent if the goal is met. */
+  /** A sentence that says how the goal is still violated after the proposal. Undefined if the goal is met. */
   readonly violation: string | undefined
 }
 
 export interface ProposalCost {
-  /** New replicas, which copy their data from another broker. */
+  /** The number of new replicas, each of which copies its data from another broker. */
   readonly replicaMoves: number
   readonly bytes: number
   readonly directoryMoves: number
   readonly directoryBytes: number
-  /** Partitions that change only their leader. */
+  /** The number of partitions that change only their leader or replica order, and so copy no data. */
   readonly leaderMoves: number
 }
 
 export interface Proposal {
-  /** Sorted by topic and partition. */
+  /** The proposed partition moves, sorted by topic name and partition number. */
   readonly moves: readonly Move[]
   readonly cost: ProposalCost
-  /** In the order of the model's brokers. */
+  /** Each broker's load before and after the proposed moves, in the order of the cluster model's brokers. */
   readonly before: readonly BrokerLoad[]
   readonly after: readonly BrokerLoad[]
   readonly goals: readonly GoalResult[]

@@ -5,7 +5,7 @@ export function leaderBytesOut(partition: ModelPartition, replicationFactor: num
   return partition.bytesOutPerSecond + partition.bytesInPerSecond * (replicationFactor - 1)
 }
 
-/** The totals of each broker with the current leaders, in the order of the model's brokers. */
+/** Sums each broker's load with the current partition leaders, in the order of the cluster model's brokers. */
 export function brokerLoads(model: ClusterModel): BrokerLoad[] {
   const loads = model.brokers.map(({ id, directories }) => ({
     id,

@@ -4,8 +4,8 @@ import type { Plan } from './optimize.ts'
 import type { Scope } from './state/scope.ts'
 
 /**
- * Puts the demoted replicas last. A partition that loses its leader gets the in-sync replica whose broker leads the
- * fewest, and stays as it is if it has no such replica.
+ * Demotes brokers by putting their replicas last in each replica list. A partition that loses its leader gets the
+ * in-sync replica whose broker leads the fewest partitions, and stays as it is if it has no such replica.
  */
 export function demote(
   model: ClusterModel,

@@ -1,6 +1,6 @@
 /**
- * Plans moves between the log directories of each broker. The optimizer does that too: it gets a cluster whose brokers
- * are one broker's directories, and whose partitions have one replica.
+ * Plans moves between the log directories of each broker. It reuses the optimizer for moves between brokers, by giving
+ * it a cluster whose brokers are one broker's directories, and whose partitions have one replica.
  */
 import {
   type BrokerDirectory,
@@ -17,7 +17,7 @@ import type { Scope } from './state/scope.ts'
 
 interface BrokerView {
   readonly broker: ModelBroker
-  /** A directory's index is its broker ID. */
+  /** A model in which each log directory of one broker acts as a broker, with the directory's index as its ID. */
   readonly cluster: ClusterModel
   readonly scope: Scope
 }

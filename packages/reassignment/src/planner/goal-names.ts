@@ -1,6 +1,6 @@
 import type { ClusterModel, GoalName, GoalResult, Operation } from '../model/index.ts'
 
-/** In order of priority. A goal is hard if Cruise Control's class of that name is. */
+/** All balancing goals in order of priority. A goal is hard (mandatory) if Cruise Control's class of that name is. */
 const goalFacts: Readonly<Record<GoalName, readonly ['hard' | 'soft', string]>> = {
   RackAwareGoal: ['hard', 'replicas in different racks'],
   RackAwareDistributionGoal: ['hard', 'replicas spread over racks'],
@@ -33,7 +33,7 @@ export const intraBrokerGoals: readonly GoalName[] = [
   'IntraBrokerDiskUsageDistributionGoal',
 ]
 
-/** Cruise Control's `default.goals`, followed by even leaders per topic. */
+/** The default goals are Cruise Control's `default.goals`, followed by a goal that evens out each topic's leaders. */
 export const defaultGoals: readonly GoalName[] = goalNames.filter(
   (name) =>
     name !== 'RackAwareDistributionGoal' &&
@@ -49,12 +49,12 @@ export function isHardGoal(name: GoalName): boolean {
   return goalFacts[name][0] === 'hard'
 }
 
-/** A few words for people, such as "even disk use". */
+/** Returns a goal's short description for messages to users, such as "even disk use". */
 export function describeGoal(name: GoalName): string {
   return goalFacts[name][1]
 }
 
-/** Accepts a simple or a full class name. Like Cruise Control, it ignores case. */
+/** Finds a goal by its simple or fully qualified Java class name, ignoring case as Cruise Control does. */
 export function parseGoalName(text: string): GoalName | undefined {
   const simple = text
     .slice(text.lastIndexOf('.') + 1)
@@ -63,7 +63,7 @@ export function parseGoalName(text: string): GoalName | undefined {
   return goalNames.find((name) => name.toLowerCase() === simple)
 }
 
-/** Cruise Control's score from 0 to 100. Each goal weighs 1.1 times the next, and a hard goal 1.5 times more. */
+/** Cruise Control's 0 to 100 score of goals met. A goal weighs 1.1 times the next, and 1.5 times that if it is hard. */
 export function balancedness(results: readonly GoalResult[]): number {
   let total = 0
   let met = 0
@@ -75,7 +75,7 @@ export function balancedness(results: readonly GoalResult[]): number {
   return total === 0 ? 100 : 100 * (met / total)
 }
 
-/** `RackAwareGoal` if the racks that remain after the operation suffice for every partition, else the laxer goal. */
+/** Picks `RackAwareGoal` if enough racks remain for every partition's replicas, else `RackAwareDistributionGoal`. */
 export function rackGoalFor(model: ClusterModel, operation?: Operation): GoalName {
   const leaving = operation?.kind === 'remove-brokers' ? operation.brokerIds : []
   const factors = operation?.kind === 'change-replication-factor' ? operation.topics : undefined
@@ -90,7 +90,7 @@ export function rackGoalFor(model: ClusterModel, operation?: Operation): GoalNam
   return fits ? 'RackAwareGoal' : 'RackAwareDistributionGoal'
 }
 
-/** The goals of a request that names none. Unlike `defaultGoals`, they suit a cluster with fewer racks than replicas. */
+/** Chooses the goals for a request that names none. Rack awareness is relaxed if there are too few racks. */
 export function goalsFor(model: ClusterModel, operation: Operation): readonly GoalName[] {
   if (operation.kind === 'rebalance-disks' || operation.kind === 'remove-disks') {
     return intraBrokerGoals

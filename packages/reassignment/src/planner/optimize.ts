@@ -13,19 +13,19 @@ import { runGoals, type Turn } from './search/run-goals.ts'
 import { Placement } from './state/placement.ts'
 import type { Scope } from './state/scope.ts'
 
-/** Two or three are usual. */
+/** The most times that the optimizer restarts from its own result. It usually converges in two or three rounds. */
 const ROUNDS_MAX = 50
 
-/** Receives the cluster as the optimizer has it after each turn that changed it. */
+/** Receives the planned cluster after each optimizer phase, such as one goal's pass, that changed the assignment. */
 export type TurnObserver = (turn: Turn, cluster: ClusterModel) => void
 
 export type Violations = ReadonlyMap<GoalName, string | undefined>
 
 export interface Plan {
   readonly moves: readonly Move[]
-  /** Before the moves, if planning has checked that anyway. */
+  /** The goal violations before the moves, if the planner has computed them anyway. */
   readonly violationsBefore?: Violations | undefined
-  /** After the moves. */
+  /** The cluster model and the remaining goal violations after the planned moves. */
   readonly cluster: ClusterModel
   readonly violations: Violations
   readonly leaderless: readonly ModelPartition[]
@@ -93,7 +93,7 @@ export function* optimize(model: ClusterModel, task: Task): Generator<void, Plan
   }
 }
 
-/** Checks the cluster as it is. */
+/** Returns the goal violations of the current replica assignment, without planning any move. */
 export function* judge(
   model: ClusterModel,
   scope: Scope,

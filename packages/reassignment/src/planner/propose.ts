@@ -37,7 +37,7 @@ export function* propose(
   observe?: TurnObserver,
 ): Generator<void, Proposal> {
   const { operation } = request
-  // As in Cruise Control, a demotion has its own goal.
+  // As in Cruise Control, demoting brokers ignores the requested goals and uses `PreferredLeaderElectionGoal`.
   const requested = operation.kind === 'demote-brokers' ? undefined : request.goals
   const goals = [...new Set(requested ?? goalsFor(model, operation))]
   validateRequest(model, operation, goals)
@@ -70,7 +70,7 @@ export function proposeNow(
   return runToEnd(propose(model, request, observe))
 }
 
-/** Checks the cluster with its current leaders. The goals default to those of a rebalance. */
+/** Reports which goals the current replicas and leaders violate. The goals default to those of a rebalance. */
 export function checkGoals(
   model: ClusterModel,
   goals: readonly GoalName[] = goalsFor(model, { kind: 'rebalance' }),

@@ -1,6 +1,6 @@
 import type { Thresholds } from '../model/index.ts'
 
-/** Cruise Control's defaults, except for `negligible` and `balance.topicLeaders`, which it does not have. */
+/** The goal thresholds default to Cruise Control's, except `negligible` and `balance.topicLeaders`, which it lacks. */
 export const defaultThresholds: Thresholds = {
   capacity: { disk: 0.8, bytesIn: 0.8, bytesOut: 0.8, cpu: 0.7 },
   balance: {

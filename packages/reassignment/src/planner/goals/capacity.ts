@@ -1,4 +1,4 @@
-/** Goals that set an upper limit for each broker. A broker whose capacity is unknown has none. */
+/** Goals that limit each broker's replica count or resource use. A broker whose capacity is unknown has no limit. */
 import type { GoalName, Resource } from '../../model/index.ts'
 import type { Placement } from '../state/placement.ts'
 import { capacityOf, measure, type QuantityName } from './quantities.ts'

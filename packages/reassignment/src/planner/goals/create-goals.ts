@@ -7,7 +7,7 @@ import { preferredLeadersGoal } from './preferred-leaders.ts'
 import { RackGoal } from './racks.ts'
 import { minTopicLeadersGoal, topicLeadersGoal, topicReplicasGoal } from './topics.ts'
 
-/** Returns `undefined` if no placement could violate the goal, as with an unknown capacity or without any traffic. */
+/** Creates a goal, or returns undefined if no assignment could violate it, as with unknown capacity or no traffic. */
 type GoalFactory = (placement: Placement, name: GoalName) => Goal | undefined
 
 const factories: Readonly<Record<GoalName, GoalFactory>> = {
@@ -30,12 +30,12 @@ const factories: Readonly<Record<GoalName, GoalFactory>> = {
   LeaderBytesInDistributionGoal: leaderBytesInGoal,
   TopicLeaderReplicaDistributionGoal: topicLeadersGoal,
   PreferredLeaderElectionGoal: preferredLeadersGoal,
-  // These get a placement whose brokers are the log directories of one broker.
+  // The intra-broker goals reuse the disk goals, on a model in which each log directory acts as a broker.
   IntraBrokerDiskCapacityGoal: diskCapacityGoal,
   IntraBrokerDiskUsageDistributionGoal: (...args) => usageGoal(...args, 'disk'),
 }
 
-/** Leaves out the goals that are met by every placement. */
+/** Creates the named goals, except those that no replica assignment could violate. */
 export function* createGoals(
   placement: Placement,
   names: readonly GoalName[],

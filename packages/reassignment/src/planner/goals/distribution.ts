@@ -1,24 +1,24 @@
-/** Goals that keep every broker near the mean. */
+/** Distribution goals, which keep each broker's replica count, leader count or resource use near the cluster's mean. */
 import type { GoalName, Resource } from '../../model/index.ts'
 import type { Placement } from '../state/placement.ts'
 import { capacityOf, measure } from './quantities.ts'
 import { type Range, RangeGoal } from './range-goal.ts'
 
-/** Cruise Control uses this share of the allowed distance from the mean, so that a result stays balanced a while. */
+/** As in Cruise Control, goals use only 90 % of the allowed imbalance, so that a cluster stays balanced for a while. */
 const BALANCE_MARGIN = 0.9
 
 export function countSharingBrokers(placement: Placement): number {
   return placement.brokers.filter(({ isSharing }) => isSharing).length
 }
 
-/** Cruise Control's range for a count, which is rounded away from the mean. */
+/** The allowed range of a broker's replica or leader count, rounded away from the mean as in Cruise Control. */
 export function countRange(mean: number, threshold: number): Range {
   const margin = (threshold - 1) * BALANCE_MARGIN
   const lower = Math.floor(mean * Math.max(0, 1 - margin))
   return { lower, upper: Math.ceil(mean * (1 + margin)), target: mean }
 }
 
-/** Rounded towards the mean. With a mean of 1, `countRange` would be content with an empty broker. */
+/** A replica or leader count range rounded towards the mean. Cruise Control's allows an empty broker at a mean of 1. */
 export function narrowCountRange(mean: number, threshold: number): Range {
   const margin = (threshold - 1) * BALANCE_MARGIN
   return {
@@ -42,7 +42,7 @@ export function countGoal(
   return new RangeGoal(placement, { name, quantity, ranges, evennessWeight: 1 })
 }
 
-/** Evens out the used share of the capacity. If any capacity is unknown, all brokers count as equally large. */
+/** Evens out the brokers' utilization of a resource. If any capacity is unknown, all brokers count as equally large. */
 export function usageGoal(
   placement: Placement,
   name: GoalName,
@@ -74,7 +74,7 @@ export function usageGoal(
   return new RangeGoal(placement, { name, quantity, ranges, evennessWeight: 1 })
 }
 
-/** As in Cruise Control, this goal has neither a lower limit nor a margin, and ignores the brokers' sizes. */
+/** Evens out producer traffic. As in Cruise Control, there is only an upper limit, not scaled by broker capacity. */
 export function leaderBytesInGoal(placement: Placement, name: GoalName): RangeGoal | undefined {
   const { balance, lowUtilization, negligible } = placement.scope.thresholds
   const quantity = measure(placement, 'leaderBytesIn')

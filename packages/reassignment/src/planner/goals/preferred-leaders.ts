@@ -3,8 +3,8 @@ import type { Placement } from '../state/placement.ts'
 import type { Goal } from './goal.ts'
 
 /**
- * Every move makes its partition's first replica the leader, so no change can harm this goal. It describes the model
- * that the placement was built from.
+ * `PreferredLeaderElectionGoal` only reports the partitions that are not led by their preferred leader. It rejects no
+ * move, because every move makes its partition's first replica the leader.
  */
 export function preferredLeadersGoal(placement: Placement): Goal {
   const violation = (): string | undefined => {

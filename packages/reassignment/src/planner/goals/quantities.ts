@@ -5,22 +5,22 @@ import { bytesText, counted } from '../words.ts'
 
 export type QuantityName = Resource | 'replicas' | 'leaders' | 'leaderBytesIn' | 'potentialBytesOut'
 
-/** Something that replicas add up to on a broker. */
+/** A kind of load that is summed over a broker's replicas, such as disk use, traffic or the number of leaders. */
 export interface Quantity {
-  /** By partition: what every replica adds, and what the leader adds to that. */
+  /** For each partition, the load that every replica puts on its broker, and the leader's additional load. */
   readonly perReplica: Float64Array
   readonly perLeader: Float64Array
-  /** All amounts are multiples of this. */
+  /** The smallest unit of the load. All amounts are multiples of it, so that floating-point sums are exact. */
   readonly grain: number
-  /** By broker index when the quantity was measured, including `nowhere`. */
+  /** Each broker's load at the time of measuring. One extra entry is for replicas that have no broker yet. */
   readonly byBroker: Float64Array
   readonly total: number
-  /** The mean amount of the replicas that have one. */
+  /** The mean load per replica, not counting replicas whose load is zero. */
   readonly typical: number
-  /** The most that one replica has. */
+  /** The highest load of any single replica. */
   readonly largest: number
   readonly dependsOnLeaders: boolean
-  /** Such as "3 leaders". */
+  /** Formats an amount of load for messages, such as "3 leaders". */
   readonly text: (amount: number) => string
 }
 
@@ -60,7 +60,7 @@ export function measure(placement: Placement, name: QuantityName): Quantity {
   return { perReplica, perLeader, grain, byBroker, total, typical, largest, dependsOnLeaders, text }
 }
 
-/** `carriers` is the number of replicas that have some of the quantity. */
+/** Sums the replicas' loads per broker. Returns how many replicas have any load, and the highest load among them. */
 function addUp(
   { partitionOf, brokerOf, leaderSlot, isLoad }: Placement,
   perReplica: Float64Array,
@@ -81,7 +81,7 @@ function addUp(
   return { carriers, largest }
 }
 
-/** `Infinity` if unknown. */
+/** Returns a broker's CPU, network or disk capacity, or `Infinity` if it is unknown. */
 export function capacityOf(broker: ModelBroker, resource: Resource): number {
   if (resource === 'cpu') return broker.cpuCores
   if (resource === 'bytesIn') return broker.bytesInPerSecondMax

@@ -87,8 +87,8 @@ export class RackGoal implements Goal {
   }
 
   /**
-   * A rack whose brokers get no new replicas is not required, so the laxer goal would still be met if a replica left
-   * it for a shared rack. The partition would survive fewer failures, though.
+   * Whether a replica would move to a rack with more replicas of its partition. `RackAwareDistributionGoal` may still
+   * be met then, if the old rack is excluded from new replicas, but the partition would survive fewer failures.
    */
   #crowds(change: Change, index: number): boolean {
     if (this.name === 'RackAwareGoal') return false
@@ -105,7 +105,7 @@ export class RackGoal implements Goal {
     return this.#penalty(partition, slot, to) - this.#penalty(partition, -1, 0)
   }
 
-  /** The partition's penalty if the slot `moved` were on the broker `to`. */
+  /** How badly a partition would violate rack awareness if the replica `moved` were on the broker `to`. */
   #penalty(partition: number, moved: number, to: number): number {
     const { firstSlot, brokerOf } = this.#placement
     const start = firstSlot[partition]!

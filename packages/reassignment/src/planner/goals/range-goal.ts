@@ -9,24 +9,24 @@ import type { Quantity } from './quantities.ts'
 export interface Range {
   readonly lower: number
   readonly upper: number
-  /** The ideal amount: the mean, or the limit of a goal that has only one. */
+  /** A broker's ideal load: the mean for a distribution goal, or the limit for a goal that only sets a limit. */
   readonly target: number
 }
 
 export const unlimited: Range = { lower: 0, upper: Infinity, target: 0 }
 
-/** Low enough that no data is copied for the sake of brokers that are within the range already. */
+/** The weight of load variance in a move's score: too low to copy data for brokers already within their limits. */
 const VARIANCE_WEIGHT = 0.25
 
 export interface RangeGoalOptions {
   readonly name: GoalName
   readonly quantity: Quantity
-  /** One for each broker or, if `isPerTopic`, for each topic. */
+  /** The allowed load range for each broker or, for a goal that balances topics separately, for each topic. */
   readonly ranges: readonly Range[]
   readonly isPerTopic?: boolean
-  /** How much evenness within the range counts when another goal chooses between changes. */
+  /** How much an even spread of this goal's load counts when the optimizer compares moves for another goal. */
   readonly evennessWeight?: number
-  /** The brokers to which lower limits apply. Defaults to those that share the load. */
+  /** Selects the brokers that must carry a minimum load. Defaults to all that are expected to host replicas. */
   readonly hasLowerLimit?: (broker: number) => boolean
   readonly obstacle?: string | undefined
 }
@@ -51,15 +51,15 @@ export class RangeGoal implements Goal {
   readonly #isOutOfReach: boolean
   readonly #stride: number
   readonly #loads: Float64Array
-  // By broker, or by topic.
+  // The goal's load limits and targets are indexed by broker or, for a per-topic goal, by topic.
   readonly #lower: Float64Array
   readonly #upper: Float64Array
   readonly #target: Float64Array
   readonly #step: Float64Array
-  // By broker.
+  // For each broker, whether the goal's lower and upper load limits apply to it.
   readonly #hasLower: Uint8Array
   readonly #hasUpper: Uint8Array
-  // The net effect of the change that was gathered last.
+  // Reused buffers for the net change of each broker's load under the candidate move that was evaluated last.
   readonly #groups = new Int32Array(2 * TRANSFERS_MAX)
   readonly #brokers = new Int32Array(2 * TRANSFERS_MAX)
   readonly #amounts = new Float64Array(2 * TRANSFERS_MAX)
@@ -112,23 +112,23 @@ export class RangeGoal implements Goal {
     return perReplica[partition]! + (isLeader ? perLeader[partition]! : 0)
   }
 
-  /** The distance from the range: positive above it, negative below it. */
+  /** How far a broker's load is outside the goal's allowed range: positive above it, negative below it. */
   excess(group: number, broker: number): number {
     return this.#excessAt(group, broker, this.#load(group, broker))
   }
 
-  /** The distance from the target. */
+  /** How far a broker's load is above its ideal load. The result is negative if it is below. */
   surplus(group: number, broker: number): number {
     return this.#load(group, broker) - this.#target[this.isPerTopic ? group : broker]!
   }
 
-  /** The distance from the target as a share of the target. */
+  /** How far a broker's load is above its ideal load, as a fraction of the ideal load. */
   relativeSurplus(broker: number): number {
     const target = this.#target[broker]!
     return target > 0 ? this.surplus(0, broker) / target : 0
   }
 
-  /** Whether shifting a small enough amount between the brokers would lower the penalty. */
+  /** Whether shifting the smallest unit of load from one broker to the other would reduce the goal's violation. */
   gainsFromShift(group: number, from: number, to: number): boolean {
     const { grain } = this.quantity
     return this.#penaltyRise(group, from, -grain) + this.#penaltyRise(group, to, grain) < 0
@@ -163,7 +163,7 @@ export class RangeGoal implements Goal {
     return true
   }
 
-  /** How much further the change takes brokers from the range and, less so, from the target, in typical replicas. */
+  /** Scores how much a move takes brokers away from their allowed and ideal loads, in units of an average replica. */
   unevenness(change: Change): number {
     this.#gather(change)
     const { typical } = this.quantity
@@ -192,7 +192,7 @@ export class RangeGoal implements Goal {
     }
   }
 
-  /** The brokers that are outside the range, by group. Within a group the fullest is first. */
+  /** The brokers whose load is outside the allowed range, fullest first. A per-topic goal lists them by topic. */
   findOutliers(): Map<number, number[]> {
     const outliers = new Map<number, number[]>()
     for (let group = 0; group < this.groupCount; group++) {

@@ -6,7 +6,7 @@ import { countRange, countSharingBrokers } from './distribution.ts'
 import { measure } from './quantities.ts'
 import { type Range, RangeGoal, unlimited } from './range-goal.ts'
 
-/** One topic's evenness matters less than that of a broker's whole load. */
+/** When moves are compared, spreading one topic evenly matters less than evening out the brokers' total loads. */
 const EVENNESS_WEIGHT = 0.2
 
 export function topicReplicasGoal(placement: Placement, name: GoalName): RangeGoal | undefined {
@@ -28,7 +28,7 @@ export function topicLeadersGoal(placement: Placement, name: GoalName): RangeGoa
   return evenTopicsGoal(placement, name, 'leaders', (mean) => countRange(mean, threshold))
 }
 
-/** A minimum of 0 asks for as many leaders as every broker can have. */
+/** Requires a minimum of a topic's leaders on each broker. A minimum of 0 means an equal share, rounded down. */
 export function minTopicLeadersGoal(placement: Placement, name: GoalName): RangeGoal | undefined {
   const { brokers, topics, scope } = placement
   const { topicsWithMinLeaders, topicLeadersPerBrokerMin } = scope.thresholds

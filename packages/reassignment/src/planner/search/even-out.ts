@@ -7,8 +7,8 @@ import { scatter } from './sample.ts'
 import type { Search } from './search.ts'
 
 /**
- * The trials in which a tactic must find the next change, shared by all outliers. In a small cluster they cover every
- * possibility. In a large one they limit the time spent on a goal that cannot be met.
+ * How many candidate moves the optimizer may try to find an improvement, divided among the unbalanced brokers. In a
+ * small cluster this covers every possibility. In a large one it limits the time spent on a goal that cannot be met.
  */
 const TRIALS = 400_000
 const HARD_GOAL_FACTOR = 8
@@ -16,7 +16,7 @@ const OUTLIER_TRIALS_MIN = 400
 const OUTLIER_TRIALS_MAX = 40_000
 const STAGES = 16
 
-/** Brings brokers into the goal's range, with the cheapest tactics first, until none finds a change. */
+/** Brings the brokers' loads within a goal's limits by elections, then replica moves, then swaps, until none helps. */
 export function* evenOut(search: Search, goal: RangeGoal): Generator<void> {
   const tactics: Tactic[] = [
     ...(goal.quantity.dependsOnLeaders ? [offerElections, offerElectionPairs] : []),
@@ -61,8 +61,8 @@ export function* evenOut(search: Search, goal: RangeGoal): Generator<void> {
 }
 
 /**
- * Narrows the distance from the range in stages. An outlier that went all the way at once would give away its
- * largest replicas while the others still had too much, and some would have to move again.
+ * Brings all unbalanced brokers towards their load limits in stages. A broker that went all the way at once would give
+ * away its largest replicas while the others still had too much, and some would have to move again.
  */
 function* applyTactic(
   tactic: Tactic,
@@ -86,7 +86,7 @@ function* applyTactic(
   }
 }
 
-/** The group's partitions, from the least to the most effect per byte copied. Ties mix the topics. */
+/** Sorts partitions by ascending load shifted per byte copied. Ties are broken pseudo-randomly, to mix the topics. */
 function rankPartitions(search: Search, goal: RangeGoal, group: number): Int32Array {
   const { firstPartition, sizeBytes } = search.placement
   const start = goal.isPerTopic ? firstPartition[group]! : 0
@@ -97,8 +97,8 @@ function rankPartitions(search: Search, goal: RangeGoal, group: number): Int32Ar
 }
 
 /**
- * The numeric sort of a typed array is many times faster than a comparator. A key is the effect as a 32-bit float,
- * whose bits sort like the number if it is positive, followed by the partition.
+ * Builds 64-bit sort keys, because a typed array sorts many times faster without a comparator. A key is a partition's
+ * load per byte as a 32-bit float, whose bits sort like the number if it is positive, followed by the partition index.
  */
 function sortKeys(quantity: Quantity, sizes: Float64Array, start: number): BigUint64Array {
   const { perReplica, perLeader } = quantity
@@ -115,7 +115,7 @@ function sortKeys(quantity: Quantity, sizes: Float64Array, start: number): BigUi
   return keys
 }
 
-/** The partitions' slots by broker, in the same order, but with replicas that have moved already at the end. */
+/** Lists each broker's replicas in the given partition order, but with those that the plan already moves at the end. */
 function listSlots(search: Search, partitions: Int32Array): number[][] {
   const { firstSlot, brokerOf, isCopy, brokers } = search.placement
   const lists = brokers.map((): number[] => [])

@@ -1,4 +1,4 @@
-/** Tactics that copy no data. */
+/** Ways to balance brokers by leader elections alone, which copy no data. */
 import { offerFromList, type Outlier } from './outlier.ts'
 import { sample } from './sample.ts'
 import type { Search } from './search.ts'
@@ -36,7 +36,7 @@ export function offerElectionPairs(outlier: Outlier, excess: number): void {
       change.clear().elect(first).elect(second)
       search.offer(excess)
     }
-    // An election that does not help by itself can only be continued within its group.
+    // If the first election does not help a per-topic goal by itself, the second must be within the same topic.
     const seconds = goal.delta(change.clear().elect(first)) < 0 ? slotsOf : slots
     for (const slot of sample(seconds[to]!, secondsMax)) forEachElection(search, slot, true, offer)
     for (const slot of sample(seconds[from]!, secondsMax))
@@ -76,7 +76,7 @@ function listElections(search: Search, slots: readonly number[], isAway: boolean
   return candidates
 }
 
-/** Visits the replicas whose election takes leadership from the slot's broker or, if not `isAway`, gives it. */
+/** Visits the replicas whose election would take a partition's leadership from a broker (`isAway`) or give it to it. */
 function forEachElection(
   search: Search,
   slot: number,

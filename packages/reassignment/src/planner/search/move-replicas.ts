@@ -1,8 +1,8 @@
-/** Tactics that move replicas between an outlier and the brokers at the other end of the scale. */
+/** Ways to balance a broker by moving replicas: to the emptiest brokers if it is overloaded, else from the fullest. */
 import { offerFromList, type Outlier } from './outlier.ts'
 import { sample, scatter } from './sample.ts'
 
-/** Of the trials for one outlier, each partner gets this share for swaps. */
+/** The number of other brokers among which an unbalanced broker's search budget for replica swaps is divided. */
 const SWAP_PARTNERS = 4
 
 export function offerMoves(outlier: Outlier, excess: number): void {
@@ -21,12 +21,12 @@ export function offerMoves(outlier: Outlier, excess: number): void {
   })
 }
 
-/** For brokers between which no single replica fits: one goes each way. */
+/** Tries swapping two replicas between brokers, for cases in which no move of a single replica is acceptable. */
 export function offerSwaps(outlier: Outlier, excess: number): void {
   const { search } = outlier
   const side = Math.ceil(Math.sqrt((outlier.trialsEnd - search.trials) / SWAP_PARTNERS))
   tryPartners(outlier, false, (from, to) => {
-    // A small sample mostly suffices, and drawing a large one takes longer than trying the small one.
+    // Try a small sample of replica swaps first: it mostly suffices, and costs less than even drawing a large one.
     if (search.choices < side / 2) offerSampleOfSwaps(outlier, excess, from, to, search.choices)
     if (search.found === 0) offerSampleOfSwaps(outlier, excess, from, to, side)
   })
@@ -47,7 +47,7 @@ function offerSampleOfSwaps(
   if (going.length === 0) return
   const count = Math.ceil(side ** 2 / going.length)
   const coming = pickMovable(outlier, placement.slotsOf[to]!, to, from, count)
-  // Both lists advance in every trial, so that the first acceptable swaps are not all of the same replica.
+  // Vary both replicas in every attempt, so that the first acceptable swaps do not all involve the same replica.
   for (let shift = 0; shift < coming.length && search.found < 4 * search.choices; shift++) {
     for (let index = 0; index < going.length; index++) {
       change.clear().move(going[index]!, to)
@@ -78,7 +78,7 @@ export function offerChains(outlier: Outlier, excess: number): void {
   })
 }
 
-/** Up to `count` slots that may move. Half are replicas that have moved already, since those move again for free. */
+/** Samples movable replicas. About half are ones that the plan already moves, since rerouting those copies no more. */
 function pickMovable(
   { search }: Outlier,
   slots: readonly number[],
@@ -100,7 +100,7 @@ function pickMovable(
   return [...free, ...sample(others.reverse(), count - free.length)]
 }
 
-/** Calls `offer` for one partner after another, until it finds something or the trials are used up. */
+/** Tries one broker after another to exchange replicas with, until a move is found or the search budget is spent. */
 function tryPartners(
   outlier: Outlier,
   isAnyPartner: boolean,
@@ -108,7 +108,7 @@ function tryPartners(
 ): void {
   const { search, broker, isAbove, exhausted } = outlier
   while (search.trials < outlier.trialsEnd) {
-    // With as many racks as replicas, only the brokers of the same rack can help, however they rank.
+    // Every other attempt stays within the rack: with as many racks as replicas, no replica may change its rack.
     const isInRack = exhausted.size % 2 === 1
     const partner =
       findPartner(outlier, isAnyPartner, isInRack) ?? findPartner(outlier, isAnyPartner, false)
@@ -120,7 +120,7 @@ function tryPartners(
   }
 }
 
-/** The emptiest broker for an outlier above the range, and the fullest for one below it. */
+/** Picks the broker to exchange replicas with: the emptiest for an overloaded broker, else the fullest. */
 function findPartner(outlier: Outlier, isAny: boolean, isInRack: boolean): number | undefined {
   const { search, goal, group, broker, isAbove, exhausted } = outlier
   const { brokers } = search.placement
@@ -131,7 +131,7 @@ function findPartner(outlier: Outlier, isAny: boolean, isInRack: boolean): numbe
     const rank = (isAbove ? 1 : -1) * goal.surplus(group, partner)
     if (rank >= bestRank || partner === broker) continue
     const { isStaying, isDestination, rack } = brokers[partner]!
-    // A replica can return to a broker that is no destination, but only from one that is.
+    // One of the two brokers must be open to new replicas. The other can then at least get its own replicas back.
     if (!isStaying || !(isDestination || own.isDestination)) continue
     if ((isInRack && rack !== own.rack) || exhausted.has(partner)) continue
     const from = isAbove ? broker : partner

@@ -2,27 +2,27 @@ import type { RangeGoal } from '../goals/range-goal.ts'
 import { scatter } from './sample.ts'
 import type { Search } from './search.ts'
 
-/** A broker that is outside a goal's range, and what a tactic needs to bring it in. */
+/** A broker whose load is outside a goal's allowed range, with the state of the search for moves that fix it. */
 export interface Outlier {
   readonly search: Search
   readonly goal: RangeGoal
   readonly group: number
   readonly broker: number
   readonly isAbove: boolean
-  /** The group's slots by broker, with the most promising last. A slot that has moved since may still be listed. */
+  /** Each broker's candidate replicas, with the most promising last. One that has moved since may still be listed. */
   readonly slots: readonly number[][]
-  /** The brokers with which the tactic has found nothing to exchange. */
+  /** The brokers with which no acceptable replica move or swap was found, so that they are not tried again. */
   readonly exhausted: Set<number>
-  /** The value of `search.trials` at which the tactic gives up. */
+  /** The count of tried candidate moves at which the search for this broker gives up. */
   trialsEnd: number
 }
 
-/** Offers changes that help the outlier. The caller commits the best, and calls again until none is found. */
+/** Suggests moves or elections for an unbalanced broker. The caller applies the best, and repeats until none helps. */
 export type Tactic = (outlier: Outlier, excess: number) => void
 
 /**
- * Offers slots from the end of the list until there is enough to choose from. After a success it drops the rejected
- * slots, so that no call starts with the failures of the previous one, and also offers some from the rest of the list.
+ * Tries replicas from the end of a list until enough acceptable moves are found. After a success it also samples the
+ * rest of the list, and drops the rejected replicas, so that the next call does not try them again.
  */
 export function offerFromList(
   search: Search,

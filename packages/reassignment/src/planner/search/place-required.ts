@@ -2,8 +2,8 @@ import { RackGoal } from '../goals/racks.ts'
 import type { Search } from './search.ts'
 
 /**
- * Finds a broker for every replica that has none. The operation requires that, so hard goals give way if they must,
- * the last one first. Their own turns then repair what can be repaired.
+ * Assigns a broker to every replica that needs one, as when its broker is removed. If necessary, hard goals are
+ * violated for this, lowest priority first. Optimizing those goals afterwards repairs what can be repaired.
  */
 export function* placeRequired(search: Search): Generator<void> {
   const { placement } = search
@@ -12,7 +12,7 @@ export function* placeRequired(search: Search): Generator<void> {
   const racks = new RackGoal(placement, 'RackAwareGoal')
   const mindsRacks = hardGoals.some((goal) => goal instanceof RackGoal)
   const guards = hardGoals.filter((goal) => !(goal instanceof RackGoal))
-  // Large replicas are the hardest to fit, and small ones can then even out the rest.
+  // Place large replicas first, because they are the hardest to fit, and small ones can then even out the load.
   const slots = placement.slotsOf[placement.nowhere]!.toSorted(
     (one, other) => sizeBytes[partitionOf[other]!]! - sizeBytes[partitionOf[one]!]!,
   )
@@ -34,7 +34,7 @@ export function* placeRequired(search: Search): Generator<void> {
       }
     }
     if (search.found === 0) {
-      // Some replica has to lead, even if all their brokers are excluded from leadership.
+      // A partition needs a leader, so place the replica even if all candidate brokers are excluded from leadership.
       search.change.clear().move(slot, candidates[0]!)
       search.offer()
     }

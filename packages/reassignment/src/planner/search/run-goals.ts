@@ -10,12 +10,12 @@ import { Search } from './search.ts'
 import { spreadOverRacks } from './spread-over-racks.ts'
 import { undoNeedless } from './undo-needless.ts'
 
-/** `start` follows the changes that the operation requires, and `undo` takes back what no goal needs. */
+/** An optimizer phase: placing the replicas that must move, improving one goal, or undoing moves that no goal needs. */
 export type Turn = 'start' | GoalName | 'undo'
 
 /**
- * Gives the goals their turns in order, until none can improve. Every change lowers one goal's penalty and raises no
- * earlier one's, so this ends. Returns the goals that changed each partition.
+ * Optimizes the goals in order of priority, until none can improve. Every change improves one goal and worsens no goal
+ * of higher priority, so the loop ends. Returns the goals that changed each partition.
  */
 export function* runGoals(
   placement: Placement,
@@ -26,7 +26,7 @@ export function* runGoals(
   const search = new Search(placement, goals, findGuides(placement, requested))
   yield* placeRequired(search)
   afterTurn('start')
-  // A turn would find nothing if no other turn has changed anything since its last one.
+  // Skip a goal if the assignment has not changed since it was last optimized, because it would find nothing new.
   const commitsAfterTurn = goals.map(() => -1)
   let commitsBefore: number
   do {
@@ -48,8 +48,8 @@ export function* runGoals(
 }
 
 /**
- * When counts change anyway, they should end near the mean, which Cruise Control's rounding does not ensure. The
- * narrow range for replicas comes last, because the goals for disk and traffic need the room.
+ * Adds stricter goals for replica and leader counts if those change anyway, since Cruise Control's rounding may leave
+ * them far from the mean. The one for replicas comes last, so that it does not constrain the disk and traffic goals.
  */
 function addNarrowCountGoals(placement: Placement, goals: readonly Goal[]): readonly Goal[] {
   const replicas = goals.find(({ name }) => name === 'ReplicaDistributionGoal')

@@ -1,4 +1,4 @@
-/** At most `count` items, at equal distances. `phase`, from 0 to 1, shifts them by a part of that distance. */
+/** Picks at most `count` evenly spaced items. `phase`, from 0 to 1, shifts the picks by a fraction of the spacing. */
 export function sample(items: readonly number[], count: number, phase = 0): readonly number[] {
   if (items.length <= count) return items
   const picked: number[] = []
@@ -8,7 +8,7 @@ export function sample(items: readonly number[], count: number, phase = 0): read
   return picked
 }
 
-/** A fixed pseudo-random number from 0 to 1. */
+/** Hashes an index to a pseudo-random number from 0 to 1, so that the same input always gives the same proposal. */
 export function scatter(index: number): number {
   const mixed = Math.imul(index + 1, 0x9e3779b1)
   return (Math.imul(mixed ^ (mixed >>> 15), 0x85ebca6b) >>> 0) / 2 ** 32

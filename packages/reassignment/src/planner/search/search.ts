@@ -4,10 +4,10 @@ import { RangeGoal } from '../goals/range-goal.ts'
 import { Change } from '../state/change.ts'
 import type { Placement } from '../state/placement.ts'
 
-/** A few milliseconds of work. */
+/** How many candidate moves the optimizer tries before it yields to its caller: a few milliseconds of work. */
 const TRIALS_PER_YIELD = 10_000
 
-/** The price of copying a replica of the mean size, and of a new replica as such, in the unit of unevenness. */
+/** The costs weighed against a move's gain in balance: one for copying a replica of mean size, one per new replica. */
 const BYTES_PRICE = 0.5
 const REPLICA_PRICE = 0.05
 
@@ -19,13 +19,13 @@ const REPLICA_PRICE = 0.05
 export class Search {
   readonly placement: Placement
   readonly goals: readonly Goal[]
-  /** The change to fill before `offer`. */
+  /** The reusable candidate move, which callers fill in and then submit for evaluation with `offer`. */
   readonly change: Change
   /** The goals that changed each partition. */
   readonly reasons: Map<number, GoalName[]> = new Map()
-  /** How many acceptable changes to compare. Small clusters can afford more, and need more. */
+  /** How many acceptable moves are compared before one is chosen. Small clusters can afford more, and need more. */
   readonly choices: number
-  /** The number of acceptable changes since the last commit. */
+  /** The number of acceptable candidate moves found since the optimizer last applied one. */
   found = 0
   trials = 0
   commits = 0
@@ -38,7 +38,7 @@ export class Search {
   #isFree = false
   #trialsAtYield = 0
 
-  /** The evenness of `guides` counts in every choice. */
+  /** `guides` are the distribution goals by which candidate moves are scored, whichever goal is being optimized. */
   constructor(placement: Placement, goals: readonly Goal[], guides: readonly RangeGoal[]) {
     const { sizeBytes, brokerOf } = placement
     this.placement = placement
@@ -50,7 +50,7 @@ export class Search {
     this.#best = new Change(placement)
   }
 
-  /** Works for `goal` from now on. Without a goal, every change that the guards allow is acceptable. */
+  /** Sets the goal to improve, and the goals that must not worsen. With none to improve, any harmless move will do. */
   focus(goal: Goal | undefined, guards: readonly Goal[]): void {
     const { freeGoals } = this.placement.scope
     this.#goal = goal
@@ -62,7 +62,7 @@ export class Search {
     return this.found >= this.choices
   }
 
-  /** True once in a while. The caller then yields. */
+  /** Returns true once the search has tried enough moves that the caller should yield to other work. */
   isPauseDue(): boolean {
     if (this.trials - this.#trialsAtYield < TRIALS_PER_YIELD) return false
     this.#trialsAtYield = this.trials
@@ -74,7 +74,7 @@ export class Search {
     return isCopy[slot] === 1 || (this.#isFree && isFrozen[partitionOf[slot]!] === 0)
   }
 
-  /** Whether the replica may move there with its role as leader or follower. */
+  /** Whether the replica may move to the given broker and keep its role as leader or follower. */
   mayMoveTo(slot: number, to: number): boolean {
     const { placement } = this
     const partition = placement.partitionOf[slot]!
@@ -121,7 +121,7 @@ export class Search {
     return true
   }
 
-  /** Offers the move and, if a leader cannot take its leadership along, the same with each follower as successor. */
+  /** Tries moving a replica. If it is a leader and that fails, tries again with each follower as the new leader. */
   offerMove(slot: number, to: number, excess = 0): boolean {
     const { placement, change } = this
     const partition = placement.partitionOf[slot]!
@@ -143,7 +143,7 @@ export class Search {
     return this.found > before
   }
 
-  /** Commits the best change that was offered, if any. */
+  /** Applies the best candidate move to the planned assignment. Returns false if no acceptable one was found. */
   commit(): boolean {
     if (this.found === 0) return false
     const change = this.#best
@@ -161,7 +161,7 @@ export class Search {
     return true
   }
 
-  /** The brokers from the least to the most loaded, by all quantities together. */
+  /** Sorts the brokers from the least to the most loaded, combining all kinds of load that are being balanced. */
   rankBrokers(): number[] {
     const guides = this.#guides.filter(({ isPerTopic }) => !isPerTopic)
     const loads = this.placement.brokers.map((_, broker) =>
@@ -177,7 +177,7 @@ export class Search {
     else if (!names.includes(name)) names.push(name)
   }
 
-  /** Rules out moving crumbs, and swapping two large replicas for a small difference. */
+  /** The least gain that justifies a move. It rules out moving tiny replicas, or swapping similar large ones. */
   #worthwhileGain(goal: RangeGoal, excess: number): number {
     let largest = goal.quantity.typical / 10
     for (let index = 0; index < this.change.length; index++) {
@@ -192,7 +192,7 @@ export class Search {
     for (let index = 0; index < guards.length; index++) {
       const guard = guards[index]!
       if (guard.allows(this.change)) continue
-      // The same goal is likely to reject the next change, so ask it first.
+      // A goal that rejected this candidate move is likely to reject the next one too, so check that goal first.
       guards[index] = guards[0]!
       guards[0] = guard
       return false

@@ -4,7 +4,7 @@ import type { Search } from './search.ts'
 
 const SWAP_TRIALS_MAX = 256
 
-/** Moves replicas out of racks that have too many of their partition's, to the least loaded brokers. */
+/** Moves replicas out of racks that hold too many replicas of one partition, to the least loaded brokers. */
 export function* spreadOverRacks(search: Search, goal: RackGoal): Generator<void> {
   const { placement } = search
   const { firstSlot, brokerOf } = placement
@@ -25,7 +25,7 @@ export function* spreadOverRacks(search: Search, goal: RackGoal): Generator<void
         if (search.found > 0) break
       }
       if (!search.commit()) break
-      // Sorting many brokers costs more than a move, and their order changes slowly.
+      // Sort the brokers by load only now and then: it costs more than planning a move, and their order changes slowly.
       if (search.commits % Math.ceil(ranking.length / 4) === 0) ranking = search.rankBrokers()
     }
     if (search.isPauseDue()) yield
@@ -36,7 +36,7 @@ function offerMove(search: Search, slot: number, to: number): void {
   search.offerMove(slot, to)
 }
 
-/** For a request that puts another goal first, which may leave no room for a single move. */
+/** Tries replica swaps to fix rack awareness, because a goal of higher priority may forbid every one-way move. */
 function offerSwaps(search: Search, slot: number, to: number): void {
   const { placement, change } = search
   if (!search.mayMoveTo(slot, to)) return

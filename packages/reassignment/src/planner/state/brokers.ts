@@ -1,18 +1,18 @@
 import type { ClusterModel, ModelBroker } from '../../model/index.ts'
 import type { Scope } from './scope.ts'
 
-/** A broker's part in one optimization. The optimizer refers to brokers by their index in the model. */
+/** What a broker may host and lead in one proposal. The optimizer refers to brokers by their index in the model. */
 export interface BrokerRole {
   readonly model: ModelBroker
-  /** Racks are numbered from 0. */
+  /** The broker's rack as an index from 0. A broker without a rack gets an index of its own. */
   readonly rack: number
-  /** Online and not leaving. Goals ignore all other brokers. */
+  /** Whether the broker is online and not being removed. Goals ignore all other brokers. */
   readonly isStaying: boolean
-  /** Expected to carry a share of the load, so it counts for means and has lower limits. */
+  /** Whether the broker should carry a share of the load, so that it counts for the mean and has a minimum load. */
   readonly isSharing: boolean
-  /** May get a replica that the operation requires to move. */
+  /** Whether the broker may get a replica that must be placed, such as one from a broker that is being removed. */
   readonly canReceive: boolean
-  /** May get a replica that a goal moves. */
+  /** Whether the broker may get a replica that moves only to satisfy a balancing goal. */
   readonly isDestination: boolean
   readonly canLead: boolean
 }
@@ -32,7 +32,7 @@ export function assignRoles(model: ClusterModel, scope: Scope): BrokerRole[] {
       model: broker,
       rack,
       isStaying,
-      // A cordoned broker that is already empty would lower every mean to a value that the others cannot reach.
+      // An empty cordoned broker is left out of the mean load, which it would lower beyond the other brokers' reach.
       isSharing:
         isAllowed && (hasRoom || model.partitions.some((one) => one.replicas.includes(id))),
       canReceive,

@@ -4,19 +4,19 @@ export const TRANSFERS_MAX = 3
 
 /** A replica, a partition's leadership, or both, going from one broker to another. */
 export interface Transfer {
-  /** The replica that moves, or else the one that is elected. */
+  /** The index of the replica that moves or, if only leadership moves, of the replica that becomes the leader. */
   slot: number
   partition: number
   from: number
   to: number
-  /** 1 or 0, as factors of the load. */
+  /** Whether a replica moves and whether leadership moves, each as 1 or 0 so that loads can be multiplied by it. */
   replicas: number
   leaders: number
 }
 
 /**
- * Up to three transfers that goals accept or reject together. An optimization tries millions of changes, so it
- * reuses one object for all of them.
+ * Up to three replica moves or leader elections that goals accept or reject together. The optimizer tries millions of
+ * such candidates, so it reuses one object for all of them.
  */
 export class Change {
   readonly transfers: readonly Transfer[] = Array.from({ length: TRANSFERS_MAX }, emptyTransfer)
@@ -32,7 +32,7 @@ export class Change {
     return this
   }
 
-  /** A leader remains the leader on its new broker. */
+  /** Adds a replica move to the candidate change. If the replica is the leader, it also leads on its new broker. */
   move(slot: number, to: number): this {
     const { brokerOf } = this.#placement
     return this.#add(slot, brokerOf[slot]!, to, 1, this.#placement.isLeader(slot) ? 1 : 0)

@@ -1,20 +1,20 @@
 import type { ModelPartition } from '../../model/index.ts'
 import { leaderBytesOut } from '../broker-loads.ts'
 
-/** Amounts are multiples of these powers of two, so that sums are exact and do not depend on their order. */
+/** Traffic and CPU loads are rounded to multiples of a power of two, so that sums are exact in any order. */
 export const TRAFFIC_GRAIN: number = 2 ** -10
 export const CPU_GRAIN: number = 2 ** -32
 
-/** The load of each partition, as one array for each kind. */
+/** The disk, network and CPU load of all partitions, each in an array that is indexed by partition. */
 export class PartitionLoads {
   readonly zeros: Float64Array
   readonly ones: Float64Array
   readonly sizeBytes: Float64Array
   readonly bytesIn: Float64Array
-  /** What the leader sends to consumers and followers. */
+  /** The byte rate that each partition's leader sends to consumers and followers. */
   readonly bytesOut: Float64Array
   readonly followerCpu: Float64Array
-  /** What the leader needs beyond `followerCpu`. */
+  /** The CPU cores that each partition's leader uses beyond what a follower uses. */
   readonly leadershipCpu: Float64Array
 
   constructor(count: number) {

@@ -4,11 +4,11 @@ import { PartitionLoads } from './partition-loads.ts'
 import { findRequiredChanges, isOffline, type RequiredChanges } from './required-changes.ts'
 import type { Scope } from './scope.ts'
 
-/** The state of a replica in the model, or `ABSENT` for a broker that has none of the partition. */
+/** The state of a broker's replica before any planned move. `ABSENT` means that it does not host the partition. */
 const ABSENT = 0
 const IN_SYNC = 1
 const OUT_OF_SYNC = 2
-/** Offline, or on a leaving broker. */
+/** A replica is unusable if it is offline, or if its broker is being removed. */
 const UNUSABLE = 3
 
 const PARTITIONS_PER_YIELD = 8192
@@ -25,37 +25,37 @@ export class Placement {
   readonly brokers: readonly BrokerRole[]
   readonly nowhere: number
   readonly required: RequiredChanges
-  /** The slots on each broker, in no particular order. */
+  /** The indexes of the replicas on each broker, in no particular order. */
   readonly slotsOf: readonly number[][]
   readonly topics: string[] = []
-  /** By topic, with one more entry for the end. */
+  /** The index of each topic's first partition. One more entry marks the end of the last topic. */
   readonly firstPartition: number[] = []
 
-  // By partition.
+  // The optimizer's state for each partition, in arrays that share the cluster model's partition indexes.
   readonly firstSlot: Int32Array
   readonly topicOf: Int32Array
   readonly loads: PartitionLoads
   readonly sizeBytes: Float64Array
-  /** -1 if the partition has no leader. */
+  /** The index of each partition's leader replica, or -1 if the partition has no leader. */
   readonly leaderSlot: Int32Array
-  /** The broker that leads when the optimization starts. */
+  /** The broker that leads each partition when the optimization starts. */
   readonly startingLeader: Int32Array
-  /** Excluded, leaderless, or left with an unusable replica. It changes only as the operation requires. */
+  /** 1 if goals must leave a partition alone: it is excluded, leaderless, or keeps an unusable replica. */
   readonly isFrozen: Uint8Array
-  /** Its replicas have changed, so that every goal may choose its leader. */
+  /** 1 if the plan already changes a partition's replicas, in which case every goal may also choose its leader. */
   readonly isTouched: Uint8Array
 
-  // By slot.
+  // The optimizer's state for each replica, in arrays that are indexed by the replica's number (its slot).
   readonly partitionOf: Int32Array
   readonly brokerOf: Int32Array
-  /** 0 for an unusable replica that stays. It occupies its rack, but is no load for goals. */
+  /** 0 for an unusable (e.g. offline) replica that stays. It counts for rack awareness, but not as broker load. */
   readonly isLoad: Uint8Array
-  /** 1 if the model has no replica of the partition on the slot's broker, so that data must be copied. */
+  /** 1 if a replica is planned on a broker that does not host the partition yet, so that data must be copied. */
   readonly isCopy: Uint8Array
 
   readonly #indexOf: ReadonlyMap<number, number>
   readonly #positionInBroker: Int32Array
-  // The model's replicas, which a change of the replication factor makes differ in number from the slots.
+  // The original replicas are indexed apart from the planned ones, because the replication factor may change.
   readonly #firstOrigin: Int32Array
   readonly #originBroker: Int32Array
   readonly #originState: Uint8Array;
@@ -142,7 +142,7 @@ export class Placement {
     this.leaderSlot[index] = leaderSlot >= 0 ? leaderSlot : this.slotOn(index, this.nowhere)
   }
 
-  /** Whether goals see the model as it is, without any effect of the operation. Call it before the first move. */
+  /** Whether planning starts from the cluster's actual brokers, replicas and leaders. Call it before any move. */
   equalsModel(): boolean {
     return (
       this.scope.leaving.size === 0 &&
@@ -154,13 +154,13 @@ export class Placement {
     )
   }
 
-  /** Whether the model's first replica stays and could be elected now. */
+  /** Whether the partition's original preferred leader keeps its replica and could be elected now. */
   canElectPreferred(partition: number): boolean {
     const broker = this.#originBroker[this.#firstOrigin[partition]!]!
     return this.slotOn(partition, broker) >= 0 && this.canLead(partition, broker)
   }
 
-  /** The partition's slot on the broker, or -1. */
+  /** Returns the index of the partition's replica on the broker, or -1 if the broker has none. */
   slotOn(partition: number, broker: number): number {
     const end = this.firstSlot[partition + 1]!
     for (let slot = this.firstSlot[partition]!; slot < end; slot++) {
@@ -173,7 +173,7 @@ export class Placement {
     return this.leaderSlot[this.partitionOf[slot]!] === slot
   }
 
-  /** The brokers of the partition's replicas in the model. */
+  /** The brokers that host the partition before any planned move. */
   originsOf(partition: number): Int32Array {
     const first = this.#firstOrigin
     return this.#originBroker.subarray(first[partition], first[partition + 1])
@@ -191,7 +191,7 @@ export class Placement {
     return origin === ABSENT ? this.brokers[broker]!.isDestination : origin !== UNUSABLE
   }
 
-  /** A new replica can lead, because a reassignment ends only when that replica is in sync. */
+  /** Whether the broker may lead the partition. A new replica may, since it is in sync once its reassignment ends. */
   canLead(partition: number, broker: number): boolean {
     if (broker === this.nowhere) return false
     const origin = this.#originOn(partition, broker)

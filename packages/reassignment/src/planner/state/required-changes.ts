@@ -8,7 +8,7 @@ import type { Scope } from './scope.ts'
 export const UNPLACED = -1
 
 export interface RequiredChanges {
-  /** By the partition's index in the model: the brokers that keep their replicas, and `UNPLACED`. */
+  /** The new replica list of each partition that must change, with `UNPLACED` where a broker is yet to be chosen. */
   readonly replicas: ReadonlyMap<number, readonly number[]>
   readonly leaderless: readonly ModelPartition[]
   readonly stranded: readonly ModelPartition[]

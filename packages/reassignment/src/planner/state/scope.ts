@@ -5,7 +5,7 @@ import { defaultThresholds } from '../thresholds.ts'
 export interface Scope {
   readonly thresholds: Thresholds
   readonly leaving: ReadonlySet<number>
-  /** If set, only these brokers get new replicas. */
+  /** The brokers that are being added, if the request adds brokers. Only they get new replicas. */
   readonly joining: ReadonlySet<number> | undefined
   readonly replicationFactors: ReadonlyMap<string, number> | undefined
   readonly replacesOfflineReplicas: boolean
@@ -22,7 +22,7 @@ export interface Scope {
   /** Whether goals start from the preferred leaders, to which the controller would soon return leadership. */
   readonly assumesPreferredLeaders: boolean
   readonly isBestEffort: boolean
-  /** The subject of a sentence about a broker. The planner for log directories presents those as brokers. */
+  /** Names a broker in messages, or a log directory when the planner treats a broker's directories as brokers. */
   readonly nameOf: (brokerId: number) => string
 }
 
@@ -54,7 +54,7 @@ export function buildScope(
   }
 }
 
-/** The scope in which goals describe the cluster as it is, without the operation. */
+/** Removes the requested operation, such as a broker removal, so that goals are checked on the cluster as it is. */
 export function withoutOperation(scope: Scope): Scope {
   return {
     ...scope,
