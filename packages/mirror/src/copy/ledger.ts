@@ -1,3 +1,21 @@
+/**
+ * Turns the target's produce results into a mirror task's source offsets, offset map, offset syncs and loss reports.
+ *
+ * An entry is a group of records or an event of a source partition, in the order of reading. A span is a series of
+ * records with consecutive source ("upstream") offsets. A range is a series of sent records with one produce result:
+ * consecutive target ("downstream") offsets, or an error. A part is the overlap of a span and a range:
+ *
+ *     index in the batch     0  1    2    3  4
+ *     spans (upstream)     [10 11   12] [20 21]
+ *     ranges (downstream)  [50 51] [ rejected ]
+ *     parts                [10 11] [12] [20 21]
+ *
+ * Invariants (the last two are asserted; the first depends on the worker, which reports results in order):
+ * 1. A partition's `copiedOffset` passes a record only once it is acknowledged, filtered out or reported as lost.
+ * 2. After a write error that is not tolerated, `copiedOffset` never moves, so a restart retries the failed record.
+ * 3. The offset map is enabled at most once, and before the first entry, so that it misses no copied record.
+ */
+import { assert } from '@samsa/base'
 import type { SentRange } from '@samsa/client'
 import type { TrackedCheckpoint } from '@samsa/connect/api'
 import { ErrorCode } from '@samsa/protocol'
@@ -43,6 +61,8 @@ export class Ledger {
 
   /** Call it before the first entry. */
   enableOffsetMap(): void {
+    assert(this.#map === undefined, 'the offset map is enabled twice')
+    assert(this.#changed.size === 0, 'the offset map is enabled after copying has started')
     this.#map = new OffsetMapWriter()
   }
 
@@ -225,6 +245,7 @@ export class Ledger {
   }
 
   #advance(copy: PartitionCopy, nextOffset: number, epoch: number, timestamp?: number): void {
+    assert(!copy.hasFailed, 'the copied offset of a partition moves after a failed write')
     copy.copiedOffset = nextOffset
     copy.copiedEpoch = epoch
     copy.metrics.lag = Math.max(0, copy.endOffset - nextOffset)

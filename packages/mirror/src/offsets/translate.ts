@@ -1,4 +1,23 @@
-// Translation along one route. A record can be on the target several times, so several chunks can cover one offset.
+/**
+ * Translates consumer offsets between a source partition ("upstream") and its copy on the target ("downstream").
+ *
+ * Such a pair of partitions is a route. A run is a series of records with consecutive offsets on both sides. A chunk
+ * is a record of the offset map topic, with the runs that one task copied from the source offsets [from, to). A gap
+ * is a range that no chunk covers. Chunks overlap if records were copied twice, as after this restart at offset 13:
+ *
+ *                   chunk [10, 16)       chunk [13, 14)
+ *     upstream      10 11   13 14 15     13               (12 is a transaction marker)
+ *     downstream     0  1    2  3  4      5
+ *                   └run┘   └─ run ┘
+ *
+ * Offset 13 translates to 3. Its latest copy is at 5, but a consumer that started there would miss 14 and 15.
+ *
+ * Invariants (the last two are asserted; the first depends on the stored map):
+ * 1. A translated offset may repeat records, but skips no copied record. If in doubt, the lower offset wins.
+ * 2. A route has at least one chunk.
+ * 3. A chunk or a gap always bounds the result, so a translated offset is finite.
+ */
+import { assert } from '@samsa/base'
 import type { Chunk } from './map-format.ts'
 import type { Run } from './run.ts'
 
@@ -43,6 +62,7 @@ export async function translateForward<Summary extends ChunkSummary>(
   position: number,
   findPoints: FindPoints,
 ): Promise<Translation> {
+  assert(route.chunks.length > 0, 'a route in the offset map has no chunk')
   let offset = Infinity
   let isCovered = false
   let isExact = true
@@ -60,6 +80,7 @@ export async function translateForward<Summary extends ChunkSummary>(
     isExact = gap.isExact
     if (gap.isAfterMirror) aheadRecords = 0
   }
+  assert(offset < Infinity, 'no chunk or gap bounds the translated target offset')
   rereadRecords += aheadRecords
   rereadRecords += await countBetween(route, 'upstream', { upstream, downstream: offset })
   return { offset, isExact: isExact && rereadRecords === 0, rereadRecords, aheadRecords }
@@ -73,6 +94,7 @@ export async function translateBackward<Summary extends ChunkSummary>(
   route: RouteChunks<Summary>,
   downstream: number,
 ): Promise<Translation | undefined> {
+  assert(route.chunks.length > 0, 'a route in the offset map has no chunk')
   const { chunks } = route
   const first = maxBy(chunks, (chunk) => -chunk.downstream)!
   if (downstream < first.downstream && !first.isFirst) return undefined
@@ -86,6 +108,7 @@ export async function translateBackward<Summary extends ChunkSummary>(
     if (chunk.from < offset)
       offset = Math.min(offset, (await locate(route, chunk, 'downstream', downstream)).upstream)
   }
+  assert(offset < Infinity, 'no chunk or gap bounds the translated source offset')
   // One offset after the last known record is normally the marker of the mirror's transaction.
   const unknown = before === undefined ? 0 : downstream - before.end.downstream - 1
   const rereadRecords =
