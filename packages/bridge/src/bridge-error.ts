@@ -2,7 +2,7 @@ export type BridgeErrorKind =
   /** The request is well-formed, but has a value that cannot be used. */
   | 'invalid'
   | 'notFound'
-  /** The request does not fit the current state of an instance or the cluster. */
+  /** The request conflicts with the current state of the consumer instance or the cluster. */
   | 'conflict'
   /** The request has no credentials, or Kafka has rejected them. */
   | 'unauthenticated'
@@ -10,7 +10,7 @@ export type BridgeErrorKind =
   | 'notAcceptable'
   /** A batch in the log cannot be read. */
   | 'corrupt'
-  /** The client has reached a limit. */
+  /** The request would exceed a limit on consumer instances, streams, logins or queued requests. */
   | 'tooMany'
   /** The bridge is overloaded or stopping, or the feature is disabled. */
   | 'unavailable'

@@ -29,7 +29,7 @@ import { InstanceRouter } from './peers/instance-router.ts'
 import { PeerSet } from './peers/peer-set.ts'
 import { StreamRegistry } from './streams/stream-registry.ts'
 
-/** A stop waits this long for requests, and then again for Kafka. Kubernetes allows 30 seconds in all. */
+/** Shutdown waits this long for HTTP requests, then as long for Kafka, to fit in Kubernetes' default 30 seconds. */
 const STOP_GRACE_MS = 10_000
 const LOG_INTERVAL_MS = 10_000
 const CHALLENGES: Readonly<Record<string, string>> = {
@@ -47,7 +47,7 @@ interface BridgeState {
   readonly callers: Callers
   readonly streams: StreamRegistry
   readonly peers: PeerSet | undefined
-  /** Logs an error that is a bug, and returns the error to report to the client. */
+  /** Logs an unexpected error, and converts a SASL authentication failure into the client's 401 if login is on. */
   review(error: unknown): unknown
   readonly instances: InstanceRegistry
   readonly httpStats: HttpStats

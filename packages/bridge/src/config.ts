@@ -39,7 +39,7 @@ export interface BridgeConfig {
   readonly metricsStyle: MetricsStyle | undefined
 }
 
-/** The request headers that Strimzi's bridge allows, in its order. */
+/** The request headers that CORS allows. The list and its order match Strimzi's bridge. */
 const CORS_HEADERS: readonly string[] = [
   'access-control-allow-origin',
   'content-length',
@@ -52,7 +52,7 @@ const CORS_HEADERS: readonly string[] = [
   'accept',
 ]
 
-/** Rejects with `SettingsError`. */
+/** Reads the bridge's settings and TLS files. Rejects with `SettingsError` if one is invalid. */
 export async function readBridgeConfig(context: ServiceContext): Promise<BridgeConfig> {
   const { settings } = context
   const tls = settings.boolean('http.ssl.enable') ? await readTls(context) : undefined
@@ -96,7 +96,7 @@ function readLimits(settings: ServiceSettings): HttpLimits {
     requestsMax: Math.max(10_000, connectionsMax),
     headersMsMax: 10_000,
     transferMsMax: 60_000,
-    // Longer than the 60 seconds of common load balancers, which then close an idle connection first.
+    // The idle timeout exceeds the 60 seconds of common load balancers, so that they close idle connections first.
     idleMsMax: 75_000,
   }
 }
@@ -118,7 +118,7 @@ function readInstanceSettings(settings: ServiceSettings): InstanceSettings {
 function readLogin(settings: ServiceSettings): LoginSettings | undefined {
   const key = 'samsa.bridge.login.mechanisms'
   if (!settings.text(key)) {
-    // A misspelled key is otherwise only a warning, and the bridge would serve everyone.
+    // A misspelled login key must fail the start. With only a warning, the bridge would run without authentication.
     const prefix = 'samsa.bridge.login'
     const unknown = [...settings.withPrefix(prefix).keys()]
       .map((rest) => prefix + rest)
@@ -158,7 +158,7 @@ function readPeers(settings: ServiceSettings): PeerSettings | undefined {
 
 function readCors({ logger, settings }: ServiceContext): CorsPolicy {
   const key = 'http.cors.allowedOrigins'
-  // A comma inside a repetition such as {1,3} does not separate two origins.
+  // The allowed origins are comma-separated regular expressions, so the comma in a quantifier like {1,3} is kept.
   const origins = (settings.text(key) ?? '').split(/,(?!\d*\})/).map((origin) => origin.trim())
   warnOfUselessOrigins(logger, key, origins)
   try {

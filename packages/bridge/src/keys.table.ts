@@ -16,10 +16,9 @@ const range = (min: number, max: number | null = null): Options => ({
 
 const port = range(0, 65_535)
 
-/** The properties of Strimzi's bridge, and Samsa's own, which start with `samsa.`. */
 const R = 'schema.registry.'
 
-/** The keys of Confluent's serializers, which are passed on as text. */
+/** The schema registry config keys, named as in Confluent's serializers. Values reach the serializer unparsed. */
 export const registryKeys: readonly ServiceKey[] = [
   key(
     `${R}url`,
@@ -55,6 +54,7 @@ export const registryKeys: readonly ServiceKey[] = [
   key(`${R}ssl.keystore.password`, 'password', null, 'The password of the keystore.'),
 ]
 
+/** The config keys of Strimzi's bridge, plus Samsa's own, which start with `samsa.`. */
 export const bridgeKeys: readonly ServiceKey[] = [
   key('bridge.id', 'string', null, 'The start of generated consumer instance names.'),
   key(

@@ -3,7 +3,7 @@ import type { TopicPattern } from '@samsa/client'
 import { BridgeError } from './bridge-error.ts'
 
 export const PATTERN_LENGTH_MAX = 1000
-/** Matching runs on the event loop, and takes up to one step per instruction for each character. */
+/** Limits the size of a compiled regex. Matching blocks the event loop for up to this many steps per character. */
 const INSTRUCTIONS_MAX = 2000
 
 /**

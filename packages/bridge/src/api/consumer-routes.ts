@@ -56,7 +56,7 @@ const instanceErrors = errors({
 })
 const doneResponses = { 204: { description: 'Done.' }, ...instanceErrors }
 
-/** A route below an instance's path. It responds with 204 unless `run` returns a response. */
+/** An HTTP route under a consumer instance's URL. It responds with 204 unless `run` returns a response. */
 interface InstanceRoute extends Omit<Operation, 'responses'> {
   readonly responses?: Operation['responses']
   run(instance: ConsumerInstance, request: HttpRequest): Promise<HttpResponse | void>
@@ -235,7 +235,7 @@ export function consumerRoutes(context: RouteContext): readonly Route[] {
   ]
 }
 
-/** Runs a request on its instance, or forwards it to the replica that has the instance. */
+/** Runs a request on its consumer instance, or forwards it to the bridge replica that owns the instance. */
 async function atOwner(
   { instances, router }: RouteContext,
   request: HttpRequest,
@@ -271,7 +271,7 @@ function instanceIdOf(request: HttpRequest): InstanceId {
   }
 }
 
-/** Returns a list that the schema leaves optional, because an unknown instance is reported first. */
+/** Reads a required list from the body. The schema leaves it optional so that an unknown consumer gets 404 first. */
 function listIn<Item>({ body }: HttpRequest, field: string): readonly Item[] {
   const list = (body as Record<string, Item[] | undefined>)[field]
   if (list !== undefined) return list
@@ -286,7 +286,7 @@ async function create(context: RouteContext, request: HttpRequest): Promise<Http
   const createHere = (): string => instances.create(id.groupId, requested, callerOf(request))
   const id = { ...instanceIdOf(request), name: requested.name ?? '' }
   let name: string
-  // A generated name is unique without checking the other replicas.
+  // A generated consumer name contains a random UUID, so the other bridge replicas need not be checked for it.
   if (router === undefined || requested.name === undefined) name = createHere()
   else {
     validateInstanceName(id.name)

@@ -4,7 +4,7 @@ import { fieldOf, HttpError, type HttpResponse, type SchemaViolation } from '@sa
 import { BridgeError, type BridgeErrorKind } from '../bridge-error.ts'
 import { jsonResponse } from './route-parts.ts'
 
-/** The error body of Strimzi's bridge, and `field`. Where its clients may match on messages, they are the same. */
+/** The error body of Strimzi's bridge, plus `field`. Messages that clients may match on keep Strimzi's wording. */
 export interface ErrorBody {
   readonly error_code: number
   readonly message: string
@@ -59,7 +59,7 @@ const kafkaErrorsByStatus: Readonly<Record<number, readonly number[]>> = {
   429: [ErrorCode.THROTTLING_QUOTA_EXCEEDED],
 }
 
-/** Whether the error describes a request or Kafka's state. Any other is a bug. */
+/** Whether an error was caused by the HTTP request or by Kafka. Any other error is a bug in the bridge. */
 export function isExpected(error: unknown): boolean {
   return error instanceof BridgeError || error instanceof HttpError || error instanceof ClientError
 }
@@ -99,7 +99,7 @@ function httpErrorBody({ kind, status, message, violation }: HttpError): ErrorBo
   if (kind === 'mediaType') {
     return invalid(`The format of the request body is not supported: ${message}`)
   }
-  // A proxy's mistake, for which Strimzi's bridge returns 500.
+  // Strimzi's bridge returns 500 if a proxy's forwarding headers name an invalid protocol, so this bridge does too.
   return { error_code: kind === 'forwardedProto' ? 500 : status, message }
 }
 

@@ -23,7 +23,7 @@ import {
 } from './route-parts.ts'
 import * as schemas from './schemas.table.ts'
 
-/** The memory that a header takes besides its text, while its record waits for Kafka. */
+/** The estimated memory of a record header besides its text, counted while the record waits for Kafka's ack. */
 const HEADER_OVERHEAD_BYTES = 256
 
 export function producerRoutes(context: RouteContext): readonly Route[] {
@@ -121,7 +121,7 @@ function sendRecords(
   return NO_CONTENT
 }
 
-/** If no record was written, the status is that of the first error, so that a client cannot take it for success. */
+/** Builds the response to a send. If all records failed, the HTTP status is that of the first error, not 200. */
 function offsetsResponse(
   context: RouteContext,
   outcomes: readonly SendOutcome[],

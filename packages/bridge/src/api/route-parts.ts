@@ -24,9 +24,9 @@ export interface RouteContext {
   readonly isConsumerEnabled: boolean
   readonly instances: InstanceRegistry
   readonly streams: StreamRegistry
-  /** Undefined without a schema registry. */
+  /** Encodes Avro, JSON Schema and Protobuf records; undefined if no schema registry is configured. */
   readonly schemaRecords?: SchemaRecords | undefined
-  /** Undefined without peers. */
+  /** Forwards consumer requests to other bridge replicas; undefined if `samsa.bridge.peers` is not set. */
   readonly router: InstanceRouter | undefined
   /** The HTTP authentication schemes; empty if login is off. */
   readonly loginSchemes: readonly string[]
@@ -44,7 +44,7 @@ export function ensureConsumerEnabled(context: RouteContext): void {
 }
 
 export const PLAIN_JSON = 'application/json'
-/** The media type of everything but records. */
+/** The media type of request and response bodies that contain no records. */
 export const KAFKA_JSON = 'application/vnd.kafka.v2+json'
 
 export const recordMediaTypes: Readonly<Record<EmbeddedFormat | SchemaEmbeddedFormat, string>> = {
@@ -56,7 +56,7 @@ export const recordMediaTypes: Readonly<Record<EmbeddedFormat | SchemaEmbeddedFo
   protobuf: 'application/vnd.kafka.protobuf.v2+json',
 }
 
-/** The formats with schemas are offered only with a schema registry. */
+/** Lists the media types for records. Avro, JSON Schema and Protobuf are offered only with a schema registry. */
 export function listRecordMediaTypes(context?: RouteContext): string[] {
   const formats: readonly string[] = [
     ...embeddedFormats,
@@ -73,7 +73,7 @@ export function jsonResponse(value: unknown, status: number = 200): HttpResponse
   return { status, contentType: KAFKA_JSON, body: JSON.stringify(value) }
 }
 
-/** Describes a body without records. Its meaning does not depend on the media type, so every JSON type will do. */
+/** Describes a request body without records, such as a subscription. Record media types are accepted for it too. */
 export function controlBody(
   schema: JsonSchema,
   isRequired: boolean = true,

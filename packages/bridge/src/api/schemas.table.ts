@@ -1,7 +1,7 @@
 import type { JsonSchema } from '@samsa/service/http'
 import { PATTERN_LENGTH_MAX } from '../pattern.ts'
 
-// The titles are those of Strimzi's OpenAPI document, so that generated clients keep their type names.
+// Schema titles match Strimzi's OpenAPI document, so that generated clients keep their type names.
 
 const INT32_MAX = 2 ** 31 - 1
 const RECORDS_MAX = 100_000
@@ -27,7 +27,7 @@ const object = (title: string, properties: Properties): JsonSchema => ({
   properties,
 })
 
-/** An object in a request, where an unknown property is most likely a typing error. */
+/** Builds the schema of a request object that rejects unknown properties, because they are most likely typos. */
 const closed = (title: string, properties: Properties, required?: string[]): JsonSchema => ({
   ...object(title, properties),
   ...(required && { required }),
@@ -62,7 +62,7 @@ const recordList = (title: string, more: Properties): JsonSchema => {
 export const producerRecords: JsonSchema = recordList('ProducerRecord', { partition: naturalInt32 })
 export const partitionRecords: JsonSchema = recordList('ProducerRecordToPartition', {})
 
-/** Adds the members with which a request to Confluent's REST Proxy names its schemas. */
+/** Extends the body of a send with the key and value schema fields of Confluent's REST Proxy. */
 export const withSchemas = (list: JsonSchema): JsonSchema => ({
   ...list,
   properties: {

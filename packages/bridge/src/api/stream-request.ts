@@ -70,7 +70,7 @@ export const streamParameters: readonly Parameter[] = [
   },
 ]
 
-/** Returns undefined if the client does not request a stream. Throws `BridgeError`. */
+/** Parses the parameters of a record stream; undefined if the client requests no stream. Throws `BridgeError`. */
 export function readStreamRequest({ parameters, headers }: HttpRequest): StreamRequest | undefined {
   const given = parameters as Readonly<Record<string, string | undefined>>
   const protocol =
@@ -119,7 +119,7 @@ function readPartitions(list: string): readonly number[] {
   )
 }
 
-/** A query decodes an unescaped plus sign as a space. */
+/** Matches an RFC 3339 time. A space may replace the zone's `+`, since a URL query decodes `+` as a space. */
 const RFC_3339 =
   /^(\d{4})-(\d\d)-(\d\d)T([01]\d|2[0-3]):([0-5]\d):([0-5]\d(?:\.\d{1,9})?)(?:Z|([ +-])([01]\d|2[0-3]):([0-5]\d))$/i
 
@@ -133,13 +133,13 @@ function readFrom(from: string): StreamRequest['from'] {
   throw new BridgeError('invalid', message, 'from')
 }
 
-/** Returns the milliseconds since 1970, or NaN. */
+/** Converts an RFC 3339 time to milliseconds since 1970, or to NaN if it is invalid. */
 function parseTime(time: string): number {
   const parts = RFC_3339.exec(time)
   if (parts === null) return NaN
   const [, year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = parts.map(Number)
   const daysBefore = (ofMonth: number): number => {
-    // Years are counted from March here, so that the leap day is their last.
+    // This date arithmetic starts each year in March, so that the leap day is the last day of the year.
     const years = ofMonth < 3 ? year - 1 : year
     const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400)
     return (

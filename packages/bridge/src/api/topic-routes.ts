@@ -26,7 +26,7 @@ import {
 interface TopicQuery extends Pick<Route, 'operationId' | 'path' | 'summary'> {
   readonly parameters: readonly Parameter[]
   readonly schema: JsonSchema
-  /** `at` has only the parts that the path names. */
+  /** Queries Kafka for the response body. The topic and partition in `at` are set only if the URL names them. */
   read(topics: Topics, at: TopicPartition): Promise<unknown>
 }
 
@@ -134,7 +134,7 @@ async function openStream(
   return {
     status: 200,
     contentType: streamMediaTypes[stream.protocol],
-    // The second header stops nginx from buffering the events.
+    // `x-accel-buffering: no` stops an nginx proxy from buffering the streamed events.
     headers: { 'cache-control': 'no-store, no-transform', 'x-accel-buffering': 'no' },
     stream: await context.streams.open(callerOf(request).clients, stream),
   }

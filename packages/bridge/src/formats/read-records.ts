@@ -14,7 +14,7 @@ export interface PostedRecord {
 
 export interface PostedRecords {
   readonly topic: string
-  /** The partition for all records, if the request names one. */
+  /** The partition for all records of a send, if the request's URL names one. */
   readonly partition: number | undefined
   readonly format: EmbeddedFormat
   readonly records: readonly PostedRecord[]
@@ -49,7 +49,7 @@ export function readRecords(posted: PostedRecords): readonly ProducerRecord[] {
   }))
 }
 
-/** Validates first, because `Buffer` skips what is not base64, which would store other bytes than were meant. */
+/** Decodes base64 strictly. `Buffer` alone skips invalid characters, which would silently corrupt the record. */
 function decodeBase64(text: string, field: string): Uint8Array {
   const paddingLength = text.endsWith('==') ? 2 : Number(text.endsWith('='))
   const digits = text.slice(0, text.length - paddingLength)

@@ -11,7 +11,7 @@ const REGISTRY_FORMATS: Readonly<Record<SchemaEmbeddedFormat, SchemaFormat>> = {
   protobuf: 'PROTOBUF',
 }
 
-/** The members of a request body that name schemas, as in Confluent's REST Proxy. */
+/** The fields of a send request that give the key and value schemas, as in Confluent's REST Proxy. */
 export interface PostedSchemas {
   readonly key_schema?: string
   readonly key_schema_id?: number
@@ -24,7 +24,7 @@ export interface EncodedRecords {
   readonly ids: Readonly<Record<'key_schema_id' | 'value_schema_id', number | null>>
 }
 
-/** Tests the name, because the class is in a script that is loaded lazily. */
+/** Recognizes a `SerdeError` by name, as its class loads lazily. Throws for other errors and registry outages. */
 function requireSerdeError(error: unknown): SerdeError {
   if (!(error instanceof Error) || error.name !== 'SerdeError') throw error
   const { kind, message } = error as SerdeError
@@ -32,7 +32,7 @@ function requireSerdeError(error: unknown): SerdeError {
   return error as SerdeError
 }
 
-/** Returns undefined without a registry. The library of a format is loaded with its first record. */
+/** Sets up the schema registry formats, if a registry is configured. Each format's library loads at first use. */
 export async function openSchemaRecords(
   settings: ServiceSettings,
 ): Promise<SchemaRecords | undefined> {
@@ -104,8 +104,8 @@ export class SchemaRecords {
   }
 
   /**
-   * Replaces keys and values with their JSON, up to the first value that cannot be decoded or the size limit. A key
-   * that has no schema becomes a string. Rejects if the registry is unavailable, so that no record is skipped for that.
+   * Decodes keys and values to JSON, stopping at the first undecodable value or the size limit. An undecodable key
+   * becomes a string. Rejects if the schema registry is unavailable, so that an outage skips no records.
    */
   async decode(
     records: readonly ConsumedRecord[],

@@ -7,7 +7,7 @@ import { compactJson } from './json-text.ts'
 export function writeRecord(record: ConsumedRecord, format: EmbeddedFormat): string | undefined {
   const value = embed(record.value, format)
   if (value === undefined) return undefined
-  // Plain string keys are common with JSON values, so such a key does not make its record unreadable.
+  // A key that is not JSON is returned as a string, because topics with JSON values often have plain string keys.
   const key = embed(record.key, format) ?? embed(record.key, 'text')
   const { topic, partition, offset, exactTimestamp } = record
   const fields =

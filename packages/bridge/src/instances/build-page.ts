@@ -5,18 +5,18 @@ import type { EmbeddedFormat } from '../formats/embedded-format.ts'
 import type { SchemaRecords } from '../formats/schema-records.ts'
 import { writeRecord } from '../formats/write-record.ts'
 
-/** A response stops growing at this size, but can always hold one record. */
+/** The size limit of a poll response. A single larger record is still returned, so that the consumer progresses. */
 const PAGE_BYTES_MAX = 8 * 1024 * 1024
 
 /** The result of one poll. */
 export interface Page {
   /** A JSON array of records, or the error to report instead. */
   readonly content: string | BridgeError
-  /** How many of the polled records the page delivers, or reports as undecodable. */
+  /** How many of the polled records the response delivers, or reports as undecodable. */
   readonly count: number
 }
 
-/** Formats as many records as fit. An undecodable record ends a page, and then gets an error of its own. */
+/** Formats as many records as fit in a poll response. It stops before an undecodable one, which the next reports. */
 export function buildPage(
   records: readonly ConsumedRecord[],
   format: EmbeddedFormat,
@@ -27,7 +27,7 @@ export function buildPage(
   for (const record of records) {
     const line = writeRecord(record, format)
     if (line === undefined) {
-      // A poll that is rejected for its max_bytes must not skip anything, so the size is checked first.
+      // An undecodable record above max_bytes gets the size error, because such a poll must not skip any record.
       if (lines.length > 0 || (record.value?.length ?? 0) > bytesMax) break
       return { content: undecodable(record, 'its value is not JSON.'), count: 1 }
     }
@@ -42,7 +42,7 @@ export function buildPage(
   return { content: `[${lines.join(',')}]`, count: lines.length }
 }
 
-/** `buildPage` for the formats that have schemas. */
+/** Builds a poll response from Avro, JSON Schema or Protobuf records, which are decoded to JSON first. */
 export async function buildSchemaPage(
   records: readonly ConsumedRecord[],
   schemaRecords: SchemaRecords,

@@ -21,9 +21,9 @@ import type { ClientStats } from '../metrics/client-stats.ts'
 import { buildPage, buildSchemaPage, type Page } from './build-page.ts'
 import type { InstanceOptions } from './instance-options.ts'
 
-/** The most requests that wait for one instance, including the one that runs. */
+/** The maximum number of HTTP requests queued for one consumer instance, including the running one. */
 const QUEUED_MAX = 32
-/** How often a waiting poll checks whether its client is still there. */
+/** How often a long poll checks whether its HTTP client has disconnected. */
 const POLL_SLICE_MS = 250
 
 export interface PollRequest {
@@ -34,7 +34,7 @@ export interface PollRequest {
 
 export interface PollResult {
   readonly content: Page['content']
-  /** Must be called once, with whether the client was sent the content. The instance does nothing else until then. */
+  /** Reports whether the poll response was sent. Must be called once: the consumer instance is blocked until then. */
   readonly confirm: (isDelivered: boolean) => void
 }
 
@@ -67,13 +67,13 @@ export class ConsumerInstance {
   readonly #consumer: Consumer
   readonly #clock: Clock
   #mode: 'none' | 'subscribed' | 'assigned' = 'none'
-  /** A new assignment is applied at its first use, because that request can auto-create its topics. */
+  /** A manual assignment that is deferred to the next poll or seek, because applying it can auto-create topics. */
   #newAssignment: readonly TopicPartition[] | undefined
   #lastRequest: Promise<unknown> = Promise.resolve()
   #queued = 0
   #usedAtMs: number
   #committedAtMs: number
-  /** Whether the client has ever moved a position, so that it may want an earlier offset committed. */
+  /** Whether the client has ever requested a seek, in which case committing an earlier offset may be intended. */
   #hasSought = false
   /** The automatic commit in flight. Later commits wait for it, so that a retry cannot overwrite them. */
   #committing: Promise<void> | undefined
@@ -89,12 +89,12 @@ export class ConsumerInstance {
     this.#usedAtMs = this.#committedAtMs = this.#clock.monotonicMs()
   }
 
-  /** The time since the last request ended; 0 during a request. */
+  /** The time since the consumer instance finished its last request; 0 during a request. */
   get idleMs(): number {
     return this.#queued > 0 ? 0 : this.#clock.monotonicMs() - this.#usedAtMs
   }
 
-  /** Continues with the owner's current credentials, such as a refreshed token. */
+  /** Makes the consumer's new connections use its owner's latest credentials, such as a refreshed token. */
   actFor(caller: Caller): void {
     this.#parts.latest.caller = caller
   }
@@ -173,7 +173,7 @@ export class ConsumerInstance {
     })
   }
 
-  /** An empty list means all assigned partitions. The next poll looks up the offsets. */
+  /** Seeks to the beginning or end of partitions (all assigned ones if none is given), lazily at the next poll. */
   seekTo(side: 'beginning' | 'end', partitions: readonly TopicPartition[]): Promise<void> {
     return this.#enqueue(async () => {
       await this.#ensureAssigned(partitions)
@@ -185,7 +185,7 @@ export class ConsumerInstance {
     })
   }
 
-  /** Leaves the group after the queued requests, of which polls stop waiting. Later requests are rejected. */
+  /** Interrupts polls, finishes the queued requests and leaves the consumer group. Later requests are rejected. */
   close(): Promise<void> {
     this.#isClosed = true
     this.interrupt()
@@ -201,7 +201,7 @@ export class ConsumerInstance {
     })
   }
 
-  /** Ends the wait of this and all later polls. */
+  /** Makes the current poll and all later polls return early instead of waiting for their timeout. */
   interrupt(): void {
     this.#isInterrupted = true
   }
@@ -255,7 +255,7 @@ export class ConsumerInstance {
         const what = `Cannot read ${partitionNameOf(partition)} at offset ${position}: ${error.message}`
         throw new BridgeError('corrupt', `${what} To skip the batch, seek to a later offset.`)
       }
-      // The consumer repeats a partition's error until a seek, even if the ACL has been added since.
+      // The consumer repeats TOPIC_AUTHORIZATION_FAILED until a seek, so seek in place to let a new ACL take effect.
       if (error.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
         for (const one of consumer.failed) {
           if (consumer.position(one) >= 0) consumer.seek(one, consumer.position(one))
@@ -265,7 +265,7 @@ export class ConsumerInstance {
     }
   }
 
-  /** Partitions that stay assigned keep their positions. */
+  /** Applies a pending manual assignment. Partitions that stay assigned keep their positions. */
   async #applyAssignment(): Promise<void> {
     const partitions = this.#newAssignment
     if (partitions === undefined) return
@@ -306,7 +306,10 @@ export class ConsumerInstance {
     }
   }
 
-  /** Gives up the manually assigned partitions in which the group has committed further, because no coordinator fences them. */
+  /**
+   * Unassigns partitions whose committed offset is ahead of this consumer, so that its last auto-commit does not rewind
+   * the group. The coordinator does not fence a stale consumer that uses manual assignment.
+   */
   async #dropSuperseded(): Promise<void> {
     const consumer = this.#consumer
     if (this.#mode !== 'assigned' || this.#hasSought || !this.#parts.options.commitsAutomatically)

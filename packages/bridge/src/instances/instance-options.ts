@@ -8,7 +8,7 @@ import {
 } from '../formats/embedded-format.ts'
 import type { SchemaRecords } from '../formats/schema-records.ts'
 
-/** The settings in a request to create an instance, after schema validation. */
+/** The settings in a request to create a consumer instance, after schema validation. */
 export interface RequestedOptions {
   readonly name?: string
   readonly format?: string
@@ -19,17 +19,17 @@ export interface RequestedOptions {
   readonly 'isolation.level'?: string
 }
 
-/** The bridge's settings for all instances. */
+/** The bridge-wide defaults for consumer instances. */
 export interface InstanceDefaults {
   readonly commitsAutomatically: boolean
   readonly commitIntervalMs: number
-  /** Undefined without a schema registry. */
+  /** Decodes Avro, JSON Schema and Protobuf records; undefined if no schema registry is configured. */
   readonly schemaRecords?: SchemaRecords | undefined
 }
 
 export interface InstanceOptions extends InstanceDefaults {
   readonly format: EmbeddedFormat | SchemaEmbeddedFormat
-  /** For `by_duration`: how far back a partition without a committed offset starts. */
+  /** With `auto.offset.reset=by_duration`, how far back in time a partition without a committed offset starts. */
   readonly resetAgeMs: number | undefined
   readonly consumer: ConsumerOptions
 }
@@ -60,7 +60,7 @@ export function readInstanceOptions(
       ...reset,
       ...readIsolationLevel(requested['isolation.level']),
       ...(fetchBytesMin !== undefined && { fetchBytesMin }),
-      // A Fetch waits at the broker, so it would never succeed within a timeout that is shorter than that wait.
+      // The fetch wait is capped at half the request timeout, or a Fetch of an idle partition could always time out.
       ...(requestMsMax !== undefined && {
         requestMsMax,
         fetchWaitMsMax: Math.min(consumer.fetchWaitMsMax ?? 500, Math.ceil(requestMsMax / 2)),

@@ -12,17 +12,17 @@ import {
 } from './instance-options.ts'
 
 export interface InstanceId {
-  /** Each user has their own instances, and cannot tell whether another has one of the same name. */
+  /** The user who created the consumer instance. Names are scoped by user, so no user sees another's instances. */
   readonly owner: string
   readonly groupId: string
   readonly name: string
 }
 
 export interface InstanceSettings extends InstanceDefaults {
-  /** The start of generated instance names. */
+  /** The prefix of generated consumer instance names. */
   readonly namePrefix: string
   readonly instancesMax: number
-  /** An instance without requests for this long is deleted; undefined for never. */
+  /** A consumer instance without requests for this long is deleted; undefined disables the timeout. */
   readonly idleMsMax: number | undefined
 }
 
@@ -35,7 +35,7 @@ export class InstanceRegistry {
   readonly #random: Random
   readonly #logger: Logger
   readonly #instances = new Map<string, ConsumerInstance>()
-  /** Deleted instances that have not yet left their groups. They count toward the limit. */
+  /** Deleted consumers that have not yet left their groups. They count toward `samsa.bridge.max.instances`. */
   readonly #closing = new Map<ConsumerInstance, Promise<void>>()
   #idleTimer: Timer | undefined
 
@@ -47,12 +47,12 @@ export class InstanceRegistry {
   }
 
   get stats(): readonly ClientStats[] {
-    // Instances of different users can have the same labels, but a series may appear only once.
+    // Consumers of different users can share a group and name, but Prometheus allows each label set only once.
     const all = [...this.#instances.values()].map(({ stats }) => stats)
     return [...new Map(all.map((it) => [JSON.stringify([it.groupId, it.clientId]), it])).values()]
   }
 
-  /** Creates an instance that uses the caller's principal, and returns its name. Throws `BridgeError`. */
+  /** Creates a consumer instance that uses the caller's principal, and returns its name. Throws `BridgeError`. */
   create(groupId: string, requested: RequestedOptions, caller: Caller): string {
     const name = requested.name ?? `${this.#settings.namePrefix}-${this.#randomUuid()}`
     validateInstanceName(name)
@@ -84,24 +84,24 @@ export class InstanceRegistry {
     return this.#instances.has(keyOf(id))
   }
 
-  /** Throws `BridgeError` if there is no such instance. */
+  /** Returns a consumer instance, or throws `BridgeError` if it does not exist. */
   get(id: InstanceId): ConsumerInstance {
     const instance = this.#instances.get(keyOf(id))
     if (instance === undefined) throw instanceNotFound()
     return instance
   }
 
-  /** Resolves once the instance has finished its requests and left its group. Throws `BridgeError`. */
+  /** Deletes a consumer instance. Resolves once it has left its group. Throws `BridgeError` if it does not exist. */
   delete(id: InstanceId): Promise<void> {
     return this.#remove(keyOf(id), this.get(id))
   }
 
-  /** Ends the wait of all polls, so that a stop does not wait for their timeouts. */
+  /** Makes all polls return early, so that shutdown does not wait for their timeouts. */
   interrupt(): void {
     for (const instance of this.#instances.values()) instance.interrupt()
   }
 
-  /** Deletes all instances. Those that have not left their groups within `graceMs` are aborted. */
+  /** Deletes all consumer instances, and aborts any that has not left its group within `graceMs`. */
   async close(graceMs: number): Promise<void> {
     this.#idleTimer?.cancel()
     for (const [key, instance] of this.#instances) void this.#remove(key, instance)
@@ -155,7 +155,7 @@ export function keyOf({ owner, groupId, name }: InstanceId): string {
   return `${owner.length}:${groupId.length}:${owner}${groupId}${name}`
 }
 
-/** Throws `BridgeError`. */
+/** Throws `BridgeError` if a consumer instance's name cannot be used in a URL. */
 export function validateInstanceName(name: string): void {
   if (!/^\.\.?$|\p{Cc}/u.test(name) && name.isWellFormed()) return
   const message = 'The name must be usable in a URL: not "." or "..", and no control characters.'
@@ -167,7 +167,7 @@ export function instanceExists(): BridgeError {
   return new BridgeError('conflict', message)
 }
 
-/** Logs in as the latest caller. After those credentials have expired, the consumer retries until it gets new ones. */
+/** Makes a consumer authenticate with its latest request's credentials. If they expire, it retries until renewed. */
 function followLogin(latest: { readonly caller: Caller }): ClientSecurity | undefined {
   const { security } = latest.caller.clients.consumerOptions
   if (security?.login === undefined) return security

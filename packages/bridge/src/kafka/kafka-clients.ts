@@ -5,21 +5,21 @@ import type { KafkaClientOptions } from '@samsa/service'
 import { RecordSender, type SendTotals } from './record-sender.ts'
 import { Topics } from './topics.ts'
 
-/** HTTP clients and proxies commonly give up after 30 or 60 seconds, and should get the bridge's error first. */
+/** The Kafka clients' default timeout. It ends before the 30 seconds after which many HTTP clients give up. */
 const OPERATION_MS_DEFAULT = 20_000
-/** An instance holds at most about twice this much of fetched data for each broker. */
+/** The default `fetch.max.bytes`. A consumer instance buffers at most about twice this much for each broker. */
 const FETCH_BYTES_DEFAULT = 4 * 1024 * 1024
 
 /** The user for whom a request acts. */
 export interface Caller {
-  /** The same for all credentials of one user; empty if login is off. */
+  /** Identifies the user, and stays the same when a password or token is renewed; empty if login is off. */
   readonly owner: string
   readonly clients: KafkaClients
   /** False once the credentials are known to be rejected or expired. */
   isUsable(): boolean
 }
 
-/** Replaces the SASL login. Failures are not logged, because the callers get them as responses. */
+/** Gives the Kafka clients an HTTP user's SASL login. Login failures go to that user and are not logged. */
 export function withLogin(options: KafkaClientOptions, login: SaslLogin): KafkaClientOptions {
   const { admin, producer, consumer } = options
   return {
@@ -57,7 +57,7 @@ export class KafkaClients {
     }
   }
 
-  /** Waits up to `graceMs` for the records that were accepted. */
+  /** Closes the Kafka clients, after waiting up to `graceMs` for pending records to be acknowledged. */
   async close(graceMs: number): Promise<void> {
     await this.sender.close(graceMs)
     this.#admin.close()

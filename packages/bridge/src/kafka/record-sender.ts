@@ -11,25 +11,25 @@ import { ErrorCode } from '@samsa/protocol'
 import { BridgeError } from '../bridge-error.ts'
 import type { ClientStats } from '../metrics/client-stats.ts'
 
-/** Where a record was written, or why it was not acknowledged. */
+/** The partition and offset of a produced record, or the error if it was not acknowledged. */
 export type SendOutcome = RecordPosition | Error
 
-/** Shared by the producers of all logins, so that they have one memory limit and one set of metrics. */
+/** Counters that the producers of all users share, so that they have one memory limit and one set of metrics. */
 export interface SendTotals {
   readonly stats: ClientStats
   bufferedBytes: number
 }
 
 const BUFFERED_BYTES_DEFAULT = 32 * 1024 * 1024
-/** The memory that a waiting record takes besides its text. */
+/** The estimated memory of a record that waits for Kafka's ack, besides its text. */
 const RECORD_OVERHEAD_BYTES = 256
 const TOPIC_WAIT_MS_DEFAULT = 10_000
-/** Kafka's default is two minutes, but HTTP clients and proxies commonly give up after 30 seconds. */
+/** The default `delivery.timeout.ms`. Kafka's is two minutes, but many HTTP clients give up after 30 seconds. */
 const DELIVERY_MS_DEFAULT = 25_000
 const REFRESH_INTERVAL_MS = 100
 const LOG_INTERVAL_MS = 10_000
 
-/** Sends the records of one principal's requests through one producer. Requests of one event loop turn share their batches. */
+/** Sends one principal's records through one producer. Requests in the same event loop turn share batches. */
 export class RecordSender {
   readonly #totals: SendTotals
   readonly #producer: Producer
@@ -37,7 +37,7 @@ export class RecordSender {
   readonly #logger: Logger
   readonly #logThrottle: LogThrottle
   readonly #bufferedBytesMax: number
-  /** How long a record waits for its partition to be added. */
+  /** How long a record for a nonexistent partition waits for the partition to appear in the metadata. */
   readonly #partitionWaitMs: number
   #bufferedBytes = 0
   #endOfTurn: Promise<void> | undefined
@@ -61,8 +61,8 @@ export class RecordSender {
   }
 
   /**
-   * Resolves with one outcome per record, and never rejects. All records must have the same topic. Throws
-   * `BridgeError` at once if too much is waiting for the brokers.
+   * Produces records of one topic, and resolves with an offset or error for each. Never rejects, but throws
+   * `BridgeError` at once if too many bytes are waiting for the brokers.
    */
   send(records: readonly ProducerRecord[], sizeBytes: number): Promise<readonly SendOutcome[]> {
     const bytes = sizeBytes + (records.length + 1) * RECORD_OVERHEAD_BYTES
@@ -75,7 +75,7 @@ export class RecordSender {
     return this.#deliver(records, bytes)
   }
 
-  /** Like `send`, for a client that does not wait. Failures are logged. */
+  /** Produces records for a request with `async=true`. The client does not wait, so failures are only logged. */
   sendInBackground(records: readonly ProducerRecord[], sizeBytes: number): void {
     void this.send(records, sizeBytes).then((outcomes) => {
       const errors = outcomes.filter((outcome) => outcome instanceof Error)
@@ -88,7 +88,7 @@ export class RecordSender {
     })
   }
 
-  /** Waits up to `graceMs` for the accepted records. */
+  /** Closes the producer, after waiting up to `graceMs` for pending records to be acknowledged. */
   async close(graceMs: number): Promise<void> {
     if (this.#bufferedBytes > 0) {
       const { promise, resolve } = Promise.withResolvers<void>()
@@ -109,7 +109,7 @@ export class RecordSender {
     }))
     let outcomes: SendOutcome[]
     try {
-      // Unlike `sendAll`, `send` appends synchronously, before the producer's next request is built.
+      // A single record uses `send`, which appends synchronously and so is in time for the next Produce request.
       const [only] = records
       outcomes =
         records.length === 1 ? [await this.#producer.send(only!)] : await this.#sendAll(records)
@@ -138,7 +138,7 @@ export class RecordSender {
     }
   }
 
-  /** The producer's metadata may be older than a record's partition. Updates `outcomes`. */
+  /** Refreshes metadata and resends records whose partition was unknown, as it may be new. Updates `outcomes`. */
   async #resendToNewPartitions(
     records: readonly ProducerRecord[],
     outcomes: SendOutcome[],
@@ -159,7 +159,7 @@ export class RecordSender {
     added.forEach((index, at) => (outcomes[index] = resent[at]!))
   }
 
-  /** Resolves with the topic's last known partition count. */
+  /** Refreshes metadata until the partition exists or the wait times out. Resolves with the partition count. */
   async #waitForPartition(topic: string, partition: number): Promise<number> {
     const deadlineMs = this.#clock.monotonicMs() + this.#partitionWaitMs
     for (;;) {
@@ -170,7 +170,7 @@ export class RecordSender {
   }
 }
 
-/** The producer retries this error code if a broker returns it, so here it means that nothing was sent. */
+/** Whether a record went unsent because its partition is unknown. The same error from a broker would be retried. */
 function isMissingPartition(outcome: SendOutcome): boolean {
   return (
     outcome instanceof ClientError &&

@@ -7,12 +7,12 @@ import { ClientStats } from '../metrics/client-stats.ts'
 import type { LoginSettings } from './credentials.ts'
 import { LoginCache, type LoginParts } from './login-cache.ts'
 
-/** Provides the Kafka clients of requests: the bridge's own, or with login those of each request's credentials. */
+/** Provides each HTTP request with Kafka clients: the bridge's own or, if login is on, those of its user. */
 export interface Callers {
   readonly totals: SendTotals
-  /** Throws or rejects with `BridgeError`. */
+  /** Authenticates an HTTP request and returns its user. Throws or rejects with `BridgeError`. */
   identify(request: HttpRequest): Caller | Promise<Caller>
-  /** Waits up to `graceMs` for the records that were accepted. */
+  /** Closes all users' Kafka clients, after waiting up to `graceMs` for pending records to be acknowledged. */
   close(graceMs: number): Promise<void>
 }
 

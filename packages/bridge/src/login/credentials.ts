@@ -6,22 +6,22 @@ import { bearerLogin, jwtPart, passwordLogin, type SaslLogin } from '@samsa/secu
 import { BridgeError } from '../bridge-error.ts'
 
 export interface LoginSettings {
-  /** The SASL mechanism for Basic login; undefined if that is off. */
+  /** The SASL mechanism that passes HTTP Basic credentials to Kafka; undefined if Basic authentication is off. */
   readonly passwordMechanism: string | undefined
   readonly acceptsTokens: boolean
   /** The claim from which the brokers take a token's principal. */
   readonly subjectClaim: string
   readonly loginsMax: number
-  /** How long credentials are used before Kafka must accept them again. */
+  /** How long cached credentials are trusted before they are verified with Kafka again. */
   readonly recheckMs: number
 }
 
-/** The contents of an Authorization header, which are unverified until Kafka has accepted `sasl`. */
+/** The credentials of an Authorization header. They are unverified until a SASL login to Kafka succeeds. */
 export interface Credentials {
   readonly sasl: SaslLogin
-  /** The same for all credentials of one user; undefined for a token that names none. */
+  /** Identifies the user across password changes and token renewals; undefined for a token without a subject. */
   readonly user: string | undefined
-  /** On the wall clock; Infinity if unknown. */
+  /** The wall-clock time at which a bearer token expires; Infinity for a password or an unknown expiry. */
   readonly expiresAtMs: number
 }
 
@@ -37,7 +37,7 @@ export function loginSchemesOf(settings: LoginSettings | undefined): readonly st
   ]
 }
 
-/** Throws `BridgeError`, whose message never repeats a part of the header. */
+/** Parses an Authorization header. Throws `BridgeError`, whose message never quotes the secret header. */
 export function readCredentials(
   header: string,
   settings: LoginSettings,

@@ -12,12 +12,12 @@ import {
 import { LoginQueue } from './login-queue.ts'
 
 const IDLE_MS_MAX = 300_000
-/** A login that was used more recently may have a request in flight, so it does not make room for another. */
+/** A cached login must be idle for this long before it can be evicted, since it may have a request in flight. */
 const EVICTABLE_AFTER_MS = 30_000
 const SWEEP_MS_MAX = 1000
-/** If Kafka cannot be reached, open streams outlast their login's last check by this many intervals. */
+/** While Kafka is unreachable, a user's streams stay open until the login recheck is this many intervals overdue. */
 const UNCHECKED_INTERVALS_MAX = 2
-/** How long the clients of a removed login may take to write the records that were accepted. */
+/** How long the producer of a login that was removed from the cache may take to flush its pending records. */
 const CLOSE_GRACE_MS = 10_000
 const LOG_INTERVAL_MS = 10_000
 
@@ -25,7 +25,7 @@ export interface LoginParts {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** Opens and closes one connection to Kafka. Rejects with `ClientError`. */
+  /** Verifies credentials by opening and closing one connection to Kafka. Rejects with `ClientError`. */
   logIn(sasl: SaslLogin): Promise<void>
   createClients(sasl: SaslLogin): KafkaClients
   readonly streams: {
@@ -37,19 +37,19 @@ export interface LoginParts {
 /** Credentials that Kafka has accepted. */
 interface Login extends Caller {
   readonly credentials: Credentials
-  /** This and `usedAtMs` are on the monotonic clock. */
+  /** When the credentials must be verified with Kafka again. Like `usedAtMs`, it is on the monotonic clock. */
   checkAtMs: number
   usedAtMs: number
   isRejected: boolean
 }
 
-/** Has Kafka verify the credentials of requests, and keeps the Kafka clients of those that it has accepted. */
+/** Verifies HTTP credentials by logging in to Kafka, and caches Kafka clients for each accepted login. */
 export class LoginCache {
   readonly #settings: LoginSettings
   readonly #parts: LoginParts
   readonly #queue: LoginQueue
   readonly #logThrottle: LogThrottle
-  /** By a hash of the Authorization header, so that the time of a look-up reveals nothing. */
+  /** Accepted logins, keyed by a hash of the Authorization header so that look-up timing cannot leak credentials. */
   readonly #logins = new Map<string, Login>()
   readonly #checks = new Map<string, Promise<Login>>()
   readonly #closing = new Set<Promise<void>>()
@@ -63,7 +63,7 @@ export class LoginCache {
     this.#logThrottle = new LogThrottle(parts.clock, LOG_INTERVAL_MS)
   }
 
-  /** Throws or rejects with `BridgeError`. */
+  /** Returns the user of an Authorization header, from the cache or a Kafka login. Fails with `BridgeError`. */
   authenticate(header: string, address: string): Caller | Promise<Caller> {
     const key = createHash('sha256').update(header).digest('base64')
     const login = this.#logins.get(key)
@@ -72,7 +72,7 @@ export class LoginCache {
     return login.usedAtMs < login.checkAtMs ? login : this.#recheck(key, login)
   }
 
-  /** Waits up to `graceMs` for the records that were accepted. */
+  /** Closes all cached Kafka clients, after waiting up to `graceMs` for pending records to be acknowledged. */
   async close(graceMs: number): Promise<void> {
     this.#isClosed = true
     this.#sweepTimer?.cancel()
@@ -108,7 +108,7 @@ export class LoginCache {
     return login
   }
 
-  /** Skips the queue, so that a flood of wrong passwords cannot lock out a user who is logged in. */
+  /** Verifies a cached login again, bypassing the login queue so that a flood of bad passwords cannot lock it out. */
   #recheck(key: string, login: Login): Promise<Login> {
     return this.#checkOnce(key, async () => {
       try {
@@ -126,7 +126,7 @@ export class LoginCache {
     })
   }
 
-  /** A broker's message is logged only if it is not about the credentials, and never reaches the client. */
+  /** Logs in to Kafka. The HTTP client never sees the broker's error, and rejected credentials are not logged. */
   async #logIn({ sasl }: Credentials): Promise<void> {
     if (this.#isClosed) throw cannotCheck()
     try {
@@ -142,7 +142,7 @@ export class LoginCache {
     }
   }
 
-  /** Brokers allow for clock skew, so they may still accept a token that has expired here. */
+  /** Returns when to verify a login again. Brokers allow clock skew, so an expired token is rechecked each second. */
   #nextCheckMs({ expiresAtMs }: Credentials): number {
     const { clock } = this.#parts
     const leftMs = Math.max(SWEEP_MS_MAX, expiresAtMs - clock.wallMs())
@@ -184,7 +184,7 @@ export class LoginCache {
         for (const [key, login] of this.#logins) {
           if (this.#parts.streams.hasStreams(login.clients)) {
             login.usedAtMs = nowMs
-            // A failure that matters ends the streams, which report it.
+            // The recheck's error can be ignored here: if it invalidates the login, the user's streams end with it.
             if (nowMs >= login.checkAtMs) this.#recheck(key, login).catch(() => {})
           } else if (nowMs - login.usedAtMs > IDLE_MS_MAX) this.#remove(key, login, cannotCheck())
         }

@@ -5,10 +5,10 @@ const RUNNING_MAX = 8
 const WAITING_MAX = 2048
 const WAITING_PER_ADDRESS_MAX = 256
 const WAIT_MS_MAX = 10_000
-/** A failed login keeps its slot this much longer, which limits wrong passwords to 32 a second. */
+/** A failed login blocks one of the concurrent login slots this long, which limits bad passwords to 32 a second. */
 const FAILURE_PAUSE_MS = 250
 
-/** Limits the logins that the bridge tries at Kafka for unknown credentials. Serves client addresses round-robin. */
+/** Limits concurrent Kafka logins with credentials that are not cached. Serves client addresses round-robin. */
 export class LoginQueue {
   readonly #clock: Clock
   readonly #waiting = new Map<string, (() => void)[]>()
@@ -19,7 +19,7 @@ export class LoginQueue {
     this.#clock = clock
   }
 
-  /** Rejects with `BridgeError` if too many logins are waiting. */
+  /** Runs a Kafka login once a slot is free. Rejects with `BridgeError` if the queue is full or too slow. */
   async run(address: string, logIn: () => Promise<void>): Promise<void> {
     const startMs = this.#clock.monotonicMs()
     if (this.#running < RUNNING_MAX) this.#running++

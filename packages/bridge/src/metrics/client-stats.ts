@@ -1,19 +1,19 @@
 import type { Clock } from '@samsa/base'
 import type { ClientObserver } from '@samsa/client'
 
-/** Like Kafka's clients, averages and rates cover the current and the previous window. */
+/** The metrics sample window. As in Kafka's clients, averages and rates cover the current and the previous one. */
 const WINDOW_MS = 30_000
-/** Further topics of a client are not counted, so that clients cannot create series without limit. */
+/** The maximum number of topics with metrics per client, so that clients cannot create series without limit. */
 const TOPICS_MAX = 1000
 
-/** The average and rate of recent events, and the count of all. */
+/** Tracks the recent average and rate of a measurement, such as request latency, and the total sample count. */
 export class RecentEvents {
   total = 0
   readonly #clock: Clock
   #current = { count: 0, sum: 0 }
   #previous = { count: 0, sum: 0 }
   #startMs: number
-  /** The length of the previous window; 0 during the first. */
+  /** The length of the previous metrics sample window; 0 until the first window has ended. */
   #previousMs = 0
 
   constructor(clock: Clock) {
@@ -28,7 +28,7 @@ export class RecentEvents {
     this.#current.sum += value
   }
 
-  /** Undefined without recent events. */
+  /** The average over the current and previous sample windows; undefined if they have no samples. */
   get average(): number | undefined {
     this.#rotate()
     const count = this.#current.count + this.#previous.count
@@ -40,13 +40,13 @@ export class RecentEvents {
     return ((this.#current.count + this.#previous.count) * 1000) / Math.max(spanMs, 1000)
   }
 
-  /** For events that are durations in ms: the share of the recent time that they took. */
+  /** The fraction of recent time spent in the measured operation, such as polling. Samples must be in ms. */
   get timeShare(): number {
     const spanMs = this.#rotate()
     return Math.min(1, (this.#current.sum + this.#previous.sum) / Math.max(spanMs, 1))
   }
 
-  /** Returns the time that the two windows cover. */
+  /** Starts a new sample window if one is due, and returns the ms that the current and previous windows cover. */
   #rotate(): number {
     const ageMs = this.#clock.monotonicMs() - this.#startMs
     if (ageMs >= WINDOW_MS) {
@@ -67,7 +67,7 @@ export interface TopicTotals {
 /** The statistics of one producer or consumer. */
 export class ClientStats implements ClientObserver {
   readonly clientId: string
-  /** Empty for a producer. */
+  /** The consumer group ID; empty for a producer. */
   readonly groupId: string
   readonly topics: Map<string, TopicTotals> = new Map()
   /** The latencies of Produce or Fetch requests. */
@@ -100,7 +100,7 @@ export class ClientStats implements ClientObserver {
     else if (apiName.endsWith('Heartbeat')) this.#heartbeatMs = this.#clock.monotonicMs()
   }
 
-  /** -1 before the first heartbeat. */
+  /** The seconds since the consumer's last group heartbeat; -1 before the first. */
   get heartbeatSecondsAgo(): number {
     if (this.#heartbeatMs === undefined) return -1
     return Math.floor((this.#clock.monotonicMs() - this.#heartbeatMs) / 1000)

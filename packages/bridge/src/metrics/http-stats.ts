@@ -1,6 +1,6 @@
 import type { HttpExchange } from '@samsa/service/http'
 
-/** Requests for further paths are counted under their route's template, such as `/topics/{topicname}`. */
+/** Beyond this many request metric series, new paths are labeled with their route, such as `/topics/{topicname}`. */
 const SERIES_MAX = 2000
 
 export interface RequestSeries {
@@ -21,7 +21,7 @@ export class HttpStats {
     this.bytesWritten += responseBytes
     const known = this.series.get(`${status} ${method} ${path}`)
     if (known !== undefined) return void known.count++
-    // Strimzi's dashboards select by the actual path. Failed requests have arbitrary paths, so they get none.
+    // Strimzi's dashboards need the actual path as a label. Failed requests can have any path, so they use the route.
     const hasOwnSeries = route !== undefined && status < 400 && this.series.size < SERIES_MAX
     const label = hasOwnSeries ? path : (route?.path ?? 'unknown')
     const key = `${status} ${method} ${label}`

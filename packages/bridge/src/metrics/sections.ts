@@ -15,7 +15,7 @@ export interface BridgeScrape {
 }
 
 type Sections = readonly MetricsSection<BridgeScrape>[]
-/** A metric by the name that Kafka's clients use. Counters end in `_total`. */
+/** A metric's name, help text and reader. A name that ends in `_total` is a counter, and any other a gauge. */
 type Metric<Row> = readonly [name: string, help: string, read: (row: Row) => number | undefined]
 
 interface MetricGroup {
@@ -95,7 +95,7 @@ const groups: readonly MetricGroup[] = [
   },
 ]
 
-/** The series that only the Strimzi Metrics Reporter has under names of their own. */
+/** Extra producer metrics that are exported only with `bridge.metrics=strimziMetricsReporter`. */
 const reporterGroups: readonly MetricGroup[] = [
   {
     client: 'producer',
@@ -165,7 +165,7 @@ function clientSections(group: MetricGroup, style: MetricsStyle): Sections {
         : `kafka_${client}_${reported}`
       return familyOf(name, metric)
     })
-  // Instances of different groups can have the same name, which is their client ID.
+  // The group label is needed because consumer instances in different groups can have the same client ID.
   const labels = [isJmx ? 'clientId' : 'client_id', 'group', 'type']
   const labelsOf = (stats: ClientStats): string[] => [
     stats.clientId,

@@ -11,24 +11,24 @@ import { instanceNotFound } from '../instances/consumer-instance.ts'
 import { instanceExists, type InstanceId, keyOf } from '../instances/instance-registry.ts'
 import type { Peer, PeerSet } from './peer-set.ts'
 
-/** On a request, the ID of the replica that sent it. Such a request is never forwarded again. */
+/** The header with the ID of the bridge replica that sent a request. Such a request is never forwarded again. */
 const FROM_HEADER = 'samsa-replica'
-/** On a 404 response to a replica: the instance, rather than a topic or partition, is missing. */
+/** This header marks a 404 between bridge replicas as a missing consumer instance, not a topic or partition. */
 export const ABSENT_HEADER = 'samsa-instance-absent'
 
 const LOOKUP_MS_MAX = 3000
-/** Longer than the time for which the owner waits for Kafka. */
+/** The timeout of a request forwarded to another bridge replica. It exceeds that replica's default Kafka timeout. */
 const FORWARD_MS_MAX = 25_000
-/** A forwarded poll stays open until its delivery is confirmed, which must fit in the owner's time for a request. */
+/** Caps a forwarded poll's wait, so that its delivery is confirmed before the owning replica's request timeout. */
 const FORWARDED_POLL_MS_MAX = 30_000
 const OWNERS_MAX = 10_000
 
-/** Finds the replica that owns a consumer instance, forwards requests to it, and keeps instance names unique. */
+/** Finds the bridge replica that owns a consumer instance, forwards requests to it, and keeps names unique. */
 export class InstanceRouter {
   readonly #id: string
   readonly #peers: PeerSet
   readonly #owners = new Map<string, Peer>()
-  /** The names that this replica is about to create. Each promise resolves when that has succeeded or failed. */
+  /** The consumer instances that this bridge replica is creating. Each promise resolves on success or failure. */
   readonly #claims = new Map<string, Promise<void>>()
 
   constructor(peers: PeerSet, random: Random) {
@@ -40,7 +40,7 @@ export class InstanceRouter {
     return FROM_HEADER in request.headers
   }
 
-  /** Calls `create` if no other replica has the instance or wins the race for it. Rejects with `BridgeError`. */
+  /** Creates a consumer instance, or rejects with `BridgeError` if another bridge replica has or wins its name. */
   async claim<Result>(id: InstanceId, request: HttpRequest, create: () => Result): Promise<Result> {
     const key = keyOf(id)
     if (this.#claims.has(key)) throw instanceExists()
@@ -57,8 +57,8 @@ export class InstanceRouter {
   }
 
   /**
-   * Decides a race for a name, when another replica looks it up. The lower replica ID gives up at once, and the higher
-   * one waits for the outcome here, so two replicas never wait for each other. Rejects with `BridgeError`.
+   * Breaks the tie if two bridge replicas create the same consumer name at once. A look-up from a lower replica ID is
+   * rejected with `BridgeError`, and one from a higher ID waits for the outcome, so the two never deadlock.
    */
   async settleClaim(id: InstanceId, request: HttpRequest): Promise<void> {
     const claim = this.#claims.get(keyOf(id))
@@ -68,7 +68,7 @@ export class InstanceRouter {
     await claim
   }
 
-  /** Forwards a request, which is a poll if `pollMs` is given. Rejects with `BridgeError`. */
+  /** Forwards a request to the replica that owns the consumer. Polls pass `pollMs`. Rejects with `BridgeError`. */
   async forward(
     id: InstanceId,
     request: HttpRequest,
@@ -79,7 +79,7 @@ export class InstanceRouter {
     const cached = this.#owners.get(keyOf(id))
     let owner = cached !== undefined && this.#peers.isUsable(cached) ? cached : undefined
     let mayHaveRun = false
-    // The second round finds an instance that has moved. The third look-up only decides between 404 and 503.
+    // Retry once, as the consumer may be on another bridge replica now. A last look-up decides between 404 and 503.
     for (let round = 0; ; round++) {
       owner ??= (await this.#locate(id, request)).owner
       if (owner === undefined) throw instanceNotFound()
@@ -119,7 +119,7 @@ export class InstanceRouter {
     return { ...Object.fromEntries(copied), [FROM_HEADER]: this.#id }
   }
 
-  /** Resolves as soon as a peer has the instance. Rejects with `BridgeError` if one that might have it is unreachable. */
+  /** Asks all bridge replicas for a consumer. Rejects with `BridgeError` if none has it and one is unreachable. */
   async #locate(
     id: InstanceId,
     request: HttpRequest,

@@ -7,26 +7,26 @@ const PROBE_MS_MAX = 2000
 
 export interface PeerSettings {
   readonly names: readonly Address[]
-  /** A replica that has been unreachable for this long counts as dead. */
+  /** A bridge replica that has been unreachable for this long counts as dead, and its consumers as lost. */
   readonly deadAfterMs: number
 }
 
 export interface Peer {
   readonly address: Address
-  /** Since when every request has failed, on the monotonic clock; undefined if the peer is not failing. */
+  /** The monotonic time since which this bridge replica has been unreachable; undefined while it is reachable. */
   failingSinceMs: number | undefined
   probe: Timer | undefined
 }
 
 export type PeerTransport = Pick<PeerClient, 'resolve' | 'send' | 'close'>
 
-/** The addresses of the configured peers, and which of them are unreachable. It may include this replica. */
+/** Tracks the addresses of the bridge's replicas, possibly including this one, and which are unreachable. */
 export class PeerSet {
   readonly #settings: PeerSettings
   readonly #client: PeerTransport
   readonly #clock: Clock
   readonly #logger: Logger
-  /** The last known addresses of each name, which stay in use while its look-ups fail. */
+  /** The last resolved addresses of each configured host name, which stay in use while DNS look-ups fail. */
   readonly #addresses = new Map<Address, readonly Address[]>()
   #peers = new Map<string, Peer>()
   #resolving: Promise<void> | undefined
@@ -40,7 +40,7 @@ export class PeerSet {
     this.#logger = logger
   }
 
-  /** Looks up the names again, and returns the peers that are not dead. */
+  /** Resolves the host names of the bridge replicas again, and returns the replicas that do not count as dead. */
   async list(): Promise<readonly Peer[]> {
     await this.#resolve()
     const deadSinceMs = this.#clock.monotonicMs() - this.#settings.deadAfterMs
@@ -49,7 +49,7 @@ export class PeerSet {
     )
   }
 
-  /** Whether a recent look-up has listed the peer, and it is not failing. */
+  /** Whether a bridge replica was in a recent DNS result and is not known to be unreachable. */
   isUsable(peer: Peer): boolean {
     const ageMs = this.#clock.monotonicMs() - this.#resolvedAtMs
     if (ageMs > ADDRESSES_AGE_MS_MAX / 2) void this.#resolve()
@@ -58,12 +58,12 @@ export class PeerSet {
     )
   }
 
-  /** Rejects with `PeerError`. */
+  /** Sends an HTTP request to a bridge replica. Rejects with `PeerError`. */
   send(peer: Peer, request: PeerRequest): Promise<PeerResponse> {
     return this.#client.send(peer.address, request)
   }
 
-  /** Probes the peer until it responds or refuses, so that the length of its outage is known. */
+  /** Marks a bridge replica as unreachable, and probes it until it responds or refuses the connection. */
   reportUnreachable(peer: Peer, error: Error): void {
     if (peer.failingSinceMs !== undefined) return
     peer.failingSinceMs = this.#clock.monotonicMs()

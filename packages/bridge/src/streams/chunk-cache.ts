@@ -6,7 +6,7 @@ export interface Entry {
   readonly isRecord: boolean
 }
 
-/** Everything that a partition has from `offset` up to `nextOffset`. */
+/** A cached range of a partition's records, formatted for streaming, from `offset` up to `nextOffset`. */
 export interface Chunk {
   readonly offset: number
   readonly nextOffset: number
@@ -14,7 +14,7 @@ export interface Chunk {
   readonly sizeBytes: number
 }
 
-/** Returns the index of the first item that passes the test. All items after that one must pass too. */
+/** Finds the index of the first item that passes the test, by binary search. All later items must pass too. */
 export function findFirst<Item>(items: readonly Item[], test: (item: Item) => boolean): number {
   let low = 0
   for (let high = items.length; low < high;) {
@@ -25,10 +25,10 @@ export function findFirst<Item>(items: readonly Item[], test: (item: Item) => bo
   return low
 }
 
-/** Limits the size of the chunks of all partitions together, by dropping the oldest. */
+/** Limits the total size of the fetched records that are cached for streams, by evicting the oldest chunks. */
 export class ChunkCache {
   readonly #bytesMax: number
-  /** Each chunk with the list of its partition, oldest first. */
+  /** Maps each cached chunk of records, oldest first, to the partition's list from which eviction removes it. */
   readonly #lists = new Map<Chunk, Chunk[]>()
   #bytes = 0
 
@@ -36,7 +36,7 @@ export class ChunkCache {
     this.#bytesMax = bytesMax
   }
 
-  /** Adds a chunk to a partition's list, which is sorted by offset. */
+  /** Caches a chunk of records in its partition's offset-sorted list, and evicts old chunks if the cache is full. */
   add(list: Chunk[], chunk: Chunk): void {
     this.#bytes += chunk.sizeBytes
     for (const [oldest, itsList] of this.#lists) {
@@ -52,7 +52,7 @@ export class ChunkCache {
     this.#lists.set(chunk, list)
   }
 
-  /** Drops the first `count` chunks of a partition's list. */
+  /** Evicts the first `count` cached chunks of a partition's records. */
   drop(list: Chunk[], count: number = list.length): void {
     for (const chunk of list.splice(0, count)) this.#forget(chunk)
   }

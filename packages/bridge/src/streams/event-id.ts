@@ -3,7 +3,7 @@ import { BridgeError } from '../bridge-error.ts'
 
 /** The next offset to read in each partition. */
 export interface OffsetVector {
-  /** Identifies the topic among others of the same name; undefined if the client wrote the offsets itself. */
+  /** A hash of the topic ID, which detects a recreated topic; undefined if the client gave plain offsets. */
   readonly topicTag: string | undefined
   readonly offsets: ReadonlyMap<number, number>
 }
@@ -12,7 +12,7 @@ export function tagOf(topicId: string): string {
   return createHash('sha256').update(topicId).digest('hex').slice(0, 8)
 }
 
-/** Writes an ID such as `1f0c9a2e~5,7,4:0`. A partition number is left out if it follows the previous one. */
+/** Encodes a stream's offsets as an event ID such as `1f0c9a2e~5,7,4:0`, omitting consecutive partition numbers. */
 export function formatEventId(
   topicTag: string,
   positions: Iterable<{ readonly partition: number; readonly offset: number }>,
@@ -26,7 +26,7 @@ export function formatEventId(
   return `${topicTag}~${text.slice(1)}`
 }
 
-/** Reads an event ID, or offsets such as `0:5,1:7`. Throws `BridgeError`. */
+/** Parses a stream's start position: an event ID, or partition:offset pairs like `0:5,1:7`. Throws `BridgeError`. */
 export function parseEventId(text: string, field: string): OffsetVector {
   const [, topicTag, list] = /^(?:([\da-f]{8})~)?(.*)$/s.exec(text)!
   const offsets = new Map<number, number>()

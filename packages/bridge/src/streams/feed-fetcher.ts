@@ -13,12 +13,12 @@ import type { EmbeddedFormat } from '../formats/embedded-format.ts'
 import type { ChunkCache } from './chunk-cache.ts'
 import { PartitionFeed } from './partition-feed.ts'
 
-/** How long a fetch waits for new records. A partition that gets its first follower waits this long at most. */
+/** How long a Fetch waits for new records, and so how long a newly streamed partition can wait for the next Fetch. */
 const FETCH_WAIT_MS = 500
 const RETRY_MS = 250
 const METADATA_AGE_MS_MAX = 5000
 const LOADS_IN_FLIGHT_MAX = 16
-/** A broker with stale metadata may not know a new topic, so one response does not prove that it was deleted. */
+/** A topic counts as deleted after this many Metadata responses without it, since one broker's may be stale. */
 const MISSES_MAX = 3
 
 export interface TopicListener {
@@ -36,8 +36,8 @@ export interface TopicFeed {
 }
 
 /**
- * Fetches for all streams that have the same login, isolation level and format. One Fetch request for each broker
- * waits at the ends of the followed partitions, and older records are loaded when a stream needs them.
+ * Fetches records for all HTTP streams with the same login, isolation level and format. One Fetch per broker waits for
+ * new records at the ends of the tailed partitions. Older records are fetched when a stream needs them.
  */
 export class FeedFetcher {
   readonly reader: PartitionReader
@@ -68,7 +68,7 @@ export class FeedFetcher {
     this.#refreshTimer = this.#clock.setTimer(this.#metadataMsMax, () => void this.#refresh())
   }
 
-  /** Returns the feed of a topic, to which the caller adds its listener at once. */
+  /** Returns the fetch state that all streams of a topic share. The caller must add its listener synchronously. */
   feedOf({ name, topicId, partitions }: TopicDescription): TopicFeed {
     const known = this.#topics.get(name)
     if (known !== undefined && known.topicId !== topicId) this.#fail(known, topicDeleted(name))
@@ -97,7 +97,7 @@ export class FeedFetcher {
     if (!this.#topics.has(name)) this.reader.forget(name)
   }
 
-  /** Fetches the chunk at an offset. Resolves after one attempt, which a failure delays. Never rejects. */
+  /** Fetches the records at an offset into the cache. Tries once, backs off after a failure, and never rejects. */
   load(feed: PartitionFeed, offset: number): Promise<void> {
     let load = feed.loads.get(offset)
     if (load === undefined) {
@@ -141,7 +141,7 @@ export class FeedFetcher {
       partitions.filter(({ followers }) => followers > 0),
     )
     const due = followed.filter(({ retryAtMs }) => retryAtMs <= nowMs)
-    // The refresh ends by calling this method again, which then retries the partitions that are left out now.
+    // Partitions in retry backoff are skipped now. The metadata refresh starts another round of fetches for them.
     if (due.length < followed.length) this.#refreshIn(RETRY_MS)
     for (const [nodeId, feeds] of Map.groupBy(due, (feed) => this.reader.leaderOf(feed))) {
       if (this.#busyBrokers.has(nodeId)) continue
@@ -154,7 +154,7 @@ export class FeedFetcher {
     }
   }
 
-  /** Resolves with whether any records arrived. Never rejects. */
+  /** Sends one Fetch to a broker and caches the records. Resolves with whether any arrived, and never rejects. */
   async #fetch(
     nodeId: number,
     feeds: readonly PartitionFeed[],
@@ -184,7 +184,7 @@ export class FeedFetcher {
     if (this.#isClosed || topic?.partitions[feed.partition] !== feed) return
     feed.retryAtMs = this.#clock.monotonicMs() + RETRY_MS
     if (error instanceof ClientError && error.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      // If the look-up fails, the next fetch is out of range again and repeats it.
+      // A ListOffsets failure can be ignored: the next Fetch gets OFFSET_OUT_OF_RANGE again and repeats the look-up.
       Promise.all([
         this.reader.offsets([feed], 'earliest'),
         this.reader.offsets([feed], 'latest', 'read_uncommitted'),

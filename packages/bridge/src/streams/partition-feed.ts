@@ -4,7 +4,7 @@ import type { EmbeddedFormat } from '../formats/embedded-format.ts'
 import { writeRecord } from '../formats/write-record.ts'
 import { type Chunk, type ChunkCache, type Entry, findFirst } from './chunk-cache.ts'
 
-/** A chunk ends here even inside a batch, because a compressed batch can be very large. */
+/** The size limit of a cached chunk of records. It applies even mid-batch, as a batch can be huge decompressed. */
 const CHUNK_BYTES_MAX = 2 * 1024 * 1024
 const CHUNK_OVERHEAD_BYTES = 1024
 const ENTRY_OVERHEAD_BYTES = 128
@@ -15,11 +15,11 @@ const NOTHING_FETCHED = { offset: -1, lastEpoch: -1 }
 export interface FeedReader {
   /** The next offset to deliver. */
   readonly offset: number
-  /** Whether the stream waits for new records. */
+  /** Whether the HTTP stream waits for new records at the end of the partition instead of ending. */
   readonly follows: boolean
-  /** There are new records, or the partition's offsets have changed. */
+  /** Notifies the HTTP stream that the partition may have more records to deliver. */
   onChange(): void
-  /** The log has lost its records from `endOffset` on, in an unclean leader election. */
+  /** Notifies the HTTP stream that the log was truncated to `endOffset`, as after an unclean leader election. */
   onTruncated(endOffset: number): void
 }
 
@@ -29,19 +29,19 @@ export class PartitionFeed {
   readonly topicId: Uuid
   readonly partition: number
   readonly readers: Set<FeedReader> = new Set()
-  /** The fetches of older records that are waiting or in flight, by offset. */
+  /** The queued or in-flight fetches for streams that are behind the end of the partition, keyed by fetch offset. */
   readonly loads: Map<number, Promise<void>> = new Map()
   /** The last known log start offset. */
   startOffset = 0
   /** The last known end offset, at which new records are fetched. */
   endOffset = 0
-  /** The number of readers that follow. */
+  /** The number of HTTP streams that tail this partition, waiting for new records. */
   followers = 0
   /** When to fetch new records again after a failure, on the monotonic clock. */
   retryAtMs = 0
   readonly #cache: ChunkCache
   readonly #chunks: Chunk[] = []
-  /** The highest position that a fetch has reached. */
+  /** The highest fetch position so far and its leader epoch, which the next Fetch sends to detect log truncation. */
   #furthest = NOTHING_FETCHED
 
   constructor(topic: string, topicId: Uuid, partition: number, cache: ChunkCache) {
@@ -119,10 +119,10 @@ export class PartitionFeed {
     for (const reader of this.readers) reader.onChange()
   }
 
-  /** Applies the log's offsets after a fetch at `offset` was out of range. */
+  /** Updates the known log start and end offsets after a Fetch at `offset` returned OFFSET_OUT_OF_RANGE. */
   relocate(offset: number, startOffset: number, endOffset: number): void {
     this.startOffset = startOffset
-    // A leader also responds with OFFSET_OUT_OF_RANGE to an epoch that it does not know.
+    // Forget the last fetched epoch, because a leader also returns OFFSET_OUT_OF_RANGE for an epoch it does not know.
     this.#furthest = NOTHING_FETCHED
     if (offset > endOffset) this.#truncate(endOffset)
     this.extendTo(startOffset)
@@ -136,8 +136,8 @@ export class PartitionFeed {
   }
 
   /**
-   * Drops the chunks before the first that a stream is reading. Kept until the cache is full, all records would reach
-   * V8's old generation, and the heap would grow to many times the size of the cache.
+   * Evicts cached records that precede the first chunk any stream is reading. If they stayed until the cache was full,
+   * they would reach V8's old generation, and the heap would grow to many times the size of the cache.
    */
   #dropPassedChunks(): void {
     const isRead = ({ offset, nextOffset }: Chunk): boolean =>

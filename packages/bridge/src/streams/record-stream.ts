@@ -12,9 +12,9 @@ import {
 } from './start-positions.ts'
 import type { WriteBudget, Writer } from './write-budget.ts'
 
-/** A write ends with the event that reaches this length. A stream has one write at a time. */
+/** A stream batches events into one socket write until they reach this length. Only one write is in flight. */
 const WRITE_LENGTH_MAX = 32 * 1024
-/** The most partitions for which a stream has requested older records that it has not yet begun to write. */
+/** Limits a lagging stream's read-ahead: the partitions whose records it has requested but not begun to send. */
 const LOADS_MAX = 4
 
 export interface StreamParts {
@@ -23,7 +23,7 @@ export interface StreamParts {
   readonly fetcher: FeedFetcher
   readonly budget: WriteBudget
   readonly clock: Clock
-  /** Returns the fields of the `end` event for a failure. */
+  /** Converts an error to the fields of the `end` event, which is the last event that a stream's client receives. */
   describeError(error: unknown): object
 }
 
@@ -31,7 +31,7 @@ interface Position extends FeedReader {
   readonly feed: PartitionFeed
   readonly partition: number
   offset: number
-  /** The offset at which a stream that does not follow stops. */
+  /** The offset at which a stream with `follow=false` stops reading the partition; otherwise Infinity. */
   stopOffset: number
 }
 
@@ -43,9 +43,9 @@ export class RecordStream implements TopicListener, Writer {
   readonly #parts: StreamParts
   readonly #topic: TopicFeed
   readonly #topicTag: string
-  /** In the order of the partitions. */
+  /** The stream's position in each partition, sorted by partition number. */
   readonly #positions: Position[] = []
-  /** The partitions that may have something to write, in the order in which they are served. */
+  /** The partitions that may have records to send to the client, in the order in which they are served. */
   readonly #changed = new Set<Position>()
   /** The partitions whose next records are not in the cache. */
   readonly #missing = new Set<Position>()
@@ -92,7 +92,7 @@ export class RecordStream implements TopicListener, Writer {
     this.#end({ reason: 'error', ...this.#parts.describeError(error) })
   }
 
-  /** Writes a heartbeat if nothing was written since the previous call. */
+  /** Sends a heartbeat event to the client if the stream has written nothing since the previous call. */
   keepAlive(): void {
     if (!this.#hasWritten && !this.#isWriting && !this.#isEnded) {
       this.#addEvent('heartbeat', {})
@@ -120,7 +120,7 @@ export class RecordStream implements TopicListener, Writer {
     this.#parts.sink.destroy()
   }
 
-  /** Must be called when the connection has closed. */
+  /** Releases the stream's partitions and buffer quota. Must be called when its HTTP connection has closed. */
   close(): void {
     this.#leaveFeeds()
     this.#parts.budget.release(this)
@@ -167,7 +167,7 @@ export class RecordStream implements TopicListener, Writer {
     return this.#recordsLeft === 0 || this.#unwritten.length >= WRITE_LENGTH_MAX
   }
 
-  /** Takes at most one chunk of a partition. The partition stays first in line until the chunk is used up. */
+  /** Queues up to one cached chunk of a partition's records for sending. Other partitions wait until it is done. */
   #advance(position: Position): void {
     const { feed, offset, stopOffset } = position
     this.#loaded.delete(position)
@@ -184,7 +184,7 @@ export class RecordStream implements TopicListener, Writer {
     this.#changed.add(position)
   }
 
-  /** Returns whether the chunk is used up. */
+  /** Appends a cached chunk's records to the stream's next write. Returns false if the write filled up first. */
   #takeFrom({ entries, nextOffset }: Chunk, position: Position): boolean {
     const isSse = this.#parts.request.protocol === 'sse'
     for (
@@ -198,7 +198,7 @@ export class RecordStream implements TopicListener, Writer {
       if (entry.isRecord) {
         position.offset = entry.nextOffset
         this.#recordsLeft--
-        // JSON text has no line breaks, so a record cannot end its event or start another.
+        // Compact JSON has no line breaks, so a record's content cannot end its server-sent event or inject another.
         this.#unwritten += isSse
           ? `id: ${this.#eventId()}\ndata: ${entry.text}\n\n`
           : `${entry.text}\n`
@@ -227,7 +227,7 @@ export class RecordStream implements TopicListener, Writer {
         this.#loading.delete(position)
         this.#loaded.add(position)
         this.#changed.add(position)
-        // Without delay, because the next responses could push the chunk out of the cache.
+        // Send the fetched records at once, because later Fetch responses could evict them from the cache.
         this.resume()
       })
     }
@@ -263,7 +263,7 @@ export class RecordStream implements TopicListener, Writer {
     this.#addEvent('end', fields)
     this.#leaveFeeds()
     this.#flush()
-    // If a write is unfinished, the last event follows it.
+    // If a socket write is still in flight, the stream's `end` event was not flushed, so queue it behind that write.
     if (this.#unwritten !== '') this.#parts.sink.write(this.#unwritten, () => {})
     this.#parts.sink.end()
   }

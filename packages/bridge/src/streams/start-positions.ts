@@ -9,7 +9,7 @@ import { BridgeError } from '../bridge-error.ts'
 import type { EmbeddedFormat } from '../formats/embedded-format.ts'
 import { type OffsetVector, tagOf } from './event-id.ts'
 
-/** Every event ID has an offset for each partition, and must fit in a request header. */
+/** Limits a stream's partitions, since its event IDs have an offset for each and must fit in `Last-Event-ID`. */
 export const STREAM_PARTITIONS_MAX = 1000
 
 export interface StreamRequest {
@@ -17,9 +17,9 @@ export interface StreamRequest {
   readonly protocol: 'sse' | 'ndjson'
   readonly format: EmbeddedFormat
   readonly isolationLevel: IsolationLevel | undefined
-  /** Undefined for all partitions, including those that are added later. */
+  /** The partitions to stream; undefined for all, including those that are added later. */
   readonly partitions: readonly number[] | undefined
-  /** Where the partitions start that `offsets` does not name. A number is a timestamp in ms. */
+  /** The start position for partitions without an explicit offset. A number is a timestamp in ms. */
   readonly from: 'earliest' | 'latest' | number
   readonly offsets: OffsetVector | undefined
   readonly follows: boolean
@@ -37,13 +37,13 @@ export interface StartPosition {
 
 export interface StreamStart {
   readonly topic: TopicDescription
-  /** In the order of the partitions. */
+  /** The stream's start position in each partition, sorted by partition number. */
   readonly positions: readonly StartPosition[]
-  /** Whether the request's event ID is from a deleted topic of the same name. */
+  /** Whether the client resumes with an event ID from before the topic was deleted and created again. */
   readonly isRecreated: boolean
 }
 
-/** Finds out where a stream starts. Rejects with `BridgeError` or `ClientError`, also if the topic may not be read. */
+/** Resolves a stream's start offsets and checks the Read permission. Rejects with `BridgeError` or `ClientError`. */
 export async function findStart(
   reader: PartitionReader,
   request: StreamRequest,
@@ -56,7 +56,7 @@ export async function findStart(
   const { topicTag } = request.offsets ?? {}
   const isRecreated = topicTag !== undefined && topicTag !== tagOf(topic.topicId)
   const given = isRecreated ? undefined : request.offsets?.offsets
-  // A partition that an event ID does not name was added later, so all its records are new.
+  // When a stream resumes, a partition missing from its event ID was added since, so it is read from the beginning.
   const from = topicTag === undefined ? request.from : 'earliest'
   const ends = await reader.offsets(partitions, 'latest')
   const first = { ...partitions[0]!, topicId: topic.topicId, offset: ends[0]!, lastEpoch: -1 }
@@ -64,7 +64,7 @@ export async function findStart(
   const [starts, highWatermarks, [probe]] = await Promise.all([
     from === 'latest' ? ends : reader.offsets(partitions, from),
     isPastEnd ? reader.offsets(partitions, 'latest', 'read_uncommitted') : undefined,
-    // Listing offsets needs only the Describe permission. The stream retries any other failure of this fetch.
+    // A trial Fetch checks the Read ACL, as ListOffsets needs only Describe. Other errors are left to the stream.
     reader.fetch(reader.leaderOf(first), [first], 0).catch(() => []),
   ])
   if (probe?.error?.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw probe.error

@@ -13,15 +13,15 @@ const UNSENT_BYTES_MAX = 32 * 1024 * 1024
 
 export interface StreamSettings {
   readonly streamsMax: number
-  /** The longest time without an event. */
+  /** The longest time for which a stream stays silent before it sends a heartbeat event. */
   readonly heartbeatMs: number
 }
 
-/** The streams of one login. */
+/** The HTTP record streams that use the same Kafka credentials, and the fetchers that they share. */
 interface LoginStreams {
   readonly fetchers: Map<string, { readonly fetcher: FeedFetcher; users: number }>
   readonly streams: Set<RecordStream>
-  /** Set once the streams were ended, for those that were still starting. */
+  /** The error that ended this user's streams, kept so that streams that were still starting fail with it too. */
   failure?: Error
 }
 

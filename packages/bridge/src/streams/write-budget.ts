@@ -1,19 +1,19 @@
 import type { Clock } from '@samsa/base'
 
-/** While other streams wait for room, a stream whose write takes longer than this is disconnected. */
+/** If the streams' shared send buffer is full, a client whose write takes longer than this is disconnected. */
 const WRITE_MS_MAX = 2000
 
 export interface Writer {
-  /** There is room again. */
+  /** Called on a waiting stream when the send buffer that all streams share has room again. */
   resume(): void
   disconnect(): void
 }
 
-/** Limits the text that all streams together have written but their connections have not yet accepted. */
+/** Limits the total bytes that HTTP streams have written but their sockets have not yet accepted. */
 export class WriteBudget {
   readonly #clock: Clock
   readonly #bytesMax: number
-  /** The one unfinished write of each writer, oldest first. */
+  /** The in-flight socket write of each stream, oldest first. */
   readonly #writes = new Map<Writer, { readonly bytes: number; readonly sinceMs: number }>()
   readonly #waiting = new Set<Writer>()
   #bytes = 0
@@ -24,7 +24,7 @@ export class WriteBudget {
     this.#bytesMax = bytesMax
   }
 
-  /** Returns whether the writer may write now. If not, it is resumed later. */
+  /** Whether the shared send buffer has room for a stream's write. If not, the stream is resumed when it has. */
   hasRoomFor(writer: Writer): boolean {
     if (this.#bytes < this.#bytesMax) return true
     this.#waiting.add(writer)
@@ -39,7 +39,7 @@ export class WriteBudget {
     this.#bytes += bytes
   }
 
-  /** Ends the writer's write or its wait. */
+  /** Frees a stream's share of the send buffer, or cancels its wait for one, and resumes the waiting streams. */
   release(writer: Writer): void {
     this.#bytes -= this.#writes.get(writer)?.bytes ?? 0
     this.#writes.delete(writer)
