@@ -41,7 +41,7 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/i
 /** The HTTP Bridge: produces and consumes records with the API of Strimzi's Kafka Bridge. */
 export const bridge: ServiceDefinition = { name: 'bridge', keys: bridgeKeys, start }
 
-/** The state that the API and the management port share. */
+/** The bridge's state, shared by its HTTP API and its health and metrics endpoints. */
 interface BridgeState {
   readonly config: BridgeConfig
   readonly callers: Callers

@@ -22,7 +22,7 @@ import { exporterKeys } from './settings/keys.table.ts'
 import { readLabels } from './settings/labels.ts'
 import { readBrokerSecurity, readMetricsTls } from './settings/tls.ts'
 
-/** The time that a client has to read the metrics page, after the collection. */
+/** The time that a client has to download the metrics page, on top of the time for reading the cluster. */
 const SEND_MS_MAX = 30_000
 
 /** Serves a cluster's offsets and consumer lag to Prometheus, with kafka_exporter's metric names. */
@@ -69,7 +69,7 @@ async function start(given: ServiceContext): Promise<RunningService> {
     limits: { responseMsMax: settings.number('samsa.exporter.timeout.ms') + SEND_MS_MAX },
     pages: {
       '/': () => textResponse(200, `Samsa exporter. The metrics are at ${path}.`),
-      // The check ignores the cluster, because restarting the exporter would only lose the last known values.
+      // The health check ignores Kafka's state, because restarting the exporter would only lose the last known values.
       '/healthz': () => ({ ...textResponse(200, ''), body: 'ok' }),
       [path]: scrape,
     },
@@ -92,7 +92,7 @@ async function createCollector(context: ServiceContext): Promise<Collector> {
   const { kafka, logger, settings } = context
   const security = await readBrokerSecurity(context)
   return new Collector({
-    // The collector logs a failed login along with the request.
+    // The client's own logging of failed logins is off, because the exporter already logs each failed request.
     kafka: { ...kafka.admin, security: security && { ...security, onFailure: undefined } },
     logger,
     isTopicReported: readFilter(settings, 'topic'),

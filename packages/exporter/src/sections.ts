@@ -46,8 +46,8 @@ function labeled<Row>(extra: Labels, options: Required<SectionOptions<Row, Snaps
 }
 
 /**
- * The page shows a control character as `\uXXXX`. If a group ID has such text literally, its backslash is escaped in
- * the same way, or two groups could share one series.
+ * Escapes a group ID for a Prometheus label. Control characters are shown as `\uXXXX`, so if an ID contains such text
+ * literally, its backslash is escaped too. Otherwise two groups could share one series.
  */
 function groupLabel(groupId: string): string {
   if (!groupId.includes('\\')) return groupId

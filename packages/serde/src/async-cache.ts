@@ -2,12 +2,12 @@ import { BoundedCache } from './bounded-cache.ts'
 
 export type Awaitable<T> = T | Promise<T>
 
-/** Continues at once if the value is there, so that a cached schema costs no promise for each record. */
+/** Like `Promise.then`, but synchronous for a plain value, so that a cached schema costs no promise per record. */
 export function whenReady<T, U>(value: Awaitable<T>, next: (value: T) => U): Awaitable<U> {
   return value instanceof Promise ? value.then(next) : next(value)
 }
 
-/** Loads each key once, however many callers wait for it. A failure is not cached. */
+/** A cache in which concurrent callers share one load of each key. A failed load is not cached. */
 export class AsyncCache<Key, Item> {
   readonly #entries: BoundedCache<Key, { item: Awaitable<Item>; readonly expiresAtMs: number }>
   readonly #ageMsMax: number

@@ -1,4 +1,4 @@
-/** A JSON number whose digits a double would change. */
+/** A JSON number that is kept as text, because converting it to a double could change its digits. */
 export class JsonNumber {
   readonly text: string
 
@@ -22,21 +22,21 @@ export interface JsonObject {
   readonly [key: string]: Json | undefined
 }
 
-/** Reads a number that has a fraction or an exponent. */
+/** Converts the text of a JSON number that has a fraction or an exponent, and so decides whether it is rounded. */
 export type ReadFraction = (text: string) => number | JsonNumber
 
-/** The limits of Jackson, which Java's clients parse with. */
+/** The limits on JSON nesting and number length match Jackson's, the parser that Java clients use. */
 export const DEPTH_MAX = 1000
 const NUMBER_LENGTH_MAX = 1000
 
 const NUMBER = /-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/y
 
-/** A double holds any 15 digits. */
+/** Parses a short JSON number as a double, which holds any 15 digits. Keeps the text if long or with an exponent. */
 function keepDigits(text: string): number | JsonNumber {
   return text.length <= 15 && !/e/i.test(text) ? Number(text) : new JsonNumber(text)
 }
 
-/** Parses JSON without rounding numbers. Throws `SyntaxError`, whose message has none of the text. */
+/** Parses JSON without rounding numbers. Throws `SyntaxError`, whose message never quotes the input. */
 export function parseJson(text: string, readFraction: ReadFraction = keepDigits): Json {
   const parser = new JsonParser(text, 0, readFraction)
   const value = parser.readValue(0)
@@ -106,7 +106,7 @@ class JsonParser {
     return value
   }
 
-  /** Reads the most common number, a safe integer without a sign, without creating a string. */
+  /** Parses a JSON number, with a fast path that creates no string for the common case of an unsigned safe integer. */
   #readNumber(): Json {
     const text = this.#text
     let end = this.at
@@ -190,12 +190,12 @@ export function isJsonArray(value: Json | undefined): value is readonly Json[] {
   return Array.isArray(value)
 }
 
-/** Reads a member whose name comes from outside, and so may be `constructor`. */
+/** Reads only an object's own property, because an untrusted name such as `constructor` could be inherited. */
 export function getMember(object: JsonObject, key: string): Json | undefined {
   return Object.hasOwn(object, key) ? object[key] : undefined
 }
 
-/** Sets a member whose name comes from outside, and so may be `__proto__`. */
+/** Sets an object's own property, so that an untrusted name such as `__proto__` cannot change its prototype. */
 export function setMember<T>(object: Record<string, T>, key: string, value: T): void {
   if (key !== '__proto__') object[key] = value
   else
@@ -243,7 +243,7 @@ export function narrowInteger(value: bigint): number | bigint {
 export function shortenFloat(value: number): number {
   const float = Math.fround(value)
   if (float === 0 || !Number.isFinite(float)) return float
-  // Rounding to six digits also finds every shorter form, except among the subnormal floats.
+  // The search for a float's shortest decimal starts at six digits, which covers shorter ones unless it is subnormal.
   for (let digits = Math.abs(float) < 2 ** -126 ? 2 : 6; digits < 9; digits++) {
     const candidate = Number(float.toPrecision(digits))
     if (Math.fround(candidate) === float) return candidate

@@ -3,7 +3,7 @@ export type SchemaFormat = 'AVRO' | 'JSON' | 'PROTOBUF'
 export interface SchemaSource {
   readonly format: SchemaFormat
   readonly text: string
-  /** The texts of all schemas that this one refers to, by name. Each comes after those that it refers to. */
+  /** The texts of all schemas that this schema references, by name and with dependencies first. */
   readonly references?: ReadonlyMap<string, string>
 }
 

@@ -3,17 +3,17 @@ export type SerdeErrorKind =
   | 'record'
   /** A schema is invalid, or the registry has rejected or does not have it. */
   | 'schema'
-  /** A subject lacks a valid schema, and will not take it until someone changes the subject. */
+  /** A schema is incompatible with its subject, or is not registered there while auto-registration is off. */
   | 'subject'
-  /** A setting is invalid. */
+  /** A setting of the serializer or the schema registry client is invalid. */
   | 'config'
-  /** The registry cannot be used now. The same record may succeed later. */
+  /** The schema registry is unavailable, so the same record may succeed later. */
   | 'unavailable'
 
 export class SerdeError extends Error {
   override readonly name: string = 'SerdeError'
   readonly kind: SerdeErrorKind
-  /** The property that a `config` error is about. */
+  /** The name of the invalid config property, if the error is about a setting. */
   readonly key: string | undefined
 
   constructor(kind: SerdeErrorKind, message: string, key?: string) {
@@ -23,7 +23,7 @@ export class SerdeError extends Error {
   }
 }
 
-/** Runs a library's code, which throws plain errors for invalid input. `what` starts the message. */
+/** Runs a schema library's code, and rethrows its plain errors as `SerdeError` with `what` as a message prefix. */
 export function translateErrors<T>(kind: SerdeErrorKind, what: string, run: () => T): T {
   try {
     return run()

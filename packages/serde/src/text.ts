@@ -15,9 +15,9 @@ export type { SchemaFormat, SerdeError }
 export interface EncoderRequest {
   readonly topic: string
   readonly part: 'key' | 'value'
-  /** Required with a text. If it is set, a registered schema must have this format. */
+  /** The schema type, which is required with `schemaText`. If it is set, a registered schema must have this type. */
   readonly format: SchemaFormat | undefined
-  /** Without a text or an ID, the subject's latest schema is used. */
+  /** The schema to serialize with. If neither it nor a schema ID is given, the subject's latest schema is used. */
   readonly schemaText?: string | undefined
   readonly schemaId?: number | undefined
   /** Chooses a message of a Protobuf schema, and names the subject under a record name strategy. */
@@ -30,7 +30,7 @@ export interface TextEncoder {
 }
 
 interface Codec {
-  /** Returns the full name of the record or message. */
+  /** Returns the full name of the Avro record or Protobuf message, or the title of the JSON schema. */
   resolveName(name: string | undefined): string | undefined
   createEncoder(name: string | undefined): (json: string) => Uint8Array
   decode(payload: Buffer): string
@@ -42,14 +42,14 @@ function parse(text: string): Json {
   return translateErrors('record', 'Invalid JSON', () => parseJson(text))
 }
 
-/** Methods throw or reject with `SerdeError`. */
+/** Converts between JSON text and the schema registry wire format. Methods throw or reject with `SerdeError`. */
 export class TextSerde {
   readonly #registry: RegistryClient
   readonly #isPlain: boolean
   readonly #byId = new AsyncCache<number, Codec>(CACHED_SCHEMAS_MAX)
   readonly #byText = new BoundedCache<string, Codec>(CACHED_TEXT_LENGTH_MAX)
 
-  /** `avroStyle` is Avro's JSON encoding, or plain JSON with bare optional values and decimals as numbers. */
+  /** `avroStyle` selects Avro's JSON encoding, or plain JSON with unwrapped optional values and numeric decimals. */
   constructor(properties: Iterable<readonly [string, string]>, avroStyle: 'standard' | 'plain') {
     this.#registry = new RegistryClient(readRegistrySettings(properties))
     this.#isPlain = avroStyle === 'plain'
@@ -71,7 +71,7 @@ export class TextSerde {
     return { schemaId: chosen.id, encode: (json) => frame(chosen.id, encode(json)) }
   }
 
-  /** Returns one line of JSON, in whichever format the record's schema has. */
+  /** Decodes an Avro, Protobuf or JSON Schema key or value to one line of JSON, using the schema ID in its prefix. */
   decode(bytes: Uint8Array): Awaitable<string> {
     const { schemaId, payload } = unframe(bytes)
     const load = async (): Promise<Codec> => this.#compile(await this.#registry.getById(schemaId))
@@ -137,7 +137,7 @@ export class TextSerde {
   }
 }
 
-/** Removes whitespace and keeps every digit. */
+/** Removes the whitespace from JSON text without rounding its numbers. */
 function compactJson(text: string): string {
   return stringifyJson(translateErrors('record', 'Invalid JSON', () => parseJson(text, keepText)))
 }

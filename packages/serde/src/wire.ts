@@ -35,7 +35,7 @@ export class VarintReader {
     return this.bytes.length - this.at
   }
 
-  /** The result is rounded above 2^52, which is far beyond any valid length. */
+  /** Reads a zigzag varint. Values above 2^52 lose precision, but are far beyond any valid length. */
   read(): number {
     let value = 0
     for (let index = 0, factor = 1; index < 10; index++, factor *= 128) {
@@ -54,7 +54,7 @@ export class VarintReader {
   }
 }
 
-/** Encodes small numbers that are not negative. */
+/** Encodes small non-negative integers, such as Protobuf message indexes, as zigzag varints. */
 export function writeVarints(values: readonly number[]): Buffer {
   const bytes: number[] = []
   for (const value of values) {

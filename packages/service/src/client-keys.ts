@@ -1,6 +1,6 @@
 import type { ClientKind } from '@samsa/client/properties'
 
-/** The prefix of Kafka client properties. A client's name may follow it: `kafka.producer.acks`. */
+/** The prefix of Kafka client properties. The kind of client may follow it, as in `kafka.producer.acks`. */
 export const KAFKA_PREFIX = 'kafka.'
 
 export const clientKinds: readonly ClientKind[] = ['admin', 'producer', 'consumer']
@@ -8,11 +8,11 @@ export const clientKinds: readonly ClientKind[] = ['admin', 'producer', 'consume
 export interface ClientKey {
   readonly prefix: string
   readonly property: string
-  /** The clients that receive the property. */
+  /** The kinds of Kafka client (admin, producer, consumer) to which the property applies. */
   readonly kinds: readonly ClientKind[]
 }
 
-/** Returns undefined if the key is not a client property. */
+/** Splits a key such as `kafka.producer.acks` into prefix and client property; undefined without `kafka.`. */
 export function splitClientKey(key: string): ClientKey | undefined {
   if (!key.startsWith(KAFKA_PREFIX)) return undefined
   const kind = clientKinds.find((each) => key.startsWith(`${KAFKA_PREFIX}${each}.`))

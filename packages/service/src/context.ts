@@ -20,7 +20,7 @@ export interface ServiceContextOptions extends Pick<
   readonly logger: Logger
   readonly version: string
   readonly processStats?: ProcessStats | undefined
-  /** If absent, a setting that names a file is an error. */
+  /** Reads files such as keystores. Without this function, a setting that names a file is an error. */
   readonly readFile?: ServiceContext['readFile'] | undefined
 }
 

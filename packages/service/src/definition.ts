@@ -5,16 +5,16 @@ import type { ServiceKey, ServiceSettings } from './settings.ts'
 
 /** A program that works with a cluster through the Kafka protocol, such as the HTTP Bridge. */
 export interface ServiceDefinition {
-  /** The name in commands and logs, such as `bridge`. */
+  /** The service's name in commands and logs, such as `bridge`. */
   readonly name: string
   /** The service's own config keys. Every service also accepts Kafka client properties with the prefix `kafka.`. */
   readonly keys: readonly ServiceKey[]
   /**
-   * If set, client properties need no prefix, as in Kafka Connect. Keys with these prefixes are accepted unchecked, and
-   * do not apply to the service's own clients.
+   * Prefixes of config keys that are passed on unchecked and do not apply to the service's own Kafka clients. If this
+   * is set, those clients' properties need no `kafka.` prefix, as in Kafka Connect.
    */
   readonly passedPrefixes?: readonly string[]
-  /** Returns the key that a user probably means by an unknown one, such as the name of a command-line flag. */
+  /** Suggests the intended config key for an unknown one, such as the name of a command-line flag used as a key. */
   readonly suggestKey?: (unknownKey: string) => string | undefined
   /**
    * Resolves once the service listens, even if the cluster is unreachable. Rejects with `SettingsError` or
@@ -28,13 +28,13 @@ export interface ServiceContext {
   readonly logger: Logger
   readonly settings: ServiceSettings
   readonly kafka: KafkaClientOptions
-  /** Converts the Java client's properties for further clients. Rejects with `ClientPropertyError`. */
+  /** Converts Java client properties to options for additional Kafka clients. Rejects with `ClientPropertyError`. */
   readClientOptions(
     properties: Readonly<Record<keyof KafkaClientOptions, ReadonlyMap<string, string>>>,
   ): Promise<KafkaClientOptions>
-  /** Samsa's version. */
+  /** The version of Samsa that the service reports. */
   readonly version: string
-  /** Absent in a simulation. */
+  /** The source of process metrics such as CPU and memory use; undefined in simulation tests. */
   readonly processStats: ProcessStats | undefined
   /** Reads a small file that a setting names, such as a certificate. */
   readFile(path: string): Promise<Uint8Array>
@@ -49,15 +49,15 @@ export interface KafkaClientOptions {
 
 /** An address that a service listens on. */
 export interface ServiceAddress extends Address {
-  /** What is served there, such as `http` or `management`. */
+  /** The name of the listener, such as `http` or `management`. */
   readonly name: string
   readonly url: string
 }
 
 export interface RunningService {
-  /** The first address is the one that users connect to. */
+  /** The addresses that the service listens on. The first is the one that users connect to. */
   readonly addresses: readonly ServiceAddress[]
-  /** Resolves if the service can no longer work. Never rejects. */
+  /** Resolves with the cause if the service fails fatally. Never rejects. */
   readonly failed: Promise<Error>
   /** Finishes the requests in flight, within a time limit, and closes all connections. */
   stop(): Promise<void>

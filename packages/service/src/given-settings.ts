@@ -4,16 +4,16 @@ import { SettingsError } from './settings-error.ts'
 
 /** The sources of a service's settings. Later ones override earlier ones. */
 export interface SettingsSources {
-  /** Values that replace the defaults of the key table, such as the address of the broker that `samsa dev` started. */
+  /** Settings that replace the built-in defaults, such as the address of the broker that `samsa dev` started. */
   readonly defaults?: Readonly<Record<string, string>> | undefined
-  /** Values from variables that are not meant for this service alone, such as `KAFKA_BOOTSTRAP_SERVERS`. */
+  /** Settings from environment variables that other programs share, such as `KAFKA_BOOTSTRAP_SERVERS`. */
   readonly inherited?: readonly GivenSetting[] | undefined
   readonly file?: { readonly path: string; readonly text: string } | undefined
   /** The process environment, for settings and for config providers. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined
-  /** Values from a command's own options or from a program. */
+  /** Settings from command-line flags, or from a program that embeds the service. */
   readonly properties?: readonly GivenSetting[] | undefined
-  /** `key=value` overrides from `-o`. */
+  /** Config overrides given on the command line as `-o key=value`. */
   readonly overrides?: readonly string[] | undefined
   /** Makes an unknown key an error instead of a warning, for settings that come from a program's own code. */
   readonly rejectsUnknownKeys?: boolean | undefined
@@ -24,7 +24,7 @@ export interface SettingsSources {
 export interface GivenSetting {
   readonly key: string
   readonly value: string
-  /** The value's origin for messages: a path, `environment variable X`, `-o`. Absent for a default. */
+  /** Where the setting came from, for error messages: a file, an environment variable or `-o`. Unset for a default. */
   readonly source?: string | undefined
 }
 
@@ -33,7 +33,7 @@ export type SettingsTable = Pick<
   'name' | 'keys' | 'suggestKey' | 'passedPrefixes'
 >
 
-/** Merges the sources. Throws `SettingsError` if one cannot be parsed. */
+/** Merges settings from defaults, the file, the environment and flags. Throws `SettingsError` on a syntax error. */
 export function gatherSettings(
   table: SettingsTable,
   sources: SettingsSources,
@@ -82,7 +82,7 @@ function variableOf(service: string, key: string): string {
   return `samsa.${service}.${key}`.toUpperCase().replaceAll(/[^A-Z0-9]/g, '_')
 }
 
-/** Whether Kubernetes added the variable for a Service, whose name may well be `samsa-bridge`. */
+/** Whether Kubernetes injected this environment variable for a Service, as it does `SAMSA_BRIDGE_PORT`. */
 function isServiceLink(variable: string, value: string): boolean {
   return (
     /_SERVICE_(HOST|PORT)(_|$)|_PORT_\d+_(TCP|UDP|SCTP)(_|$)/.test(variable) ||
@@ -117,7 +117,7 @@ function parseOverride(override: string): GivenSetting {
   if (equals > 0 && /^[^\s:]+$/.test(key)) {
     return { key, value: override.slice(equals + 1), source: '-o' }
   }
-  // Show only the key, because a password may follow a mistyped separator.
+  // The error for a malformed `-o` shows only the key, because a password may follow a mistyped separator.
   const shown = override.replace(/[^\w.-].*/s, '…')
   throw new SettingsError('', `-o ${shown}: expected KEY=VALUE, such as -o kafka.client.id=shop`)
 }

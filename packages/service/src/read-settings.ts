@@ -12,20 +12,20 @@ import { isProviderDeclaration, resolveSetting } from './placeholders.ts'
 import { SettingsError } from './settings-error.ts'
 import type { ServiceKey, ServiceSettings } from './settings.ts'
 
-/** A service's settings, with what the code that starts the service needs to know about them. */
+/** A service's settings plus the details needed at startup, such as warnings and Kafka client properties. */
 export interface LoadedSettings extends ServiceSettings {
   readonly service: string
-  /** One sentence for each setting that is probably a mistake. */
+  /** The warnings to log at startup, one for each setting that is probably a mistake. */
   readonly warnings: readonly string[]
-  /** The valid keys that are set but have no effect. */
+  /** The config keys that the user has set and that are accepted, but have no effect in Samsa. */
   readonly unusedKeys: readonly string[]
   /** False if the service logs in to Kafka only with its callers' credentials. */
   readonly hasKafkaLogin: boolean
   /** The prefix of client properties: `kafka.`, or none. */
   readonly clientPrefix: string
-  /** The client properties, without their prefix. */
+  /** The Kafka client properties, without the `kafka.` prefix. */
   readonly clientProperties: ReadonlyMap<string, string>
-  /** Where a key was set; undefined if the user did not set it. */
+  /** Returns the file, environment variable or flag that set a config key; undefined if the user did not set it. */
   sourceOf(name: string): string | undefined
 }
 
@@ -41,7 +41,7 @@ export function readSettings(table: SettingsTable, sources: SettingsSources): Lo
     readFile: sources.readFile ?? cannotReadFiles,
   }
   const review = reviewKeys(given, table, sources.rejectsUnknownKeys === true)
-  // An unknown key may name a config provider that only another program has. A default is literal text.
+  // Placeholders stay unresolved in defaults, and in unknown keys, which may name another program's config provider.
   const resolved = new Map(
     given.values().map((setting) => {
       const isKept =
@@ -110,12 +110,12 @@ function parseSetting(
   const parsed = parseValue(typed, text)
   if (parsed.ok) return parsed.value
   assert(setting !== undefined, `the default of ${key.name} is invalid: ${text}`)
-  // Show the value as written, because a placeholder may stand for a secret.
+  // The error shows the value before placeholders are resolved, because a config provider may return a secret.
   const got = key.type === 'password' ? '' : `, got ${JSON.stringify(setting.value)}`
   throw new SettingsError(key.name, `expected ${validValuesOf(typed)}${got}`, setting)
 }
 
-/** Finds the unknown keys, with a warning for each, and the keys without effect. */
+/** Finds the unknown config keys, with a warning for each, and the keys that are accepted but have no effect. */
 function reviewKeys(
   given: ReadonlyMap<string, GivenSetting>,
   table: SettingsTable,
@@ -132,7 +132,7 @@ function reviewKeys(
     const suggestion = table.suggestKey?.(key) ?? use.suggestion
     const hint = suggestion === undefined ? '' : ` Did you mean ${suggestion}?`
     if (rejectsUnknownKeys) throw new SettingsError(key, `unknown key.${hint}`, { source })
-    // The rest of a value on a line of its own parses as a key, and may be a password.
+    // A wrapped line in a properties file parses as a key and may be part of a password, so it is not logged.
     const isStrayText = suggestion === undefined && (value === '' || !/^[\w.-]+$/.test(key))
     unknownKeys.set(
       key,

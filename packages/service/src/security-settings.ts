@@ -8,10 +8,10 @@ import {
 import type { ServiceContext } from './definition.ts'
 import { SettingsError } from './settings-error.ts'
 
-/** A service's own config key for each of Kafka's `ssl.*` keys. */
+/** Maps each of Kafka's `ssl.*` keys to the config key that a service uses for the same setting. */
 export type TlsKeyNames = Readonly<Record<string, string>>
 
-/** Presents a service's settings under Kafka's key names. `values`, by Kafka's names, override the settings. */
+/** Exposes a service's TLS settings under Kafka's `ssl.*` key names. Entries in `values` take precedence. */
 export function mapTlsKeys(
   { settings }: ServiceContext,
   names: TlsKeyNames,
@@ -35,7 +35,7 @@ export function readTls(
   }).catch(rethrowAsSettingsError)
 }
 
-/** Like `readTls` for a server, and adds the key and certificate in the form that `startHttpServer` takes. */
+/** Reads a server's TLS settings, and adds the PEM key and certificate chain that the HTTP server needs. */
 export async function readServerTls(
   context: ServiceContext,
   properties: SecurityProperties,
@@ -50,7 +50,7 @@ export function rethrowAsSettingsError(cause: unknown): never {
   throw new SettingsError(cause.key, cause.message.slice(`${cause.key}: `.length), { cause })
 }
 
-/** Reads the file that a key names; undefined if the key is not set. Rejects with `SettingsError`. */
+/** Reads the file that a config key names; undefined if the key is not set. Rejects with `SettingsError`. */
 export async function readFileOf(
   context: ServiceContext,
   key: string,

@@ -6,12 +6,12 @@ export class SettingsError extends BrokerError {
   readonly code = 'CONFIG_INVALID'
   /** The config key; '' if the error is not about one key, as for a file that cannot be parsed. */
   readonly key: string
-  /** What is wrong and how to fix it, without the key. Never contains a secret. */
+  /** What is wrong with the setting and how to fix it, without the key's name. Never contains a secret. */
   readonly problem: string
-  /** Where the key was set; undefined if it has its default, or if a service created the error. */
+  /** The file, variable or flag that set the invalid key; undefined for a default or until `startService` adds it. */
   readonly source: string | undefined
 
-  /** A service can omit `source`, because `startService` adds it. */
+  /** A service need not say where the invalid key was set (`source`), because `startService` adds that. */
   constructor(
     key: string,
     problem: string,

@@ -5,16 +5,16 @@ import type { SecretSources } from '@samsa/security'
 export interface ServiceKey {
   readonly name: string
   readonly type: ConfigType
-  /** Null if the key has no default. */
+  /** The config key's default, as written in a properties file; null if it has none. */
   readonly defaultText: string | null
   readonly constraint?: Constraint
-  /** The description in the generated reference. Null if the key is accepted but has no effect. */
+  /** The config key's description in the generated docs; null if the key is accepted but has no effect. */
   readonly about: string | null
-  /** If this key has a value, the service logs in to Kafka as its callers, and `kafka.sasl.*` is not read. */
+  /** Whether setting this config key makes the service use its callers' Kafka logins and ignore `kafka.sasl.*`. */
   readonly replacesKafkaLogin?: boolean
 }
 
-/** A key of every service. */
+/** The config key, common to all services, that lists the allowed values of the HTTP Host header. */
 export const allowedHostsKey: ServiceKey = {
   name: ALLOWED_HOSTS_KEY,
   type: 'list',
@@ -25,7 +25,7 @@ export const allowedHostsKey: ServiceKey = {
 
 /** A service's validated settings. Reading a key that is not in the service's table is a bug. */
 export interface ServiceSettings {
-  /** What config providers read, for placeholders in values that arrive later. */
+  /** The environment and file access for config providers, to resolve placeholders in configs received at runtime. */
   readonly secrets: SecretSources
   text(name: string): string | undefined
   number(name: string): number

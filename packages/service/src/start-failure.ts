@@ -20,7 +20,7 @@ export function explainStartFailure(
   const findKey = (name: RegExp, hasValue: (text: string) => boolean): string | undefined =>
     keys.findLast((key) => name.test(key.name) && hasValue(settings.text(key.name) ?? ''))?.name
   if (error.code === 'NET_ADDRESS_IN_USE' || error.code === 'NET_PERMISSION') {
-    // A port key without a value stands for a default that the service computes.
+    // If no config key has the port that failed to bind, report an unset port key, whose default is computed.
     const key =
       findKey(/(port|address)$/, (text) => text.split(':').at(-1) === port) ??
       keys.find(({ name }) => name.endsWith('.port') && settings.text(name) === undefined)?.name

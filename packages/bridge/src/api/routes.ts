@@ -45,7 +45,7 @@ const managementOperations: readonly Operation[] = [
   },
 ]
 
-/** All routes of the HTTP port. */
+/** Returns all routes of the bridge's HTTP API. */
 export function bridgeRoutes(context: RouteContext, version: string): readonly Route[] {
   const info = {
     title: 'Samsa HTTP Bridge',

@@ -64,7 +64,7 @@ export function compactJson(json: string): string {
   return compact + json.slice(from)
 }
 
-/** Visits the entries of the array or object at `start`. The visitor and this function return where they ended. */
+/** Visits each entry of the JSON array or object at `start`. Like the visitor, returns the end position. */
 function visitEntries(json: string, start: number, visit: (at: number) => number): number {
   let at = skipSpace(json, start + 1)
   while (!isClosing(json.charCodeAt(at))) {
@@ -101,7 +101,7 @@ function endOfString(json: string, start: number): number {
   }
 }
 
-/** Returns the position of the comma or bracket that follows a value. */
+/** Returns the position of the comma or bracket that follows a value in JSON text. */
 function endOfValue(json: string, start: number): number {
   let depth = 0
   for (let at = start; ;) {

@@ -10,7 +10,7 @@ const PAGE_BYTES_MAX = 8 * 1024 * 1024
 
 /** The result of one poll. */
 export interface Page {
-  /** A JSON array of records, or the error to report instead. */
+  /** The body of a poll response: a JSON array of records, or the error to report instead. */
   readonly content: string | BridgeError
   /** How many of the polled records the response delivers, or reports as undecodable. */
   readonly count: number

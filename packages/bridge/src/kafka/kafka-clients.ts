@@ -15,7 +15,7 @@ export interface Caller {
   /** Identifies the user, and stays the same when a password or token is renewed; empty if login is off. */
   readonly owner: string
   readonly clients: KafkaClients
-  /** False once the credentials are known to be rejected or expired. */
+  /** Whether the user's credentials still work: false once Kafka has rejected them or they have expired. */
   isUsable(): boolean
 }
 

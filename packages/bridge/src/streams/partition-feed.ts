@@ -79,7 +79,7 @@ export class PartitionFeed {
     format: EmbeddedFormat,
   ): boolean {
     if (result.divergingOffset !== undefined) {
-      // Two fetches can report the same truncation, and the streams must go back only once.
+      // Two fetches can report the same log truncation, but the streams must rewind only once.
       if (offset === this.#furthest.offset) this.#truncate(Math.min(result.divergingOffset, offset))
       return false
     }

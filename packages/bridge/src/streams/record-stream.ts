@@ -70,7 +70,7 @@ export class RecordStream implements TopicListener, Writer {
       feed.extendTo(endOffset)
       this.#addPosition(feed, offset, request.follows ? Infinity : endOffset)
     }
-    // Another stream may have found partitions that were added while this one was starting.
+    // Pick up partitions that were added to the topic, and found by another stream, while this stream was starting.
     for (const feed of this.#topic.partitions.slice(topic.partitions.length)) this.onPartition(feed)
     if (isRecreated) {
       const message = 'The topic was deleted and created again. The stream starts at its beginning.'

@@ -30,7 +30,7 @@ export interface StreamRequest {
 export interface StartPosition {
   readonly partition: number
   readonly offset: number
-  /** The offset after the last record that the stream's isolation level allows now. */
+  /** The partition's end for this stream: the last stable offset with read_committed, or else the high watermark. */
   readonly endOffset: number
   readonly highWatermark: number
 }

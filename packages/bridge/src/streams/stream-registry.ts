@@ -86,7 +86,7 @@ export class StreamRegistry {
     return this.#byLogin.has(clients)
   }
 
-  /** Ends the streams of one login with an error. */
+  /** Ends all record streams that use the given Kafka credentials, and sends their clients the error. */
   fail(clients: KafkaClients, error: Error): void {
     const login = this.#byLogin.get(clients)
     if (login === undefined) return

@@ -20,17 +20,17 @@ export interface CollectionOptions {
 }
 
 /**
- * The requests of one pass over the cluster, which runs in steps. Each step has a deadline, so that a broker that
- * does not respond cannot use up the time of the later steps. Nothing is retried, because the next scrape is the retry.
+ * Sends the Kafka requests of one Prometheus scrape, in steps. Each step has a deadline, so that an unresponsive broker
+ * cannot use up the time of later steps. Nothing is retried, because the next scrape is the retry.
  */
 export class Collection {
   readonly admin: DirectAdmin
   readonly clock: Clock
-  /** The start on the monotonic clock. Values that this collection reads carry it as their time. */
+  /** The monotonic start time of the scrape. Values are stamped with it, so that stale ones can be recognized. */
   readonly startMs: number
   hasErrors = false
   readonly #options: CollectionOptions
-  /** The brokers that timed out or lost their connection. They get no more requests in this collection. */
+  /** The brokers that timed out or lost their connection. They get no more requests in this scrape. */
   readonly #unreachable = new Set<string>()
   #deadlineMs = 0
 
@@ -41,7 +41,7 @@ export class Collection {
     this.#options = options
   }
 
-  /** Starts a step that must end within `share` of the time limit, counted from the start of the collection. */
+  /** Sets the deadline of the scrape's next step: the fraction `share` of the timeout after the scrape's start. */
   beginStep(share: number): void {
     this.#deadlineMs = this.startMs + share * this.#options.timeoutMs
   }
@@ -96,7 +96,7 @@ export class Collection {
   }
 }
 
-/** Reads one batch after another, so that only one batch's responses are in memory. */
+/** Processes groups or partitions one batch at a time, so that only one batch's responses are in memory. */
 export async function inBatches<Item>(
   items: readonly Item[],
   itemsMax: number,

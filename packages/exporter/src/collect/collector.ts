@@ -23,7 +23,7 @@ export interface CollectorOptions {
   readonly logger: Logger
   readonly isTopicReported: (topic: string) => boolean
   readonly isGroupReported: (groupId: string) => boolean
-  /** Whether to report offsets in topics that are not assigned to a member of the group. */
+  /** Whether to also report a group's committed offsets for topics that none of its members is assigned. */
   readonly showsAllOffsets: boolean
   readonly timeoutMs: number
   readonly staleMsMax: number
@@ -32,7 +32,7 @@ export interface CollectorOptions {
 }
 
 const ERROR_LOG_INTERVAL_MS = 60_000
-/** When each step of a collection must end, as a share of the time limit. */
+/** The deadline of each step of a scrape, as a fraction of `samsa.exporter.timeout.ms`. */
 const stepEnds = {
   metadata: 0.3,
   listedGroups: 0.55,
@@ -40,7 +40,7 @@ const stepEnds = {
   offsets: 0.9,
   recordTimes: 1,
 } as const
-/** The share of the time limit that a collection spends on timestamp lookups. */
+/** The fraction of the scrape timeout that may be spent on ListOffsets by timestamp, for the lag in seconds. */
 const LOOKUPS_SHARE = 1 / 16
 
 /** Reads the cluster for each scrape, and fills in the last known values for whatever cannot be read. */
@@ -62,14 +62,14 @@ export class Collector {
     const { kafka, timeoutMs } = options
     this.#options = options
     this.#clock = kafka.clock
-    // A connection whose request has missed its collection is closed, so that requests do not pile up on it.
+    // A request that outlasts the scrape timeout closes its connection, so that requests do not pile up on it.
     this.#admin = new DirectAdmin({ ...kafka, connectMsMax: timeoutMs, requestMsMax: timeoutMs })
     this.#topics = new KnownTopics(options.isTopicReported)
     this.#groups = new KnownGroups(options.isGroupReported)
     this.#logThrottle = new LogThrottle(kafka.clock, ERROR_LOG_INTERVAL_MS)
   }
 
-  /** Resolves within the time limit, whatever the cluster does. Concurrent calls share one collection. */
+  /** Reads the cluster's metrics within the scrape timeout, even if brokers hang. Concurrent calls share one read. */
   collect(): Promise<Snapshot> {
     this.#running ??= this.#collect().finally(() => (this.#running = undefined))
     return this.#running
@@ -82,7 +82,7 @@ export class Collector {
     await collection.send('Metadata', undefined, () => this.#admin.describeLayout([]))
   }
 
-  /** Closes the connections, which ends a collection that is running. */
+  /** Closes the broker connections, which also ends a scrape in progress. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.#admin.close()
@@ -119,7 +119,7 @@ export class Collector {
     }
   }
 
-  /** The result omits the topics, so that the largest response is not kept for the whole collection. */
+  /** Refreshes the metadata. The result omits the large topic list, so that it can be freed during the scrape. */
   async #readMetadata(collection: Collection): Promise<Omit<ClusterLayout, 'topics'> | undefined> {
     collection.beginStep(stepEnds.metadata)
     const layout = await collection.send('Metadata', undefined, () =>
@@ -135,7 +135,7 @@ export class Collector {
   async #readCluster(collection: Collection): Promise<void> {
     const metadata = await this.#readMetadata(collection)
     if (metadata === undefined) {
-      // The time limit may have ended the search before it reached a broker that works.
+      // Start with another broker next time, as the Metadata request may have timed out before reaching a live one.
       this.#candidates = [...this.#candidates.slice(1), ...this.#candidates.slice(0, 1)]
       return
     }
@@ -147,7 +147,7 @@ export class Collector {
     await this.#groups.readMissing(collection, source)
     collection.beginStep(stepEnds.offsets)
     await this.#topics.refresh(collection)
-    // Keeping one broker avoids flapping between views. After errors its view may be out of date, so use the next.
+    // Keep using one broker for metadata, so that metrics do not flap. After errors it may be stale, so switch.
     const sourceIndex = brokers.findIndex((broker) => addressText(broker) === addressText(source))
     const first = Math.max(0, sourceIndex + Number(collection.hasErrors))
     this.#candidates = [...brokers.slice(first), ...brokers.slice(0, first)]
@@ -168,7 +168,7 @@ export class Collector {
       for (const committed of topics) {
         const partitions = this.#topics.byName.get(committed.topic)?.partitions
         if (partitions === undefined) continue
-        // If the assignments are unknown, hiding the lag would be worse than showing too much.
+        // If a group's assignments are unknown, report all its topics: hiding lag is worse than showing too much.
         if (this.#options.showsAllOffsets || assignedTopics?.has(committed.topic) !== false) {
           consumed.push({ groupId, committed, partitions })
         }

@@ -15,19 +15,19 @@ export interface TopicOffsets {
 }
 
 interface Membership {
-  /** Undefined if the group cannot be described, as with a streams group. */
+  /** The group's member count; undefined if the group cannot be described, as with a streams group. */
   readonly members: number | undefined
-  /** Undefined if the members' assignments are unknown. */
+  /** The topics assigned to the group's members; undefined if the assignments are unknown. */
   readonly assignedTopics: ReadonlySet<string> | undefined
 }
 
 export interface KnownGroup extends Membership {
   readonly topics: readonly TopicOffsets[]
-  /** The start of the collection that last read the group. */
+  /** The start time of the last scrape that read this group successfully. */
   readonly readMs: number
 }
 
-/** A group to read, with its listing if a broker has listed it. */
+/** A consumer group to read, with its state and type if ListGroups returned it. */
 type Target = Pick<GroupListing, 'groupId'> & Partial<GroupListing>
 
 const NO_MEMBERS: Membership = { members: 0, assignedTopics: new Set() }
@@ -42,13 +42,13 @@ export class KnownGroups {
     this.#isReported = isReported
   }
 
-  /** Reads the groups that each broker lists. A group that cannot be read keeps its values. */
+  /** Reads the members and offsets of the groups from ListGroups. An unreadable group keeps its last known values. */
   async readListed(collection: Collection, brokers: readonly Address[]): Promise<void> {
     const { admin } = collection
     await Promise.all(
       brokers.map(async (broker) => {
         const listed = await collection.send('ListGroups', broker, () => admin.listGroups(broker))
-        // Share groups have no committed offsets.
+        // Share groups are skipped, because they have no committed offsets to compute lag from.
         const reported = (listed ?? []).filter(
           (it) => it.type !== 'share' && this.#isReported(it.groupId),
         )
@@ -58,8 +58,8 @@ export class KnownGroups {
   }
 
   /**
-   * Reads the known groups that `readListed` missed. While a group moves between coordinators, no broker lists it, so
-   * only its coordinator can confirm a deletion.
+   * Reads the previously seen groups that this scrape has missed so far. While a group moves between coordinators, no
+   * broker returns it in ListGroups, so only its coordinator can confirm a deletion.
    */
   async readMissing(collection: Collection, broker: Address): Promise<void> {
     const { admin, startMs } = collection
@@ -130,7 +130,7 @@ export class KnownGroups {
   }
 }
 
-/** Whether the listing shows that the group has no members. A streams group never reports members. */
+/** Whether ListGroups shows the group as Empty. Streams groups are excluded, as their members are never exported. */
 function isListedEmpty({ state, type }: Target): boolean {
   return state === 'Empty' && type !== 'streams'
 }
@@ -139,26 +139,26 @@ function failedWith(outcome: Outcome<unknown> | undefined, errorCode: number): b
   return outcome?.ok === false && outcome.failure.errorCode === errorCode
 }
 
-/** Returns undefined if the description failed for a reason that may be temporary. */
+/** Extracts a group's member count and assigned topics; undefined if describing it failed, perhaps temporarily. */
 function membershipOf(
   description: Outcome<GroupDescription> | undefined,
   before: Membership | undefined,
 ): Membership | undefined {
   // ConsumerGroupDescribe rejects the whole group if one of its topics is not authorized. OffsetFetch only omits it.
   if (failedWith(description, ErrorCode.TOPIC_AUTHORIZATION_FAILED)) return UNKNOWN_MEMBERS
-  // This is a streams group, or one that changed its type between DescribeGroups and ConsumerGroupDescribe.
+  // GROUP_ID_NOT_FOUND means a streams group, or a type change between DescribeGroups and ConsumerGroupDescribe.
   if (failedWith(description, ErrorCode.GROUP_ID_NOT_FOUND)) return before ?? UNKNOWN_MEMBERS
   if (description?.ok !== true) return undefined
   const { members, state } = description.value
   if (members.length === 0) return NO_MEMBERS
-  // Assignments are incomplete during a rebalance.
+  // Assignments are incomplete during a rebalance, so the group keeps its previous topics until it is Stable.
   const assignedTopics = new Set(state === 'Stable' ? [] : before?.assignedTopics)
   for (const { assignment } of members)
     for (const { topic } of assignment) assignedTopics.add(topic)
   return { members: members.length, assignedTopics }
 }
 
-/** `committed` must be sorted by topic and partition. */
+/** Groups committed offsets by topic. The input must be sorted by topic and partition. */
 function offsetsByTopic(committed: readonly CommittedOffset[]): readonly TopicOffsets[] {
   const topics: TopicOffsets[] = []
   for (let first = 0, end = 0; first < committed.length; first = end) {
@@ -168,6 +168,6 @@ function offsetsByTopic(committed: readonly CommittedOffset[]): readonly TopicOf
     const partitions = ofTopic.map(({ partition }) => partition)
     topics.push({ topic, partitions, offsets: ofTopic.map(({ offset }) => offset) })
   }
-  // The copy has no spare capacity.
+  // Copying the array drops the spare capacity that `push` reserved, which saves memory for every group.
   return topics.slice()
 }

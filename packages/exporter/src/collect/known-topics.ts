@@ -12,23 +12,23 @@ export interface PartitionState extends TopicPartition {
   isLeaderPreferred: boolean
   replicas: number
   inSyncReplicas: number
-  /** Both offsets are undefined if they are unknown. */
+  /** The log start offset. Like the end offset, it is undefined until it is read and after it expires. */
   startOffset: number | undefined
   endOffset: number | undefined
 }
 
-/** Collections update this object in place. A new one for each would fill the old generation with garbage. */
+/** A partition's last known state. Scrapes update it in place, as copies would fill V8's old generation. */
 export interface KnownPartition extends PartitionState {
-  /** Undefined if the partition has no leader. */
+  /** The address of the partition's leader; undefined if it has none. */
   leader: Address | undefined
-  /** The start of the collection that last read the offsets; undefined if they are unknown. */
+  /** The start time of the last scrape that read the partition's offsets; undefined if they are unknown. */
   readMs: number | undefined
   readonly timeline: Timeline
 }
 
 interface KnownTopic {
   readonly topicId: Uuid
-  /** Indexed by partition number. */
+  /** The topic's partitions, indexed by partition number. */
   readonly partitions: readonly KnownPartition[]
 }
 
@@ -81,7 +81,7 @@ export class KnownTopics {
           collection,
           partitions.map((known) => ({ known, at })),
         )
-      // Reading the start first ensures that it is not above the end.
+      // The log start offset is read before the end offset, so that it cannot appear to be past the end.
       const starts = await lookUpAll('earliest')
       const ends = await lookUpAll('latest')
       const nowMs = clock.wallMs()

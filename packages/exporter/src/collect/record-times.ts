@@ -6,7 +6,7 @@ export type UnconsumedOffsets = ReadonlyMap<KnownPartition, readonly number[]>
 
 export interface SearchLimits {
   readonly lookupsMax: number
-  /** No lookup is sent after this long, because a search by timestamp may have to read from a slow disk. */
+  /** The time limit for one scrape's ListOffsets by timestamp, since each may make a broker read a slow disk. */
   readonly durationMsMax: number
 }
 
@@ -16,9 +16,9 @@ interface Search extends Lookup {
 }
 
 /**
- * Looks up timestamps for the records whose age the partitions' timelines do not know well enough. A request can hold
- * one lookup for each partition, so a search takes several rounds. A search that does not end within the limits
- * continues in the next collection.
+ * Uses ListOffsets by timestamp to find the age of unconsumed records, if earlier scrapes do not give it precisely
+ * enough. A request holds one lookup per partition, so a search takes several rounds. A search that reaches the limits
+ * continues in the next scrape.
  */
 export async function searchRecordTimes(
   collection: Collection,
@@ -27,7 +27,7 @@ export async function searchRecordTimes(
 ): Promise<void> {
   const { clock, startMs } = collection
   const endMs = clock.monotonicMs() + durationMsMax
-  // Partitions whose leader has just failed would only use up lookups.
+  // Skip partitions whose offsets this scrape could not read, since timestamp lookups would likely fail too.
   const queue = [...unconsumed.keys()].filter(({ readMs }) => readMs === startMs)
   const searchAtLeader = async (searches: readonly Search[]): Promise<void> => {
     for (const [index, found] of (await lookUp(collection, searches)).entries()) {

@@ -2,9 +2,9 @@ import type { BrokerDescription } from '@samsa/client'
 import type { TopicOffsets } from './known-groups.ts'
 import type { KnownPartition, KnownTopics, PartitionState } from './known-topics.ts'
 
-/** The values of one scrape. They do not change while a slow client reads the page. */
+/** The metric values of one scrape. They are immutable, so they stay consistent while a slow client reads them. */
 export interface Snapshot extends LagRows {
-  /** Undefined if the cluster's metadata is unknown. */
+  /** The live brokers; undefined if the cluster's metadata is unknown. */
   readonly brokers: readonly BrokerDescription[] | undefined
   readonly topics: ReadonlyMap<string, readonly PartitionRow[]>
   readonly groups: readonly { readonly groupId: string; readonly members: number | undefined }[]
@@ -16,7 +16,7 @@ export interface CollectionStatus {
   readonly isClusterUp: boolean
   readonly stalePartitions: number
   readonly staleGroups: number
-  /** The age of the oldest value in the snapshot, at the start of the collection. */
+  /** The age of the oldest value that this scrape carries over from an earlier one; 0 if all are fresh. */
   readonly staleSeconds: number
   readonly durationSeconds: number
   /** Failed requests by API, since the exporter started. */
@@ -27,7 +27,7 @@ export type PartitionRow = Readonly<PartitionState>
 
 export interface LagRows {
   readonly groupTopics: readonly GroupTopicRow[]
-  /** The pairs of a group and a partition that are over the limit, and have no row. */
+  /** How many group and partition pairs have no series because of `samsa.exporter.group.partitions.max`. */
   readonly omittedGroupPartitions: number
 }
 
@@ -35,7 +35,7 @@ export interface LagRows {
 export interface ConsumedTopic {
   readonly groupId: string
   readonly committed: TopicOffsets
-  /** All partitions of the topic. */
+  /** All partitions of the topic, including those in which the group has no committed offset. */
   readonly partitions: readonly KnownPartition[]
 }
 
@@ -43,9 +43,9 @@ export interface GroupTopicRow {
   readonly groupId: string
   readonly committed: TopicOffsets
   readonly offsetSum: number
-  /** Undefined if no partition's end offset is known. */
+  /** The group's total lag in the topic; undefined if no partition's end offset is known. */
   readonly lagSum: number | undefined
-  /** The age of the oldest unconsumed record for each committed offset. Undefined if only the sums are reported. */
+  /** The age of the oldest unconsumed record per committed offset; undefined if only topic totals are exported. */
   readonly agesMs: readonly number[] | undefined
 }
 
@@ -55,7 +55,7 @@ export interface GroupPartitionRow {
   readonly partition: number
   /** The committed offset; -1 if there is none. */
   readonly offset: number
-  /** The lags are undefined if the partition's end offset is unknown. */
+  /** The consumer lag in records. Like the lag in seconds, it is undefined if the end offset is unknown. */
   readonly lag: number | undefined
   readonly lagSeconds: number | undefined
 }
@@ -92,11 +92,11 @@ export function buildLagRows(
   let left = groupPartitionsMax
   let omittedGroupPartitions = 0
   const groupTopics = consumed.map(({ groupId, committed, partitions }): GroupTopicRow => {
-    // As in kafka_exporter, a partition without a committed offset adds its -1 to the sum.
+    // As in kafka_exporter, a partition without a committed offset counts as -1 in the group's offset sum.
     let offsetSum = -partitions.length
     let lagSum: number | undefined
     const agesMs = committed.offsets.map((offset, index) => {
-      // A consumer may know of a new partition before the broker that returned the metadata does.
+      // A group may have committed an offset for a new partition that the exporter's metadata does not have yet.
       const known = partitions[committed.partitions[index]!]
       if (known === undefined) return 0
       offsetSum += offset + 1
@@ -113,14 +113,14 @@ export function buildLagRows(
   return { groupTopics, omittedGroupPartitions }
 }
 
-/** Creates the rows one at a time, because there can be hundreds of thousands. */
+/** Yields the lag of each group and partition lazily, because there can be hundreds of thousands of pairs. */
 export function* groupPartitionRows(snapshot: Snapshot): Generator<GroupPartitionRow> {
   for (const { agesMs, committed, groupId } of snapshot.groupTopics) {
     if (agesMs === undefined) continue
     let index = 0
     for (const { endOffset, partition, topic } of snapshot.topics.get(committed.topic)!) {
       if (committed.partitions[index] !== partition) {
-        // Without a committed offset, the group's position depends on its members' `auto.offset.reset`.
+        // Without a committed offset the lag is reported as 0, since the position depends on `auto.offset.reset`.
         yield { groupId, topic, partition, offset: -1, lag: 0, lagSeconds: 0 }
         continue
       }

@@ -1,19 +1,19 @@
 import type { FoundOffset } from '@samsa/client'
 
-/** States that the records below `offset` were written by `timeMs`, and the others from then on. */
+/** An offset/time sample of a partition: records below `offset` were written by `timeMs`, and the others later. */
 interface Mark {
   readonly offset: number
   timeMs: number
-  /** Whether this mark and the one before it come from consecutive scrapes that were close in time. */
+  /** Whether this offset/time sample and the previous one are from consecutive scrapes close enough to interpolate. */
   followsScrape: boolean
 }
 
 /** Between two scrapes that are at most this far apart, a record's time is interpolated instead of looked up. */
 const SCRAPE_GAP_MS_MAX = 120_000
-/** A search for a record's time ends when the time is known within this share of the record's age, or a second. */
+/** The search for a record's timestamp ends once the error is within this fraction of its age, or one second. */
 const PRECISION_SHARE = 0.1
 const PRECISION_MS = 1000
-/** Limit on the marks that are kept in addition to those next to a committed offset. */
+/** The maximum number of offset/time samples kept per partition, besides those next to a committed offset. */
 const SPARE_MARKS_MAX = 32
 
 /**
@@ -21,13 +21,13 @@ const SPARE_MARKS_MAX = 32
  * scrapes cost nothing. For older records, a bisection with ListOffsets by timestamp fills the gaps.
  */
 export class Timeline {
-  /** Ascending by both offset and time. */
+  /** The partition's offset/time samples, ascending by both offset and time. */
   #marks: Mark[] = []
 
   /** Records the end offset that a scrape has read. */
   observe(endOffset: number, nowMs: number): void {
     const marks = this.#marks
-    // The end offset falls if an unclean leader election truncates the log.
+    // Drop the samples past the end offset, which falls if an unclean leader election truncates the log.
     while ((marks.at(-1)?.offset ?? -1) > endOffset) marks.pop()
     const last = marks.at(-1)
     const timeMs = Math.max(nowMs, last?.timeMs ?? 0)
@@ -36,11 +36,11 @@ export class Timeline {
       return
     }
     const followsScrape = last !== undefined && timeMs - last.timeMs <= SCRAPE_GAP_MS_MAX
-    // `push` would reserve room for 16 more marks in every partition.
+    // `concat` saves memory: `push` would reserve room for 16 more array entries for every partition.
     this.#marks = marks.concat({ offset: endOffset, timeMs, followsScrape })
   }
 
-  /** The age of the record at `offset`; 0 at or after the end. A lower bound while `nextLookup` has a result. */
+  /** Estimates the age of the record at `offset`; 0 at the log end. A lower bound until the timestamp search ends. */
   ageMs(offset: number, nowMs: number): number {
     const index = this.#indexAfter(offset)
     const after = this.#marks[index]
@@ -61,15 +61,15 @@ export class Timeline {
     if (after === undefined) return undefined
     if (before === undefined) return 0
     if (isPrecise(before, after, nowMs)) return undefined
-    // The precision is relative to the age, so bisect the logarithm of the age. That takes at most nine lookups.
+    // The precision needed grows with a record's age, so bisect the age's logarithm. That takes at most nine lookups.
     const ageMsMin = Math.max(0, nowMs - after.timeMs) + PRECISION_MS
     const ageMsMax = ageMsMin + after.timeMs - before.timeMs
     return Math.round(after.timeMs + ageMsMin - Math.sqrt(ageMsMin * ageMsMax))
   }
 
   /**
-   * Records the result of `nextLookup(offset)`: the first record at or after `lookupMs`. Producers choose timestamps,
-   * so a result that contradicts the neighboring marks is limited to their range.
+   * Stores the result of ListOffsets by timestamp as an offset/time sample. Producers choose timestamps, which can be
+   * out of order, so a result that contradicts the neighboring samples is clamped to their range.
    */
   applyLookup(offset: number, lookupMs: number, found: FoundOffset): void {
     const index = this.#indexAfter(offset)
@@ -93,7 +93,7 @@ export class Timeline {
     else insert(lookupMs, isFound ? Math.min(found.offset, after.offset) : after.offset)
   }
 
-  /** Drops the marks that the records at `offsets` and later do not need, and thins out the rest. */
+  /** Drops the offset/time samples that are older than any group's lag needs, and thins out the rest. */
   compact(offsets: readonly number[], nowMs: number): void {
     const oldest = offsets.reduce((one, other) => Math.min(one, other), Infinity)
     const firstIndex = this.#indexAfter(oldest) - 1
@@ -107,7 +107,7 @@ export class Timeline {
     while (this.#marks.length > needed.size + SPARE_MARKS_MAX) this.#dropLeastUseful(needed, nowMs)
   }
 
-  /** Drops the mark that leaves the smallest gap relative to its age. */
+  /** Drops the offset/time sample whose removal leaves the smallest time gap relative to its age. */
   #dropLeastUseful(needed: ReadonlySet<Mark | undefined>, nowMs: number): void {
     const marks = this.#marks
     let [best, bestGap] = [0, Infinity]
@@ -120,7 +120,7 @@ export class Timeline {
     marks[best]!.followsScrape = false
   }
 
-  /** The index of the first mark above `offset`; the number of marks if there is none. */
+  /** Returns the index of the first offset/time sample above `offset`, or the number of samples if there is none. */
   #indexAfter(offset: number): number {
     let low = 0
     let high = this.#marks.length

@@ -1,7 +1,7 @@
 import { compilePattern } from '@samsa/base/pattern'
 import { type ServiceSettings, SettingsError } from '@samsa/service'
 
-/** Returns the test for the topics or groups to report. Throws `SettingsError`. */
+/** Builds the include and exclude filter for the topics or groups to export. Throws `SettingsError`. */
 export function readFilter(
   settings: ServiceSettings,
   subject: 'group' | 'topic',
@@ -11,13 +11,13 @@ export function readFilter(
   return (name) => isIncluded(name) && !isExcluded(name)
 }
 
-/** As in Go, the expression may match anywhere in the name. */
+/** Compiles a topic or group filter. As in kafka_exporter, the regular expression may match anywhere in the name. */
 function compile(settings: ServiceSettings, key: string): (name: string) => boolean {
   const pattern = settings.text(key) ?? ''
-  // No shell removes the quotes in a properties file or a container's arguments, and the filter would match nothing.
+  // A quoted filter is rejected: no shell strips quotes in a properties file or container args, so it would not match.
   if (/^(["']).*\1$/s.test(pattern))
     throw new SettingsError(key, 'the quotes would be part of the expression. Remove them')
-  // The defaults need no regular expression engine, which is slow enough to matter for thousands of groups.
+  // The default filters bypass the regular expression engine, whose cost adds up over thousands of groups.
   if (pattern === '.*') return () => true
   if (pattern === '^$') return (name) => name === ''
   const regex = compilePattern(pattern)

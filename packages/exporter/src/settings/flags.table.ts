@@ -2,12 +2,12 @@ import { exporterKeys } from './keys.table.ts'
 
 /** A command-line flag of kafka_exporter. */
 export interface ExporterFlag {
-  /** The name without dashes. */
+  /** The flag's name without the leading `--`. */
   readonly name: string
   /** The placeholder of the value in help, such as `FILE`. Null for a switch, which `--no-NAME` turns off. */
   readonly value: string | null
   readonly support: 'applied' | 'ignored' | 'unsupported'
-  /** What the flag does, why it has no effect, or why it is rejected. */
+  /** The flag's help text: what it does, why it has no effect, or why it is rejected. */
   readonly about: string
   /** The config key that takes the flag's value unchanged, if there is one. */
   readonly key?: string

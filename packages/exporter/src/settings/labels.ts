@@ -11,7 +11,7 @@ export function readLabels(settings: ServiceSettings, logger: Logger): ReadonlyM
   for (const entry of settings.text(KEY)?.split(',') ?? []) {
     const [, name, value = ''] = /^\s*([^=]*)=(.*)$/s.exec(entry) ?? []
     if (name === undefined) {
-      // kafka_exporter describes this flag as the cluster's name, and ignores a plain name.
+      // kafka_exporter documents --kafka.labels as a cluster name but ignores a plain name, so that is only a warning.
       if (entry !== '') logger.log('warn', 'ignored a label that is not name=value', { entry })
     } else if (!LABEL_NAME.test(name)) {
       throw new SettingsError(

@@ -3,7 +3,7 @@ import { loginModules, type MechanismName } from '@samsa/security'
 import { SettingsError } from '@samsa/service'
 import { type ExporterFlag, exporterFlags } from './flags.table.ts'
 
-/** Flag values by name. A switch has 'true' or 'false'. */
+/** Command-line flag values by name. A boolean flag has the value 'true' or 'false'. */
 type Flags = ReadonlyMap<string, string>
 type Variables = Readonly<Record<string, string | undefined>>
 type Property = readonly [key: string, value: string]
@@ -42,7 +42,7 @@ function parseFlags(argv: readonly string[]): Flags {
   const rest = argv.values()
   for (const argument of rest) {
     const [, written, attached] = /^--([^=]+)(?:=(.*))?$/s.exec(argument) ?? []
-    // The argument is not quoted, because it may be the second word of a password.
+    // The error does not show the stray argument, because it may be the second word of a password.
     if (written === undefined) throw new SettingsError('', 'expected only flags, as --name=value')
     const { name, value: placeholder } = findFlag(written)
     const value =
@@ -95,7 +95,7 @@ function* connectionProperties(flags: Flags, variables: Variables): Generator<Pr
   if (hasSasl) yield* saslProperties(flags, variables)
 }
 
-/** Rejects TLS or SASL flags without their switch, because the connection would silently be unprotected. */
+/** Whether TLS or SASL is enabled. Rejects their other flags if not, as the connection would be silently insecure. */
 function isEnabled(flags: Flags, area: 'sasl' | 'tls'): boolean {
   if (flags.get(`${area}.enabled`) === 'true') return true
   const stray = exporterFlags.find(
@@ -111,7 +111,7 @@ function* saslProperties(flags: Flags, variables: Variables): Generator<Property
     throw invalid('no-sasl.handshake', 'SASL without a handshake is not supported. Remove the flag')
   }
   const name = flags.get('sasl.mechanism')?.toLowerCase() || 'plain'
-  // Kafka's spelling, SCRAM-SHA-512, is accepted too.
+  // Kafka's spelling of a SASL mechanism, SCRAM-SHA-512, is accepted besides kafka_exporter's scram-sha512.
   const mechanism = mechanisms.get(name.replace('sha-', 'sha'))
   if (mechanism === undefined) {
     throw invalid(

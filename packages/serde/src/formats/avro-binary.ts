@@ -6,9 +6,9 @@ import type { AvroNode } from './avro-tree.ts'
 type Members = Record<string, unknown>
 type NodeOf<Type> = Extract<AvroNode, { type: Type }>
 
-/** A type as avsc sees it, and the conversions of its values. */
+/** An Avro type as rewritten for the avsc library, with functions that convert values to and from that form. */
 interface Adapter {
-  /** The name of the type's branch in a union. */
+  /** The name by which the avsc library identifies this type as a branch of an Avro union. */
   readonly name: string
   readonly schema: Json
   readonly toAvsc: (value: unknown) => unknown
@@ -43,7 +43,7 @@ export class AvroBinary {
   }
 }
 
-/** The long of avsc throws above 2^53. */
+/** Creates an Avro long type that keeps all 64 bits, because the avsc library's own throws above 2^53. */
 function createExactLong(): avro.Type {
   return avro.types.LongType.__with({
     fromBuffer: (bytes: Buffer) => narrowInteger(bytes.readBigInt64LE()),
@@ -62,7 +62,7 @@ function createExactLong(): avro.Type {
 
 const UNCHANGED = { toAvsc: (value: unknown) => value, fromAvsc: (value: unknown) => value }
 
-/** avsc would write half of a surrogate pair, as a truncation leaves it, as bytes that are not UTF-8. */
+/** Replaces lone surrogates, as in a truncated string, because the avsc library would write invalid UTF-8. */
 function toWellFormed(value: unknown): unknown {
   return typeof value === 'string' ? value.toWellFormed() : value
 }
@@ -100,7 +100,7 @@ class AdapterBuilder {
   #buildRecord(node: NodeOf<'record'>): Adapter {
     const fields: Json[] = []
     const members: { name: string; alias: string; adapter: Adapter }[] = []
-    // A field can refer to its record, so the record is defined first.
+    // An Avro record can be recursive, so its type is registered before its fields are built.
     const record = this.#define(
       node,
       { type: 'record', fields },
@@ -127,7 +127,7 @@ class AdapterBuilder {
     return record
   }
 
-  /** A record with one int has the encoding of an enum, and needs no symbols. */
+  /** Maps an Avro enum to a record with one int. The bytes are the same, and avsc has no symbol names to reject. */
   #buildEnum(node: NodeOf<'enum'>): Adapter {
     const indexes = new Map(node.symbols.map((symbol, index) => [symbol, index]))
     const schema = { type: 'record', fields: [{ name: 'index', type: 'int' }] }
@@ -137,7 +137,7 @@ class AdapterBuilder {
     })
   }
 
-  /** The map of avsc loses the key `__proto__`. A record with an array of entries has the same encoding. */
+  /** Encodes an Avro map as an array of entries, which has the same bytes, since avsc loses the key `__proto__`. */
   #buildMap(node: AvroNode, values: Adapter): Adapter {
     const fields = [
       { name: 'key', type: 'string' },
@@ -166,7 +166,7 @@ class AdapterBuilder {
     const branches = node.branches.map((each) => ({ name: each.name, adapter: this.build(each) }))
     return {
       name: 'union',
-      // avsc rejects an empty union. No value reaches the branch that stands in for it.
+      // The avsc library rejects an empty Avro union, so it gets a dummy int branch that no value uses.
       schema: branches.length === 0 ? ['int'] : branches.map(({ adapter }) => adapter.schema),
       toAvsc(value) {
         if (value === null) return null

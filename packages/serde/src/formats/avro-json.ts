@@ -60,7 +60,7 @@ function formatDecimal(bytes: Buffer, scale: number): JsonNumber {
   return new JsonNumber(unscaled < 0n ? `-${text}` : text)
 }
 
-/** Returns undefined unless the text is a number within the scale and precision. */
+/** Converts text to the bytes of an Avro decimal; undefined unless it is a number within the scale and precision. */
 function parseDecimal(text: string, node: AvroNode, scale: number): Buffer | undefined {
   const [, whole, fraction = '', exponent = '0'] =
     /^(-?\d+)(?:\.(\d+))?(?:e([+-]?\d{1,4}))?$/i.exec(text) ?? []
@@ -83,7 +83,7 @@ function parseDecimal(text: string, node: AvroNode, scale: number): Buffer | und
   )
 }
 
-/** Returns undefined if the JSON is not a value of the node, or if the node has children. */
+/** Converts JSON to an Avro primitive, enum or fixed value; undefined on a mismatch and for other types. */
 function readScalar(node: AvroNode, json: Json, isPlain: boolean): unknown {
   const { type } = node
   if (type === 'null') return json === null ? null : undefined
@@ -104,7 +104,7 @@ function readScalar(node: AvroNode, json: Json, isPlain: boolean): unknown {
   return type === 'fixed' && json.length !== node.size ? undefined : Buffer.from(json, 'latin1')
 }
 
-/** Checks one level only, so that choosing a branch never backtracks. */
+/** Whether JSON could be a value of an Avro type. Checks one level, so choosing a union branch never backtracks. */
 function resembles(node: AvroNode, json: Json, isPlain: boolean): boolean {
   if (node.type === 'array') return isJsonArray(json)
   if (node.type === 'map') return isJsonObject(json)
@@ -125,7 +125,7 @@ function roundsInteger({ type }: AvroNode, json: Json): boolean {
   return !Number.isFinite(rounded) || BigInt(rounded) !== BigInt(json as number | bigint)
 }
 
-/** Accepts a union's value with or without the name of its branch. A missing field has its default. */
+/** Converts JSON to an Avro value. A union's branch name is optional, and a missing field gets its default. */
 export function avroFromJson(
   node: AvroNode,
   json: Json,

@@ -3,7 +3,7 @@ import { VarintReader } from '../wire.ts'
 import type { AvroNode } from './avro-tree.ts'
 
 const DEPTH_MAX = 500
-/** A null or an empty record takes no bytes, so the length of the data does not limit their number. */
+/** Limits the Avro nulls and empty records in a payload. They take no bytes, so its length does not limit them. */
 const EMPTY_VALUES_MAX = 100_000
 const VALUES_PER_BYTE_MAX = 8
 const FIXED_SIZES = { null: 0, boolean: 1, float: 4, double: 8 } as const
@@ -13,8 +13,8 @@ function fail(problem: string): never {
 }
 
 /**
- * Validates a value without allocating, and returns its length. avsc trusts the count of an array, so six bytes could
- * exhaust its memory.
+ * Validates Avro binary data without allocating, and returns its length. The avsc library trusts an array's item count,
+ * so six malicious bytes could otherwise exhaust the heap.
  */
 export function measureAvro(root: AvroNode, payload: Buffer): number {
   const reader = new VarintReader(payload)
@@ -47,7 +47,7 @@ export function measureAvro(root: AvroNode, payload: Buffer): number {
       case 'array':
       case 'map':
         for (let count = reader.read(); count !== 0; count = reader.read()) {
-          // A negative count is followed by the block's size in bytes.
+          // In an Avro array or map, a negative item count is followed by the block's size in bytes.
           if (count < 0) reader.read()
           if (Math.abs(count) > valuesLeft) fail('an array or map has too many items for its size')
           for (let left = Math.abs(count); left > 0; left--) {
@@ -58,7 +58,7 @@ export function measureAvro(root: AvroNode, payload: Buffer): number {
     }
   }
   skip(root, 0)
-  // Some producers send a whole buffer with its unused zeros. Any other byte would be data that is dropped.
+  // Zeros after an Avro value are allowed, as some producers send a padded buffer. Other bytes would be lost data.
   if (reader.remaining > 0 && payload.subarray(reader.at).some((byte) => byte !== 0))
     fail('it has trailing data, so it was written with another schema')
   return reader.at
@@ -69,7 +69,7 @@ function skipInt(reader: VarintReader): void {
   if (value !== (value | 0)) fail('an int has more than 32 bits')
 }
 
-/** Nine bytes of a varint hold 63 bits. */
+/** Skips an Avro long and rejects an overflow: nine varint bytes hold 63 bits, so the tenth may only be 0 or 1. */
 function skipLong(reader: VarintReader): void {
   const tenth = reader.at + 9
   reader.read()

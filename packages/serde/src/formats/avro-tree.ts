@@ -4,7 +4,7 @@ import type { SchemaSource } from '../schema-source.ts'
 const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const
 
 interface Base {
-  /** The full name of a record, enum or fixed, and otherwise the type. It names the node's branch in a union. */
+  /** The name of an Avro type as a union branch: the full name of a record, enum or fixed, or else its type. */
   readonly name: string
   /** The schema as written, with attributes such as `logicalType` and `connect.name`. */
   readonly attributes: JsonObject
@@ -16,7 +16,7 @@ export interface AvroField {
   readonly attributes: JsonObject
 }
 
-/** A schema whose references are resolved, so it can have cycles. */
+/** A parsed Avro schema with its type references resolved, so a recursive type forms a cycle. */
 export type AvroNode = Base &
   (
     | { readonly type: (typeof PRIMITIVES)[number] }
@@ -28,8 +28,8 @@ export type AvroNode = Base &
   )
 
 /**
- * Accepts at least what Avro for Java does with name validation turned off, as a registry's clients have it: any
- * names, invalid defaults, comments, and a type that is used before its definition.
+ * Parses an Avro schema at least as leniently as Java's schema registry clients, which turn off name validation: it
+ * accepts any names, invalid defaults, comments, and a type that is used before its definition.
  */
 export function parseAvroTree({ text, references }: SchemaSource): AvroNode {
   const documents = [...(references?.values() ?? []), text].map((each) =>
@@ -40,7 +40,7 @@ export function parseAvroTree({ text, references }: SchemaSource): AvroNode {
   return parser.parse(documents.at(-1), '')
 }
 
-/** Every alternative also matches without its closing characters, which keeps the time linear. */
+/** Blanks out comments in an Avro schema. The regex matches unclosed strings and comments too, to stay linear. */
 function removeComments(text: string): string {
   return text.replace(
     /("[^"\\]*(?:\\.[^"\\]*)*"?)|\/\/[^\n]*|\/\*.*?(?:\*\/|$)/gs,
@@ -78,7 +78,7 @@ class TreeParser {
   readonly #definitions = new Map<string, JsonObject>()
   readonly #nodes = new Map<JsonObject, AvroNode>()
 
-  /** Collects the definitions of named types. */
+  /** Collects an Avro schema's named types in a first pass, so that a type can be used before its definition. */
   declare(json: Json | undefined, outer: string): void {
     if (isJsonArray(json)) for (const branch of json) this.declare(branch, outer)
     if (!isJsonObject(json)) return
@@ -107,7 +107,7 @@ class TreeParser {
     if (typeof type !== 'string') throw new Error('a type is missing')
     const primitive = PRIMITIVES.find((each) => each === type)
     if (primitive !== undefined) return { type: primitive, name: primitive, attributes }
-    // A bare "map" or "record" is the name of a type.
+    // Only a JSON object defines a complex Avro type. A bare string such as "map" refers to a type of that name.
     if (isJsonObject(json) && (type === 'array' || type === 'map')) {
       const items = this.parse(json[type === 'array' ? 'items' : 'values'], namespace)
       return { type, name: type, attributes, items }

@@ -23,14 +23,14 @@ export class AvroSchema {
     this.#binary = translateErrors('schema', 'Invalid Avro schema', () => new AvroBinary(root))
   }
 
-  /** Avro's binary encoding, as a container file has it. */
+  /** Encodes a value in Avro's standard binary encoding, as used in an Avro container file. */
   encodeDatum(value: unknown): Buffer {
     return translateErrors('record', 'The value does not match its Avro schema', () =>
       this.#binary.encode(value),
     )
   }
 
-  /** Confluent's serializers write a schema of plain bytes without a length. */
+  /** Encodes a Kafka key or value in Avro. As in Confluent's serializer, top-level `bytes` get no length prefix. */
   encode(value: unknown): Buffer {
     return this.root.type === 'bytes' ? (value as Buffer) : this.encodeDatum(value)
   }

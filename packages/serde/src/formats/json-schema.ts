@@ -6,14 +6,14 @@ import { isJsonObject, type Json, parseJson } from '../json.ts'
 import type { SchemaSource } from '../schema-source.ts'
 import { SerdeError, translateErrors } from '../serde-error.ts'
 
-/** Matches in linear time, because both a pattern and the text that it is matched against come from outside. */
+/** Compiles a JSON Schema `pattern` to match in linear time, because both the schema and the data are untrusted. */
 function compileSchemaPattern(pattern: string): {
   test(text: string): boolean
   toString(): string
 } {
   const regex = compilePattern(pattern, { syntax: 'javascript' })
   if (!regex.ok) throw new Error(regex.failure.reason)
-  // ajv tells patterns apart by their text.
+  // The ajv validator caches compiled patterns by `toString()`, so each must return its own source.
   return { test: (text) => regex.value.matcher(text).find(), toString: () => pattern }
 }
 
@@ -23,12 +23,12 @@ const OPTIONS: Options = {
   ownProperties: true,
   validateFormats: false,
   validateSchema: false,
-  // Without a tolerance, 19.99 is not a multiple of 0.01.
+  // JSON Schema's `multipleOf` needs a tolerance, because in floating point 19.99 is not a multiple of 0.01.
   multipleOfPrecision: 6,
   code: { regExp: Object.assign(compileSchemaPattern, { code: 're2js' }) },
 }
 
-/** Rewrites the keywords of draft 4 that later drafts changed, which ajv rejects. */
+/** Upgrades the JSON Schema draft 4 keywords that later drafts changed, because the ajv validator rejects them. */
 function upgradeDraft4(_: string, value: unknown): unknown {
   if (!isJsonObject(value)) return value
   const schema = { ...value }

@@ -10,7 +10,7 @@ export type { Enum as ProtobufEnum, Field as ProtobufField, Type as ProtobufMess
 const optionsOf = (names: string): string =>
   names.replace(/\w+/g, 'message $&Options { extensions 1000 to max; }')
 
-/** Imports that a registry knows without a reference, besides those that protobufjs knows. */
+/** Well-known `.proto` files that a schema may import without a registry reference, and that protobufjs lacks. */
 const KNOWN_FILES: ReadonlyMap<string, string> = new Map([
   ['confluent/meta.proto', ''],
   [
@@ -43,13 +43,13 @@ function messagesIn(parent: protobuf.NamespaceBase): Type[] {
   return parent.nestedArray.filter((each) => each instanceof protobuf.Type)
 }
 
-/** A compiled `.proto` file. Its values are those of protobufjs, with the field names of the file. */
+/** A compiled `.proto` file. Messages are protobufjs objects whose field names are not converted to camel case. */
 export class ProtobufSchema {
-  /** The full name of the file's first message. */
+  /** The full name of the first message type in the `.proto` file, which the record name strategies use. */
   readonly recordName: string
   readonly #messages: readonly Type[]
 
-  /** `prepare` may change each message of the file and its imports before names are resolved. */
+  /** Compiles a Protobuf schema. `prepare` may modify each message type, imports included, before names resolve. */
   constructor(source: SchemaSource, prepare?: (message: Type) => void) {
     this.#messages = translateErrors('schema', 'Invalid Protobuf schema', () =>
       compile(source, prepare),
@@ -57,7 +57,7 @@ export class ProtobufSchema {
     this.recordName = this.#messages[0]!.fullName.slice(1)
   }
 
-  /** Finds a message of this file by its short or full name. The default is the first. */
+  /** Finds a message type in the `.proto` file by its short or full name. Without a name, returns the first. */
   findMessage(name?: string): Type | undefined {
     const all = (messages: readonly Type[]): Type[] => [
       ...messages,
@@ -68,7 +68,7 @@ export class ProtobufSchema {
     )
   }
 
-  /** The payload starts with the message's position in the file, in which a zero stands for the first. */
+  /** Encodes a Protobuf message, prefixed with Confluent's message indexes. A single 0 means the file's first type. */
   encode(message: Type, value: object): Buffer {
     const indexes: number[] = []
     let outer = message
@@ -121,14 +121,14 @@ function compile({ text, references }: SchemaSource, prepare?: (message: Type) =
   }
   visit(root)
   root.resolveAll()
-  // Imports may share the package, so the file is parsed alone to list its own messages.
+  // Imports may use the same Protobuf package, so the `.proto` file is parsed again alone to list its own messages.
   const alone = protobuf.parse(text, { keepCase: true })
   const own = messagesIn(alone.package ? alone.root.define(alone.package) : alone.root)
   if (own.length === 0) throw new Error('it has no message')
   return own.map(({ fullName }) => root.lookupType(fullName))
 }
 
-/** Replaces each map with a repeated entry message. The bytes are the same, and keys keep their type and order. */
+/** Replaces Protobuf maps with repeated entry messages. The bytes are equal, and keys keep their type and order. */
 export function expandMaps(message: Type): void {
   const fields = [...message.fieldsArray].filter((field) => !field.partOf)
   if (!fields.some((field) => field.map)) return
@@ -147,7 +147,7 @@ export function expandMaps(message: Type): void {
   }
 }
 
-/** Protobuf's JSON mapping takes a 64-bit integer as a string. */
+/** Converts bigints to strings, which is how Protobuf's JSON mapping represents 64-bit integers. */
 function quoteLongs(json: Json | undefined): unknown {
   if (typeof json === 'bigint') return String(json)
   if (json instanceof JsonNumber) return Number(json.text)

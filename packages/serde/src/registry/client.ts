@@ -15,7 +15,7 @@ export interface SubjectParts {
   readonly recordName: string | undefined
 }
 
-/** A client of any registry with Confluent's API. It keeps no connection open. Methods reject with `SerdeError`. */
+/** A client for Confluent's Schema Registry API. It keeps no connection open. Methods reject with `SerdeError`. */
 export class RegistryClient {
   readonly settings: RegistrySettings
   readonly #http: RegistryHttp
@@ -69,7 +69,7 @@ export class RegistryClient {
     })
   }
 
-  /** Returns the schema to write a subject's records with, which the settings may prefer to the writer's own. */
+  /** Picks the schema to serialize with. `use.schema.id` and `use.latest.version` override the producer's own. */
   async chooseSchema(subject: string, own: SchemaSource | undefined): Promise<RegisteredSchema> {
     const { schemaId, usesLatest } = this.settings
     if (schemaId !== undefined) return this.getById(schemaId)

@@ -9,7 +9,7 @@ import type { RegistrySettings } from './settings.ts'
 const RESPONSE_BYTES_MAX = 8 * 1024 * 1024
 const RETRY_WAIT_MS_MAX = 20_000
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json'
-/** These say nothing about the schema that was requested, and neither does a status from 500. */
+/** Like 5xx, these HTTP statuses mean that the registry is unavailable, not that a schema is missing or invalid. */
 const UNAVAILABLE_STATUSES: readonly number[] = [401, 403, 408, 429]
 
 export interface RegistryResponse {
@@ -18,7 +18,7 @@ export interface RegistryResponse {
   readonly body: JsonObject
 }
 
-/** Sends requests to whichever URL of a registry works. */
+/** Sends HTTP requests to a schema registry, with retries and failover between its URLs. */
 export class RegistryHttp {
   readonly #settings: RegistrySettings
   #current = 0
@@ -27,7 +27,7 @@ export class RegistryHttp {
     this.#settings = settings
   }
 
-  /** Resolves with a success or the registry's own error. Anything else rejects as `unavailable`. */
+  /** Resolves with the schema registry's result or API error. Other failures reject as `unavailable` after retries. */
   async send(path: string, body?: JsonObject): Promise<RegistryResponse> {
     const { urls, retriesMax, retryWaitMs } = this.#settings
     const failures = new Map<string, string>()
@@ -66,7 +66,7 @@ export class RegistryHttp {
       throw new Error(`HTTP ${status}: check basic.auth.user.info or bearer.auth.token`)
     if (status >= 500 || UNAVAILABLE_STATUSES.includes(status)) throw new Error(`HTTP ${status}`)
     const json = tryParseObject(text) as JsonObject | undefined
-    // A plain 404 means a wrong URL. A registry says what is missing with a code such as 40403.
+    // A plain 404 means a wrong URL, because a schema registry reports what is missing with a code such as 40403.
     const isOwnError =
       status >= 400 && json?.['error_code'] !== undefined && json['error_code'] !== 404
     if (json === undefined || (status !== 200 && !isOwnError))
@@ -74,7 +74,7 @@ export class RegistryHttp {
     return { url, status, body: json }
   }
 
-  /** Requests are rare, so reading the stores for each one is cheap, and picks up renewed certificates. */
+  /** Rereads the keystore and truststore for each of the rare registry requests, to pick up renewed certificates. */
   #readTls(): Promise<TlsSettings> {
     const { ssl } = this.#settings
     return readTlsSettings(

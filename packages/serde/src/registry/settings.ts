@@ -3,10 +3,10 @@ import { SerdeError } from '../serde-error.ts'
 export type SubjectStrategy = 'TopicNameStrategy' | 'RecordNameStrategy' | 'TopicRecordNameStrategy'
 
 export interface RegistrySettings {
-  /** Without credentials, so they may be shown. */
+  /** The schema registry's URLs with any credentials removed, so that they are safe to log. */
   readonly urls: readonly string[]
   readonly headers: Readonly<Record<string, string>>
-  /** Kafka's `ssl.*` properties. */
+  /** The TLS settings for the schema registry, under Kafka's `ssl.*` property names. */
   readonly ssl: ReadonlyMap<string, string>
   readonly requestMsMax: number
   readonly retriesMax: number

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { HttpError } from './http-error.ts'
 
-/** The memory that one received chunk costs besides its bytes. It stops a body that arrives a byte at a time. */
+/** The memory charged per chunk of a request body besides its bytes, so that tiny chunks cannot evade the limit. */
 const CHUNK_OVERHEAD_BYTES = 200
 
 /** Reads request bodies, with a limit for each body and one for all bodies that are incomplete at one time. */
@@ -17,8 +17,8 @@ export class BodyReader {
   }
 
   /**
-   * Calls `done` once. After an error the rest of the body is discarded as it arrives: closing the connection
-   * instead would reset it before many clients have read the response.
+   * Reads a request body and calls `done` once. After an error the rest of the body is discarded as it arrives, because
+   * closing the connection would reset it before many clients have read the error response.
    */
   read(message: IncomingMessage, done: (result: Buffer | HttpError) => void): void {
     if (Number(message.headers['content-length']) > this.#bodyBytesMax) {

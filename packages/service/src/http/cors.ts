@@ -7,15 +7,15 @@ export interface CorsPolicy {
   /** Whether a page of an allowed origin may use the browser's cookies and saved login. By default none may. */
   allowsCredentials?(origin: string): boolean
   readonly methods: readonly string[]
-  /** The request headers that a page may set. */
+  /** The request headers that CORS allows a web page to set. */
   readonly headers: readonly string[]
-  /** Further allowed headers, which a preflight response lists only if the page requests them. */
+  /** More headers that CORS allows, which a preflight response lists only if the browser requests them. */
   readonly headersOnRequest: readonly string[]
-  /** The response to any request from another origin. Such a request is not executed. */
+  /** The response to a request from an origin that CORS does not allow. Such a request is not executed. */
   readonly rejection: HttpResponse
 }
 
-/** Warns of each configured origin that no browser sends, so that it allows nothing. An origin may be a regular expression. */
+/** Warns about each allowed CORS origin that no browser would ever send. An origin may be a regular expression. */
 export function warnOfUselessOrigins(
   logger: Logger,
   key: string,

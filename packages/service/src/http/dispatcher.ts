@@ -11,7 +11,7 @@ import { Validator } from './validation.ts'
 
 type Texts = Readonly<Record<string, unknown>>
 
-/** A request in flight. */
+/** The state of one HTTP request, from routing until its response is written. */
 class Call implements HttpRequest {
   readonly message: IncomingMessage
   readonly response: ServerResponse
@@ -60,11 +60,11 @@ class Call implements HttpRequest {
   }
 }
 
-/** Takes routed requests through the guard, CORS, limits and validation to their handlers, and writes the responses. */
+/** Applies Host and Origin checks, CORS, limits and validation to a request, runs its handler, and responds. */
 export class Dispatcher {
   /** The number of requests that have no response yet. */
   activeRequests = 0
-  /** If true, every response closes its connection. */
+  /** Set during shutdown, so that every HTTP response closes its connection. */
   isStopping = false
   readonly #options: HttpServerOptions
   readonly #guard: RequestGuard
@@ -99,19 +99,19 @@ export class Dispatcher {
     )
   }
 
-  /** Responds to a request that matches no route, unless it is a CORS preflight request. */
+  /** Sends the error for an HTTP request that matches no route. A CORS preflight gets its normal response instead. */
   reject(response: ServerResponse, error: unknown): void {
     const call = this.#begin(response, undefined)
     if (call !== undefined) this.#fail(call, error)
   }
 
-  /** Returns undefined if the guard or the CORS policy has already responded. */
+  /** Runs a request's Host, Origin and CORS checks. Returns undefined if one of them has already responded. */
   #begin(response: ServerResponse, route: Route | undefined): Call | undefined {
     const { cors, tls } = this.#options
     const call = new Call(response, route, tls !== undefined)
     this.activeRequests++
     const { headers } = call.message
-    // A preflight request has no route, so without CORS it gets status 405, as from Strimzi's bridge.
+    // OPTIONS skips the Origin check, so that with CORS off a preflight gets status 405, as from Strimzi's bridge.
     const isForCors =
       call.message.method === 'OPTIONS' || (cors !== undefined && headers.origin !== undefined)
     const reason =
@@ -161,7 +161,7 @@ export class Dispatcher {
     }
     const { mediaTypes, schema } = expected
     const { 'content-type': contentType = '', 'content-encoding': encoding } = call.message.headers
-    // A missing or form type is never guessed: any web page can send those without a CORS preflight request.
+    // A missing or form Content-Type is never taken for JSON: any web page can send those without a CORS preflight.
     call.mediaType = mediaTypeOf(contentType)
     if (!mediaTypes.includes(call.mediaType)) {
       throw new HttpError('mediaType', `set Content-Type to one of ${mediaTypes.join(', ')}.`)
@@ -219,7 +219,7 @@ function sinkOf(call: Call): ResponseSink {
   }
 }
 
-/** Watches the socket as well as the response, because a pipelined response that is never written has no events. */
+/** Reports whether a response was sent. Watches the socket too, as an unsent pipelined response emits no events. */
 function watchDelivery(call: Call, onSent: (isSent: boolean) => void): void {
   if (call.isAborted()) return onSent(false)
   const { message, response } = call

@@ -39,7 +39,7 @@ export function externalUrlOf(request: RequestHead): string {
   return `${scheme}://${host}:${port}${path}`
 }
 
-/** Returns the path in a proxy's header, with a leading slash. Throws `HttpError`. */
+/** Reads `X-Forwarded-Path` or `X-Forwarded-Prefix` as a path with a leading slash. Throws `HttpError`. */
 export function forwardedPathOf(
   request: RequestHead,
   name: 'x-forwarded-path' | 'x-forwarded-prefix',
@@ -50,7 +50,7 @@ export function forwardedPathOf(
   throw new HttpError('badRequest', `The header ${name} is not a valid URL path.`)
 }
 
-/** Each proxy appends its entry, so the first describes the client's own request. */
+/** Returns a forwarding header's first entry, which describes the client's request because each proxy appends. */
 function firstOf({ headers }: RequestHead, name: string): string | undefined {
   return headers[name]?.toString().split(',', 1)[0]?.trim() || undefined
 }

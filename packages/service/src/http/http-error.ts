@@ -1,7 +1,7 @@
 /** The first part of a request that does not match its route's schemas. */
 export interface SchemaViolation {
   readonly in: 'parameters' | 'body'
-  /** The property names and array indexes that lead to the value. */
+  /** The property names and array indexes that lead to the invalid value in the request. */
   readonly path: readonly (string | number)[]
   readonly problem:
     | { readonly kind: 'missing' | 'unknown'; readonly property: string }

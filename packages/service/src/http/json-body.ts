@@ -3,9 +3,9 @@ import { getHeapStatistics } from 'node:v8'
 import { HttpError } from './http-error.ts'
 import type { HttpLimits } from './options.ts'
 
-/** A parsed value can take several hundred bytes, and one request must leave most of the heap to the others. */
+/** A body may have one JSON value per this many heap bytes. A value can take hundreds, so most heap stays free. */
 const HEAP_BYTES_PER_VALUE = 2048
-/** So many values fit into the heap of a container with 256 MiB. */
+/** A small heap never lowers a body's limit on JSON values below this number, which fits in a 256 MiB container. */
 const VALUES_ALWAYS_ALLOWED = 250_000
 const QUOTE = 0x22
 const COMMA = 0x2c
@@ -51,7 +51,7 @@ export function parseBody(text: string, limits: HttpLimits): unknown {
   }
 }
 
-/** Runs before parsing, because the three bytes of `{},` become an object of twenty times their size. */
+/** Limits JSON depth and value count before parsing, as the three bytes `{},` take twenty times that once parsed. */
 function checkCounts(text: string, { depthMax, valuesMax }: HttpLimits): void {
   let depth = 0
   let valuesCount = 0

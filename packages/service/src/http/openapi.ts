@@ -65,7 +65,7 @@ function describeOperation(operation: Operation, schemas: Components): unknown {
   }
 }
 
-/** Moves every schema that has a title into the components, and returns what refers to it. */
+/** Moves every JSON schema that has a title into the OpenAPI components, and replaces it with a `$ref`. */
 function referTo(schema: JsonSchema, schemas: Components): unknown {
   const { title, properties, additionalProperties, items, anyOf } = schema
   const refer = (inner: JsonSchema): unknown => referTo(inner, schemas)

@@ -5,18 +5,18 @@ import type { HttpRequest, HttpResponse, Route } from './route.ts'
 
 export interface HttpLimits {
   readonly bodyBytesMax: number
-  /** The limit for all bodies that are arriving at one time. */
+  /** The limit on the total size of all request bodies that are being received at one time. */
   readonly bodiesBytesMax: number
-  /** How deeply arrays and objects may be nested in a body. */
+  /** How deeply arrays and objects may be nested in a JSON request body. */
   readonly depthMax: number
-  /** How many values a body may have. A process with a small heap allows fewer. */
+  /** The maximum number of JSON values in a request body. A process with a small heap allows fewer. */
   readonly valuesMax: number
   readonly connectionsMax: number
   /** The limit for requests in flight. It can exceed the connections, because a client may pipeline requests. */
   readonly requestsMax: number
-  /** The time for a TLS handshake, and for a request's headers. */
+  /** The timeout for a TLS handshake, and for receiving a request's headers. */
   readonly headersMsMax: number
-  /** The time for receiving a whole request, and for which a client may stop reading a response. */
+  /** The timeout for receiving a whole request, and for a client that has stopped reading its response. */
   readonly transferMsMax: number
   /** How long a connection stays open between requests. */
   readonly idleMsMax: number
@@ -29,11 +29,11 @@ export interface HttpTls extends Pick<TlsSettings, 'versions' | 'cipherSuites'> 
   readonly certificate: string
 }
 
-/** A request that has a response. The sizes are those of the bodies. */
+/** A completed HTTP request, for metrics and logs. The byte counts cover only the bodies. */
 export interface HttpExchange {
   readonly method: string
   readonly path: string
-  /** Undefined if the request matched no route. */
+  /** The route that the HTTP request matched; undefined if there was none. */
   readonly route: Route | undefined
   readonly status: number
   readonly requestBytes: number

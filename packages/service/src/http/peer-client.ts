@@ -13,18 +13,18 @@ import type { Address, Clock } from '@samsa/base'
 import type { HttpTls } from './options.ts'
 
 const CONNECT_MS_MAX = 2000
-/** Shorter than the time after which a server closes an idle connection. */
+/** The idle timeout of pooled HTTP connections. It is shorter than the server's, so that the client closes first. */
 const IDLE_MS_MAX = 30_000
 const RESPONSE_BYTES_MAX = 256 * 1024 * 1024
 
 export interface PeerRequest {
   readonly method: string
-  /** Percent-encoded, with the query. */
+  /** The percent-encoded URL path, including the query string. */
   readonly path: string
   readonly headers: Readonly<Record<string, string>>
   readonly body?: string
   readonly timeoutMs: number
-  /** Keeps a request without a body open until `confirm`, which decides the `onSent` of the peer's response. */
+  /** Keeps a bodyless request open until `confirm`, so that the peer learns if its response reached the end client. */
   readonly confirmsDelivery?: boolean
   /** Registers a listener that cancels the request, and returns a function that removes it. */
   readonly onAbort?: (listener: () => void) => () => void
@@ -34,13 +34,13 @@ export interface PeerResponse {
   readonly status: number
   readonly headers: IncomingHttpHeaders
   readonly body: string
-  /** Must be called once if the request has `confirmsDelivery`. */
+  /** Reports to the peer whether its response reached the end client. Call it once if `confirmsDelivery` is set. */
   readonly confirm: (isDelivered: boolean) => void
 }
 
 export class PeerError extends Error {
   override readonly name = 'PeerError'
-  /** Whether no process listens at the address. After any other failure, the peer may still be running. */
+  /** Whether the connection was refused, so the peer is down. After any other failure, it may still be running. */
   readonly isRefused: boolean
 
   constructor(cause: NodeJS.ErrnoException) {
@@ -70,7 +70,7 @@ export class PeerClient {
     }
   }
 
-  /** Returns all addresses of a name, none if the name does not exist, or undefined if the look-up failed. */
+  /** Resolves a host name to all its addresses: none if it does not exist, or undefined if the DNS look-up failed. */
   async resolve({ host, port }: Address): Promise<readonly Address[] | undefined> {
     const { promise: timeout, resolve } = Promise.withResolvers<undefined>()
     const timer = this.#clock.setTimer(CONNECT_MS_MAX, () => resolve(undefined))
@@ -84,7 +84,7 @@ export class PeerClient {
     }
   }
 
-  /** Rejects with `PeerError`. */
+  /** Sends an HTTP request to another replica of the service. Rejects with `PeerError`. */
   async send(to: Address, options: PeerRequest): Promise<PeerResponse> {
     const { method, path, timeoutMs, confirmsDelivery = false } = options
     const headers = {
@@ -127,7 +127,7 @@ export class PeerClient {
     this.#agent.destroy()
   }
 
-  /** Hands over a socket only after its certificate is verified, so that no credentials are sent before. */
+  /** Connects to a peer. With TLS, its certificate is verified before any request can send it credentials. */
   #connect(
     to: Address,
     trust: Trust | undefined,
@@ -165,8 +165,8 @@ function readTrust({ certificate }: HttpTls): Trust {
 }
 
 /**
- * Peers are addressed by IP, which their certificates rarely name. The CA alone would prove nothing if it is a public
- * one, so the peer must also be certified for one of this replica's names.
+ * Whether a TLS peer is a replica of this service. Peers are addressed by IP, which certificates rarely name, and a
+ * public CA alone proves nothing. So the peer's certificate must also cover one of this replica's names.
  */
 function isReplica(socket: TLSSocket, own: X509Certificate): boolean {
   const peer = socket.getPeerCertificate()

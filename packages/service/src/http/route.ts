@@ -19,14 +19,14 @@ export interface JsonSchema {
 
 export interface Parameter {
   readonly name: string
-  /** A path parameter is required, and the others are optional. */
+  /** Where the parameter is in the HTTP request. Path parameters are required, and the others are optional. */
   readonly in: 'path' | 'query' | 'header'
   readonly description: string
   readonly schema: JsonSchema
 }
 
 export interface Content {
-  /** In lower case, without parameters. */
+  /** The media types of the body, in lower case and without parameters such as `charset`. */
   readonly mediaTypes: readonly string[]
   readonly schema: JsonSchema
 }
@@ -42,14 +42,14 @@ export interface Operation {
   readonly summary: string
   readonly tags?: readonly string[]
   readonly parameters?: readonly Parameter[]
-  /** Whether the route works without the server's `authenticate`. */
+  /** Whether the HTTP route can be used without authentication. */
   readonly isPublic?: boolean
   /**
    * A JSON request body. If this is absent, a body is ignored. A form is passed on only as `bodyText`, and a route
    * that accepts one needs a CORS policy, because any web page can post it.
    */
   readonly body?: Content & { readonly isRequired: boolean }
-  /** The responses by status code. */
+  /** The route's possible responses by HTTP status code, for the OpenAPI document. */
   readonly responses: Readonly<
     Record<
       number,
@@ -59,24 +59,24 @@ export interface Operation {
 }
 
 export interface Route extends Operation {
-  /** Called only with valid requests. Whatever it throws is passed to the server's `formatError`. */
+  /** Handles an HTTP request that has passed validation. The server's `formatError` turns errors into responses. */
   handle(request: HttpRequest): HttpResponse | Promise<HttpResponse>
 }
 
 export interface HttpRequest {
   /** The path as the client sent it: still percent-encoded, and without the query. */
   readonly path: string
-  /** The text after the `?`, still percent-encoded. */
+  /** The URL's query string without the `?`, still percent-encoded. */
   readonly query: string
-  /** The headers by their names in lower case. */
+  /** The HTTP request headers, keyed by lower-case name. */
   readonly headers: Readonly<Record<string, string | string[] | undefined>>
   /** The route's parameters, converted to the types of their schemas. */
   readonly parameters: Readonly<Record<string, unknown>>
-  /** One of the route's media types; empty if there is no body. */
+  /** The request's Content-Type without parameters, which is one that the route accepts; empty without a body. */
   readonly mediaType: string
-  /** The parsed body; undefined if there is none. Read it, and `bodyText`, before the handler first awaits. */
+  /** The parsed JSON request body, if any. It and `bodyText` are cleared when the handler first awaits. */
   readonly body: unknown
-  /** The body before parsing, which still has every digit of its numbers. */
+  /** The raw text of the request body, for handlers that must not round large JSON numbers. */
   readonly bodyText: string
   readonly isSecure: boolean
   /** Whether the client has closed the connection, so that a response cannot reach it. */
@@ -85,13 +85,13 @@ export interface HttpRequest {
   onAbort(listener: () => void): () => void
   /** The IP address at the other end of the connection. */
   readonly remoteAddress: string
-  /** The result of the server's `authenticate`. */
+  /** The authenticated user, as returned by the server's `authenticate` hook. */
   readonly caller: unknown
 }
 
-/** The body of a response that is written over time. Its connection is closed afterwards. */
+/** The body of a streamed HTTP response. The connection is closed when the body ends. */
 export interface ResponseSink {
-  /** Calls `onWritten` once the operating system has the text. It may never be called if the connection closes. */
+  /** Streams text to the client. `onWritten` runs once the kernel has it, but maybe never if the connection closes. */
   write(text: string, onWritten: () => void): void
   end(): void
   /** Closes the connection and discards what is not yet sent. */
@@ -105,7 +105,7 @@ export interface HttpResponse {
   readonly contentType?: string
   readonly body?: string
   readonly headers?: Readonly<Record<string, string>>
-  /** Replaces `body`. Always called, even if the client has gone away. */
+  /** Streams the response instead of sending `body`. Always called, even if the client has disconnected. */
   readonly stream?: (sink: ResponseSink) => void
   /**
    * Called once: with true if the operating system accepted the whole response and the whole request has arrived, or

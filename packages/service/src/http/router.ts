@@ -5,7 +5,7 @@ import { HttpError } from './http-error.ts'
 import type { HttpMethod, Route } from './route.ts'
 
 const METHODS: readonly HttpMethod[] = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
-/** Longer than any valid parameter, so that the route's schema reports the error and names the parameter. */
+/** The router's limit on a path parameter is generous, so that schema validation reports a long one by its name. */
 const PARAMETER_LENGTH_MAX = 16_384
 
 /**
@@ -20,9 +20,9 @@ export function createRouter(routes: readonly Route[], dispatcher: Dispatcher): 
   const rejectUnrouted = (request: IncomingMessage, response: ServerResponse): void => {
     const url = request.url!
     const matches = METHODS.map((method) => router.find(method, url))
-    // The router checks a URL only for a method that has routes. An invalid URL gives a match without a route.
+    // The router validates URLs only for methods with routes, so try all: an invalid URL matches without a route.
     if (matches.some((match) => match?.store === null)) return rejectUrl(url, request, response)
-    // RFC 10008 requires this check.
+    // RFC 10008 requires a server to reject an HTTP QUERY request that has no Content-Type.
     if (request.method === 'QUERY' && request.headers['content-type'] === undefined)
       return dispatcher.reject(response, new HttpError('badRequest', 'The request is not valid.'))
     const allowed = METHODS.filter((_, index) => matches[index] !== null).join(', ')

@@ -37,7 +37,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
     stop: async (clock, graceMs) => {
       dispatcher.isStopping = true
       const closed = new Promise((resolve) => server.close(resolve))
-      // Node.js waits for connections that have sent nothing, such as those that browsers open in advance.
+      // Close connections that have sent nothing, such as a browser's preconnects, or Node.js would wait for them.
       for (const socket of sockets) if (socket.bytesRead === 0) socket.destroy()
       const timer = clock.setTimer(graceMs, () => sockets.forEach((socket) => socket.destroy()))
       await closed
@@ -106,7 +106,7 @@ const listenFailures: Readonly<Record<string, NetFailure>> = {
 
 function listen(server: Server, address: Address): Promise<number> {
   return new Promise((resolve, reject) => {
-    // The listener stays, so that a later failure to accept one connection does not end the process.
+    // The error handler stays after startup, so that a failure to accept one connection does not crash the process.
     server.on('error', (error: NodeJS.ErrnoException) => {
       const message = `listen on ${addressText(address)}: ${error.message}`
       reject(new NetError(listenFailures[error.code ?? ''] ?? 'NET_IO', message, { cause: error }))

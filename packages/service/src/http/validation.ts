@@ -29,7 +29,7 @@ export class Validator {
     return values
   }
 
-  /** Throws `HttpError`. */
+  /** Checks a request body against its JSON schema, and throws `HttpError` for the first violation. */
   validateBody(schema: JsonSchema, body: unknown): void {
     const error = this.#check(schema, body)
     if (error === undefined) return
@@ -53,7 +53,7 @@ export class Validator {
     }
     if (validate(value)) return undefined
     const error = validate.errors![0]!
-    // The error refers to the body, which would otherwise stay in memory until the next request.
+    // The validator's last error references the request body, so clear it to let the body be garbage collected.
     validate.errors = null
     return error
   }

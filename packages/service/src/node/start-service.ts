@@ -11,9 +11,9 @@ import { explainStartFailure } from '../start-failure.ts'
 export interface StartServiceOptions {
   readonly sources: Omit<SettingsSources, 'readFile'>
   readonly logger: Logger
-  /** Samsa's version. */
+  /** The version of Samsa that the service reports. */
   readonly version: string
-  /** Whether to log the cluster's address and where it was set. */
+  /** Whether to log the bootstrap servers at startup, and where they were configured. */
   readonly logsCluster?: boolean
 }
 
