@@ -1,6 +1,6 @@
 import { flowKeys, topicKeys } from '../flow/keys.table.ts'
 
-/** The keys that only the checkpoint connector has. */
+/** The config keys that only the checkpoint connector has. */
 export const ownCheckpointKeys = {
   groups: {
     type: 'list',

@@ -18,12 +18,12 @@ export type CheckpointConfig = ConfigOf<typeof checkpointKeys>
 
 const REPLICATION_KEY = 'checkpoints.topic.replication.factor'
 
-/** Throws `ConfigError`. */
+/** Builds the filter of `groups` and `groups.exclude`. Throws `ConfigError` for an invalid pattern. */
 export function compileGroupFilter(config: CheckpointConfig): NameFilter {
   return compileFilter('groups', config.groups, config['groups.exclude'])
 }
 
-/** Yields a plan whenever the groups that consume the flow's topics change. */
+/** Yields new task configs whenever the set of groups that consume the mirrored topics changes. */
 export async function* planCheckpoints(
   context: ConnectorContext<CheckpointConfig>,
   tasksMax: number,
@@ -56,7 +56,7 @@ export async function* planCheckpoints(
     for (let attemptsCount = 0; !signal.aborted;) {
       const result = await problems.attempt(`find the groups of ${flow.source.alias}`, refresh)
       const plan = assignGroups(groups, tasksMax)
-      // During an outage, the tasks keep their groups.
+      // If listing the groups failed, as during an outage, the checkpoint tasks keep their assigned groups.
       if (result !== 'failed' && JSON.stringify(plan) !== planText) {
         planText = JSON.stringify(plan)
         yield plan
@@ -72,7 +72,7 @@ export async function* planCheckpoints(
   }
 }
 
-/** Resolves with the problems. */
+/** Creates the checkpoint connector's internal topics. Resolves with a message for each one that is rejected. */
 async function createTopics(admin: Admin, flow: Flow, config: CheckpointConfig): Promise<string[]> {
   const { policy, source, target } = flow
   const common = {
@@ -83,7 +83,7 @@ async function createTopics(admin: Admin, flow: Flow, config: CheckpointConfig):
   const problems = [
     await ensureInternalTopic(admin, { ...common, name: policy.checkpointsTopic(source.alias) }),
   ]
-  // Synced offsets are marked in the offset map, and a flow that exists only for failback has no source connector.
+  // Syncing group offsets needs the offset map topic, and a failback-only flow has no source connector to create it.
   if (intervalMsOf(config, 'sync.group.offsets') < Infinity) {
     const map = { name: policy.offsetMapTopic(source.alias), configs: OFFSET_MAP_CONFIGS }
     problems.push(await ensureInternalTopic(admin, { ...common, ...map }))
@@ -96,7 +96,7 @@ export function assignGroups(groups: readonly string[], tasksMax: number): TaskP
   const sorted = groups.toSorted()
   return Array.from({ length: tasksCount }, (_, task) => {
     const own = sorted.filter((_group, at) => at % tasksCount === task)
-    // A list is split at commas and trimmed, and the worker would replace `${…}` in it.
+    // Some group IDs need encoding: a list config is split at commas and trimmed, and the worker replaces `${…}`.
     const isPlain = (group: string): boolean => /^[^,$]+$/.test(group) && group === group.trim()
     const encoded = own.filter((group) => !isPlain(group)).map((it) => `=${encodeURIComponent(it)}`)
     return {
@@ -110,7 +110,7 @@ export function assignGroups(groups: readonly string[], tasksMax: number): TaskP
 export function assignedGroupsOf(
   config: Pick<CheckpointConfig, 'task.assigned.groups' | 'samsa.task.assigned.groups'>,
 ): readonly string[] {
-  // The first character keeps the empty group ID from vanishing.
+  // Each encoded group ID starts with `=`, so that an empty ID is not dropped from the list config.
   const encoded = config['samsa.task.assigned.groups'].map((it) => decodeURIComponent(it.slice(1)))
   return [...config['task.assigned.groups'], ...encoded]
 }

@@ -114,7 +114,7 @@ async function syncIdleGroups(
       await syncGroup(target, group, offsets, { warn })
     } catch (error) {
       if (!(error instanceof ClientError) || error.code !== 'CLIENT_REFUSED') throw error
-      // The coordinator rejects the commit if a member has joined meanwhile.
+      // NON_EMPTY_GROUP needs no warning: a consumer has joined the group on the target since it was found idle.
       if (error.errorCode !== ErrorCode.NON_EMPTY_GROUP)
         warn(`cannot sync the offsets of group ${group} to ${target.alias}: ${error.message}`)
     }

@@ -44,7 +44,7 @@ const EPOCH_STARTS_MAX = 16
 const REPLACED_LOG =
   "is not the log that was read before, as after a restore from a backup. Records written since then may have been skipped. To copy them, lower the connector's offset"
 
-/** The `read` of the source connector: copies a task's partitions until the signal is aborted. */
+/** Runs a MirrorSourceConnector task: copies its partitions until the signal is aborted. */
 export async function* copyPartitions(
   context: SourceContext<CopyConfig>,
 ): AsyncGenerator<TrackedBatch> {
@@ -58,7 +58,7 @@ export async function* copyPartitions(
       `Records are decoded and converted, because ${worker.changedBy} is not org.apache.kafka.connect.converters.ByteArrayConverter. For an exact copy, set key.converter, value.converter and header.converter to that class. The default header converter turns header values into base64.`,
     )
   }
-  // The worker aborts the signal only after the last acknowledgement, which may still cause a sync.
+  // The last acknowledgement may still cause an offset sync, so their writer closes on the abort, which comes later.
   const syncs = config['emit.offset-syncs.enabled'] ? new OffsetSyncWriter(task) : undefined
   signal.addEventListener('abort', () => void syncs?.close())
   try {
@@ -79,7 +79,7 @@ function adjustClients(flow: Flow, worker: TrackingContext): Flow {
     }
     const consumer: ConsumerOptions = {
       ...FETCH_DEFAULTS,
-      // Otherwise the records of aborted transactions would become committed records on the target.
+      // With `read_uncommitted`, records of aborted transactions would become committed records on the target.
       isolationLevel: worker.isExactlyOnce ? 'read_committed' : 'read_uncommitted',
       ...clients.consumer,
       onStall,
@@ -89,7 +89,7 @@ function adjustClients(flow: Flow, worker: TrackingContext): Flow {
   return { ...flow, source: adjust(flow.source), target: adjust(flow.target) }
 }
 
-/** Moves fetched batches to the outbox, and decides where to continue if the source's log has changed. */
+/** Fetches source batches for the worker to produce, and decides where to resume if the source's log has changed. */
 class Copier {
   readonly #task: CopyTask
   readonly #syncs: OffsetSyncWriter | undefined
@@ -131,7 +131,7 @@ class Copier {
     const pollMs = Math.min(Math.max(config['consumer.poll.timeout.ms'], POLL_MS_MIN), POLL_MS_MAX)
     void this.#watcher.run()
     while (!signal.aborted) {
-      // These are read before the poll, so that all that was fetched from a deleted topic is still copied.
+      // Deleted topics are determined before the poll, so that what was already fetched from them is still copied.
       const { failure, restartCause } = this.#watcher
       const deleted = this.#watcher.deleted.difference(this.#deletedTopics)
       const fetched = await this.#reader.poll(pollMs)
@@ -213,9 +213,9 @@ class Copier {
       copy.readOffset = nextOffset
       outbox.add({ kind: 'progress', copy, nextOffset, lastEpoch })
     }
-    // A transform or converter might keep views of decoded records.
+    // Fetch buffers are not reused if records were decoded, because a transform or converter might keep views of them.
     if (outbox.isEmpty || this.#task.worker.changedBy !== undefined) return
-    // A batch is a view of all that was fetched of its partition, including aborted records.
+    // One batch keeps its partition's whole fetched buffer in memory, including aborted records.
     const heldBytes = results.reduce((sum, { batches }) => sum + (batches[0]?.bytes.length ?? 0), 0)
     outbox.onUnused(heldBytes, () => this.#reader.recycle(results))
   }
@@ -229,7 +229,7 @@ class Copier {
     }
   }
 
-  /** Finds the offsets at which stopped partitions continue. Throws if one cannot. */
+  /** Resumes partitions whose fetch hit truncation, corruption or an error. Throws if one cannot continue. */
   async #resume(stopped: readonly FetchedBatches[]): Promise<void> {
     if (stopped.length === 0) return
     const copies = stopped.map((fetched) => this.#copies.get(partitionNameOf(fetched))!)
@@ -240,7 +240,7 @@ class Copier {
       const stop = stopped[index]!.stop!
       if (stop.kind === 'corrupt') this.#skipCorrupt(copy, stop.nextOffset, stop.reason)
       else if (stop.kind === 'truncated') {
-        // The leader knows where the shared epoch ends in its own log. In the log that was read, it may end earlier.
+        // The leader reports where the last common epoch ends in its log. In the log read before, it may end earlier.
         const nextStart = copy.epochStarts.find(({ epoch }) => epoch > stop.epoch)?.offset
         const offset = Math.min(stop.endOffset, nextStart ?? Infinity, copy.readOffset)
         this.#rewind(copy, offset, 'was truncated, as after an unclean leader election')
@@ -278,7 +278,7 @@ class Copier {
     for (const [index, copy] of copies.entries()) {
       const [start, end] = [starts[index]!, ends[index]!]
       if (copy.readOffset >= start && copy.readOffset <= end) {
-        // The leader has rejected the epoch, or its log has grown back since. Where the logs differ is unknown.
+        // OFFSET_OUT_OF_RANGE for an offset in range: the leader rejected the epoch, or its log has grown back since.
         this.#rewind(copy, copy.readOffset, REPLACED_LOG)
         continue
       }

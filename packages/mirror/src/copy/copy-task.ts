@@ -9,7 +9,7 @@ export type CopyConfig = ConfigOf<typeof flowKeys & typeof topicKeys> & {
   readonly 'consumer.poll.timeout.ms': number
 }
 
-/** What all parts of one call of a source task's `read` share. */
+/** The context that the components of a running MirrorSourceConnector task share. */
 export interface CopyTask {
   readonly context: SourceContext<CopyConfig>
   readonly worker: TrackingContext

@@ -27,7 +27,7 @@ import type { OffsetSyncWriter } from './offset-syncs.ts'
 import type { PartitionCopy } from './partition-copy.ts'
 import type { Packed } from './repack.ts'
 
-/** Something that happened to a partition, which counts only once everything before it is on the target. */
+/** Records or an event of a source partition, applied only once all earlier records have a produce result. */
 export type Entry = { readonly copy: PartitionCopy } & (
   | { readonly kind: 'start' }
   | {
@@ -38,7 +38,7 @@ export type Entry = { readonly copy: PartitionCopy } & (
       readonly sizeOf: (index: number) => number
     }
   | { readonly kind: 'progress'; readonly nextOffset: number; readonly lastEpoch: number }
-  /** The source cannot deliver the offsets before `nextOffset`. */
+  /** The source offsets before `nextOffset` cannot be copied, because they are deleted or corrupt. */
   | { readonly kind: 'lost'; readonly nextOffset: number; readonly cause: string }
   | { readonly kind: 'rewound'; readonly nextOffset: number; readonly cause: string }
   | { readonly kind: 'deleted' }
@@ -46,7 +46,6 @@ export type Entry = { readonly copy: PartitionCopy } & (
 
 type RecordsEntry = Extract<Entry, { kind: 'records' }>
 
-/** Follows what the target has acknowledged, and derives the offsets, the offset map and the loss reports from it. */
 export class Ledger {
   readonly #task: CopyTask
   readonly #syncs: OffsetSyncWriter | undefined
@@ -59,14 +58,14 @@ export class Ledger {
     this.#syncs = syncs
   }
 
-  /** Call it before the first entry. */
+  /** Starts recording the target offset of each copied record. Must be called before any partition starts. */
   enableOffsetMap(): void {
     assert(this.#map === undefined, 'the offset map is enabled twice')
     assert(this.#changed.size === 0, 'the offset map is enabled after copying has started')
     this.#map = new OffsetMapWriter()
   }
 
-  /** Applies the entries of one batch. Throws if the target has rejected a record that may not be skipped. */
+  /** Applies the produce results of one batch. Throws if the target has rejected a record that may not be skipped. */
   apply(
     entries: readonly Entry[],
     ranges: readonly SentRange[],
@@ -132,7 +131,7 @@ export class Ledger {
     const { upstream, count } = part
     const route = routeOf(copy.route, range)
     const isKnown = range.baseOffset >= 0
-    // Without an offset from the broker, the lowest possible one keeps translated offsets from skipping records.
+    // If the broker reported no base offset, assume the lowest possible, so that translated offsets skip no records.
     const downstream = isKnown ? range.baseOffset + index - range.firstIndex : copy.downstream
     if (route === copy.route) {
       if (downstream < copy.downstream) this.#reportTargetLoss(copy, downstream)
@@ -155,7 +154,7 @@ export class Ledger {
       )
   }
 
-  /** Returns an error if it can say more than the worker's. */
+  /** Handles records whose write failed. Returns an error if there is better advice than the worker's own error. */
   #onFailed(
     { copy, sizeOf }: RecordsEntry,
     { error, isRejected, topic }: SentRange,
@@ -198,7 +197,7 @@ export class Ledger {
     const skipping = worker.isExactlyOnce
       ? 'With exactly-once, no record can be skipped.'
       : 'To skip such records, set errors.tolerance=all.'
-    // Not a `DataError`, so that the task restarts: the target accepts the record once its configs have changed.
+    // A `DataError` would prevent task restarts, but the target may accept the record once its configs have changed.
     return new Error(`Copying has stopped: ${describe()} ${skipping}`, { cause: error })
   }
 
@@ -296,21 +295,21 @@ export class Ledger {
   }
 }
 
-/** Consecutive source records with the same result. */
+/** Consecutive source records with the same produce result. */
 interface Part {
   readonly upstream: number
   readonly count: number
   readonly epoch: number
 }
 
-/** Returns the route that a transform gave to records. The ID of another topic than the usual one is unknown. */
+/** Returns where records were really written, which a transform may change. Another topic's ID is left empty. */
 function routeOf(route: Route, { topic, partition }: SentRange): Route {
   if (topic === route.remoteTopic && partition === route.remotePartition) return route
   const remoteTopicId = topic === route.remoteTopic ? route.remoteTopicId : ''
   return { ...route, remoteTopic: topic, remotePartition: partition, remoteTopicId }
 }
 
-/** `to` is excluded. */
+/** Formats the offsets from `from` up to, but excluding, `to` for a message. */
 function describeOffsets(from: number, to: number): string {
   return to === from + 1 ? `offset ${from}` : `offsets ${from} to ${to - 1}`
 }

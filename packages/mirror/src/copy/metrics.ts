@@ -1,7 +1,7 @@
 import type { Clock } from '@samsa/base'
 import type { PluginMetrics } from '@samsa/connect/api'
 
-/** Rates and statistics cover the current window and the one before, as in Apache Kafka. */
+/** Rate, min, max and average metrics cover the current sample window and the one before, as in Apache Kafka. */
 const WINDOW_MS = 30_000
 const APACHE_PREFIX = 'kafka_connect_mirror_mirrorsourceconnector'
 
@@ -38,7 +38,7 @@ export class PartitionMetrics {
   #current = new Window()
   #previous = new Window()
 
-  /** The age and the latency are undefined for records without a timestamp. */
+  /** Adds copied records to the metrics. Age and latency are undefined for records without a timestamp. */
   onCopied(records: number, bytes: number, ageMs?: number, latencyMs?: number): void {
     this.records += records
     this.bytes += bytes
@@ -54,7 +54,7 @@ export class PartitionMetrics {
     this.#current = new Window()
   }
 
-  /** In the order of `families`. */
+  /** Returns the partition's metric values, in the order in which `families` declares the metrics. */
   values(elapsedMs: number): readonly (number | undefined)[] {
     const [current, previous] = [this.#current, this.#previous]
     const rate = (name: 'records' | 'bytes'): number =>

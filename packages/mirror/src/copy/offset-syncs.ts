@@ -3,7 +3,7 @@ import { Producer } from '@samsa/client'
 import { encodeOffsetSync, type OffsetSync } from '../flow/formats.ts'
 import type { CopyTask } from './copy-task.ts'
 
-/** A sync that is not due by `offset.lag.max` waits this long, so that a trickle of records causes few syncs. */
+/** An offset sync that `offset.lag.max` does not force waits this long, so that a trickle of records causes few. */
 const DELAY_MS = 10_000
 const CLOSE_MS_MAX = 1000
 const WARNING_INTERVAL_MS = 600_000
@@ -31,7 +31,7 @@ export class OffsetSyncWriter {
     this.#pending.set(partitionNameOf(sync), sync)
   }
 
-  /** Sends the syncs that are due, unless earlier ones are still in flight. */
+  /** Sends the offset syncs that are due, unless earlier ones are still in flight. */
   sendDue(): void {
     if (this.#pending.size === 0 || this.#sending !== undefined || this.#closing !== undefined)
       return

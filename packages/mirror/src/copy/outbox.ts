@@ -7,15 +7,15 @@ import type { PartitionCopy } from './partition-copy.ts'
 import { repack, type Span, visitRecords } from './repack.ts'
 import { toUuid } from './topic-watcher.ts'
 
-/** A batch for the worker ends after this many decoded bytes, which limits memory and the time without a pause. */
+/** A batch for the Connect worker ends after this many decoded bytes, to limit memory and event loop stalls. */
 const DECODED_BYTES_MAX = 2 * 1024 * 1024
-/** Re-encoded records take less memory, and a larger batch lets more partitions share the requests. */
+/** Re-encoded records take less memory than decoded ones, so more are sent at once and partitions share requests. */
 const REENCODED_BYTES_MAX = 8 * 1024 * 1024
 /** An estimate of the memory that a decoded record needs besides its bytes. */
 const RECORD_OVERHEAD_BYTES = 200
 const BYTES: Schema = { type: 'bytes', isOptional: true }
 
-/** Collects the records and the ledger entries of the next batch for the worker. */
+/** Collects the next batch that a mirror task hands to the Connect worker, with the source offsets of its records. */
 export class Outbox {
   readonly #task: CopyTask
   readonly #ledger: Ledger
@@ -26,7 +26,7 @@ export class Outbox {
   #decodedBytes = 0
   #heldBytes = 0
   #release: (() => void) | undefined
-  /** Whether the target has acknowledged all batches since the last release. Others may still be in a socket's queue. */
+  /** Whether all batches from the current fetch buffers were acknowledged. If not, a socket may still use them. */
   #isAcknowledged = true
 
   constructor(task: CopyTask, ledger: Ledger) {
@@ -43,7 +43,7 @@ export class Outbox {
     this.#entries.push(entry)
   }
 
-  /** Adds fetched batches as they are if possible, and yields whenever the outbox is full. */
+  /** Queues fetched batches without decoding them if possible. Yields a batch for the worker at the size limit. */
   *addRaw(
     copy: PartitionCopy,
     { batches, offset }: FetchedBatches,
@@ -64,7 +64,7 @@ export class Outbox {
     }
   }
 
-  /** Adds the records of fetched batches for the transforms and converters, and yields whenever the outbox is full. */
+  /** Queues decoded records for the transforms and converters. Yields a batch for the worker at the size limit. */
   *addDecoded(copy: PartitionCopy, { batches, offset }: FetchedBatches): Generator<TrackedBatch> {
     const { remoteTopic: topic, remotePartition: partition } = copy.route
     const readAtMs = this.#task.clock.wallMs()
@@ -104,7 +104,7 @@ export class Outbox {
     }
   }
 
-  /** Calls `release` once the bytes of all batches that were added since the last call are certainly unused. */
+  /** Calls `release` to reuse the fetch buffers once the target has acknowledged all batches that point into them. */
   onUnused(heldBytes: number, release: () => void): void {
     this.#heldBytes = heldBytes
     this.#release = release

@@ -3,7 +3,7 @@ import type { OffsetFields, SourceOffset } from '@samsa/connect/api'
 import type { Route } from '../offsets/run.ts'
 import type { PartitionMetrics } from './metrics.ts'
 
-/** A stored source offset. Apache's MirrorMaker stores no IDs and no epoch. */
+/** A stored source offset. Apache's MirrorMaker stores no topic IDs and no leader epoch. */
 export interface StoredPosition {
   readonly nextOffset: number
   readonly lastEpoch: number
@@ -18,7 +18,7 @@ export interface CopyStart {
   /** The remote partition's end offset. */
   readonly downstream: number
   readonly stored: StoredPosition | undefined
-  /** The cluster on which the topic is no longer the one of the stored offset. */
+  /** The cluster on which the topic was recreated since the source offset was stored, if any. */
   readonly recreatedOn: 'source' | 'target' | undefined
 }
 
@@ -32,7 +32,7 @@ export function sourcePartitionOf(
 export function decodePosition(fields: OffsetFields | undefined): StoredPosition | undefined {
   const { offset, samsa_topic_id, samsa_remote_topic_id, samsa_leader_epoch } = fields ?? {}
   const topicId = typeof samsa_topic_id === 'string' ? samsa_topic_id : undefined
-  // Apache takes a negative offset for none. With a topic ID, -1 is the position before the first record.
+  // Apache's MirrorMaker treats a negative stored offset as none. With a topic ID, -1 means before the first record.
   if (typeof offset !== 'number' || offset < (topicId === undefined ? 0 : -1)) return undefined
   return {
     nextOffset: offset + 1,
@@ -48,9 +48,9 @@ export class PartitionCopy {
   readonly route: Route
   readonly name: string
   readonly metrics: PartitionMetrics
-  /** Whether the source has responded to a fetch, which proves that the route's topic ID is not stale. */
+  /** Whether the source has responded to a fetch, which proves that the known topic ID is not stale. */
   isConfirmed = false
-  /** The offset after the last one that was read. */
+  /** The next offset to fetch from the source partition. */
   readOffset: number
   /** The source partition's end at the last fetch; -1 if unknown. */
   endOffset = -1
@@ -61,7 +61,7 @@ export class PartitionCopy {
   copiedEpoch: number
   /** The offset after the last record that was written to the remote partition. */
   downstream: number
-  /** Set after a failed write, from which on `copiedOffset` must not move. */
+  /** Set after a failed write. The partition's source offset must then not advance, or records would be skipped. */
   hasFailed = false
 
   constructor(start: CopyStart, metrics: PartitionMetrics) {
@@ -74,7 +74,7 @@ export class PartitionCopy {
     this.downstream = start.downstream
   }
 
-  /** `offset` is the last one that needs no copying, so that Apache's MirrorMaker can resume after it too. */
+  /** Returns the source offset to store: the last one done, not the next, as Apache's MirrorMaker expects. */
   toSourceOffset(alias: string): SourceOffset {
     const { topicId, remoteTopicId } = this.route
     const offset = {

@@ -12,9 +12,9 @@ import {
 const BATCHES_IN_FLIGHT = 5
 /** A merged batch is closed at this size before compression, which is a quarter of the default `max.message.bytes`. */
 const MERGED_BYTES_MAX = 256 * 1024
-/** Below this size, a batch's share of a request costs more than encoding it again, however near the target is. */
+/** In a backlog, batches below this size are cheaper to merge than to send singly, however near the target is. */
 const SMALL_BYTES_MIN = 2048
-/** The same without compression, where merging only copies records and saves the target more than it costs. */
+/** Uncompressed batches are worth merging up to this larger size, because merging them only copies records. */
 const SMALL_UNCOMPRESSED_BYTES_MIN = 32 * 1024
 
 /** Records with consecutive offsets, from one batch of the source. */
@@ -56,7 +56,7 @@ export function isBacklog(batches: readonly BatchView[]): boolean {
   return batches.length > BATCHES_IN_FLIGHT
 }
 
-/** Whether a producer may send a stored batch as it is, and the target then has the same records. */
+/** Whether a fetched batch can be produced without re-encoding, and still give the target the same records. */
 function canPassThrough(batch: BatchView, from: number): boolean {
   const hasGaps = batch.recordsCount !== batch.lastOffsetDelta + 1
   return batch.baseOffset >= from && !hasGaps && !batch.isLogAppendTime && !batch.hasDeleteHorizon

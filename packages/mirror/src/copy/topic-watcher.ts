@@ -8,7 +8,7 @@ import { type CopyTask, hasRouter } from './copy-task.ts'
 import { type CopyStart, decodePosition, sourcePartitionOf } from './partition-copy.ts'
 
 const CHECK_INTERVAL_MS = 5000
-/** The interval while a partition has not started. The task's status needs its cause repeated this often. */
+/** How often metadata is checked while a partition cannot start. Each check renews the cause in the task's status. */
 const WAITING_INTERVAL_MS = 1000
 /** The connector creates the offset map topic before it plans tasks, but a broker may take a moment to know it. */
 const MAP_CHECKS_MAX = 5
@@ -18,7 +18,7 @@ type Topics = Outcomes<TopicDescription>
 export interface WatcherListener {
   /** Called once before the first partition starts, if the task is to write the offset map. */
   onOffsetMap(): void
-  /** If it rejects, the partitions are offered again. */
+  /** Starts copying partitions that exist on both clusters. After a retriable error, the next check calls it again. */
   onStart(starts: readonly CopyStart[]): Promise<void>
 }
 
@@ -26,7 +26,7 @@ export interface WatcherListener {
 export class TopicWatcher {
   /** The shortest time that a request to the target has taken. */
   roundTripMs: number = Infinity
-  /** The source topics that were deleted after they had started. */
+  /** The source topics that were deleted after the task had started to copy them. */
   readonly deleted: Set<string> = new Set()
   /** Why the task must start again from its stored offsets. */
   restartCause: string | undefined
@@ -37,7 +37,7 @@ export class TopicWatcher {
   readonly #target: Admin
   readonly #topics: readonly string[]
   readonly #isRouted: boolean
-  /** One route of each topic that has started. */
+  /** The names and topic IDs, on both clusters, of each topic whose copying has started. */
   readonly #started = new Map<string, Route>()
   #waiting: readonly TopicPartition[]
   #hasMap: boolean | undefined
@@ -54,7 +54,7 @@ export class TopicWatcher {
     this.#isRouted = hasRouter(properties)
   }
 
-  /** Never rejects. */
+  /** Polls both clusters' metadata until the task stops. A fatal error is stored in `failure`, not thrown. */
   async run(): Promise<void> {
     const { clock, context } = this.#task
     while (!context.signal.aborted && this.restartCause === undefined) {
@@ -76,7 +76,7 @@ export class TopicWatcher {
       this.#source.describeTopics(this.#topics),
       this.#target.describeTopics([...remoteTopics, mapTopic]),
     ])
-    // A starting process is busy, and one slow response would make it merge batches until the next check.
+    // The round trip is measured four times at startup, where one slow response would cause needless batch merging.
     for (let left = this.roundTripMs === Infinity ? 4 : 1; left > 0; left--) {
       const sentAtMs = clock.monotonicMs()
       await this.#target.describeTopics([])
@@ -205,7 +205,7 @@ export function offsetOf(outcome: Awaited<ReturnType<Admin['listOffsets']>>[numb
   throw outcome.failure
 }
 
-/** The clients use the zero UUID where a route has an empty ID. */
+/** Converts a topic ID for the Kafka clients, which expect the zero UUID, not '', for an unknown ID. */
 export function toUuid(topicId: string): Uuid {
   return topicId === '' ? ZERO_UUID : (topicId as Uuid)
 }

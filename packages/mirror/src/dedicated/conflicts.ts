@@ -4,14 +4,14 @@ import { ReplicationPolicy } from '../flow/replication-policy.ts'
 import { keepsNames, sharesAddress } from './planned-flow.ts'
 import { selectTopics } from './stored-flows.ts'
 
-/** Lets a later run recognize the source under another address. */
+/** Stores the source's cluster ID in the connector config, so that a later run recognizes it at another address. */
 export const CLUSTER_ID_KEY = 'samsa.source.cluster.id'
 const SHOWN_MAX = 3
 
 export interface KnownCluster {
   readonly clusterId: string
   readonly servers: string
-  /** The configs of the flows that have run into this cluster. */
+  /** The stored connector configs of the mirrors that have had this cluster as their target. */
   readonly flows: readonly Properties[]
 }
 
@@ -24,11 +24,11 @@ export interface PlannedRun {
   readonly target: KnownCluster
   /** The topics that have stored offsets under the source's alias, each with its ID if that was stored too. */
   readonly copied: ReadonlyMap<string, string | undefined>
-  /** The remote topics that have records and must not get others. */
+  /** The remote topics that already have records, into which the mirror must not mix those of another origin. */
   readonly filled: readonly string[]
 }
 
-/** Returns why the run would repeat, skip or mix records. Nobody has reviewed a file, so the clusters must tell. */
+/** Returns why a mirror started from flags would repeat, skip or mix records, judging by what the clusters store. */
 export function findConflict(run: PlannedRun): string | undefined {
   const own = run.target.flows.find((each) => aliasOf(each) === aliasOf(run.config))
   return (
@@ -44,14 +44,14 @@ export function remoteTopicsOf(config: Properties, topics: readonly string[]): r
   return topics.map((topic) => policy.remoteTopic(topic))
 }
 
-/** Stored offsets belong to an alias, whatever cluster they were read from and whatever topic they were written to. */
+/** Detects a source alias reused for another cluster or naming policy, which would resume from the wrong offsets. */
 function findAliasConflict(
   { config, copied, source }: PlannedRun,
   own: Properties,
 ): string | undefined {
   const servers = own['source.cluster.bootstrap.servers']
   const ids = [...copied.values()].filter((id) => id !== undefined)
-  // The cluster ID is no proof, because all containers of an image may have the same one.
+  // Equal cluster IDs do not prove that it is the same cluster: all containers of an image may share one ID.
   const isOther =
     (own[CLUSTER_ID_KEY] ?? source.clusterId) !== source.clusterId ||
     (!sharesAddress(servers, source.servers) &&
@@ -76,7 +76,7 @@ function findSecondCopy({ config, source, target, topics }: PlannedRun): string 
   )
 }
 
-/** Prefixes prevent a loop only if both flows use them, with the same aliases. */
+/** Detects a loop with an opposite mirror. Topic prefixes prevent one only if both use them, with the same aliases. */
 function findCopyBack({ config, source, target, topics }: PlannedRun): string | undefined {
   const isPaired = (other: Properties): boolean =>
     !keepsNames(config) &&
@@ -96,7 +96,7 @@ function findMerge(
   { config, copied, filled, topics }: PlannedRun,
   own: Properties | undefined,
 ): string | undefined {
-  // The last run may have written records and stopped before it stored an offset.
+  // Topics that the last run selected count as this mirror's: it may have written records but stored no offset yet.
   const known = new Set([...copied.keys(), ...(own ? selectTopics(own, topics) : [])])
   const fresh = topics.filter((topic) => !known.has(topic))
   const names = [...new Set(remoteTopicsOf(config, fresh)).intersection(new Set(filled))].sort()

@@ -17,11 +17,11 @@ export interface InspectedFlow {
 
 export interface FailoverOutcome {
   readonly results: readonly FailoverResult[]
-  /** A sentence for each group that could not be moved. */
+  /** An error message for each consumer group that could not be failed over. */
   readonly failures: readonly string[]
 }
 
-/** Each failover has its own connections, and its own wait for a source that is down. */
+/** Limits concurrent group failovers. Each has its own connections, and its own wait for a source that is down. */
 const GROUPS_AT_ONCE_MAX = 16
 
 /** Reads what a status or a failover needs from a connector's config. Rejects with `ConfigError`. */
@@ -42,7 +42,7 @@ export async function inspectFlow(
   return { flow: await readFlow(config, properties, builtIn), filters }
 }
 
-/** A group that cannot be moved does not stop the others. */
+/** Commits the groups' translated offsets on the target. A group that fails does not stop the others. */
 export async function failOverGroups(
   { filters, flow }: InspectedFlow,
   groupIds: readonly string[],

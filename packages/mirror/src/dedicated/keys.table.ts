@@ -2,14 +2,14 @@ import { flowKeys, topicKeys } from '../flow/keys.table.ts'
 
 export const REST_KEY = 'dedicated.mode.enable.internal.rest'
 
-/** The simple class names, which are also the connectors' names. */
+/** The simple class names of MirrorMaker's connectors, which dedicated mode also uses as connector names. */
 export const connectorNames = [
   'MirrorSourceConnector',
   'MirrorHeartbeatConnector',
   'MirrorCheckpointConnector',
 ] as const
 
-/** The keys without a prefix that reach all connectors, apart from `ssl.*`, `sasl.*` and those of the plug-ins' tables. */
+/** Unprefixed `mm2.properties` keys passed to all connectors, besides `ssl.*`, `sasl.*` and those they declare. */
 export const sharedConnectorKeys: readonly string[] = [
   ...Object.keys(flowKeys),
   ...Object.keys(topicKeys),
@@ -39,7 +39,7 @@ export const sharedConnectorKeys: readonly string[] = [
   'transforms',
 ]
 
-/** The starts of the keys without a cluster's alias that reach all workers. */
+/** An `mm2.properties` key that starts with one of these, without a cluster alias, is passed to all workers. */
 export const sharedWorkerPrefixes: readonly string[] = [
   'offset.storage',
   'config.storage',
@@ -59,6 +59,6 @@ export const PORT_KEY: RegExp =
 /** Matches the properties that all clients of a cluster inherit. */
 export const CONNECTION_KEY: RegExp = /^(bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)/
 
-/** Matches the keys that a connector understands, but only with the prefix of a flow. */
+/** Matches the connector keys that take effect in `mm2.properties` only after a flow's prefix, such as `A->B.`. */
 export const FLOW_ONLY_KEY: RegExp =
   /^((source|target)\.(cluster|admin|producer|consumer)\.|(transforms|predicates|topic\.creation|transaction\.boundary|(key|value|header)\.converter)(\.|$)|exactly\.once\.support$|offsets\.storage\.topic$|samsa\.source\.cluster\.id$)/

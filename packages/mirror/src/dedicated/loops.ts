@@ -61,13 +61,13 @@ function mayOverlap(one: Properties, other: Properties): boolean {
       .map(fixedStartOf)
       .some((start) => others.some((each) => canMatchSame(start, each)))
   } catch (error) {
-    // The connectors report an invalid pattern.
+    // The loop check ignores an invalid topic pattern, because the connectors report it.
     if (error instanceof ConfigError) return false
     throw error
   }
 }
 
-/** Splits at commas and bars, unless one of them may be inside a group or a class. */
+/** Splits topic patterns into their alternatives, unless a `,` or `|` may be inside a group or a character class. */
 function branchesOf(patterns: readonly string[]): readonly string[] {
   const joined = patterns.join('|')
   return /\([^)]*\||\[[^\]]*\||\([^)]*\(/.test(joined)
@@ -75,7 +75,7 @@ function branchesOf(patterns: readonly string[]): readonly string[] {
     : joined.split('|').filter((each) => each !== '')
 }
 
-/** Returns the characters with which every match starts. Null stands for any character, and '' for the end of the name. */
+/** Returns the characters that start every match of a regex. Null means any character, and '' the end of the name. */
 function fixedStartOf(pattern: string): readonly (string | null)[] {
   const start = /^\^?((?:(?:[\w.-]|\\[.-])(?![*?{]))*)/.exec(pattern)!
   const characters = (start[1]!.match(/\\?./g) ?? []).map((each) =>

@@ -17,9 +17,9 @@ export interface MirrorPlan {
   /** The settings of the internal REST server and of the health port. */
   readonly ports: Properties
   readonly servesRest: boolean
-  /** Sentences about what is probably a mistake. */
+  /** Messages about settings in `mm2.properties` that are probably mistakes. */
   readonly warnings: readonly string[]
-  /** Sentences about why the mirror must not start. */
+  /** Messages about config errors that keep the mirror from starting. */
   readonly errors: readonly string[]
 }
 
@@ -68,7 +68,7 @@ export function planMirror(
   }
 }
 
-/** A pair without a flow still has a worker, which emits heartbeats for the opposite flow to copy. */
+/** A cluster pair whose flow is disabled still has a worker, which emits heartbeats for the opposite flow to copy. */
 function hasWorker(given: Properties, prefix: string): boolean {
   const key = 'emit.heartbeats.enabled'
   return isTrue(given[`${prefix}enabled`]) || isTrue(given[prefix + key] ?? given[key] ?? 'true')
@@ -114,7 +114,7 @@ function planFlow(
   }
   const connectors = connectorNames.map((name) => ({
     ...config,
-    // That connector rejects these settings, and the file has no other way to do without it.
+    // The checkpoint connector rejects a config that turns checkpoints or offset syncs off, so it is disabled instead.
     ...(name === 'MirrorCheckpointConnector' && findCheckpointsOff(config) && { enabled: 'false' }),
     name,
     'connector.class': `org.apache.kafka.connect.mirror.${name}`,
@@ -122,7 +122,7 @@ function planFlow(
   return { source, target, isEnabled: isTrue(config['enabled']), config, connectors, properties }
 }
 
-/** Returns the key that turns checkpoints off. */
+/** Returns the config key, if any, whose value `false` turns the flow's checkpoints off. */
 function findCheckpointsOff(config: Properties): string | undefined {
   return ['emit.checkpoints.enabled', 'emit.offset-syncs.enabled'].find(
     (key) => config[key]?.trim().toLowerCase() === 'false',

@@ -5,11 +5,11 @@ import type { Properties } from '@samsa/connect/api'
 export interface PlannedFlow {
   readonly source: string
   readonly target: string
-  /** False if the worker only emits heartbeats. */
+  /** Whether topics are mirrored in this direction. If not, the worker only emits heartbeats. */
   readonly isEnabled: boolean
-  /** The worker's properties. */
+  /** The config of the Connect worker that runs this flow's connectors. */
   readonly properties: Properties
-  /** What the configs of the three connectors have in common. */
+  /** The config that the source, checkpoint and heartbeat connectors have in common. */
   readonly config: Properties
   readonly connectors: readonly Properties[]
 }
@@ -28,7 +28,7 @@ export function withoutPrefix(given: Properties, prefix: string): Properties {
   )
 }
 
-/** An empty alias and separator were the way to keep names before the identity policy existed. */
+/** Whether topics keep their names on the target: by the identity policy, or by an empty alias and separator. */
 export function keepsNames(config: Properties): boolean {
   const isEmpty = (key: string): boolean => config[key]?.trim() === ''
   return (

@@ -12,7 +12,7 @@ import {
 const CLIENT_PREFIX = /^(admin|producer|consumer)\.(override\.)?/
 const PASSED_KEY =
   /^(config\.providers|((config|offset|status)\.storage|(key|value|header)\.converter)\.)/
-/** The properties that decide which records are copied. They reach a task only after `consumer.`. */
+/** The consumer properties that decide which records are copied. They take effect only with the prefix `consumer.`. */
 const READING_KEY = /^(isolation\.level|auto\.offset\.reset)$/
 const allClients: readonly ClientKind[] = ['admin', 'producer', 'consumer']
 
@@ -30,7 +30,7 @@ export function reviewKeys(
   return Object.entries(given).flatMap(([key, value]) => {
     const advice = review.findAdvice(key)
     if (advice === undefined) return []
-    // The rest of a value on a line of its own parses as a key, and may be a password.
+    // The key is not shown: a value wrapped onto its own line parses as a key, and may be a password.
     if (advice === '' && (value === '' || !/^[\w.>-]+$/.test(key) || !key.includes('.')))
       return [
         'Text that is not a known KEY=VALUE is ignored, and not shown because it may be a secret. To continue a value on the next line, end the line with a backslash.',
@@ -62,7 +62,7 @@ class KeyReview {
     this.#sharedKeys = ['clusters', REST_KEY, ...connectorKeys, ...workerKeys.filter(isShared)]
   }
 
-  /** Returns undefined if the key has an effect, and '' if nothing is known about it. */
+  /** Returns how to correct an ignored config key: '' if there is no advice, and undefined if the key has an effect. */
   findAdvice(key: string): string | undefined {
     if (this.#isSharedKey(key)) return undefined
     const scopes = [...this.#flows, ...this.#aliases].toSorted(

@@ -7,7 +7,7 @@ import { isTrue } from './planned-flow.ts'
 
 const CONFIG_TOPIC = /^mm2-configs\..+\.internal$/
 
-/** Returns the source connector's config of each enabled flow that has run into a cluster, with Samsa or with Apache Kafka. */
+/** Reads the MirrorSourceConnector configs of enabled flows that Samsa or Apache Kafka has stored in a cluster. */
 export async function readStoredFlows(
   clients: ClientOptionsByKind,
 ): Promise<readonly Properties[]> {

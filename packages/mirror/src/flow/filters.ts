@@ -4,7 +4,7 @@ import type { topicKeys } from './keys.table.ts'
 
 export type NameFilter = (name: string) => boolean
 
-/** Accepts the names that match `key` but not `key.exclude`. Throws `ConfigError`. */
+/** Builds a name filter from a pair of configs such as `topics` and `topics.exclude`. Throws `ConfigError`. */
 export function compileFilter(
   key: string,
   include: readonly string[],
@@ -15,7 +15,7 @@ export function compileFilter(
   return (name) => isIncluded(name) && !isExcluded(name)
 }
 
-/** Applies only `topics` and `topics.exclude`. Throws `ConfigError`. */
+/** Builds the filter of `topics` and `topics.exclude`, with no check for internal topics. Throws `ConfigError`. */
 export function compileTopicFilter(
   config: Pick<ConfigOf<typeof topicKeys>, 'topics' | 'topics.exclude'>,
 ): NameFilter {
@@ -28,7 +28,7 @@ export function compileTopicFilter(
  */
 export function compilePatterns(key: string, patterns: readonly string[]): NameFilter {
   if (patterns.length === 0) return () => false
-  // Apache joins the list too, so `(a,b)` means `(a|b)`.
+  // Apache's MirrorMaker also joins a list of patterns with `|`, so `(a,b)` means `(a|b)`.
   const joined = patterns.join('|')
   const compile = (pattern: string): Pattern => compileRegex(key, joined, pattern)
   const plain: string[] = []
@@ -85,7 +85,7 @@ function splitBranches(pattern: string): string[] {
   return ends.map((end, index) => pattern.slice((ends[index - 1] ?? -1) + 1, end))
 }
 
-/** Finds the parentheses and bars that are not quoted or in a character class, with the depth after each. */
+/** Finds a regex's parentheses and bars outside quotes and character classes, with the nesting depth after each. */
 function* operatorsOf(pattern: string): Generator<{ at: number; depth: number }> {
   let depth = 0
   const tokens = /\\Q.*?(?:\\E|$)|\\.|\[\^?\]?(?:\\.|[^\\\]])*\]?|[()|]/gs
@@ -99,7 +99,7 @@ function* operatorsOf(pattern: string): Generator<{ at: number; depth: number }>
 function compileRegex(key: string, whole: string, pattern: string): Pattern {
   const invalid = (problem: string): ConfigError =>
     new ConfigError(key, `Invalid regular expression ${whole} in ${key}: ${problem}`)
-  // RE2 would read Java's unions and intersections as ordinary characters.
+  // Java's unions and intersections of character classes are rejected, because RE2 would read them as literals.
   if (/(?<!\\)\[(?:\\.|[^\\\]])*?(?:\[|&&)/.test(pattern))
     throw invalid('Samsa does not support [ or && in a character class. List the characters.')
   const regex = compilePattern(pattern)

@@ -16,7 +16,7 @@ export type Side = 'source' | 'target'
 
 export interface FlowCluster {
   readonly alias: string
-  /** The options carry the clock too, so that all of this package runs in a simulation. */
+  /** The options of the cluster's Kafka clients. They include the clock, so that the mirror can run in a simulation. */
   readonly clients: ClientOptionsByKind
 }
 
@@ -30,7 +30,7 @@ export interface Flow {
 /** The properties of a cluster that all its clients inherit. */
 const CONNECTION_KEY = /^(bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)/
 
-/** Reads a flow from a connector's config. Connects to nothing. Rejects with `ConfigError`. */
+/** Reads both clusters and the replication policy from a connector's config, offline. Rejects with `ConfigError`. */
 export async function readFlow(
   config: ConfigOf<typeof flowKeys>,
   properties: Properties,
@@ -44,7 +44,7 @@ export async function readFlow(
   }
 }
 
-/** Reads one side of a flow. Rejects with `ConfigError`. */
+/** Reads the alias and client options of the source or target cluster. Rejects with `ConfigError`. */
 export async function readCluster(
   side: Side,
   config: ConfigOf<typeof flowKeys>,
@@ -78,7 +78,7 @@ export async function readCluster(
   return { alias: config[`${side}.cluster.alias`], clients }
 }
 
-/** A key's name before Kafka 2.7 works as an alias, but would be ignored next to the new name. */
+/** Rejects a `*.blacklist` key (the name before Kafka 2.7) that differs from `*.exclude`, as it would be ignored. */
 function checkOldKeys(properties: Properties): void {
   for (const prefix of ['topics', 'groups', 'config.properties']) {
     const [old, current] = [`${prefix}.blacklist`, `${prefix}.exclude`]
@@ -88,7 +88,7 @@ function checkOldKeys(properties: Properties): void {
   }
 }
 
-/** From the weakest prefix to the strongest: `source.cluster.`, `consumer.`, `source.consumer.`. */
+/** Merges a client's properties. `source.consumer.` overrides `consumer.`, which overrides `source.cluster.`. */
 function clientPropertiesOf(properties: Properties, side: Side, kind: ClientKind): Properties {
   const under = (prefix: string): [string, string][] =>
     Object.entries(properties).flatMap(([key, value]) =>
@@ -96,7 +96,7 @@ function clientPropertiesOf(properties: Properties, side: Side, kind: ClientKind
     )
   return Object.fromEntries([
     ...under(`${side}.cluster.`).filter(([key]) => CONNECTION_KEY.test(key)),
-    // `producer.override.` belongs to the worker, and the two timeouts to the connector.
+    // `producer.override.*` is for the worker; `admin.timeout.ms` and `consumer.poll.timeout.ms` for the connector.
     ...under(`${kind}.`).filter(([key]) => !/^(override\.|(poll\.)?timeout\.ms$)/.test(key)),
     ...under(`${side}.${kind}.`),
   ])

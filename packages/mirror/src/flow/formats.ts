@@ -2,7 +2,7 @@
 import type { TopicPartition } from '@samsa/base'
 import { Reader, Writer } from '@samsa/protocol'
 
-/** The first field of the values of checkpoints and heartbeats. */
+/** The format version, which is the first field in the value of a checkpoint or heartbeat record. */
 const VERSION = 0
 
 export interface EncodedRecord {
@@ -47,7 +47,7 @@ export function encodeCheckpoint(checkpoint: Checkpoint): EncodedRecord {
   })
 }
 
-/** Returns undefined for a tombstone or a malformed record. */
+/** Decodes a record of the checkpoints topic. Returns undefined for a tombstone or a malformed record. */
 export function decodeCheckpoint(record: StoredRecord): Checkpoint | undefined {
   return decode(record, (key, value) =>
     value.int16() === VERSION
@@ -72,7 +72,7 @@ export function encodeOffsetSync(sync: OffsetSync): EncodedRecord {
   })
 }
 
-/** Returns undefined for a tombstone or a malformed record. */
+/** Decodes a record of the offset syncs topic. Returns undefined for a tombstone or a malformed record. */
 export function decodeOffsetSync(record: StoredRecord): OffsetSync | undefined {
   return decode(record, (key, value) => ({
     topic: key.string(),

@@ -1,7 +1,7 @@
 import { type Admin, type ClientError, isRetriable } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 
-/** The active segment is never compacted, and tasks read all of it. Some hosted clusters allow no less than 50 MiB. */
+/** Small segments, since tasks read the whole uncompacted active one. Some hosted clusters require at least 50 MiB. */
 export const OFFSET_MAP_CONFIGS = { 'segment.bytes': '52428800' } as const
 
 export interface InternalTopic {
@@ -23,7 +23,7 @@ export async function ensureInternalTopic(
   topic: InternalTopic,
 ): Promise<string | undefined> {
   const { name, alias, replicationFactor, replicationKey } = topic
-  // Describe it first, because a client that may use the topic often may not create it.
+  // Describe the topic before creating it, because a client that may use a topic often may not create it.
   if ((await admin.describeTopics([name])).get(name)?.ok === true) return undefined
   const configs = { ...topic.configs, 'cleanup.policy': 'compact' }
   const outcomes = await admin.createTopics([{ name, partitions: 1, replicationFactor, configs }])

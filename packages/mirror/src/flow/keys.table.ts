@@ -1,6 +1,6 @@
 import type { UnsupportedKey } from '@samsa/connect/api'
 
-/** The keys that all three connectors have. */
+/** The config keys that the source, checkpoint and heartbeat connectors share. */
 export const flowKeys = {
   enabled: {
     type: 'boolean',
@@ -59,7 +59,7 @@ export const unsupportedFlowKeys: readonly UnsupportedKey[] = [
   },
 ]
 
-/** The keys that the source and checkpoint connectors share. */
+/** The config keys that the source and checkpoint connectors share. */
 export const topicKeys = {
   topics: { type: 'list', default: ['.*'], about: 'Regular expressions for the topics to copy.' },
   'topics.exclude': {

@@ -14,11 +14,11 @@ export class Problems {
 
   constructor(context: ConnectorContext<unknown>) {
     this.#context = context
-    // Shows the connector as running, although an outage may delay its first plan.
+    // An empty report marks the connector as running, although an outage may delay its first task configs.
     builtInContextOf(context).reportWarnings([])
   }
 
-  /** Replaces the problems of one duty, such as "sync ACLs". */
+  /** Replaces the warnings that the connector's status shows for one periodic job, such as "sync ACLs". */
   set(duty: string, messages: readonly string[]): void {
     const { logger } = this.#context
     const old = this.#byDuty.get(duty)
@@ -35,8 +35,8 @@ export class Problems {
   }
 
   /**
-   * Runs a duty, which resolves with its problems. A failed client call is a problem too, because a cluster may
-   * recover from anything, even from rejecting the login.
+   * Runs a periodic job of the connector, and shows the warnings that it returns. A failed client call is only a
+   * warning too, because a cluster may recover from anything, even from rejecting the login.
    */
   async attempt(
     duty: string,

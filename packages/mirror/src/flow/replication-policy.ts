@@ -7,7 +7,7 @@ export const HEARTBEATS_TOPIC = 'heartbeats'
 export class ReplicationPolicy {
   readonly isIdentity: boolean
   readonly #sourceAlias: string
-  /** Both aliases, the longer first. */
+  /** The source and target aliases, the longer first, because one may be a prefix of the other. */
   readonly #aliases: readonly string[]
   readonly #separator: string
   readonly #internalSeparator: string
@@ -32,7 +32,7 @@ export class ReplicationPolicy {
   /** The alias of the cluster from which a topic was copied, and its name there, judging by its name. */
   upstreamOf(topic: string): { readonly alias: string; readonly topic: string } | undefined {
     if (this.#keepsName(topic)) return { alias: this.#sourceAlias, topic }
-    // An alias such as `us.east` contains the separator. Apache splits it, and so copies its topics in a circle.
+    // An alias like `us.east` contains the separator. Apache's MirrorMaker splits it, and so copies topics in a loop.
     const known = this.#aliases.find((alias) => topic.startsWith(alias + this.#separator))
     const at = this.#separator === '' ? -1 : topic.indexOf(this.#separator, known?.length)
     const rest = topic.slice(at + this.#separator.length)
@@ -68,17 +68,17 @@ export class ReplicationPolicy {
     return isOfMirror || topic.endsWith(this.checkpointsTopic(''))
   }
 
-  /** On the target. `alias` is the source's. */
+  /** Names the checkpoints topic, which is on the target. `alias` is the source cluster's. */
   checkpointsTopic(alias: string): string {
     return this.#internal(alias, 'checkpoints')
   }
 
-  /** On either cluster. `alias` is the other one's. */
+  /** Names the offset syncs topic, which can be on either cluster. `alias` is that of the other cluster. */
   offsetSyncsTopic(alias: string): string {
     return this.#internal('mm2-offset-syncs', alias)
   }
 
-  /** On the target. `alias` is the source's. Apache's MirrorMaker takes this name for an internal topic too. */
+  /** Names the target's offset map topic after the source's alias. Apache's MirrorMaker sees it as internal too. */
   offsetMapTopic(alias: string): string {
     return this.#internal('mm2-offset-map', alias)
   }
@@ -87,7 +87,7 @@ export class ReplicationPolicy {
     return [...parts, 'internal'].join(this.#internalSeparator)
   }
 
-  /** Heartbeats are renamed under both policies, because their names show the route that they took. */
+  /** Heartbeat topics get a prefix even with the identity policy, because their names show the clusters passed. */
   #keepsName(topic: string): boolean {
     return this.isIdentity && !topic.endsWith(HEARTBEATS_TOPIC)
   }

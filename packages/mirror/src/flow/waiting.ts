@@ -12,7 +12,7 @@ export function openAdmin(cluster: FlowCluster, signal: AbortSignal): Admin {
   return admin
 }
 
-/** Reads `DUTY.enabled` and `DUTY.interval.seconds`. A negative interval disables a duty too, which gives Infinity. */
+/** Reads a periodic job's `*.enabled` and `*.interval.seconds`. Returns Infinity if disabled or negative. */
 export function intervalMsOf<Duty extends string>(
   config: NoInfer<Record<`${Duty}.enabled`, boolean> & Record<`${Duty}.interval.seconds`, number>>,
   duty: Duty,

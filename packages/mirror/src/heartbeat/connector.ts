@@ -13,7 +13,7 @@ import { heartbeatKeys } from './keys.table.ts'
 const BYTES: Schema = { type: 'bytes', isOptional: false }
 const REPLICATION_KEY = 'heartbeats.topic.replication.factor'
 
-/** As in Apache's, `enabled=false` does not stop heartbeats: those of the idle direction are what a flow copies. */
+/** As in Apache's MirrorMaker, `enabled=false` does not stop heartbeats, because the opposite flow copies them. */
 export const heartbeatConnector: SourcePlugin = defineSource({
   name: 'org.apache.kafka.connect.mirror.MirrorHeartbeatConnector',
   taskClass: 'org.apache.kafka.connect.mirror.MirrorHeartbeatTask',
@@ -43,7 +43,7 @@ export const heartbeatConnector: SourcePlugin = defineSource({
           const problem = await ensureInternalTopic(admin, topic)
           return problem === undefined ? [] : [problem]
         })
-        // The task starts even without the topic, because the worker or the broker may create it.
+        // The task starts even without the heartbeats topic, because the worker or the broker may create it.
         if (result !== 'failed') yield [{}]
         if (result === 'done') return
         await sleep(target.clients.admin.clock, retryMsOf(result, attemptsCount), signal)

@@ -21,7 +21,7 @@ export class ClusterView {
   readonly client: TailClient
   readonly mapTopic: string
   readonly map: OffsetMap
-  /** Undefined until `readTopics` has succeeded. */
+  /** The cluster's topics by name. Undefined until `readTopics` has succeeded. */
   topics: ReadonlyMap<string, TopicDescription> | undefined
   readonly #cluster: FlowCluster
   readonly #mapTail: TopicTail
@@ -49,12 +49,12 @@ export class ClusterView {
     this.topics = new Map((await this.admin.listTopics()).map((topic) => [topic.name, topic]))
   }
 
-  /** Resolves with false if the client may not read the offset map. */
+  /** Reads the new records of the offset map topic. Resolves with false if the client may not read it. */
   readMap(): Promise<boolean> {
     return this.#mapTail.catchUp()
   }
 
-  /** Rejects with `ClientError`. */
+  /** Produces records to the offset map topic with `acks=all`. Rejects with `ClientError`. */
   async writeMap(records: readonly MapRecord[]): Promise<void> {
     if (this.#isClosed) return
     const options = { acks: -1, isIdempotent: true, lingerMs: 0 } as const
@@ -72,14 +72,14 @@ export class ClusterView {
     return partition < (this.topics?.get(topic)?.partitions.length ?? 0)
   }
 
-  /** Whether a topic is the incarnation with this ID. True if that cannot be known. */
+  /** Whether a topic still has this topic ID, and so was not deleted or recreated. True if that cannot be known. */
   isCurrent(topic: string, topicId: string): boolean {
     if (this.topics === undefined) return true
     const current = this.topics.get(topic)?.topicId
     return current !== undefined && isSameTopicId(current, topicId)
   }
 
-  /** Looks up offsets, by `partitionNameOf`. Leaves out the partitions that do not exist or are offline. */
+  /** Lists start or end offsets, keyed by `topic-partition`. Leaves out partitions that are missing or offline. */
   async listOffsets(
     partitions: readonly TopicPartition[],
     at: 'earliest' | 'latest',
@@ -113,7 +113,7 @@ export class ClusterView {
   }
 }
 
-/** A broker without topic IDs reports the zero UUID, and a route has an empty ID for it. */
+/** Compares topic IDs. An unknown ID (empty, or the zero UUID of a broker without topic IDs) matches any other. */
 function isSameTopicId(one: string, other: string): boolean {
   return one === other || [one, other].some((id) => id === '' || id === ZERO_UUID)
 }
@@ -128,7 +128,7 @@ export function isConsumerGroup({ protocolType, type }: GroupListing): boolean {
   return type !== 'share' && ['', 'consumer', 'streams'].includes(protocolType)
 }
 
-/** Runs a few calls at a time, because a distant cluster answers each one slowly. */
+/** Runs a few requests concurrently, because each round trip to a distant cluster is slow. */
 export async function mapInSlices<Item, Value>(
   items: readonly Item[],
   call: (item: Item) => Promise<Value>,

@@ -14,16 +14,16 @@ import {
   type Translation,
 } from './translate.ts'
 
-/** If the map has not changed for so long while a group is ahead of it, Apache's MirrorMaker may have taken over. */
+/** If a group is ahead of an offset map that is idle for this long, Apache's MirrorMaker may have taken over. */
 const STALE_MAP_MS = 60_000
 
 /** A group's offset, with the topic and partition that it belongs to on the target. */
 export interface TranslatedOffset extends TopicPartition {
   readonly upstream: number
   readonly metadata: string
-  /** Undefined if there is no safe translation. */
+  /** The group's offset translated to the target cluster. Undefined if there is no safe translation. */
   readonly translation: Translation | undefined
-  /** Whether the opposite flow committed `upstream`, so that the offset on the target is the original. */
+  /** Whether the group's source offset was itself synced from the target, so that it must not be synced back. */
   readonly isEcho: boolean
   /** The part of the target's offset map that gave the translation, if any. */
   readonly route?: MappedRoute | undefined
@@ -32,7 +32,7 @@ export interface TranslatedOffset extends TopicPartition {
 export interface TranslatorOptions {
   readonly topics: (topic: string) => boolean
   readonly offsetSyncsLocation?: Side | undefined
-  /** Gets problems that make translation less exact, each time that they occur. */
+  /** Called each time that a problem, such as a missing ACL, makes offset translation less exact. */
   readonly warn?: (message: string) => void
 }
 
@@ -44,7 +44,7 @@ export class GroupTranslator {
   unreadGroups: readonly string[] = []
   readonly #flow: Flow
   readonly #options: TranslatorOptions
-  /** By group, then by the partition on the target. */
+  /** The latest checkpoints, by group and then by the partition on the target. */
   readonly #checkpoints = new Map<string, Map<string, Checkpoint>>()
   readonly #syncs = new OffsetSyncs()
   readonly #syncsTail: TopicTail
@@ -78,7 +78,7 @@ export class GroupTranslator {
     if (!(await tail.catchUp())) this.#warnOfDenied(topic, this.target)
   }
 
-  /** Returns false if the checkpoint is the same as the last one. */
+  /** Stores a group's latest checkpoint for a partition. Returns false if it equals the previous one. */
   addCheckpoint(checkpoint: Checkpoint): boolean {
     const ofGroup = this.#checkpoints.get(checkpoint.group) ?? new Map<string, Checkpoint>()
     const last = ofGroup.get(partitionNameOf(checkpoint))
@@ -90,10 +90,11 @@ export class GroupTranslator {
   /** Reads the groups' offsets in the topics of the flow. A group that cannot be read is left out, with a warning. */
   async readSource(groups: readonly string[]): Promise<Map<string, readonly CommittedOffset[]>> {
     const { source } = this
-    // In this order, no offset is older than its topic's ID, or newer than the record that marks it as an echo.
+    // Topics are read first, so that no group offset is older than its topic's ID. The offset map is read last, so that
+    // it marks every offset that the opposite flow has synced.
     await source.readTopics()
     const outcomes = await source.admin.listGroupOffsets(groups)
-    // Without a flow in the opposite direction, the mirror needs no right to this topic.
+    // Without a flow in the opposite direction, the source has no offset map topic, and the mirror needs no ACL for it.
     if (source.topics?.has(source.mapTopic) === true && !(await source.readMap()))
       this.#warnOfDenied(source.mapTopic, source)
     const offsets = new Map<string, readonly CommittedOffset[]>()
@@ -112,7 +113,7 @@ export class GroupTranslator {
     return offsets
   }
 
-  /** Call it after `readSource`, so that the map is not older than the offsets. */
+  /** Reads the target's topics and offset map. Call it after `readSource`, so the map is as new as group offsets. */
   async readTarget(): Promise<void> {
     const { target } = this
     await target.readTopics()
@@ -120,7 +121,7 @@ export class GroupTranslator {
     this.#areSyncsFresh = false
   }
 
-  /** Translates the result of `readSource`. */
+  /** Translates the groups' committed offsets on the source to offsets on the target. */
   async translate(
     offsets: ReadonlyMap<string, readonly CommittedOffset[]>,
   ): Promise<Map<string, readonly TranslatedOffset[]>> {
@@ -151,7 +152,7 @@ export class GroupTranslator {
     return this.#fitToTarget(groups)
   }
 
-  /** The routes from a source partition between the topics that exist now, with the most recently written last. */
+  /** Returns where a source partition was copied to, most recent last, leaving out deleted and recreated topics. */
   currentRoutesFrom(partition: TopicPartition): readonly MappedRoute[] {
     return this.target.map
       .routesFrom(partition)
@@ -203,7 +204,7 @@ export class GroupTranslator {
     return [{ ...common, ...remote, translation: best && inexactly(best, upstream) }]
   }
 
-  /** Asks Apache's offset syncs and the last checkpoint. For an offset past the map, only later syncs can help. */
+  /** Finds offset pairs in offset syncs and the last checkpoint. Past the offset map's end, only newer syncs count. */
   async #findPoints(
     group: string,
     committed: CommittedOffset,
@@ -228,8 +229,8 @@ export class GroupTranslator {
   }
 
   /**
-   * Compares a checkpoint with the map. It is never raised, because it may be about an earlier incarnation of the
-   * source topic. If the remote topic was recreated, its offset may be about the old one, so only the map counts.
+   * Checks a checkpoint against the offset map. Its target offset is never raised, because the source topic may have
+   * been recreated since. If the remote topic was recreated, the checkpoint may be stale, so only the map counts.
    */
   async #verify(
     checkpoint: Checkpoint,
@@ -249,7 +250,7 @@ export class GroupTranslator {
     return { ...now, offset: downstream, isExact: false, rereadRecords }
   }
 
-  /** An offset outside the target's log would leave the decision to `auto.offset.reset`. */
+  /** Keeps translated offsets within the target's log, since one outside it would trigger `auto.offset.reset`. */
   async #fitToTarget(
     groups: ReadonlyMap<string, readonly TranslatedOffset[]>,
   ): Promise<Map<string, readonly TranslatedOffset[]>> {
@@ -286,7 +287,7 @@ export class GroupTranslator {
     )
   }
 
-  /** A topic that was copied from the target has its earlier name there. */
+  /** Returns a source topic's name on the target. A topic that was mirrored from there gets its original name. */
   #targetTopicOf(topic: string): string {
     const { policy, target } = this.#flow
     const upstream = policy.upstreamOf(topic)

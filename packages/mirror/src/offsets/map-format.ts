@@ -7,22 +7,22 @@ export interface MapRecord {
   readonly value: Uint8Array | null
 }
 
-/** What one task copied along a route from one range of the source partition. */
+/** A record of the offset map: the target offsets of what one task copied from one range of a source partition. */
 export interface Chunk {
-  /** The range of source offsets, `to` excluded. Its offsets that are in no run were not copied along the route. */
+  /** The covered source offsets, `to` excluded. Those missing from `runs` were not copied to this remote partition. */
   readonly from: number
   readonly to: number
-  /** No run starts before this offset on the target. */
+  /** A lower bound for the target offsets of the records that were copied from this source range. */
   readonly downstream: number
   /** Whether the task had no stored offset, so that nothing before `from` was copied. */
   readonly isFirst: boolean
   /** The timestamp of the last record that was read from the source partition; -1 if unknown. */
   readonly timestamp: number
-  /** In ascending order on both clusters. */
+  /** The ranges of consecutively copied records, in ascending order of both source and target offsets. */
   readonly runs: readonly Run[]
 }
 
-/** Identifies a chunk within its route. */
+/** The key fields that distinguish the offset map's records for one pair of source and target partitions. */
 export interface ChunkId extends Pick<Chunk, 'from' | 'downstream'> {
   /** The first record's offset on the target, which tells apart two mirrors that started at the same offsets. */
   readonly firstCopy: number | null
@@ -31,7 +31,7 @@ export interface ChunkId extends Pick<Chunk, 'from' | 'downstream'> {
 /** Offsets that the source deleted before they were copied. */
 export interface LostRange {
   readonly from: number
-  /** Excluded. Null if the topic was deleted, so that its end is unknown. */
+  /** The exclusive end of the lost offsets. Null if the topic was deleted, so that its end is unknown. */
   readonly to: number | null
   /** When the mirror noticed the loss, in ms since 1970. */
   readonly noticedAt: number
@@ -42,7 +42,7 @@ export interface GroupPartition extends TopicPartition {
   readonly group: string
 }
 
-/** A record of the topic. The content is undefined for a tombstone. */
+/** A decoded record of the offset map topic. The content is undefined for a tombstone. */
 export type MapEntry = { readonly key: string } & (
   | (ChunkId & {
       readonly type: 'chunk'
@@ -55,12 +55,12 @@ export type MapEntry = { readonly key: string } & (
       readonly group: string
       /** Offsets that the mirror has committed for the group, as opposed to the group's consumers. */
       readonly content: readonly number[] | undefined
-      /** The source offset that the last of them was translated from. */
+      /** The source offset from which the mirror translated its latest commit for the group. */
       readonly upstream: number | undefined
     }
 )
 
-/** The offsets after a chunk's last record. */
+/** Returns the source and target offsets after the last copied record of an offset map chunk. */
 export function endOf(chunk: Chunk): Omit<Run, 'count'> {
   const last = chunk.runs.at(-1)
   if (last === undefined) return { upstream: chunk.from, downstream: chunk.downstream }
@@ -109,7 +109,7 @@ export function encodeTombstone(key: string): MapRecord {
 
 type JsonObject = Readonly<Record<string, unknown>>
 
-/** Returns undefined for a record that is invalid, or of a type that a later version has added. */
+/** Decodes an offset map record. Returns undefined if it is invalid, or of a type that a later version has added. */
 export function decodeMapRecord(record: {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
@@ -158,7 +158,7 @@ export function decodeMapRecord(record: {
   return { type, key, route, content: { from, to, noticedAt } }
 }
 
-/** Identifies a route in a `Map`. */
+/** Returns a `Map` key for a pair of source and target partitions, including their topic IDs. */
 export function routeKeyOf(route: Route): string {
   return routeFields(route).join(' ')
 }

@@ -9,7 +9,7 @@ import {
 } from './map-format.ts'
 import type { Route, Run } from './run.ts'
 
-/** The open chunk is rewritten whenever it changes, so this bounds the map's bytes per transaction: about 2 KB. */
+/** A partition's latest offset map record is rewritten on every change, so this limit keeps it to about 2 KB. */
 const CHUNK_RUNS_MAX = 256
 
 /** Where a task starts to copy a partition. */
@@ -33,10 +33,10 @@ interface OpenChunk {
 }
 
 interface Reading {
-  /** Since this offset, the task has read the partition without a jump. */
+  /** The source offset since which the task has read the partition without a rewind or lost records. */
   readonly from: number
   readonly isFirst: boolean
-  /** By route. There are several only if a transform changes topics or partitions. */
+  /** The offset map chunk being filled for each remote partition. There are several only with a routing transform. */
   readonly chunks: Map<string, OpenChunk>
 }
 
@@ -59,14 +59,14 @@ export class OffsetMapWriter {
     return this.#changed.size > 0 || this.#losses.length > 0
   }
 
-  /** Call it before the first record, and again after the source was truncated or either topic was recreated. */
+  /** Starts mapping a partition's offsets. Call it again after source truncation or if either topic was recreated. */
   start(route: Route, { upstream, downstream, isFirst }: Anchor): void {
     const reading = { from: upstream, isFirst, chunks: new Map<string, OpenChunk>() }
     this.#readings.set(partitionNameOf(route), reading)
     this.#open(reading, route, upstream, downstream, isFirst)
   }
 
-  /** Records a copied run. Its route may differ from the one given to `start` in the remote topic and partition. */
+  /** Records the offsets of consecutively copied records, which a transform may have sent to any remote partition. */
   add(route: Route, run: Run): void {
     if (run.count === 0) return
     const reading = this.#readings.get(partitionNameOf(route))
@@ -95,8 +95,8 @@ export class OffsetMapWriter {
   }
 
   /**
-   * Records that every source offset before `nextOffset` was either added or has nothing to copy, such as a marker,
-   * an aborted record or a record that a transform dropped. `timestamp` is that of the last record read.
+   * Records that every source offset before `nextOffset` was either copied or has nothing to copy, such as a marker, an
+   * aborted record or a record that a transform dropped. `timestamp` is that of the last record read.
    */
   advance(source: TopicPartition, nextOffset: number, timestamp = -1): void {
     for (const chunk of this.#readings.get(partitionNameOf(source))?.chunks.values() ?? []) {
@@ -107,19 +107,19 @@ export class OffsetMapWriter {
     }
   }
 
-  /** Records offsets that the source deleted before they were copied. Copying continues at `to`, without `start`. */
+  /** Records offsets that the source deleted before they were copied. Copying continues at `to`. */
   lose(route: Route, range: LostRange): void {
     this.#losses.push(encodeLostRange(route, range))
     const before = this.#readings.get(partitionNameOf(route))
     if (range.to === null || before === undefined) return
-    // The range stays outside all chunks, because an earlier task may have copied a part of it.
+    // The offset map leaves the lost offsets uncovered, because an earlier task may have copied some of them.
     const reading = { from: range.to, isFirst: false, chunks: new Map<string, OpenChunk>() }
     this.#readings.set(partitionNameOf(route), reading)
     for (const chunk of before.chunks.values())
       this.#open(reading, chunk.route, range.to, endOf(chunk).downstream, false)
   }
 
-  /** Returns the records to write, in order. If they cannot be written, copying must restart with a new writer. */
+  /** Returns pending offset map records, in order. If writing them fails, copying must restart with a new writer. */
   take(): MapRecord[] {
     const chunks = [...this.#changed].map((chunk) => encodeChunk(chunk.route, chunk))
     const records = [...this.#losses, ...chunks]
@@ -142,7 +142,7 @@ export class OffsetMapWriter {
     return chunk
   }
 
-  /** Readers take a partition's last record for the mirror's position, so the latest change is written last. */
+  /** The latest change is written last, as a partition's last offset map record gives the mirror's position. */
   #touch(chunk: OpenChunk): void {
     this.#changed.delete(chunk)
     this.#changed.add(chunk)

@@ -12,9 +12,9 @@ import {
 import type { Route, Run } from './run.ts'
 import type { ChunkSummary, RouteChunks } from './translate.ts'
 
-/** How many of a route's latest chunks stay in memory. Most groups are inside them. */
+/** How many of a partition's latest offset map records stay in memory. They cover the offsets of most groups. */
 const RECENT_CHUNKS_MAX = 2
-/** How many older chunks stay in memory after they were read again, for all routes. */
+/** How many older offset map records are cached after they were fetched again, over all partitions. */
 const LOADED_CHUNKS_MAX = 256
 
 export interface StoredRecord {
@@ -25,7 +25,7 @@ export interface StoredRecord {
 }
 
 export interface StoredChunk extends ChunkSummary, ChunkId {
-  /** The offset and timestamp of the chunk's record in the offset map topic. */
+  /** The offset and timestamp at which this record was written to the offset map topic. */
   readonly offset: number
   readonly writtenAt: number
 }
@@ -38,7 +38,7 @@ export interface MappedRoute extends RouteChunks<StoredChunk> {
 interface RouteState {
   readonly route: Route
   readonly chunks: StoredChunk[]
-  /** The encoded records of the latest chunks, by offset. They take a tenth of the memory of decoded ones. */
+  /** The latest offset map records by offset, kept encoded because that takes a tenth of the memory. */
   readonly recent: Map<number, StoredRecord>
 }
 
@@ -51,7 +51,7 @@ interface Synced {
 
 /** An index of the offset map topic. */
 export class OffsetMap {
-  /** Both by the key of their record. */
+  /** The lost source ranges and the group offsets that the mirror has synced, each by its offset map record's key. */
   readonly lost: Map<string, LostRange & { readonly route: Route }> = new Map()
   readonly synced: Map<string, Synced> = new Map()
   readonly #routes = new Map<string, RouteState>()
@@ -60,7 +60,7 @@ export class OffsetMap {
   readonly #loaded = new Map<number, readonly Run[] | undefined>()
   readonly #readRecord: (offset: number) => Promise<StoredRecord | undefined>
 
-  /** `readRecord` returns the topic's first record at or after an offset. */
+  /** `readRecord` fetches the offset map topic's first record at or after an offset, to reload an evicted one. */
   constructor(readRecord: (offset: number) => Promise<StoredRecord | undefined>) {
     this.#readRecord = readRecord
   }
@@ -84,7 +84,7 @@ export class OffsetMap {
       map.clear()
   }
 
-  /** These three include the routes of deleted topics. */
+  /** Returns every pair of source and target partitions in the offset map, including those of deleted topics. */
   allRoutes(): readonly MappedRoute[] {
     return this.#view([...this.#routes.values()])
   }
@@ -102,7 +102,7 @@ export class OffsetMap {
     return this.synced.get(syncedKeyOf(at))?.offsets.includes(offset) === true
   }
 
-  /** Whether the mirror committed a group's offset on the target for a later source offset than `upstream`. */
+  /** Whether a group was rewound on the source after the mirror had synced this offset to the target. */
   isRewound(at: GroupPartition, offset: number, upstream: number): boolean {
     const synced = this.synced.get(syncedKeyOf(at))
     if (synced?.offsets.includes(offset) !== true) return false
@@ -129,7 +129,7 @@ export class OffsetMap {
       offset,
       writtenAt: timestamp,
     })
-    // The copies let go of the fetched buffer.
+    // The key and value are copied, so that the cache does not keep the whole fetch buffer alive.
     const copy = { key: new Uint8Array(record.key!), value: new Uint8Array(record.value!) }
     recent.set(offset, { offset, timestamp, ...copy })
     if (recent.size > RECENT_CHUNKS_MAX) recent.delete(recent.keys().next().value!)

@@ -19,7 +19,7 @@ export class OffsetSyncs {
     const { upstream, downstream } = sync
     const known = this.#partitions.get(partitionNameOf(sync)) ?? []
     const last = known.at(-1)
-    // Syncs have no topic IDs, so a step back may mean that either topic was recreated.
+    // Offset syncs have no topic IDs, so a step back may mean that either topic was recreated.
     const isRewind =
       last !== undefined && (upstream <= last.upstream || downstream < last.downstream)
     const syncs = isRewind ? [] : known
@@ -32,7 +32,7 @@ export class OffsetSyncs {
     this.#partitions.clear()
   }
 
-  /** Finds the closest safe point for an offset, among the syncs that were written after a time. */
+  /** Finds the closest translation of a source offset that skips nothing, from offset syncs after `writtenAfter`. */
   find(
     partition: TopicPartition,
     upstream: number,
@@ -42,13 +42,13 @@ export class OffsetSyncs {
       .get(partitionNameOf(partition))
       ?.findLast((each) => each.upstream <= upstream && each.writtenAt > writtenAfter)
     if (sync === undefined) return undefined
-    // Nothing is known about the records after the synced one, except that they follow it.
+    // An offset sync locates only one record, so any later source offset translates to just after that record's copy.
     const step = sync.upstream === upstream ? 0 : 1
     return { upstream: sync.upstream + step, downstream: sync.downstream + step }
   }
 }
 
-/** Keeps the first sync and the last, and gaps that grow with the distance from the last, where most groups are. */
+/** Drops an offset sync other than the first and last. They stay densest near the log end, where most groups are. */
 function dropOne(syncs: Sync[]): void {
   const end = syncs.at(-1)!.upstream
   const inner = syncs.slice(1, -1).map((_, index) => index + 1)

@@ -10,16 +10,16 @@ import { findTargetLoss } from './target-losses.ts'
 
 export const FIRST_PRUNE_MS = 60_000
 export const PRUNE_INTERVAL_MS = 3_600_000
-/** How long lost ranges, and the entries of deleted topics and groups, stay in the map. */
+/** How long lost ranges, and the entries of deleted topics and groups, stay in the offset map. */
 const RETENTION_MS = 7 * 86_400_000
-/** With 256 runs in a chunk, a partition's last million transactions or gaps are translated exactly. */
+/** Offset map records kept per partition. At 256 ranges each, the last million transactions translate exactly. */
 const ROUTE_CHUNKS_MAX = 4096
 
 export interface PruneFacts {
   readonly nowMs: number
-  /** Whether both topics of a route still exist, with the same IDs. */
+  /** Whether a source topic and its remote topic both still exist, with the same topic IDs. */
   isCurrent(mapped: Pick<MappedRoute, 'route'>): boolean
-  /** By `partitionNameOf`. */
+  /** The log start offsets of the source partitions, keyed by `topic-partition`. */
   readonly sourceLogStarts: ReadonlyMap<string, number>
   hasGroup(group: string): boolean
 }
@@ -36,7 +36,7 @@ export async function pruneOffsetMap(
   const close = (): void => [source, target].forEach((view) => view.close())
   signal.addEventListener('abort', close)
   try {
-    // The map is read first, so that it has no topic that is newer than the lists of topics.
+    // The offset map is read before the topics are listed, so that a new topic in it is not mistaken for a deleted one.
     await target.readMap()
     await Promise.all([source.readTopics(), target.readTopics()])
     warnOfDeletedTopics(source, target.map, reportedTopics, logger)
@@ -80,7 +80,7 @@ function warnOfDeletedTopics(
   }
 }
 
-/** Logs and returns the routes with lost copies. A task notices a truncated target only if it was running at the time. */
+/** Logs and returns the partitions whose copies the target has lost. Tasks notice truncation only while they run. */
 async function reportTargetLosses(
   target: ClusterView,
   facts: PruneFacts,
@@ -100,7 +100,7 @@ async function reportTargetLosses(
   return damaged
 }
 
-/** The `damaged` routes keep any number of chunks, because the old ones are the only evidence of their lost copies. */
+/** Finds offset map records to delete. Partitions with lost copies have no count limit, to keep the evidence. */
 export function findObsoleteKeys(
   map: OffsetMap,
   facts: PruneFacts,
@@ -111,13 +111,13 @@ export function findObsoleteKeys(
     const { route, last } = mapped
     const logStart = facts.sourceLogStarts.get(partitionNameOf(route)) ?? 0
     const excess = damaged.has(route) ? 0 : mapped.chunks.length - ROUTE_CHUNKS_MAX
-    // The last chunk of an existing topic stays, because it has the mirror's position.
+    // The last offset map record of an existing partition stays, because it has the mirror's position.
     const obsolete = facts.isCurrent(mapped)
       ? mapped.chunks.slice(0, -1).filter((chunk, index) => index < excess || chunk.to < logStart)
       : mapped.chunks.filter(() => isOld(last.writtenAt))
     return obsolete.map((chunk) => chunkKeyOf(route, chunk))
   })
-  // A skipped record makes a switch unsafe for as long as the source has it.
+  // A report of skipped records stays while the source has them, because they make switching to the target unsafe.
   const lost = [...map.lost].filter(([, range]) => {
     const logStart = facts.sourceLogStarts.get(partitionNameOf(range.route)) ?? 0
     return isOld(range.noticedAt) && (!facts.isCurrent(range) || (range.to ?? 0) <= logStart)

@@ -11,7 +11,7 @@ export interface Run {
 export interface Route {
   readonly topic: string
   readonly partition: number
-  /** Tells a recreated topic from the old one. Empty if the broker has no topic IDs. */
+  /** The source topic's ID, which distinguishes a recreated topic from the old one. Empty if the broker has none. */
   readonly topicId: string
   readonly remoteTopic: string
   readonly remotePartition: number

@@ -60,7 +60,7 @@ export async function findSkip(
   if (onTarget === undefined || translation === undefined) return undefined
   if (onTarget <= translation.offset || !map.isSynced(at, onTarget)) return undefined
   if (map.isRewound(at, onTarget, upstream)) return 'rewound'
-  // A lower translation alone is no proof: it may be inexact, or lead to an earlier copy of the same records.
+  // A lower translated offset does not prove that records are skipped: it may be inexact, or point to an earlier copy.
   if (route === undefined) return undefined
   return (await skipsRecords(route, { upstream, downstream: onTarget })) ? 'too-far' : undefined
 }
@@ -77,8 +77,8 @@ function chooseAction(
 }
 
 /**
- * Lets the opposite flow recognize these offsets, which it must not sync back: that would undo a rewind on the source.
- * The offset that they replace stays marked, because the commit may fail.
+ * Records which group offsets the mirror commits, so that the opposite flow does not sync them back and undo a rewind
+ * on the source. The offset that they replace stays marked, because the commit may fail.
  */
 async function markAsSynced(
   target: ClusterView,

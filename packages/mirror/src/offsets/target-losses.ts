@@ -1,13 +1,13 @@
 /**
  * Finds copied records that the target has lost by truncation, as after an unclean leader election or a restore from a
- * backup. The evidence is a later chunk that starts after a record on the source, but not after its copy on the target.
- * A fenced task's copies can look like that too, but the first copy of a record never does. So a record counts as lost
- * only if all of its copies do.
+ * backup. The evidence is a later offset map chunk that starts after a record on the source, but not after its copy on
+ * the target. A fenced task's copies can look like that too, but the first copy of a record never does. So a record
+ * counts as lost only if all of its copies do.
  */
 import type { MappedRoute } from './offset-map.ts'
 import { locate } from './translate.ts'
 
-/** Source offsets, `to` excluded. */
+/** A range of source offsets, from `from` up to, but excluding, `to`. */
 interface Range {
   readonly from: number
   readonly to: number
@@ -42,7 +42,7 @@ export async function findTargetLoss(
         .filter(({ from, to }) => from < to)
     }
     kept.push(...rest)
-    // A task with a routing transform also starts a chunk at 0 if the remote partition has no leader to tell its end.
+    // Target offset 0 does not prove truncation: with a routing transform, it is also used for a leaderless partition.
     const downstream = chunk.downstream > 0 ? chunk.downstream : (chunk.firstCopy ?? Infinity)
     laterStarts.push({ from: chunk.from, downstream })
     lowest = Math.min(lowest, downstream)

@@ -10,7 +10,7 @@ import { ErrorCode } from '@samsa/protocol'
 
 const ATTEMPTS_MAX = 10
 const RETRY_MS = 500
-/** An open transaction hides the committed records after it. Those of an exactly-once mirror are short. */
+/** How long to wait for an open transaction, which hides later committed records. The mirror's own are short. */
 const TRANSACTION_WAIT_MS_MAX = 2000
 const TRANSACTION_POLL_MS = 50
 
@@ -22,7 +22,7 @@ export interface TailClient {
 
 export interface TailState {
   replay(record: ConsumedRecord): void
-  /** The topic was deleted or recreated. */
+  /** Discards the state built from the topic's records, because the topic was deleted or recreated. */
   clear(): void
 }
 
@@ -96,7 +96,7 @@ export class TopicTail {
       try {
         return await attempt(count > 1)
       } catch (error) {
-        // The client has already retried a call that timed out.
+        // A request that timed out is not repeated here, because the Kafka client has already retried it.
         if (!isRetriable(error) || error.code === 'CLIENT_TIMED_OUT' || count === ATTEMPTS_MAX)
           throw error
         await pause(this.#client.clock, RETRY_MS)
@@ -110,7 +110,7 @@ interface ReadPosition extends TopicPartition {
   readonly offset: number
 }
 
-/** Fetches once, so it finds nothing if a whole response has only markers and aborted records. */
+/** Reads the first record from an offset on with one fetch. Finds none if that has only markers or aborted records. */
 export async function readFirstRecord(
   reader: PartitionReader,
   from: ReadPosition,
@@ -123,7 +123,7 @@ export async function readFirstRecord(
   return first
 }
 
-/** Fetches once, and returns the offset at which to continue. */
+/** Fetches once, passes the records to `onRecord`, and returns the next offset to fetch. */
 async function visitRecords(
   reader: PartitionReader,
   from: ReadPosition,

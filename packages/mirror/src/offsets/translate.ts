@@ -21,9 +21,9 @@ import { assert } from '@samsa/base'
 import type { Chunk } from './map-format.ts'
 import type { Run } from './run.ts'
 
-/** A chunk without its runs, which are loaded only if an offset falls inside it. */
+/** The bounds of an offset map record. Its detailed ranges are loaded only to translate an offset within them. */
 export interface ChunkSummary extends Omit<Chunk, 'runs'> {
-  /** The offsets after the chunk's last record. */
+  /** The source and target offsets after the last copied record that this part of the offset map covers. */
   readonly end: Point
   readonly recordCount: number
 }
@@ -32,22 +32,22 @@ export interface ChunkSummary extends Omit<Chunk, 'runs'> {
 export type Point = Omit<Run, 'count'>
 
 export interface RouteChunks<Summary extends ChunkSummary = ChunkSummary> {
-  /** In the order in which they were last written. Never empty. */
+  /** The offset map's records for one pair of partitions, in the order in which they were last written. Never empty. */
   readonly chunks: readonly Summary[]
-  /** Resolves with undefined if the chunk has been deleted meanwhile. */
+  /** Loads the copied ranges of an offset map record. Resolves with undefined if it has been deleted meanwhile. */
   readonly loadRuns: (chunk: Summary) => Promise<readonly Run[] | undefined>
 }
 
 export interface Translation {
   readonly offset: number
   readonly isExact: boolean
-  /** About how many records a consumer would get again. */
+  /** About how many records a consumer would read again if it resumed at the translated offset. */
   readonly rereadRecords: number
-  /** How many of these the mirror has not copied yet. */
+  /** How many records the group has consumed on the source that the mirror has not copied yet. */
   readonly aheadRecords: number
 }
 
-/** Returns what else is known about an offset that no chunk covers: before the last chunk, or after it. */
+/** Returns offset pairs from offset syncs or checkpoints, for an offset that the offset map does not cover. */
 export type FindPoints = (gap: 'before-end' | 'after-end') => Promise<readonly Point[]>
 
 type Side = keyof Point
@@ -87,8 +87,8 @@ export async function translateForward<Summary extends ChunkSummary>(
 }
 
 /**
- * Returns the source offset before which a group at `downstream` has seen every record. Undefined if the records at
- * `downstream` were copied before the map begins.
+ * Translates a group's target offset back to the source offset before which it has seen every record. Undefined if the
+ * records at that target offset were copied before the offset map begins.
  */
 export async function translateBackward<Summary extends ChunkSummary>(
   route: RouteChunks<Summary>,
@@ -102,28 +102,28 @@ export async function translateBackward<Summary extends ChunkSummary>(
   const isCovered = later.some((chunk) => chunk.downstream <= downstream)
   const earlier = chunks.filter((chunk) => chunk.end.downstream < downstream)
   const before = isCovered ? undefined : maxBy(earlier, (chunk) => chunk.end.downstream)
-  // The last chunk counts too, because the mirror will copy everything after it, perhaps for the second time.
+  // The mirror's position also limits the result, because it will copy everything after that, perhaps a second time.
   let offset = before?.end.upstream ?? Infinity
   for (const chunk of [...later, chunks.at(-1)!]) {
     if (chunk.from < offset)
       offset = Math.min(offset, (await locate(route, chunk, 'downstream', downstream)).upstream)
   }
   assert(offset < Infinity, 'no chunk or gap bounds the translated source offset')
-  // One offset after the last known record is normally the marker of the mirror's transaction.
+  // The first target offset after the last mapped record is not counted: it is normally the mirror's commit marker.
   const unknown = before === undefined ? 0 : downstream - before.end.downstream - 1
   const rereadRecords =
     unknown + (await countBetween(route, 'downstream', { upstream: offset, downstream }))
   return { offset, isExact: rereadRecords === 0, rereadRecords, aheadRecords: 0 }
 }
 
-/** Whether the chunks prove that a record at or after `point` on the source is only before it on the target. */
+/** Whether the offset map proves that moving a consumer from this source offset to this target offset skips records. */
 export async function skipsRecords<Summary extends ChunkSummary>(
   route: RouteChunks<Summary>,
   point: Point,
 ): Promise<boolean> {
   const parts: { from: number; split: number; to: number }[] = []
   for (const chunk of route.chunks.filter(({ to }) => to > point.upstream)) {
-    // A consumer at the point misses the chunk's records before `split`, and gets the others.
+    // A consumer at the given target offset misses this chunk's source offsets before `split`, and gets the others.
     const { upstream: split } = await locate(route, chunk, 'downstream', point.downstream)
     parts.push({ from: Math.max(chunk.from, point.upstream), split, to: chunk.to })
   }
@@ -137,8 +137,8 @@ export async function skipsRecords<Summary extends ChunkSummary>(
 }
 
 /**
- * Divides the source offsets from `upstream` on among the chunks. A later chunk replaces an earlier one only where
- * they overlap: until a repeated copy has caught up, the remaining records exist only in the first copy.
+ * Divides the source offsets from `upstream` on among the offset map's chunks. A later chunk replaces an earlier one
+ * only where they overlap: until a repeated copy has caught up, the remaining records exist only in the first copy.
  */
 function* coverFrom<Summary extends ChunkSummary>(
   chunks: readonly Summary[],
@@ -157,7 +157,7 @@ function* coverFrom<Summary extends ChunkSummary>(
   }
 }
 
-/** Translates an offset that was copied by another mirror, whose chunk is deleted, or that is not copied yet. */
+/** Translates an offset that the offset map lacks: copied by another mirror, pruned, or not copied yet. */
 async function translateInGap(
   chunks: readonly ChunkSummary[],
   upstream: number,
@@ -173,7 +173,7 @@ async function translateInGap(
     ? { upstream: before.to, downstream: before.end.downstream }
     : { upstream: after!.from - limit, downstream: 0 }
   if (start.downstream >= limit) return exactly(limit)
-  // The bounds reject what remains from an earlier incarnation of either topic.
+  // Offset syncs and checkpoints outside the unmapped range are ignored: they may predate a topic's recreation.
   const points = (await findPoints(after === undefined ? 'after-end' : 'before-end')).filter(
     (point) =>
       point.upstream <= upstream &&
@@ -192,7 +192,7 @@ async function translateInGap(
   }
 }
 
-/** Counts the copies that are before the point on one side, but not on the other. */
+/** Counts the copied records that a consumer has passed on one cluster, but would read again on the other. */
 async function countBetween<Summary extends ChunkSummary>(
   route: RouteChunks<Summary>,
   side: Side,
@@ -210,8 +210,8 @@ async function countBetween<Summary extends ChunkSummary>(
 }
 
 /**
- * Finds the offsets after a chunk's last record before `offset`, and counts the records up to there. Unlike the next
- * record's offsets, these do not change as copying continues, and skip nothing that another producer wrote since.
+ * Finds the source and target offsets just after the last copied record before `offset`, and counts the chunk's records
+ * up to there. Unlike the next record's offsets, these are stable, and skip no other producer's records.
  */
 export async function locate<Summary extends ChunkSummary>(
   { loadRuns }: RouteChunks<Summary>,

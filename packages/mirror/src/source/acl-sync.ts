@@ -4,7 +4,7 @@ import { failureOf, isUnauthorized, type Sides, splitRequests } from './sides.ts
 
 const DISABLE = 'or set sync.topic.acls.enabled=false.'
 
-/** Creates the ACLs that remote topics lack. Like Apache's, it never deletes one. Resolves with the problems. */
+/** Creates the ACLs that remote topics lack, and resolves with warnings. Like Apache's MirrorMaker, deletes none. */
 export async function syncAcls({ flow, logger, rules, source, target }: Sides): Promise<string[]> {
   const upstream = await listTopicAcls(source)
   if (upstream instanceof ClientError) {
@@ -45,7 +45,7 @@ function idOf({ host, operation, permission, principal, resourceName }: Acl): st
   return JSON.stringify([resourceName, principal, host, operation, permission])
 }
 
-/** Failures that concern all ACLs give one and the same message. */
+/** Describes why an ACL was not created. A cause that affects all ACLs names none, so that it is reported once. */
 function describeFailure(acl: Acl, alias: string, failure: ClientError): string {
   if (failure.errorCode === ErrorCode.SECURITY_DISABLED)
     return `cannot copy ACLs, because ${alias} has no authorizer. Enable one, ${DISABLE}`

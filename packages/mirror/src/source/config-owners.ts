@@ -15,7 +15,7 @@ export class ConfigOwners {
   readonly #target: ClusterView
   readonly #tail: TopicTail | undefined
   readonly #read = new Map<string, OwnedConfigs>()
-  /** Newer than anything that is read, because only one connector of a flow runs at a time. */
+  /** The config ownership that this connector has written. It wins over what is read, as there is no other writer. */
   readonly #written = new Map<string, OwnedConfigs>()
   #hasRead = false
 
@@ -35,7 +35,7 @@ export class ConfigOwners {
     return this.#written.get(remoteTopic) ?? this.#read.get(remoteTopic)
   }
 
-  /** Rejects with `ClientError` if the target is unavailable. */
+  /** Records which topic configs the mirror has set. Rejects with `ClientError` if the target is unavailable. */
   async store(
     topics: readonly { readonly name: string; readonly owned: OwnedConfigs }[],
   ): Promise<void> {
@@ -59,7 +59,7 @@ export class ConfigOwners {
     this.#target.close()
   }
 
-  /** A write to a missing topic would create it without compaction, or wait for it. */
+  /** Whether the offset map topic exists. A write to a missing topic would create it without compaction, or block. */
   async #hasMap(): Promise<boolean> {
     const { admin, mapTopic } = this.#target
     return this.#hasRead && (await admin.describeTopics([mapTopic])).get(mapTopic)?.ok === true

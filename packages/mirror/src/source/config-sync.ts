@@ -10,11 +10,11 @@ import {
 import type { ConfigPlan } from './rules.ts'
 import { failureOf, isMissingTopic, isUnauthorized, type Sides, splitRequests } from './sides.ts'
 
-/** About as many configs as a topic has. */
+/** An estimate of the number of configs per topic, used to limit the size of admin requests. */
 export const TOPIC_CONFIGS_COUNT = 40
 const DISABLE = 'or set sync.topic.configs.enabled=false.'
 
-/** A change of the remote topic `name`. */
+/** The configs to set and to remove on one remote topic. */
 type Change = Pick<ConfigPlan, 'set' | 'remove'> & { readonly name: string }
 
 export interface ConfigSyncResult {
@@ -56,7 +56,7 @@ export class ConfigSync {
     )
   }
 
-  /** Rejects with `ClientError` if a cluster is unavailable. */
+  /** Copies the topics' configs to their remote topics. Rejects with `ClientError` if a cluster is unavailable. */
   async sync(topics: readonly string[]): Promise<ConfigSyncResult> {
     const result: ConfigSyncResult = { problems: [], missing: [] }
     if (topics.length === 0) return result
@@ -77,7 +77,7 @@ export class ConfigSync {
     this.#owners.close()
   }
 
-  /** A topic's override hides what it would inherit, and a broker's configs need a cluster ACL, so another topic is read. */
+  /** Reads the target's topic defaults from the offset map topic, because broker configs need a cluster ACL. */
   async #readTargetDefaults(): Promise<ConfigValues> {
     const { flow, target } = this.#sides
     const name = flow.policy.offsetMapTopic(flow.source.alias)
@@ -156,8 +156,8 @@ export class ConfigSync {
   }
 
   /**
-   * Keeps one config that the target rejects from holding back the others. The data configs stay together, because a
-   * new cleanup policy without its retention could delete records.
+   * Alters configs one by one, so that a rejected one does not block the rest. Those that decide which records are kept
+   * or accepted stay together, because a new cleanup policy without its retention could delete records.
    */
   async #applyInParts(changes: readonly Change[], problems: string[]): Promise<void> {
     const others = new Set(changes.flatMap(listKeys).filter((key) => !dataConfigs.has(key)))

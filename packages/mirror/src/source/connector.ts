@@ -48,7 +48,7 @@ async function check(context: ConnectorContext<SourceConfig>): Promise<readonly 
     problems.push({ key: 'emit.offset-syncs.enabled', message })
   }
   if (!config.enabled || !keepsNames(flow, properties)) return problems
-  // An outage must not prevent a change of the config. The connector repeats this check when it starts.
+  // The same-cluster check times out, so that an outage cannot block a config change. It is repeated at startup.
   const probing = new AbortController()
   const timer = flow.source.clients.admin.clock.setTimer(PROBE_MS_MAX, () => probing.abort())
   const ending = AbortSignal.any([signal, probing.signal])

@@ -7,7 +7,7 @@ export type ConfigValues = ReadonlyMap<string, string>
 interface DataConfig {
   /** The cleanup policy without which the config has no effect. */
   readonly policy?: 'delete' | 'compact'
-  /** What a target with a stricter value does. */
+  /** The phrase for warnings that says what happens to records if the target's value is stricter than the source's. */
   readonly effect: string
 }
 
@@ -31,9 +31,9 @@ export function toConfigValues(entries: readonly ConfigEntry[]): ConfigValues {
   return new Map(entries.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])))
 }
 
-/** Returns a source topic's value of each data config. */
+/** Returns a topic's values of the configs that decide which records it keeps and accepts. */
 export function selectDataConfigs(source: ConfigValues): Map<string, string> {
-  // Before Kafka 3.6, one key limited timestamps in both directions.
+  // Before Kafka 3.6, `message.timestamp.difference.max.ms` limited both past and future timestamps.
   const difference = source.get('message.timestamp.difference.max.ms')
   const values = new Map<string, string>()
   for (const name of dataConfigs.keys()) {
@@ -44,7 +44,7 @@ export function selectDataConfigs(source: ConfigValues): Map<string, string> {
   return values
 }
 
-/** Returns what a remote topic needs during the copy. Records are older by then than when the source accepted them. */
+/** Returns the limits that a remote topic needs: the source's, but none on record age, since copies arrive later. */
 export function findRequiredConfigs(source: ConfigValues): ConfigValues {
   return selectDataConfigs(source).set(RECORD_AGE_KEY, LONG_MAX)
 }
@@ -53,7 +53,7 @@ export function listPolicies(configs: ConfigValues): readonly string[] {
   return splitPolicies(configs.get('cleanup.policy') ?? 'delete')
 }
 
-/** Whether a topic with these cleanup policies keeps or accepts less with `value` than with `required`. */
+/** Whether a topic keeps or accepts fewer records if a config is `value` instead of `required`. */
 export function isStricter(
   name: string,
   value: string,
@@ -67,13 +67,13 @@ export function isStricter(
   return parseLimit(value) < parseLimit(required)
 }
 
-/** A negative limit means that there is none. */
+/** Parses a limit such as `retention.ms`. A negative value or Java's `Long.MAX_VALUE` means unlimited. */
 export function parseLimit(text: string = '-1'): number {
   const limit = Number(text)
   return limit < 0 || limit >= Number(LONG_MAX) ? Infinity : limit
 }
 
-/** Says how a remote topic keeps or accepts less than its source, with a sentence for each config. */
+/** Returns a warning for each config with which a remote topic keeps or accepts fewer records than its source. */
 export function describeStricterConfigs(
   remoteTopic: string,
   source: ConfigValues,

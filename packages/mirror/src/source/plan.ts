@@ -23,7 +23,7 @@ interface Duty {
   attemptsCount: number
 }
 
-/** Keeps topics, configs and ACLs in sync, and yields a plan whenever the partitions to copy change. */
+/** Keeps topics, configs and ACLs in sync, and yields new task configs whenever the partitions to copy change. */
 export async function* planSource(
   context: ConnectorContext<SourceConfig>,
   tasksMax: number,
@@ -43,7 +43,7 @@ export async function* planSource(
   let planText: string | undefined
   try {
     while (!signal.aborted) {
-      // Until the first refresh has succeeded, the other duties have nothing to work on.
+      // Until the first topic refresh has succeeded, the other periodic jobs, such as config sync, have no topics.
       const open = planText === undefined ? duties.slice(0, 1) : duties
       const duty = open.reduce((first, each) => (each.dueMs < first.dueMs ? each : first))
       await sleep(clock, duty.dueMs - clock.monotonicMs(), signal)
@@ -55,9 +55,9 @@ export async function* planSource(
       else delayMs = Math.min(delayMs, retryMsOf(result, duty.attemptsCount++))
       if (isRefresh && topics.hasShrunk) delayMs = Math.min(delayMs, RECHECK_MS)
       duty.dueMs = clock.monotonicMs() + delayMs
-      // During an outage, the tasks keep their partitions.
+      // Only a completed topic refresh reassigns partitions, so the tasks keep theirs during an outage.
       if (!isRefresh || result === 'failed') continue
-      // A write to a missing topic would stall all partitions of a task.
+      // Partitions missing on the target would stall a whole task, so they are assigned only with a routing transform.
       const plan = assignPartitions(hasRouter(properties) ? topics.wanted : topics.ready, tasksMax)
       if (JSON.stringify(plan) === planText) continue
       planText = JSON.stringify(plan)
@@ -110,7 +110,7 @@ function createDuties(
   ]
 }
 
-/** Deals the partitions out in turn, so that a busy topic is spread over the tasks. */
+/** Assigns partitions round-robin, so that a busy topic is spread over the tasks. */
 export function assignPartitions(topics: PartitionCounts, tasksMax: number): TaskPlan {
   const partitions = [...topics.keys()]
     .sort()

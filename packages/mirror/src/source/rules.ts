@@ -20,7 +20,7 @@ export type OwnedConfigs = Readonly<Record<string, readonly string[]>>
 export interface ConfigFacts {
   readonly source: readonly ConfigEntry[]
   readonly remote: readonly ConfigEntry[]
-  /** Undefined if the mirror has recorded nothing for the topic. */
+  /** The configs that the mirror itself has set on the remote topic. Undefined if it has recorded none. */
   readonly owned: OwnedConfigs | undefined
   /** What a topic of the target inherits from its brokers, as far as that is known. */
   readonly targetDefaults: ConfigValues
@@ -29,7 +29,7 @@ export interface ConfigFacts {
 export interface ConfigPlan {
   readonly set: Readonly<Record<string, string>>
   readonly remove: readonly string[]
-  /** Must be recorded before the change, and holds whether or not the change succeeds. */
+  /** The config values that count as set by the mirror. Stored before AlterConfigs, and valid even if that fails. */
   readonly owned: OwnedConfigs
 }
 
@@ -40,7 +40,7 @@ export class SourceRules {
   readonly #isWanted: NameFilter
   readonly #isExcludedConfig: NameFilter
 
-  /** Throws `ConfigError`. */
+  /** Throws `ConfigError` if a pattern for topics or excluded configs is invalid. */
   constructor(config: SourceConfig) {
     const key = 'config.properties.exclude'
     this.#config = config
@@ -70,14 +70,14 @@ export class SourceRules {
     return Object.fromEntries(toConfigValues(selected))
   }
 
-  /** Returns the changes that a remote topic needs. A config that the mirror has not set is an administrator's, and stays. */
+  /** Returns the config changes that a remote topic needs. Configs that an administrator has set there stay. */
   planConfigs(facts: ConfigFacts): ConfigPlan {
     const overrides = toConfigValues(
       facts.remote.filter((it) => it.source === 'DYNAMIC_TOPIC_CONFIG'),
     )
     const selected = this.selectConfigs(facts.source)
     const wanted = { ...this.#findMissingDataConfigs(facts, overrides), ...selected }
-    // Apache's MirrorMaker records nothing, so a config that equals the source's counts as a copy.
+    // Apache's MirrorMaker does not record which configs it set, so a value equal to the source's counts as mirrored.
     const isOwned = (name: string, value: string): boolean =>
       facts.owned === undefined
         ? (name === RECORD_AGE_KEY ? toConfigValues(facts.source).get(name) : selected[name]) ===
@@ -97,10 +97,10 @@ export class SourceRules {
     return { set, remove, owned }
   }
 
-  /** Returns the source's values of the configs with whose defaults the target would keep or accept less. */
+  /** Returns the source's value of each config whose default on the target would keep or accept fewer records. */
   #findMissingDataConfigs(facts: ConfigFacts, overrides: ConfigValues): Record<string, string> {
     const [source, remote] = [toConfigValues(facts.source), toConfigValues(facts.remote)]
-    // The remote topic keeps its own cleanup policy if that is excluded, or if an administrator has set it.
+    // Both cleanup policies count: the remote topic keeps its own if it is excluded or set by an administrator.
     const policies = [...listPolicies(source), ...listPolicies(remote)]
     const missing = [...findRequiredConfigs(source)].filter(([name, required]) => {
       if (!remote.has(name)) return false

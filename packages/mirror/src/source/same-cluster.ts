@@ -18,8 +18,8 @@ export function keepsNames({ policy }: Flow, properties: Properties): boolean {
 }
 
 /**
- * Returns whether both sides are one cluster. Throws `ConfigError` if topics would then be copied onto themselves.
- * The cluster ID is no proof, because all containers of an image may have the same one.
+ * Returns whether source and target are one cluster. Throws `ConfigError` if topics would then be copied onto
+ * themselves. The cluster ID is no proof, because all containers of an image may have the same one.
  */
 export async function checkSameCluster({
   flow,

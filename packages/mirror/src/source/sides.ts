@@ -4,10 +4,10 @@ import { ErrorCode } from '@samsa/protocol'
 import type { Flow } from '../flow/flow.ts'
 import type { SourceConfig, SourceRules } from './rules.ts'
 
-/** A controller accepts 10,000 metadata records in a request, and a partition, a config or an ACL is one. */
+/** Keeps admin requests below the controller's limit of 10,000 metadata records: one per partition, config or ACL. */
 const REQUEST_RECORDS_MAX = 2000
 
-/** What the source connector's duties share. */
+/** The config and admin clients that the source connector's topic, config and ACL syncs share. */
 export interface Sides {
   readonly flow: Flow
   readonly config: SourceConfig
@@ -18,7 +18,7 @@ export interface Sides {
   readonly logger: PluginLogger
 }
 
-/** Divides items into requests that a controller accepts. */
+/** Splits topics, configs or ACLs into admin requests that stay within the controller's limit on metadata records. */
 export function splitRequests<Item>(
   items: readonly Item[],
   recordsOf: (item: Item) => number,
@@ -36,7 +36,7 @@ export function splitRequests<Item>(
   return requests
 }
 
-/** Returns the failure that concerns only this item. Throws one that means an outage, so that the duty is retried. */
+/** Returns the error of one item of an admin response. Throws one that means an outage, so that the sync is retried. */
 export function failureOf(outcome: Outcome<unknown>): ClientError | undefined {
   if (outcome.ok) return undefined
   const { failure } = outcome

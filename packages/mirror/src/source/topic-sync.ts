@@ -21,11 +21,11 @@ type NewRemoteTopic = NewTopic & {
 
 /** Finds the topics to copy, and gives each a remote topic with as many partitions. */
 export class TopicSync {
-  /** The topics to copy. */
+  /** The partition count of each source topic that is to be copied. */
   wanted: PartitionCounts = new Map()
-  /** The part of `wanted` that exists on the target. */
+  /** For each topic to copy, how many of its partitions exist on the target. */
   ready: PartitionCounts = new Map()
-  /** Whether the last pass missed a topic or partition of the pass before, as a broker with stale metadata would. */
+  /** Whether the last topic refresh missed a topic or partition seen before, which may be due to stale metadata. */
   hasShrunk = false
   readonly #sides: Sides
   readonly #configs: ConfigSync
@@ -39,10 +39,10 @@ export class TopicSync {
     this.#sides = sides
   }
 
-  /** Resolves with the problems of single topics. Rejects with `ClientError` if a cluster is unavailable. */
+  /** Creates and grows remote topics, and resolves with warnings. Rejects with `ClientError` during an outage. */
   async refresh(): Promise<readonly string[]> {
     const { config, flow, source, target } = this.#sides
-    // Reports a wrong address or an outage at once, and not only after `admin.timeout.ms`.
+    // Connecting first reports a wrong address or an outage at once, and not only after `admin.timeout.ms`.
     await Promise.all([source.connect(), target.connect()])
     this.#isSameCluster ??= await checkSameCluster(this.#sides)
     const problems = await this.#createInternalTopics()
@@ -77,7 +77,7 @@ export class TopicSync {
 
   async #search(): Promise<void> {
     const { flow, rules, source } = this.#sides
-    // Within one cluster, the remote topics are on the source too.
+    // If source and target are one cluster, the source lists the remote topics too, which must not be copied again.
     const isCopy = (topic: string): boolean =>
       this.#isSameCluster === true && flow.policy.cameFrom(topic, flow.source.alias)
     const found = (await source.listTopics()).filter(
@@ -101,7 +101,7 @@ export class TopicSync {
         replicationFactor: config[replicationKey],
         replicationKey,
       }),
-      // The map is written with the records that it describes, so it is as durable and as available as they are.
+      // The offset map is written with the mirrored records, so it gets their replication factor.
       await ensureInternalTopic(this.#sides.target, {
         name: flow.policy.offsetMapTopic(flow.source.alias),
         alias: flow.target.alias,
@@ -158,7 +158,7 @@ export class TopicSync {
           logger.log('info', `created topic ${name} on ${alias}`)
           ready.set(topic, this.wanted.get(topic)!)
         } else if (failure.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) {
-          // A broker's metadata was stale. Without the topic's partition count, the next pass must decide.
+          // The topic exists, but stale metadata hid it. Its partition count is unknown until the next refresh.
           problems.push(`waiting for topic ${name} to appear in the metadata of ${alias}`)
         } else problems.push(describeCreationFailure(name, alias, 'replication.factor', failure))
       }
@@ -166,7 +166,7 @@ export class TopicSync {
     return problems
   }
 
-  /** If the target rejects a config, the topic is created with only its data configs. The sync then tries the others one by one. */
+  /** Creates remote topics. If a config is rejected, retries with only those on keeping and accepting records. */
   async #createTopics(
     topics: readonly NewRemoteTopic[],
   ): Promise<ReadonlyMap<string, Outcome<unknown>>> {

@@ -50,7 +50,7 @@ export function checkMirror(flow: Flow, filters: StatusFilters): Promise<Checked
   })
 }
 
-/** Only reading the whole source would show whether a transaction was aborted, so this is no obstacle. */
+/** Warns that aborted records may have been copied. It blocks no switchover, as only a full read could prove it. */
 function warnOfAbortedRecords({ source }: Flow, translator: GroupTranslator): readonly string[] {
   const hasTransactions = translator.source.topics!.has('__transaction_state')
   if (!hasTransactions || source.clients.consumer.isolationLevel === 'read_committed') return []
@@ -131,7 +131,7 @@ export async function failOverGroup(
   }
 }
 
-/** Lost copies do not prevent a failover, because the source may be gone for good. */
+/** Warns of records that a group would miss on the target. The failover proceeds, as the source may be gone. */
 async function describeMissedRecords(
   { source, target }: GroupTranslator,
   groupId: string,
@@ -158,7 +158,7 @@ async function readGroups(
   await target.admin.connect()
   await translator.readCheckpoints(isWanted)
   const live = await (async () => {
-    // Unlike the other calls, this one does not retry until the timeout.
+    // Connecting first detects an unreachable source quickly, whereas admin requests retry until their timeout.
     await source.admin.connect()
     const onSource = await listConsumerGroups(source.admin)
     return { onSource, offsets: await translator.readSource([...onSource.keys()].filter(isWanted)) }
@@ -173,7 +173,7 @@ async function readGroups(
     return { sourceError: live.message, translated, onSource: undefined, onTarget }
   }
   const translated = await translator.translate(live.offsets)
-  // A group whose coordinator is offline has its checkpoints too.
+  // A group whose source offsets cannot be read, as when its coordinator is offline, falls back to its checkpoints.
   const unread = translator.checkpointedGroups.filter(
     (id) => live.onSource.has(id) && !translated.has(id),
   )

@@ -1,4 +1,4 @@
-/** Decides whether applications can switch to the target: it must have, keep and accept every record that the source does. */
+/** Decides whether applications can switch to the target: it must have, keep and accept every record of the source. */
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import { ClientError, type ConfigEntry, type ConsumedRecord } from '@samsa/client'
 import type { Flow } from '../flow/flow.ts'
@@ -19,7 +19,7 @@ import {
 import { splitRequests } from '../source/sides.ts'
 import type { LeftOut, MirrorStatus, TopicStatus } from './types.ts'
 
-/** Configs that change what clients get, so that a difference is listed even if the topic inherits them. */
+/** Topic configs that affect clients, so a difference between the clusters is reported even for inherited values. */
 const NOTABLE_CONFIGS: ReadonlySet<string> = new Set([
   'min.insync.replicas',
   'message.timestamp.type',
@@ -43,7 +43,7 @@ interface Copy {
   readonly sourceConfigs: ConfigValues
 }
 
-/** The source must be reachable, and the translator must be the one that has read the status. */
+/** Finds what makes switching to the target unsafe. Needs a reachable source, and the translator that read `status`. */
 export async function checkSwitch(
   { policy }: Flow,
   translator: GroupTranslator,
@@ -55,7 +55,7 @@ export async function checkSwitch(
   const existing: TopicStatus[] = []
   for (const each of status.topics) {
     const { lagRecords, partitions, remoteTopic, topic } = each
-    // Heartbeats are written every second, so their copy never ends. A deleted topic is listed only for its lost records.
+    // Heartbeat topics never catch up, and deleted topics are listed only for their losses, so neither is checked.
     if (policy.isHeartbeatsTopic(topic) || partitions.length === 0) continue
     const remoteCount = translator.target.topics!.get(remoteTopic)?.partitions.length ?? 0
     if (remoteCount < partitions.length)
@@ -84,7 +84,7 @@ export async function checkSwitch(
   return findings
 }
 
-/** Resolves with the configs of the source topics. */
+/** Reports the topic configs that differ between the clusters, and resolves with those of the source topics. */
 async function compareConfigs(
   { source, target }: GroupTranslator,
   topics: readonly TopicStatus[],
@@ -137,7 +137,7 @@ async function compareLogs(
   ])
   for (const at of partitions) {
     const name = partitionNameOf(at)
-    // The lag ends at the last stable offset, and committed records of other producers may follow that.
+    // Zero lag only reaches the last stable offset, and committed records may follow an open transaction.
     if (
       at.lagRecords === 0 &&
       (onSource.get(name)?.end ?? Infinity) > Math.max(at.endOffset!, at.copiedTo ?? 0)
@@ -229,7 +229,7 @@ function remotePartitionOf({ route }: MappedRoute): TopicPartition {
   return { topic: route.remoteTopic, partition: route.remotePartition }
 }
 
-/** Resolves with the ranges by `partitionNameOf`, without the partitions that are offline. */
+/** Reads each online partition's log start offset and high watermark, keyed by `topic-partition`. */
 async function readLogRanges(
   cluster: ClusterView,
   partitions: readonly TopicPartition[],

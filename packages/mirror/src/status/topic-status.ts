@@ -6,7 +6,7 @@ import type { GroupTranslator } from '../offsets/group-translator.ts'
 import { readFirstRecord } from '../offsets/topic-tail.ts'
 import type { PartitionStatus, TopicStatus } from './types.ts'
 
-/** Compares the mirror's positions with the source. The translator has read the topics and the map. */
+/** Computes each mirrored topic's lag. The translator must already have read the topics and the offset map. */
 export async function readTopicStatuses(
   flow: Flow,
   translator: GroupTranslator,
@@ -16,7 +16,7 @@ export async function readTopicStatuses(
   const { source, target } = translator
   const { policy } = flow
   const counts = countPartitions(flow, translator, isSourceUp)
-  // A loss must be reported even if its topic no longer exists.
+  // Records that were never copied must be reported even if their topic no longer exists.
   const lost = Map.groupBy(target.map.lost.values(), ({ route }) => route.topic)
   const names = [...new Set([...counts.keys(), ...lost.keys()])].filter(isWanted).sort()
   const partitions = names.flatMap((topic) =>
@@ -31,12 +31,12 @@ export async function readTopicStatuses(
   const statuses = await mapInSlices(partitions, async (at) => {
     const routes = translator.currentRoutesFrom(at)
     const last = routes.at(-1)?.last
-    // If a transform renames the topic, the usual route stays empty.
+    // A transform may rename the topic, so report the remote topic that has really received records.
     const used = routes.findLast(({ chunks }) => chunks.some((it) => it.recordCount > 0))
     const remoteTopic = (used ?? routes.at(-1))?.route.remoteTopic ?? policy.remoteTopic(at.topic)
     const start = starts.get(partitionNameOf(at))
     const endOffset = ends.get(partitionNameOf(at)) ?? null
-    // If the remote partition exists without a map, Apache's MirrorMaker may have copied any part of it.
+    // If the remote partition exists but is not in the offset map, lag is unknown: Apache's MirrorMaker may have run.
     const next = last?.to ?? (target.hasPartition({ ...at, topic: remoteTopic }) ? undefined : 0)
     const from = next === undefined ? undefined : Math.max(next, start ?? 0)
     const lagRecords =
@@ -93,7 +93,7 @@ function countPartitions(
   return counts
 }
 
-/** A restarted task knows no timestamp until it copies a record, so it is taken from an earlier chunk. */
+/** Returns the last copied record's timestamp. After a task restart, only an earlier offset map record may have it. */
 function lastTimestampOf(translator: GroupTranslator, partition: TopicPartition): number | null {
   const chunks = translator.currentRoutesFrom(partition).at(-1)?.chunks
   return chunks?.findLast(({ timestamp }) => timestamp >= 0)?.timestamp ?? null

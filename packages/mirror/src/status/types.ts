@@ -1,6 +1,6 @@
-/** Selects what to report. */
+/** Selects the topics and groups that the mirror's status reports. */
 export interface StatusFilters {
-  /** Applies `topics` and `topics.exclude` to a name on the source. Internal topics and loops need no check. */
+  /** Whether a source topic passes `topics` and `topics.exclude`. It need not check for internal topics or loops. */
   readonly topics: (topic: string) => boolean
   readonly groups: (groupId: string) => boolean
   /** The flow's `offset-syncs.topic.location`. Defaults to `source`. */
@@ -10,11 +10,11 @@ export interface StatusFilters {
 export interface MirrorStatus {
   readonly source: string
   readonly target: string
-  /** Why the source cluster could not be read, or null. Without it, lag is unknown and groups come from checkpoints. */
+  /** Why the source cluster could not be read, or null. If set, lag is unknown and groups come from checkpoints. */
   readonly sourceError: string | null
   readonly topics: readonly TopicStatus[]
   readonly groups: readonly GroupStatus[]
-  /** What could not be read, such as the offset map for lack of an ACL. */
+  /** Warnings about data that the status could not read, such as the offset map for lack of an ACL. */
   readonly warnings: readonly string[]
 }
 
@@ -24,20 +24,20 @@ export interface CheckedStatus extends MirrorStatus {
   readonly leftOut: readonly LeftOut[]
 }
 
-/** Something of the source that the mirror does not copy. */
+/** A resource of the source cluster, such as a topic, group or ACL, that the mirror does not copy. */
 export interface LeftOut {
   readonly kind: 'topic' | 'records' | 'config' | 'group' | 'acl' | 'quota' | 'user'
   readonly name: string
-  /** A phrase in lower case. */
+  /** Why the resource is not mirrored, as a phrase in lower case. */
   readonly reason: string
 }
 
 export interface TopicStatus {
   readonly topic: string
   readonly remoteTopic: string
-  /** The sum over the partitions. Null if unknown. */
+  /** The topic's replication lag in offsets, summed over its partitions. Null if unknown. */
   readonly lagRecords: number | null
-  /** The maximum over the partitions. Null if unknown. */
+  /** The age of the oldest uncopied record in any of the topic's partitions. Null if unknown. */
   readonly lagSeconds: number | null
   readonly partitions: readonly PartitionStatus[]
   readonly lost: readonly LostRecords[]
@@ -49,7 +49,7 @@ export interface PartitionStatus {
   readonly copiedTo: number | null
   /** The source's last stable offset. */
   readonly endOffset: number | null
-  /** Counts offsets, so it includes transaction markers and compacted records. */
+  /** The partition's replication lag in offsets, which includes transaction markers and compacted records. */
   readonly lagRecords: number | null
   /** The age of the oldest record that is not copied yet; 0 without lag. */
   readonly lagSeconds: number | null
@@ -61,9 +61,9 @@ export interface PartitionStatus {
 export interface LostRecords {
   readonly partition: number
   readonly from: number
-  /** Excluded. Null if the topic was deleted, so that its end is unknown. */
+  /** The exclusive end of the lost offsets. Null if the topic was deleted, so that its end is unknown. */
   readonly to: number | null
-  /** In ms since 1970. */
+  /** When the mirror noticed the loss, in ms since 1970. */
   readonly noticedAt: number
 }
 
@@ -80,21 +80,21 @@ export type GroupState = 'ready' | 'would-reread' | 'not-synced' | 'active-on-ta
 export interface GroupStatus {
   readonly groupId: string
   readonly state: GroupState
-  /** A phrase in lower case that explains the state. */
+  /** Why the group is or is not ready to fail over, as a phrase in lower case. */
   readonly reason: string
   readonly rereadRecords: number
-  /** Null if the source is unreachable. */
+  /** Whether the group has members on the source cluster. Null if the source is unreachable. */
   readonly isActiveOnSource: boolean | null
   readonly partitions: readonly GroupPartitionStatus[]
 }
 
 export interface GroupPartitionStatus {
-  /** On the target. */
+  /** The topic's name on the target cluster. */
   readonly remoteTopic: string
   readonly partition: number
   /** The group's offset on the source, or that of the last checkpoint if the source is unreachable. */
   readonly sourceOffset: number
-  /** Null if the offset cannot be translated. */
+  /** The target offset that corresponds to the group's source offset. Null if it cannot be translated. */
   readonly translatedOffset: number | null
   /** The group's committed offset on the target. */
   readonly targetOffset: number | null
@@ -104,9 +104,9 @@ export interface GroupPartitionStatus {
 }
 
 export interface FailoverOptions extends Pick<StatusFilters, 'topics' | 'offsetSyncsLocation'> {
-  /** Computes the result without committing anything. */
+  /** Computes the failover's offsets without committing them. */
   readonly isDryRun?: boolean
-  /** Also moves offsets on the target backwards. By default, an offset that is already further is kept. */
+  /** Lets the failover lower a group's offsets on the target. By default, an offset that is further ahead is kept. */
   readonly allowsRewind?: boolean
 }
 
@@ -115,7 +115,7 @@ export interface FailoverResult {
   /** Why checkpoints were used instead of the source's offsets, or null. */
   readonly sourceError: string | null
   readonly isActiveOnSource: boolean | null
-  /** `targetOffset` is the one from before the failover. */
+  /** What the failover did in each partition. `targetOffset` is the group's offset from before the failover. */
   readonly partitions: readonly (GroupPartitionStatus & {
     readonly action: 'committed' | 'unchanged' | 'kept' | 'untranslated'
   })[]
