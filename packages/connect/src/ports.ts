@@ -21,7 +21,7 @@ import { type Listener, parseListener, type RestConfig } from './rest/rest-confi
 export interface PortOptions {
   /** The address to advertise if the listener is on all interfaces. */
   readonly hostName?: string
-  /** Replace real HTTP in a simulation. */
+  /** An HTTP server and client that replace the real ones in a simulation. */
   readonly http?: { readonly listen: typeof startHttpServer; readonly send: SendToPeer }
 }
 
@@ -81,7 +81,7 @@ export function createSender(
   }
 }
 
-/** `routes.admin` are served by `admin.listeners`, if that key is set. */
+/** Opens the REST listeners. If `admin.listeners` is set, only those serve the `/admin` endpoints. */
 export async function openListeners(
   context: ServiceContext,
   { adminListeners, authenticate, cors, listeners, tls }: RestConfig,

@@ -33,7 +33,7 @@ export interface ConnectOptions extends PortOptions {
   readonly fetchHttps?: FetchHttps
   /** Connectors to create at the start. */
   readonly connectors?: readonly NewConnector[]
-  /** If false, the worker opens no listener, and runs only `connectors`. */
+  /** Whether to serve the REST API. Without it, the worker runs only the connectors that it was started with. */
   readonly servesRest?: boolean
 }
 

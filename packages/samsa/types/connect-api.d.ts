@@ -1,6 +1,6 @@
 // Generated from packages/connect/src/api/public.ts by `pnpm generate`. Do not edit.
 
-/** A config as users write it. */
+/** An unparsed config, in which every value is a string. */
 export type Properties = Readonly<Record<string, string>>
 interface ValueTypes {
   string: string
@@ -10,18 +10,18 @@ interface ValueTypes {
   int: number
   long: number
   double: number
-  /** Separated by commas. */
+  /** A config value that is written as a comma-separated list. */
   list: readonly string[]
 }
 export interface ConfigKey {
   readonly type: keyof ValueTypes
-  /** A key without a default is required. With a default of null, it is optional. */
+  /** A config key without a default is required. With a default of null, it is optional. */
   readonly default?: ValueTypes[keyof ValueTypes] | null
-  /** The allowed values, or a list's allowed entries. Case is ignored. */
+  /** The values that the config key allows, or the allowed entries if it is a list. Case is ignored. */
   readonly oneOf?: readonly string[]
   readonly min?: number
   readonly max?: number
-  /** Other names of the key, such as those of older versions. */
+  /** Other names of the config key, such as those of older versions. */
   readonly aliases?: readonly string[]
   readonly about: string
 }
@@ -33,7 +33,7 @@ type ValueOf<Key extends ConfigKey> = Key extends {
     ? readonly Choice[]
     : Choice
   : ValueTypes[Key['type']]
-/** The parsed config that a table of keys describes. */
+/** The type of a parsed config, inferred from the definitions of its keys. */
 export type ConfigOf<Keys extends ConfigKeys> = {
   readonly [Name in keyof Keys]: Keys[Name] extends {
     readonly default: null
@@ -43,11 +43,11 @@ export type ConfigOf<Keys extends ConfigKeys> = {
 }
 /** An option of a Java plug-in that would change the result, and that this plug-in lacks. */
 export interface UnsupportedKey {
-  /** A key, in which `*` stands for any text. */
+  /** The unsupported config key, in which `*` matches any text. */
   readonly key: string
-  /** The values that are accepted because they describe what the plug-in does anyway. */
+  /** The values of an unsupported key that are accepted, because they describe what the plug-in does anyway. */
   readonly unless?: readonly string[]
-  /** What to do instead, as a sentence. */
+  /** A sentence for the validation error that says what to use instead of the unsupported key. */
   readonly advice?: string
 }
 export interface ConfigProblem {
@@ -55,11 +55,11 @@ export interface ConfigProblem {
   readonly message: string
 }
 export interface ParsedConfig<Keys extends ConfigKeys> {
-  /** Complete only if there are no problems. */
+  /** The parsed config values. Some are missing if validation has found problems. */
   readonly config: ConfigOf<Keys>
   readonly problems: readonly ConfigProblem[]
 }
-/** Parses the keys of a table. Properties that are in neither table are left to others, such as the worker. */
+/** Parses and validates a plug-in's config. Undeclared keys are ignored, because they may be the worker's. */
 export declare function parseConfig<Keys extends ConfigKeys>(
   keys: Keys,
   properties: Properties,
@@ -77,7 +77,7 @@ export declare class RetriableError extends Error {
 export declare class DataError extends Error {
   readonly name: string
 }
-/** An invalid config that the table of keys cannot detect. Validation reports it under its key. */
+/** A config error that the keys' declared types and ranges cannot catch. Validation reports it under its key. */
 export declare class ConfigError extends Error {
   readonly name: string
   readonly key: string
@@ -93,9 +93,9 @@ export interface PluginLogger {
   ): void
 }
 interface Described<Keys extends ConfigKeys> {
-  /** The name in configs, such as the value of `connector.class`. */
+  /** The plug-in's name in configs, such as the value of `connector.class`. */
   readonly name: string
-  /** Other names, such as Java class names. The last part of a dotted name works too. */
+  /** Other names of the plug-in, such as Java class names. The last part of a dotted name works too. */
   readonly aliases?: readonly string[]
   readonly version?: string
   readonly config: Keys
@@ -103,25 +103,25 @@ interface Described<Keys extends ConfigKeys> {
 }
 export interface PluginContext<Config> {
   readonly config: Config
-  /** The config as text, for keys that a table cannot list. Those of a transform or converter lack its prefix. */
+  /** The unparsed config, for keys that cannot be declared. A transform or converter gets its keys without a prefix. */
   readonly properties: Properties
   readonly logger: PluginLogger
 }
 export interface ConnectorContext<Config> extends PluginContext<Config> {
   readonly connectorName: string
-  /** Aborted when the work must stop. Pass it to everything that waits. */
+  /** Aborted when the connector or task must stop. Pass it to everything that waits. */
   readonly signal: AbortSignal
 }
 export interface TaskContext<Config> extends ConnectorContext<Config> {
   readonly taskId: number
-  /** Reports on long work, such as a snapshot. Null ends the report. */
+  /** Shows the progress of long work, such as a snapshot, in the task's status. Null removes it. */
   progress(progress: Progress | null): void
 }
 export interface Progress {
   /** What the task is doing, such as `snapshot of public.orders`. */
   readonly activity: string
   readonly done: number
-  /** May be an estimate. */
+  /** The total amount of work against which progress is shown. It may be an estimate. */
   readonly total?: number | undefined
 }
 /** For each task, the properties that it gets on top of the connector's. */
@@ -129,7 +129,7 @@ export type TaskPlan = readonly Properties[]
 interface Connector<Keys extends ConfigKeys> extends Described<Keys> {
   /** The `task.class` of the Java connector, so that task configs do not change when a worker takes over. */
   readonly taskClass?: string
-  /** Validates what the table of keys cannot, for example by connecting. */
+  /** Validates the config beyond its keys' types and ranges, for example by connecting to the external system. */
   check?(context: ConnectorContext<ConfigOf<Keys>>): Awaitable<readonly ConfigProblem[]>
   /**
    * Divides the work among at most `tasksMax` tasks. A generator can yield a new plan whenever the work changes.
@@ -187,13 +187,13 @@ export interface SinkContext<Config> extends TaskContext<Config> {
   /** Logs a problem that does not stop the task, and adds it to the `warnings` of the task's status. */
   warn(message: string): void
 }
-/** The worker calls one method at a time. */
+/** A running task of a sink connector. The worker calls one of its methods at a time. */
 export interface SinkTask {
   /** True if a `write` that throws has written none of its records, so that the task may restart by itself. */
   readonly isAtomic?: boolean
   /** Called when partitions are assigned. */
   open?(partitions: readonly TopicPartition[]): Awaitable<void>
-  /** Also called without records about once a second, so that a sink can write out what it has buffered. */
+  /** Writes records to the sink. Also called without records about once a second, so that it can empty its buffers. */
   write(records: readonly SinkRecord[]): Awaitable<void>
   /**
    * Called before offsets are committed, with the offsets after the records written so far. A sink that keeps
@@ -207,7 +207,7 @@ export interface SinkTask {
 /** Returns the changed record, or null to drop it. It must not modify its argument. */
 export type Transform = (record: ConnectRecord) => ConnectRecord | null
 export interface TransformDefinition<Keys extends ConfigKeys> extends Described<Keys> {
-  /** Also called to validate a config, and may throw `ConfigError`. */
+  /** Creates the transform. Also called to validate a config, and may throw `ConfigError`. */
   create(context: PluginContext<ConfigOf<Keys>>): Transform
 }
 export interface PredicateDefinition<Keys extends ConfigKeys> extends Described<Keys> {
@@ -224,7 +224,7 @@ export interface Converter {
 }
 export type RecordPart = 'key' | 'value' | 'header'
 export interface ConverterDefinition<Keys extends ConfigKeys> extends Described<Keys> {
-  /** Also called to validate a config, so it must not connect to anything yet. */
+  /** Creates the converter. Also called to validate a config, so it must not connect to anything yet. */
   create(context: PluginContext<ConfigOf<Keys>>, part: RecordPart): Converter
 }
 export type SourcePlugin = SourceDefinition<ConfigKeys> & {
@@ -267,14 +267,14 @@ export interface Header {
 /** A record between a connector and a converter. A key or value without a schema is any JSON-like value. */
 export interface ConnectRecord {
   readonly topic: string
-  /** If a source omits it, the partition is chosen by key. */
+  /** The record's Kafka partition. If a source omits it, the partition is chosen by key. */
   readonly partition?: number | undefined
   readonly key?: Value | undefined
   readonly keySchema?: Schema | undefined
-  /** Null is a tombstone. */
+  /** The record's value. Null makes the record a tombstone. */
   readonly value: Value
   readonly valueSchema?: Schema | undefined
-  /** Milliseconds since 1970. */
+  /** The record's timestamp, in milliseconds since 1970. */
   readonly timestamp?: number | undefined
   readonly headers?: readonly Header[] | undefined
 }
@@ -290,12 +290,12 @@ export interface SinkRecord extends ConnectRecord {
   /** Where the record is in Kafka, whatever transforms did to its topic. */
   readonly origin: RecordPosition
 }
-/** A flat JSON object. A bigint stands for an integer that a number cannot hold. */
+/** A source partition or source offset: a flat JSON object, with bigints for integers that a number cannot hold. */
 export type OffsetFields = Readonly<Record<string, string | number | bigint | boolean | null>>
 /** How far a source has read one of its partitions, such as a file or a database. */
 export interface SourceOffset {
   readonly partition: OffsetFields
-  /** Null deletes the stored offset. */
+  /** The position in the source partition. Null deletes the stored offset. */
   readonly offset: OffsetFields | null
 }
 
@@ -366,7 +366,7 @@ export type Value =
   | readonly Value[]
   | ReadonlyMap<Value, Value>
   | Struct
-/** A field that is null is null. A field that is missing has its schema's default value, or else is null. */
+/** A struct's values by field name. A missing field has its schema's default or null; an explicit null stays null. */
 export interface Struct {
   readonly [field: string]: Value | undefined
 }
@@ -383,7 +383,7 @@ export declare class Decimal {
   toBytes(): Uint8Array
   /** Returns the same number with another scale. Throws `RangeError` if that would drop digits. */
   withScale(scale: number): Decimal
-  /** Returns the number without an exponent. */
+  /** Formats the decimal in plain notation, without an exponent. */
   toString(): string
 }
 /** The schema names of Connect's logical types. */
@@ -421,7 +421,7 @@ export declare function testSource(
   offsets?: readonly SourceOffset[],
 ): SourceTest
 export interface SinkTest {
-  /** Opens new partitions, writes the records with consecutive offsets, and flushes. */
+  /** Passes records to the sink under test with consecutive offsets, opening new partitions first, and flushes it. */
   write(records: readonly ConnectRecord[]): Promise<void>
   /** The records that the sink has passed to `reject`. */
   readonly rejected: readonly {

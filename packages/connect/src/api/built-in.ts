@@ -17,14 +17,14 @@ export interface BuiltInContext {
    * or this method is called again. Outside a task, it does nothing.
    */
   publishMetrics(collect: () => readonly PluginMetrics[]): void
-  /** Replaces the `warnings` in the connector's status. Outside `plan`, it does nothing. */
+  /** Replaces the `warnings` in the connector's status. It has an effect only in the connector's `plan` method. */
   reportWarnings(warnings: readonly string[]): void
 }
 
-/** A table with one row for each set of label values, and one column for each metric. */
+/** A plug-in's Prometheus metrics, with one row for each set of label values and one column for each metric. */
 export interface PluginMetrics {
   readonly labels: readonly string[]
-  /** The same for all tasks of a plug-in. Other tables must use other names. */
+  /** The metrics' names and types: the same for all tasks of a plug-in, and not used by any other metrics table. */
   readonly families: readonly {
     readonly name: string
     readonly type: 'counter' | 'gauge'
@@ -32,21 +32,21 @@ export interface PluginMetrics {
   }[]
   readonly rows: readonly {
     readonly labels: readonly string[]
-    /** In the order of `families`. Undefined omits the sample. */
+    /** One value for each metric, in the order of `families`. Undefined omits the sample. */
     readonly values: readonly (number | undefined)[]
   }[]
 }
 
-/** Returns the worker's additions to the context of `check`, `plan`, `read` or `start`. */
+/** Returns the Kafka client options and reporting methods that the worker gives only to built-in connectors. */
 export function builtInContextOf(context: ConnectorContext<unknown>): BuiltInContext {
   const { builtIn } = context as { readonly builtIn?: BuiltInContext }
   if (builtIn !== undefined) return builtIn
   throw new Error('This connector needs Kafka, so it can run only in a worker.')
 }
 
-/** What the worker gives to the `read` of a built-in source that follows each of its records into Kafka. */
+/** Extra context for a built-in source task, such as MirrorMaker's, that needs each record's produce result. */
 export interface TrackingContext {
-  /** The key of the first transform or converter that may change records. If there is none, batches may be `raw`. */
+  /** The config key of the first transform or converter that may change records. Without one, decoding is needless. */
   readonly changedBy: string | undefined
   readonly isExactlyOnce: boolean
   /** Whether `errors.tolerance` is `all`. */
@@ -60,25 +60,24 @@ export interface TrackingContext {
   setCheckpointer(take: () => TrackedCheckpoint): void
 }
 
-/** What a source has learned from `onSent` since its last checkpoint. */
+/** The source offsets and bookkeeping records that a source task has derived from its latest produce results. */
 export interface TrackedCheckpoint {
-  /** Written as they are: in the same transaction as the offsets, or else acknowledged before those are stored. */
+  /** Bookkeeping records, written unconverted: in the offsets' transaction, or else before the offsets are stored. */
   readonly records: readonly ProducerRecord[]
   readonly offsets: readonly SourceOffset[]
   /** Called once the records are acknowledged, and committed if there is a transaction. */
   onWritten(): void
 }
 
-/** A batch whose source learns of failures too, so that it can store the offsets of the part that was written. */
+/** A batch whose source is notified of failed writes too, so that it can store the offsets of the written part. */
 export interface TrackedBatch extends SourceBatch {
-  /** Encoded batches in place of `records`. */
+  /** Encoded Kafka record batches to produce in place of `records`, bypassing transforms and converters. */
   readonly raw: readonly RawBatch[]
-  /** The size of the buffers that stay in memory until `onSent`, which may be far larger than `raw`. */
+  /** The size of the buffers that stay in memory until the batch is acknowledged. It may far exceed the batch's. */
   readonly heldBytes: number
   /**
-   * Called in the order of the batches, before any commit. Records that were filtered out or skipped before they
-   * reached the producer are in no range. An error that is not tolerated fails the task; this method may throw a
-   * better one.
+   * Gives the source a batch's produce results, in batch order and before any commit. Records that never reached the
+   * producer have no result. An error that is not tolerated fails the task; this method may throw a better one.
    */
   readonly onSent: (
     ranges: readonly SentRange[],

@@ -1,4 +1,4 @@
-/** A config as users write it. */
+/** An unparsed config, in which every value is a string. */
 export type Properties = Readonly<Record<string, string>>
 
 interface ValueTypes {
@@ -9,19 +9,19 @@ interface ValueTypes {
   int: number
   long: number
   double: number
-  /** Separated by commas. */
+  /** A config value that is written as a comma-separated list. */
   list: readonly string[]
 }
 
 export interface ConfigKey {
   readonly type: keyof ValueTypes
-  /** A key without a default is required. With a default of null, it is optional. */
+  /** A config key without a default is required. With a default of null, it is optional. */
   readonly default?: ValueTypes[keyof ValueTypes] | null
-  /** The allowed values, or a list's allowed entries. Case is ignored. */
+  /** The values that the config key allows, or the allowed entries if it is a list. Case is ignored. */
   readonly oneOf?: readonly string[]
   readonly min?: number
   readonly max?: number
-  /** Other names of the key, such as those of older versions. */
+  /** Other names of the config key, such as those of older versions. */
   readonly aliases?: readonly string[]
   readonly about: string
 }
@@ -34,7 +34,7 @@ type ValueOf<Key extends ConfigKey> = Key extends { readonly oneOf: readonly (in
     : Choice
   : ValueTypes[Key['type']]
 
-/** The parsed config that a table of keys describes. */
+/** The type of a parsed config, inferred from the definitions of its keys. */
 export type ConfigOf<Keys extends ConfigKeys> = {
   readonly [Name in keyof Keys]: Keys[Name] extends { readonly default: null }
     ? ValueOf<Keys[Name]> | undefined
@@ -43,11 +43,11 @@ export type ConfigOf<Keys extends ConfigKeys> = {
 
 /** An option of a Java plug-in that would change the result, and that this plug-in lacks. */
 export interface UnsupportedKey {
-  /** A key, in which `*` stands for any text. */
+  /** The unsupported config key, in which `*` matches any text. */
   readonly key: string
-  /** The values that are accepted because they describe what the plug-in does anyway. */
+  /** The values of an unsupported key that are accepted, because they describe what the plug-in does anyway. */
   readonly unless?: readonly string[]
-  /** What to do instead, as a sentence. */
+  /** A sentence for the validation error that says what to use instead of the unsupported key. */
   readonly advice?: string
 }
 
@@ -57,12 +57,12 @@ export interface ConfigProblem {
 }
 
 export interface ParsedConfig<Keys extends ConfigKeys> {
-  /** Complete only if there are no problems. */
+  /** The parsed config values. Some are missing if validation has found problems. */
   readonly config: ConfigOf<Keys>
   readonly problems: readonly ConfigProblem[]
 }
 
-/** Parses the keys of a table. Properties that are in neither table are left to others, such as the worker. */
+/** Parses and validates a plug-in's config. Undeclared keys are ignored, because they may be the worker's. */
 export function parseConfig<Keys extends ConfigKeys>(
   keys: Keys,
   properties: Properties,

@@ -21,7 +21,7 @@ export class DataError extends Error {
   override readonly name: string = 'DataError'
 }
 
-/** An invalid config that the table of keys cannot detect. Validation reports it under its key. */
+/** A config error that the keys' declared types and ranges cannot catch. Validation reports it under its key. */
 export class ConfigError extends Error {
   static {
     shareClass(this, 'ConfigError')

@@ -20,9 +20,9 @@ export interface PluginLogger {
 }
 
 interface Described<Keys extends ConfigKeys> {
-  /** The name in configs, such as the value of `connector.class`. */
+  /** The plug-in's name in configs, such as the value of `connector.class`. */
   readonly name: string
-  /** Other names, such as Java class names. The last part of a dotted name works too. */
+  /** Other names of the plug-in, such as Java class names. The last part of a dotted name works too. */
   readonly aliases?: readonly string[]
   readonly version?: string
   readonly config: Keys
@@ -31,20 +31,20 @@ interface Described<Keys extends ConfigKeys> {
 
 export interface PluginContext<Config> {
   readonly config: Config
-  /** The config as text, for keys that a table cannot list. Those of a transform or converter lack its prefix. */
+  /** The unparsed config, for keys that cannot be declared. A transform or converter gets its keys without a prefix. */
   readonly properties: Properties
   readonly logger: PluginLogger
 }
 
 export interface ConnectorContext<Config> extends PluginContext<Config> {
   readonly connectorName: string
-  /** Aborted when the work must stop. Pass it to everything that waits. */
+  /** Aborted when the connector or task must stop. Pass it to everything that waits. */
   readonly signal: AbortSignal
 }
 
 export interface TaskContext<Config> extends ConnectorContext<Config> {
   readonly taskId: number
-  /** Reports on long work, such as a snapshot. Null ends the report. */
+  /** Shows the progress of long work, such as a snapshot, in the task's status. Null removes it. */
   progress(progress: Progress | null): void
 }
 
@@ -52,7 +52,7 @@ export interface Progress {
   /** What the task is doing, such as `snapshot of public.orders`. */
   readonly activity: string
   readonly done: number
-  /** May be an estimate. */
+  /** The total amount of work against which progress is shown. It may be an estimate. */
   readonly total?: number | undefined
 }
 
@@ -62,7 +62,7 @@ export type TaskPlan = readonly Properties[]
 interface Connector<Keys extends ConfigKeys> extends Described<Keys> {
   /** The `task.class` of the Java connector, so that task configs do not change when a worker takes over. */
   readonly taskClass?: string
-  /** Validates what the table of keys cannot, for example by connecting. */
+  /** Validates the config beyond its keys' types and ranges, for example by connecting to the external system. */
   check?(context: ConnectorContext<ConfigOf<Keys>>): Awaitable<readonly ConfigProblem[]>
   /**
    * Divides the work among at most `tasksMax` tasks. A generator can yield a new plan whenever the work changes.
@@ -126,13 +126,13 @@ export interface SinkContext<Config> extends TaskContext<Config> {
   warn(message: string): void
 }
 
-/** The worker calls one method at a time. */
+/** A running task of a sink connector. The worker calls one of its methods at a time. */
 export interface SinkTask {
   /** True if a `write` that throws has written none of its records, so that the task may restart by itself. */
   readonly isAtomic?: boolean
   /** Called when partitions are assigned. */
   open?(partitions: readonly TopicPartition[]): Awaitable<void>
-  /** Also called without records about once a second, so that a sink can write out what it has buffered. */
+  /** Writes records to the sink. Also called without records about once a second, so that it can empty its buffers. */
   write(records: readonly SinkRecord[]): Awaitable<void>
   /**
    * Called before offsets are committed, with the offsets after the records written so far. A sink that keeps
@@ -148,7 +148,7 @@ export interface SinkTask {
 export type Transform = (record: ConnectRecord) => ConnectRecord | null
 
 export interface TransformDefinition<Keys extends ConfigKeys> extends Described<Keys> {
-  /** Also called to validate a config, and may throw `ConfigError`. */
+  /** Creates the transform. Also called to validate a config, and may throw `ConfigError`. */
   create(context: PluginContext<ConfigOf<Keys>>): Transform
 }
 
@@ -170,7 +170,7 @@ export interface Converter {
 export type RecordPart = 'key' | 'value' | 'header'
 
 export interface ConverterDefinition<Keys extends ConfigKeys> extends Described<Keys> {
-  /** Also called to validate a config, so it must not connect to anything yet. */
+  /** Creates the converter. Also called to validate a config, so it must not connect to anything yet. */
   create(context: PluginContext<ConfigOf<Keys>>, part: RecordPart): Converter
 }
 
@@ -181,8 +181,8 @@ export type PredicatePlugin = PredicateDefinition<ConfigKeys> & { readonly kind:
 export type ConverterPlugin = ConverterDefinition<ConfigKeys> & { readonly kind: 'converter' }
 export type Plugin = SourcePlugin | SinkPlugin | TransformPlugin | PredicatePlugin | ConverterPlugin
 
-// These functions infer the type of the config from its keys. The worker parses the config by the same keys, so it
-// is safe to forget that type afterwards.
+// The `define…` functions infer the type of a plug-in's config from its declared keys. The worker parses the config by
+// the same keys, so it is safe to erase that type afterwards.
 
 export function defineSource<const Keys extends ConfigKeys>(
   source: SourceDefinition<Keys>,

@@ -9,14 +9,14 @@ export interface Header {
 /** A record between a connector and a converter. A key or value without a schema is any JSON-like value. */
 export interface ConnectRecord {
   readonly topic: string
-  /** If a source omits it, the partition is chosen by key. */
+  /** The record's Kafka partition. If a source omits it, the partition is chosen by key. */
   readonly partition?: number | undefined
   readonly key?: Value | undefined
   readonly keySchema?: Schema | undefined
-  /** Null is a tombstone. */
+  /** The record's value. Null makes the record a tombstone. */
   readonly value: Value
   readonly valueSchema?: Schema | undefined
-  /** Milliseconds since 1970. */
+  /** The record's timestamp, in milliseconds since 1970. */
   readonly timestamp?: number | undefined
   readonly headers?: readonly Header[] | undefined
 }
@@ -36,12 +36,12 @@ export interface SinkRecord extends ConnectRecord {
   readonly origin: RecordPosition
 }
 
-/** A flat JSON object. A bigint stands for an integer that a number cannot hold. */
+/** A source partition or source offset: a flat JSON object, with bigints for integers that a number cannot hold. */
 export type OffsetFields = Readonly<Record<string, string | number | bigint | boolean | null>>
 
 /** How far a source has read one of its partitions, such as a file or a database. */
 export interface SourceOffset {
   readonly partition: OffsetFields
-  /** Null deletes the stored offset. */
+  /** The position in the source partition. Null deletes the stored offset. */
   readonly offset: OffsetFields | null
 }

@@ -76,7 +76,7 @@ export type Value =
   | ReadonlyMap<Value, Value>
   | Struct
 
-/** A field that is null is null. A field that is missing has its schema's default value, or else is null. */
+/** A struct's values by field name. A missing field has its schema's default or null; an explicit null stays null. */
 export interface Struct {
   readonly [field: string]: Value | undefined
 }
@@ -126,7 +126,7 @@ export class Decimal {
     throw new RangeError(`${this.toString()} does not fit a scale of ${scale}.`)
   }
 
-  /** Returns the number without an exponent. */
+  /** Formats the decimal in plain notation, without an exponent. */
   toString(): string {
     if (this.scale <= 0) return this.withScale(0).unscaled.toString()
     const isNegative = this.unscaled < 0n

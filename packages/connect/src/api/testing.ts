@@ -67,7 +67,7 @@ export function testSource(
 }
 
 export interface SinkTest {
-  /** Opens new partitions, writes the records with consecutive offsets, and flushes. */
+  /** Passes records to the sink under test with consecutive offsets, opening new partitions first, and flushes it. */
   write(records: readonly ConnectRecord[]): Promise<void>
   /** The records that the sink has passed to `reject`. */
   readonly rejected: readonly { readonly record: SinkRecord; readonly error: Error }[]

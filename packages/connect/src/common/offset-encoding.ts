@@ -20,7 +20,7 @@ export function encodeOffsetValue(offset: OffsetFields | null): Uint8Array | nul
   return new TextEncoder().encode(stringifyFields(inJavaOrder(Object.entries(offset))))
 }
 
-/** Returns undefined if the bytes are not a connector's name and a source partition. */
+/** Decodes a key of the offsets topic. Returns undefined unless it has a connector's name and a source partition. */
 export function decodeOffsetKey(bytes: Uint8Array | null): OffsetKey | undefined {
   const parsed = parseJson(bytes)
   if (!Array.isArray(parsed) || parsed.length !== 2) return undefined
@@ -30,7 +30,7 @@ export function decodeOffsetKey(bytes: Uint8Array | null): OffsetKey | undefined
     : undefined
 }
 
-/** Returns null for a tombstone, and undefined if the bytes are not an offset. */
+/** Decodes a value of the offsets topic. Returns null for a tombstone, and undefined if it is malformed. */
 export function decodeOffsetValue(bytes: Uint8Array | null): OffsetFields | null | undefined {
   const parsed = bytes === null ? null : parseJson(bytes)
   return parsed === null || isOffsetFields(parsed) ? parsed : undefined

@@ -39,7 +39,7 @@ export function matchPlugins<Each extends NamedPlugin>(
   )
 }
 
-/** Returns undefined if the name is unknown or ambiguous. */
+/** Finds a plug-in by name, alias or short class name. Returns undefined if the name is unknown or ambiguous. */
 export function findPlugin<Each extends NamedPlugin>(
   plugins: readonly Each[],
   kinds: readonly Plugin['kind'][],

@@ -1,6 +1,6 @@
 import type { Properties } from '../api/index.ts'
 
-/** Returns the properties that start with a prefix, without it. */
+/** Returns the properties whose keys start with a prefix, with that prefix removed. */
 export function withPrefix(properties: Properties, prefix: string): Properties {
   return Object.fromEntries(
     Object.entries(properties)

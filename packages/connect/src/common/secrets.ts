@@ -1,24 +1,24 @@
 /** What counts as a secret in a config. The REST API and traces must agree on it. */
 import type { ConfigKeys } from '../api/index.ts'
 
-/** Names that stand for secrets even if no table of keys says so, as for converters and client overrides. */
+/** Matches config keys that hold secrets even if no plug-in declares them as passwords, such as client overrides. */
 const SECRET_KEY =
   /(password|passwd|passphrase|secret|token|credentials|jaas\.config|keystore\.key|(secret|api|private|account|license|subscription)[._-]?(access[._-])?key|cookie|[._-](pwd|pass)|user\.info|authorization)$/i
 
-/** The one group that takes part in a match is the secret. */
+/** Patterns for secrets inside a config value. In each match, the one capturing group that matched is the secret. */
 const embeddedSecrets: readonly RegExp[] = [
-  // A URL's user info. People leave `@` and `/` in a password unescaped, but digits before a path are a port.
+  // Matches a URL's password. People leave `@` and `/` in it unescaped, but digits before a path are a port.
   /:\/\/[^/\s:[]{0,200}:(?!\d{1,5}[/,;?])([^\s/]{1,500}|[^\s:]{1,500}?)@/g,
-  // A token in place of a URL's user info.
+  // Matches an access token in place of a URL's user and password, as in `https://TOKEN@host`.
   /https?:\/\/([^/\s:@]{1,500})@/g,
-  // A webhook whose path is its secret.
+  // Matches the path of a webhook URL, such as Slack's, because the path itself is the secret.
   /(?:hooks\.slack\.com|\/api\/webhooks|webhook\.office\.com)\/(\S+)/g,
-  // A parameter of a URL, or an option of a JAAS config.
+  // Matches a secret in a URL parameter or a JAAS option, such as `password=…`.
   /(?:password|passwd|pwd|secret|token|signature|(?:api|access|account)[._-]?key|[?&](?:key|sig|code|auth))\d?(?: ?= ?"([^"]+)"|='([^']+)'|=\{([^{}]+)\}|=([^\s&;"']+))/gi,
   /authorization\s?:\s?(?:(?:basic|bearer) )?([^\n,|]+)/gi,
 ]
 
-/** Any header may carry a login, so only those that are known not to are shown. */
+/** Matches HTTP headers in a config value. Any may carry credentials, so only known harmless ones are unmasked. */
 const HEADER = /(?<![\w-])([\w-]{1,100})["']?\s?:\s?["']?([^\n,|"']+)/g
 const PUBLIC_HEADER = /^(accept(-\w+)?|content-\w+|user-agent|cache-control)$/i
 
@@ -42,7 +42,7 @@ export function findEmbeddedSecrets(name: string, value: string): readonly strin
 }
 
 function findHeaderSecrets(headers: string): readonly string[] {
-  // With another `header.separator`, the value of a public header includes the headers after it.
+  // With a custom `header.separator`, a harmless HTTP header's value includes later headers, which may be secret.
   return [...headers.matchAll(HEADER)].flatMap(([, name, text]) =>
     PUBLIC_HEADER.test(name!) ? text!.split(':').slice(1) : [text!],
   )

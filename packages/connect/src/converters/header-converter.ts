@@ -30,7 +30,7 @@ const INTEGERS = (['int8', 'int16', 'int32', 'int64'] as const).map((type) => ({
   bits: integerBits[type],
   schema: required(type),
 }))
-/** In the order in which one widens to the next. */
+/** The numeric schemas from narrowest to widest, for finding a type that holds all items of a collection. */
 const NUMBERS: readonly Schema[] = [...INTEGERS.map(({ schema }) => schema), FLOAT32, FLOAT64]
 const DATE: Schema = { ...required('int32'), name: logicalTypes.date, version: 1 }
 const TIME: Schema = { ...required('int32'), name: logicalTypes.time, version: 1 }
@@ -132,7 +132,7 @@ function inferJson(json: Json | undefined): TypedValue {
   }
 }
 
-/** The schema is undefined if the items have none in common. */
+/** Infers the types of a header's array or map items. The schema is undefined if the items have none in common. */
 function inferItems(json: readonly (Json | undefined)[]): {
   values: TypedValue['value'][]
   schema: Schema | undefined

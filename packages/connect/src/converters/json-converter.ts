@@ -29,7 +29,7 @@ import { cacheBySchema, replaceNullKeys, toBuffer } from './values.ts'
 const SCHEMA_START = '{"schema":'
 const PAYLOAD_START = ',"payload":'
 const SLAB_BYTES = 128 * 1024
-/** Limits each of the two caches of a converter that reads. */
+/** Limits each of JsonConverter's two decoding caches: compiled schemas, and the schema bytes of recent records. */
 const CACHED_SCHEMA_BYTES_MAX = 8 * 1024 * 1024
 const PREFIXES_PER_TOPIC_MAX = 4
 
@@ -80,7 +80,7 @@ function createEncoder(options: JsonWriterOptions, hasEnvelope: boolean): Conver
     write: compileJsonWriter(schema, options),
   }))
 
-  // Node.js allocates each buffer above 4 KiB on its own, and a record with its schema is usually larger.
+  // Records share one buffer, as Node.js does not pool those above 4 KiB, the usual case for a record with a schema.
   let slab = Buffer.alloc(0)
   let used = 0
   const join = (prefix: Buffer, text: string): Buffer => {
@@ -110,7 +110,7 @@ interface CompiledSchema {
 }
 
 interface KnownPrefix extends CompiledSchema {
-  /** A record's bytes up to its payload. */
+  /** The bytes of a JSON envelope before its payload, which are equal for records with the same schema. */
   readonly prefix: Buffer
 }
 
@@ -173,7 +173,7 @@ function createEnvelopeDecoder(
   }
 }
 
-/** Returns undefined unless the record is the prefix, one JSON value and a closing brace. */
+/** Parses only the payload of a JSON envelope that starts with known schema bytes. Otherwise returns undefined. */
 function findPayload(bytes: Buffer, prefix: Buffer): Json | undefined {
   const end = bytes.length - 1
   if (end <= prefix.length || bytes[end] !== 0x7d) return undefined
@@ -181,7 +181,7 @@ function findPayload(bytes: Buffer, prefix: Buffer): Json | undefined {
   try {
     return parseJson(bytes.toString('utf8', prefix.length, end))
   } catch {
-    // Parsing the whole record gives the right error.
+    // If the payload alone is not valid JSON, the caller parses the whole record, which gives the right error.
     return undefined
   }
 }

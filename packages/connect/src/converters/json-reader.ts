@@ -36,7 +36,7 @@ export type CompileReader = (schema: Schema, name: string) => JsonReader
 
 export interface JsonReaderOptions {
   readonly replacesNull: boolean
-  /** Lets another JSON dialect read some schemas in its own way. */
+  /** Lets the JSON Schema converter read some types, such as unions, differently from JsonConverter. */
   readonly override?: (schema: Schema, compile: CompileReader) => JsonReader | undefined
 }
 
@@ -123,7 +123,7 @@ function readDecimal(json: Json, scale: number): Decimal | undefined {
     decimal = Decimal.parse(numberTextOf(json) ?? '')
     return decimal.withScale(scale)
   } catch {
-    // A number with more places than its schema keeps them, as in Apache's converter.
+    // A decimal with more places than its schema's scale keeps them, as in Apache's JsonConverter.
     return decimal
   }
 }

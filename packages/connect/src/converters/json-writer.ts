@@ -27,14 +27,14 @@ import {
 export interface JsonWriterOptions {
   readonly decimalFormat: 'BASE64' | 'NUMERIC'
   readonly replacesNull: boolean
-  /** Lets another JSON dialect write some schemas in its own way. */
+  /** Lets the JSON Schema converter write some types, such as unions, differently from JsonConverter. */
   readonly override?: (schema: Schema, compile: CompileWriter) => JsonWriter | undefined
 }
 
 export type JsonWriter = (value: Value | undefined) => string
 export type CompileWriter = (schema: Schema, name: string) => JsonWriter
 
-// Jackson escapes both halves of a surrogate pair, and writes upper-case hexadecimal digits.
+// Strings are escaped as by Jackson in Apache's JsonConverter: both halves of a surrogate pair, in upper-case hex.
 const NEEDS_ESCAPE = /["\\\x00-\x1f\ud800-\udfff]/
 const ESCAPED = new RegExp(NEEDS_ESCAPE, 'g')
 const SHORT_ESCAPES: Readonly<Record<string, string>> = {
@@ -68,7 +68,7 @@ function quoteUnlessFinite(value: number, text: string): string {
 
 /** Compiles a function that writes values of a schema as Apache's JsonConverter does. */
 export function compileJsonWriter(schema: Schema, options: JsonWriterOptions): JsonWriter {
-  // A schema that was read from Avro or Protobuf can contain itself.
+  // Schemas being compiled are tracked to end recursion, because one from Avro or Protobuf can contain itself.
   const open = new Map<Schema, JsonWriter>()
   const compile = (each: Schema, path: string): JsonWriter => {
     const known = open.get(each)

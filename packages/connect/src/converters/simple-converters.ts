@@ -89,9 +89,9 @@ const stringConverter: ConverterPlugin = defineConverter({
 })
 
 interface Binary {
-  /** Undefined if any length is valid. */
+  /** The exact number of bytes of an encoded value. Undefined if any length is valid. */
   readonly size?: number
-  /** Returns undefined for a value of another type. */
+  /** Encodes a value as bytes. Returns undefined if the value is not of the converter's type. */
   write(value: Value): Uint8Array | undefined
   read(bytes: Buffer): Value
 }

@@ -11,7 +11,7 @@ import {
 } from '../api/index.ts'
 import { applyDefault, DAY_MS, entriesOf, isList, timeMsOf, toBuffer } from './values.ts'
 
-/** Java's `Double.toString`, as of Java 19. */
+/** Formats a number like Java's `Double.toString`, as of Java 19. */
 export function formatDouble(value: number): string {
   const magnitude = Math.abs(value)
   if (magnitude >= 1e-3 && magnitude < 1e7)
@@ -20,12 +20,12 @@ export function formatDouble(value: number): string {
   return javaDoubleText(value)
 }
 
-/** Java's `Float.toString`, as of Java 19. */
+/** Formats a number like Java's `Float.toString`, as of Java 19. */
 export function formatFloat(value: number): string {
   return formatDouble(shortenFloat(value))
 }
 
-/** Java's `BigDecimal.toString`, which has an exponent for a negative scale and below 10⁻⁶. */
+/** Formats like Java's `BigDecimal.toString`, which has an exponent for a negative scale and below 10⁻⁶. */
 export function formatDecimal(value: Decimal): string {
   const isNegative = value.unscaled < 0n
   const digits = String(isNegative ? -value.unscaled : value.unscaled)
@@ -35,7 +35,7 @@ export function formatDecimal(value: Decimal): string {
   return `${isNegative ? '-' : ''}${mantissa}E${exponent > 0 ? '+' : ''}${exponent}`
 }
 
-/** Without a schema, a whole number counts as an integer. */
+/** Formats a number as Java does for its schema's type. Without a schema, a whole number counts as an integer. */
 export function formatNumber(value: number, schema: Schema | undefined): string {
   if (schema?.type === 'float32') return formatFloat(value)
   const isInteger = schema?.type !== 'float64' && Number.isSafeInteger(value)
@@ -89,7 +89,7 @@ function fieldsOf(value: Struct, schema: Schema & { type: 'struct' }): [string, 
   ])
 }
 
-/** Java's `toString` of a value, which StringConverter writes. Bytes, for which Java prints an address, are base64. */
+/** Formats a value for StringConverter like Java's `toString`, except that bytes are base64, not an address. */
 export function formatAsJava(value: Value, schema: Schema | undefined): string {
   const timeMs = timeMsOf(value, schema)
   if (timeMs !== undefined) {
@@ -109,7 +109,7 @@ export function formatAsJava(value: Value, schema: Schema | undefined): string {
   return `{${entries.map((entry) => entry.join('=')).join(', ')}}`
 }
 
-/** The text of a header, which resembles JSON. */
+/** Formats a value as the JSON-like text that SimpleHeaderConverter writes. */
 export function formatAsHeader(value: Value, schema: Schema | undefined): string {
   const timeMs = timeMsOf(value, schema)
   if (timeMs !== undefined) return formatTime(timeMs)

@@ -9,7 +9,7 @@ import {
 
 export const DAY_MS = 86_400_000
 
-/** The key is shared by converters and transforms. Apache's default of true turns an explicit null into data. */
+/** `replace.null.with.default` defaults to false, because Apache's default of true turns explicit nulls into data. */
 export const replaceNullKeys = {
   'replace.null.with.default': {
     type: 'boolean',
@@ -42,7 +42,7 @@ export function describeType(value: unknown): string {
   return value instanceof Map ? 'a map' : 'an object'
 }
 
-/** `path` is the dotted name of a field, or empty for a whole key or value. */
+/** Throws `DataError` for a value that does not match its schema. `path` is the field's dotted name, if any. */
 export function failMismatch(schema: Schema, path: string, value: unknown): never {
   const where = path === '' ? '' : ` in field ${path}`
   if (value === null || value === undefined)
@@ -75,7 +75,7 @@ export function fitsInteger(value: unknown, bits: number): value is number | big
   return typeof value === 'number' && (value << shift) >> shift === value
 }
 
-/** The largest scale of PostgreSQL is 16,383. A larger one would let a short record stand for a huge number. */
+/** Limits a decimal's scale, so that a short record cannot encode a huge number. PostgreSQL's maximum is 16,383. */
 const SCALE_MAX = 20_000
 
 export function scaleOf(schema: Schema): number {

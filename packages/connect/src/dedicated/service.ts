@@ -22,7 +22,7 @@ import { type DedicatedWorker, WorkerRunner } from './worker-runner.ts'
 
 export interface DedicatedOptions extends PortOptions {
   readonly workers: readonly DedicatedWorker[]
-  /** Whether the listeners open, with only the endpoints that workers call on each other. */
+  /** Whether to open the REST listeners, which serve only the endpoints that workers call on each other. */
   readonly servesRest: boolean
   readonly fetchHttps?: FetchHttps
 }
@@ -87,7 +87,7 @@ async function startWorkers(
       }),
     )
   created.resolve(runners)
-  // Flows share most keys, so the problems of the first are usually those of all.
+  // Only the first invalid mirror flow is reported: flows share most config keys, and so usually their errors.
   const problems = await Promise.all(runners.map((runner) => runner.validate()))
   const at = problems.findIndex((each) => each.length > 0)
   if (at >= 0) throw new SettingsError(runners[at]!.name, problems[at]!.join(' '))

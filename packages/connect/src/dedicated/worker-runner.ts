@@ -14,7 +14,7 @@ import { CONNECTOR } from '../storage/job.ts'
 export interface DedicatedWorker {
   readonly source: string
   readonly target: string
-  /** False if the worker only emits heartbeats. Such a worker does not count for readiness. */
+  /** Whether the worker's flow mirrors topics. If not, it only emits heartbeats, and does not count for readiness. */
   readonly isEnabled: boolean
   readonly properties: Properties
   /** The configs of the worker's connectors, each with a `name`. */
@@ -24,14 +24,14 @@ export interface DedicatedWorker {
 }
 
 export interface RunnerOptions extends Pick<HerderOptions, 'createHost' | 'fetchHttps' | 'send'> {
-  /** Undefined if the process has no internal REST server. */
+  /** The URL at which other workers reach this one. Undefined if the process has no internal REST server. */
   readonly url: string | undefined
   readonly hostName: string
-  /** Called after each failed start. The runner tries again unless it is stopped. */
+  /** Called each time that the worker fails to start. The start is retried until the worker is stopped. */
   onFailed(error: Error): void
 }
 
-/** What Apache's MirrorMaker advertises without a REST server. */
+/** The placeholder URL that a worker of Apache's MirrorMaker advertises if it has no REST server. */
 const NO_URL = 'NOTUSED'
 const RESTART_MS = 10_000
 const RETRY_MS = 1000
@@ -51,7 +51,7 @@ export class WorkerRunner {
   #retryTimer: Timer | undefined
   #isStopped = false
 
-  /** Connects to nothing. Rejects with `SettingsError`. */
+  /** Creates a MirrorMaker flow's worker without connecting to Kafka. Rejects with `SettingsError`. */
   static async create(
     shared: ServiceContext,
     worker: DedicatedWorker,
@@ -141,7 +141,7 @@ export class WorkerRunner {
           url === undefined
             ? `${hostName}/${this.name}/${random.uuid()}`
             : url.replace(/^\w+:\/\//, '') + this.name,
-        // Connectors send their task configs to the leader, and exactly-once tasks ask it to fence their predecessors.
+        // Without REST, connectors and exactly-once tasks run on the leader, which stores task configs and fences.
         isPinned: ({ task }) =>
           url === undefined && (task === CONNECTOR || isExactlyOnceEnabled(properties)),
         checkCluster: (admin) => this.#checkCluster(admin),
@@ -151,7 +151,7 @@ export class WorkerRunner {
     })
   }
 
-  /** Checks only before the first start. Later, a broker that is missing is probably just down. */
+  /** Checks the broker count against the replication factors on the first start only: later, one may just be down. */
   async #checkCluster(admin: Admin): Promise<void> {
     const topic = this.#context.settings.text('config.storage.topic')!
     if ((await admin.describeTopics([topic])).get(topic)?.ok === true) return

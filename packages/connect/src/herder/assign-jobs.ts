@@ -7,9 +7,9 @@ export interface AssignorWorker {
 
 /** What the leader remembers from one rebalance to the next. */
 export interface AssignorState {
-  /** The URL of the worker that each job runs on or is kept for, by `jobKey`. */
+  /** For each connector and task, the URL of the worker that runs it, or for whose return it is reserved. */
   readonly owners: ReadonlyMap<string, string>
-  /** Until when the jobs of lost workers stay unassigned. */
+  /** Until when the connectors and tasks of lost workers stay unassigned. */
   readonly deadlineMs: number | undefined
 }
 
@@ -18,12 +18,12 @@ export interface AssignorInput {
   readonly jobs: readonly Job[]
   readonly previous: AssignorState | undefined
   readonly nowMs: number
-  /** `scheduled.rebalance.max.delay.ms` */
+  /** How long a lost worker's connectors and tasks wait for its return: `scheduled.rebalance.max.delay.ms`. */
   readonly delayMsMax: number
 }
 
 export interface AssignorResult {
-  /** In the order of the workers. */
+  /** The connectors and tasks that each worker gains and loses, in the order in which the workers were given. */
   readonly changes: readonly {
     readonly assigned: readonly Job[]
     readonly revoked: readonly Job[]
@@ -33,8 +33,8 @@ export interface AssignorResult {
 }
 
 /**
- * Computes one round of incremental cooperative rebalancing (KIP-415). A job that must move is only revoked. Its worker
- * stops it and rejoins, and the next round assigns it, so it never runs twice.
+ * Computes one round of incremental cooperative rebalancing (KIP-415). A task that must move is only revoked. Its
+ * worker stops it and rejoins, and the next round assigns it, so it never runs twice.
  */
 export function assignJobs({
   delayMsMax,
@@ -61,7 +61,7 @@ export function assignJobs({
     const isOfKind = (job: Job): boolean => (job.task === CONNECTOR) === isConnector
     const shares = loads.map((load) => load.filter(isOfKind))
     const waiting = free.filter(isOfKind)
-    // Balancing waits for a lost worker too, because its return would undo the moves.
+    // Load is not evened out while a lost worker may still return, because its return would undo the reassignments.
     const excess = isWaiting ? [] : takeExcess(shares, waiting.length)
     for (const job of [...waiting, ...excess.filter((each) => !running.has(jobKey(each)))]) {
       shares.reduce((least, share) => (share.length < least.length ? share : least)).push(job)
@@ -80,7 +80,7 @@ export function assignJobs({
   }
 }
 
-/** Like `assignJobs`, but only the worker at index `leader` gets the jobs that `isPinned` accepts. */
+/** Assigns connectors and tasks to workers, but gives those that `isPinned` accepts only to the leader. */
 export function assignWithPinned(
   input: AssignorInput,
   leader: number,
@@ -105,7 +105,7 @@ export function assignWithPinned(
   return { ...result, changes }
 }
 
-/** Removes the jobs above each worker's even share, and returns them. The fullest workers keep the remainder. */
+/** Removes and returns the connectors or tasks above each worker's even share. The fullest keep the remainder. */
 function takeExcess(shares: readonly Job[][], freeCount: number): Job[] {
   const total = shares.reduce((sum, share) => sum + share.length, freeCount)
   return shares

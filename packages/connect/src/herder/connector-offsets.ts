@@ -9,12 +9,12 @@ import { SourceOffsets } from './source-offsets.ts'
 import { connectorOf, pluginOf, withAdminOf, type Worker } from './worker.ts'
 
 const SETTLE_POLL_MS = 50
-/** Below the time for which a worker waits for a request that it has forwarded. */
+/** How long an offset change waits for tasks to stop. It is below the timeout of a forwarded REST request. */
 const SETTLE_MS_MAX = 60_000
 
 async function isSink(worker: Worker, config: Properties): Promise<boolean> {
   const plugin = await pluginOf(worker, config)
-  // The offsets of a connector whose class is missing can still be read. Only sinks have these keys.
+  // If the connector's class is not installed, `topics` or `topics.regex` identifies it as a sink.
   return plugin === undefined
     ? 'topics' in config || 'topics.regex' in config
     : plugin.kind === 'sink'
@@ -54,7 +54,7 @@ async function awaitStopped({ leader, runners, worker }: Herder, name: string): 
         `Connectors must be in the STOPPED state before their offsets can be modified. This can be done for the specified connector by issuing a 'PUT' request to the '/connectors/${name}/stop' endpoint`,
       )
     }
-    // A rebalance can bring back a worker that had dropped out, or change the leader.
+    // Offsets do not change during a rebalance, which can bring back a worker that dropped out or change the leader.
     if (worker.group.isSettled && !worker.group.isRebalancing) break
     if (clock.monotonicMs() >= deadlineMs) throw new WrongWorkerError(undefined)
     await new Promise<void>((resolve) => void clock.setTimer(SETTLE_POLL_MS, resolve))
@@ -64,7 +64,7 @@ async function awaitStopped({ leader, runners, worker }: Herder, name: string): 
   )
 }
 
-/** Without `changes`, deletes all offsets. */
+/** Alters a stopped connector's offsets, or deletes all of them if `changes` is undefined. */
 export async function changeOffsets(
   herder: Herder,
   name: string,

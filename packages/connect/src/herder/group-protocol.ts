@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer'
 import type { Job } from '../storage/job.ts'
 
-/** The protocols' names on the wire. The index is the version of the encoding, and `default` is the eager one. */
+/** The names of Connect's rebalance protocols in JoinGroup, indexed by version. `default` is the eager protocol. */
 export const protocolNames: readonly string[] = ['default', 'compatible', 'sessioned']
 
 export interface Assignment {
@@ -11,10 +11,10 @@ export interface Assignment {
   readonly leader: string
   readonly leaderUrl: string
   readonly configOffset: number
-  /** With a cooperative protocol, only the jobs that the worker does not have yet. */
+  /** The worker's connectors and tasks. With a cooperative protocol, only those that it does not have yet. */
   readonly assigned: readonly Job[]
   readonly revoked: readonly Job[]
-  /** The time after which the workers must rejoin, so that the jobs of a lost worker are assigned. */
+  /** The time after which the workers must rejoin, so that the connectors and tasks of a lost worker are assigned. */
   readonly delayMs: number
 }
 
@@ -67,7 +67,7 @@ export function encodeMetadata(
   return Buffer.concat([...head, integer(4, current.length), current])
 }
 
-/** Throws `RangeError` at the end of the bytes. */
+/** Reads the fields of a worker's group metadata or assignment. Throws `RangeError` if the bytes are truncated. */
 class Reader {
   readonly #bytes: Buffer
   #at = 0

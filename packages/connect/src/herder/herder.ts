@@ -36,26 +36,26 @@ export interface HerderOptions {
   readonly dedicated?: DedicatedHooks
 }
 
-/** What differs on a worker that exists for a fixed set of connectors. */
+/** The hooks by which MirrorMaker's dedicated mode adapts a worker to its fixed set of connectors. */
 export interface DedicatedHooks {
   readonly workerId: string
-  /** Accepts the jobs that only the leader may run. */
+  /** Whether a connector or task may run only on the group's leader. */
   isPinned(job: Job): boolean
   /** Called before the internal topics are created. A rejection fails the start. */
   checkCluster(admin: Admin): Promise<void>
   onGroupChange(): void
-  /** No job starts before this has resolved. */
+  /** Awaited before any connector or task starts, so that the leader can first store the current configs. */
   beforeJob(): Promise<void>
 }
 
 const RETRY_MS = 1000
-/** How long the worker waits for Kafka before it says so. */
+/** How long a starting worker waits for Kafka before it logs a warning and tries again. */
 const CONNECT_MS_MAX = 10_000
 const FLUSH_MS_MAX = 3000
 
 /**
- * Makes the jobs on this worker match the config topic and the group's assignment. A standalone worker is the same
- * with its configs in memory and a group of one.
+ * Makes the connectors and tasks on this worker match the config topic and the group's assignment. A standalone worker
+ * is the same with its configs in memory and a group of one.
  */
 export class Herder {
   readonly worker: Worker
@@ -73,7 +73,7 @@ export class Herder {
   #retry: Timer | undefined
   #phase: 'starting' | 'running' | 'stopping' = 'starting'
 
-  /** Throws `SettingsError`. */
+  /** Throws `SettingsError` if the worker's config is invalid. */
   constructor({
     context: given,
     createHost,
@@ -131,20 +131,20 @@ export class Herder {
     this.#workerId = dedicated?.workerId ?? url.replaceAll(/^\w+:\/\/|\/$/g, '')
   }
 
-  /** Whether the worker has read its stores and has joined its group at least once. */
+  /** Whether the worker has read its configs, offsets and statuses, and has joined its group at least once. */
   get hasStarted(): boolean {
     return this.#phase !== 'starting' && this.worker.group.generation >= 0
   }
 
-  /** Whether the worker has read its stores and is in its group. */
+  /** Whether the worker has read its configs, offsets and statuses, and is in its group. */
   get isReady(): boolean {
     return this.#phase === 'running' && this.worker.group.leaderUrl !== undefined
   }
 
-  /** Reads the stores, for as long as Kafka is unreachable, and resolves once the worker is in its group. */
+  /** Reads the configs, offsets and statuses, retrying while Kafka is down, and resolves after joining the group. */
   async start(): Promise<void> {
     const { configLog, context, group, logger, offsets, statuses } = this.worker
-    // A log that has started cannot start again, because it has closed its admin client.
+    // A retry skips the internal topics that are already being read, because their admin clients are closed.
     const pending = new Set([configLog, offsets.log, statuses.log])
     for (;;) {
       try {
@@ -187,7 +187,7 @@ export class Herder {
     await host.close()
   }
 
-  /** Returns the jobs that a restart request applies to. */
+  /** Returns the connector and tasks that a restart request applies to. */
   jobsToRestart({ connector, includesTasks, isOnlyFailed }: RestartRequest): readonly Job[] {
     const { config, statuses } = this.worker
     const jobs = jobsOf(
@@ -197,7 +197,7 @@ export class Herder {
     return jobs.filter((job) => !isOnlyFailed || statuses.get(job)?.state === 'FAILED')
   }
 
-  /** Restarts a job if it is on this worker, and returns whether it is. */
+  /** Restarts a connector or task if it is on this worker, and returns whether it is. */
   restartJob(job: Job): boolean {
     const runner = this.runners.get(jobKey(job))
     if (runner?.isAssigned !== true) return false
@@ -208,7 +208,7 @@ export class Herder {
     return true
   }
 
-  /** Undefined if the connector's class is not installed, or the plug-ins are not listed yet. */
+  /** Returns a connector's plug-in. Undefined if its class is not installed, or the plug-ins are not listed yet. */
   findPluginOf(connector: string): PluginInfo | undefined {
     const className = this.worker.config.connectors.get(connector)?.config['connector.class'] ?? ''
     return findPlugin(this.#plugins, ['source', 'sink'], className)
@@ -233,7 +233,7 @@ export class Herder {
           'warn',
           `Skipped the invalid record at offset ${entry.offset} of the config topic.`,
         )
-      // A request from before the start was meant for the workers that ran then.
+      // Restart and log level records that are replayed at startup are ignored: they were meant for earlier workers.
       if (this.#phase !== 'running') continue
       if (event?.kind === 'restart')
         for (const job of this.jobsToRestart(event.request)) this.restartJob(job)
@@ -246,27 +246,27 @@ export class Herder {
   }
 
   /**
-   * Only UNASSIGNED is deleted here, and only other states are written again. Otherwise two clusters that share a
-   * status topic by mistake would undo each other's writes without end.
+   * Corrects the status topic: deletes obsolete UNASSIGNED statuses, and rewrites deleted ones of any other state. If
+   * these overlapped, two clusters that share the topic by mistake would undo each other's writes without end.
    */
   #onStatusChange(job: Job): void {
     const state = this.worker.statuses.get(job)?.state
-    // A worker that has lost its group stops its jobs, and can report that after the last rebalance.
+    // A worker that dropped out of the group may report a removed task as UNASSIGNED after the last rebalance.
     if (state === 'UNASSIGNED') this.#deleteStatusIfObsolete(job)
     if (state !== undefined) return
-    // The deletion of an earlier job with the same name can arrive after the status of the job that runs here.
+    // The tombstone of an earlier connector or task with the same name can erase the status of the one running here.
     const runner = this.runners.get(jobKey(job))
     if (runner?.isAssigned === true && runner.state !== 'UNASSIGNED') this.#publish(runner)
   }
 
   /**
-   * A worker deletes the status of a removed job once the job has stopped, and the leader does it for workers that are
-   * gone. Unless its connector is deleted, a task's status must not go earlier: users wait for that to read the offsets.
+   * On the leader, deletes the status of a removed connector or task, since its worker may be gone. Unless the
+   * connector is deleted, a task's status stays until it has stopped: users wait for that to read the offsets.
    */
   #deleteStatusIfObsolete(job: Job): void {
     const { config, group, statuses } = this.worker
     if (!group.isLeader || this.#goalOf(job) !== undefined) return
-    // A standalone worker's group is always settled, so only the runner shows that its task is still stopping.
+    // A standalone worker has no rebalance to prove that a task has stopped, so the local task is checked too.
     const hasStopped = group.isSettled && !this.runners.has(jobKey(job))
     if (hasStopped || !config.connectors.has(job.connector)) statuses.put(job, null)
   }
@@ -278,7 +278,7 @@ export class Herder {
     return this.#reconcile()
   }
 
-  /** Resolves once the jobs that this worker no longer has have stopped. */
+  /** Starts and stops connectors and tasks to match the assignment. Resolves once the revoked ones have stopped. */
   async #reconcile(): Promise<void> {
     const { context, group, logger, statuses } = this.worker
     const assigned = new Map(
@@ -312,7 +312,7 @@ export class Herder {
     )
   }
 
-  /** Returns undefined if the job does not exist. */
+  /** Returns the config revision and target state of a connector or task, or undefined if it no longer exists. */
   #goalOf({ connector: name, task }: Job): Goal | undefined {
     const connector = this.worker.config.connectors.get(name)
     if (connector === undefined || task >= connector.tasks.length) return undefined

@@ -9,12 +9,12 @@ import { CONNECTOR, type Job } from '../storage/job.ts'
 import type { JobState } from '../storage/status-store.ts'
 
 export interface Goal {
-  /** The job restarts when this changes. */
+  /** Identifies the config with which a connector or task must run. A change restarts it. */
   readonly revision: string
   readonly target: TargetState
 }
 
-/** One run of a job. Its methods do nothing once the run is stopping. */
+/** One run of a connector or task, from start to stop. Its callbacks do nothing once the run is stopping. */
 export interface Run {
   readonly job: Job
   readonly isCurrent: () => boolean
@@ -33,14 +33,14 @@ export interface Launched extends Running {
 export interface JobRunnerOptions {
   readonly context: ServiceContext
   readonly logger: Logger
-  /** Does what must come before a start, which may take long. Resolves with the function that starts the job. */
+  /** Does the slow work before a connector or task starts, such as fencing. Resolves with the start function. */
   prepare(run: Run): Promise<() => Launched>
   publish(runner: JobRunner): void
 }
 
 const PROGRESS_INTERVAL_MS = 2000
 
-/** Keeps one connector or task on this worker at its goal. A new run starts only after the last one has ended. */
+/** Keeps one connector or task in its target state. A new instance starts only after the last one has ended. */
 export class JobRunner {
   readonly job: Job
   state: JobState = 'UNASSIGNED'
@@ -51,7 +51,7 @@ export class JobRunner {
   counts: TaskCounts | undefined
   metrics: readonly PluginMetrics[] | undefined
   restarts = 0
-  /** Resolves once all stopping runs have ended. */
+  /** Resolves once all earlier instances of this connector or task have stopped. */
   stopped: Promise<void> = Promise.resolve()
   readonly #options: JobRunnerOptions
   #goal: Goal | undefined
@@ -71,7 +71,7 @@ export class JobRunner {
     return this.#goal !== undefined
   }
 
-  /** Without a goal, the job stops. */
+  /** Applies a new config revision or target state to the connector or task. Undefined stops it. */
   setGoal(goal: Goal | undefined): void {
     const old = this.#goal
     this.#goal = goal

@@ -10,7 +10,7 @@ import { connectorOf, pluginOf, type Worker } from './worker.ts'
 
 const RETRY_MS = 250
 const RETRY_MS_MAX = 5000
-/** Enough to outlast the election of a new leader. */
+/** How often a task retries its zombie fencing request: enough to outlast the election of a new leader. */
 const FENCING_ATTEMPTS_MAX = 10
 
 /** Starts connectors and tasks in the plug-in host, and connects them to the stores and the leader. */
@@ -18,7 +18,7 @@ export class Launcher {
   readonly #worker: Worker
   readonly #leader: Leader
   readonly #send: SendToPeer
-  /** The tasks that each running connector wants. */
+  /** The task configs that each running connector has generated. */
   readonly #plans = new Map<string, { readonly run: Run; readonly tasks: readonly Properties[] }>()
   readonly #publishing = new Set<string>()
   readonly #timers = new Set<Timer>()
@@ -33,7 +33,7 @@ export class Launcher {
     return run.job.task === CONNECTOR ? this.#prepareConnector(run) : this.#prepareTask(run)
   }
 
-  /** Sends the plans that differ from the stored task configs to the leader. */
+  /** Sends the task configs that connectors have generated to the leader, if they differ from the stored ones. */
   publishPlans(): void {
     for (const name of this.#plans.keys())
       if (!this.#publishing.has(name)) void this.#publishPlan(name)

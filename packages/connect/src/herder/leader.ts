@@ -24,7 +24,7 @@ export function hasTasks(
   )
 }
 
-/** The leader's side of a worker: the only writer of the config topic. On other workers it throws `WrongWorkerError`. */
+/** Writes the config topic and fences zombie tasks. Throws `WrongWorkerError` unless this worker is the leader. */
 export class Leader {
   readonly #worker: Worker
   readonly #alwaysSigns: boolean
@@ -50,7 +50,7 @@ export class Leader {
     if (!isLeader || this.#isClosed) throw new WrongWorkerError(leaderUrl)
   }
 
-  /** Writes the records that `decide` derives from the latest state. Changes run one at a time. */
+  /** Reads the config topic to its end, then writes the records that `decide` returns. Changes run one at a time. */
   change(decide: () => readonly LogEntry[]): Promise<void> {
     return this.#queue.run(async () => {
       const { cluster, configLog, context } = this.#worker
@@ -96,7 +96,7 @@ export class Leader {
     await configLog.readToEnd()
     const connector = connectorOf(this.#worker, name)
     if (!connector.needsFencing || cluster === undefined) return
-    // Every task asks at once. A second round would fence the tasks that the first one has let start.
+    // All tasks request fencing at once and share one round. A second would fence the tasks that the first let start.
     const key = connector.generation
     const round =
       this.#rounds.get(key) ??

@@ -4,7 +4,7 @@ import type { SessionKey } from '../storage/config-state.ts'
 
 export interface PeerCall {
   readonly method: string
-  /** Percent-encoded, with the query. */
+  /** The percent-encoded path and query of a REST request to another worker. */
   readonly path: string
   readonly headers: Readonly<Record<string, string>>
   readonly body: string
@@ -19,7 +19,7 @@ export type SendToPeer = (
 export const SIGNATURE_HEADER = 'x-connect-authorization'
 export const ALGORITHM_HEADER = 'x-connect-request-signature-algorithm'
 
-/** `algorithm` is Java's name, such as `HmacSHA256`. */
+/** Signs an internal REST request with the session key. `algorithm` is Java's name, such as `HmacSHA256`. */
 export function sign({ key }: SessionKey, algorithm: string, body: string): string {
   return createHmac(algorithm.slice('Hmac'.length), Buffer.from(key, 'base64'))
     .update(body)

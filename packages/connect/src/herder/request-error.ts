@@ -9,10 +9,10 @@ export class RequestError extends Error {
   }
 }
 
-/** A request that another worker must handle: the leader, or the owner of a job. */
+/** A REST request that another worker must handle: the leader, or the worker that runs the connector or task. */
 export class WrongWorkerError extends RequestError {
   override readonly name: string = 'WrongWorkerError'
-  /** Undefined while no such worker is known. */
+  /** The URL of the worker to forward the request to. Undefined while that worker is unknown. */
   readonly url: string | undefined
 
   constructor(url: string | undefined) {

@@ -18,7 +18,7 @@ export class SourceOffsets {
     this.#own = own
   }
 
-  /** Creates the connector's own topic if it is missing. */
+  /** Opens a source connector's offsets, and creates its own offsets topic if it needs one that is missing. */
   static async open(worker: Worker, connector: string, config: Properties): Promise<SourceOffsets> {
     const { cluster, context, logger, offsets, properties } = worker
     const resolved = await worker.resolveConfig(config)
@@ -62,7 +62,7 @@ export class SourceOffsets {
 
   async write(offsets: readonly SourceOffset[]): Promise<void> {
     if (this.#own === undefined) return this.#shared.write(this.#name, offsets)
-    // Delete in the worker's store first, because its offset would show through after a failure in between.
+    // Tombstones go to the worker's offsets topic first, or a failure in between would revive the old offset there.
     await this.#shared.write(
       this.#name,
       offsets.filter(({ offset }) => offset === null),
@@ -85,7 +85,7 @@ export class SourceOffsets {
   }
 }
 
-/** Compares cluster IDs if the addresses differ, because a cluster can have several listeners. */
+/** Whether two clients use one cluster. Different addresses may be its listeners, so cluster IDs then decide. */
 async function isSameCluster(one: ClusterOptions, other: ClusterOptions): Promise<boolean> {
   if (JSON.stringify(one.bootstrap) === JSON.stringify(other.bootstrap)) return true
   const [oneId, otherId] = await Promise.all(

@@ -14,18 +14,18 @@ import {
   protocolNames,
 } from './group-protocol.ts'
 
-/** Decides which jobs this worker runs, and which worker writes configs. */
+/** Decides which connectors and tasks this worker runs, and which worker writes configs. */
 export interface Group {
   readonly jobs: readonly Job[]
   readonly generation: number
   readonly isLeader: boolean
-  /** Undefined while the worker is not in the group. */
+  /** The REST URL of the group's leader. Undefined while this worker is not in the group. */
   readonly leaderUrl: string | undefined
   readonly isSessioned: boolean
   readonly isRebalancing: boolean
-  /** Returns the URL of a job's worker. Only the leader knows it. */
+  /** Returns the URL of the worker that runs a connector or task. Only the leader knows it. */
   ownerOf(job: Job): string | undefined
-  /** Whether every worker in the group has stopped the jobs that no longer exist. Only the leader knows it. */
+  /** Whether all workers have stopped the connectors and tasks that no longer exist. Only the leader knows it. */
   readonly isSettled: boolean
   onConfigChange(): void
   close(): Promise<void>
@@ -59,16 +59,16 @@ export interface WorkerGroupOptions {
   readonly url: string
   readonly config: ConfigState
   readonly configLog: Log
-  /** Accepts the jobs that only the leader may run. */
+  /** Whether a connector or task may run only on the group's leader. */
   readonly isPinned: (job: Job) => boolean
-  /** The jobs or the leader have changed. Resolves once the jobs that the worker no longer has have stopped. */
+  /** Called when the assignment or the leader changes. Resolves once the revoked connectors and tasks have stopped. */
   onChange(): Promise<void>
 }
 
 const RETRY_MS = 50
 const RETRY_MS_MAX = 2000
 
-/** A distributed worker's membership. Nothing happens before the first `onConfigChange`. */
+/** A distributed worker's membership in its group. It first joins when `onConfigChange` is called. */
 export class WorkerGroup implements Group {
   jobs: readonly Job[] = []
   generation = -1
@@ -82,7 +82,7 @@ export class WorkerGroup implements Group {
   /** The offset in the config topic that the current assignment is based on. */
   #configOffset = -Infinity
   #mustRejoin = false
-  /** Whether the last assignment that this worker computed takes a job away from a worker. */
+  /** Whether the last assignment that this worker computed as the leader revokes a connector or task. */
   #hasRevoked = false
   #failures = 0
   #assignor: (AssignorState & { readonly generation: number }) | undefined
@@ -104,7 +104,7 @@ export class WorkerGroup implements Group {
     })
   }
 
-  /** A worker joins only after its old jobs have stopped, so a round that revokes nothing proves that they have. */
+  /** A worker rejoins only after its old tasks have stopped, so a rebalance that revokes nothing proves they have. */
   get isSettled(): boolean {
     const isCurrent = this.#options.config.jobsOffset <= this.#configOffset
     return isCurrent && !this.#hasRevoked
@@ -159,7 +159,7 @@ export class WorkerGroup implements Group {
       }
     } catch (error) {
       const delayMs = backoffMs(++this.#failures, RETRY_MS, RETRY_MS_MAX)
-      // The first attempts often fail, because a new cluster has no coordinator yet.
+      // The first failures to join the group are not logged, because a new cluster has no coordinator yet.
       if (!this.#isClosed && delayMs === RETRY_MS_MAX)
         logger.log('warn', `Cannot join the group of workers: ${messageOf(error)}`)
       this.#rejoinAfter(delayMs)
@@ -168,7 +168,7 @@ export class WorkerGroup implements Group {
     }
   }
 
-  /** Returns false if the worker must join again at once. */
+  /** Joins the group and applies the assignment. Returns false if the worker must join again at once. */
   async #join(): Promise<boolean> {
     const { cluster, config, configLog, logger, url } = this.#options
     if (this.#isEager) this.jobs = []
@@ -186,7 +186,7 @@ export class WorkerGroup implements Group {
     if (joined === undefined) return false
     const assignment = decodeAssignment(joined.assignment)
     if (assignment.isFailed || config.offset < assignment.configOffset) await configLog.readToEnd()
-    // If the worker was lost meanwhile, it no longer has the jobs that it reported to the leader.
+    // If the worker lost its membership while joining, it no longer runs the tasks that it reported to the leader.
     if (assignment.isFailed || this.jobs !== owned || this.#isClosed) return false
     const { assigned, configOffset, delayMs, revoked } = assignment
     this.#isEager = joined.protocol === 'default'
@@ -223,7 +223,7 @@ export class WorkerGroup implements Group {
     if (workers.some(({ configOffset }) => configOffset > config.offset))
       await configLog.readToEnd()
     const version = protocolNames.indexOf(group.protocol)
-    // After a generation with another leader, this worker's memory of the owners is out of date.
+    // After a generation with another leader, the assignment that this worker last computed is out of date.
     const isCurrent =
       version > 0 &&
       this.#assignor !== undefined &&

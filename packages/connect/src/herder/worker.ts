@@ -12,12 +12,12 @@ import type { StatusStore } from '../storage/status-store.ts'
 import { RequestError } from './request-error.ts'
 import type { Group } from './worker-group.ts'
 
-/** What the parts of a herder share. */
+/** The config, stores and group membership that the components of a Connect worker share. */
 export interface Worker {
   readonly context: ServiceContext
   readonly logger: Logger
   readonly properties: Properties
-  /** Undefined on a standalone worker. */
+  /** The settings of distributed mode, such as the group ID and internal topics. Undefined on a standalone worker. */
   readonly cluster: ClusterConfig | undefined
   readonly host: PluginHost
   readonly config: ConfigState

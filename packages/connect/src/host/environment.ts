@@ -17,9 +17,9 @@ export interface HostEnvironment {
   readonly plugins: readonly Plugin[]
   /** Why plug-ins failed to load, as sentences. They are shown if a config names an unknown plug-in. */
   readonly loadFailures?: readonly string[] | undefined
-  /** The worker's resolved properties. */
+  /** The worker's config, with its config provider placeholders resolved. */
   readonly worker: Properties
-  /** The doors and tools of Kafka clients. */
+  /** The injected I/O interfaces, such as the clock and the network, and the codecs that Kafka clients need. */
   readonly clients: Omit<ClientEnvironment, 'clientId'>
   readonly logger: Logger
   /** The version of plug-ins that have none of their own. */

@@ -25,9 +25,9 @@ export interface PluginInfo {
 }
 
 export interface Validation {
-  /** Undefined if `connector.class` names no connector, which is then one of the problems. */
+  /** The validated connector's plug-in. Undefined if `connector.class` names none, which is reported as an error. */
   readonly plugin: PluginInfo | undefined
-  /** Every key that applies: the worker's, the connector's, and those of its transforms, predicates and converters. */
+  /** All config keys that apply to the connector, including those of its transforms, predicates and converters. */
   readonly keys: ConfigKeys
   readonly problems: readonly ConfigProblem[]
 }
@@ -42,15 +42,15 @@ export interface PluginHost {
   validate(config: Properties): Promise<Validation>
   /** Rejects with `DataError` if the source connector refuses offsets that a user wants to store. */
   checkOffsets(config: Properties, offsets: readonly SourceOffset[]): Promise<void>
-  /** Never throws: a failure to start is reported to the listener. */
+  /** Starts a connector. Never throws: a failure to start is reported to the listener. */
   startConnector(config: Properties, listener: ConnectorListener): Running
-  /** Never throws: a failure to start is reported to the listener. */
+  /** Starts a task. Never throws: a failure to start is reported to the listener. */
   startTask(start: TaskStart, listener: TaskListener): RunningTask
   close(): Promise<void>
 }
 
 export interface Running {
-  /** Resolves once the work has ended, or has been cut off after `task.shutdown.graceful.timeout.ms`. */
+  /** Stops the connector or task. Resolves once it has ended, or after `task.shutdown.graceful.timeout.ms`. */
   stop(): Promise<void>
 }
 
@@ -63,7 +63,7 @@ export interface ConnectorListener {
   onPlan(tasks: readonly Properties[]): void
   /** Called with the current problems of a built-in connector that keeps running. */
   onWarnings?(warnings: readonly string[]): void
-  /** The connector has ended. The trace starts with the cause, in a sentence for the user. */
+  /** Called when the connector has failed. The trace starts with the cause, in a sentence for the user. */
   onFailed(trace: string): void
 }
 
@@ -76,18 +76,18 @@ export interface TaskStart {
 
 export interface TaskListener {
   /**
-   * `retrying` names the cause while a running task keeps failing with a retriable error. `warnings` are the latest
-   * problems that did not stop it.
+   * Reports a task's state. `retrying` names the cause while the task keeps failing with a retriable error. `warnings`
+   * are the latest problems that did not stop it.
    */
   onState(state: 'RUNNING' | 'PAUSED', retrying?: string, warnings?: readonly string[]): void
-  /** The task has ended. The trace starts with the cause, in a sentence for the user. */
+  /** Called when the task has failed. The trace starts with the cause, in a sentence for the user. */
   onFailed(trace: string, blocker?: RestartBlocker): void
-  /** A source has read everything and its offsets are stored. */
+  /** Called when a source task has read everything and its offsets are stored. */
   onFinished(): void
-  /** Called when the task first uses a topic, and again now and then, because users can reset the list. */
+  /** Called when the task first uses a topic, and periodically after that, because users can reset active topics. */
   onTopic(topic: string): void
   onProgress(progress: Progress | null): void
-  /** Called about once a second while the counts change. */
+  /** Called about once a second while the task's record counts change. */
   onCounts(counts: TaskCounts): void
   /** Called every few seconds with the metrics of the task's clients, and those of a built-in task. */
   onMetrics?(metrics: readonly PluginMetrics[]): void
@@ -105,11 +105,11 @@ export interface TaskListener {
   writeOffsets(offsets: readonly SourceOffset[]): Promise<void>
 }
 
-/** Totals since the task started. */
+/** A task's counts of records and retries since it started. */
 export interface TaskCounts {
-  /** Records from the source, or from Kafka. */
+  /** The number of records that a source task has read from its system, or a sink task from Kafka. */
   readonly read: number
-  /** Records that Kafka or the sink has accepted. */
+  /** The number of records that Kafka has accepted from a source task, or the destination from a sink task. */
   readonly written: number
   readonly filtered: number
   readonly skipped: number

@@ -10,12 +10,12 @@ export type RestartBlocker = 'repeats-records' | 'bad-record'
 /** How often a running task may write the same records before it fails, as when a snapshot keeps starting over. */
 export const WRITES_PER_RECORD_MAX = 3
 
-/** A record failed and may not be skipped. */
+/** The error that fails a task if a record cannot be processed, and `errors.tolerance` does not allow skipping it. */
 export class ToleranceError extends Error {
   override readonly name: string = 'ToleranceError'
 }
 
-/** `mayRepeat` says whether the task may have written records that its committed offsets do not cover. */
+/** Returns why a failed task must not restart by itself: it may write duplicates, or hit the same bad record. */
 export function findRestartBlocker(error: unknown, mayRepeat: boolean): RestartBlocker | undefined {
   if (mayRepeat) return 'repeats-records'
   const isBadRecord =

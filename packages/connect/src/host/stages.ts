@@ -40,7 +40,7 @@ const defaultConverters: Readonly<Record<RecordPart, string>> = {
   header: 'org.apache.kafka.connect.storage.SimpleHeaderConverter',
 }
 
-/** A converter's settings come from the connector only if the connector also names the converter, as in Apache Kafka. */
+/** As in Apache Kafka, a converter's settings come from the connector only if it also names the converter. */
 export function converterSourceOf(
   worker: Properties,
   connector: Properties,

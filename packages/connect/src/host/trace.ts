@@ -4,7 +4,7 @@ import { findEmbeddedSecrets, isSecretKey } from '../common/index.ts'
 
 const TRACE_CHARS_MAX = 16_384
 const CAUSES_MAX = 8
-/** Hiding a shorter value would garble ordinary words. */
+/** Secrets shorter than this are not masked in error messages, because that would garble ordinary words. */
 const SECRET_CHARS_MIN = 4
 
 /** Returns an error's message, followed by its stack and those of its causes. */
@@ -45,7 +45,7 @@ export function createRedactor(
       .slice(0, TRACE_CHARS_MAX)
 }
 
-/** A driver may quote a URL's password after decoding it. */
+/** Decodes a URL's password so that this form is masked too, because a driver may quote it in an error. */
 function percentDecode(text: string): string {
   try {
     return decodeURIComponent(text)

@@ -39,7 +39,7 @@ import { readTopicRules } from './topic-rules.ts'
 import { createRedactor } from './trace.ts'
 import { untilAborted } from './waiting.ts'
 
-/** Well below the 90 seconds after which REST clients of Apache Kafka's worker expect a timeout. */
+/** The time limit of a connector's own config check, well below the 90 s timeout of Apache's REST API. */
 const CHECK_MS_MAX = 30_000
 
 const typeKey: ConfigKey = { type: 'string', about: 'The name or an alias of the plug-in.' }
@@ -56,7 +56,7 @@ class Findings {
     }
   }
 
-  /** Adds a table of keys. Returns whether the properties satisfy it. */
+  /** Validates properties against a set of config key definitions, and returns whether they are valid. */
   parse(
     table: Pick<Plugin, 'config' | 'unsupported'>,
     properties: Properties,
@@ -68,7 +68,7 @@ class Findings {
     return problems.length === 0
   }
 
-  /** Reports an error under its own key if it has one, or else under `key`. */
+  /** Records a validation error under the config key that it names, or else under `key`. */
   addError(key: string, error: unknown): void {
     this.add({ key: error instanceof ConfigError ? error.key : key, message: messageOf(error) })
   }

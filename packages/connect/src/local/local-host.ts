@@ -10,7 +10,7 @@ import { runSinkTask } from '../task/sink-task.ts'
 import { runSourceTask } from '../task/source-task.ts'
 import { TaskScope } from '../task/task-scope.ts'
 
-/** Creates a host that runs plug-ins in the caller's thread, on the given doors. */
+/** Creates a host that runs plug-ins in the caller's thread, with an injected clock and network. */
 export function createLocalHost(environment: HostEnvironment): PluginHost {
   const running = new Set<Lifetime>()
   const track = (life: Lifetime): (() => Promise<void>) => {

@@ -28,7 +28,7 @@ export class Channel<Outgoing, Incoming> {
     port.on('message', (message: Message<Incoming>) => this.#receive(message))
   }
 
-  /** Makes a call that has no result. */
+  /** Sends a call to the other thread without waiting for a result. */
   notify(call: Outgoing): void {
     this.#post({ kind: 'call', callId: undefined, call })
   }
@@ -42,7 +42,7 @@ export class Channel<Outgoing, Incoming> {
     return (await result.promise) as Result
   }
 
-  /** Rejects all pending and later calls, and ignores what still arrives. */
+  /** Rejects all pending and later calls to the other thread, and ignores messages that still arrive from it. */
   close(failure: Error): void {
     this.#failure = failure
     for (const { reject } of this.#pending.values()) reject(failure)

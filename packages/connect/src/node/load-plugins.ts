@@ -8,11 +8,11 @@ import type { Plugin, Properties } from '../api/index.ts'
 
 export interface LoadedPlugins {
   readonly plugins: readonly Plugin[]
-  /** A sentence for each path or package that could not be loaded. */
+  /** An error message for each plug-in path or package that could not be loaded. */
   readonly failures: readonly string[]
 }
 
-/** `import()`. A script that runs with a V8 code cache cannot call it, and gets it from its launcher. */
+/** A stand-in for `import()`, which a script that runs from a V8 code cache must get from its launcher. */
 export type ImportModule = (url: string) => Promise<unknown>
 
 const SCRIPT = /(?<!\.(d|test|spec))\.[cm]?[jt]s$/
@@ -51,7 +51,7 @@ export async function loadPlugins(
 
 const isPackage = (path: string): boolean => existsSync(join(path, 'package.json'))
 
-/** Skips everything else, such as the JAR files that a config for Apache Kafka's worker names. */
+/** Lists the scripts and npm packages of a `plugin.path` entry. Skips the rest, such as JARs for Apache's worker. */
 async function listModules(path: string): Promise<readonly string[]> {
   if (path.endsWith('.jar')) return []
   if (!(await stat(path)).isDirectory() || isPackage(path)) return [path]

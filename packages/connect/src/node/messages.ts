@@ -7,13 +7,13 @@ export interface ThreadData {
   readonly variables: Readonly<Record<string, string | undefined>> | undefined
   readonly version: string
   readonly logLevel: LogLevel
-  /** A counter in shared memory, which the thread increments while its event loop runs. */
+  /** A counter in shared memory that a plug-in thread increments on a timer, so the worker sees if it is blocked. */
   readonly heartbeats: Int32Array
 }
 
 export const HEARTBEAT_INTERVAL_MS = 250
 
-/** The calls that the worker makes to a thread. `id` identifies a connector or task in the thread. */
+/** The calls that the worker makes to a plug-in thread. `id` identifies a connector or task in the thread. */
 export type ThreadCall =
   | { readonly method: 'listPlugins'; readonly includesExternal: boolean }
   | { readonly method: 'validate'; readonly config: Properties }
@@ -29,7 +29,7 @@ export type ThreadCall =
 
 export type ListenerMethod = keyof TaskListener | keyof ConnectorListener
 
-/** The calls that a thread makes to the worker. */
+/** The calls that a plug-in thread makes to the Connect worker on the main thread. */
 export type WorkerCall =
   | { readonly method: 'log'; readonly entry: LogEntry }
   | { readonly method: 'exiting'; readonly trace: string }

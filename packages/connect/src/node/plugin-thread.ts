@@ -24,7 +24,7 @@ import {
   type WorkerCall,
 } from './messages.ts'
 
-/** Serves the worker from a thread that `createThreadHost` has started. */
+/** The entry point of a plug-in thread, which runs connectors and tasks at the worker's request. */
 export function runPluginThread(
   listBuiltIns: (worker: Properties) => readonly Plugin[],
   importModule?: ImportModule,
@@ -163,7 +163,7 @@ class PluginThread {
     try {
       this.channel.notify({ method: 'log', entry })
     } catch (error) {
-      // A plug-in's fields may hold what cannot be copied to another thread, such as a function.
+      // A plug-in's log fields may hold what cannot be copied to another thread, such as a function.
       const { connector, task } = entry.fields
       const fields = { connector, task, omittedFields: messageOf(error) }
       this.channel.notify({ method: 'log', entry: { ...entry, fields } })

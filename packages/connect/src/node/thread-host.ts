@@ -18,9 +18,9 @@ import { Thread, type ThreadHostOptions } from './thread.ts'
 
 export type { ThreadHostOptions }
 
-/** How long the thread for listing and validating outlives its last call, because calls come in bursts. */
+/** How long the idle thread that lists plug-ins and validates configs is kept, because such calls come in bursts. */
 const INSPECTOR_LINGER_MS = 5000
-/** The thread cuts a task off by itself. Only if it fails to do so within this margin is it ended. */
+/** A connector's thread is terminated if it has not stopped a task this long after the graceful shutdown timeout. */
 const STOP_MARGIN_MS = 2000
 
 /** Creates a host that runs each connector and its tasks in a thread of their own. */
@@ -151,7 +151,7 @@ class ThreadHost implements PluginHost {
       },
       onThreadFailed: (trace) => {
         release()
-        // A thread that has crashed cannot say what its tasks had written since their last commit.
+        // Tasks of a crashed thread do not restart by themselves, as what they wrote since their commit is unknown.
         const blocker = call.method === 'startTask' ? 'repeats-records' : undefined
         if (stopped === undefined) listener.onFailed(createRedactor(config)(trace), blocker)
       },
@@ -172,7 +172,7 @@ class ThreadHost implements PluginHost {
         `The connector's thread did not respond for ${timeoutMs} ms while a task was stopping.`,
       )
     }, timeoutMs)
-    // The call fails only if the thread has ended, and then the work has ended too.
+    // The stop request fails only if the thread has ended, and then the connector or task has stopped too.
     await thread.channel.call({ method: 'stop', id }).catch(() => {})
     clearTimeout(timer)
   }

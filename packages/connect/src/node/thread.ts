@@ -8,18 +8,18 @@ import { Channel } from './channel.ts'
 import type { ListenerMethod, ThreadCall, ThreadData, WorkerCall } from './messages.ts'
 
 export interface ThreadHostOptions {
-  /** The script that calls `runPluginThread`. */
+  /** The entry script of each plug-in thread, which must call `runPluginThread`. */
   readonly entry: URL
-  /** The worker's resolved properties. */
+  /** The worker's config, with its config provider placeholders resolved. */
   readonly worker: Properties
   readonly logger: Logger
-  /** Samsa's version. */
+  /** Samsa's version, which is reported for plug-ins that declare none. */
   readonly version: string
   /** Environment variables, in which `KAFKA_OPTS` may name a JAAS file. */
   readonly variables?: ThreadData['variables']
 }
 
-/** A connector or task in a thread. */
+/** The worker's callbacks for a connector or task that runs in a plug-in thread. */
 export interface Member {
   onCall(method: ListenerMethod, values: readonly unknown[]): unknown
   onThreadFailed(trace: string): void
@@ -96,7 +96,7 @@ export class Thread {
     this.#hasEnded = true
     clearInterval(this.#watchdog)
     this.channel.close(new Error(trace))
-    // Not awaited, because a thread that is blocked in native code ends only when that call returns.
+    // Termination is not awaited, because a thread that is blocked in native code ends only when that call returns.
     void this.#worker.terminate()
     this.#worker.unref()
     const members = [...this.members.values()]
@@ -115,13 +115,13 @@ export class Thread {
     throw new Error('The task has been stopped.')
   }
 
-  /** Counts checks instead of time, so that a process that was suspended does not take its threads for blocked. */
+  /** Ends a thread whose heartbeat stops. Counts checks, not time, so that a suspended process raises no alarm. */
   #watch(heartbeats: Int32Array, timeoutMs: number): NodeJS.Timeout {
     let seen = 0
     let silentMs = 0
     return setInterval(() => {
       const count = Atomics.load(heartbeats, 0)
-      // Before the first heartbeat, the thread is still loading Samsa's own code.
+      // A thread does not count as blocked before its first heartbeat, because it is still loading Samsa's own code.
       silentMs = count === seen && count !== 0 ? silentMs + WATCH_INTERVAL_MS : 0
       seen = count
       if (silentMs < timeoutMs) return

@@ -38,7 +38,7 @@ export interface AvroMappingOptions {
   readonly hasMetadata: boolean
   /** `enhanced.avro.schema.support`: whether enums stay enums, and union fields have full names. */
   readonly isEnhanced: boolean
-  /** `scrub.invalid.names` */
+  /** `scrub.invalid.names`: whether characters that Avro does not allow in names are replaced. */
   readonly scrubsNames: boolean
 }
 
@@ -90,7 +90,7 @@ class AvroSchemaWriter {
     }
     const type = this.#writeRequired(schema, namespace)
     if (!schema.isOptional) return type
-    // A field's default must be of its union's first branch.
+    // Avro requires a field's default to match its union's first branch, so null comes last if there is a default.
     return (schema.defaultValue ?? null) === null ? ['null', type] : [type, 'null']
   }
 
@@ -146,7 +146,7 @@ class AvroSchemaWriter {
         symbols: listSymbols(parameters, ENUM).map(([symbol]) => symbol),
         default: parameters[`${NAMESPACE}.enum.default.${simpleNameOf(parameters[ENUM]!)}`],
       }))
-    // Decimals of different scales share one name, so they are written as bytes.
+    // Decimals are written as Avro `bytes`, not as the named type `fixed`, because all scales share one name.
     if (parameters[FIXED_SIZE] !== undefined && schema.name !== logicalTypes.decimal)
       return this.#define(schema, this.#nameOf(schema), outer, () => ({
         size: Number(parameters[FIXED_SIZE]),
@@ -164,7 +164,7 @@ class AvroSchemaWriter {
     return generated
   }
 
-  /** A named type is written out once, and is a name after that. */
+  /** Writes an Avro record, enum or fixed type in full at its first use, and refers to it by name after that. */
   #define(
     schema: Schema,
     given: string,
@@ -238,7 +238,7 @@ class AvroSchemaWriter {
   }
 }
 
-/** Readers reject or ignore a decimal type whose scale exceeds its precision. */
+/** Returns a precision of at least the decimal's scale, because Avro readers reject or ignore a lower one. */
 function choosePrecision(schema: Schema): number {
   const [declared, scale] = [schema.parameters?.[PRECISION], scaleOf(schema)]
   return declared === undefined ? defaultPrecisionOf(scale) : Math.max(Number(declared), scale)
@@ -281,7 +281,7 @@ export function fromAvroSchema(root: AvroNode, options: AvroMappingOptions): Sch
   }
   const readShape = (node: AvroNode): Schema => {
     const isOptional = false
-    // Connect has no type for a value that is always null.
+    // Avro's null type becomes a string, because Connect has no type for a value that is always null.
     if (node.type === 'null' || node.type === 'union') return { type: 'string', isOptional }
     if (node.type === 'record') {
       const known = fieldsByRecord.get(node)
@@ -341,7 +341,7 @@ function addDefault(schema: Schema, node: AvroNode, json: Json | undefined): Sch
   try {
     return { ...schema, defaultValue: readAvroValue(node, schema, avroFromJson(node, json, false)) }
   } catch {
-    // Registries hold schemas with invalid defaults, and their records are readable all the same.
+    // An invalid default is dropped: registries hold such Avro schemas, and their records are still readable.
     return schema
   }
 }

@@ -1,4 +1,4 @@
-// Converts values between Connect and the form that `AvroSchema` takes.
+// Converts values between Connect's data model and the objects that the Avro codec encodes and decodes.
 import { setMember } from '@samsa/serde'
 import { avroFromJson, type AvroNode } from '@samsa/serde/avro'
 import {
@@ -36,7 +36,7 @@ export function unionFieldName(branch: AvroNode, isEnhanced: boolean): string {
   return isEnhanced ? branch.name : simpleNameOf(branch.name)
 }
 
-/** A map whose keys are not required strings is an array of such records. */
+/** Whether an Avro record is a key-value pair. Maps whose keys are not required strings are arrays of these. */
 export function isMapEntry(node: AvroNode): node is AvroRecord {
   const isMarked =
     node.name === 'io.confluent.connect.avro.MapEntry' ||
@@ -46,7 +46,7 @@ export function isMapEntry(node: AvroNode): node is AvroRecord {
   )
 }
 
-/** Reads a decoded value. The schema must be the one that `fromAvroSchema` returns for the node. */
+/** Converts a decoded Avro value to a Connect value. The Connect schema must come from `fromAvroSchema`. */
 export function readAvroValue(node: AvroNode, schema: Schema, datum: unknown): Value {
   if (datum === null) return null
   const members = datum as Record<string, unknown>
@@ -124,7 +124,7 @@ export function compileAvroWriter(
 }
 
 type Compile = (node: AvroNode, schema: Schema | undefined, path: string) => AvroWriter
-/** Returns undefined for a value of another type. */
+/** Converts a non-null Connect value for Avro. Returns undefined if it does not fit the Avro type. */
 type WritePresent = (value: Value) => unknown
 
 function compilePresent(

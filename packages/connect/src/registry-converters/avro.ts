@@ -1,4 +1,5 @@
-// Also exported as `@samsa/connect/avro`, for sinks that write Avro files. Import it with `import()`, so that other sinks do not load it.
+// Encodes and decodes Connect values as Avro. Sinks that write Avro files import it as `@samsa/connect/avro`, with
+// `import()`, so that other sinks do not load it.
 import { AvroSchema } from '@samsa/serde/avro'
 import type { Schema, Value } from '../api/index.ts'
 import { type AvroMappingOptions, fromAvroSchema, toAvroSchema } from './avro-schemas.ts'
@@ -12,7 +13,7 @@ export interface AvroOptions extends AvroMappingOptions {
 }
 
 export interface AvroEncoder {
-  /** The `avro.schema` of a container file. */
+  /** The Avro schema as JSON, for the `avro.schema` header of a container file. */
   readonly schemaText: string
   /** Returns Avro's binary encoding, without a schema ID. */
   encode(value: Value): Uint8Array

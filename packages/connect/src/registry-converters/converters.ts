@@ -28,7 +28,7 @@ import { cacheBySchema } from '../converters/values.ts'
 import { registryKeys, scrubKeys, unsupportedRegistryKeys as unsupported } from './keys.table.ts'
 import type { Mapping } from './mapping.ts'
 
-/** Stands for a missing schema in a cache. */
+/** The cache key for records that have no schema. */
 const NO_SCHEMA: Schema = { type: 'bytes', isOptional: true }
 
 function rethrow(error: unknown): never {
@@ -42,7 +42,7 @@ function rethrow(error: unknown): never {
   })
 }
 
-/** Turns a `SerdeError` into the Connect error that has the right effect on a task. */
+/** Maps schema registry and codec errors to Connect's, which decide whether a task retries, skips or fails. */
 function translate<T>(run: () => T): T {
   try {
     const result = run()
@@ -52,7 +52,7 @@ function translate<T>(run: () => T): T {
   }
 }
 
-/** The format's library is loaded with the first record. */
+/** Creates a schema registry converter. Its Avro, Protobuf or JSON Schema library loads with the first record. */
 function createConverter(
   format: SchemaFormat,
   properties: Properties,
@@ -95,7 +95,7 @@ function createConverter(
           return registry.chooseSchema(subject, { format, text })
         }),
     )
-    // A registry can answer with the ID of a schema that differs in `optional`, and readers will use that one.
+    // The registry may return the ID of a Protobuf schema that differs in `optional`. Readers use it, so writers must.
     const stored = format === 'PROTOBUF' ? checkFormat(await registry.getById(source.id)) : source
     const write = mapping.createWriter(stored, schema)
     return (value) => frame(source.id, write(value))
@@ -187,8 +187,8 @@ const jsonSchemaConverter = defineConverter({
 })
 
 /**
- * A schema that is only looked up must stay the one that Confluent's converter registers by default. So must a key's:
- * its ID is part of the key's bytes, on which partitioning and compaction depend.
+ * Nullable fields get Protobuf's `optional` by default only in value schemas that are auto-registered. Look-ups must
+ * match Confluent's schema. So must keys, whose schema ID affects partitioning and compaction.
  */
 function chooseNullables(isOptional: boolean | undefined, registers: boolean, part: RecordPart) {
   if (isOptional === undefined && registers && part === 'value') return 'auto'

@@ -106,7 +106,7 @@ const overrideWriter: NonNullable<JsonWriterOptions['override']> = (schema, comp
   }
 }
 
-/** Rates how well a JSON value fits a branch, by looking at one level only. Zero means not at all. */
+/** Rates how well a JSON value's top level fits a branch of `oneOf` or `anyOf`. Zero means not at all. */
 function rateBranch(schema: Schema, json: Json): number {
   if (schema.type === 'struct')
     return isJsonObject(json) &&
@@ -259,7 +259,7 @@ function fromJsonSchema({ root, references }: JsonSchema): Schema {
     const indexOf = ({ property }: { property: Json | undefined }): number =>
       Number((isJsonObject(property) ? property['connect.index'] : undefined) ?? properties.size)
     for (const [name, each] of [...properties].sort(([, a], [, b]) => indexOf(a) - indexOf(b))) {
-      // Connect writes every field and no `required`. In other schemas a property may be missing.
+      // A property not in `required` is optional, unless Connect wrote the schema: it always writes every field.
       const mayBeMissing = !required.includes(name) && indexOf(each) === properties.size
       fields.push({ name, schema: read(each.property, each.document, mayBeMissing) })
     }
@@ -350,7 +350,7 @@ function addMetadata(shape: Schema, json: JsonObject): Schema {
     const read = compileJsonReader(schema, { replacesNull: false, override: overrideReader })
     return { ...schema, defaultValue: read(fallback) }
   } catch {
-    // JSON Schema does not require a default to be valid.
+    // An invalid default is dropped, because JSON Schema does not require a default to be valid.
     return schema
   }
 }

@@ -3,11 +3,11 @@ import type { Schema, TypedValue, Value } from '../api/index.ts'
 
 /** Maps Connect's data model to one of the formats of a schema registry. */
 export interface Mapping {
-  /** Returns the schema to register. */
+  /** Converts a Connect schema to the text to register in the schema registry. */
   describe(schema: Schema): { readonly text: string; readonly recordName: string | undefined }
-  /** Returns the schema to use if the registry refuses that of `describe`. */
+  /** Returns an alternative schema text to try if the registry rejects the preferred one. */
   describeFallback?(schema: Schema): string | undefined
-  /** With `use.latest.version` or `use.schema.id`, the source is not the one that `describe` returned. */
+  /** Creates an encoder for a registered schema, which with `use.latest.version` may differ from the record's. */
   createWriter(source: SchemaSource, schema: Schema | undefined): (value: Value) => Uint8Array
   createReader(source: SchemaSource): (payload: Buffer) => TypedValue
 }

@@ -22,7 +22,7 @@ export interface ProtobufOptions {
   readonly replacesNull: boolean
   readonly scrubsNames: boolean
   readonly isEnhanced: boolean
-  /** How an optional scalar keeps its null. With `none`, null is written as zero. `auto` writes as `optional` and reads as `none`. */
+  /** How Protobuf keeps a nullable scalar's null. `none` writes zero; `auto` writes as `optional`, reads as `none`. */
   readonly nullables: 'none' | 'auto' | 'optional' | 'wrapper'
   /** Called if a null is written to a field that cannot hold one. */
   readonly onLostNull?: (field: string) => void
@@ -78,7 +78,7 @@ export function isWrapper(message: ProtobufMessage): boolean {
   )
 }
 
-/** The types that are declared inside a message, and the fields of the messages that it can refer to by a simple name. */
+/** The nested and enclosing types that a Protobuf message can refer to by a simple name. */
 interface Scope {
   readonly nested: Map<string, string>
   readonly enclosing: ReadonlyMap<string, readonly Field[]>
@@ -165,7 +165,7 @@ class ProtoWriter {
         `Field ${name} is an array of arrays or maps, which Protobuf does not have.`,
       )
     const { nullables } = this.#options
-    // A message can be absent without the label.
+    // A Protobuf field of a message type can be absent even without the `optional` label.
     const isMessage = item.type === 'struct' || LOGICAL.some((each) => each.name === item.name)
     const hasLabel = nullables === 'optional' || (nullables === 'auto' && !isMessage)
     const isOptional = hasLabel && schema.isOptional && !isInOneof
@@ -252,7 +252,7 @@ export function isMapField(field: ProtobufField): boolean {
   )
 }
 
-/** The `optional` of proto3 is a oneof with one field, which does not count. */
+/** Lists a Protobuf message's oneofs, without the synthetic ones that represent proto3's `optional` fields. */
 export function oneofsOf(
   message: ProtobufMessage,
 ): { name: string; fields: readonly ProtobufField[] }[] {

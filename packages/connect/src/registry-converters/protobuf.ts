@@ -96,7 +96,7 @@ function toLong(value: number | bigint): { low: number; high: number } {
   return { low: Number(BigInt.asIntN(32, whole)), high: Number(BigInt.asIntN(32, whole >> 32n)) }
 }
 
-/** Returns undefined for a value of another type. */
+/** Converts a Connect value to a Protobuf message. Returns undefined if it does not fit the message type. */
 function writeMessage(
   message: ProtobufMessage,
   value: Value,

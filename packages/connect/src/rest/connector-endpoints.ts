@@ -27,7 +27,7 @@ async function listConnectors(call: Call): Promise<HttpResponse> {
         { status, info: expand.includes('info') ? await showConnector(worker, name) : undefined },
       ])
     } catch (error) {
-      // The connector has no status yet, or was deleted meanwhile.
+      // The list leaves out a connector that has no status yet, or was deleted meanwhile.
       if (!(error instanceof RequestError)) throw error
     }
   }
@@ -57,7 +57,7 @@ function patch(call: Call): Promise<HttpResponse> {
   )
 }
 
-/** Writes records about a connector that must exist. */
+/** Writes a connector's records to the config topic, or fails with 404 if the connector does not exist. */
 function change({ herder, name }: Call, entries: readonly LogEntry[]): Promise<void> {
   return herder.leader.change(() => {
     connectorOf(herder.worker, name)

@@ -36,7 +36,7 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** Returns the only document, or the only KafkaConnector among several. */
+/** Parses a YAML file, and returns its only document, or the only KafkaConnector among several. */
 async function parseYaml(text: string): Promise<unknown> {
   const { parseAllDocuments } = await import('yaml')
   // Keep every scalar as written, so that a password such as 0123 or 1e5 is not read as a number.

@@ -41,7 +41,7 @@ export async function showConnector(worker: Worker, name: string): Promise<objec
   }
 }
 
-/** Returns undefined if no worker has reported on the job. */
+/** Returns a connector's or task's status for the REST API, or undefined if no worker has reported one. */
 export function showJob(
   { statuses }: Worker,
   job: Job,

@@ -7,7 +7,7 @@ import { RequestError, WrongWorkerError } from '../herder/request-error.ts'
 
 export interface Call {
   readonly herder: Herder
-  /** The name in the path: of a connector, a plug-in or a logger. */
+  /** The name of the connector, plug-in or logger in the REST request's path. */
   readonly name: string
   readonly body: unknown
   readonly bodyText: string
@@ -20,9 +20,9 @@ export interface Endpoint {
   readonly route: string
   readonly query?: readonly string[]
   readonly hasBody?: boolean
-  /** Whether workers call it, with a signature instead of a login. */
+  /** Whether the endpoint is for other workers, which authenticate with a signature instead of a login. */
   readonly isInternal?: boolean
-  /** Whether it responds while the worker is starting. */
+  /** Whether the endpoint responds while the worker is starting. */
   readonly isAlwaysUp?: boolean
   handle(call: Call): HttpResponse | Promise<HttpResponse>
 }
@@ -52,7 +52,7 @@ export function formatError(error: unknown): HttpResponse {
     : response
 }
 
-/** `herder` resolves with the herder, after a short wait if it is not ready. */
+/** Creates the HTTP route of a REST endpoint, which forwards a request if another worker must handle it. */
 export function routeOf(
   endpoint: Endpoint,
   herder: (waits: boolean) => Promise<Herder>,
@@ -97,7 +97,7 @@ export function routeOf(
         const [forward] = parameter('forward')
         if (!(error instanceof WrongWorkerError) || error.url === undefined || forward === 'false')
           throw error
-        // A request takes at most two hops: to the leader, and from there to the owner of a job.
+        // A request is forwarded at most twice: to the leader, and then to the worker with the connector or task.
         const pairs = query.flatMap((name) =>
           parameter(name).map((value) => `&${name}=${encodeURIComponent(value)}`),
         )
@@ -114,7 +114,7 @@ export function routeOf(
             `IO Error trying to forward REST request to ${error.url}: ${messageOf(cause)}`,
           )
         })
-        // The client's next read from this worker must see its write.
+        // Catch up with the config topic after forwarding, so that the client's next read here sees its write.
         if (response.status < 300) await ready.worker.configLog.readToEnd()
         return { status: response.status, contentType: JSON_TYPE, body: response.body }
       }
@@ -124,6 +124,6 @@ export function routeOf(
 
 function forwardHeader(name: string, value: string | undefined): [string, string][] {
   if (value === undefined) return []
-  // The body was decoded, and is sent on as UTF-8.
+  // A forwarded request drops its original charset, because the body was decoded and is sent on as UTF-8.
   return [[name, name === 'content-type' ? JSON_TYPE : value]]
 }

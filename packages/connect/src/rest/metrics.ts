@@ -33,7 +33,7 @@ function counter(
   return { name, type: 'counter', help, read: ({ counts }) => counts?.[count] ?? 0 }
 }
 
-/** Returns the metrics that tasks report. Tables with the same families share a section, because a name may appear only once. */
+/** Returns the metrics that tasks report, grouped by name, because Prometheus allows each family only once. */
 function pluginSectionsOf(herder: Herder): readonly MetricsSection<Herder>[] {
   const tables = tasksOf(herder).flatMap(({ metrics }) => metrics ?? [])
   return [...Map.groupBy(tables, ({ families }) => families[0]?.name).values()].map((alike) =>
@@ -65,7 +65,7 @@ function connectorInfoSection(
   })
 }
 
-/** The names that start with `kafka_connect_` are those of Strimzi's rules for the JMX exporter. */
+/** The metric names that start with `kafka_connect_` are those of Strimzi's rules for the JMX exporter. */
 const workerSections: readonly MetricsSection<Herder>[] = [
   unlabeledSection<Herder, Herder>(
     (herder) => herder,
@@ -181,7 +181,7 @@ export function renderWorker(herder: Herder): Generator<string> {
   return renderSections([...workerSections, ...pluginSectionsOf(herder)], herder)
 }
 
-/** Renders several workers as one page, in which a family may appear only once. The label `flow` tells them apart. */
+/** Merges several workers' Prometheus metrics, listing each family once. The label `flow` identifies the worker. */
 export function* renderWorkers(herders: ReadonlyMap<string, Herder>): Generator<string> {
   const families = new Map<string, string[]>()
   for (const [name, herder] of herders) {

@@ -13,7 +13,7 @@ export interface NewConnector {
   readonly initialState?: TargetState | undefined
 }
 
-/** A name is part of group IDs, client IDs and URLs, which all have limits. */
+/** A connector's name is limited because it becomes part of group IDs, client IDs and URLs, which all have limits. */
 const NAME_BYTES_MAX = 1024
 const initialStates = new Map<string, TargetState>([
   ['RUNNING', 'STARTED'],
@@ -53,7 +53,7 @@ function checkName(name: string): void {
     )
 }
 
-/** Validates and stores a connector's config, and returns whether the connector is new. An equal config changes nothing. */
+/** Validates and stores a connector's config, unless it is unchanged. Returns whether the connector is new. */
 export async function putConnector(
   { leader, worker }: Herder,
   { config: given, initialState, name }: NewConnector,
@@ -74,7 +74,7 @@ export async function putConnector(
     return stored
   }
   const config = { ...unmaskSecrets(given, findStored()), name }
-  // Validation may connect to a database. An operator that keeps sending the same config must not cause that.
+  // An unchanged config, which an operator may keep sending, is not validated, as that may connect to a database.
   const { problems } = isSameConfig(config, findStored())
     ? { problems: [] }
     : await validate(worker, config)

@@ -23,7 +23,7 @@ export interface Listener extends Address {
 
 export interface RestConfig {
   readonly listeners: readonly Listener[]
-  /** Undefined if `/admin` is served by the ordinary listeners. */
+  /** The addresses of `admin.listeners`. Undefined if `/admin` is served by the ordinary listeners. */
   readonly adminListeners: readonly Listener[] | undefined
   readonly tls: HttpTls | undefined
   readonly cors: CorsPolicy | undefined
@@ -33,7 +33,7 @@ export interface RestConfig {
 const EXTENSIONS_KEY = 'rest.extension.classes'
 const CREDENTIALS_KEY = 'samsa.rest.credentials.file'
 
-/** Rejects with `SettingsError`. */
+/** Reads the REST API's listener, TLS, CORS and login settings. Rejects with `SettingsError` if one is invalid. */
 export async function readRestConfig(context: ServiceContext): Promise<RestConfig> {
   const { settings } = context
   const read = (key: string): Listener[] => settings.list(key).map((url) => parseListener(key, url))
@@ -65,7 +65,7 @@ export function parseListener(key: string, url: string): Listener {
 
 async function readTls(context: ServiceContext): Promise<HttpTls> {
   const { settings } = context
-  // As in Apache Kafka, one key with the prefix hides all the keys without it.
+  // As in Apache Kafka, if any `listeners.https.*` key is set, all TLS keys without that prefix are ignored.
   const prefix = settings.withPrefix('listeners.https.').size > 0 ? 'listeners.https.' : ''
   const given = settings.withPrefix(prefix)
   const properties = { get: (key: string) => given.get(key), nameOf: (key: string) => prefix + key }

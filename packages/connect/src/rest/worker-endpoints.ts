@@ -23,7 +23,7 @@ async function verifySignature(call: Call): Promise<void> {
   const isValid = (): boolean =>
     worker.config.sessionKey !== undefined &&
     isSigned(worker.config.sessionKey, algorithm, call.bodyText, signature)
-  // The sender may have read a new key first.
+  // Before rejecting a signature, catch up with the config topic: the sender may have a newer session key.
   if (!isValid()) await worker.configLog.readToEnd()
   if (!isValid()) throw new RequestError(403, 'Internal request contained invalid signature.')
 }
@@ -110,7 +110,7 @@ export const adminEndpoints: readonly Endpoint[] = [
       if (!isLevel(level)) throw new RequestError(404, `invalid log level '${given}'.`)
       if (call.parameter('scope')[0]?.toLowerCase() !== 'cluster')
         return json(herder.loggers.setLevel(name, level))
-      // Any worker may write this record, because it changes no state that the leader decides on.
+      // Any worker may write a log level to the config topic, because no decision of the leader depends on it.
       await herder.worker.configLog.write([configEntries.logLevel(name, level)])
       return { status: 204 }
     },

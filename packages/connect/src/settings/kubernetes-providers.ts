@@ -18,7 +18,7 @@ const kinds: ReadonlyMap<string, Kind> = new Map([
 
 const ACCOUNT_DIRECTORY = '/var/run/secrets/kubernetes.io/serviceaccount'
 const PLACEHOLDER = /^\$\{([^{}:]*):([^{}]*)\}$/
-/** `NAMESPACE/NAME:KEY`, with an optional namespace. The names become part of a URL, so only valid ones match. */
+/** Matches `[NAMESPACE/]NAME:KEY` of a Secret or ConfigMap. The names go into a URL, so only valid ones match. */
 const REFERENCE = /^(?:([a-z\d][a-z\d-]*)\/)?([a-z\d][a-z\d.-]*):([\w.-]*\*?[\w.-]*)$/
 const REFERENCE_LENGTH_MAX = 600
 const REQUEST_MS_MAX = 10_000
@@ -35,7 +35,7 @@ export class KubernetesProviders {
   readonly #fetchHttps: FetchHttps | undefined
   readonly #objects = new Map<string, Data>()
 
-  /** `declared` has the worker's `config.providers` keys. */
+  /** `declared` holds the worker's `config.providers*` settings, which name and configure the usable providers. */
   constructor(
     declared: ReadonlyMap<string, string>,
     sources: SecretSources,
@@ -46,7 +46,7 @@ export class KubernetesProviders {
     this.#fetchHttps = fetchHttps
   }
 
-  /** Returns undefined unless `text` is a placeholder of one of these providers. Rejects with `SecurityConfigError`. */
+  /** Resolves a Secret or ConfigMap placeholder, or rejects with `SecurityConfigError`. Undefined for other text. */
   async resolve(key: string, text: string): Promise<string | undefined> {
     const [, alias = '', reference = ''] = PLACEHOLDER.exec(text) ?? []
     const kind = kinds.get(this.#declared.get(`config.providers.${alias}.class`)?.trim() ?? '')
@@ -130,12 +130,12 @@ function parseData({ status, text }: HttpsResponse, subject: string): Data {
   try {
     return (JSON.parse(text) as { readonly data?: Data }).data ?? {}
   } catch {
-    // The parser's message would quote the response, which holds secrets.
+    // The JSON parser's error is not passed on, because it would quote the response, which holds secrets.
     throw new Error(`the Kubernetes API server did not return JSON for ${subject}`)
   }
 }
 
-/** A pattern has at most one `*`. */
+/** Whether a key of a Secret or ConfigMap matches a pattern with at most one `*` wildcard. */
 function matches(pattern: string, key: string): boolean {
   const [start = '', end] = pattern.split('*')
   return end === undefined

@@ -32,7 +32,7 @@ export async function resolveConfig(
   }
   const entries: [string, string][] = []
   for (const [key, value] of Object.entries(config)) {
-    // The name identifies a connector's offsets and consumer group, and appears in logs.
+    // Placeholders in a connector's name are not resolved: it identifies offsets and a group, and appears in logs.
     const isLiteral = !value.includes('${') || key === 'name' || key.startsWith('config.providers')
     entries.push([key, isLiteral ? value : await resolveValue(key, value)])
   }

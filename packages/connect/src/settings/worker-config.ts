@@ -9,7 +9,7 @@ export interface ClusterConfig {
   readonly exactlyOnce: string
 }
 
-/** Returns undefined for a standalone worker. Throws `SettingsError`. */
+/** Reads the settings of distributed mode. Returns undefined for a standalone worker. Throws `SettingsError`. */
 export function readClusterConfig(settings: ServiceSettings): ClusterConfig | undefined {
   const groupId = settings.text('group.id')
   const exactlyOnce = settings.text('exactly.once.source.support')!.toLowerCase()

@@ -10,14 +10,14 @@ export interface StoredConnector {
   readonly tasks: readonly Properties[]
   /** The connector's config at the time when its tasks were written. Tasks run with this one. */
   readonly appliedConfig: Properties | undefined
-  /** The offset of the record that committed the tasks. */
+  /** Identifies a set of task configs by the offset after their commit record in the config topic. */
   readonly generation: number
   /** Whether the producers of earlier task generations may still be able to write (KIP-618). */
   readonly needsFencing: boolean
 }
 
 export interface SessionKey {
-  /** In Base64. */
+  /** The key that signs requests between workers, in Base64. */
   readonly key: string
   readonly algorithm: string
   readonly createdMs: number
@@ -29,7 +29,7 @@ export interface RestartRequest {
   readonly isOnlyFailed: boolean
 }
 
-/** A record that asks the running workers to act, or that cannot be read. */
+/** A config topic record that requests a restart or a log level, or that cannot be parsed. */
 export type ConfigEvent =
   | { readonly kind: 'restart'; readonly request: RestartRequest }
   | { readonly kind: 'logLevel'; readonly logger: string; readonly level: string }
@@ -42,7 +42,7 @@ export const configEntries = {
     entryOf(`connector-${name}`, null),
     entryOf(`target-state-${name}`, null),
   ],
-  // Workers older than Kafka 3.5 read only `state`, and do not know STOPPED.
+  // STOPPED is stored as PAUSED in `state`, because workers before Kafka 3.5 know neither it nor `state.v2`.
   targetState: (name: string, state: TargetState): LogEntry =>
     entryOf(`target-state-${name}`, {
       state: state === 'STOPPED' ? 'PAUSED' : state,
@@ -71,12 +71,12 @@ const INVALID: ConfigEvent = { kind: 'invalid' }
 
 export class ConfigState {
   readonly connectors: Map<string, StoredConnector> = new Map()
-  /** The number of tasks that may have a transactional producer. It outlives a connector, as its producers may. */
+  /** For each connector, how many tasks may have a producer to fence. Kept after deletion, as zombies may remain. */
   readonly taskCounts: Map<string, number> = new Map()
   sessionKey: SessionKey | undefined
-  /** The offset after the last record. */
+  /** The offset after the last record that was read from the config topic. */
   offset = -1
-  /** The offset after the last record that changed which connectors and tasks exist. */
+  /** The offset after the last config topic record that changed which connectors and tasks exist. */
   jobsOffset = -1
   readonly #targetStates = new Map<string, TargetState>()
   readonly #uncommitted = new Map<string, Map<number, Properties>>()
@@ -106,7 +106,7 @@ export class ConfigState {
     return { kind: 'restart', request: { connector: name, includesTasks, isOnlyFailed } }
   }
 
-  /** Returns false if the record is invalid. */
+  /** Applies a record of the config topic to the in-memory state. Returns false if the record is invalid. */
   #apply(prefix: string, name: string, value: Readonly<Record<string, unknown>>): boolean {
     switch (prefix) {
       case 'connector-':
@@ -160,7 +160,7 @@ export class ConfigState {
     const written = this.#uncommitted.get(name) ?? new Map<number, Properties>()
     this.#uncommitted.delete(name)
     const old = this.connectors.get(name)
-    // Compaction can remove the connector's earlier record or some task records. The connector then writes its tasks again.
+    // Compaction can leave a task commit without its connector or task records. The connector then rewrites its tasks.
     if (old === undefined) return true
     const found = Array.from({ length: Math.min(count, written.size) }, (_, task) =>
       written.get(task),

@@ -2,13 +2,13 @@ import type { Producer } from '@samsa/client'
 
 export interface LogEntry {
   readonly key: string
-  /** JSON; null deletes the key. */
+  /** The record's value as JSON text, or null for a tombstone. */
   readonly value: string | null
 }
 
 export type Replay = (entries: readonly (LogEntry & { readonly offset: number })[]) => void
 
-/** What a store keeps its state in: a topic, a file or memory. A write resolves once it has been replayed. */
+/** The storage of configs, offsets or statuses: a topic, a file or memory. A write resolves once it is read back. */
 export interface Log {
   start(): Promise<void>
   readToEnd(): Promise<void>

@@ -5,7 +5,7 @@ import { SettingsError } from '@samsa/service'
 import type { Log, Replay } from './log.ts'
 
 export interface OffsetFiles {
-  /** Resolves with undefined if the file does not exist. */
+  /** Reads a standalone worker's offsets file. Resolves with undefined if the file does not exist. */
   read(path: string): Promise<Uint8Array | undefined>
   /** Replaces the file atomically and durably. */
   replace(path: string, bytes: Uint8Array): Promise<void>
@@ -17,9 +17,9 @@ const hex = (text: string): Buffer => Buffer.from(text, 'hex')
 const HEADER = hex(
   'aced0005737200116a6176612e7574696c2e486173684d61700507dac1c31660d103000246000a6c6f6164466163746f724900097468726573686f6c647870',
 )
-/** The load factor, the threshold, the header of a data block, and the number of buckets. Java recomputes the sizes. */
+/** A serialized HashMap's load factor, threshold, block header and bucket count. Java recomputes the sizes. */
 const SIZES = hex('3f4000000000000c770800000010')
-/** The first array describes the class `byte[]`, and later ones refer to that description. */
+/** In Java's serialization, the first array describes the class `byte[]`, and later ones refer to that description. */
 const FIRST_ARRAY = hex('757200025b42acf317f8060854e00200007870')
 const LATER_ARRAY = hex('7571007e0002')
 const FIRST_ARRAY_HANDLE = 0x7e_0003
@@ -41,7 +41,7 @@ export function encodeOffsetsFile(entries: ReadonlyMap<string, string>): Uint8Ar
   return Buffer.concat([HEADER, SIZES, int32(entries.size), ...arrays, Buffer.of(END)])
 }
 
-/** Throws if the file is damaged or of another kind. */
+/** Decodes a standalone worker's offsets file. Throws if the file is damaged or of another kind. */
 export function decodeOffsetsFile(file: Uint8Array): Map<string, string> {
   const entries = new Map<string, string>()
   if (file.length === 0) return entries
@@ -83,7 +83,7 @@ export function openFileLog(files: OffsetFiles, path: string, replay: Replay): L
       isStarted = true
       try {
         stored = decodeOffsetsFile((await files.read(path)) ?? new Uint8Array())
-        // Find out now that the file cannot be written, and not after a connector has produced records.
+        // Rewriting the offsets file at startup shows that it is writable before a connector has produced records.
         await files.replace(path, encodeOffsetsFile(stored))
       } catch (error) {
         throw new SettingsError(

@@ -28,7 +28,7 @@ export class StatusStore {
   readonly #onChange: (job: Job) => void
   readonly #statuses = new Map<string, { readonly job: Job; readonly status: Status }>()
   readonly #topics = new Map<string, Set<string>>()
-  /** The latest entry of each key that is not yet written. */
+  /** For each key, the latest record that is not yet written to the status topic. */
   readonly #pending = new Map<string, LogEntry>()
   #writing: Promise<void> | undefined
   #retry: Timer | undefined
@@ -69,7 +69,7 @@ export class StatusStore {
       this.#send(entryOf(`status-topic-${name}:connector-${connector}`, null))
   }
 
-  /** Resolves once the pending entries are written, or an attempt has failed. */
+  /** Resolves once the pending status records are written, or an attempt has failed. */
   async flush(): Promise<void> {
     while (this.#writing !== undefined) await this.#writing
   }
@@ -130,7 +130,7 @@ export class StatusStore {
   }
 }
 
-/** Whether a worker reports the end of a job that another worker has already taken over. */
+/** Whether a worker reports UNASSIGNED for a connector or task that another worker has already taken over. */
 function isStale(status: Status, current: Status | undefined): boolean {
   return (
     status.state === 'UNASSIGNED' &&

@@ -21,13 +21,13 @@ export class AtLeastOnceWriter implements SourceWriter {
   readonly #producer: Producer
   readonly #sender: BatchSender
   #acknowledged = new Checkpoint()
-  /** How many of the written records the offsets of acknowledged batches cover, and how many the stored ones do. */
+  /** How many written records are covered by acknowledged source offsets, and how many by those already stored. */
   #coveredCount = 0
   #storedCount = 0
   /** Offsets are stored one write at a time, so that an older offset cannot overtake a newer one. */
   readonly #storing = new SerialQueue()
   #takeCheckpoint: (() => TrackedCheckpoint) | undefined
-  /** After a failed write this stays rejected, because no later offsets may be stored without those records. */
+  /** The latest write of a source's bookkeeping records. Once failed, it stays so, and no later offsets are stored. */
   #checkpointing: Promise<void> = Promise.resolve()
 
   constructor(scope: TaskScope, options: ProducerOptions, policy: ErrorPolicy) {
@@ -122,7 +122,7 @@ export class AtLeastOnceWriter implements SourceWriter {
 
   #store(): Promise<void> {
     return this.#storing.run(async () => {
-      // After a cut-off, another task may already own the offsets.
+      // A task that has exceeded its shutdown timeout stores no offsets, because another task may own them by now.
       if (this.#scope.life.ending.aborted) return
       const checkpoint = this.#acknowledged
       const { offsets } = checkpoint

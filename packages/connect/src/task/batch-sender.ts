@@ -13,9 +13,9 @@ import type { EncodedBatch } from './record-encoder.ts'
 import type { TaskScope } from './task-scope.ts'
 
 const IN_FLIGHT_BYTES_MAX = 8 * 1024 * 1024
-/** A raw batch takes this many times less of that room, because it has no objects for the garbage collector to trace. */
+/** Undecoded batches count this many times less toward the in-flight limit, as they create no objects to collect. */
 const RAW_BYTES_DIVISOR = 3
-/** Charged for each batch, so that the number of empty batches is limited too. */
+/** Counted toward the in-flight byte limit for each batch, so that the number of empty batches is limited too. */
 const BATCH_OVERHEAD_BYTES = 1024
 
 /** The errors that a record's own content causes. Any other would hit all records, so skipping is no remedy. */
@@ -41,7 +41,7 @@ export type SentPositions = readonly (RecordPosition | undefined)[]
 
 /** Keeps several batches in flight, and reports their acknowledgements in the order of the source. */
 export class BatchSender {
-  /** The records that were sent, without those that Kafka has certainly not written. */
+  /** The number of records that Kafka may have written: all that were sent, except those that certainly failed. */
   maybeWrittenCount = 0
   /** Whether Kafka has rejected a record for its content or its topic, as it would in any later transaction. */
   hasRejectedRecord = false
@@ -52,7 +52,7 @@ export class BatchSender {
   #inFlightBytes = 0
   #onRoom: (() => void) | undefined
 
-  /** Without a policy, every record that Kafka rejects fails the task. */
+  /** Without an error policy, every record that Kafka rejects fails the task. */
   constructor(scope: TaskScope, producer: Producer, policy: ErrorPolicy | undefined) {
     this.#scope = scope
     this.#producer = producer
@@ -80,7 +80,7 @@ export class BatchSender {
     this.#tail.catch(fail)
   }
 
-  /** Like `send`, but goes on reporting after a failure, for the partitions that it does not affect. */
+  /** Sends a batch and reports every produce result, even after a failure, so that other partitions can advance. */
   sendTracked(
     { raw, heldBytes, onSent }: TrackedBatch,
     { records, indexes, bytes }: EncodedBatch,
@@ -96,7 +96,7 @@ export class BatchSender {
     let sent: Promise<readonly SentRange[]> = Promise.resolve([])
     if (isRaw) sent = this.#producer.sendBatches(raw)
     else if (records.length > 0) sent = this.#producer.sendAllSettled(records)
-    // The rejection is reported in its turn, after an earlier batch has named the cause.
+    // A failed send is handled later, in batch order, so that an earlier batch can report the root cause first.
     sent.catch(() => {})
     const rawBytes = raw.reduce((sum, batch) => sum + batch.bytes.length, 0)
     const keptBytes = Math.max(rawBytes, heldBytes)
@@ -115,7 +115,7 @@ export class BatchSender {
         tolerates,
       )
       const error = ranges.find((range) => range.error !== undefined && !tolerates(range))?.error
-      // A failed transaction fails the records before the rejected one too, which a later batch may still name.
+      // The task fails only after later batches have reported, as one may hold the record that broke the transaction.
       if (error !== undefined) void this.#tail.then(() => life.fail(error))
       release()
     }
@@ -163,7 +163,7 @@ export class BatchSender {
       for (const each of error.failed) this.#countFailure(each.error, 1)
     const policy = this.#policy
     if (!(error instanceof DeliveryError) || policy === undefined) throw error
-    // Without tolerance, the first failure is the cause. It also fails the later records of its partition.
+    // With `errors.tolerance=none`, only the first failure counts, as it fails the partition's later records too.
     const causes = policy.isTolerant ? error.failed : error.failed.slice(0, 1)
     if (!causes.every((each) => recordErrorCodes.has(each.error.errorCode))) throw error
     const site = { stage: 'KAFKA_PRODUCE', name: 'The producer' } as const

@@ -9,7 +9,7 @@ import { FIRST_RETRY_MS } from '../host/waiting.ts'
 import { Lifetime } from './lifetime.ts'
 
 const RETRY_DELAY_MS_MAX = 10_000
-/** A request chooses the number of tasks and the size of their configs, and the worker holds their product. */
+/** Limits on the number and total size of task configs, so that one REST request cannot exhaust the worker's memory. */
 const TASKS_MAX = 1000
 const TASK_CONFIGS_CHARS_MAX = 16 * 1024 * 1024
 

@@ -20,7 +20,7 @@ export class DeadLetters {
   /** For each partition, the offset of the last bad record that the task has not committed yet. */
   readonly #uncommitted = new Map<string, number>()
 
-  /** Creates the topic if needed. Resolves with undefined if the connector has none. */
+  /** Creates the dead-letter topic if needed. Resolves with undefined if the connector has none. */
   static async open(
     scope: TaskScope,
     clients: ClientOptionsByKind,
@@ -98,7 +98,7 @@ export class DeadLetters {
     })
   }
 
-  /** Must succeed before the records' offsets are committed, or they would be in neither the sink nor the topic. */
+  /** Writes the queued dead letters. It must succeed before their offsets are committed, or the records are lost. */
   async flush(): Promise<void> {
     const records = this.#queued.slice()
     if (records.length === 0) return

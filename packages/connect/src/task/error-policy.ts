@@ -15,7 +15,7 @@ export interface FailureSite {
     | 'HEADER_CONVERTER'
     | 'KAFKA_PRODUCE'
     | 'TASK_PUT'
-  /** The name of the plug-in. */
+  /** The name of the transform, converter or connector in which the record failed. */
   readonly name: string
 }
 
@@ -24,7 +24,7 @@ export interface RecordFailure {
   readonly error: unknown
   /** Identifies the record without its content, such as `the record at orders-0 offset 7`. */
   readonly subject: string
-  /** The record, for `errors.log.include.messages`. */
+  /** The failed record's content, which is logged only with `errors.log.include.messages`. */
   readonly content?: unknown
 }
 
@@ -34,7 +34,7 @@ export class ErrorPolicy {
   readonly #config: ConfigOf<typeof connectorKeys>
   readonly #wait: (delayMs: number) => Promise<void>
 
-  /** `wait` passes the time between retries. */
+  /** `wait` sleeps between retries. A sink task passes one that keeps polling, to stay in its consumer group. */
   constructor(scope: TaskScope, wait: (delayMs: number) => Promise<void>) {
     this.#scope = scope
     this.#config = scope.readCommonConfig()
@@ -76,7 +76,7 @@ export class ErrorPolicy {
   skip({ site, error, subject, content }: RecordFailure): void {
     const scope = this.#scope
     const what = `${site.name} failed on ${subject} (stage ${site.stage}): ${messageOf(error)}`
-    // Apache Kafka skips these too, and so drops every record that arrives while a schema registry is down.
+    // Retriable errors never skip a record. In Apache Kafka they do, which drops records during a registry outage.
     if (error instanceof RetriableError) {
       const advice = 'The record was not skipped. To wait longer, raise errors.retry.timeout.'
       throw new ToleranceError(`${what}\n${advice}`, { cause: error })

@@ -39,14 +39,14 @@ export class ExactlyOnceWriter implements SourceWriter {
   #acknowledgements: ((isCommitted: boolean) => void)[] = []
   #recordsCount = 0
   #isOpen = false
-  /** Whether records have been sent after the last offsets from which the source can resume, as of now and as of the last commit. */
+  /** Whether records were sent beyond the source's last resumable offsets: now, and as of the last commit. */
   #isAheadOfOffsets = false
   #isCommitAheadOfOffsets = false
-  /** The sender's count at the last commit. The records that were sent since then are aborted if the task fails. */
+  /** How many records had been sent at the last transaction commit. Later ones are aborted if the task fails. */
   #committedCount = 0
   #hasDiscarded = false
   #takeCheckpoint: (() => TrackedCheckpoint) | undefined
-  /** The last commit. Nothing may be sent while it runs, or after it has failed. */
+  /** The latest transaction commit or abort. Nothing may be sent while it runs, or after it has failed. */
   #ending: Promise<void> = Promise.resolve()
 
   constructor(scope: TaskScope, options: ProducerOptions) {
@@ -74,8 +74,8 @@ export class ExactlyOnceWriter implements SourceWriter {
   }
 
   /**
-   * A transaction that timed out or was fenced does not count, because its repetition commits. One that the source or a
-   * record broke would be aborted again and again, and `read_uncommitted` consumers would get every copy.
+   * Whether restarts would duplicate records. A timed-out or fenced transaction commits when repeated. One that the
+   * source or a record broke would abort every time, and `read_uncommitted` consumers would get every copy.
    */
   get mayRepeat(): boolean {
     const { hasRejectedRecord, maybeWrittenCount } = this.#sender
@@ -99,7 +99,7 @@ export class ExactlyOnceWriter implements SourceWriter {
     return this.#sender.waitForRoom()
   }
 
-  /** Does not wait for the commit that it starts, so that the next batch is read and converted meanwhile. */
+  /** Sends a batch without waiting for its transaction to commit, so that the next batch is prepared meanwhile. */
   async write(batch: SourceBatch, encoded: EncodedBatch): Promise<void> {
     this.#rejectOffsetsTopic(isTracked(batch) && batch.raw.length > 0 ? batch.raw : encoded.records)
     const offsets = copyOffsets(batch)
@@ -129,19 +129,19 @@ export class ExactlyOnceWriter implements SourceWriter {
   }
 
   async settle(isComplete: boolean): Promise<void> {
-    // Only the connector knows whether its open transaction is whole.
+    // With `transaction.boundary=connector`, an interrupted source's transaction may be incomplete, so it is aborted.
     const isWhole = isComplete || this.#boundary !== 'connector'
     this.#queue(() => (isWhole ? this.#commit(true) : this.#discard()))
     try {
       await this.#ending
     } catch (error) {
-      // Closing aborts the open transaction, which would otherwise hold up consumers until it times out.
+      // Closing the producer aborts the open transaction, which would otherwise hold up consumers until it times out.
       await this.#producer.close().catch(() => {})
       throw error
     }
   }
 
-  /** A task reads its offsets to the end of that topic, so it would wait for ever for its own open transaction. */
+  /** Rejects records for the offsets topic: reading it to the end, the task would wait for its own transaction. */
   #rejectOffsetsTopic(records: readonly { readonly topic: string }[]): void {
     if (!records.some(({ topic }) => topic === this.#offsetsTopic)) return
     throw new DataError(
@@ -205,7 +205,7 @@ export class ExactlyOnceWriter implements SourceWriter {
         this.#producer.flush(),
       ])
     }
-    // A commit whose response is lost may still have succeeded.
+    // The risk of duplicates is recorded before the commit, which may succeed even if its response is lost.
     this.#isCommitAheadOfOffsets ||= this.#isAheadOfOffsets
     if (this.#isOpen) await scope.timeCommit(() => this.#producer.commitTransaction())
     this.#isCommitAheadOfOffsets = this.#isAheadOfOffsets

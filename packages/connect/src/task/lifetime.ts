@@ -2,7 +2,7 @@ import { type Clock, type Logger, messageOf, type Timer } from '@samsa/base'
 import { gracefulTimeoutMsOf, type HostEnvironment } from '../host/environment.ts'
 import { traceOf } from '../host/trace.ts'
 
-/** The end of a connector or task: first a request to stop, then a cut-off after the graceful timeout. */
+/** The shutdown of a connector or task: it is asked to stop, and abandoned after the graceful timeout. */
 export class Lifetime {
   readonly #stopping = new AbortController()
   readonly #ending = new AbortController()
@@ -27,12 +27,12 @@ export class Lifetime {
     this.#onFailed = onFailed
   }
 
-  /** Aborted when the work must wind down, because of a request or a failure. */
+  /** Aborted when the connector or task must stop, because of a request or a failure. */
   get stopping(): AbortSignal {
     return this.#stopping.signal
   }
 
-  /** Aborted when the work has returned or has been cut off. */
+  /** Aborted when the connector or task has ended, or has exceeded the graceful shutdown timeout. */
   get ending(): AbortSignal {
     return this.#ending.signal
   }
@@ -52,13 +52,13 @@ export class Lifetime {
       .finally(() => this.#end())
   }
 
-  /** Runs a callback at the end, or at once after it. */
+  /** Runs a callback when the connector or task ends, or at once if it has already ended. */
   onEnd(callback: () => void): void {
     if (this.ending.aborted) callback()
     else this.ending.addEventListener('abort', callback, { once: true })
   }
 
-  /** Stops the work and reports the error at the end. Errors of work that is already stopping are only logged. */
+  /** Stops the connector or task, and then reports the error. If it is already stopping, the error is only logged. */
   fail(error: unknown): void {
     if (!this.stopping.aborted) this.#failure = { error }
     else if (!this.ending.aborted && !this.hasFailed && !isAbort(error)) {

@@ -17,7 +17,7 @@ const BYTE_ARRAY_CONVERTER = 'org.apache.kafka.connect.converters.ByteArrayConve
 
 export interface EncodedBatch {
   readonly records: readonly ProducerRecord[]
-  /** For each of `records`, its index in the source's batch. */
+  /** Each encoded record's index in the source's batch, which differs once records are filtered out or skipped. */
   readonly indexes: readonly number[]
   readonly bytes: number
 }
@@ -26,7 +26,7 @@ interface Work extends RecordWork {
   key: Uint8Array | null
   value: Uint8Array | null
   headers: readonly ProducerHeader[] | undefined
-  /** The last record of the batch whose headers were encoded. The records of a batch often share one array of headers. */
+  /** The most recently encoded headers, kept because the records of a batch often share one array of headers. */
   lastHeaders:
     | { readonly record: ConnectRecord; readonly encoded: readonly ProducerHeader[] }
     | undefined
@@ -74,7 +74,7 @@ export class RecordEncoder {
     ]
   }
 
-  /** The config key of the first step that does not pass bytes on as they are. */
+  /** The config key of the first transform or converter that does not pass bytes on as they are. */
   get changedBy(): string | undefined {
     const stage = this.#steps.find(({ name }) => name !== BYTE_ARRAY_CONVERTER)?.stage
     return stage === 'TRANSFORMATION' ? 'transforms' : stage?.toLowerCase().replace('_', '.')
@@ -126,7 +126,7 @@ export class RecordEncoder {
     return { records, indexes, bytes }
   }
 
-  /** Resolves with whether a retry succeeded. */
+  /** Retries a failed transform or converter. Resolves with true on success, and false if the record is skipped. */
   async #recover(site: Step<Work>, work: Work, error: unknown): Promise<boolean> {
     const failure = await this.#policy.retry(error, () => site.run(work))
     if (failure === undefined) return true

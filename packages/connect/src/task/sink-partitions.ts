@@ -5,7 +5,7 @@ export interface SinkPartition extends TopicPartition {
   isOpen: boolean
   /** The offset after the records that the sink has taken; -1 before the first. */
   written: number
-  /** The committed offset, or else the first that was read; -1 before that. */
+  /** The partition's committed offset, or before any commit the first offset that was read; -1 if none was read. */
   committed: number
 }
 
@@ -49,7 +49,7 @@ export class SinkPartitions {
     }
   }
 
-  /** Whether a `write` that had this record has returned. */
+  /** Whether the sink has already accepted this record in a completed `write` call. */
   isWritten(record: RecordPosition): boolean {
     return record.offset < (this.#states.get(keyOf(record))?.written ?? -1)
   }
@@ -61,7 +61,7 @@ export class SinkPartitions {
     return states.map(({ topic, partition, written }) => ({ topic, partition, offset: written }))
   }
 
-  /** Drops the offsets that are of other partitions, beyond the written records, or not new. */
+  /** Keeps the offsets that a sink may commit: in its partitions, above the last commit, and within what it wrote. */
   selectCommittable(offsets: readonly RecordPosition[]): readonly RecordPosition[] {
     return offsets.filter((each) => {
       const state = this.#states.get(keyOf(each))

@@ -70,7 +70,7 @@ class SinkRunner {
     scope.life.onEnd(() => this.#consumer.abort())
     scope.mayRepeat = () =>
       this.#isWritePartial || this.#hasUncommitted || deadLetters?.mayRepeat === true
-    // Resuming no partitions wakes the pending poll.
+    // An empty `resume` call wakes the consumer's pending poll, so that a pause or stop takes effect at once.
     scope.onPauseChange = () => this.#consumer.resume([])
     scope.life.stopping.addEventListener('abort', scope.onPauseChange)
   }
@@ -80,7 +80,7 @@ class SinkRunner {
     const subscription = readSubscription(scope.connector)
     const running = new AbortController()
     scope.life.onEnd(() => running.abort())
-    // Once the sink has started, its signal stays intact until after the last flush.
+    // A stop request aborts only a sink that is still starting. A running one must first complete its last flush.
     scope.life.stopping.addEventListener('abort', () => this.#sink ?? running.abort())
     const sink = (this.#sink = await this.#start(running.signal))
     const attempt = (work: Promise<void>): Promise<void> =>
@@ -131,10 +131,10 @@ class SinkRunner {
 
   #reject(record: SinkRecord, error: Error): void {
     try {
-      // The record counts as written when its batch is.
+      // A rejected record is subtracted from the written count, because its whole batch is added to that count.
       if (this.#decoder.reject(record, this.#plugin.name, error)) this.#scope.counts.written--
     } catch (failure) {
-      // The task must fail even if the sink catches this.
+      // A rejected record that may not be skipped must fail the task, even if the sink catches the exception.
       this.#rejection ??= { error: failure }
       this.#isSinkBroken ||= this.#buffersRecords || this.#partitions.isWritten(record.origin)
       this.#scope.life.fail(failure)
@@ -199,7 +199,7 @@ class SinkRunner {
       try {
         await this.#write(records)
       } catch (error) {
-        // A sink can stop being atomic during a write, as when it loses the answer to a commit.
+        // A failed write may be partial even for a normally atomic sink, as when the response to its commit is lost.
         this.#isWritePartial ||= records.length > 0 && this.#sink!.isAtomic === false
         if (!(error instanceof RetriableError) || this.#rejection !== undefined) {
           this.#isSinkBroken ||= this.#buffersRecords

@@ -35,7 +35,7 @@ export async function runSourceTask(scope: TaskScope, plugin: SourcePlugin): Pro
   await new SourceTask(scope, plugin, encoder, writer, admin).run()
 }
 
-/** Why a call of `read` ended. */
+/** Why a source task stopped reading: its source is exhausted, it was stopped, or it hit a retriable error. */
 type ReadEnd = 'complete' | 'stopped' | RetriableError
 
 class SourceTask {
@@ -94,7 +94,7 @@ class SourceTask {
     )
   }
 
-  /** Calls `read` once. The source's signal is aborted only after its offsets are stored, so that it can use them. */
+  /** Runs the source's `read` once. Its signal is aborted after offsets are stored, so `onCommitted` still works. */
   async #read(): Promise<ReadEnd> {
     const scope = this.#scope
     const reading = new AbortController()
@@ -150,7 +150,7 @@ class SourceTask {
     }
   }
 
-  /** A method of its own, so that no variable keeps a batch in memory while the task waits for the next. */
+  /** Copies one batch to Kafka. As a separate method, it frees the batch while the task waits for the next. */
   async #copyBatch(batches: AsyncIterator<SourceBatch>): Promise<ReadEnd | undefined> {
     const scope = this.#scope
     const next = await untilAborted(batches.next(), scope.life.stopping)

@@ -18,9 +18,9 @@ export interface SourceWriter {
   start(): Promise<void>
   setCheckpointer(take: () => TrackedCheckpoint): void
   waitForRoom(): Promise<void>
-  /** Does not keep a batch without `onAcknowledged`, because old records are costly for the garbage collector. */
+  /** Sends a batch to Kafka. To spare the garbage collector, the batch is retained only if it has `onAcknowledged`. */
   write(batch: SourceBatch, encoded: EncodedBatch): Promise<void>
-  /** Stores the offsets of all that is written. `isComplete` means that the source has returned. */
+  /** Waits for the pending batches and stores their offsets. `isComplete` means that the source has no more data. */
   settle(isComplete: boolean): Promise<void>
 }
 
@@ -66,13 +66,13 @@ export class Checkpoint {
     this.#onCommitted = onCommitted ?? this.#onCommitted
   }
 
-  /** Adds the batches of a later checkpoint. */
+  /** Merges in the source offsets of later batches, which replace those of the same source partitions. */
   append(later: Checkpoint): void {
     for (const [id, each] of later.#offsets) this.#offsets.set(id, each)
     this.#onCommitted = later.#onCommitted ?? this.#onCommitted
   }
 
-  /** Notifies the source. A failure is harmless, because the source then only keeps its data for longer. */
+  /** Notifies the source that its offsets are stored. If that fails, the source only keeps its data for longer. */
   async notify(scope: TaskScope): Promise<void> {
     try {
       await this.#onCommitted?.()

@@ -9,7 +9,7 @@ export interface Step<Work> extends FailureSite {
   run(work: Work): Promise<void> | undefined
 }
 
-/** The record that is passing through the steps. One object serves all records of a task. */
+/** The mutable state of a record that is passing through the transforms and converters. */
 export interface RecordWork {
   record: ConnectRecord
   isFiltered: boolean
@@ -54,7 +54,7 @@ export function createConverterStep<Work>(
   }
 }
 
-/** Passes a result to `assign`, without a promise unless the result is one. */
+/** Passes a converter's result to `assign`, synchronously unless it is a promise, to avoid a promise per record. */
 export function whenReady<Work, Result>(
   result: Result | Promise<Result>,
   work: Work,
@@ -65,7 +65,7 @@ export function whenReady<Work, Result>(
   return undefined
 }
 
-/** Like `Promise.all`, but without a promise if no result is one. */
+/** Like `Promise.all`, but returns the results synchronously if none of them is a promise. */
 export function allReady<Result>(
   results: readonly (Result | Promise<Result>)[],
 ): readonly Result[] | Promise<readonly Result[]> {

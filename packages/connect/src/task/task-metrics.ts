@@ -6,14 +6,14 @@ import type { TaskId } from '../host/plugin-host.ts'
 const COMMITS_AVERAGED = 10
 const kinds = ['producer', 'consumer', 'admin'] as const
 
-/** The totals of a task's clients of one kind. */
+/** The traffic and connection counts of a task's producers, consumers or admin clients. */
 class ClientTotals implements ClientObserver {
   readonly traffic: Traffic = new Traffic()
   connections = 0
   readonly onConnection = (change: 1 | -1): void => void (this.connections += change)
 }
 
-/** The names are those of Strimzi's rules for the JMX exporter. */
+/** A task's metrics, named as Strimzi's rules for the JMX exporter name those of Apache's worker. */
 const families: PluginMetrics['families'] = [
   {
     name: 'kafka_connect_source_task_source_record_active_count',
@@ -40,14 +40,14 @@ const families: PluginMetrics['families'] = [
   }),
 ]
 
-/** Kafka quotes such names in JMX, and Strimzi's MirrorMaker dashboard expects the quotes in the label. */
+/** Quotes a name with special characters as Kafka does in JMX, because Strimzi's MirrorMaker dashboard expects it. */
 function quoteForJmx(name: string): string {
   return /^[\w%. \t-]*$/.test(name) ? name : `"${name.replaceAll(/["*?\\]/g, '\\$&')}"`
 }
 
 /** The metrics of a task's Kafka clients and offset commits. */
 export class TaskMetrics {
-  /** Undefined unless the task is a source. */
+  /** The records that a source task has sent and Kafka has not yet acknowledged. Undefined for a sink task. */
   inFlightRecords: number | undefined
   readonly #totals = {
     producer: new ClientTotals(),
@@ -56,7 +56,7 @@ export class TaskMetrics {
   }
   readonly #commitsMs: number[] = []
 
-  /** Returns options whose clients count toward this task. */
+  /** Returns client options with which the clients' traffic and connections count toward this task's metrics. */
   observe({ admin, producer, consumer }: ClientOptionsByKind): ClientOptionsByKind {
     return {
       admin: { ...admin, observer: this.#totals.admin },

@@ -158,7 +158,7 @@ export class TaskScope {
   }
 
   reportStall(cause: string): void {
-    // The first cause is kept, because each change is a write to the status topic.
+    // A stalled task keeps showing the first cause, because each change is a write to the status topic.
     this.#stall = {
       cause: this.#stall?.cause ?? this.redact(cause),
       atMs: this.clock.monotonicMs(),

@@ -30,7 +30,7 @@ export async function ensureTopic(
 
 async function createIfMissing(scope: TaskScope, admin: Admin, topic: NewTopic): Promise<void> {
   const { name } = topic
-  // Describing comes first, so that an existing topic needs no permission to create it.
+  // The topic is described first, so that using an existing one needs no permission to create it.
   if ((await admin.describeTopics([name])).get(name)?.ok === true) return
   const outcome = (await admin.createTopics([topic])).get(name)!
   if (outcome.ok) scope.logger.log('info', `created topic ${name}`)

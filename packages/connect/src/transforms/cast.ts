@@ -76,7 +76,7 @@ function castSchema(schema: Schema, type: CastType): Schema {
 
 function castWhole(type: CastType): PartTransform {
   const schemaOf = cacheBySchema((schema: Schema) => {
-    // The name of a logical type would not describe the new type.
+    // A cast drops the schema name of a logical type such as Decimal, because it would not describe the new type.
     const isLogical = schema.name?.startsWith('org.apache.kafka.connect.data.') === true
     return { ...(isLogical ? { doc: schema.doc } : schema), ...castSchema(schema, type) }
   })

@@ -5,11 +5,11 @@ import { DAY_MS } from '../converters/values.ts'
 
 export interface DateFormat {
   format(timeMs: number): string
-  /** Returns undefined if the text does not start with the pattern. As in Java, month 13 is next January. */
+  /** Parses a date, or returns undefined if the text's start does not match. As in Java, month 13 is next January. */
   parse(text: string): number | undefined
 }
 
-/** A run of one pattern letter. */
+/** A repeated letter in a date pattern, such as `yyyy`. */
 interface Letters {
   readonly letter: string
   readonly count: number
@@ -20,7 +20,7 @@ const MONTHS =
 const WEEKDAYS = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' ')
 const HOUR_MS = 3_600_000
 
-/** Throws `ConfigError` for `key` if the pattern is invalid. */
+/** Compiles a SimpleDateFormat pattern. Throws `ConfigError` for the config key `key` if it is invalid. */
 export function compileDateFormat(key: string, pattern: string): DateFormat {
   const matches = pattern.matchAll(/''|'((?:[^']|'')+)'|([A-Za-z])\2*|[^]/g)
   const tokens = [...matches].map(([text, quoted, letter]): string | Letters => {
@@ -54,7 +54,7 @@ function dayOfYear(date: Date): number {
   return Math.floor((date.getTime() - startOfMonth(date.getUTCFullYear(), 0)) / DAY_MS) + 1
 }
 
-/** A week starts on Sunday, and belongs to the year of its Saturday. */
+/** As in Java's US locale, a week starts on Sunday, and belongs to the year of its Saturday. */
 function saturdayOf(date: Date): Date {
   return new Date(date.getTime() + (6 - date.getUTCDay()) * DAY_MS)
 }
@@ -99,7 +99,7 @@ function formatLetters(date: Date, token: Letters): string {
   return count < 4 ? name.slice(0, 3) : name
 }
 
-/** A parsed number and the length of its text. */
+/** The value of one parsed date field, and the number of characters that it took. */
 type Parsed = readonly [value: number, length: number] | undefined
 
 function parseName(names: readonly string[], text: string): Parsed {

@@ -171,7 +171,7 @@ const maskField = defineForBothParts(
 const replaceField = defineForBothParts(
   'ReplaceField',
   {
-    // Kafka 4 ignores the older names, which would let fields through that a config means to drop.
+    // Kafka 4 ignores `blacklist` and `whitelist`. They work here, or fields meant to be dropped would get through.
     exclude: { type: 'list', default: [], aliases: ['blacklist'], about: 'The fields to drop.' },
     include: {
       type: 'list',

@@ -98,7 +98,7 @@ const hoistField = defineForBothParts(
 )
 
 interface Leaf extends Field {
-  /** The fields from the outermost struct down to the leaf. */
+  /** The path to a field that Flatten moves to the top level, starting at the outermost struct. */
   readonly path: readonly Field[]
 }
 

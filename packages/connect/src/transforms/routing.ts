@@ -37,7 +37,7 @@ function parseReplacement(replacement: string, pattern: Pattern): (string | numb
     const text = escaped ?? literal
     if (text !== undefined) return [text]
     if (name !== undefined && named.has(name)) return [named.get(name)!]
-    // Java takes as many digits as still name a group.
+    // In a reference such as `$12`, Java takes as many digits as still name a capturing group.
     for (let length = digits?.length ?? 0; length > 0; length--) {
       const group = Number(digits!.slice(0, length))
       if (group <= groups) return [group, digits!.slice(length)]

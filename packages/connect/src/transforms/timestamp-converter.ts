@@ -45,7 +45,7 @@ interface Conversion {
   readonly target: keyof typeof TARGETS
   readonly unitNs: bigint
   readonly dateFormat: DateFormat | undefined
-  /** Names the field in error messages. */
+  /** How error messages refer to the timestamp being converted: "the value" or "field NAME". */
   readonly subject: string
 }
 
