@@ -28,10 +28,19 @@ const OPTIONS: Options = {
   code: { regExp: Object.assign(compileSchemaPattern, { code: 're2js' }) },
 }
 
+/** The JSON Schema keywords whose values are objects in which the keys are users' names, not keywords. */
+const SCHEMAS_BY_NAME = ['properties', 'patternProperties', 'dependencies', 'definitions', '$defs']
+
 /** Upgrades the JSON Schema draft 4 keywords that later drafts changed, because the ajv validator rejects them. */
-function upgradeDraft4(_: string, value: unknown): unknown {
+function upgradeDraft4(value: unknown, hasNames = false): unknown {
+  if (Array.isArray(value)) return value.map((item) => upgradeDraft4(item))
   if (!isJsonObject(value)) return value
-  const schema = { ...value }
+  const schema: Record<string, unknown> = { ...value }
+  for (const [key, child] of Object.entries(schema)) {
+    const isData = !hasNames && (key === 'enum' || key === 'const')
+    if (!isData) schema[key] = upgradeDraft4(child, !hasNames && SCHEMAS_BY_NAME.includes(key))
+  }
+  if (hasNames) return schema
   if (typeof schema['id'] === 'string') {
     schema['$id'] ??= schema['id']
     delete schema['id']
@@ -81,8 +90,9 @@ export class JsonSchema {
     const draft = isJsonObject(this.root) ? JSON.stringify(this.root['$schema'] ?? '') : ''
     const Draft = draft.includes('2020-12') ? Ajv2020 : draft.includes('2019-09') ? Ajv2019 : Ajv
     const ajv = new Draft(OPTIONS)
+    const mayBeDraft4 = !/draft-0[67]|20(19|20)-/.test(draft)
     const parse = (text: string): object =>
-      JSON.parse(text, /draft-0[67]|20(19|20)-/.test(draft) ? undefined : upgradeDraft4) as object
+      (mayBeDraft4 ? upgradeDraft4(JSON.parse(text)) : JSON.parse(text)) as object
     for (const [name, text] of this.#source.references ?? []) ajv.addSchema(parse(text), name)
     const validate = ajv.compile(parse(this.#source.text))
     if ('$async' in validate) throw new Error('$async is not a keyword of JSON Schema')
