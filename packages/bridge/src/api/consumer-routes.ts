@@ -271,7 +271,7 @@ function instanceIdOf(request: HttpRequest): InstanceId {
   }
 }
 
-/** Reads a required list from the body. The schema leaves it optional so that an unknown consumer gets 404 first. */
+/** Reads a required array from a request's JSON body. It is checked late, so an unknown consumer gets 404 first. */
 function listIn<Item>({ body }: HttpRequest, field: string): readonly Item[] {
   const list = (body as Record<string, Item[] | undefined>)[field]
   if (list !== undefined) return list

@@ -28,7 +28,7 @@ export function findFirst<Item>(items: readonly Item[], test: (item: Item) => bo
 /** Limits the total size of the fetched records that are cached for streams, by evicting the oldest chunks. */
 export class ChunkCache {
   readonly #bytesMax: number
-  /** Maps each cached chunk of records, oldest first, to the partition's list from which eviction removes it. */
+  /** Maps each cached range of records, oldest first, to its partition's array of ranges, so that it can be evicted. */
   readonly #lists = new Map<Chunk, Chunk[]>()
   #bytes = 0
 

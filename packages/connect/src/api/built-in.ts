@@ -60,9 +60,12 @@ export interface TrackingContext {
   setCheckpointer(take: () => TrackedCheckpoint): void
 }
 
-/** The source offsets and bookkeeping records that a source task has derived from its latest produce results. */
+/** The source offsets that a task can store after its latest produce results, and records to write along with them. */
 export interface TrackedCheckpoint {
-  /** Bookkeeping records, written unconverted: in the offsets' transaction, or else before the offsets are stored. */
+  /**
+   * Records for the connector's own internal topic, such as MirrorMaker's mappings of source to target offsets. They
+   * bypass the converters, and are written in the source offsets' transaction, or else before those are stored.
+   */
   readonly records: readonly ProducerRecord[]
   readonly offsets: readonly SourceOffset[]
   /** Called once the records are acknowledged, and committed if there is a transaction. */

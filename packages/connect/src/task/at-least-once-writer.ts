@@ -27,7 +27,10 @@ export class AtLeastOnceWriter implements SourceWriter {
   /** Offsets are stored one write at a time, so that an older offset cannot overtake a newer one. */
   readonly #storing = new SerialQueue()
   #takeCheckpoint: (() => TrackedCheckpoint) | undefined
-  /** The latest write of a source's bookkeeping records. Once failed, it stays so, and no later offsets are stored. */
+  /**
+   * The latest write of records that must reach Kafka before source offsets are stored, such as MirrorMaker's mappings
+   * of source to target offsets. If it fails, all later ones fail too, so that no later source offsets are stored.
+   */
   #checkpointing: Promise<void> = Promise.resolve()
 
   constructor(scope: TaskScope, options: ProducerOptions, policy: ErrorPolicy) {

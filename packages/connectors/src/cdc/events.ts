@@ -177,7 +177,7 @@ export class ChangeEvents {
     this.#add(out, table, key, created, row, withKey('oldkey', oldKey))
   }
 
-  /** Flags a table as incomplete if an update lacks a TOAST value and has a new key or no placeholder for it. */
+  /** Warns that a topic lacks data if an update omits a TOAST value, and changes the key or has no placeholder. */
   #checkUnavailable({ table, name, value }: CapturedTable, row: Row, hasSameKey: boolean): void {
     for (const index of value.indexes) {
       const column = table.columns[index]!

@@ -46,7 +46,10 @@ export class HiddenColumns {
   readonly #seen = new Set<string>()
   /** The renamed tables in which a column is masked or excluded only by a pattern for an earlier table name. */
   readonly #renamed = new Set<string>()
-  /** How many tables from the stored offset are not yet checked for a rename. New offsets must keep them all. */
+  /**
+   * How many tables with masked or excluded columns in the stored offset are not yet checked for a rename. New source
+   * offsets must keep listing them all.
+   */
   #uncheckedCount = 0
   #fields: OffsetFields | undefined
 

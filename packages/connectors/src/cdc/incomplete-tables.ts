@@ -2,16 +2,16 @@ import { DataError, type OffsetFields } from '@samsa/connect/api'
 
 const FIELD = 'samsa_incomplete_tables'
 const DDL_FIELD = 'samsa_changed_tables'
-/** Stands for unnamed tables in the list of those with missed changes. Only an initial snapshot removes this entry. */
+/** Replaces table names in the warning that database changes did not reach Kafka, until the next initial snapshot. */
 export const ANY_TABLE = 'some tables'
-/** Limits the list of tables with missed changes, because every source offset contains it. */
+/** Every source offset lists the tables whose topics lack some database changes, so their number is limited. */
 const STORED_TABLES_MAX = 100
-/** Limits the text about why changes were missed, because a task's status truncates warnings at 1,000 characters. */
+/** Limits the text on why database changes did not reach Kafka: a task's status cuts warnings at 1,000 characters. */
 const CAUSES_CHARS_MAX = 600
 const TABLE_CAUSES_MAX = 3
 const CAUSE_SEPARATOR = '; also, '
 const SHOWN_NAMES_MAX = 10
-/** The warning about missed changes is repeated after this many others, because a task's status keeps only ten. */
+/** A task's status keeps ten warnings, so the warning that topics lack changes is repeated after this many others. */
 const OTHER_WARNINGS_MAX = 8
 
 type Entry = readonly [table: string, cause: string, isBeingRead?: boolean]
@@ -26,7 +26,7 @@ export class IncompleteTables {
   readonly #missed = new Map<string, Entry>()
   /** The tables that DDL dropped, renamed or rewrote. Their topics may still be right, so the warning is mild. */
   readonly #changed = new Map<string, Entry>()
-  /** The causes of missed changes already reported for each table. Many recur with every row, but warn only once. */
+  /** For each table, the reasons already reported why its changes did not reach Kafka, so that each warns only once. */
   readonly #causes = new Map<string, Set<string>>()
   #blocked: ReadonlyMap<string, string> = new Map()
   #isChanged = false
@@ -41,7 +41,10 @@ export class IncompleteTables {
     return this.#missed.size + this.#blocked.size === 0
   }
 
-  /** Adds a warning to the task's status, and repeats the one about missed changes before that would be pushed out. */
+  /**
+   * Adds a warning to the task's status. The status keeps only the latest ten, so this also regularly repeats the
+   * warning that names the tables whose changes did not all reach Kafka.
+   */
   warn(message: string): void {
     this.#warn(message)
     if (this.#summary !== '' && ++this.#otherWarnings % OTHER_WARNINGS_MAX === 0)
@@ -91,7 +94,7 @@ export class IncompleteTables {
     this.#isChanged = true
   }
 
-  /** Stops warning of missed changes for the tables that the connector no longer captures. */
+  /** Removes the tables that are no longer captured from the warning that database changes did not reach Kafka. */
   retain(isCaptured: (table: string) => boolean): void {
     for (const table of this.#missed.keys())
       if (table !== ANY_TABLE && !isCaptured(table)) this.remove(table)
@@ -119,7 +122,7 @@ export class IncompleteTables {
     if (this.#changed.get(table)?.[2] === true) this.#changed.delete(table)
   }
 
-  /** Adds a warning to the task's status if the list of tables with missed changes differs from the last one. */
+  /** Warns in the task's status of tables whose changes did not all reach Kafka, unless that warning is unchanged. */
   report(): void {
     if (!this.#isChanged) return
     this.#isChanged = false
@@ -150,7 +153,7 @@ function listNames(names: readonly string[]): string {
   return names.slice(0, SHOWN_NAMES_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '')
 }
 
-/** Reads the list of tables with missed changes from a source offset. Throws `DataError` if it is invalid. */
+/** Reads from a source offset which tables have changes that never reached Kafka. Throws `DataError` if invalid. */
 export function readIncompleteTables(
   offset: OffsetFields | undefined,
   field: string = FIELD,

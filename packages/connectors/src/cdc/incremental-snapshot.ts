@@ -197,7 +197,8 @@ export class IncrementalSnapshot {
 
   async #readChunk({ table: name, filter, surrogateKey }: Request): Promise<void> {
     const { config } = this.#context
-    // The snapshot is registered before the table is described, so that it does not clear warnings raised by that step.
+    // A finished snapshot clears a table's earlier warnings about lost data. Its start is recorded before the table's
+    // definition is read, so that warnings raised by that read stay.
     if (this.#position.last === undefined)
       this.#events.incomplete.beginSnapshot(name, filter === undefined)
     const table = await this.#source.describe(name)

@@ -148,7 +148,7 @@ export class TableMonitor {
     if (!row?.[1]) return undefined
     const restored = await restoreMembers(capture.control, name, row[1])
     const [change] = capture.createCatalog().apply(restored.ddl, name.database)
-    // RENAME TABLE also renames views, so a view may have been listed by mistake as a table with missed changes.
+    // RENAME TABLE also renames views, so a view may wrongly be listed as a table whose changes did not reach Kafka.
     if (change === undefined) capture.rules.events.incomplete.remove(formatName(name))
     const isSequence = capture.catalog.tableOf(name)?.columns.length === 0
     return change?.type === 'CREATE' && !isSequence

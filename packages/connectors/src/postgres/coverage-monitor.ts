@@ -13,7 +13,10 @@ import type { Task } from './task.ts'
 
 const STATE = 'samsa_tables'
 const STATE_HASH = 'samsa_tables_hash'
-/** Limits the catalog state in a source offset to about 1,000 tables. Of a larger state, only a hash is stored. */
+/**
+ * The source offset lists the captured PostgreSQL tables, so that a restarted task notices if one was dropped or left
+ * the publication. Above this size, about 1,000 tables, only a hash of the list is stored.
+ */
 const STATE_CHARS_MAX = 32_768
 const STATE_BYTES_MAX = 16 << 20
 const REMOVED =
@@ -21,7 +24,7 @@ const REMOVED =
 const INTERVAL_MS_MIN = 2000
 const INTERVAL_MS_MAX = 60_000
 
-/** The state of a captured PostgreSQL table or partition at the last periodic check of the catalog. */
+/** What PostgreSQL's system catalog said about a captured table or partition when the connector last polled it. */
 interface Known {
   /** The qualified name of the table whose topic gets the rows. For a partition, that may be a parent table. */
   readonly name: string
@@ -46,7 +49,7 @@ export function keepCoverage(offset: OffsetFields): OffsetFields {
 export class CoverageMonitor {
   readonly #task: Task
   readonly #lists: string
-  /** The captured tables at the last catalog check, by OID. Undefined until the offset or a check supplies them. */
+  /** The captured tables by OID, as last read from PostgreSQL's catalog or the source offset. Undefined until then. */
   #known: Map<number, Known> | undefined
   #knownLists: string
   #fields: OffsetFields | undefined = {}
@@ -54,7 +57,7 @@ export class CoverageMonitor {
   #blocked: ReadonlyMap<string, string> = new Map()
   #dueMs = 0
   #isHurried = true
-  /** Table partitions that pgoutput has sent but no catalog check has seen yet, each with its captured parent. */
+  /** Table partitions seen in the replication stream but not yet in PostgreSQL's catalog, with their parents' names. */
   readonly #newPartitions = new Map<number, string>()
   readonly #truncated = new Set<number>()
 
@@ -81,7 +84,10 @@ export class CoverageMonitor {
     }
   }
 
-  /** Whether an incremental snapshot must wait for a catalog check, so that it can clear a missed-changes warning. */
+  /**
+   * Whether an incremental snapshot must wait until PostgreSQL's catalog is checked for tables whose changes did not
+   * reach Kafka. A snapshot clears the warning about such a table only if it starts after that warning.
+   */
   get delaysSnapshot(): boolean {
     return this.#isHurried && !this.#task.events.incomplete.isEmpty
   }
@@ -107,12 +113,15 @@ export class CoverageMonitor {
     return hashValues(published.map(([oid, { name, version }]) => [oid, name, version]))
   }
 
-  /** Records PostgreSQL's current tables as the baseline against which later catalog checks detect missed changes. */
+  /** Remembers the captured PostgreSQL tables, so that later polls notice if one is dropped or no longer published. */
   async begin(): Promise<void> {
     this.#remember((await this.#read()).routes)
   }
 
-  /** Reads the catalog if due, and checks it for missed changes once the stream's `commitLsn` has caught up with it. */
+  /**
+   * Reads PostgreSQL's catalog if that is due. Once the replication stream (`commitLsn`) has reached the point of that
+   * read, compares it with the previous read to find tables whose changes did not all reach Kafka.
+   */
   async poll(commitLsn: number): Promise<void> {
     if (performance.now() >= this.#dueMs) {
       const coverage = await this.#read()
@@ -126,7 +135,7 @@ export class CoverageMonitor {
     this.#isHurried = false
   }
 
-  /** Reports missed changes if a known table's rows are streamed under another name, or are no longer captured. */
+  /** Warns that a table's topic lacks changes if its rows are now streamed under another name, or not captured. */
   recordChange(oid: number, name: string | undefined): void {
     if (this.#knownLists !== this.#lists) return
     for (const [each, known] of this.#known ?? [])
@@ -141,7 +150,7 @@ export class CoverageMonitor {
     if (this.#known?.has(oid) !== true) this.#newPartitions.set(oid, name)
   }
 
-  /** Reports table partitions that were added and removed between two catalog checks: their rows got no deletes. */
+  /** Warns of table partitions added and removed between two reads of PostgreSQL's catalog: no deletes were emitted. */
   async #checkNewPartitions(): Promise<void> {
     for (const [oid, name] of this.#newPartitions) {
       if (!this.#known!.has(oid)) {
@@ -168,7 +177,7 @@ export class CoverageMonitor {
     // A large catalog is read less often, so that reading it takes about a twentieth of the time.
     const intervalMs = Math.min(INTERVAL_MS_MAX, 20 * (performance.now() - startMs))
     this.#dueMs = performance.now() + Math.max(INTERVAL_MS_MIN, intervalMs)
-    // A table whose problem was fixed stays in the warning until the catalog check has recorded its missed changes.
+    // A table that PostgreSQL streams again stays in the task's warning until the gap in its topic has been recorded.
     this.#blocked = new Map([...this.#blocked, ...coverage.problems])
     this.#task.events.incomplete.setBlocked(this.#blocked)
     return coverage
@@ -216,7 +225,7 @@ export class CoverageMonitor {
     this.#remember(current)
   }
 
-  /** Returns why changes of a table or partition may have been missed since the last check of PostgreSQL's catalog. */
+  /** Returns why changes of a table or partition may not have reached Kafka since PostgreSQL's catalog was read. */
   async #findCause(route: CoveredRoute, known: Known | undefined): Promise<string | undefined> {
     const { config, context, events, filter } = this.#task
     const { chain, target } = route

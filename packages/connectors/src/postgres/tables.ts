@@ -76,7 +76,7 @@ export class Tables {
     return decoder
   }
 
-  /** Clears the warnings about missed changes before an initial snapshot, except for data that it cannot read. */
+  /** An initial snapshot rereads the tables, so this clears warnings of lost changes, except for unreadable data. */
   resetIncomplete(): void {
     const { incomplete } = this.#events
     incomplete.clear()

@@ -83,7 +83,8 @@ async function createTopics(admin: Admin, flow: Flow, config: CheckpointConfig):
   const problems = [
     await ensureInternalTopic(admin, { ...common, name: policy.checkpointsTopic(source.alias) }),
   ]
-  // Syncing group offsets needs the offset map topic, and a failback-only flow has no source connector to create it.
+  // Syncing group offsets needs the internal topic that maps source offsets to target offsets. A flow that is only for
+  // failback has no source connector to create that topic.
   if (intervalMsOf(config, 'sync.group.offsets') < Infinity) {
     const map = { name: policy.offsetMapTopic(source.alias), configs: OFFSET_MAP_CONFIGS }
     problems.push(await ensureInternalTopic(admin, { ...common, ...map }))

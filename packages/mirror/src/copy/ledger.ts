@@ -27,7 +27,7 @@ import type { OffsetSyncWriter } from './offset-syncs.ts'
 import type { PartitionCopy } from './partition-copy.ts'
 import type { Packed } from './repack.ts'
 
-/** Records or an event of a source partition, applied only once all earlier records have a produce result. */
+/** Mirrored records, or an event such as a partition's start, handled once all earlier records have produce results. */
 export type Entry = { readonly copy: PartitionCopy } & (
   | { readonly kind: 'start' }
   | {

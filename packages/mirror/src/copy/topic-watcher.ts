@@ -10,13 +10,13 @@ import { type CopyStart, decodePosition, sourcePartitionOf } from './partition-c
 const CHECK_INTERVAL_MS = 5000
 /** How often metadata is checked while a partition cannot start. Each check renews the cause in the task's status. */
 const WAITING_INTERVAL_MS = 1000
-/** The connector creates the offset map topic before it plans tasks, but a broker may take a moment to know it. */
+/** How many metadata checks a task waits for the topic that maps source to target offsets, which may be brand new. */
 const MAP_CHECKS_MAX = 5
 
 type Topics = Outcomes<TopicDescription>
 
 export interface WatcherListener {
-  /** Called once before the first partition starts, if the task is to write the offset map. */
+  /** Called once before copying starts, if the task must record which target offset each source record gets. */
   onOffsetMap(): void
   /** Starts copying partitions that exist on both clusters. After a retriable error, the next check calls it again. */
   onStart(starts: readonly CopyStart[]): Promise<void>

@@ -78,7 +78,7 @@ export class ReplicationPolicy {
     return this.#internal('mm2-offset-syncs', alias)
   }
 
-  /** Names the target's offset map topic after the source's alias. Apache's MirrorMaker sees it as internal too. */
+  /** Names the topic that maps source to target offsets. Apache's MirrorMaker also treats this name as internal. */
   offsetMapTopic(alias: string): string {
     return this.#internal('mm2-offset-map', alias)
   }

@@ -14,7 +14,7 @@ import { type TailClient, type TailState, TopicTail } from './topic-tail.ts'
 
 const CONCURRENT_CALLS_MAX = 16
 
-/** One cluster of a flow: its clients, its topics, and the offset map of what was copied to it from the other one. */
+/** A mirror's source or target cluster: its clients, its topics, and the offsets at which records were copied to it. */
 export class ClusterView {
   readonly alias: string
   readonly admin: Admin
@@ -49,12 +49,12 @@ export class ClusterView {
     this.topics = new Map((await this.admin.listTopics()).map((topic) => [topic.name, topic]))
   }
 
-  /** Reads the new records of the offset map topic. Resolves with false if the client may not read it. */
+  /** Catches up with the topic that maps source to target offsets. Resolves with false if ACLs deny reading it. */
   readMap(): Promise<boolean> {
     return this.#mapTail.catchUp()
   }
 
-  /** Produces records to the offset map topic with `acks=all`. Rejects with `ClientError`. */
+  /** Produces to the topic that maps source to target offsets, with `acks=all`. Rejects with `ClientError`. */
   async writeMap(records: readonly MapRecord[]): Promise<void> {
     if (this.#isClosed) return
     const options = { acks: -1, isIdempotent: true, lingerMs: 0 } as const

@@ -14,7 +14,10 @@ import {
   type Translation,
 } from './translate.ts'
 
-/** If a group is ahead of an offset map that is idle for this long, Apache's MirrorMaker may have taken over. */
+/**
+ * If a consumer group is past the last record that Samsa has mirrored, and Samsa has recorded no progress for this
+ * long, Apache's MirrorMaker may have taken over the copying.
+ */
 const STALE_MAP_MS = 60_000
 
 /** A group's offset, with the topic and partition that it belongs to on the target. */
@@ -25,7 +28,7 @@ export interface TranslatedOffset extends TopicPartition {
   readonly translation: Translation | undefined
   /** Whether the group's source offset was itself synced from the target, so that it must not be synced back. */
   readonly isEcho: boolean
-  /** The part of the target's offset map that gave the translation, if any. */
+  /** The partition's recorded source-to-target offset mappings, if the group's offset was translated with them. */
   readonly route?: MappedRoute | undefined
 }
 
@@ -90,11 +93,12 @@ export class GroupTranslator {
   /** Reads the groups' offsets in the topics of the flow. A group that cannot be read is left out, with a warning. */
   async readSource(groups: readonly string[]): Promise<Map<string, readonly CommittedOffset[]>> {
     const { source } = this
-    // Topics are read first, so that no group offset is older than its topic's ID. The offset map is read last, so that
-    // it marks every offset that the opposite flow has synced.
+    // Topics are read first, so that no group offset is older than its topic's ID. The opposite flow's record of the
+    // group offsets that it has synced is read last, so that it includes all of them.
     await source.readTopics()
     const outcomes = await source.admin.listGroupOffsets(groups)
-    // Without a flow in the opposite direction, the source has no offset map topic, and the mirror needs no ACL for it.
+    // Only a mirror's target has a topic of offset mappings, so the source needs no ACL for it without an opposite
+    // flow.
     if (source.topics?.has(source.mapTopic) === true && !(await source.readMap()))
       this.#warnOfDenied(source.mapTopic, source)
     const offsets = new Map<string, readonly CommittedOffset[]>()
@@ -113,7 +117,10 @@ export class GroupTranslator {
     return offsets
   }
 
-  /** Reads the target's topics and offset map. Call it after `readSource`, so the map is as new as group offsets. */
+  /**
+   * Reads the target's topics and the source-to-target offset mappings. Call it after `readSource`, so that the
+   * mappings are at least as new as the group offsets to translate.
+   */
   async readTarget(): Promise<void> {
     const { target } = this
     await target.readTopics()
@@ -204,7 +211,10 @@ export class GroupTranslator {
     return [{ ...common, ...remote, translation: best && inexactly(best, upstream) }]
   }
 
-  /** Finds offset pairs in offset syncs and the last checkpoint. Past the offset map's end, only newer syncs count. */
+  /**
+   * Finds pairs of source and target offsets in MirrorMaker's offset syncs and the group's last checkpoint. Beyond the
+   * last record that Samsa has copied, only the offset syncs written since then count.
+   */
   async #findPoints(
     group: string,
     committed: CommittedOffset,
@@ -229,8 +239,9 @@ export class GroupTranslator {
   }
 
   /**
-   * Checks a checkpoint against the offset map. Its target offset is never raised, because the source topic may have
-   * been recreated since. If the remote topic was recreated, the checkpoint may be stale, so only the map counts.
+   * Checks a group's checkpoint against the recorded source-to-target offset mappings. Its target offset is never
+   * raised, because the source topic may have been recreated since. If the remote topic was recreated, the checkpoint
+   * may be stale, so only the mappings count.
    */
   async #verify(
     checkpoint: Checkpoint,

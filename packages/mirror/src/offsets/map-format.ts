@@ -1,15 +1,15 @@
 import { type TopicPartition, tryParseJson } from '@samsa/base'
 import type { Route, Run } from './run.ts'
 
-/** A record of the offset map topic. Keys and values are JSON, so that any consumer can show them. */
+/** A record of the topic that maps source to target offsets. It is JSON, so that any consumer can show it. */
 export interface MapRecord {
   readonly key: Uint8Array
   readonly value: Uint8Array | null
 }
 
-/** A record of the offset map: the target offsets of what one task copied from one range of a source partition. */
+/** The stored mapping from one range of a source partition's offsets to the target offsets of one task's copies. */
 export interface Chunk {
-  /** The covered source offsets, `to` excluded. Those missing from `runs` were not copied to this remote partition. */
+  /** The range of source offsets mapped to the target, `to` excluded. Only those in `runs` were copied there. */
   readonly from: number
   readonly to: number
   /** A lower bound for the target offsets of the records that were copied from this source range. */
@@ -22,7 +22,7 @@ export interface Chunk {
   readonly runs: readonly Run[]
 }
 
-/** The key fields that distinguish the offset map's records for one pair of source and target partitions. */
+/** The record key fields that tell apart the stored offset mappings of one pair of source and target partitions. */
 export interface ChunkId extends Pick<Chunk, 'from' | 'downstream'> {
   /** The first record's offset on the target, which tells apart two mirrors that started at the same offsets. */
   readonly firstCopy: number | null
@@ -42,7 +42,7 @@ export interface GroupPartition extends TopicPartition {
   readonly group: string
 }
 
-/** A decoded record of the offset map topic. The content is undefined for a tombstone. */
+/** A decoded record of the topic that maps source to target offsets. The content is undefined for a tombstone. */
 export type MapEntry = { readonly key: string } & (
   | (ChunkId & {
       readonly type: 'chunk'
@@ -60,7 +60,7 @@ export type MapEntry = { readonly key: string } & (
     }
 )
 
-/** Returns the source and target offsets after the last copied record of an offset map chunk. */
+/** Returns the source and target offsets after the last record that was mirrored from a range of source offsets. */
 export function endOf(chunk: Chunk): Omit<Run, 'count'> {
   const last = chunk.runs.at(-1)
   if (last === undefined) return { upstream: chunk.from, downstream: chunk.downstream }
@@ -109,7 +109,7 @@ export function encodeTombstone(key: string): MapRecord {
 
 type JsonObject = Readonly<Record<string, unknown>>
 
-/** Decodes an offset map record. Returns undefined if it is invalid, or of a type that a later version has added. */
+/** Decodes a record of the topic that maps source to target offsets. Undefined if invalid or of an unknown type. */
 export function decodeMapRecord(record: {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null

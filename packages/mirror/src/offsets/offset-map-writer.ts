@@ -9,7 +9,7 @@ import {
 } from './map-format.ts'
 import type { Route, Run } from './run.ts'
 
-/** A partition's latest offset map record is rewritten on every change, so this limit keeps it to about 2 KB. */
+/** The record with a partition's latest source-to-target offsets is rewritten often, so it is kept to about 2 KB. */
 const CHUNK_RUNS_MAX = 256
 
 /** Where a task starts to copy a partition. */
@@ -36,14 +36,14 @@ interface Reading {
   /** The source offset since which the task has read the partition without a rewind or lost records. */
   readonly from: number
   readonly isFirst: boolean
-  /** The offset map chunk being filled for each remote partition. There are several only with a routing transform. */
+  /** The source-to-target offset mapping being extended for each remote partition. Only a transform causes several. */
   readonly chunks: Map<string, OpenChunk>
 }
 
 /**
- * Turns what a task has copied into records for partition 0 of the offset map topic. It only appends chunks, so a
- * starting task loads nothing; `pruneOffsetMap` deletes old ones. Call the methods for one source partition in the
- * order of its offsets, and only for records that the target has acknowledged.
+ * Records where a task has copied each source record, for partition 0 of the internal topic that maps source to target
+ * offsets. It only appends, so a starting task loads nothing; `pruneOffsetMap` deletes old mappings. Call the methods
+ * for one source partition in the order of its offsets, and only for records that the target has acknowledged.
  */
 export class OffsetMapWriter {
   readonly #readings = new Map<string, Reading>()
@@ -112,14 +112,17 @@ export class OffsetMapWriter {
     this.#losses.push(encodeLostRange(route, range))
     const before = this.#readings.get(partitionNameOf(route))
     if (range.to === null || before === undefined) return
-    // The offset map leaves the lost offsets uncovered, because an earlier task may have copied some of them.
+    // The deleted source offsets are left unmapped, not marked as uncopied: an earlier task may have copied some.
     const reading = { from: range.to, isFirst: false, chunks: new Map<string, OpenChunk>() }
     this.#readings.set(partitionNameOf(route), reading)
     for (const chunk of before.chunks.values())
       this.#open(reading, chunk.route, range.to, endOf(chunk).downstream, false)
   }
 
-  /** Returns pending offset map records, in order. If writing them fails, copying must restart with a new writer. */
+  /**
+   * Returns the unwritten source-to-target offset mappings as records, in order. If producing them fails, copying must
+   * restart with a new writer.
+   */
   take(): MapRecord[] {
     const chunks = [...this.#changed].map((chunk) => encodeChunk(chunk.route, chunk))
     const records = [...this.#losses, ...chunks]
@@ -142,7 +145,7 @@ export class OffsetMapWriter {
     return chunk
   }
 
-  /** The latest change is written last, as a partition's last offset map record gives the mirror's position. */
+  /** The offset mapping that changed last is written last, since readers take it as how far the mirror has copied. */
   #touch(chunk: OpenChunk): void {
     this.#changed.delete(chunk)
     this.#changed.add(chunk)

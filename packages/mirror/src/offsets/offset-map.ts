@@ -12,9 +12,9 @@ import {
 import type { Route, Run } from './run.ts'
 import type { ChunkSummary, RouteChunks } from './translate.ts'
 
-/** How many of a partition's latest offset map records stay in memory. They cover the offsets of most groups. */
+/** How many of a partition's latest source-to-target offset mappings stay in memory. Most groups need no others. */
 const RECENT_CHUNKS_MAX = 2
-/** How many older offset map records are cached after they were fetched again, over all partitions. */
+/** How many older source-to-target offset mappings are cached after being fetched again, over all partitions. */
 const LOADED_CHUNKS_MAX = 256
 
 export interface StoredRecord {
@@ -25,7 +25,7 @@ export interface StoredRecord {
 }
 
 export interface StoredChunk extends ChunkSummary, ChunkId {
-  /** The offset and timestamp at which this record was written to the offset map topic. */
+  /** The offset and timestamp of the Kafka record that stores this source-to-target offset mapping. */
   readonly offset: number
   readonly writtenAt: number
 }
@@ -38,7 +38,7 @@ export interface MappedRoute extends RouteChunks<StoredChunk> {
 interface RouteState {
   readonly route: Route
   readonly chunks: StoredChunk[]
-  /** The latest offset map records by offset, kept encoded because that takes a tenth of the memory. */
+  /** A partition's latest source-to-target offset mappings, kept encoded because that takes a tenth of the memory. */
   readonly recent: Map<number, StoredRecord>
 }
 
@@ -49,9 +49,9 @@ interface Synced {
   readonly writtenAt: number
 }
 
-/** An index of the offset map topic. */
+/** An in-memory index of the offset map: the internal topic that says which target offset each mirrored record got. */
 export class OffsetMap {
-  /** The lost source ranges and the group offsets that the mirror has synced, each by its offset map record's key. */
+  /** Source offsets deleted before they were copied, and group offsets that the mirror has synced, by record key. */
   readonly lost: Map<string, LostRange & { readonly route: Route }> = new Map()
   readonly synced: Map<string, Synced> = new Map()
   readonly #routes = new Map<string, RouteState>()
@@ -60,7 +60,7 @@ export class OffsetMap {
   readonly #loaded = new Map<number, readonly Run[] | undefined>()
   readonly #readRecord: (offset: number) => Promise<StoredRecord | undefined>
 
-  /** `readRecord` fetches the offset map topic's first record at or after an offset, to reload an evicted one. */
+  /** `readRecord` reloads an evicted offset mapping from its topic: it fetches the first record from an offset on. */
   constructor(readRecord: (offset: number) => Promise<StoredRecord | undefined>) {
     this.#readRecord = readRecord
   }
@@ -84,7 +84,7 @@ export class OffsetMap {
       map.clear()
   }
 
-  /** Returns every pair of source and target partitions in the offset map, including those of deleted topics. */
+  /** Returns every pair of source and target partitions with recorded offset mappings, even of deleted topics. */
   allRoutes(): readonly MappedRoute[] {
     return this.#view([...this.#routes.values()])
   }

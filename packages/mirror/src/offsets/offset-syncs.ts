@@ -9,7 +9,7 @@ interface Sync extends Point {
   readonly writtenAt: number
 }
 
-/** A sample of Apache's offset syncs, for offsets that the offset map does not cover. */
+/** A sample of MirrorMaker's offset syncs, to translate offsets for which Samsa has recorded no exact target offset. */
 export class OffsetSyncs {
   readonly #partitions = new Map<string, Sync[]>()
 

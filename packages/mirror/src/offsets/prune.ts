@@ -10,9 +10,12 @@ import { findTargetLoss } from './target-losses.ts'
 
 export const FIRST_PRUNE_MS = 60_000
 export const PRUNE_INTERVAL_MS = 3_600_000
-/** How long lost ranges, and the entries of deleted topics and groups, stay in the offset map. */
+/** How long the mirror keeps its reports of lost records, and the offsets it recorded for deleted topics and groups. */
 const RETENTION_MS = 7 * 86_400_000
-/** Offset map records kept per partition. At 256 ranges each, the last million transactions translate exactly. */
+/**
+ * How many records of source-to-target offset mappings are kept per partition. Each maps up to 256 ranges of
+ * consecutive offsets, so offsets in the last million transactions translate exactly.
+ */
 const ROUTE_CHUNKS_MAX = 4096
 
 export interface PruneFacts {
@@ -24,7 +27,7 @@ export interface PruneFacts {
   hasGroup(group: string): boolean
 }
 
-/** Deletes the records of a flow's offset map that no group can need any more. A failure is only logged. */
+/** Deletes the stored source-to-target offset mappings that no group can need any more. A failure is only logged. */
 export async function pruneOffsetMap(
   flow: Flow,
   signal: AbortSignal,
@@ -36,7 +39,7 @@ export async function pruneOffsetMap(
   const close = (): void => [source, target].forEach((view) => view.close())
   signal.addEventListener('abort', close)
   try {
-    // The offset map is read before the topics are listed, so that a new topic in it is not mistaken for a deleted one.
+    // Topics are listed after their offset mappings are read, so that a newly mirrored topic does not look deleted.
     await target.readMap()
     await Promise.all([source.readTopics(), target.readTopics()])
     warnOfDeletedTopics(source, target.map, reportedTopics, logger)
@@ -100,7 +103,10 @@ async function reportTargetLosses(
   return damaged
 }
 
-/** Finds offset map records to delete. Partitions with lost copies have no count limit, to keep the evidence. */
+/**
+ * Finds the obsolete records in the topic that maps source to target offsets. If the target has lost mirrored records,
+ * the limit on that partition's number of mappings is waived, because they are the evidence of the loss.
+ */
 export function findObsoleteKeys(
   map: OffsetMap,
   facts: PruneFacts,
@@ -111,7 +117,7 @@ export function findObsoleteKeys(
     const { route, last } = mapped
     const logStart = facts.sourceLogStarts.get(partitionNameOf(route)) ?? 0
     const excess = damaged.has(route) ? 0 : mapped.chunks.length - ROUTE_CHUNKS_MAX
-    // The last offset map record of an existing partition stays, because it has the mirror's position.
+    // An existing partition keeps its last source-to-target offset mapping, which says how far the mirror has copied.
     const obsolete = facts.isCurrent(mapped)
       ? mapped.chunks.slice(0, -1).filter((chunk, index) => index < excess || chunk.to < logStart)
       : mapped.chunks.filter(() => isOld(last.writtenAt))

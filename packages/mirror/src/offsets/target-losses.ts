@@ -1,8 +1,8 @@
 /**
  * Finds copied records that the target has lost by truncation, as after an unclean leader election or a restore from a
- * backup. The evidence is a later offset map chunk that starts after a record on the source, but not after its copy on
- * the target. A fenced task's copies can look like that too, but the first copy of a record never does. So a record
- * counts as lost only if all of its copies do.
+ * backup. The evidence is a later source-to-target offset mapping that starts after a record on the source, but not
+ * after its copy on the target. A fenced task's copies can look like that too, but the first copy of a record never
+ * does. So a record counts as lost only if all of its copies do.
  */
 import type { MappedRoute } from './offset-map.ts'
 import { locate } from './translate.ts'
@@ -15,7 +15,7 @@ interface Range {
 
 /**
  * Returns the first source offset from `sourceStart` on whose copy is lost. `targetEnd` is the remote partition's end
- * offset, and must have been read after the offset map.
+ * offset, and must have been read after the source-to-target offset mappings.
  */
 export async function findTargetLoss(
   route: MappedRoute,

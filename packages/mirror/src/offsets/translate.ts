@@ -21,9 +21,9 @@ import { assert } from '@samsa/base'
 import type { Chunk } from './map-format.ts'
 import type { Run } from './run.ts'
 
-/** The bounds of an offset map record. Its detailed ranges are loaded only to translate an offset within them. */
+/** The bounds of a mirrored range of offsets. Its records' target offsets are loaded only to translate one of them. */
 export interface ChunkSummary extends Omit<Chunk, 'runs'> {
-  /** The source and target offsets after the last copied record that this part of the offset map covers. */
+  /** The source and target offsets after the last record that was mirrored from this range of source offsets. */
   readonly end: Point
   readonly recordCount: number
 }
@@ -32,9 +32,9 @@ export interface ChunkSummary extends Omit<Chunk, 'runs'> {
 export type Point = Omit<Run, 'count'>
 
 export interface RouteChunks<Summary extends ChunkSummary = ChunkSummary> {
-  /** The offset map's records for one pair of partitions, in the order in which they were last written. Never empty. */
+  /** The stored offset mappings from one source partition to its copy, least recently written first. Never empty. */
   readonly chunks: readonly Summary[]
-  /** Loads the copied ranges of an offset map record. Resolves with undefined if it has been deleted meanwhile. */
+  /** Loads the target offsets of the records in a range of source offsets. Undefined if that mapping was deleted. */
   readonly loadRuns: (chunk: Summary) => Promise<readonly Run[] | undefined>
 }
 
@@ -47,7 +47,7 @@ export interface Translation {
   readonly aheadRecords: number
 }
 
-/** Returns offset pairs from offset syncs or checkpoints, for an offset that the offset map does not cover. */
+/** Returns source and target offsets from offset syncs or checkpoints, for use where no exact mapping is recorded. */
 export type FindPoints = (gap: 'before-end' | 'after-end') => Promise<readonly Point[]>
 
 type Side = keyof Point
@@ -88,7 +88,7 @@ export async function translateForward<Summary extends ChunkSummary>(
 
 /**
  * Translates a group's target offset back to the source offset before which it has seen every record. Undefined if the
- * records at that target offset were copied before the offset map begins.
+ * records at that target offset were copied before the first recorded source-to-target offset mapping.
  */
 export async function translateBackward<Summary extends ChunkSummary>(
   route: RouteChunks<Summary>,
@@ -116,14 +116,14 @@ export async function translateBackward<Summary extends ChunkSummary>(
   return { offset, isExact: rereadRecords === 0, rereadRecords, aheadRecords: 0 }
 }
 
-/** Whether the offset map proves that moving a consumer from this source offset to this target offset skips records. */
+/** Whether the recorded offsets of copies prove that a consumer skips records if it fails over at this offset pair. */
 export async function skipsRecords<Summary extends ChunkSummary>(
   route: RouteChunks<Summary>,
   point: Point,
 ): Promise<boolean> {
   const parts: { from: number; split: number; to: number }[] = []
   for (const chunk of route.chunks.filter(({ to }) => to > point.upstream)) {
-    // A consumer at the given target offset misses this chunk's source offsets before `split`, and gets the others.
+    // Of this range of source offsets, a consumer at the given target offset misses only those before `split`.
     const { upstream: split } = await locate(route, chunk, 'downstream', point.downstream)
     parts.push({ from: Math.max(chunk.from, point.upstream), split, to: chunk.to })
   }
@@ -137,8 +137,8 @@ export async function skipsRecords<Summary extends ChunkSummary>(
 }
 
 /**
- * Divides the source offsets from `upstream` on among the offset map's chunks. A later chunk replaces an earlier one
- * only where they overlap: until a repeated copy has caught up, the remaining records exist only in the first copy.
+ * Picks the stored source-to-target mapping for each source offset from `upstream` on. A later mapping replaces an
+ * earlier one only where they overlap: until a repeated copy has caught up, the rest exists only in the first copy.
  */
 function* coverFrom<Summary extends ChunkSummary>(
   chunks: readonly Summary[],
@@ -157,7 +157,7 @@ function* coverFrom<Summary extends ChunkSummary>(
   }
 }
 
-/** Translates an offset that the offset map lacks: copied by another mirror, pruned, or not copied yet. */
+/** Translates a source offset with no recorded target offset: copied by another mirror, too old, or not yet copied. */
 async function translateInGap(
   chunks: readonly ChunkSummary[],
   upstream: number,
@@ -210,8 +210,8 @@ async function countBetween<Summary extends ChunkSummary>(
 }
 
 /**
- * Finds the source and target offsets just after the last copied record before `offset`, and counts the chunk's records
- * up to there. Unlike the next record's offsets, these are stable, and skip no other producer's records.
+ * Finds the source and target offsets just after the last copied record before `offset`, and counts the mapped range's
+ * records up to there. Unlike the next record's offsets, these are stable, and skip no other producer's records.
  */
 export async function locate<Summary extends ChunkSummary>(
   { loadRuns }: RouteChunks<Summary>,

@@ -8,14 +8,14 @@ import type { Sides } from './sides.ts'
 const KEY_TYPE = 'configs'
 
 /**
- * Records in the offset map which configs of remote topics the mirror has set, as opposed to an administrator. If the
- * mirror has no map or may not use it, the records last until the connector stops.
+ * Remembers which configs of remote topics the mirror has set, as opposed to an administrator. That is stored in the
+ * mirror's internal `mm2-offset-map` topic or, if the topic is missing or not authorized, only in memory.
  */
 export class ConfigOwners {
   readonly #target: ClusterView
   readonly #tail: TopicTail | undefined
   readonly #read = new Map<string, OwnedConfigs>()
-  /** The config ownership that this connector has written. It wins over what is read, as there is no other writer. */
+  /** The topic configs that this connector has marked as set by the mirror. As the only writer, it trusts this copy. */
   readonly #written = new Map<string, OwnedConfigs>()
   #hasRead = false
 
@@ -59,7 +59,7 @@ export class ConfigOwners {
     this.#target.close()
   }
 
-  /** Whether the offset map topic exists. A write to a missing topic would create it without compaction, or block. */
+  /** Whether the mirror's `mm2-offset-map` topic exists. If not, a write would create it uncompacted, or block. */
   async #hasMap(): Promise<boolean> {
     const { admin, mapTopic } = this.#target
     return this.#hasRead && (await admin.describeTopics([mapTopic])).get(mapTopic)?.ok === true

@@ -77,7 +77,7 @@ export class ConfigSync {
     this.#owners.close()
   }
 
-  /** Reads the target's topic defaults from the offset map topic, because broker configs need a cluster ACL. */
+  /** Infers the target's topic defaults from an internal topic's configs, because broker configs need a cluster ACL. */
   async #readTargetDefaults(): Promise<ConfigValues> {
     const { flow, target } = this.#sides
     const name = flow.policy.offsetMapTopic(flow.source.alias)

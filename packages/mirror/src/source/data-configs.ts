@@ -7,7 +7,7 @@ export type ConfigValues = ReadonlyMap<string, string>
 interface DataConfig {
   /** The cleanup policy without which the config has no effect. */
   readonly policy?: 'delete' | 'compact'
-  /** The phrase for warnings that says what happens to records if the target's value is stricter than the source's. */
+  /** Warning text for a topic config that is stricter on the target, like "deletes records that the source keeps". */
   readonly effect: string
 }
 

@@ -101,7 +101,7 @@ export class TopicSync {
         replicationFactor: config[replicationKey],
         replicationKey,
       }),
-      // The offset map is written with the mirrored records, so it gets their replication factor.
+      // The topic that maps source to target offsets is written with the copies, so it gets their replication factor.
       await ensureInternalTopic(this.#sides.target, {
         name: flow.policy.offsetMapTopic(flow.source.alias),
         alias: flow.target.alias,

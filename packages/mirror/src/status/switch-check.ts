@@ -55,7 +55,7 @@ export async function checkSwitch(
   const existing: TopicStatus[] = []
   for (const each of status.topics) {
     const { lagRecords, partitions, remoteTopic, topic } = each
-    // Heartbeat topics never catch up, and deleted topics are listed only for their losses, so neither is checked.
+    // Not checked: heartbeat topics, which never catch up, and deleted topics, listed only to report uncopied records.
     if (policy.isHeartbeatsTopic(topic) || partitions.length === 0) continue
     const remoteCount = translator.target.topics!.get(remoteTopic)?.partitions.length ?? 0
     if (remoteCount < partitions.length)

@@ -6,7 +6,7 @@ import type { GroupTranslator } from '../offsets/group-translator.ts'
 import { readFirstRecord } from '../offsets/topic-tail.ts'
 import type { PartitionStatus, TopicStatus } from './types.ts'
 
-/** Computes each mirrored topic's lag. The translator must already have read the topics and the offset map. */
+/** Computes each mirrored topic's lag. `translator` must have read the topics and how far they have been copied. */
 export async function readTopicStatuses(
   flow: Flow,
   translator: GroupTranslator,
@@ -36,7 +36,7 @@ export async function readTopicStatuses(
     const remoteTopic = (used ?? routes.at(-1))?.route.remoteTopic ?? policy.remoteTopic(at.topic)
     const start = starts.get(partitionNameOf(at))
     const endOffset = ends.get(partitionNameOf(at)) ?? null
-    // If the remote partition exists but is not in the offset map, lag is unknown: Apache's MirrorMaker may have run.
+    // If the remote partition exists but Samsa recorded no copying, lag is unknown: Apache's MirrorMaker may have run.
     const next = last?.to ?? (target.hasPartition({ ...at, topic: remoteTopic }) ? undefined : 0)
     const from = next === undefined ? undefined : Math.max(next, start ?? 0)
     const lagRecords =
@@ -93,7 +93,7 @@ function countPartitions(
   return counts
 }
 
-/** Returns the last copied record's timestamp. After a task restart, only an earlier offset map record may have it. */
+/** Returns the timestamp of a partition's last mirrored record, which may have been stored before a task restart. */
 function lastTimestampOf(translator: GroupTranslator, partition: TopicPartition): number | null {
   const chunks = translator.currentRoutesFrom(partition).at(-1)?.chunks
   return chunks?.findLast(({ timestamp }) => timestamp >= 0)?.timestamp ?? null

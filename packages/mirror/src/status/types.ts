@@ -14,7 +14,7 @@ export interface MirrorStatus {
   readonly sourceError: string | null
   readonly topics: readonly TopicStatus[]
   readonly groups: readonly GroupStatus[]
-  /** Warnings about data that the status could not read, such as the offset map for lack of an ACL. */
+  /** Warnings about data that the mirror's status could not read, such as an internal topic for lack of an ACL. */
   readonly warnings: readonly string[]
 }
 

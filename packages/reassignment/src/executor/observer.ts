@@ -126,7 +126,7 @@ export class Observer {
   }
 }
 
-/** Whether starting or cancelling the task's reassignment could drop an in-sync replica without replacing it. */
+/** Whether starting or cancelling a partition's reassignment could drop an in-sync replica without replacing it. */
 function mayShrinkIsr({ move, name }: Task, observation: Observation): boolean {
   const listed = observation.reassignments.get(name)
   const isr = partitionOf(observation, move)?.inSyncReplicas ?? []

@@ -20,7 +20,7 @@ export type ExecutionAdmin = Pick<
  */
 export interface ExecutionStore {
   load(): Promise<ReadonlyMap<string, unknown>>
-  /** Replaces one value atomically, and resolves once it is durable. */
+  /** Atomically replaces one key's value in the store of a reassignment's state, and resolves once it is durable. */
   save(key: string, value: unknown): Promise<void>
   /** Deletes everything that is stored about the execution. The deletion need not be atomic. */
   clear(): Promise<void>

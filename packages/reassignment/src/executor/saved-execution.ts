@@ -26,7 +26,7 @@ export interface SavedState {
 
 const keyOf = (firstIndex: number): string => `moves-${firstIndex / MOVES_PER_VALUE}`
 
-/** Saves the planned moves. Call this before `saveState`, whose value marks the execution as completely saved. */
+/** Saves the planned partition moves. Call it before `saveState`, which marks the execution as completely saved. */
 export async function saveMoves(
   store: ExecutionStore,
   moves: readonly PlannedMove[],
@@ -41,8 +41,8 @@ export function saveState(store: ExecutionStore, state: SavedState): Promise<voi
 }
 
 /**
- * Returns the stored execution, if any. A crash while the store was being filled or cleared leaves some of the values.
- * No throttle is set at those times, so the rest is deleted.
+ * Loads the saved partition moves and their execution's state, if any. A crash while they were being saved or deleted
+ * leaves only a part of them. No replication throttle is set at those times, so that part is simply deleted.
  */
 export async function loadExecution(
   store: ExecutionStore,

@@ -29,7 +29,7 @@ export class Throttles {
   readonly #tasksByTopic: ReadonlyMap<string, readonly Task[]>
   readonly #rateKeys: readonly string[]
   readonly #held: Set<string>
-  /** The original throttle configs. Kept even once restored, as a stale broker may still report the execution's. */
+  /** The original throttle configs. Kept even once restored, as a stale broker may still report the temporary ones. */
   readonly #before: Map<string, Values>
   /** The throttle last written to each config resource, as JSON, so that an unchanged one is not written again. */
   readonly #written = new Map<string, string>()
@@ -73,8 +73,8 @@ export class Throttles {
   }
 
   /**
-   * Throttles exactly the given tasks, and clears everything if the rate is null. Returns the resources that could not
-   * be throttled. Sends no request if there is nothing to change, so an unthrottled execution needs no config rights.
+   * Throttles exactly the given partition moves, or clears all throttles if the rate is null. Returns the resources
+   * that could not be throttled. Sends no request if nothing changes, so unthrottled moves need no config ACLs.
    */
   async apply(
     bytesPerSecond: number | null,

@@ -69,7 +69,7 @@ export class TableNames {
     return known
   }
 
-  /** Reserves a table for a topic's name with a line in the table's comment, if needed. Throws if another has it. */
+  /** Notes in a table's SQL comment which topic-derived name writes to it, if needed. Throws if another name does. */
   async claim(session: Session, table: ChosenTable): Promise<void> {
     if (this.#claimed.has(table)) return
     const { requested, stored } = table
@@ -111,7 +111,7 @@ export class TableNames {
     return dialect === 'postgres' ? truncateName(folded) : folded
   }
 
-  /** Reads from a table's comment which name has reserved it, ignoring lines left over from a rename or copy. */
+  /** Reads from a table's SQL comment which topic-derived name writes to it, ignoring leftovers of a rename or copy. */
   #findOwner(session: Session, { stored }: ChosenTable, comment: string): TableName | undefined {
     const simplify = (name: TableName) =>
       name.map((part) => this.#toStored(session, part.toLowerCase().replaceAll('.', '_')))

@@ -131,7 +131,7 @@ function findPartner(outlier: Outlier, isAny: boolean, isInRack: boolean): numbe
     const rank = (isAbove ? 1 : -1) * goal.surplus(group, partner)
     if (rank >= bestRank || partner === broker) continue
     const { isStaying, isDestination, rack } = brokers[partner]!
-    // One of the two brokers must be open to new replicas. The other can then at least get its own replicas back.
+    // One of two brokers that exchange replicas must accept new ones. The other can at least get its own replicas back.
     if (!isStaying || !(isDestination || own.isDestination)) continue
     if ((isInRack && rack !== own.rack) || exhausted.has(partner)) continue
     const from = isAbove ? broker : partner

@@ -9,7 +9,7 @@ export interface Outlier {
   readonly group: number
   readonly broker: number
   readonly isAbove: boolean
-  /** Each broker's candidate replicas, with the most promising last. One that has moved since may still be listed. */
+  /** Each broker's replicas that the optimizer may try to move, best last. Some may have been moved away already. */
   readonly slots: readonly number[][]
   /** The brokers with which no acceptable replica move or swap was found, so that they are not tried again. */
   readonly exhausted: Set<number>
@@ -21,8 +21,8 @@ export interface Outlier {
 export type Tactic = (outlier: Outlier, excess: number) => void
 
 /**
- * Tries replicas from the end of a list until enough acceptable moves are found. After a success it also samples the
- * rest of the list, and drops the rejected replicas, so that the next call does not try them again.
+ * Tries moves for a broker's candidate replicas, most promising first, until enough are acceptable. If any is, it also
+ * samples the untried replicas, and removes the rejected ones from the candidates so that the next call skips them.
  */
 export function offerFromList(
   search: Search,
