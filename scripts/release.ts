@@ -4,7 +4,7 @@
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { runCommand } from './test/run-command.ts'
@@ -112,14 +112,17 @@ async function releaseImage(release: Release): Promise<void> {
   print('image: starting a container, and passing a record through it')
   const services = { samsa: { image, network_mode: 'none' } }
   writeFileSync(join(project, 'compose.yaml'), JSON.stringify({ services }))
-  const inContainer = ['docker', 'compose', 'exec', '-T', 'samsa', 'sh', '-c'] as const
+  // Without these options, COMPOSE_FILE or COMPOSE_PROJECT_NAME would make `down` delete one of the user's projects.
+  const options = ['--file', 'compose.yaml', '--project-name', basename(project).toLowerCase()]
+  const compose = ['docker', 'compose', ...options] as const
+  const inContainer = [...compose, 'exec', '-T', 'samsa', 'sh', '-c'] as const
   try {
-    await run(release, ['docker', 'compose', 'up', '--wait'])
+    await run(release, [...compose, 'up', '--wait'])
     await run(release, [...inContainer, 'samsa version'], `samsa ${version}`)
     await run(release, [...inContainer, `echo ${RECORD} | samsa produce check`])
     await run(release, [...inContainer, 'samsa consume check --exit'], RECORD)
   } finally {
-    await run(release, ['docker', 'compose', 'down', '--volumes'])
+    await run(release, [...compose, 'down', '--volumes'])
   }
 }
 
