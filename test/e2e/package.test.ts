@@ -68,10 +68,10 @@ const scripts = {
   client: { kibMax: 1900, marks: [] },
   node: { kibMax: 4300, marks: ['recovery-point-offset-checkpoint'] },
   operator: { kibMax: 2300, marks: ['YAMLParseError', 'StrimziPodSet'] },
-  bridge: { kibMax: 2250, marks: ['FST_ERR_', 'application/vnd.kafka.v2+json'] },
+  bridge: { kibMax: 2250, marks: ['ignoreDuplicateSlashes', 'application/vnd.kafka.v2+json'] },
   exporter: { kibMax: 1100, marks: ['kafka_consumergroup_lag'] },
-  connect: { kibMax: 2350, marks: ['YAMLParseError', 'FST_ERR_', 'tasks-fencing-'] },
-  balancer: { kibMax: 2450, marks: ['FST_ERR_', 'samsa-task-'] },
+  connect: { kibMax: 2350, marks: ['YAMLParseError', 'ignoreDuplicateSlashes', 'tasks-fencing-'] },
+  balancer: { kibMax: 2450, marks: ['ignoreDuplicateSlashes', 'samsa-task-'] },
   connectors: { kibMax: 3600, marks: ['pg_replication_slots'] },
   schemas: { kibMax: 900, marks: [] },
   'connect-api': { kibMax: 24, marks: [] },
@@ -105,7 +105,7 @@ test('the package has the licences of its direct and indirect third-party depend
 })
 
 test('the package has the pages that its messages name', () => {
-  for (const page of ['docs/operations/disaster-recovery.md', 'docs/connect/workers.md'])
+  for (const page of ['docs/operations/disaster-recovery.md', 'docs/configuration/workers.md'])
     expect(readFileSync(installed(page), 'utf8')).toBe(readFileSync(join(repository, page), 'utf8'))
 })
 
