@@ -15,6 +15,7 @@ import { describeMachine, markdownTable, writeSection } from '../compare/markdow
 import { formatRow, mapSides, type Row, type Target } from '../connect/rows.ts'
 import { parseNumberOption } from '../number-option.ts'
 import { progress } from '../progress.ts'
+import { RECORD_HELP, recordTable } from '../record.ts'
 import { type ModelShape, randomModel } from './model.ts'
 
 const USAGE = `usage: pnpm bench compare-balancer   (needs a JDK and SAMSA_CRUISE_CONTROL_CLASSPATH)
@@ -24,6 +25,7 @@ and thresholds. Each side then judges both results. Takes about ten minutes.
   --replicas N       (300000)
   --placement KIND   uniform or skewed (uniform)
   --seed N           (1)
+  --record           ${RECORD_HELP}
   --markdown FILE    write the table between its markers in FILE, or create FILE`
 
 /** Cruise Control's `default.goals`. */
@@ -64,6 +66,7 @@ export async function compareBalancer(args: readonly string[]): Promise<void> {
       placement: { type: 'string', default: 'uniform' },
       seed: { type: 'string', default: '1' },
       markdown: { type: 'string' },
+      record: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   })
@@ -82,12 +85,13 @@ export async function compareBalancer(args: readonly string[]): Promise<void> {
     brokers: parseNumberOption('--brokers', values.brokers, 10),
     replicas: parseNumberOption('--replicas', values.replicas, 1000),
   } as const
-  const table = markdownTable(await compare(shape, classpath))
+  const rows = await compare(shape, classpath)
   const size = `${shape.brokers} brokers and ${shape.replicas.toLocaleString('en-US')} replicas`
-  const text = `${table}\n\n${size}, ${placement} placement; ${describeMachine()}.`
+  const text = `${markdownTable(rows)}\n\n${size}, ${placement} placement; ${describeMachine()}.`
   process.stdout.write(`${text}\n`)
   if (values.markdown !== undefined)
     writeSection(values.markdown, `compare-balancer ${placement}`, text)
+  if (values.record) await recordTable('balancer', rows)
 }
 
 async function compare(shape: ModelShape, classpath: string): Promise<readonly Row[]> {

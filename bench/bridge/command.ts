@@ -10,11 +10,19 @@ import { orderOfRound, type RoundsPlan } from '../loads/rounds.ts'
 import { warmUntilSteady } from '../loads/warm-up.ts'
 import { parseNumberOption } from '../number-option.ts'
 import { progress } from '../progress.ts'
+import { RECORD_HELP, recordTable } from '../record.ts'
 import { BenchTopics } from '../saturate/bench-topics.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
 import { type BridgeProgram, findStrimziBridge, samsaBridge, startBridge } from './bridges.ts'
 import { PostLoad, VALUE_BYTES } from './post-load.ts'
-import { formatLoads, formatStarts, type LoadResult, type Pair, type StartSide } from './tables.ts'
+import {
+  formatLoads,
+  formatStarts,
+  summarizeResults,
+  type LoadResult,
+  type Pair,
+  type StartSide,
+} from './tables.ts'
 
 const USAGE = `usage: pnpm bench compare-bridge   (needs SAMSA_STRIMZI_BRIDGE, and Java 21 or later in JAVA_HOME or PATH)
 Measures Samsa's HTTP Bridge and a warm Strimzi bridge with single-record POSTs to one Samsa broker, and checks the
@@ -26,6 +34,7 @@ results against Samsa's targets. SAMSA_STRIMZI_BRIDGE is an unpacked release, wi
   --warm-seconds N      shortest warm-up of each bridge, with the most connections (6)
   --warm-seconds-max N  longest warm-up, if the rate keeps rising (50)
   -o KEY=VALUE          a property for both bridges; repeatable
+  --record              ${RECORD_HELP}
   --out FILE            write every round to FILE as JSON`
 
 /** Time between a bridge's first record and the reading of its idle memory. */
@@ -37,6 +46,7 @@ interface BridgePlan extends RoundsPlan {
   readonly lingers: readonly string[]
   readonly overrides: readonly string[]
   readonly out: string | undefined
+  readonly isRecorded: boolean
 }
 
 interface Testbed {
@@ -89,6 +99,7 @@ async function measureAndPrint(programs: Pair<BridgeProgram>, testbed: Testbed):
   const tables = `${formatStarts(starts)}\n\n${formatLoads(loads)}`
   process.stdout.write(`${about} ${await describeSetup()}.\n\n${tables}\n`)
   if (plan.out !== undefined) writeFileSync(plan.out, JSON.stringify({ starts, loads }, null, 2))
+  if (plan.isRecorded) await recordTable('bridge', summarizeResults(starts, loads))
 }
 
 /** Returns undefined for `--help`. */
@@ -104,6 +115,7 @@ function parsePlan(args: readonly string[]): BridgePlan | undefined {
       'warm-seconds-max': { type: 'string', default: '50' },
       override: { type: 'string', short: 'o', multiple: true, default: [] },
       out: { type: 'string' },
+      record: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   })
@@ -121,6 +133,7 @@ function parsePlan(args: readonly string[]): BridgePlan | undefined {
     warmUp: { secondsMin, secondsMax },
     overrides: values.override,
     out: values.out,
+    isRecorded: values.record,
   }
 }
 

@@ -1,4 +1,5 @@
 import { markdownTable } from '../compare/markdown.ts'
+import { formatRow, type Row } from '../connect/rows.ts'
 import { describeWarmUp, type WarmUp } from '../loads/warm-up.ts'
 import { median } from '../median.ts'
 import type { PostRound } from './post-load.ts'
@@ -70,6 +71,33 @@ function formatLoad({ connections, linger, sides }: LoadResult): readonly (reado
     medianOf(side, 'clientCores').toFixed(2),
     describeWarmUp(side.warmUp),
   ])
+}
+
+/** Returns the table of the performance page, which has one figure of each bridge in a row. */
+export function summarizeResults(
+  starts: Pair<StartSide>,
+  loads: readonly LoadResult[],
+): readonly Row[] {
+  const compare = <Side>(
+    name: string,
+    [strimzi, samsa]: Pair<Side>,
+    read: (side: Side) => number,
+  ): Row => formatRow(name, { samsa: read(samsa), apache: read(strimzi) })
+  return [
+    ['Measurement', 'Samsa', 'Strimzi', 'Ratio'],
+    compare('Ready, ms', starts, (side) => median(side.readyMs)),
+    compare('Idle memory (RSS), MB', starts, (side) => side.idleMegabytes),
+    ...loads.flatMap(({ connections, linger, sides }) => {
+      const load = `${connections} in flight, \`linger.ms\` ${linger}`
+      return [
+        compare(`${load}, requests/s`, sides, (side) => medianOf(side, 'requestsPerSecond')),
+        compare(`${load}, CPU µs per request`, sides, (side) =>
+          medianOf(side, 'cpuMicrosecondsPerRequest'),
+        ),
+        compare(`${load}, p99 ms`, sides, (side) => medianOf(side, 'latencyP99Ms')),
+      ]
+    }),
+  ]
 }
 
 function medianOf({ rounds }: BridgeRounds, key: keyof PostRound): number {

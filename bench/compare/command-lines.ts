@@ -6,6 +6,7 @@ import { median } from '../median.ts'
 import { parseNumberOption } from '../number-option.ts'
 import { progress } from '../progress.ts'
 import { apacheRelease } from './apache-release.ts'
+import { RECORD_HELP, recordTable } from '../record.ts'
 import { DELETE_SOON, startSamsa } from './compared-brokers.ts'
 import { describeSetup, markdownTable, writeSection } from './markdown.ts'
 import { runTool } from './run-tool.ts'
@@ -17,6 +18,7 @@ and reports medians. Takes about 90 seconds, and needs 2 GB of disk space.
   --list-runs N     runs of each kafka-topics (9)
   --rounds N        runs of each kafka-producer-perf-test for each record size (1)
   --scale X         multiplies the number of records, of which the first half is a warm-up (1)
+  --record          ${RECORD_HELP}
   --markdown FILE   write the table between its markers in FILE, or create FILE`
 
 /** The JVM options that Apache Kafka's `kafka-run-class.sh` uses by default. */
@@ -59,6 +61,7 @@ export async function compareCommandLines(args: readonly string[]): Promise<void
       rounds: { type: 'string', default: '1' },
       scale: { type: 'string', default: '1' },
       markdown: { type: 'string' },
+      record: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   })
@@ -94,6 +97,7 @@ export async function compareCommandLines(args: readonly string[]): Promise<void
   const text = `${markdownTable(rows)}\n\n${await describeSetup()}.`
   process.stdout.write(`${text}\n`)
   if (values.markdown !== undefined) writeSection(values.markdown, 'compare-cli', text)
+  if (values.record) await recordTable('tools', rows)
 }
 
 /** Times the whole process. The first run of each tool fills its caches and is not counted. */

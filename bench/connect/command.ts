@@ -8,6 +8,7 @@ import { describeSetup, markdownTable, writeSection } from '../compare/markdown.
 import { samsaProgram } from '../compare/samsa-program.ts'
 import { parseNumberOption } from '../number-option.ts'
 import { progress } from '../progress.ts'
+import { RECORD_HELP, recordTable } from '../record.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
 import { BenchDatabase, type DatabaseKind } from './databases.ts'
 import { COMMITS_PER_SECOND, FULL_TABLE, type Round, WorkerLoads } from './loads.ts'
@@ -31,6 +32,7 @@ node and the same databases. Reports medians. Takes about six minutes, and needs
   --rounds N         measured rounds of each load (2)
   --warm-rounds N    rounds before those (3); the JVM's first load has twice as many
   --seconds N        duration of each delay measurement (6)
+  --record           ${RECORD_HELP}
   --markdown FILE    write the table between its markers in FILE, or create FILE`
 
 const PARTS = ['start', 'snapshot', 'streaming', 'delay', 'sink'] as const
@@ -60,6 +62,7 @@ export async function compareConnect(args: readonly string[]): Promise<void> {
       'warm-rounds': { type: 'string', default: '3' },
       seconds: { type: 'string', default: '6' },
       markdown: { type: 'string' },
+      record: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   })
@@ -78,6 +81,7 @@ export async function compareConnect(args: readonly string[]): Promise<void> {
     const text = await comparison.run()
     process.stdout.write(`${text}\n`)
     if (values.markdown !== undefined) writeSection(values.markdown, 'compare-connect', text)
+    if (values.record) await recordTable('connect', comparison.rows)
   } finally {
     await comparison.stop()
   }
@@ -112,6 +116,10 @@ class Comparison {
 
   constructor(plan: Plan) {
     this.#plan = plan
+  }
+
+  get rows(): readonly Row[] {
+    return this.#rows
   }
 
   async run(): Promise<string> {

@@ -27,6 +27,8 @@ export interface SideRounds {
 /** The medians of one side's rounds, and the stalls of all its rounds. */
 export interface SideSummary {
   readonly megabytesPerSecond: number
+  /** The throughput of the slowest and of the fastest round. */
+  readonly megabytesPerSecondRange: readonly [number, number]
   readonly cpuSecondsPerGigabyte: number
   readonly mainThreadCpuSecondsPerGigabyte: number
   readonly latencyP99Ms: number
@@ -80,8 +82,10 @@ export function orderOfRound(round: number, sideCount: number): readonly number[
 export function summarize({ rounds, warmUp }: SideRounds): SideSummary {
   const medianOf = (figure: (result: ShapeResult) => number | null): number =>
     Number(median(rounds.map((result) => figure(result) ?? Number.NaN)).toPrecision(6))
+  const rates = rounds.map((result) => Math.round(result.megabytesPerSecond))
   return {
     megabytesPerSecond: medianOf((result) => result.megabytesPerSecond),
+    megabytesPerSecondRange: [Math.min(...rates), Math.max(...rates)],
     cpuSecondsPerGigabyte: medianOf((result) => result.serverCpuSecondsPerGigabyte),
     mainThreadCpuSecondsPerGigabyte: medianOf((result) => result.mainThreadCpuSecondsPerGigabyte),
     latencyP99Ms: medianOf((result) => result.latencyP99Ms),

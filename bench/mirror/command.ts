@@ -13,6 +13,7 @@ import type { Side } from '../connect/workers.ts'
 import { median } from '../median.ts'
 import { parseNumberOption } from '../number-option.ts'
 import { progress } from '../progress.ts'
+import { RECORD_HELP, recordTable } from '../record.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
 import { MirroredTopic, RECORDS_PER_SECOND, type Round, TOPIC } from './mirrored-topic.ts'
 import { startApacheMirror, startSamsaMirror } from './mirrors.ts'
@@ -27,6 +28,7 @@ nodes. Reports medians. Takes about twelve minutes, and needs 7 GB of disk space
   --warm-rounds N    rounds before those (3)
   --untuned          leave batch and buffer sizes at their defaults
   --only SIDE        run only samsa or apache, and print only the rounds
+  --record           ${RECORD_HELP}
   --markdown FILE    write the table between its markers in FILE, or create FILE`
 
 const MIRROR_VERSION_DEFAULT = '4.3.1'
@@ -84,6 +86,7 @@ export async function compareMirror(args: readonly string[]): Promise<void> {
       untuned: { type: 'boolean', default: false },
       only: { type: 'string' },
       markdown: { type: 'string' },
+      record: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   })
@@ -114,6 +117,7 @@ export async function compareMirror(args: readonly string[]): Promise<void> {
   const text = `${markdownTable(rows)}\n\n${setup}`
   process.stdout.write(`${text}\n`)
   if (values.markdown !== undefined) writeSection(values.markdown, 'compare-mirror', text)
+  if (values.record) await recordTable('mirror', rows)
 }
 
 async function compareLoad(plan: Plan, load: Load, isFirst: boolean): Promise<readonly Row[]> {

@@ -59,7 +59,7 @@ export async function starts(args: readonly string[]): Promise<void> {
   process.once('exit', remove)
   try {
     const killed = await afterKills(folder, rounds, gigabytes, partitions)
-    const { clean, resident, held } = await afterStops(folder, rounds, idle)
+    const { clean, resident, held } = await measureCleanStarts(folder, rounds, idle)
     const seconds = (ms: number): string => (ms / 1000).toFixed(2)
     const kilobytes = (megabytes: number): string => ((megabytes * 1000) / idle).toFixed(1)
     const rows = [
@@ -116,15 +116,22 @@ interface CleanFigures {
   /** Additional memory in MB that the idle partitions use. */
   readonly resident: Figures
   readonly held: number
+  /** The RSS of a broker with one partition. */
+  readonly idleMegabytes: Figures
 }
 
-async function afterStops(folder: string, rounds: number, idle: number): Promise<CleanFigures> {
+/** Measures startup after a clean shutdown, and memory, with `idle` partitions and with one. */
+export async function measureCleanStarts(
+  folder: string,
+  rounds: number,
+  idle: number,
+): Promise<CleanFigures> {
   const [full, small] = [await format(folder, 'idle'), await format(folder, 'small')]
   const writer = await startWithTopic(full, idle)
   await fill(full.port, TOPIC, idle, 1, 10)
   await writer.stop()
   await (await startWithTopic(small, 1)).stop()
-  const [start, load, resident] = [none(), none(), none()]
+  const [start, load, resident, idleMegabytes] = [none(), none(), none(), none()]
   const held: number[] = []
   for (let round = 0; round < rounds; round++) {
     for (const side of round % 2 === 0 ? SIDES : SIDES.toReversed()) {
@@ -132,12 +139,13 @@ async function afterStops(folder: string, rounds: number, idle: number): Promise
       const after = await idleMemory(side, full, idle)
       start[side].push(after.startMs)
       load[side].push(after.loadMs)
+      idleMegabytes[side].push(before.resident)
       resident[side].push(after.resident - before.resident)
       if (side === 'samsa') held.push(after.held - before.held)
       reportProgress(`after a stop, ${round + 1}/${rounds}`, side, after)
     }
   }
-  return { clean: { start, load }, resident, held: median(held) }
+  return { clean: { start, load }, resident, held: median(held), idleMegabytes }
 }
 
 interface IdleMemory {

@@ -1,10 +1,11 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { cpus, release } from 'node:os'
 import { parseArgs } from 'node:util'
 import { startApacheCluster, startSamsaCluster, withCleanUp } from '../cluster/clusters.ts'
 import { apacheRelease } from '../compare/apache-release.ts'
 import { describeSetup, markdownHead, markdownRow, markdownTable } from '../compare/markdown.ts'
 import { type SamsaProgram, samsaProgram } from '../compare/samsa-program.ts'
+import { formatRow } from '../connect/rows.ts'
 import { openClusterLoad } from '../loads/load-side.ts'
 import { openNamedLoad, selectLoads } from '../loads/named-loads.ts'
 import {
@@ -16,8 +17,10 @@ import {
 } from '../loads/rounds.ts'
 import { parseNumberOption } from '../number-option.ts'
 import { progress } from '../progress.ts'
+import { describeCommand, RECORD_HELP, recordRun } from '../record.ts'
 import { STALL_MS_MIN } from '../saturate/stall-probe.ts'
 import { withSecuredBrokers } from '../security/secured-brokers.ts'
+import { measureOperations } from './operations.ts'
 import { CLUSTER_LOAD, formatTargetRows, TABLE_HEAD, type TargetRow, TARGETS } from './targets.ts'
 
 /** Three JVMs that share the machine's cores compile their code this much more slowly than one. */
@@ -34,9 +37,8 @@ against Samsa's targets. Takes about 20 minutes; about 10 with --one-variant --s
   --one-variant         do not also measure Samsa without its native packages
   -o KEY=VALUE          a server property for all brokers; repeatable
   --out FILE            write the table and every round to FILE as JSON, after each load
-  --record              write the table to bench/results.json, from which docs/performance.md is generated`
-
-const RESULTS = new URL('../results.json', import.meta.url)
+  --record              also measure start time, memory, failover and topic creation (8 minutes), and
+                        ${RECORD_HELP}`
 
 interface TargetsPlan extends RoundsPlan {
   readonly loads: readonly string[]
@@ -66,6 +68,8 @@ export async function compareTargets(args: readonly string[]): Promise<void> {
   })
   if (values.help) return void process.stdout.write(`${USAGE}\n`)
   const loads = selectLoads([...TARGETS.keys()], values.load)
+  if (values.record && loads.length < TARGETS.size)
+    throw new Error('--record needs every load, because the manual shows one run: remove --load')
   const rounds = parseNumberOption('--rounds', values.rounds, 1)
   const seconds = parseNumberOption('--seconds', values.seconds, 0.1)
   const secondsMin = parseNumberOption('--warm-seconds', values['warm-seconds'], 0)
@@ -77,7 +81,7 @@ export async function compareTargets(args: readonly string[]): Promise<void> {
     programs.push(await samsaProgram('without native packages'))
   const warmUp = { secondsMin, secondsMax }
   const plan = { loads, programs, rounds, seconds, warmUp, overrides: values.override }
-  const targets = { ...(await describeRun(plan, args)), rows: [] as TargetRow[] }
+  const targets = { ...(await describeRun(plan)), rows: [] as TargetRow[] }
   const details: { load: string; sides: readonly SideRounds[] }[] = []
   const about = `Medians of ${rounds} interleaved rounds of ${seconds} s, with Samsa ÷ Apache Kafka and its target. A stall is a wait of another client over ${STALL_MS_MIN} ms, in any round.`
   process.stdout.write(`${about} ${await describeSetup()}.\n\n${markdownHead(TABLE_HEAD)}\n`)
@@ -94,9 +98,14 @@ export async function compareTargets(args: readonly string[]): Promise<void> {
   // On a terminal, the rows so far are scattered among the progress lines.
   if (process.stdout.isTTY)
     progress(`\n${markdownTable([TABLE_HEAD, ...targets.rows.flatMap(formatTargetRows)])}`)
-  if (!values.record) return
-  writeJson(RESULTS, { ...(JSON.parse(readFileSync(RESULTS, 'utf8')) as object), targets })
-  progress('wrote bench/results.json: run pnpm format and pnpm generate')
+  if (values.record) await recordWithOperations(targets)
+}
+
+async function recordWithOperations(run: object): Promise<void> {
+  const operations = await measureOperations()
+  const rows = operations.map((row) => formatRow(`${row.name}, ${row.unit}`, row).slice(0, 4))
+  process.stdout.write(`\n${markdownTable([['', 'Samsa', 'Apache Kafka', 'ratio'], ...rows])}\n`)
+  recordRun('broker', { ...run, operations })
 }
 
 async function measureSingleBrokers(plan: TargetsPlan, report: Report): Promise<void> {
@@ -130,12 +139,10 @@ function measureClusters(plan: TargetsPlan, report: Report): Promise<void> {
   })
 }
 
-async function describeRun({ programs, rounds, seconds }: TargetsPlan, args: readonly string[]) {
+async function describeRun({ programs, rounds, seconds }: TargetsPlan) {
   const { commit, nativePackages, variant } = programs[0]!
-  // The output file's path is left out, because it is specific to one machine.
-  const options = args.join(' ').replace(/--out[ =]\S+ ?/, '')
   return {
-    command: `pnpm bench compare-targets ${options}`.trim(),
+    command: describeCommand(),
     date: new Date().toISOString().slice(0, 10),
     commit,
     variant,
@@ -150,6 +157,6 @@ async function describeRun({ programs, rounds, seconds }: TargetsPlan, args: rea
   }
 }
 
-function writeJson(path: string | URL, value: unknown): void {
+function writeJson(path: string, value: unknown): void {
   writeFileSync(path, `${JSON.stringify(value, null, 2)}\n`)
 }

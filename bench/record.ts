@@ -1,0 +1,33 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { describeSetup } from './compare/markdown.ts'
+import { progress } from './progress.ts'
+
+const RESULTS = new URL('results.json', import.meta.url)
+
+/** The help text of `--record`. */
+export const RECORD_HELP =
+  'write the results to bench/results.json, the source of docs/performance.md'
+
+/** Replaces one benchmark's run in bench/results.json. */
+export function recordRun(name: string, run: object): void {
+  const results = JSON.parse(readFileSync(RESULTS, 'utf8')) as object
+  writeFileSync(RESULTS, `${JSON.stringify({ ...results, [name]: run }, null, 2)}\n`)
+  progress('wrote bench/results.json: run pnpm format and pnpm generate')
+}
+
+/**
+ * Records the first four columns of a table: the measurement, Samsa's figure, the other product's and their ratio.
+ * A fifth column has Samsa's targets, which the manual does not show.
+ */
+export async function recordTable(
+  name: string,
+  rows: readonly (readonly string[])[],
+): Promise<void> {
+  const table = rows.map((row) => row.slice(0, 4))
+  recordRun(name, { command: describeCommand(), setup: await describeSetup(), table })
+}
+
+/** Returns the command line of this benchmark, without the paths of output files, which are specific to one machine. */
+export function describeCommand(): string {
+  return `pnpm bench ${process.argv.slice(2).join(' ')}`.replaceAll(/ --(out|markdown)[ =]\S+/g, '')
+}
