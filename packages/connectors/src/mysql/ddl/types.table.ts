@@ -33,8 +33,6 @@ export interface SqlType {
   /** The column type's default length, for DDL that gives none. */
   readonly length?: number
   readonly charset?: string
-  /** Whether values are padded to the column's length. */
-  readonly isFixed?: boolean
 }
 
 export const sqlTypes: readonly SqlType[] = [
@@ -50,7 +48,7 @@ export const sqlTypes: readonly SqlType[] = [
   { names: 'DECIMAL,DEC,FIXED', kind: 'decimal', jdbcType: 3, length: 10 },
   { names: 'NUMERIC', kind: 'decimal', jdbcType: 2, length: 10 },
   { names: 'BIT', kind: 'bit', jdbcType: -7, length: 1 },
-  { names: 'CHAR,CHARACTER', kind: 'text', jdbcType: 1, length: 1, isFixed: true },
+  { names: 'CHAR,CHARACTER', kind: 'text', jdbcType: 1, length: 1 },
   { names: 'VARCHAR,CHAR VARYING,CHARACTER VARYING,VARCHARACTER', kind: 'text', jdbcType: 12 },
   {
     names:
@@ -64,7 +62,6 @@ export const sqlTypes: readonly SqlType[] = [
     jdbcType: -15,
     length: 1,
     charset: 'utf8',
-    isFixed: true,
   },
   {
     names:
@@ -73,7 +70,7 @@ export const sqlTypes: readonly SqlType[] = [
     jdbcType: -9,
     charset: 'utf8',
   },
-  { names: 'BINARY', kind: 'binary', jdbcType: -2, length: 1, isFixed: true },
+  { names: 'BINARY', kind: 'binary', jdbcType: -2, length: 1 },
   { names: 'VARBINARY', kind: 'binary', jdbcType: -3 },
   { names: 'TINYBLOB,BLOB,MEDIUMBLOB,LONGBLOB,LONG VARBINARY', kind: 'binary', jdbcType: 2004 },
   { names: 'DATE', kind: 'date', jdbcType: 91 },
