@@ -41,7 +41,7 @@ export const mirrorFailoverCommand: Command = command({
     group: texts({
       short: 'g',
       value: 'GROUP',
-      about: 'a group to move; may be repeated',
+      about: 'a group to move',
       elsewhere: ['groups'],
     }),
     'all-groups': flag({

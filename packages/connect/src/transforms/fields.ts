@@ -144,8 +144,8 @@ const maskField = defineForBothParts(
           ? maskWithEmpty(value, schema)
           : maskWithText(value, schema, replacement, name)
       if (masked !== undefined) return masked
-      const how = replacement === undefined ? '' : ' with this replacement'
-      throw new DataError(`MaskField cannot mask ${name}, which is ${describeType(value)},${how}.`)
+      const how = replacement === undefined ? '' : ', with this replacement'
+      throw new DataError(`MaskField cannot mask ${name}, which is ${describeType(value)}${how}.`)
     }
     const schemaless = names.map((name) => ({ name, schema: undefined }))
     const planOf = cacheBySchema((schema: Schema) => {
