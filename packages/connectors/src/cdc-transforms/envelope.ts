@@ -35,7 +35,10 @@ export function findField(schema: Schema | undefined, name: string): Schema | un
 
 const CACHED_NAMES_MAX = 1000
 
-/** Caches what a transform derives from a schema and a name, because converters are fast only if schemas are reused. */
+/**
+ * Memoizes a function with which a transform builds its output schema from an input schema and a name. Converters cache
+ * their work per schema object, so a new object for each record would make them slow.
+ */
 export function cacheBySchema<Input extends Schema, Result>(
   build: (schema: Input, name: string) => Result,
 ): (schema: Input, name?: string) => Result {

@@ -44,7 +44,10 @@ export function createJsonExpander(config: Config): (text: string) => TypedValue
   }
 }
 
-/** Infers one schema for all JSON values of a field or array. Returns undefined if the config omits such a field. */
+/**
+ * Infers one Connect schema that fits all JSON values of a field or array. Returns undefined to omit the field, as when
+ * all its values are null and `table.json.payload.null.behavior` is `ignore`.
+ */
 function inferSchema(config: Config, name: string, all: readonly Value[]): Schema | undefined {
   const values = all.filter((value) => value !== null)
   if (values.length === 0)

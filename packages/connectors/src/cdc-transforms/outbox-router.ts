@@ -50,7 +50,10 @@ class OutboxRouter {
   readonly #placements: readonly Placement[]
   readonly #rename: (name: string) => string | undefined
   readonly #expand: (text: string) => TypedValue
-  /** Caches the schemas of outbox messages by row schema, payload schema, and the text "VERSION ROUTE". */
+  /**
+   * Caches the value schemas of the records that the outbox router emits. The cache keys are the outbox row's schema,
+   * the payload's schema, and a string that joins the event's schema version and routing value with a space.
+   */
   readonly #envelopes = cacheBySchema((row: StructSchema) =>
     cacheBySchema((payload: Schema, name) => this.#buildEnvelope(row, payload, name)),
   )

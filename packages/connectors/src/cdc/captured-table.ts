@@ -95,7 +95,7 @@ export class CapturedTable {
 }
 
 interface Slot extends Field {
-  /** The index in a database row of the column that supplies this field of the record. */
+  /** The position, among the table's columns, of the column whose value fills this field of a change event. */
   readonly index: number
   readonly mask: ColumnView['mask']
   readonly empty: Value
@@ -107,7 +107,10 @@ export class StructBuilder {
   /** For each field of the record's key or value, the index of its column in a database row. */
   readonly indexes: readonly number[]
   readonly #slots: readonly Slot[]
-  /** Each row's struct is a copy of this one, so that all have one V8 shape, and `__proto__` can be a column name. */
+  /**
+   * A struct with all fields null, which is copied for each database row. The copies share one V8 hidden class, which
+   * is fast, and assigning to a column named `__proto__` sets a field instead of the prototype.
+   */
   readonly #template: Struct
 
   constructor(slots: readonly Slot[]) {

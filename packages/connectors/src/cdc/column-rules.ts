@@ -20,13 +20,19 @@ import { qualifiedName, type Column, type Table, type TableId } from './table.ts
 export interface ColumnView {
   readonly schema: Schema
   readonly mask?: ((value: Value) => Value) | undefined
-  /** The end of a warning that a mask or truncation does not fit the column's type, such as "stay readable, …". */
+  /**
+   * Set if a mask or truncation does not suit the column's type. The text says what happens to the values instead, and
+   * follows the column names in a warning.
+   */
   readonly problem?: string
 }
 
 type Rule = (column: Column, schema: Schema, mayBeNull: boolean) => ColumnView
 
-/** A nonsense column name that detects wildcards: a mask's pattern that matches it is taken to match every column. */
+/**
+ * A made-up column name for detecting wildcards. If a `column.mask.*` regex matches even this name, it is assumed to
+ * match all columns of the table.
+ */
 const ANY_COLUMN = 'zqxjzqxj'
 
 /** Applies the config that filters and masks columns and picks key columns. The constructor throws `ConfigError`. */
@@ -83,21 +89,30 @@ export class ColumnRules {
     return [...this.#hiding.values()].some((matches) => matches(name))
   }
 
-  /** Whether a pattern that masks or excludes the column depends on the table's name, so a rename could expose it. */
+  /**
+   * Whether a regex masks or excludes the column only in tables with certain names, as `public.users.ssn` does and
+   * `.*\.ssn` does not. Such a regex may stop matching when the table is renamed.
+   */
   dependsOnTable(table: string, column: string): boolean {
     return [...this.#hiding.values()].some(
       (matches) => matches(`${table}.${column}`) && !matches(`?.?.${column}`),
     )
   }
 
-  /** Whether a mask names this very column. In Debezium, a wildcard such as `orders[.].*` masks only text columns. */
+  /**
+   * Whether a `column.mask.*` regex selects the column by its name, and not as one of all the table's columns. As in
+   * Debezium, a wildcard such as `public.orders[.].*` masks only text columns.
+   */
   #isMaskedByName(table: string, column: string): boolean {
     return this.#maskPatterns.some(
       (matches) => matches(`${table}.${column}`) && !matches(`${table}.${ANY_COLUMN}`),
     )
   }
 
-  /** Lists the mask, truncate and exclude patterns that match none of the given qualified column names. */
+  /**
+   * Lists the regexes in `column.mask.*`, `column.truncate.*` and `column.exclude.list` that match no column. `names`
+   * are the columns to try, as `schema.table.column`.
+   */
   listUnmatched(names: readonly string[]): string[] {
     return [...this.#hiding].filter(([, matches]) => !names.some(matches)).map(([text]) => text)
   }
@@ -115,7 +130,10 @@ export class ColumnRules {
     )
   }
 
-  /** Applies `column.include.list` or `column.exclude.list`, which may name a column by any of its table's names. */
+  /**
+   * Whether a column passes `column.include.list` or `column.exclude.list`. `tables` are the column's table and, for a
+   * table partition, its parents. The lists may name the column under any of them.
+   */
   isIncluded(tables: readonly TableId[], column: string): boolean {
     const names = tables.map((table) => `${qualifiedName(table)}.${column}`)
     return this.#hasIncludeList ? names.some(this.#isIncluded) : names.every(this.#isIncluded)

@@ -36,7 +36,7 @@ export type Envelope = {
   readonly ts_ns: bigint
 }
 
-/** Is called for each streamed change event. `row` is the database row after the change. */
+/** A callback for each change event from the database's log. `row` is the table row after the change. */
 export type ChangeObserver = (
   table: CapturedTable,
   key: Struct | null,
@@ -54,7 +54,7 @@ export class ChangeEvents {
   readonly columns: ColumnRules
   readonly hidden: HiddenColumns
   readonly incomplete: IncompleteTables
-  /** The headers of every change event. */
+  /** The `__debezium.context.*` record headers of change events. Undefined if `extended.headers.enabled` is false. */
   readonly headers: readonly Header[] | undefined
   /** Set while an incremental snapshot buffers a chunk of rows, so that it can drop those that change meanwhile. */
   observer: ChangeObserver | undefined
@@ -177,7 +177,11 @@ export class ChangeEvents {
     this.#add(out, table, key, created, row, withKey('oldkey', oldKey))
   }
 
-  /** Warns that a topic lacks data if an update omits a TOAST value, and changes the key or has no placeholder. */
+  /**
+   * Warns if an update loses a large (TOAST) value, which PostgreSQL does not log if it is unchanged. Normally a
+   * placeholder makes sinks keep their old value. That fails if the row's key changed, or if the column's type has no
+   * placeholder.
+   */
   #checkUnavailable({ table, name, value }: CapturedTable, row: Row, hasSameKey: boolean): void {
     for (const index of value.indexes) {
       const column = table.columns[index]!

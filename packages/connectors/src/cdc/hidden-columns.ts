@@ -8,9 +8,12 @@ import type { ColumnRules } from './column-rules.ts'
 import { qualifiedName, type TableId } from './table.ts'
 
 const FIELD = 'samsa_hidden_columns'
-/** Limits the tables with masked or excluded columns that each source offset lists. Renamed tables may exceed it. */
+/**
+ * The source offset lists tables with masked or excluded columns, so that a restarted task detects renames. This limits
+ * the list's length, but tables whose masks rely on an earlier table name are always listed.
+ */
 const STORED_TABLES_MAX = 200
-/** A table that has this share of another's column names may be a copy of it. */
+/** If a table has at least this fraction of another table's column names, it is suspected to be a copy of it. */
 const COPY_SHARE_MIN = 0.75
 /** Patterns for the names of the table copies that online schema change tools create. Group 1 is the original name. */
 const COPY_NAMES: readonly RegExp[] = [
@@ -36,19 +39,25 @@ type Layout = readonly [hidden: readonly string[], readableCount: number]
 export class HiddenColumns {
   readonly #rules: ColumnRules
   readonly #warn: (message: string) => void
-  /** The names under which each table has had masked or excluded columns, by its OID or else its current name. */
+  /**
+   * For each table, its current and earlier names for which the config masks or excludes columns. The map's key is the
+   * table's OID in PostgreSQL, and its current name in MySQL.
+   */
   #names = new Map<string, readonly string[]>()
   /** Each table's masked or excluded columns, stored in the offset so that a restart detects if one was renamed. */
   #layouts = new Map<string, Layout>()
   /** The last known columns of each table that has masked or excluded ones, by table name. */
   readonly #tables = new Map<string, { columns: string[]; hidden: string[] }>()
-  /** The tables with masked or excluded columns that were seen since the task started. Others may be dropped ones. */
+  /**
+   * The tables with masked or excluded columns that have existed since the task started. If the source offset cannot
+   * list all tables, these take priority over tables known only from the stored offset, which may have been dropped.
+   */
   readonly #seen = new Set<string>()
   /** The renamed tables in which a column is masked or excluded only by a pattern for an earlier table name. */
   readonly #renamed = new Set<string>()
   /**
-   * How many tables with masked or excluded columns in the stored offset are not yet checked for a rename. New source
-   * offsets must keep listing them all.
+   * How many tables with masked or excluded columns the task restored from its source offset, or 0 once it has checked
+   * them for renames. Until that check, new offsets may list this many tables even if that exceeds the usual limit.
    */
   #uncheckedCount = 0
   #fields: OffsetFields | undefined
@@ -113,7 +122,8 @@ export class HiddenColumns {
   rename(previous: TableId, table: TableId & Partial<TableOutline>): void {
     if (!this.#rules.hidesColumns) return
     const names = [qualifiedName(previous), ...(this.#names.get(identify(previous)) ?? [])]
-    // The list of masked columns also stays with the old table name, which an online schema change gives to its copy.
+    // The old table name keeps its list of masked columns too. An online schema change tool next renames its altered
+    // copy to that name, and the list then reveals if the copy has renamed a masked column.
     const layout = this.#layouts.get(identify(previous))
     if (layout && !this.#layouts.has(identify(table))) this.#layouts.set(identify(table), layout)
     this.#names.delete(identify(previous))
@@ -168,7 +178,10 @@ export class HiddenColumns {
     return origins
   }
 
-  /** Remembers a table's masked or excluded columns, and returns them qualified with each name the table has had. */
+  /**
+   * Remembers which columns of a table are masked or excluded. Returns them as `schema.table.column`, under the table's
+   * current name and under each name that it was renamed or copied from.
+   */
   #record(table: TableOutline): string[] {
     const name = qualifiedName(table)
     const names = [...new Set([name, ...this.#listOrigins(table)])]
@@ -201,7 +214,10 @@ export class HiddenColumns {
     this.#fields = undefined
   }
 
-  /** Lists masked or excluded columns that may have been renamed: they are gone, and readable ones were added. */
+  /**
+   * Lists a table's masked or excluded columns that seem to have been renamed, which would expose their values: they no
+   * longer exist, and the table has more unmasked columns than before.
+   */
   #listReplaced(table: TableOutline): string[] {
     const layout = this.#layouts.get(identify(table))
     if (layout === undefined) return []

@@ -2,16 +2,25 @@ import { DataError, type OffsetFields } from '@samsa/connect/api'
 
 const FIELD = 'samsa_incomplete_tables'
 const DDL_FIELD = 'samsa_changed_tables'
-/** Replaces table names in the warning that database changes did not reach Kafka, until the next initial snapshot. */
+/**
+ * Used as the table name in the warning that database changes did not reach Kafka, if the affected tables are unknown
+ * or too many. An initial snapshot clears this entry, but a snapshot of a single table does not.
+ */
 export const ANY_TABLE = 'some tables'
-/** Every source offset lists the tables whose topics lack some database changes, so their number is limited. */
+/** The most tables that a source offset names as having changes that never reached Kafka. It keeps offsets small. */
 const STORED_TABLES_MAX = 100
-/** Limits the text on why database changes did not reach Kafka: a task's status cuts warnings at 1,000 characters. */
+/**
+ * The warning that database changes did not reach Kafka uses about this many characters to list tables and causes. A
+ * task's status truncates warnings at 1,000 characters, and the advice that follows the list must still fit.
+ */
 const CAUSES_CHARS_MAX = 600
 const TABLE_CAUSES_MAX = 3
 const CAUSE_SEPARATOR = '; also, '
 const SHOWN_NAMES_MAX = 10
-/** A task's status keeps ten warnings, so the warning that topics lack changes is repeated after this many others. */
+/**
+ * A task's status shows only its ten latest warnings. The warning that database changes did not reach Kafka must stay
+ * visible, so it is issued again each time that this many other warnings have followed it.
+ */
 const OTHER_WARNINGS_MAX = 8
 
 type Entry = readonly [table: string, cause: string, isBeingRead?: boolean]
@@ -24,7 +33,10 @@ type Entry = readonly [table: string, cause: string, isBeingRead?: boolean]
 export class IncompleteTables {
   readonly #warn: (message: string) => void
   readonly #missed = new Map<string, Entry>()
-  /** The tables that DDL dropped, renamed or rewrote. Their topics may still be right, so the warning is mild. */
+  /**
+   * The captured tables that DDL dropped, renamed or rewrote without change events. They get a separate warning from
+   * tables known to have missed changes, because their topics may still be correct, as after VACUUM FULL.
+   */
   readonly #changed = new Map<string, Entry>()
   /** For each table, the reasons already reported why its changes did not reach Kafka, so that each warns only once. */
   readonly #causes = new Map<string, Set<string>>()
@@ -70,7 +82,10 @@ export class IncompleteTables {
     }
   }
 
-  /** Records DDL that gave no change events in the source offset, so that the task warns of it after a restart too. */
+  /**
+   * Records that DDL changed a table without producing change events. This is stored in the source offset, so that a
+   * restarted task still warns that the table's topic may differ from its rows.
+   */
   rememberDdl(table: string, change: 'dropped' | 'renamed' | 'rewritten'): void {
     this.#changed.delete(table)
     this.#changed.set(table, [table, change])

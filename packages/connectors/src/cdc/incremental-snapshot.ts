@@ -41,8 +41,8 @@ export interface ChunkSource {
   /** Returns the table's highest key, at which its incremental snapshot ends, or undefined if it has no rows. */
   readLastKey(query: ChunkQuery): Promise<ChunkKey | undefined>
   /**
-   * Reads `limit` rows in key order, with keys above `after` and up to `last`. The key need not be unique, so it also
-   * reads the rows that share the key of the last one.
+   * Reads one chunk of an incremental snapshot: `limit` rows in key order, with `after` < key <= `last`. The key need
+   * not be unique, so the chunk also gets all further rows that have the same key as its final row.
    */
   readChunk(
     query: ChunkQuery,
@@ -197,8 +197,8 @@ export class IncrementalSnapshot {
 
   async #readChunk({ table: name, filter, surrogateKey }: Request): Promise<void> {
     const { config } = this.#context
-    // A finished snapshot clears a table's earlier warnings about lost data. Its start is recorded before the table's
-    // definition is read, so that warnings raised by that read stay.
+    // A completed snapshot clears the warnings about a table's missing data that were raised before it began. Reading
+    // the table's definition can warn that the snapshot itself will lack data, so the start is recorded first.
     if (this.#position.last === undefined)
       this.#events.incomplete.beginSnapshot(name, filter === undefined)
     const table = await this.#source.describe(name)
@@ -228,7 +228,8 @@ export class IncrementalSnapshot {
     this.#events.observer = (changed, key, event, row) => {
       if (changed.name !== name) return
       if (event.op === 't') return rows.clear()
-      // The snapshot chunk may have been read before or after this change, so both versions of the row are looked up.
+      // Without a key, a buffered snapshot row is identified by all its values. The snapshot may have read the row
+      // before or after the streamed change, so both the old and the new values are tried.
       const held = [event.before, event.after]
         .map((version) => version && rows.get(identify(key, version)))
         .find((each) => each?.length)
@@ -277,7 +278,10 @@ export class IncrementalSnapshot {
   }
 }
 
-/** Drops a buffered snapshot row that a change event supersedes. If the event lacks values, updates the row instead. */
+/**
+ * Drops a buffered row of an incremental snapshot, because a streamed change event supersedes it. If the event lacks
+ * some columns, such as unchanged TOAST values, the row is kept to supply them, and gets the event's other values.
+ */
 function applyChange(held: HeldRow[], event: Envelope, unavailable: readonly string[]): void {
   if (unavailable.length === 0) held.shift()
   else {

@@ -42,7 +42,7 @@ export function struct(
   }
 }
 
-/** Builds the schema of an event's `source`: the fields of all databases, followed by the given ones. */
+/** Builds the schema of a change event's `source`: Debezium's common fields, then the database-specific `fields`. */
 export function buildSourceSchema(
   connector: string,
   fields: Readonly<Record<string, Schema>>,

@@ -8,7 +8,10 @@ const OFFSET = 'samsa_signal_offset'
 const POLL_MS = 1000
 const RETRY_MS = 5000
 
-/** Extracts the signal topic's position from a source offset. A new snapshot keeps it, so that no signal runs twice. */
+/**
+ * Returns the field of a source offset that holds the next offset to read in Debezium's signal topic. A new initial
+ * snapshot copies the field into its own source offsets, so that old signals do not run again.
+ */
 export function keepSignalOffset(offset: OffsetFields | undefined): OffsetFields {
   const next = offset?.[OFFSET]
   return next === undefined ? {} : { [OFFSET]: next }

@@ -22,7 +22,10 @@ export class SnapshotEvents {
     this.#buildSource = buildSource
   }
 
-  /** Emits the previous snapshot row and holds this one back, so the caller must not reuse its array. */
+  /**
+   * Adds a row to the initial snapshot. Its event is emitted only once it is known whether it is the table's last row,
+   * so the caller must not modify or reuse `row`.
+   */
   add(out: ConnectRecord[], table: CapturedTable, row: Row): void {
     if (table === this.#table) {
       this.#events.read(out, table, this.#row, this.#source)

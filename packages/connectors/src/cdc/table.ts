@@ -14,7 +14,10 @@ export interface Table extends TableId {
   readonly primaryKey: readonly string[]
   /** The columns of each DEFERRABLE unique constraint, which is checked only after a statement or transaction. */
   readonly deferrableKeys?: readonly (readonly string[])[]
-  /** Tables with the same rows, such as a partition's parents. Their column masks and filters apply here too. */
+  /**
+   * Other tables that contain this table's rows, such as the parents of a table partition. Column masks and column
+   * filters that are configured for them also apply to this table.
+   */
   readonly aliases?: readonly TableId[]
 }
 
@@ -29,7 +32,10 @@ export interface Column {
   readonly comment?: string | undefined
   /** Whether the column's values are strings, so that a mask can replace them with asterisks or a hash. */
   readonly isText?: boolean | undefined
-  /** Overrides the filler that a change event gets for this NOT NULL column if the old row lacks its value. */
+  /**
+   * The value that a change event gets for a NOT NULL column that the database did not log, as in the `before` of a
+   * delete. If undefined, the value is derived from the column's Connect schema.
+   */
   readonly empty?: Value | undefined
   /** The placeholder that change events get if the database's log lacks the column's value, as with TOAST. */
   readonly unavailable?: Value | undefined

@@ -155,7 +155,10 @@ export async function readAivenSettings({
   }
 }
 
-/** Samsa never writes to `reporter.error.topic.name`, so it rejects a config that keeps skipped records only there. */
+/**
+ * Rejects an HTTP sink config that skips failed records and relies on Confluent's `reporter.error.topic.name` to keep
+ * them. Samsa does not write to that topic, so without a dead letter queue the records would be lost.
+ */
 function checkErrorReporter(properties: Properties, skipsRejected: boolean): void {
   const key = 'reporter.error.topic.name'
   const dropsRecords = isTolerant(properties)

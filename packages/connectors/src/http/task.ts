@@ -11,9 +11,15 @@ import { isTolerant } from '../sinks/records.ts'
 import { isUnavailable, Sender } from './sender.ts'
 import type { HttpSettings } from './settings.ts'
 
-/** The longest backoff inside the sink task. Longer ones are left to the worker, which keeps polling meanwhile. */
+/**
+ * The longest retry backoff for which the HTTP sink sleeps. For a longer one it throws `RetriableError`, so that the
+ * Connect worker keeps polling its consumer and delivers the records again later.
+ */
 const SLEEP_MS_MAX = 3000
-/** The HTTP sink returns from one `write` after this time, well before the default of `max.poll.interval.ms`. */
+/**
+ * If sending the records of one poll takes longer than this, the HTTP sink throws `RetriableError`, so that its
+ * consumer polls again well within the default `max.poll.interval.ms`.
+ */
 const WRITE_MS_MAX = 60_000
 const RETRY_AFTER_MS_MAX = 3_600_000
 const SHOWN_RESPONSE_CHARS_MAX = 200
@@ -142,7 +148,10 @@ export class HttpTask implements SinkTask {
     this.#reject(batch.items[0]!.record, new DataError(text ? `${reason}: ${text}` : reason))
   }
 
-  /** Halves a rejected batch to find the bad records. The halves get retries only after a 5xx, which may pass. */
+  /**
+   * Splits a batch that the HTTP server rejected into two requests, to isolate the bad records. They may be retried
+   * only if the status was 5xx, because such an error can be temporary.
+   */
   #split(batch: Batch, status: number): void {
     const middle = batch.items.length >> 1
     const retriesLeft = status >= 500 ? this.#settings.retriesMax : 0

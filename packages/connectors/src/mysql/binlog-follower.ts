@@ -12,7 +12,10 @@ import { type HistoryRecord, INCLUDES_OWN_GTID, type RecoveredHistory } from './
 import { checkLoggedDml, reportLostRows } from './lost-rows.ts'
 import { type Position, readPosition, toOffset } from './position.ts'
 
-/** The offset field that counts a transaction's rows events so far. Debezium's `event` varies with `include.query`. */
+/**
+ * The source offset field that counts the binlog rows events read in the current transaction, which a restarted task
+ * skips. Debezium's `event` field is not reliable for that, because its count changes with `include.query`.
+ */
 const ROWS_EVENTS = 'samsa_rows_events'
 const MAPPED_TABLES_MAX = 10_000
 
@@ -48,16 +51,23 @@ export class BinlogFollower {
   readonly signals: Signal[] = []
   /** Captured tables without a known definition. The caller tries to fetch it before the next binlog event. */
   readonly undefinedTables: TableName[] = []
-  /** The captured tables whose definitions `TableMonitor` must compare with the server's, and those changed by DDL. */
+  /** The captured tables whose definitions in the schema history have yet to be compared with SHOW CREATE TABLE. */
   readonly unchecked: Map<string, TableName> = new Map()
+  /** The captured tables changed by DDL, for which earlier results of SHOW CREATE TABLE must be discarded. */
   readonly altered: Set<string> = new Set()
   readonly #tableIds = new Map<string, number>()
   readonly #capture: Capture
   readonly #recovered: RecoveredHistory | undefined
   readonly #tables = new Map<number, MappedTable>()
-  /** Prepared XA transactions without captured rows, whose rollback is harmless. */
+  /**
+   * The IDs of prepared XA transactions that changed no captured table. They produced no change events, so a later XA
+   * ROLLBACK leaves nothing wrong in Kafka.
+   */
   readonly #harmlessXids = new Set<string>()
-  /** The source offset at which the task resumed. It is cleared once the first transaction has been read. */
+  /**
+   * The source offset from which the task resumed, used to skip the binlog events that it had already emitted. Only the
+   * first transaction can have such events, so the offset is cleared after it.
+   */
   #stored: OffsetFields | undefined
   #gtids: GtidSet | undefined
   /** The binlog position to resume at: the start of the current transaction, or else the end of the last event. */

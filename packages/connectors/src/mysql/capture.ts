@@ -45,7 +45,7 @@ export interface Statement {
   readonly session: Session
 }
 
-/** Where in the binlog an event is from. */
+/** The binlog position, time and transaction that a MySQL change event reports in its `source` field. */
 export interface Origin {
   readonly snapshot: string
   readonly micros: number
@@ -71,7 +71,10 @@ export function readLists(config: MySqlConfig): string[] {
   return keys.map((key) => config[`${key}.list`] ?? '')
 }
 
-/** Compiles the database and table filters from the result of `readLists`. Throws `ConfigError` for invalid ones. */
+/**
+ * Compiles the MySQL connector's filters. `lists` holds the values of `database.include.list`, `database.exclude.list`,
+ * `table.include.list` and `table.exclude.list`, in that order. Throws `ConfigError` if one is invalid.
+ */
 export function compileLists(
   config: MySqlConfig,
   lists: readonly string[],
@@ -184,7 +187,10 @@ export class Capture {
     return { thread, database, session, sql }
   }
 
-  /** If a table is named like an online schema change's copy (`_orders_new`), returns the captured original. */
+  /**
+   * Online schema change tools alter a table such as `orders` by building a copy such as `_orders_new`. Given a name of
+   * that form, returns the original table if it is captured.
+   */
   findOriginal({ database, name: copy }: TableName): TableName | undefined {
     const [, name] = COPY_NAME.exec(copy) ?? []
     return name !== undefined && this.isCaptured({ database, name })
@@ -296,7 +302,8 @@ export class Capture {
         `${problem}\nIf the statement changes no column, set schema.history.internal.skip.unparseable.ddl=true. Otherwise exclude the table, or reset the connector's offsets to take a new snapshot.`,
       )
     })
-    // A table in a database that the schema history omits is forgotten, because its default character set is unknown.
+    // If the schema history stores the DDL of neither a table nor its database, the table's definition is discarded. It
+    // could be wrong, because the database's default character set is unknown.
     for (const table of changes.flatMap(listChangedTables))
       if (!this.isTracked(table.database) && !this.isTracked(table.database, table.name))
         this.catalog.forget(table)
@@ -307,7 +314,10 @@ export class Capture {
     )
   }
 
-  /** Returns schema history records for the tables that the last DDL built on (as with LIKE) but the history omits. */
+  /**
+   * DDL such as CREATE TABLE a LIKE b can depend on a table whose own DDL is not in the schema history. Returns history
+   * records that define such tables for the last statement, so that a restarted task can replay it.
+   */
   describeSources(position: Position): HistoryRecord[] {
     return [...this.catalog.sources.values()]
       .filter(([{ database, name }]) => !this.isTracked(database, name))

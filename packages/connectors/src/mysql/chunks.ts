@@ -73,7 +73,8 @@ export class BinlogChunks implements ChunkSource {
       for await (const { rows } of control.stream(sql)) payloads.push(...rows)
     } catch (error) {
       if (!(error instanceof ServerError) || error.errno !== ER_BAD_FIELD_ERROR) throw error
-      // If MySQL no longer has a column of the known definition, the binlog stream has yet to reach an ALTER TABLE.
+      // If the SELECT also fails without its WHERE clause, an ALTER TABLE has dropped or renamed a selected column. A
+      // retry can succeed once the connector has read that DDL from the binlog.
       await control.query(`${select} LIMIT 0`).catch(() => {
         throw new RetriableError(`${query.table.name} was altered during its incremental snapshot.`)
       })
@@ -109,7 +110,8 @@ export class BinlogChunks implements ChunkSource {
     } else if (signalTable === undefined) {
       throw new Error('without GTIDs it needs signal.data.collection')
     } else {
-      // MySQL commits in binlog order, so once this insert has committed, queries see all streamed transactions.
+      // A row is inserted into the signal table only to wait for its commit. MySQL commits in binlog order, so queries
+      // then see every transaction that the connector has already read from the binlog.
       const table = quoteName(...signalTable.replaceAll(/["`]/g, '').split('.'))
       await control.query(`INSERT INTO ${table} VALUES (UUID(), 'snapshot-window-open', NULL)`)
       return

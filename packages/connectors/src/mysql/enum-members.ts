@@ -30,7 +30,8 @@ export async function restoreMembers(
     if (wanted.length === 0) continue
     const name = quoteName(table.database, table.name)
     try {
-      // A recursive query casts rows to the types of its first SELECT, which turns ENUM or SET numbers into their text.
+      // Makes MySQL convert the numbers of ENUM or SET members to their text. A recursive query casts all rows to the
+      // types of its first SELECT, so that one selects the ENUM or SET column, and the second one the numbers.
       const rows = await connection.query(`WITH RECURSIVE samsa_members (i, v) AS (
         SELECT -100000, ${name}.${column} FROM (SELECT 1) samsa_row LEFT JOIN ${name} ON FALSE
         UNION ALL SELECT w.i, w.n FROM samsa_members m, (${wanted.join(' UNION ALL ')}) w WHERE m.i < 0

@@ -122,7 +122,7 @@ function parseRecord(value: Uint8Array, offset: number): HistoryRecord {
     if (typeof position['file'] === 'string')
       return { source: { ...source }, position, databaseName, ddl }
   } catch {
-    // A schema history record that cannot be parsed is reported by the error below, which names its offset.
+    // The parse error is replaced by one that names the record's offset in the schema history topic.
   }
   throw new Error(
     `the record at offset ${offset} is not a schema history record. Give the connector a topic of its own.`,

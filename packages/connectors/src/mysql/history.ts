@@ -33,8 +33,8 @@ export interface HistoryStore {
 export const INCLUDES_OWN_GTID = 'samsa_includes_own_gtid'
 
 /**
- * Marks a schema history record that is not DDL from the binlog, but a table's whole definition at a binlog position.
- * It is applied before the transaction that starts there.
+ * Marks a schema history record that the connector generated to store a table's whole definition, as opposed to DDL
+ * that it read from the binlog. The definition takes effect before the transaction at the record's binlog position.
  */
 export const IS_DEFINITION = 'samsa_definition'
 
@@ -46,7 +46,10 @@ export interface RecoveredHistory {
   readonly past: readonly HistoryRecord[]
   /** Whether the schema history already has a DDL statement that the task reads again after a restart. */
   isRecorded(before: Position, after: Position): boolean
-  /** Returns, once each, the schema history's table definitions that the binlog stream has now reached. */
+  /**
+   * Returns the table definitions in the schema history that take effect at or before the binlog position `at`, except
+   * for those that were already applied or returned.
+   */
   takeDefinitions(at: Position): HistoryRecord[]
   hasDefinitions(): boolean
 }
@@ -71,7 +74,8 @@ export function recoverHistory(
     if (record.source.server !== server || !record.ddl) continue
     const recorded = readPosition(record.position)
     if (record.position[IS_DEFINITION] === true) {
-      // A history record from before GTIDs were enabled counts as past: its binlog file may be another server's.
+      // If the source offset has GTIDs and a schema history record has none, the record is taken to be older. Their
+      // binlog file positions are not compared, because after a failover they are from different servers.
       const predatesGtids = !recorded.gtids && Boolean(position.gtids)
       const isBefore =
         predatesGtids ||

@@ -87,7 +87,8 @@ export function reportLostRows(capture: Capture, changes: readonly SchemaChange[
     if (change.type === 'DROP') {
       context.warn(`The table ${name} was dropped.`)
       incomplete.remove(name)
-      // Only the drop of a known table is remembered, because MySQL logs DROP TABLE IF EXISTS for a missing one too.
+      // MySQL logs DROP TABLE IF EXISTS even if there was no such table. So the warning about a dropped table is kept
+      // in the source offset only if the connector knew the table's definition.
       if (!change.wasUnknown) remember(table, 'dropped')
     } else if (change.type === 'TRUNCATE' && capture.catalog.tableOf(table) === undefined)
       incomplete.addMissed(name, 'the table was truncated while its definition was unknown')

@@ -183,7 +183,7 @@ export async function* dumpBinlog(
   try {
     for (;;) {
       const payloads = await connection.receive(SILENCE_MS_MAX)
-      // A server that shuts down ends the stream with an EOF packet, and then closes the connection.
+      // A MySQL server that shuts down ends the binlog stream with an EOF packet, and then closes the connection.
       if (payloads.at(-1)![0] === 0xfe) connection.close()
       yield payloads.flatMap((payload) => (payload[0] === 0 ? [decoder.decode(payload, 1)] : []))
     }

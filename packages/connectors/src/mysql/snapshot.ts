@@ -77,7 +77,8 @@ export async function* takeSnapshot(
     }
     const selected = tables.filter((table) => capture.rules.filter.isInSnapshot(toTableId(table)))
     const last = yield* readRows(capture, reader, readsRows ? selected : [], position)
-    // The snapshot's transaction blocks DDL, so it ends before the last batch, which the worker may be slow to take.
+    // The snapshot's open transaction blocks DDL on its tables. It is ended before the last batch is yielded, because
+    // the Connect worker may take a long time to request the next one.
     reader.close()
     const { incomplete } = capture.rules.events
     incomplete.report()

@@ -25,7 +25,10 @@ export class BinlogStream {
   readonly #chunks: BinlogChunks
   readonly #snapshot: IncrementalSnapshot
   readonly #signalTopic: SignalTopic
-  /** The binlog's end at task start. Incremental snapshots wait for it, since table definitions may be stale before. */
+  /**
+   * The end of the binlog when the task started. Incremental snapshots wait until the connector has read that far,
+   * because until then its table definitions may be older than the tables that a snapshot would query.
+   */
   #backlogEnd: Position | undefined
   #lastOffset = ''
   #idleOffsetDueMs = 0
@@ -101,7 +104,8 @@ export class BinlogStream {
     yield* this.#flush(false)
     if (this.#backlogEnd !== undefined && !this.#hasReached(this.#backlogEnd)) return
     this.#backlogEnd = undefined
-    // While the binlog does not grow, each snapshot chunk can be emitted at once, so the loop reads the next one.
+    // A chunk of an incremental snapshot is emitted once the connector has read the binlog up to the time of the
+    // chunk's query. On an idle database that is true at once, so many chunks can be read in a row.
     for (;;) {
       const { watermark } = this.#chunks
       if (watermark !== undefined) {
@@ -120,7 +124,8 @@ export class BinlogStream {
     const { position } = this.#follower
     const { flavor } = this.#capture.server
     if (compareInFiles(position, target) >= 0) return true
-    // GTID sets are compared too: MySQL skips transactions that the connector has, so the file position may lag.
+    // When streaming by GTID, MySQL does not send transactions that the connector already has. The binlog file position
+    // may then stay behind the target although nothing is left to read, so the GTID sets are compared too.
     if (!position.gtids || !target.gtids || !this.#follower.isBetweenTransactions) return false
     return parseGtidSet(flavor, position.gtids).contains(parseGtidSet(flavor, target.gtids))
   }

@@ -107,7 +107,8 @@ export class TableMonitor {
     for (const [name, table] of [...unchecked].slice(0, ROUND_TABLES_MAX)) {
       unchecked.delete(name)
       const shown = await this.#show(table)
-      // The table's parsed name is the map key: with lower_case_table_names=2, only that matches the names from DDL.
+      // The result is stored under the table name as the DDL parser returns it, because later DDL looks it up by that
+      // name. With lower_case_table_names=2, the name that was queried can differ in case.
       if (shown !== undefined && shown.problem === undefined)
         this.#shown.set(formatName(shown.table), shown)
       const problem = shown && (shown.problem ?? this.#findProblem(shown))
@@ -148,7 +149,8 @@ export class TableMonitor {
     if (!row?.[1]) return undefined
     const restored = await restoreMembers(capture.control, name, row[1])
     const [change] = capture.createCatalog().apply(restored.ddl, name.database)
-    // RENAME TABLE also renames views, so a view may wrongly be listed as a table whose changes did not reach Kafka.
+    // The name belongs to a view, which has no changes to miss. It may have got a warning about missed changes anyway,
+    // because the binlog's RENAME TABLE looks the same for a view as for a table.
     if (change === undefined) capture.rules.events.incomplete.remove(formatName(name))
     const isSequence = capture.catalog.tableOf(name)?.columns.length === 0
     return change?.type === 'CREATE' && !isSequence

@@ -13,8 +13,9 @@ export interface ListedTable extends TableId {
   readonly namespaceOid: number
   /** The table's `relfilenode`, which changes when the table is truncated or rewritten. */
   readonly fileOid: number
-  /** The IDs of the transactions that last attached the table to a parent, and changed its name, schema or owner. */
+  /** The ID of the transaction that attached the table to its parent table, or null if it has no parent. */
   readonly attachXid: string | null
+  /** The ID of the transaction that last changed the table's name, schema or owner. */
   readonly nameXid: string
   /** PostgreSQL's estimate of the table's row count. Negative if the table was never analyzed. */
   readonly rowEstimate: number
@@ -81,8 +82,9 @@ export async function listColumnNames(sql: Connection): Promise<TableOutline[]> 
 }
 
 /**
- * Whether a table has rows from before it was published, renamed or attached, which were thus never streamed. Without
- * `path`, any row counts. Old rows are stored first, so only the first thousand are checked.
+ * Whether a PostgreSQL table has rows that were never streamed, because they were written before it was published,
+ * renamed or attached as a partition. `path` identifies the catalog entries that date those events; without it, any row
+ * counts. Only the first 1,000 rows are checked, since the oldest rows are usually stored first.
  */
 export async function hasEarlierRows(
   { sql, serverVersion }: { readonly sql: Connection; readonly serverVersion: number },
@@ -113,12 +115,16 @@ export async function hasEarlierRows(
   } finally {
     await sql.query('ROLLBACK')
   }
-  // If the table is locked, gone or unreadable, it is assumed to have missed rows unless it was captured from creation.
+  // The table is locked, gone or unreadable, so its rows cannot be checked. It is assumed to have rows that were never
+  // streamed, unless it has been published under its current name ever since it was created.
   const creation = `SELECT age(xmin) AS age, -4294967296 AS command FROM pg_attribute WHERE attrelid = ${table.oid} AND attnum = -1`
   return (await sql.query(`SELECT FROM (${creation}) r WHERE ${condition}`)).length > 0
 }
 
-/** Whether queries see these transactions yet. PostgreSQL streams a commit before other sessions can see it. */
+/**
+ * Whether queries see the changes of all transactions in `txIds`. PostgreSQL can send a commit to the replication
+ * stream before it is visible to other sessions.
+ */
 export async function areVisible(sql: Connection, txIds: readonly number[]): Promise<boolean> {
   const [snapshot] = await sql.query('SELECT txid_current_snapshot() AS text')
   const [, next = 0, ...running] = snapshot!

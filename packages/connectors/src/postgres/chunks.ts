@@ -45,7 +45,7 @@ export class PostgresChunks implements ChunkSource {
     const { sql, filter } = this.#task
     const tables = await listTables(sql)
     const published = (await readPublication(this.#task))?.tables ?? {}
-    // Forgets the table cached by the previous snapshot, which may since have been renamed or repartitioned.
+    // The table of the previous incremental snapshot must be looked up again: it may have a new name or partitions.
     this.#table = undefined
     return listSnapshotTables(filter, tables, ({ oid }) => oid in published).filter(
       (table) => !filter.isSignalTable(table),

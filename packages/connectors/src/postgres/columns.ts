@@ -139,7 +139,8 @@ function parseDefault(
   )
   const text = isCall ? computed : (literal ?? expression)
   if (text === undefined || (computed === undefined && type.labels === null)) return undefined
-  // The date and time parsers do not validate, so a column's default is parsed only if it is a literal of such a type.
+  // A date or time column's default is parsed only if it is a literal such as '2020-01-01'::date. The parsers do not
+  // validate their input, so another expression would give a wrong value instead of an error.
   if (/^(date|time)/.test(typeName) && !isCall && !/^'[^']*'::(date|time)/.test(expression))
     return undefined
   try {
@@ -157,7 +158,10 @@ function parseDefault(
   }
 }
 
-/** Returns what stands for an unchanged TOAST value. `given` is the value of `unavailable.value.placeholder`. */
+/**
+ * Converts the configured `unavailable.value.placeholder` to a column's type, or returns undefined if the type cannot
+ * hold it. Change events carry the result in place of an unchanged TOAST value, which PostgreSQL does not log.
+ */
 export function buildPlaceholder(given: string, type: string, schema: Schema): Value | undefined {
   const bytes = given.startsWith('hex:') ? Buffer.from(given.slice(4), 'hex') : Buffer.from(given)
   const text = bytes.toString()

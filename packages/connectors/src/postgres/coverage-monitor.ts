@@ -33,8 +33,9 @@ interface Known {
   readonly fileOid: number
   readonly isUnpublished?: true
   /**
-   * For how many more catalog checks a new `relfilenode` is explained by a streamed TRUNCATE, and so gets no warning.
-   * It starts at two, because the first check may have read the catalog before the TRUNCATE.
+   * A table's new `relfilenode` normally raises a warning that it was rewritten without change events. A TRUNCATE in
+   * the replication stream also changes it, and so suppresses the warning for this many polls of PostgreSQL's catalog.
+   * The count starts at two, because the first poll may have read the catalog before the TRUNCATE.
    */
   readonly excused: number
 }
@@ -57,7 +58,10 @@ export class CoverageMonitor {
   #blocked: ReadonlyMap<string, string> = new Map()
   #dueMs = 0
   #isHurried = true
-  /** Table partitions seen in the replication stream but not yet in PostgreSQL's catalog, with their parents' names. */
+  /**
+   * The table partitions that have streamed rows but were absent when PostgreSQL's catalog was last polled. Maps each
+   * partition's OID to the name of the parent table whose topic got the rows.
+   */
   readonly #newPartitions = new Map<number, string>()
   readonly #truncated = new Set<number>()
 
@@ -108,7 +112,8 @@ export class CoverageMonitor {
   }
 
   #hashState(): string {
-    // The hash of the captured tables omits unpublished ones, since a restarted task cannot tell which it had tracked.
+    // A restarted task must compute the same hash of the captured tables from PostgreSQL's catalog alone. Tables
+    // outside the publication are omitted, because the catalog does not show which of them were published earlier.
     const published = [...this.#known!].filter(([, known]) => !known.isUnpublished)
     return hashValues(published.map(([oid, { name, version }]) => [oid, name, version]))
   }
@@ -135,7 +140,10 @@ export class CoverageMonitor {
     this.#isHurried = false
   }
 
-  /** Warns that a table's topic lacks changes if its rows are now streamed under another name, or not captured. */
+  /**
+   * Checks that a streamed row change goes to the same topic as when PostgreSQL's catalog was last polled. If not, as
+   * after a table rename, warns that the earlier topic misses changes. `name` is undefined for an uncaptured table.
+   */
   recordChange(oid: number, name: string | undefined): void {
     if (this.#knownLists !== this.#lists) return
     for (const [each, known] of this.#known ?? [])
@@ -150,7 +158,10 @@ export class CoverageMonitor {
     if (this.#known?.has(oid) !== true) this.#newPartitions.set(oid, name)
   }
 
-  /** Warns of table partitions added and removed between two reads of PostgreSQL's catalog: no deletes were emitted. */
+  /**
+   * Warns if a table partition streamed rows, but was dropped or detached before any poll of PostgreSQL's catalog saw
+   * it. Its rows have left the parent table, but the topic got no delete events for them.
+   */
   async #checkNewPartitions(): Promise<void> {
     for (const [oid, name] of this.#newPartitions) {
       if (!this.#known!.has(oid)) {
@@ -177,7 +188,8 @@ export class CoverageMonitor {
     // A large catalog is read less often, so that reading it takes about a twentieth of the time.
     const intervalMs = Math.min(INTERVAL_MS_MAX, 20 * (performance.now() - startMs))
     this.#dueMs = performance.now() + Math.max(INTERVAL_MS_MIN, intervalMs)
-    // A table that PostgreSQL streams again stays in the task's warning until the gap in its topic has been recorded.
+    // Tables are only added here to the warning that PostgreSQL does not stream their changes. One that is streamed
+    // again is removed later, by `#compare`, which also records that its topic missed changes in the meantime.
     this.#blocked = new Map([...this.#blocked, ...coverage.problems])
     this.#task.events.incomplete.setBlocked(this.#blocked)
     return coverage
@@ -199,7 +211,7 @@ export class CoverageMonitor {
         )
       return
     }
-    // A new table is tracked only once the publication includes it, because until then its topic has got nothing.
+    // A table that has never been in the publication is not checked for missed changes until it is added to it.
     const current = routes.filter(({ chain, published }) => published || before.has(chain[0]!.oid))
     const targets = new Map(
       current.map(({ chain, target }) => [chain[0]!.oid, qualifiedName(target)]),

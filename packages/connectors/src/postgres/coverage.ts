@@ -9,8 +9,9 @@ import type { Task } from './task.ts'
 export interface CoveredRoute extends Route {
   /** Why PostgreSQL does not stream some or all changes of the table, such as a row filter in the publication. */
   readonly problem: string | undefined
-  /** The OIDs of the table, the parents through which it is captured or published, and its publication entry. */
+  /** The OIDs of a table or partition and of its parents, up to the highest by which it is captured or published. */
   readonly pathOids: readonly number[]
+  /** The OID of the row in `pg_publication_rel` or `pg_publication_namespace` that publishes the table. */
   readonly entryOid: number
   /** A hash of the catalog row versions that publish the table. It differs after a change, even one that was undone. */
   readonly version: string
@@ -52,7 +53,8 @@ function coverRoute(
 ): CoveredRoute {
   const { chain, target, published } = route
   const lowest = publication?.isViaRoot && published ? chain.indexOf(published) : 0
-  // If several publication entries cover a table, the oldest is tracked, so that adding another raises no warning.
+  // A publication can include a table several times: by name, by schema, or through a parent table. Only the oldest
+  // entry is watched for changes, so that adding another does not raise a false warning about missed rows.
   const [entry] = chain
     .flatMap((table, at) => [
       { at, oid: publication?.tableEntries[table.oid], nameXid: '' },

@@ -11,11 +11,14 @@ const KEYS_CHARS_MAX = 4 << 20
  */
 export class DeferredKeys {
   readonly #incomplete: IncompleteTables
-  /** The keys that rows got in this transaction. Undefined if they are unknown, after a restart or too many keys. */
+  /**
+   * The DEFERRABLE key values that inserts and updates have assigned in the current database transaction. Undefined if
+   * there were too many to keep, or if the task restarted in the middle of the transaction.
+   */
   #taken: Set<string> | undefined
   #chars = 0
 
-  /** `isResumed` is whether an earlier run of the task read the start of the transaction. */
+  /** `isResumed` is true if the task restarted inside the database transaction, and has not seen its first changes. */
   constructor(incomplete: IncompleteTables, isResumed: boolean) {
     this.#incomplete = incomplete
     this.#taken = isResumed ? undefined : new Set()

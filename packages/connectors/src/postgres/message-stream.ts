@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import { explainError, type Connection } from './connection.ts'
 
-/** The socket is not read while this much is queued, unless a single message is larger. */
+/** Reading from PostgreSQL's socket pauses at this many buffered bytes, unless a single message needs more. */
 const QUEUED_BYTES_MAX = 1 << 20
 const HEADER_BYTES = 5
 const ERROR_RESPONSE = 0x45

@@ -4,7 +4,10 @@ import { DataError, type OffsetFields } from '@samsa/connect/api'
 export interface Position {
   /** Every transaction whose commit record starts before this LSN has been read. */
   commitLsn: number
-  /** The LSN of the last change read, or else `commitLsn`. It can be below that, because transactions interleave. */
+  /**
+   * The LSN of the last row change read or, between transactions, the position of the last commit. A change's LSN can
+   * be lower than the previous commit's, because transactions interleave in the WAL but are streamed in commit order.
+   */
   lsn: number
   /** How many changes at the current LSN have been read. COPY logs many rows under one LSN. */
   count: number

@@ -26,7 +26,10 @@ interface CapturedRelation {
 
 export interface PgoutputListener {
   onBegin(txId: number): void
-  /** Called for a table's first change after its Relation message. `name` is the table whose topic gets the rows. */
+  /**
+   * Called for a table's first change after pgoutput has described the table in a Relation message. `name` is the table
+   * whose topic gets the change, which may be a partition's parent, or undefined if the table is not captured.
+   */
   onChange(oid: number, name: string | undefined): void
   /** Called when rows of a partition go to the topic of the partitioned table `name`. */
   onPartition(oid: number, name: string): void
@@ -41,7 +44,7 @@ export interface PgoutputListener {
 export class PgoutputReader {
   /** The change events decoded so far. The caller takes them by replacing this array. */
   records: ConnectRecord[] = []
-  /** Whether the replication stream has reached the LSN at which a snapshot takes over. The caller must then stop. */
+  /** Whether the replication slot has been read up to the LSN of a new snapshot, so the caller must stop streaming. */
   isAtEnd = false
   readonly #task: Task
   readonly #stream: MessageStream
@@ -52,7 +55,10 @@ export class PgoutputReader {
   readonly #relations = new Map<number, CapturedRelation | null>()
   /** The OIDs of the tables that have had no row change since pgoutput sent their Relation message. */
   readonly #unchanged = new Set<number>()
-  /** The latest Relation message since the last row change. It can reveal which table partition the next row is in. */
+  /**
+   * pgoutput's latest Relation message, until the next row change. With `publish_via_partition_root`, a change names
+   * only the root table, so this message is the only sign of which table partition holds the row.
+   */
   #described: Relation | undefined
   /** Builds the `source` field of the current transaction's change events. Undefined between transactions. */
   #source: SourceBuilder | undefined

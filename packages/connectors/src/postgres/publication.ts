@@ -57,7 +57,8 @@ export async function preparePublication(
   const statement = await planPublication(task, existing, all)
   if (statement !== undefined) {
     await sql.query(statement).catch((error: Error) => {
-      // A duplicate error means that another connector has just made the same change to the publication, so retry.
+      // duplicate_object and unique_violation mean that another connector has just made the same change to the
+      // publication. A retry will find that change already made.
       if (['42710', '23505'].includes(sqlStateOf(error) ?? ''))
         throw new RetriableError(error.message, { cause: error })
       if (sqlStateOf(error) !== '42501') throw error

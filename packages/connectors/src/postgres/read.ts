@@ -162,7 +162,8 @@ async function* capture(
     task.events.incomplete.restore(offset?.fields)
     if (offset !== undefined && plan.isSlotAhead) {
       fields = { ...fields, ...keepCoverage(offset.fields) }
-      // Unlike Debezium, Samsa confirms only stored LSNs. If the slot is further ahead, another reader took changes.
+      // Unlike Debezium, Samsa advances the replication slot only to LSNs of committed source offsets. So if the slot
+      // is ahead of an offset that Samsa stored, another client advanced it, and the changes between are lost.
       if (offset.history !== undefined && config['offset.mismatch.strategy'] !== 'trust_slot')
         task.events.incomplete.addMissed(
           ANY_TABLE,

@@ -31,7 +31,7 @@ export interface StreamStart {
   readonly position: Position
   /** The stored source offset, from which incremental snapshots and transaction metadata resume. */
   readonly fields: OffsetFields
-  /** The LSN at which streaming stops because a snapshot takes over, or Infinity to stream forever. */
+  /** The LSN at which streaming stops: that of a new snapshot if the slot is drained before it, or else Infinity. */
   readonly endLsn: number
   /** Whether the task goes on if PostgreSQL skips changes that were made before the publication existed. */
   readonly acceptsNoPublication: boolean
@@ -202,7 +202,8 @@ class Replication {
     this.#reader.advance(this.#receivedLsn)
     // Skips the server's clock in the keepalive message.
     stream.at += 8
-    // The keepalive reply has no flushed LSN, because PostgreSQL would delay its shutdown until that LSN caught up.
+    // The reply to a keepalive reports 0 as its flushed LSN. With the real one, a PostgreSQL server that is shutting
+    // down would wait until the connector had confirmed all the WAL that it was sent.
     if (stream.readByte() === 1) this.#sendStatus(0, false)
   }
 

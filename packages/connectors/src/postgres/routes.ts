@@ -11,9 +11,9 @@ import { quoteName } from './connection.ts'
 export interface Route {
   /** A table or leaf partition, followed by the partitioned tables above it, nearest first. */
   readonly chain: readonly ListedTable[]
-  /** The table whose topic gets the rows: the one that stores them, or a partitioned table above it. */
+  /** The captured table whose topic gets a table's changes: that table itself or, for a partition, maybe a parent. */
   readonly target: ListedTable
-  /** The table or partitioned ancestor under whose name the publication reports the changes, if it does. */
+  /** The table or parent table under whose name pgoutput sends the changes. Undefined if they are not published. */
   readonly published: ListedTable | undefined
 }
 

@@ -115,7 +115,10 @@ export class TableDecoder {
     }
   }
 
-  /** The table's schemas with nullable key columns, for a delete without them: a filler could be another row's key. */
+  /**
+   * The table's event schemas with optional key columns, for a delete whose key PostgreSQL did not log. A required
+   * column would be filled with a value such as 0, and a sink could then delete the row that really has that key.
+   */
   get withOptionalKey(): CapturedTable {
     if (this.#withOptionalKey !== undefined) return this.#withOptionalKey
     const { table, keyColumns } = this.captured

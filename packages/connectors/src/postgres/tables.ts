@@ -43,7 +43,7 @@ export class Tables {
     { table: CatalogTable; signature: string; decoder: TableDecoder }
   >()
   readonly #reported = new Set<string>()
-  /** By table name, why a snapshot of the table lacks rows or columns, such as row-level security. */
+  /** For each table name, the reasons why its snapshots lack rows or columns, such as row-level security. */
   readonly #snapshotLosses = new Map<string, string[]>()
   #awaitedTxId: number | undefined
   #moneyScale: number | undefined
@@ -76,7 +76,10 @@ export class Tables {
     return decoder
   }
 
-  /** An initial snapshot rereads the tables, so this clears warnings of lost changes, except for unreadable data. */
+  /**
+   * Clears the warnings that database changes did not reach Kafka, because an initial snapshot reads the tables again.
+   * Warnings about data that the snapshot lacks too, such as rows hidden by row-level security, are kept.
+   */
   resetIncomplete(): void {
     const { incomplete } = this.#events
     incomplete.clear()
@@ -149,7 +152,10 @@ export class Tables {
     return decoder
   }
 
-  /** Waits until queries see a streamed transaction, which may have attached this table to a captured one. */
+  /**
+   * Waits until a transaction from the replication stream is visible to catalog queries. It may have made `relation` a
+   * partition of a captured table, which an earlier query would not show.
+   */
   async #waitUntilVisible(sql: Connection, relation: Relation, txId: number): Promise<void> {
     if (txId === this.#awaitedTxId || this.#filter.isExcluded(relation)) return
     this.#awaitedTxId = txId

@@ -11,7 +11,7 @@ export interface Layout {
   readonly usesWallclock: boolean
   timeOf(record: SinkRecord, nowMs: number): number
   directoryOf(record: SinkRecord, timeMs: number): string
-  /** Returns the key of the S3 object whose first record is the given one. */
+  /** Returns the key for a new S3 object, which is named after the topic, partition and offset of its first record. */
   keyOf(directory: string, record: SinkRecord): string
   /** Returns when `rotate.schedule.interval.ms` next closes the open S3 objects, or Infinity if it is not set. */
   nextRotationMs(nowMs: number): number
@@ -51,7 +51,8 @@ export function compileLayout(config: S3Config, extension: string): Layout {
     directoryOf: (record, timeMs) =>
       prefix + escapeName(record.topic) + delimiter + partition(record, timeMs),
     keyOf(directory, { origin }) {
-      // Object keys have the topic from before any transform, so they stay unique if topics share a directory.
+      // An S3 object is named after the topic that its records were consumed from. A transform may give several topics
+      // one name, and with that name, objects with the same partition and offset would overwrite each other.
       const offset = String(origin.offset).padStart(config['filename.offset.zero.pad.width'], '0')
       const key =
         directory + delimiter + [origin.topic, origin.partition, offset].join(plus) + extension

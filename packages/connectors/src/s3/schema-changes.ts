@@ -4,7 +4,10 @@ import type { S3Config } from './keys.table.ts'
 
 type Fits = (given: Schema | undefined, current: Schema | undefined) => boolean
 
-/** Numeric types, each of which can be widened to those after it. An int64 may be a bigint, so it is never a float. */
+/**
+ * In each list, a numeric Connect type can be widened to any type after it. An int64 is not widened to a floating-point
+ * type, because its values may be JavaScript bigints.
+ */
 const PROMOTIONS: readonly (readonly string[])[] = [
   ['int8', 'int16', 'int32', 'int64'],
   ['int8', 'int16', 'int32', 'float32', 'float64'],

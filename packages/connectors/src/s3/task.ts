@@ -25,7 +25,7 @@ const CONCURRENT_UPLOADS_MAX = 8
 interface Span {
   readonly firstOffset: number
   readonly firstTimeMs: number
-  /** The wall-clock time at which rotation closes these S3 objects, or Infinity. */
+  /** When the S3 sink's time-based rotation closes the partition's open objects, in wall-clock time, or Infinity. */
   readonly endsAtMs: number
   /** The S3 objects that are not uploaded yet, by directory. */
   readonly objects: Map<string, OpenObject>
@@ -79,7 +79,8 @@ export class S3Task implements SinkTask {
       const state = this.#partitions.get(idOf(record.origin))!
       if (record.origin.offset < state.nextOffset) {
         if (this.#isRepeating) continue
-        // An offset that goes back outside a retry means a truncated or recreated partition, so new S3 objects begin.
+        // The record's offset was consumed before, although this is not a retry, so the Kafka partition was truncated
+        // or recreated. The open S3 objects are closed, and the record starts a new one.
         seal(state)
       }
       state.nextOffset = record.origin.offset + 1
@@ -179,7 +180,8 @@ export class S3Task implements SinkTask {
     await this.#uploadSealed()
     await this.#uploadParts(config['s3.part.size'])
     if (this.#countExcessBytes() <= 0) return
-    // If the buffer is full, smaller multipart parts are tried first: they free memory without closing an object early.
+    // `samsa.s3.buffer.bytes` is exceeded. First upload multipart parts smaller than `s3.part.size` to free memory.
+    // Closing S3 objects early is the last resort, because a crash could then duplicate records.
     await this.#uploadParts(PART_BYTES_MIN)
     let excessBytes = this.#countExcessBytes()
     if (excessBytes <= 0) return

@@ -1,7 +1,7 @@
 import { ConfigError } from '@samsa/connect/api'
 import { BoundedCache } from '@samsa/serde'
 
-/** Time zones change their UTC offsets only at quarter hours, so one lookup is cached for each. */
+/** A time zone's UTC offset is looked up once per quarter of an hour, because it never changes within one. */
 const STEP_MS = 15 * 60_000
 const CACHED_STEPS_MAX = 10_000
 

@@ -43,7 +43,7 @@ export function printLines(lines: readonly object[]): void {
 
 export interface Run {
   readonly seqnos: readonly number[]
-  /** How many sequence numbers the task has produced between its start and this batch. */
+  /** How many sequence numbers the task has produced since it started, not counting those in this batch. */
   readonly before: number
   readonly offsets: readonly SourceOffset[]
 }

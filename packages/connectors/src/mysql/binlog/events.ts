@@ -43,7 +43,10 @@ export interface BinlogEvent {
   readonly type: number
   readonly seconds: number
   readonly serverId: number
-  /** The event's start and end in its binlog file. Both are 0 if the server created it only for this connection. */
+  /**
+   * The event's start and end position in its binlog file. Both are 0 for an artificial event, which the server sends
+   * to a replica but which is not in the file.
+   */
   readonly start: number
   readonly end: number
   readonly flags: number

@@ -2,7 +2,7 @@ import { BinlogError } from './cursor.ts'
 
 export type Flavor = 'mysql' | 'mariadb'
 
-/** The transactions that have been read, in the text form of the server's `gtid_executed` or `gtid_binlog_pos`. */
+/** A set of MySQL or MariaDB transaction IDs (GTIDs). It prints like `gtid_executed` or `gtid_binlog_pos`. */
 export interface GtidSet {
   add(gtid: string): void
   contains(other: GtidSet): boolean

@@ -4,7 +4,7 @@ import type { StoredColumn } from '../binlog/events.ts'
 
 export type CellReader = (cursor: Cursor) => Value
 
-/** Throws for a value that the column's schema cannot hold. */
+/** A callback that throws the error for a MySQL value that the column's Connect schema cannot represent. */
 export type Fail = (problem: string) => never
 
 /** Converts one MySQL column's values to Connect values, both from query results and from the binlog. */

@@ -68,7 +68,8 @@ export class TableReader {
       const watch = captured.key?.indexes.includes(at) ? watchKeyDates : watchValueDates
       codecs[at] = codecOf(column, config, watch(captured.name, column, events, config))
     }
-    // The binlog also has the excluded columns. They are decoded leniently, so that their values cannot fail the task.
+    // Binlog rows also contain the columns that change events omit, which must be decoded to reach the next column.
+    // They are decoded with the most tolerant settings, so that an unused value does not fail the task.
     const lenient: MySqlConfig = {
       ...config,
       'bigint.unsigned.handling.mode': 'precise',
@@ -191,7 +192,8 @@ function isText(column: ColumnDefinition): boolean {
 function describe(column: ColumnDefinition, codec: Codec): Column {
   const { name, typeName, length, scale, comment, isOptional } = column
   const schema = { ...codec.schema, isOptional, defaultValue: convertDefault(column, codec) }
-  // Masks apply to all string types but times, because leaving a JSON, ENUM or UUID column readable would leak it.
+  // `column.mask.*` treats every column with a string schema as text, except for dates and times. Otherwise the values
+  // of a masked JSON, ENUM or UUID column could stay readable.
   const isMaskable = schema.type === 'string' && !schema.name?.startsWith('io.debezium.time.')
   return { name, schema, typeName, length, scale, comment, isText: isMaskable }
 }

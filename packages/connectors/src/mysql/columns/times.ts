@@ -43,7 +43,7 @@ function readDigits(bytes: Buffer, start: number, count: number, end: number): n
   return value
 }
 
-/** Parses `YYYY-MM-DD hh:mm:ss.ffffff`, or a start of it. */
+/** Returns a parser for MySQL's `YYYY-MM-DD hh:mm:ss.ffffff`, in which the time or the fraction may be absent. */
 function parseWith(convert: FromParts): Codec['fromResult'] {
   return (bytes, start, end) => {
     const read = (at: number, count: number) => readDigits(bytes, start + at, count, end)

@@ -6,7 +6,10 @@ import { DdlError, tokenize, Tokens } from './tokens.ts'
 interface TableChange {
   readonly table: TableName
   readonly previous?: TableName | undefined
-  /** A DDL clause that adds or removes rows without binlog rows events, such as DROP PARTITION, and its tables. */
+  /**
+   * Set if the DDL adds or removes table rows that the binlog has no events for, as DROP PARTITION does. It names the
+   * responsible clause and the affected tables.
+   */
   readonly unlogged?: { readonly clause: string; readonly tables: readonly TableName[] } | undefined
 }
 
@@ -21,7 +24,7 @@ export type SchemaChange =
 type TableSchemaChange =
   | (TableChange & { readonly type: 'DROP' | 'TRUNCATE'; readonly wasUnknown?: boolean })
   | (TableChange & { readonly type: 'CREATE' | 'ALTER'; readonly table: TableDefinition })
-  /** The DDL's result is unknown, because it builds on a table without a known definition, or renames a view. */
+  /** The table's new definition is unknown: the DDL depends on a table with no known definition, or renames a view. */
   | (TableChange & { readonly type: 'UNKNOWN' })
   /** The DDL could not be parsed or applied. The table keeps its definition, if it had one. */
   | (TableChange & { readonly type: 'FAILED'; readonly reason: string })
@@ -61,7 +64,7 @@ export class Catalog {
   readonly #databaseCharsets = new Map<string, string>()
   readonly #ignoresCase: boolean
   #serverCharset: string
-  /** The default database of the statement that is being applied. */
+  /** The database to which unqualified table names in the current DDL statement belong, as selected with USE. */
   #database = ''
   #session: Session = {}
 
@@ -151,7 +154,10 @@ export class Catalog {
     ]
   }
 
-  /** Defines a MariaDB sequence as a table without columns, so that the binlog rows with its state are skipped. */
+  /**
+   * Handles MariaDB's CREATE SEQUENCE. The binlog reports a sequence's progress as row changes of a table, so the
+   * sequence is registered as a table without columns, whose rows are skipped.
+   */
   #createSequence(tokens: Tokens): SchemaChange[] {
     tokens.accept('IF NOT EXISTS')
     this.#put(this.#emptyTable(this.#parseName(tokens)))

@@ -13,8 +13,8 @@ export interface Index {
 type NewIndex = Omit<Index, 'name'> & { readonly name: string | undefined }
 
 /**
- * Collects what one statement does to the indexes of a table. Only unique ones can be a record's key, but the others
- * decide which name the server gives to an unnamed index.
+ * Collects the index changes of one CREATE or ALTER TABLE. Only a unique index can supply the Kafka record key. Other
+ * indexes are tracked too, because MySQL avoids their names when it generates a name for an unnamed index.
  */
 export class IndexEditor {
   readonly #added: NewIndex[] = []

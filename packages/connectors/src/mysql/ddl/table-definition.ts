@@ -177,7 +177,8 @@ export class TableEditor {
     const mayBeMissing = tokens.accept('IF EXISTS')
     const name = verb === 'MODIFY' ? (tokens.peek()?.text ?? '') : tokens.name()
     const old = this.#find(name)
-    // If CHANGE or MODIFY names a column that is gone, MariaDB applies it to one that the same ALTER TABLE adds.
+    // In MariaDB, CHANGE or MODIFY can refer to a column that the same ALTER TABLE adds, if the table has no older
+    // column of that name or the statement drops it.
     const newName = verb === 'MODIFY' || verb === 'CHANGE' ? tokens.peek()?.text : undefined
     const added = this.#edits.findIndex((edit) => isSameName(newName, edit.column.name))
     if (verb === 'ALTER') {

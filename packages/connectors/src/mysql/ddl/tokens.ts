@@ -162,7 +162,7 @@ export class Tokens {
     return new Tokens(this.next().items!).splitRest()
   }
 
-  /** Consumes the remaining tokens, and splits them at commas. */
+  /** Consumes the remaining SQL tokens, and returns a cursor for each comma-separated part. */
   splitRest(): Tokens[] {
     const parts: Token[][] = [[]]
     while (this.hasMore()) {

@@ -37,7 +37,10 @@ const READ_TRAITS = `SELECT VERSION(), @@character_set_database, @@lower_case_ta
     WHERE collation_name IN ('utf8mb4_0900_bin', 'utf8mb4_nopad_bin'))`
 const COMMENT_LOCK = "'samsa.table.comment'"
 
-/** Maps MySQL's column type codes to result types. A second entry is the wider type for an UNSIGNED column. */
+/**
+ * Maps MySQL's column type codes to the types that the JDBC source reads them as. If there are two types, the second is
+ * for an UNSIGNED column, whose values need more bits.
+ */
 const resultTypes: Readonly<Record<number, readonly [ResultType, ResultType?]>> = {
   1: ['int8', 'int16'],
   2: ['int16', 'int32'],

@@ -8,7 +8,10 @@ const COM_STMT_SEND_LONG_DATA = 0x18
 const COM_STMT_CLOSE = 0x19
 const TYPE = { double: 5, null: 6, integer: 8, decimal: 246, blob: 252, text: 253 }
 const UNSIGNED = 0x8000
-/** Longer parameters are sent ahead with COM_STMT_SEND_LONG_DATA, because a MySQL packet holds less than 16 MB. */
+/**
+ * A prepared statement's parameter above this length is sent separately with COM_STMT_SEND_LONG_DATA, because the
+ * COM_STMT_EXECUTE packet holds less than 16 MB.
+ */
 const INLINE_LENGTH_MAX = 1 << 16
 const PART_BYTES_MAX = 1 << 20
 

@@ -3,7 +3,7 @@ import { CYCLE_SECONDS } from '../../cdc/modes.ts'
 import type { Dialect } from './jdbc-url.ts'
 
 export const DAY_SECONDS = 86_400
-/** Time zones change their UTC offsets only at quarter hours, so a lookup is reused within one. */
+/** A time zone's UTC offset is looked up once per quarter of an hour, because it never changes within one. */
 const OFFSET_STEP_SECONDS = 900
 
 /** Converts between UTC and a time zone's local time, both counted in seconds since 1970. */

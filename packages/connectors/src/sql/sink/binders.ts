@@ -50,7 +50,8 @@ function bindLogical(column: BoundColumn, schema: Schema): Binder | undefined {
   }
   const needsName = isTime ? schema.type.startsWith('int') : isBits && schema.type === 'bytes'
   if (!needsName || !isProtobufScalar(schema)) return undefined
-  // Times and bits whose logical type Protobuf has lost are rejected: MySQL would store 1,000 microseconds as 00:10:00.
+  // ProtobufConverter drops the logical type that gives a time's unit or a bit string's byte order, so such a value is
+  // rejected. Sent as a plain number, a time of 1,000 microseconds would be stored by MySQL as 00:10:00.
   return () => {
     throw new RangeError(
       `Protobuf does not say how to read its ${schema.type} as ${type}. Use AvroConverter or JsonConverter, or for a time set time.precision.mode=connect in the source`,

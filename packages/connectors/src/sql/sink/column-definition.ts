@@ -114,7 +114,8 @@ function chooseKeyType({ dialect, settings, keys }: Target, type: string): strin
   if (type.endsWith('blob')) return 'varbinary(255)'
   if (!type.endsWith('text') && type !== 'json') return type
   const count = (kind: RegExp) => keys.filter(({ schema }) => kind.test(schema.type)).length
-  // Text columns share what is left of MySQL's key length: a binary column counts as 64 characters, a number as two.
+  // MySQL limits the total length of a primary key. Each binary key column takes the space of 64 characters and each
+  // number that of two. The rest is divided equally among the key's text columns.
   const free = MYSQL_KEY_LENGTH_MAX - 64 * count(/bytes/) - 2 * count(/int|float|boolean/)
   const share = Math.floor(free / count(/string|array|map|struct/))
   return `varchar(${Math.min(share, settings.flavor === 'debezium' ? 255 : 256)})`
@@ -129,7 +130,8 @@ function readCount(schema: Schema, parameter: string): number {
 function chooseDecimal({ mySql, settings }: Target, schema: Schema): string {
   const scale = readCount(schema, 'scale')
   const precision = readCount(schema, 'connect.decimal.precision') || 38
-  // A decimal's precision is kept only with a scale from 0 to that precision. Otherwise it is not the digit count.
+  // A decimal's scale can be negative or exceed its precision, as in PostgreSQL's numeric(2,-3). Its values then need
+  // more digits than the precision says, so the new column does not copy that precision.
   const isRegular = Number(schema.parameters?.['scale']) >= 0 && scale <= precision
   const keepsPrecision = settings.flavor === 'debezium' && isRegular
   if (mySql === undefined) return keepsPrecision ? `decimal(${precision},${scale})` : 'decimal'
@@ -147,7 +149,8 @@ function chooseDebeziumType(dialect: Dialect, schema: Schema, isKey: boolean): s
   const isEnum = schema.name === 'io.debezium.data.Enum'
   if (dialect === 'mysql' && allowed && (isEnum || schema.name === 'io.debezium.data.EnumSet')) {
     const values = allowed.split(/(?<!\\),/).map((value) => value.replaceAll('\\,', ','))
-    // No ENUM or SET is created for values that MySQL could mangle: outer spaces, emoji, or digits read as a position.
+    // The column is not created as ENUM or SET if MySQL could alter one of the allowed values: it trims spaces, may
+    // replace emoji, and can take a value such as '2' for the index of a member.
     if (
       values.some((value) => /^ | $|^\d+$|[\u{10000}-\u{10ffff}]/u.test(value)) ||
       new Set(values).size < values.length

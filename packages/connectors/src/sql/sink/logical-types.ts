@@ -20,7 +20,10 @@ export function logicalNameOf(schema: Schema): string {
   return structNames.get(`${name.slice(name.lastIndexOf('.') + 1)} ${fields}`) ?? name
 }
 
-/** Whether the field may have had a logical type such as Debezium's MicroTime, for which Protobuf has no name. */
+/**
+ * Whether a field comes from ProtobufConverter and has no logical type. It may have had one at the source, such as
+ * Debezium's MicroTime, because Protobuf does not preserve those.
+ */
 export function isProtobufScalar({ name, parameters }: Schema): boolean {
   return name === undefined && parameters?.['io.confluent.connect.protobuf.Tag'] !== undefined
 }

@@ -21,7 +21,7 @@ export function isNumberType(type: string): boolean {
   return [INTEGER_TYPE, DECIMAL_TYPE, SINGLE_TYPE, DOUBLE_TYPE].some((each) => each.test(type))
 }
 
-/** Whether a number survives being stored as floating point, that is, whether `float` prints as the value `exact`. */
+/** Whether `float`, the result of converting `exact` to floating point, still prints as the same decimal number. */
 export function keepsDigits(float: number, exact: Numeric): boolean {
   if (typeof exact === 'number' || !Number.isFinite(float)) return float === exact
   const [a, b] = [toDecimal(float), toDecimal(exact)]

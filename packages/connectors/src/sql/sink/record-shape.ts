@@ -32,7 +32,8 @@ export function readChange(settings: SinkSettings, record: SinkRecord): Change |
   if (value === null) {
     if (!settings.deletes && settings.flavor === 'confluent')
       throw new DataError('The record is a tombstone. Set delete.enabled=true, or filter it out.')
-    // A tombstone is skipped if the table or key comes from the record's value. The delete event before it has both.
+    // A tombstone has no value, so it is skipped if the sink takes the table name or primary key from record values.
+    // The row is still deleted, by the Debezium delete event that precedes the tombstone.
     const isAnonymous = settings.routesBySource || settings.keyMode === 'record_value'
     return settings.deletes && !isAnonymous ? { action: 'delete' } : undefined
   }

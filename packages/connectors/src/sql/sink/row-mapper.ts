@@ -45,7 +45,10 @@ export class RowMapper {
   readonly #slots: readonly Slot[]
   readonly #replacesNull: boolean
   readonly #whole: Statement
-  /** Returns the statement without the columns whose values are unavailable, given their indexes as in `2,5,`. */
+  /**
+   * Returns an SQL statement that omits the columns for which a record has `unavailable.value.placeholder`, so that
+   * they keep their stored values. `omitted` lists the indexes of those columns, as in `2,5,`.
+   */
   readonly #partial: (omitted: string) => Statement
 
   constructor(

@@ -31,14 +31,17 @@ export interface SinkSettings {
   readonly postgisSchema: string
   /** Whether the target table's name depends on a change event's `source`, as with `${source.table}`. */
   readonly routesBySource: boolean
-  /** The names of settings in Confluent's or Debezium's config, for use in error messages. */
+  /** How error messages name the JDBC sink's settings, whose config keys differ between Confluent and Debezium. */
   readonly names: Readonly<
     Record<'keyMode' | 'keyFields' | 'create' | 'evolve' | 'keepCase', string>
   >
   /** Whether the config names one table for all records. */
   readonly hasFixedTable: boolean
   tableOf(topic: string, source: Value | undefined): TableName
-  /** The table's name before the topic's dots are replaced. It reveals if two topics would collide in one table. */
+  /**
+   * Returns a record's table name without replacing the dots of its topic by underscores. This distinguishes topics
+   * such as `a.b` and `a_b`, so that the sink can detect that both would write to one table.
+   */
   requestedNameOf(topic: string, source: Value | undefined): TableName
   includesField(topic: string, field: string): boolean
 }

@@ -12,7 +12,10 @@ const COMMENT_START = 'Samsa Connect writes to this table as '
 const COMMENT_LINE = new RegExp(`^${COMMENT_START}(\\S+)$`, 'gm')
 const ADVICE = 'Give each its own table, for example with the RegexRouter transform.'
 
-/** The sink's table was dropped, or is used by another topic. An automatic restart of the task could hide that. */
+/**
+ * Thrown if a table of the JDBC sink was dropped, or if another topic already writes to it. The task must not restart
+ * automatically, because it could then recreate the table empty or mix two topics in it.
+ */
 export class TableConflictError extends Error {}
 
 export interface ChosenTable {
@@ -33,7 +36,10 @@ function isSameName(a: TableName, b: TableName): boolean {
   return a.toReversed().every((part, index) => part === (b.at(-1 - index) ?? part))
 }
 
-/** Fails the task if two topics map to one table. A `DataError` would let `errors.tolerance=all` skip a topic. */
+/**
+ * Fails the JDBC sink's task because two topics map to one table. The error is not a `DataError`, because with
+ * `errors.tolerance=all` every record of the second topic would then be skipped.
+ */
 function failCollision(
   session: Session,
   table: ChosenTable,
@@ -55,7 +61,10 @@ export class TableNames {
     this.#settings = settings
   }
 
-  /** Returns a record's target table. Throws if a different name has already led this task to the same table. */
+  /**
+   * Returns the table that a record is written to. Throws if two different names, such as those of the topics `a.b` and
+   * `a_b`, have resolved to the same table in this sink task.
+   */
   choose(session: Session, topic: string, source: Value | undefined): ChosenTable {
     const stored = this.#settings
       .tableOf(topic, source)
@@ -69,7 +78,11 @@ export class TableNames {
     return known
   }
 
-  /** Notes in a table's SQL comment which topic-derived name writes to it, if needed. Throws if another name does. */
+  /**
+   * Reserves a table against topics with similar names, such as `a.b` and `a_b`, by storing the unmodified name in the
+   * table's SQL comment. That is done only if the sink may create tables, or if the name was truncated or lower-cased.
+   * Throws if the comment already reserves the table for another name.
+   */
   async claim(session: Session, table: ChosenTable): Promise<void> {
     if (this.#claimed.has(table)) return
     const { requested, stored } = table
@@ -88,7 +101,8 @@ export class TableNames {
       }
       await session.updateComment(stored, addLine).catch((error: Error) => {
         if (error instanceof RetriableError) throw error
-        // The database user may lack the right to change table comments. That is an error only for a truncated name.
+        // The database user may lack the right to write the SQL comment that reserves a table for one topic. That is
+        // tolerated unless PostgreSQL truncated the table's name, which other long topic names could then share.
         if (isTruncated)
           throw new Error(
             `PostgreSQL truncates ${requested.join('.')} to ${session.quote(...stored)}, which other topics could share. Have the table's owner add the line '${line}' to its comment. ${error.message}`,
@@ -111,7 +125,10 @@ export class TableNames {
     return dialect === 'postgres' ? truncateName(folded) : folded
   }
 
-  /** Reads from a table's SQL comment which topic-derived name writes to it, ignoring leftovers of a rename or copy. */
+  /**
+   * Returns the name, usually a topic's, for which a JDBC sink has reserved the table in its SQL comment. A name that
+   * does not resolve to this table is ignored, because the comment survives when a table is renamed or copied.
+   */
   #findOwner(session: Session, { stored }: ChosenTable, comment: string): TableName | undefined {
     const simplify = (name: TableName) =>
       name.map((part) => this.#toStored(session, part.toLowerCase().replaceAll('.', '_')))

@@ -18,7 +18,10 @@ const EXTENSION_TYPE = /^(hstore|ltree|citext|vector)\b|"geo\w+"/
 export class Tables {
   readonly #settings: SinkSettings
   readonly #names: TableNames
-  /** Caches each table's columns by its quoted name. Undefined marks a table that existed but must be read again. */
+  /**
+   * Caches each table's columns by the table's quoted name. An invalidated entry is set to undefined and not deleted,
+   * so that the sink still knows that the table existed.
+   */
   readonly #known = new Map<string, readonly TableColumn[] | undefined>()
   /** For each table, the names and types of the record fields at the time when its columns were last read. */
   readonly #shapes = new Map<string, string>()

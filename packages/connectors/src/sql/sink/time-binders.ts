@@ -10,7 +10,7 @@ import {
 import type { Binder, BoundColumn } from './bound-column.ts'
 import { timeUnits } from './column-types.table.ts'
 
-/** A timestamp or date beyond these limits is how change events encode PostgreSQL's `infinity`. */
+/** Debezium encodes PostgreSQL's `infinity` and `-infinity` as timestamps or dates beyond these magnitudes. */
 const INFINITE = 9_223_372_036_000_000_000n
 const INFINITE_DAYS = 2 ** 31 - 2
 

@@ -31,7 +31,10 @@ type Attempt = 'fast' | 'careful' | 'immediate'
 
 /** The JDBC sink's task. It writes each batch in record order, and in one transaction if its tables support that. */
 export class SqlWriter implements SinkTask {
-  /** Whether a failed write has stored nothing. False from when rows may be committed until the write succeeds. */
+  /**
+   * Whether the Connect worker may restart the task automatically if `write` throws, because no record of the batch was
+   * stored. It turns false as soon as rows may have been committed, and true again when the write succeeds.
+   */
   isAtomic: boolean = true
   readonly #context: SinkContext<unknown>
   readonly #settings: SinkSettings
@@ -197,7 +200,10 @@ export class SqlWriter implements SinkTask {
     this.#context.warn(message)
   }
 
-  /** Converts records to rows. Returns undefined to reload the tables if a value does not fit a cached column type. */
+  /**
+   * Converts sink records to table rows. If a value does not fit its column in the first attempt, returns undefined:
+   * the table may have been altered, so the caller reads its columns again and retries.
+   */
   async #map(
     session: Session,
     records: readonly SinkRecord[],
@@ -224,7 +230,10 @@ export class SqlWriter implements SinkTask {
     return mayBeStale ? undefined : rows
   }
 
-  /** Returns a record's cache key for its `RowMapper`. A delete event and its tombstone share one, and so a DELETE. */
+  /**
+   * Returns the key under which the `RowMapper` for a record's operation, schemas and topic is cached. A delete event
+   * and its tombstone get the same key, so that they can be batched into one DELETE statement.
+   */
   #shapeOf(record: SinkRecord, { action, rowSchema, source }: Change): string {
     const { keyMode, routesBySource } = this.#settings
     const usesRow = action === 'write' || keyMode === 'record_value'

@@ -18,7 +18,7 @@ import { findTrackedNames, type SourceTable, type TrackedNames } from './selecti
 import { Tracker } from './tracker.ts'
 
 interface Layout {
-  /** The query's columns as JSON. The Connect schema object is reused until they change. */
+  /** The column definitions of the query's result as JSON. If a poll finds others, the Connect schema is rebuilt. */
   readonly signature: string
   readonly schema: StructSchema
   readonly readers: readonly ColumnReader[]
@@ -71,7 +71,8 @@ export class TablePoller {
     const suffix = config['query.suffix']
     let sql = `${query}\n${suffix}`
     if (table || tracker) sql = `SELECT ${names} FROM ${from} ${clauses}\n${suffix}`
-    // A bulk query with ORDER BY only gets a warning: converting its FLOATs needs a subquery, which loses the order.
+    // MySQL sends only six digits of a FLOAT unless an outer SELECT converts it to a double. Wrapping the user's
+    // `query` in one would lose its ORDER BY, so such a query runs unchanged and the task warns of the lost digits.
     else if (/\border\s+by\b/i.test(sql))
       for (const { name } of floats)
         this.#reportChange(

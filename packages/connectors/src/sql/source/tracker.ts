@@ -75,7 +75,11 @@ export class Tracker {
     return `WHERE ${time} >= ${start} AND ${time} < ${end} AND (${time} > ${start} OR ${isAfterId}) ORDER BY ${time}, ${id}`
   }
 
-  /** Returns a poll's upper time bound, rounded down to the column's precision, as new rows can still get that time. */
+  /**
+   * Returns the exclusive upper bound for the timestamps that a poll selects: the database's time minus
+   * `timestamp.delay.interval.ms`, rounded down to the column's precision. For example, with whole seconds a poll at
+   * 12:00:00.5 must not read 12:00:00 yet, because later rows can still get that timestamp and would be skipped.
+   */
   async #findEnd(session: Session): Promise<string> {
     const now = await session.readClock()
     const delayMicros = this.#config['timestamp.delay.interval.ms'] * 1000
@@ -104,7 +108,10 @@ export class Tracker {
     return complete && this.#offsetOf(complete)
   }
 
-  /** Once a query in `mode=timestamp` has no more rows, returns its last row's offset, which was unsafe until then. */
+  /**
+   * In `mode=timestamp`, returns the source offset of a finished query's last row. It could not be stored earlier,
+   * because more rows with the same timestamp might have followed, and a restart would have skipped them.
+   */
   finish(): OffsetFields | undefined {
     return this.#incrementing === undefined && this.#last ? this.#offsetOf(this.#last) : undefined
   }
