@@ -46,25 +46,35 @@ export function builtInContextOf(context: ConnectorContext<unknown>): BuiltInCon
 
 /** Extra context for a built-in source task, such as MirrorMaker's, that needs each record's produce result. */
 export interface TrackingContext {
-  /** The config key of the first transform or converter that may change records. Without one, decoding is needless. */
+  /**
+   * The config key of the first transform or converter that may change records, such as `value.converter`. If it is
+   * undefined, the source can forward Kafka record batches without decoding them.
+   */
   readonly changedBy: string | undefined
   readonly isExactlyOnce: boolean
   /** Whether `errors.tolerance` is `all`. */
   readonly isTolerant: boolean
-  /** Shows in the task's status why it is waiting. Call it every second, because the cause expires. */
+  /**
+   * Shows in the task's status why the task is waiting. Call this method every second while the wait lasts, because the
+   * worker clears the message a few seconds after the last call.
+   */
   reportStall(cause: string): void
   /**
-   * Sets the function from which the worker takes the source's offsets: before each commit with exactly-once, and
-   * otherwise once a second and when `read` ends.
+   * Registers the callback that the worker calls to get the source offsets to store. With exactly-once, it is called
+   * before each transaction commit. Otherwise it is called once a second, and when the source's `read` ends.
    */
   setCheckpointer(take: () => TrackedCheckpoint): void
 }
 
-/** The source offsets that a task can store after its latest produce results, and records to write along with them. */
+/**
+ * The source offsets that are safe to store, given what Kafka has acknowledged so far, and the connector's own
+ * bookkeeping records that must be written with them.
+ */
 export interface TrackedCheckpoint {
   /**
    * Records for the connector's own internal topic, such as MirrorMaker's mappings of source to target offsets. They
-   * bypass the converters, and are written in the source offsets' transaction, or else before those are stored.
+   * bypass the converters. With exactly-once, they are written in the same transaction as the source offsets. Otherwise
+   * they are written before the source offsets are stored.
    */
   readonly records: readonly ProducerRecord[]
   readonly offsets: readonly SourceOffset[]
@@ -72,15 +82,22 @@ export interface TrackedCheckpoint {
   onWritten(): void
 }
 
-/** A batch whose source is notified of failed writes too, so that it can store the offsets of the written part. */
+/**
+ * A batch of source records for which the worker reports all produce results to the connector, including failures. If
+ * Kafka accepts only some of the records, the connector can still advance its source offsets past those.
+ */
 export interface TrackedBatch extends SourceBatch {
   /** Encoded Kafka record batches to produce in place of `records`, bypassing transforms and converters. */
   readonly raw: readonly RawBatch[]
-  /** The size of the buffers that stay in memory until the batch is acknowledged. It may far exceed the batch's. */
+  /**
+   * The size of the buffers that cannot be freed until Kafka acknowledges the batch. It can far exceed the size of the
+   * batch, whose records may be small slices of a large Fetch response.
+   */
   readonly heldBytes: number
   /**
-   * Gives the source a batch's produce results, in batch order and before any commit. Records that never reached the
-   * producer have no result. An error that is not tolerated fails the task; this method may throw a better one.
+   * Reports a batch's produce results to the source connector, in batch order and before its offsets are committed.
+   * Records that never reached the producer have no result. A produce error that `errors.tolerance` does not cover
+   * fails the task. The callback may throw to fail the task with a more helpful error instead.
    */
   readonly onSent: (
     ranges: readonly SentRange[],

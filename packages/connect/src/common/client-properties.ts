@@ -5,7 +5,7 @@ import { withPrefix } from './properties.ts'
 
 export const clientKinds: readonly ClientKind[] = ['admin', 'producer', 'consumer']
 
-/** A task waits for Kafka for as long as it takes, because giving up would lose or reorder records. */
+/** A producer timeout that practically never expires, because giving up on a send would lose or reorder records. */
 const FOREVER_MS = String(2 ** 31 - 1)
 
 const defaults: Readonly<Record<ClientKind, Properties>> = {

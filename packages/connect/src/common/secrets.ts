@@ -7,7 +7,8 @@ const SECRET_KEY =
 
 /** Patterns for secrets inside a config value. In each match, the one capturing group that matched is the secret. */
 const embeddedSecrets: readonly RegExp[] = [
-  // Matches a URL's password. People leave `@` and `/` in it unescaped, but digits before a path are a port.
+  // Matches the password in `scheme://user:password@host`, even with an unescaped `@` or `/`. Digits after the colon,
+  // as in `://host:8080/a@b`, are taken as a port and do not match.
   /:\/\/[^/\s:[]{0,200}:(?!\d{1,5}[/,;?])([^\s/]{1,500}|[^\s:]{1,500}?)@/g,
   // Matches an access token in place of a URL's user and password, as in `https://TOKEN@host`.
   /https?:\/\/([^/\s:@]{1,500})@/g,
@@ -42,7 +43,8 @@ export function findEmbeddedSecrets(name: string, value: string): readonly strin
 }
 
 function findHeaderSecrets(headers: string): readonly string[] {
-  // With a custom `header.separator`, a harmless HTTP header's value includes later headers, which may be secret.
+  // HTTP headers that are joined by a custom `header.separator` match as one, as in `Accept: a; X-Key: b`. So even in a
+  // harmless header's value, any text after a colon counts as a secret.
   return [...headers.matchAll(HEADER)].flatMap(([, name, text]) =>
     PUBLIC_HEADER.test(name!) ? text!.split(':').slice(1) : [text!],
   )

@@ -80,7 +80,8 @@ function createEncoder(options: JsonWriterOptions, hasEnvelope: boolean): Conver
     write: compileJsonWriter(schema, options),
   }))
 
-  // Records share one buffer, as Node.js does not pool those above 4 KiB, the usual case for a record with a schema.
+  // Encoded records are slices of a shared buffer, which saves an allocation for each. Node.js pools only buffers below
+  // 4 KiB, and a JSON record that includes its schema is usually larger.
   let slab = Buffer.alloc(0)
   let used = 0
   const join = (prefix: Buffer, text: string): Buffer => {
@@ -191,7 +192,7 @@ function requireEnvelope(json: Json): { readonly schema: Json; readonly payload:
     const { schema, payload } = json
     if (schema !== undefined && payload !== undefined) return { schema, payload }
   }
-  // Users search for the first words of this message, so they are those of Apache's converter.
+  // The error message starts like that of Apache's JsonConverter, because users search for those words.
   throw new DataError(
     'JsonConverter with schemas.enable requires "schema" and "payload" fields, and no others. ' +
       'To read plain JSON, set schemas.enable=false for the converter.',

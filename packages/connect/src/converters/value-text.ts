@@ -48,7 +48,10 @@ export function toDate(timeMs: number): Date {
   throw new DataError('The time is more than 270,000 years from 1970, and cannot be formatted.')
 }
 
-/** Connect's text for a time: a time of day, a date or both, depending on the value. */
+/**
+ * Formats milliseconds since 1970 in ISO 8601, as Kafka Connect does: only the time of day for a value within
+ * 1970-01-01, only the date for any other midnight in UTC, and otherwise both.
+ */
 export function formatTime(timeMs: number): string {
   const text = toDate(timeMs).toISOString()
   const dateEnd = text.indexOf('T')
@@ -89,7 +92,7 @@ function fieldsOf(value: Struct, schema: Schema & { type: 'struct' }): [string, 
   ])
 }
 
-/** Formats a value for StringConverter like Java's `toString`, except that bytes are base64, not an address. */
+/** Formats a value for StringConverter like Java's `toString`. Bytes become base64, not Java's `[B@1b6d3586`. */
 export function formatAsJava(value: Value, schema: Schema | undefined): string {
   const timeMs = timeMsOf(value, schema)
   if (timeMs !== undefined) {

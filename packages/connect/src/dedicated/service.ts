@@ -28,8 +28,9 @@ export interface DedicatedOptions extends PortOptions {
 }
 
 /**
- * Returns MirrorMaker's dedicated mode: a worker for each flow, which share the ports of one process. The service's
- * own settings describe only those ports. It fails once no flow is left that could start.
+ * Creates the service for MirrorMaker's dedicated mode, which runs one Connect worker for each replication flow
+ * (`source->target`). The workers share the process's HTTP ports, and the service's own settings configure only those
+ * ports. The service fails if the workers of all enabled flows have failed to start.
  */
 export function createDedicatedService(
   createHost: CreateHost,

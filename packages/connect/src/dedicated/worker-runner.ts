@@ -19,7 +19,10 @@ export interface DedicatedWorker {
   readonly properties: Properties
   /** The configs of the worker's connectors, each with a `name`. */
   readonly connectors: readonly Properties[]
-  /** Returns why the worker cannot start on a cluster of this size, if the cluster has none of its topics yet. */
+  /**
+   * Returns an error message if the Kafka cluster has too few brokers for the configured replication factors. Called
+   * only while the worker's config topic does not exist yet.
+   */
   findSizeProblem(brokersCount: number): string | undefined
 }
 
@@ -141,7 +144,8 @@ export class WorkerRunner {
           url === undefined
             ? `${hostName}/${this.name}/${random.uuid()}`
             : url.replace(/^\w+:\/\//, '') + this.name,
-        // Without REST, connectors and exactly-once tasks run on the leader, which stores task configs and fences.
+        // Without a REST server, other workers cannot ask the leader to store task configs or to fence zombie tasks.
+        // Connectors need the former and exactly-once tasks the latter, so both run on the leader itself.
         isPinned: ({ task }) =>
           url === undefined && (task === CONNECTOR || isExactlyOnceEnabled(properties)),
         checkCluster: (admin) => this.#checkCluster(admin),
@@ -151,7 +155,10 @@ export class WorkerRunner {
     })
   }
 
-  /** Checks the broker count against the replication factors on the first start only: later, one may just be down. */
+  /**
+   * Checks that the cluster has enough brokers for the configured replication factors. The check is skipped once the
+   * config topic exists, so that a broker that is temporarily down does not prevent a worker's restart.
+   */
   async #checkCluster(admin: Admin): Promise<void> {
     const topic = this.#context.settings.text('config.storage.topic')!
     if ((await admin.describeTopics([topic])).get(topic)?.ok === true) return
@@ -183,7 +190,7 @@ export class WorkerRunner {
         const name = config['name']!
         const stored = worker.config.connectors.get(name)
         if (isSameConfig(config, stored?.config)) return []
-        // The old tasks must not start, because they may copy topics that the new config leaves out.
+        // Clear a changed connector's stored task configs, because they may mirror topics that its new config excludes.
         return [
           configEntries.connector(name, config),
           ...(stored?.tasks.length ? configEntries.tasks(name, []) : []),

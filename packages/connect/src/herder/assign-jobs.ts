@@ -23,7 +23,7 @@ export interface AssignorInput {
 }
 
 export interface AssignorResult {
-  /** The connectors and tasks that each worker gains and loses, in the order in which the workers were given. */
+  /** The connectors and tasks that each worker gains and loses in a rebalance, in the order of the input's workers. */
   readonly changes: readonly {
     readonly assigned: readonly Job[]
     readonly revoked: readonly Job[]
@@ -80,7 +80,7 @@ export function assignJobs({
   }
 }
 
-/** Assigns connectors and tasks to workers, but gives those that `isPinned` accepts only to the leader. */
+/** Assigns connectors and tasks to workers. Pinned ones all go to the group's leader, and the rest are balanced. */
 export function assignWithPinned(
   input: AssignorInput,
   leader: number,
@@ -105,7 +105,10 @@ export function assignWithPinned(
   return { ...result, changes }
 }
 
-/** Removes and returns the connectors or tasks above each worker's even share. The fullest keep the remainder. */
+/**
+ * Removes and returns the connectors or tasks that each worker has above an even share. If the total does not divide
+ * evenly, the most loaded workers each keep one more, so that fewer are reassigned.
+ */
 function takeExcess(shares: readonly Job[][], freeCount: number): Job[] {
   const total = shares.reduce((sum, share) => sum + share.length, freeCount)
   return shares

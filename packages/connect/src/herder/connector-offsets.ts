@@ -54,7 +54,8 @@ async function awaitStopped({ leader, runners, worker }: Herder, name: string): 
         `Connectors must be in the STOPPED state before their offsets can be modified. This can be done for the specified connector by issuing a 'PUT' request to the '/connectors/${name}/stop' endpoint`,
       )
     }
-    // Offsets do not change during a rebalance, which can bring back a worker that dropped out or change the leader.
+    // Wait for a rebalance to end before altering a connector's offsets. It may change the leader, or bring back a
+    // worker that had dropped out of the group while running one of the connector's tasks.
     if (worker.group.isSettled && !worker.group.isRebalancing) break
     if (clock.monotonicMs() >= deadlineMs) throw new WrongWorkerError(undefined)
     await new Promise<void>((resolve) => void clock.setTimer(SETTLE_POLL_MS, resolve))

@@ -6,7 +6,7 @@ import type { Job } from '../storage/job.ts'
 export const protocolNames: readonly string[] = ['default', 'compatible', 'sessioned']
 
 export interface Assignment {
-  /** The leader was behind a member in the config topic, and has assigned nothing. */
+  /** Whether the leader assigned nothing, because another worker had read further in the config topic than it had. */
   readonly isFailed: boolean
   readonly leader: string
   readonly leaderUrl: string

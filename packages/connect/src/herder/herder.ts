@@ -29,7 +29,7 @@ export interface HerderOptions {
   /** Where other workers reach this one, such as `http://host:8083/`. */
   readonly url: string
   readonly send: SendToPeer
-  /** Whether the REST API has a login, which internal requests must not get around. */
+  /** Whether the REST API requires authentication. If so, requests between workers must always be signed. */
   readonly hasLogin: boolean
   readonly files: OffsetFiles | undefined
   readonly fetchHttps: FetchHttps | undefined
@@ -144,7 +144,8 @@ export class Herder {
   /** Reads the configs, offsets and statuses, retrying while Kafka is down, and resolves after joining the group. */
   async start(): Promise<void> {
     const { configLog, context, group, logger, offsets, statuses } = this.worker
-    // A retry skips the internal topics that are already being read, because their admin clients are closed.
+    // If the worker's startup is retried, it starts only the readers of internal topics that have not started yet. A
+    // reader cannot start twice, because it closes its admin client after a successful start.
     const pending = new Set([configLog, offsets.log, statuses.log])
     for (;;) {
       try {
@@ -246,12 +247,15 @@ export class Herder {
   }
 
   /**
-   * Corrects the status topic: deletes obsolete UNASSIGNED statuses, and rewrites deleted ones of any other state. If
-   * these overlapped, two clusters that share the topic by mistake would undo each other's writes without end.
+   * Corrects the status topic after a status has changed. The UNASSIGNED status of a removed connector or task is
+   * deleted. If the status of one that runs on this worker was deleted, it is written again, unless it is UNASSIGNED.
+   * No state is both deleted and rewritten here. Otherwise two Connect clusters that share a status topic by mistake
+   * would undo each other's writes forever.
    */
   #onStatusChange(job: Job): void {
     const state = this.worker.statuses.get(job)?.state
-    // A worker that dropped out of the group may report a removed task as UNASSIGNED after the last rebalance.
+    // The leader deletes the statuses of removed tasks after a rebalance. A worker that dropped out of the group may
+    // report such a task as UNASSIGNED later than that, so the status must be deleted again.
     if (state === 'UNASSIGNED') this.#deleteStatusIfObsolete(job)
     if (state !== undefined) return
     // The tombstone of an earlier connector or task with the same name can erase the status of the one running here.
@@ -260,13 +264,15 @@ export class Herder {
   }
 
   /**
-   * On the leader, deletes the status of a removed connector or task, since its worker may be gone. Unless the
-   * connector is deleted, a task's status stays until it has stopped: users wait for that to read the offsets.
+   * Deletes the status of a removed connector or task. The leader does this, because the worker that ran it may be
+   * gone. If the connector still exists, a task's status is kept until the task has stopped, because users take its
+   * disappearance as the sign that the connector's offsets are final.
    */
   #deleteStatusIfObsolete(job: Job): void {
     const { config, group, statuses } = this.worker
     if (!group.isLeader || this.#goalOf(job) !== undefined) return
-    // A standalone worker has no rebalance to prove that a task has stopped, so the local task is checked too.
+    // In distributed mode, a completed rebalance proves that removed tasks have stopped. A standalone worker has no
+    // rebalances, so also check that the task no longer runs on this worker.
     const hasStopped = group.isSettled && !this.runners.has(jobKey(job))
     if (hasStopped || !config.connectors.has(job.connector)) statuses.put(job, null)
   }

@@ -10,10 +10,10 @@ import { connectorOf, pluginOf, type Worker } from './worker.ts'
 
 const RETRY_MS = 250
 const RETRY_MS_MAX = 5000
-/** How often a task retries its zombie fencing request: enough to outlast the election of a new leader. */
+/** How many times a task tries to have the leader fence zombie tasks: enough to outlast a change of leader. */
 const FENCING_ATTEMPTS_MAX = 10
 
-/** Starts connectors and tasks in the plug-in host, and connects them to the stores and the leader. */
+/** Starts connectors and tasks, and handles their offset reads and writes and their requests to the group's leader. */
 export class Launcher {
   readonly #worker: Worker
   readonly #leader: Leader
@@ -48,7 +48,8 @@ export class Launcher {
     const { connector: name } = run.job
     const { config } = connectorOf(this.#worker, name)
     const resolved = await resolveConfig(config)
-    // Secrets must not reach the config topic, so the tasks get the placeholders back.
+    // Task configs are stored in the config topic, which must not hold resolved secrets. So values that a task config
+    // copies from the connector's config get their placeholders back, such as `${file:…}`.
     const restore = (task: Properties): Properties =>
       Object.fromEntries(
         Object.entries(task).map(([key, value]) => [

@@ -50,7 +50,10 @@ export class Leader {
     if (!isLeader || this.#isClosed) throw new WrongWorkerError(leaderUrl)
   }
 
-  /** Reads the config topic to its end, then writes the records that `decide` returns. Changes run one at a time. */
+  /**
+   * Reads the config topic to its end, then appends the records that the callback returns. Calls run one at a time, so
+   * each callback sees the result of all earlier changes.
+   */
   change(decide: () => readonly LogEntry[]): Promise<void> {
     return this.#queue.run(async () => {
       const { cluster, configLog, context } = this.#worker
@@ -96,7 +99,8 @@ export class Leader {
     await configLog.readToEnd()
     const connector = connectorOf(this.#worker, name)
     if (!connector.needsFencing || cluster === undefined) return
-    // All tasks request fencing at once and share one round. A second would fence the tasks that the first let start.
+    // A connector's tasks all request zombie fencing at about the same time, so the requests share one round of it. A
+    // second round would fence the producers of new tasks that started after the first round.
     const key = connector.generation
     const round =
       this.#rounds.get(key) ??
@@ -126,7 +130,8 @@ export class Leader {
     groupId: string,
   ): Promise<void> {
     const count = connector.tasks.length
-    // A single task fences its predecessor by itself, because both have the same transactional ID.
+    // If the connector had one task and still has one, the leader need not fence. The new task has the same
+    // transactional ID, so its InitProducerId request fences the old task.
     if (oldCount > 0 && !(oldCount === 1 && count === 1)) {
       const ids = Array.from({ length: oldCount }, (_, task) =>
         taskTransactionalIdOf(groupId, name, task),

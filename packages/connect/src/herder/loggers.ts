@@ -21,7 +21,10 @@ export interface LoggerLevel {
 
 export const isLevel = (level: string): boolean => levels.has(level)
 
-/** The worker's loggers under Apache's names. Other names can be set and listed, and have no effect. */
+/**
+ * The log levels behind `/admin/loggers`. The worker's loggers are named after Apache Kafka's Java packages. A level
+ * can also be set and listed for an unrelated logger name, but has no effect.
+ */
 export class Loggers {
   readonly runtime: Logger
   readonly storage: Logger

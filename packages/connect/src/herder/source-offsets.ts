@@ -6,7 +6,10 @@ import { openTopicLog } from '../storage/topic-log.ts'
 import { RequestError } from './request-error.ts'
 import { clientsOf, type Worker } from './worker.ts'
 
-/** One source connector's offsets: those in its own topic if it has one, on top of those in the worker's store. */
+/**
+ * Reads and writes one source connector's offsets. If the connector has its own offsets topic, an offset in that topic
+ * takes precedence over one in the worker's global offset store.
+ */
 export class SourceOffsets {
   readonly #name: string
   readonly #shared: OffsetStore
@@ -23,7 +26,8 @@ export class SourceOffsets {
     const { cluster, context, logger, offsets, properties } = worker
     const resolved = await worker.resolveConfig(config)
     const name = offsetsTopicOf(properties, resolved)
-    // An exactly-once task writes offsets in its transactions, and so to its producer's cluster even by default.
+    // An exactly-once task writes source offsets in the same transaction as its records. Its offsets topic must
+    // therefore be in its producer's Kafka cluster, even if the connector does not set `offsets.storage.topic`.
     const followsProducer =
       cluster?.exactlyOnce === 'enabled' || Boolean(resolved['offsets.storage.topic']?.trim())
     if (cluster === undefined || name === undefined || !followsProducer)
@@ -62,7 +66,8 @@ export class SourceOffsets {
 
   async write(offsets: readonly SourceOffset[]): Promise<void> {
     if (this.#own === undefined) return this.#shared.write(this.#name, offsets)
-    // Tombstones go to the worker's offsets topic first, or a failure in between would revive the old offset there.
+    // Delete offsets from the worker's global offsets topic before deleting them from the connector's own. Reads fall
+    // back to the global topic, so in the other order a failure between the writes would bring back an old offset.
     await this.#shared.write(
       this.#name,
       offsets.filter(({ offset }) => offset === null),
@@ -71,7 +76,10 @@ export class SourceOffsets {
     await this.copy(offsets.filter(({ offset }) => offset !== null))
   }
 
-  /** Copies offsets from the connector's own topic to the worker's, so that the connector can give up its topic. */
+  /**
+   * Copies source offsets that are stored in a connector's own offsets topic to the worker's global one, so that the
+   * connector keeps its position if it is later configured without its own topic.
+   */
   async copy(offsets: readonly SourceOffset[]): Promise<void> {
     if (this.#own !== undefined) await this.#shared.write(this.#name, offsets)
   }
@@ -85,7 +93,10 @@ export class SourceOffsets {
   }
 }
 
-/** Whether two clients use one cluster. Different addresses may be its listeners, so cluster IDs then decide. */
+/**
+ * Whether two clients connect to the same Kafka cluster. If their bootstrap servers differ, the cluster IDs are
+ * compared, because one cluster can have many addresses.
+ */
 async function isSameCluster(one: ClusterOptions, other: ClusterOptions): Promise<boolean> {
   if (JSON.stringify(one.bootstrap) === JSON.stringify(other.bootstrap)) return true
   const [oneId, otherId] = await Promise.all(

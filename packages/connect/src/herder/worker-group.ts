@@ -104,7 +104,10 @@ export class WorkerGroup implements Group {
     })
   }
 
-  /** A worker rejoins only after its old tasks have stopped, so a rebalance that revokes nothing proves they have. */
+  /**
+   * Whether all workers have stopped the connectors and tasks that were removed. A worker rejoins the group only after
+   * stopping what was revoked from it, so this holds once a rebalance after the removal has nothing left to revoke.
+   */
   get isSettled(): boolean {
     const isCurrent = this.#options.config.jobsOffset <= this.#configOffset
     return isCurrent && !this.#hasRevoked

@@ -36,7 +36,10 @@ export function gracefulTimeoutMsOf(worker: Properties): number {
   return workerNumberOf(worker, 'task.shutdown.graceful.timeout.ms', 5000)
 }
 
-/** Returns the options of a connector's clients, whose IDs end with `owner`. Rejects with `ConfigError`. */
+/**
+ * Returns the options of a connector's Kafka clients. `owner` names the connector or task in the default client IDs, as
+ * in `connector-producer-orders-0`. Rejects with `ConfigError`.
+ */
 export async function readConnectorClients(
   { worker, clients }: HostEnvironment,
   connector: Properties,

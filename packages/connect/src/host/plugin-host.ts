@@ -99,8 +99,8 @@ export interface TaskListener {
   /** Reads the connector's latest stored offset, from its own offsets topic or else from the worker's store. */
   readOffset(partition: OffsetFields): Promise<OffsetFields | undefined>
   /**
-   * Stores offsets. An exactly-once task has already written them in its transaction, so they are only copied to
-   * the worker's topic if the connector has a topic of its own.
+   * Stores a task's source offsets. An exactly-once task has already written them in its transaction. For such a task,
+   * this call only copies them to the worker's global offsets topic, if the connector has a separate one.
    */
   writeOffsets(offsets: readonly SourceOffset[]): Promise<void>
 }

@@ -7,7 +7,10 @@ import { DataError, RetriableError } from '../api/index.ts'
 /** Why a failed task must not restart by itself. */
 export type RestartBlocker = 'repeats-records' | 'bad-record'
 
-/** How often a running task may write the same records before it fails, as when a snapshot keeps starting over. */
+/**
+ * A task fails once it has written the same records this many times, for example because a database snapshot keeps
+ * starting over. This limits the number of duplicates.
+ */
 export const WRITES_PER_RECORD_MAX = 3
 
 /** The error that fails a task if a record cannot be processed, and `errors.tolerance` does not allow skipping it. */

@@ -68,7 +68,7 @@ class Findings {
     return problems.length === 0
   }
 
-  /** Records a validation error under the config key that it names, or else under `key`. */
+  /** Records a thrown error as a validation error of the config key `key`. A `ConfigError` keeps its own key. */
   addError(key: string, error: unknown): void {
     this.add({ key: error instanceof ConfigError ? error.key : key, message: messageOf(error) })
   }

@@ -12,7 +12,10 @@ export interface LoadedPlugins {
   readonly failures: readonly string[]
 }
 
-/** A stand-in for `import()`, which a script that runs from a V8 code cache must get from its launcher. */
+/**
+ * Loads a module like `import()`. A script that is loaded from a V8 code cache cannot use `import()` itself, so the
+ * script that launches it passes this function in.
+ */
 export type ImportModule = (url: string) => Promise<unknown>
 
 const SCRIPT = /(?<!\.(d|test|spec))\.[cm]?[jt]s$/

@@ -29,8 +29,9 @@ const HEAP_KEY = 'samsa.connector.heap.max.mb'
 const BLOCKED_KEY = 'samsa.connector.blocked.timeout.ms'
 const WATCH_INTERVAL_MS = 500
 /**
- * Node.js grants a thread 16 MB beyond its heap limit in which to end, and aborts the process if one garbage collection
- * promotes more. A collection promotes at most a third of the young generation.
+ * Limits V8's young generation, so that a plug-in thread that runs out of memory does not crash the whole process.
+ * Node.js lets a terminating thread exceed its heap limit by 16 MB, and aborts if a garbage collection moves more than
+ * that to the old generation. One collection moves at most a third of the young generation.
  */
 const YOUNG_GENERATION_MB_MAX = 24
 
@@ -115,7 +116,10 @@ export class Thread {
     throw new Error('The task has been stopped.')
   }
 
-  /** Ends a thread whose heartbeat stops. Counts checks, not time, so that a suspended process raises no alarm. */
+  /**
+   * Terminates a plug-in thread whose heartbeat stops. The timeout is counted in timer ticks instead of clock time, so
+   * that the thread does not appear blocked after the whole process was suspended.
+   */
   #watch(heartbeats: Int32Array, timeoutMs: number): NodeJS.Timeout {
     let seen = 0
     let silentMs = 0

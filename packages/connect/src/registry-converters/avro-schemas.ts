@@ -146,7 +146,8 @@ class AvroSchemaWriter {
         symbols: listSymbols(parameters, ENUM).map(([symbol]) => symbol),
         default: parameters[`${NAMESPACE}.enum.default.${simpleNameOf(parameters[ENUM]!)}`],
       }))
-    // Decimals are written as Avro `bytes`, not as the named type `fixed`, because all scales share one name.
+    // Decimals are always written as Avro `bytes`. A `fixed` type is defined only once for each name, and all Connect
+    // decimals have the same schema name, so decimals with different scales would get the same definition.
     if (parameters[FIXED_SIZE] !== undefined && schema.name !== logicalTypes.decimal)
       return this.#define(schema, this.#nameOf(schema), outer, () => ({
         size: Number(parameters[FIXED_SIZE]),

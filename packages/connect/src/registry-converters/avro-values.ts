@@ -36,7 +36,10 @@ export function unionFieldName(branch: AvroNode, isEnhanced: boolean): string {
   return isEnhanced ? branch.name : simpleNameOf(branch.name)
 }
 
-/** Whether an Avro record is a key-value pair. Maps whose keys are not required strings are arrays of these. */
+/**
+ * Whether an Avro record represents one entry of a Connect map. Avro maps allow only non-null strings as keys, so a map
+ * with any other key type is written as an array of key-value records.
+ */
 export function isMapEntry(node: AvroNode): node is AvroRecord {
   const isMarked =
     node.name === 'io.confluent.connect.avro.MapEntry' ||
@@ -104,7 +107,7 @@ export function compileAvroWriter(
   replacesNull: boolean,
 ): AvroWriter {
   const compile = (node: AvroNode, schema: Schema | undefined, path: string): AvroWriter => {
-    // Compiling at first use ends the recursion of a schema that contains itself.
+    // Each Avro type's writer is compiled on first use, because compiling a recursive schema up front would never end.
     let write: ((value: Value) => unknown) | undefined
     const isNullable = node.type === 'union' && node.branches.some(({ type }) => type === 'null')
     return (given) => {

@@ -28,7 +28,7 @@ import { cacheBySchema } from '../converters/values.ts'
 import { registryKeys, scrubKeys, unsupportedRegistryKeys as unsupported } from './keys.table.ts'
 import type { Mapping } from './mapping.ts'
 
-/** The cache key for records that have no schema. */
+/** Serializers are cached by a record's Connect schema object. This placeholder is the key for schemaless records. */
 const NO_SCHEMA: Schema = { type: 'bytes', isOptional: true }
 
 function rethrow(error: unknown): never {
@@ -95,7 +95,8 @@ function createConverter(
           return registry.chooseSchema(subject, { format, text })
         }),
     )
-    // The registry may return the ID of a Protobuf schema that differs in `optional`. Readers use it, so writers must.
+    // Encode Protobuf with the schema that the registry stores under the ID, because consumers decode with that one.
+    // The registry may return the ID of an existing schema whose `optional` labels differ from the submitted one's.
     const stored = format === 'PROTOBUF' ? checkFormat(await registry.getById(source.id)) : source
     const write = mapping.createWriter(stored, schema)
     return (value) => frame(source.id, write(value))
@@ -187,8 +188,10 @@ const jsonSchemaConverter = defineConverter({
 })
 
 /**
- * Nullable fields get Protobuf's `optional` by default only in value schemas that are auto-registered. Look-ups must
- * match Confluent's schema. So must keys, whose schema ID affects partitioning and compaction.
+ * Decides whether nullable fields get Protobuf's `optional` label. If `optional.for.nullables` is unset, only
+ * auto-registered value schemas get it, because Confluent's converter omits it by default. Without auto-registration,
+ * the schema must match the one already registered. For keys, a different schema would change the schema ID in the
+ * key's bytes, and with it partitioning and compaction.
  */
 function chooseNullables(isOptional: boolean | undefined, registers: boolean, part: RecordPart) {
   if (isOptional === undefined && registers && part === 'value') return 'auto'

@@ -259,7 +259,8 @@ function fromJsonSchema({ root, references }: JsonSchema): Schema {
     const indexOf = ({ property }: { property: Json | undefined }): number =>
       Number((isJsonObject(property) ? property['connect.index'] : undefined) ?? properties.size)
     for (const [name, each] of [...properties].sort(([, a], [, b]) => indexOf(a) - indexOf(b))) {
-      // A property not in `required` is optional, unless Connect wrote the schema: it always writes every field.
+      // A property that the JSON schema does not list in `required` becomes an optional field, unless it has a
+      // `connect.index`. That keyword shows that the data comes from a Connect converter, which writes every field.
       const mayBeMissing = !required.includes(name) && indexOf(each) === properties.size
       fields.push({ name, schema: read(each.property, each.document, mayBeMissing) })
     }

@@ -23,7 +23,7 @@ export function requireDistinctScrubbedNames(fields: readonly Field[]): void {
   }
 }
 
-/** Lists the fields of a struct, of a map's entry, or an array's item as a field. */
+/** Lists the schemas directly inside a Connect schema: a struct's fields, a map's key and value, or an array's item. */
 export function listChildren(schema: Schema): readonly Field[] {
   if (schema.type === 'struct') return schema.fields
   if (schema.type === 'array') return [{ name: 'item', schema: schema.items }]
@@ -35,8 +35,9 @@ export function listChildren(schema: Schema): readonly Field[] {
 }
 
 /**
- * Returns the name, with a number appended if it is taken by a type with other fields. Connect allows such types to
- * share a name. In Avro and Protobuf, the second would be written as the first, and lose its fields.
+ * Chooses the Avro or Protobuf type name for a struct, appending a number if a struct with different fields already has
+ * that name. Connect lets different structs share a name. Avro and Protobuf define each name only once, so the second
+ * struct would be encoded with the fields of the first.
  */
 export function chooseTypeName(
   name: string,

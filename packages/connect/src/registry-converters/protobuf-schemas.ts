@@ -22,7 +22,11 @@ export interface ProtobufOptions {
   readonly replacesNull: boolean
   readonly scrubsNames: boolean
   readonly isEnhanced: boolean
-  /** How Protobuf keeps a nullable scalar's null. `none` writes zero; `auto` writes as `optional`, reads as `none`. */
+  /**
+   * How a nullable scalar field is represented in Protobuf: with the `optional` label, in a `wrapper` message such as
+   * StringValue, or with `none` of these, so that null becomes zero or empty. `auto` adds the `optional` label when
+   * writing, but like `none` treats every scalar field as nullable when reading.
+   */
   readonly nullables: 'none' | 'auto' | 'optional' | 'wrapper'
   /** Called if a null is written to a field that cannot hold one. */
   readonly onLostNull?: (field: string) => void

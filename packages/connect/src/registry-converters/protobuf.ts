@@ -43,7 +43,10 @@ import {
   toProtobufSchema,
 } from './protobuf-schemas.ts'
 
-/** The range of JavaScript's dates. Sources write infinity as a time beyond it. */
+/**
+ * The latest time that a JavaScript `Date` can hold. Source connectors represent a database's `infinity` timestamp as a
+ * larger number, which cannot be converted to a Protobuf time.
+ */
 const TIME_MS_MAX = 8.64e15
 
 type Message = Record<string, unknown>

@@ -27,7 +27,7 @@ async function listConnectors(call: Call): Promise<HttpResponse> {
         { status, info: expand.includes('info') ? await showConnector(worker, name) : undefined },
       ])
     } catch (error) {
-      // The list leaves out a connector that has no status yet, or was deleted meanwhile.
+      // `GET /connectors?expand=…` omits a connector that has no status yet, or was deleted during the request.
       if (!(error instanceof RequestError)) throw error
     }
   }

@@ -33,7 +33,7 @@ export const workerEndpoints: readonly Endpoint[] = [
     route: 'GET /',
     handle: ({ herder }) =>
       json({
-        // Clients choose features by this version, so it is Apache Kafka's and not Samsa's.
+        // Report an Apache Kafka version instead of Samsa's, because REST clients use it to detect supported features.
         version: KAFKA_VERSION,
         commit: `samsa-${herder.worker.context.version}`,
         kafka_cluster_id: herder.clusterId,

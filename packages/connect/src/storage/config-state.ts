@@ -8,7 +8,10 @@ export type TargetState = 'STARTED' | 'PAUSED' | 'STOPPED'
 export interface StoredConnector {
   readonly config: Properties
   readonly tasks: readonly Properties[]
-  /** The connector's config at the time when its tasks were written. Tasks run with this one. */
+  /**
+   * The connector's config as it was when its task configs were last committed to the config topic. Tasks run with this
+   * version, even if the connector's config has changed since.
+   */
   readonly appliedConfig: Properties | undefined
   /** Identifies a set of task configs by the offset after their commit record in the config topic. */
   readonly generation: number
@@ -160,7 +163,8 @@ export class ConfigState {
     const written = this.#uncommitted.get(name) ?? new Map<number, Properties>()
     this.#uncommitted.delete(name)
     const old = this.connectors.get(name)
-    // Compaction can leave a task commit without its connector or task records. The connector then rewrites its tasks.
+    // Compaction of the config topic can leave a `commit-NAME` record with no connector config before it, or with some
+    // task configs missing. The connector then has no tasks until it generates their configs again.
     if (old === undefined) return true
     const found = Array.from({ length: Math.min(count, written.size) }, (_, task) =>
       written.get(task),

@@ -10,7 +10,10 @@ import {
 import type { Log, LogEntry, OpenLog } from './log.ts'
 
 interface Stored extends SourceOffset {
-  /** The record's key. Writing the same bytes again keeps a source partition in one partition of the topic. */
+  /**
+   * The key of the record in the offsets topic, exactly as it was read. Later offsets of the same source partition
+   * reuse it, because equivalent JSON with different bytes could go to another Kafka partition.
+   */
   readonly key: string
 }
 

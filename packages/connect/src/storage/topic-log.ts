@@ -6,7 +6,7 @@ import type { Log, Replay } from './log.ts'
 
 export interface TopicLogOptions {
   readonly topic: NewTopic
-  /** Whether the order of all records matters, which only one partition guarantees. */
+  /** Whether the topic must have exactly one partition, so that all workers read its records in the same order. */
   readonly isOrdered?: boolean
   readonly kafka: KafkaClientOptions
   readonly logger: Logger

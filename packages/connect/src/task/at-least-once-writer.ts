@@ -21,15 +21,19 @@ export class AtLeastOnceWriter implements SourceWriter {
   readonly #producer: Producer
   readonly #sender: BatchSender
   #acknowledged = new Checkpoint()
-  /** How many written records are covered by acknowledged source offsets, and how many by those already stored. */
+  /**
+   * The number of records that the task had written as of the latest source offsets that are ready to store, and as of
+   * the latest that are stored. A restart would duplicate the records beyond the second count.
+   */
   #coveredCount = 0
   #storedCount = 0
   /** Offsets are stored one write at a time, so that an older offset cannot overtake a newer one. */
   readonly #storing = new SerialQueue()
   #takeCheckpoint: (() => TrackedCheckpoint) | undefined
   /**
-   * The latest write of records that must reach Kafka before source offsets are stored, such as MirrorMaker's mappings
-   * of source to target offsets. If it fails, all later ones fail too, so that no later source offsets are stored.
+   * The latest write of a connector's bookkeeping records, such as MirrorMaker's mappings of source to target offsets.
+   * They must reach Kafka before the matching source offsets are stored. Each write is chained to the one before, so
+   * after a failure the source offsets no longer advance.
    */
   #checkpointing: Promise<void> = Promise.resolve()
 

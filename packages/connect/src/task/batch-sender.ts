@@ -13,9 +13,12 @@ import type { EncodedBatch } from './record-encoder.ts'
 import type { TaskScope } from './task-scope.ts'
 
 const IN_FLIGHT_BYTES_MAX = 8 * 1024 * 1024
-/** Undecoded batches count this many times less toward the in-flight limit, as they create no objects to collect. */
+/**
+ * The size of Kafka record batches that are forwarded without decoding is divided by this number before it counts
+ * toward a task's limit on in-flight bytes. Such batches create no per-record objects for the garbage collector.
+ */
 const RAW_BYTES_DIVISOR = 3
-/** Counted toward the in-flight byte limit for each batch, so that the number of empty batches is limited too. */
+/** Added to each batch's size when counting in-flight bytes, so that empty batches cannot pile up without limit. */
 const BATCH_OVERHEAD_BYTES = 1024
 
 /** The errors that a record's own content causes. Any other would hit all records, so skipping is no remedy. */
@@ -36,14 +39,14 @@ export function isTracked(batch: SourceBatch): batch is TrackedBatch {
   return 'onSent' in batch
 }
 
-/** The position of each record that was sent; undefined for one that was skipped. */
+/** The topic, partition and offset of each produced record. Undefined if Kafka rejected it and the task skipped it. */
 export type SentPositions = readonly (RecordPosition | undefined)[]
 
 /** Keeps several batches in flight, and reports their acknowledgements in the order of the source. */
 export class BatchSender {
   /** The number of records that Kafka may have written: all that were sent, except those that certainly failed. */
   maybeWrittenCount = 0
-  /** Whether Kafka has rejected a record for its content or its topic, as it would in any later transaction. */
+  /** Whether Kafka has rejected a record with an error that a retry would get again, such as MESSAGE_TOO_LARGE. */
   hasRejectedRecord = false
   readonly #scope: TaskScope
   readonly #producer: Producer
@@ -60,9 +63,12 @@ export class BatchSender {
     this.#countInFlight(0, 0)
   }
 
-  /** Calls `onAcknowledged` only if this batch and all before it are in Kafka. A failure fails the task. */
+  /**
+   * Produces a batch, and calls `onAcknowledged` once Kafka has acknowledged it and all earlier batches. A produce
+   * error fails the task, unless `errors.tolerance` allows skipping the record.
+   */
   send({ records, bytes }: EncodedBatch, onAcknowledged: (positions: SentPositions) => void): void {
-    // The callbacks do not refer to the records, so that their memory is freed while the batch is in flight.
+    // Keep only the topic names for error messages, so that the records can be garbage collected while in flight.
     const topics = records.map(({ topic }) => topic)
     this.maybeWrittenCount += topics.length
     // A transactional producer rejects even an empty send outside a transaction.
@@ -80,7 +86,10 @@ export class BatchSender {
     this.#tail.catch(fail)
   }
 
-  /** Sends a batch and reports every produce result, even after a failure, so that other partitions can advance. */
+  /**
+   * Produces a batch, and reports all produce results to the source connector, even if some are errors. The connector
+   * can then still advance the source offsets of the partitions whose records were written.
+   */
   sendTracked(
     { raw, heldBytes, onSent }: TrackedBatch,
     { records, indexes, bytes }: EncodedBatch,
@@ -115,7 +124,8 @@ export class BatchSender {
         tolerates,
       )
       const error = ranges.find((range) => range.error !== undefined && !tolerates(range))?.error
-      // The task fails only after later batches have reported, as one may hold the record that broke the transaction.
+      // Fail the task only after the other in-flight batches have reported their results. One rejected record fails a
+      // whole transaction, so the root cause of this batch's error may be in a later batch.
       if (error !== undefined) void this.#tail.then(() => life.fail(error))
       release()
     }
@@ -163,7 +173,8 @@ export class BatchSender {
       for (const each of error.failed) this.#countFailure(each.error, 1)
     const policy = this.#policy
     if (!(error instanceof DeliveryError) || policy === undefined) throw error
-    // With `errors.tolerance=none`, only the first failure counts, as it fails the partition's later records too.
+    // With `errors.tolerance=none`, only the first failed record is examined. After one failure the producer also fails
+    // the later records of that partition, so their errors do not show the cause.
     const causes = policy.isTolerant ? error.failed : error.failed.slice(0, 1)
     if (!causes.every((each) => recordErrorCodes.has(each.error.errorCode))) throw error
     const site = { stage: 'KAFKA_PRODUCE', name: 'The producer' } as const

@@ -35,11 +35,14 @@ export class ExactlyOnceWriter implements SourceWriter {
   readonly #intervalMs: number
   readonly #offsetsTopic: string
   #checkpoint = new Checkpoint()
-  /** Acknowledgements wait for the commit, because until then the records may still be aborted. */
+  /** The pending calls of the source's `onAcknowledged`. They wait until the transaction ends, as it may abort. */
   #acknowledgements: ((isCommitted: boolean) => void)[] = []
   #recordsCount = 0
   #isOpen = false
-  /** Whether records were sent beyond the source's last resumable offsets: now, and as of the last commit. */
+  /**
+   * Whether the task has sent records after the last source offset from which it can resume, as during a snapshot. The
+   * second flag says whether such records may have been committed, in which case a restart would duplicate them.
+   */
   #isAheadOfOffsets = false
   #isCommitAheadOfOffsets = false
   /** How many records had been sent at the last transaction commit. Later ones are aborted if the task fails. */
@@ -74,8 +77,10 @@ export class ExactlyOnceWriter implements SourceWriter {
   }
 
   /**
-   * Whether restarts would duplicate records. A timed-out or fenced transaction commits when repeated. One that the
-   * source or a record broke would abort every time, and `read_uncommitted` consumers would get every copy.
+   * Whether restarting the task could duplicate records. That is so if it has committed records that its source offsets
+   * do not cover. It is also so if its transaction was aborted because Kafka rejected a record or the source was
+   * interrupted: each restart could abort again, and `read_uncommitted` consumers would see every attempt. A
+   * transaction that timed out or was fenced does not count, because the next attempt is expected to commit.
    */
   get mayRepeat(): boolean {
     const { hasRejectedRecord, maybeWrittenCount } = this.#sender
@@ -141,7 +146,10 @@ export class ExactlyOnceWriter implements SourceWriter {
     }
   }
 
-  /** Rejects records for the offsets topic: reading it to the end, the task would wait for its own transaction. */
+  /**
+   * Throws if a source record is addressed to the task's own offsets topic. The task reads that topic to its end to
+   * look up source offsets, and would be blocked by its own open transaction.
+   */
   #rejectOffsetsTopic(records: readonly { readonly topic: string }[]): void {
     if (!records.some(({ topic }) => topic === this.#offsetsTopic)) return
     throw new DataError(
@@ -183,7 +191,10 @@ export class ExactlyOnceWriter implements SourceWriter {
     this.#acknowledgements = []
   }
 
-  /** Commits the offsets even if the records are aborted, so that the source does not read those again. */
+  /**
+   * Commits the transaction with its source offsets. If the connector asked for an abort, the records are aborted and
+   * the offsets are committed in a new transaction, so that the source does not read the aborted records again.
+   */
   async #commit(keepsRecords: boolean): Promise<void> {
     const scope = this.#scope
     await this.#sender.drain()
@@ -205,7 +216,8 @@ export class ExactlyOnceWriter implements SourceWriter {
         this.#producer.flush(),
       ])
     }
-    // The risk of duplicates is recorded before the commit, which may succeed even if its response is lost.
+    // If the transaction has records that its source offsets do not cover, a restart after its commit duplicates them.
+    // Record that risk before committing, because the broker may commit even if the call fails on a lost response.
     this.#isCommitAheadOfOffsets ||= this.#isAheadOfOffsets
     if (this.#isOpen) await scope.timeCommit(() => this.#producer.commitTransaction())
     this.#isCommitAheadOfOffsets = this.#isAheadOfOffsets

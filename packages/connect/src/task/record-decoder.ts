@@ -22,7 +22,7 @@ interface Work extends RecordWork {
   consumed: ConsumedRecord
   /** The record that the converters fill in, before any transform. */
   decoded: { -readonly [Name in keyof SinkRecord]: SinkRecord[Name] }
-  /** The batch's record before this one. Change events repeat their headers, which then need no decoding. */
+  /** The previous record of the batch. Its decoded headers are reused if this record's headers have the same bytes. */
   previous: Work | undefined
 }
 

@@ -3,7 +3,7 @@ import type { RecordPosition, TopicPartition } from '../api/index.ts'
 export interface SinkPartition extends TopicPartition {
   /** Whether the sink's `open` has been called. */
   isOpen: boolean
-  /** The offset after the records that the sink has taken; -1 before the first. */
+  /** The offset after the partition's last record that was written to the sink, filtered out or skipped; -1 if none. */
   written: number
   /** The partition's committed offset, or before any commit the first offset that was read; -1 if none was read. */
   committed: number
@@ -37,7 +37,7 @@ export class SinkPartitions {
     return removed
   }
 
-  /** Records that the sink has taken these records, or that they were filtered out or skipped. */
+  /** Advances each partition's written offset past records that the sink accepted, or that were filtered or skipped. */
   advance(records: readonly RecordPosition[]): void {
     let state: SinkPartition | undefined
     for (const record of records) {
@@ -54,14 +54,20 @@ export class SinkPartitions {
     return record.offset < (this.#states.get(keyOf(record))?.written ?? -1)
   }
 
-  /** The offsets after the written records, or none if they are all committed. */
+  /**
+   * Returns for each partition the offset after the last record written to the sink. Returns an empty list if no
+   * partition has anything new to commit.
+   */
   listWritten(): readonly RecordPosition[] {
     const states = this.all.filter(({ written }) => written >= 0)
     if (states.every(({ written, committed }) => written === committed)) return []
     return states.map(({ topic, partition, written }) => ({ topic, partition, offset: written }))
   }
 
-  /** Keeps the offsets that a sink may commit: in its partitions, above the last commit, and within what it wrote. */
+  /**
+   * Filters the offsets that a sink's `flush` has returned. An offset may be committed only if its partition is
+   * assigned to the task, it is above the committed offset, and it does not go past the records written to the sink.
+   */
   selectCommittable(offsets: readonly RecordPosition[]): readonly RecordPosition[] {
     return offsets.filter((each) => {
       const state = this.#states.get(keyOf(each))

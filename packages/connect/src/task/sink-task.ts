@@ -40,7 +40,10 @@ class SinkRunner {
   #sink: SinkTask | undefined
   /** Whether the consumer polls only to stay in its group. */
   #isHolding = false
-  /** After a sink that buffers records has thrown, it may have lost some, so a flush would prove nothing. */
+  /**
+   * Whether the sink may have lost records that it had accepted, for example from its buffer when it threw an error. If
+   * so, no more offsets are committed, because even a successful flush would not include the lost records.
+   */
   #isSinkBroken = false
   /** The error of a record that the sink has rejected, and that may not be skipped. */
   #rejection: { readonly error: unknown } | undefined
@@ -97,7 +100,7 @@ class SinkRunner {
     await attempt(this.#loop())
     await attempt(this.#release(this.#partitions.all, true))
     running.abort()
-    // The record that failed the task may still be waiting for the dead-letter topic.
+    // If a bad record failed the task, its dead letter may still be queued, and must be written before the task ends.
     const reported = scope.life.hasFailed ? this.#deadLetters?.flush() : undefined
     await Promise.all([
       attempt(this.#consumer.close()),
@@ -131,7 +134,7 @@ class SinkRunner {
 
   #reject(record: SinkRecord, error: Error): void {
     try {
-      // A rejected record is subtracted from the written count, because its whole batch is added to that count.
+      // The task's count of written records grows by whole batches, so subtract each record that the sink rejects.
       if (this.#decoder.reject(record, this.#plugin.name, error)) this.#scope.counts.written--
     } catch (failure) {
       // A rejected record that may not be skipped must fail the task, even if the sink catches the exception.
@@ -228,7 +231,8 @@ class SinkRunner {
     await this.#sink!.write(records)
     if (this.#scope.clock.monotonicMs() - startMs > this.#pollIntervalMsMax) this.#countSlowWrite()
     if (this.#rejection !== undefined) {
-      // The sink has caught the error, and has gone on to write the records after the rejected one.
+      // The sink rejected a record that may not be skipped, but caught the exception from `reject`. It may have written
+      // the rest of the batch, which a restart would then duplicate.
       this.#isWritePartial = true
       throw this.#rejection.error
     }
@@ -248,7 +252,8 @@ class SinkRunner {
   async #commit(): Promise<RetriableError | undefined> {
     const written = this.#partitions.listWritten()
     if (written.length === 0) return undefined
-    // A sink may store buffered records at any time, so only a flush shows which ones it has not stored.
+    // A sink may write its buffered records to the destination at any time. So until both the flush and the offset
+    // commit succeed, assume that the destination has records that a restart would duplicate.
     this.#hasUncommitted = true
     if (this.#isSinkBroken) return undefined
     let flushed
@@ -275,7 +280,7 @@ class SinkRunner {
     return undefined
   }
 
-  /** After a failed flush, has the sink drop its buffers, and reads the uncommitted records again. */
+  /** After a failed flush, makes the sink drop its buffered records, seeks to the committed offsets, and backs off. */
   async #rewind(error: RetriableError): Promise<void> {
     await this.#dropUncommitted()
     await this.#hold(this.#scope.reportRetry(error, ++this.#flushFailuresCount))

@@ -94,7 +94,10 @@ class SourceTask {
     )
   }
 
-  /** Runs the source's `read` once. Its signal is aborted after offsets are stored, so `onCommitted` still works. */
+  /**
+   * Calls the source connector's `read` and produces its batches until it ends, fails or is stopped. The source's abort
+   * signal fires only after the final offsets are stored, so that its connections are still open for `onCommitted`.
+   */
   async #read(): Promise<ReadEnd> {
     const scope = this.#scope
     const reading = new AbortController()
@@ -150,7 +153,10 @@ class SourceTask {
     }
   }
 
-  /** Copies one batch to Kafka. As a separate method, it frees the batch while the task waits for the next. */
+  /**
+   * Reads one batch from the source and sends it to Kafka. This is not inlined in the caller's loop, whose variables
+   * would keep the batch from being garbage collected while the task waits for the next one.
+   */
   async #copyBatch(batches: AsyncIterator<SourceBatch>): Promise<ReadEnd | undefined> {
     const scope = this.#scope
     const next = await untilAborted(batches.next(), scope.life.stopping)

@@ -18,7 +18,10 @@ export interface SourceWriter {
   start(): Promise<void>
   setCheckpointer(take: () => TrackedCheckpoint): void
   waitForRoom(): Promise<void>
-  /** Sends a batch to Kafka. To spare the garbage collector, the batch is retained only if it has `onAcknowledged`. */
+  /**
+   * Sends a batch to Kafka. Unless the batch has an `onAcknowledged` method, no reference to it is kept, so that its
+   * records can be garbage collected before Kafka responds.
+   */
   write(batch: SourceBatch, encoded: EncodedBatch): Promise<void>
   /** Waits for the pending batches and stores their offsets. `isComplete` means that the source has no more data. */
   settle(isComplete: boolean): Promise<void>
@@ -41,7 +44,7 @@ export function resumesAfter({ offsets = [], isResumable = true }: SourceBatch):
   return isResumable && offsets.length > 0
 }
 
-/** Returns the position of each of a source's records, with null for those that did not reach Kafka. */
+/** Returns the topic, partition and offset of each record of a source's batch, or null if it did not reach Kafka. */
 export function alignPositions(
   recordsCount: number,
   indexes: readonly number[],

@@ -25,7 +25,10 @@ import { Lifetime } from './lifetime.ts'
 import { TaskMetrics } from './task-metrics.ts'
 
 const REPORT_INTERVAL_MS = 1000
-/** A stalled client reports once a second, so it has recovered if it stays silent for longer. */
+/**
+ * How long a task's status keeps saying that it is waiting for Kafka. A waiting client repeats its report every second,
+ * so this much time without a report means that it has recovered.
+ */
 const STALL_EXPIRY_MS = 2500
 const TOPIC_REPORT_INTERVAL_MS = 5000
 const METRICS_INTERVAL_MS = 5000
@@ -158,7 +161,8 @@ export class TaskScope {
   }
 
   reportStall(cause: string): void {
-    // A stalled task keeps showing the first cause, because each change is a write to the status topic.
+    // While a task keeps waiting, its status shows the first reason that was reported and ignores later ones, because
+    // every change would be another write to the status topic.
     this.#stall = {
       cause: this.#stall?.cause ?? this.redact(cause),
       atMs: this.clock.monotonicMs(),

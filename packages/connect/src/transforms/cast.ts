@@ -152,7 +152,8 @@ function truncate(value: number | bigint | Decimal, isFloat: boolean, bits: numb
       : value.withScale(0).unscaled
   if (!isFloat && Number.isSafeInteger(value)) return BigInt(value)
   if (Number.isNaN(value)) return 0n
-  // Java limits a float to the range of an int or a long before it drops the high bits.
+  // As in Java, casting a float to an integer clamps it to the range of a long for int64, and of an int otherwise. Only
+  // then does a cast to int8 or int16 drop the high bits.
   const limit = bits === 64 ? 2n ** 63n : 2n ** 31n
   if (value >= limit) return limit - 1n
   return value <= -limit ? -limit : BigInt(Math.trunc(value))

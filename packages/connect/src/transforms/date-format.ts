@@ -170,7 +170,7 @@ function parseDate(tokens: readonly (string | Letters)[], text: string): number 
       continue
     }
     rest = rest.replace(/^[ \t]+/, '')
-    // A date that is given by its week is not supported, and must not be read as another date.
+    // Parsing fails for the week-based pattern letters `w`, `W` and `F`, because ignoring them would give a wrong date.
     const parsed = 'wWF'.includes(token.letter)
       ? undefined
       : parseLetters(token, rest, isNumeric(tokens[index + 1]))

@@ -59,7 +59,10 @@ export function defineForBothParts<const Keys extends ConfigKeys>(
   )
 }
 
-/** Requires a struct, or an object or map without a schema. `purpose` is the name of the transform. */
+/**
+ * Returns a record's key or value as a struct. Throws `DataError` unless it is a struct, a JSON object or a map with
+ * string keys. `purpose` is the transform's name, for the error message.
+ */
 export function requireStruct(value: Value, purpose: string): Struct {
   if (isStruct(value)) return value
   if (isMap(value) && [...value.keys()].every((key) => typeof key === 'string'))
@@ -108,7 +111,7 @@ export function readField(struct: Struct, field: Field, replacesNull: boolean): 
   return applyDefault(getField(struct, field.name), field.schema, replacesNull)
 }
 
-/** Copies the given fields, or all members if there is no schema, into an object that the caller may change. */
+/** Returns a mutable, shallow copy of a struct with only the fields in `fields`, or with all if that is undefined. */
 export function copyFields(
   struct: Struct,
   fields: readonly Field[] | undefined,

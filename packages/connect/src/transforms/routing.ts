@@ -58,7 +58,8 @@ const regexRouter = defineTransform({
     const route = cacheByTopic((topic) => {
       const matcher = pattern.matcher(topic)
       if (!matcher.matches()) return topic
-      // Apache's router replaces the first match, which is shorter than the name for a pattern such as `(.*?)`.
+      // Like Apache's RegexRouter, require the whole topic name to match, but then search again and replace the first
+      // match. With a lazy pattern such as `(.*?)`, that match is only a prefix, and the rest of the name is kept.
       matcher.reset()
       matcher.find()
       const replaced = parts.map((part) =>
