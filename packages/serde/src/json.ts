@@ -22,7 +22,9 @@ export interface JsonObject {
   readonly [key: string]: Json | undefined
 }
 
-/** Converts the text of a JSON number that has a fraction or an exponent, and so decides whether it is rounded. */
+/**
+ * Parses a JSON number with a fraction or an exponent: to a double, which may round it, or to an exact `JsonNumber`.
+ */
 export type ReadFraction = (text: string) => number | JsonNumber
 
 /** The limits on JSON nesting and number length match Jackson's, the parser that Java clients use. */
@@ -31,7 +33,10 @@ const NUMBER_LENGTH_MAX = 1000
 
 const NUMBER = /-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/y
 
-/** Parses a short JSON number as a double, which holds any 15 digits. Keeps the text if long or with an exponent. */
+/**
+ * Parses a JSON number without losing digits. A number of at most 15 characters without an exponent becomes a double,
+ * which preserves 15 significant digits. Any other number is kept as text.
+ */
 function keepDigits(text: string): number | JsonNumber {
   return text.length <= 15 && !/e/i.test(text) ? Number(text) : new JsonNumber(text)
 }
@@ -243,7 +248,8 @@ export function narrowInteger(value: bigint): number | bigint {
 export function shortenFloat(value: number): number {
   const float = Math.fround(value)
   if (float === 0 || !Number.isFinite(float)) return float
-  // The search for a float's shortest decimal starts at six digits, which covers shorter ones unless it is subnormal.
+  // Trying fewer than six digits is needless: a 32-bit float preserves six, so a shorter decimal such as 0.1 is found
+  // as 0.100000. Subnormal floats are less precise, so for them the search starts at two digits.
   for (let digits = Math.abs(float) < 2 ** -126 ? 2 : 6; digits < 9; digits++) {
     const candidate = Number(float.toPrecision(digits))
     if (Math.fround(candidate) === float) return candidate

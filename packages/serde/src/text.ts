@@ -1,5 +1,5 @@
-// Converts between JSON text and records with schemas, for the CLI and the bridge. A bundle has this module and the
-// schema libraries in a script of their own, so import it only with `import()`.
+// Converts between JSON text and records in the schema registry's wire format, for the CLI and the HTTP bridge. Load
+// this module only with a dynamic `import()`, because the build puts it and the schema libraries in a separate script.
 import { isUtf8 } from 'node:buffer'
 import { AsyncCache, type Awaitable, whenReady } from './async-cache.ts'
 import { BoundedCache } from './bounded-cache.ts'
@@ -20,7 +20,10 @@ export interface EncoderRequest {
   /** The schema to serialize with. If neither it nor a schema ID is given, the subject's latest schema is used. */
   readonly schemaText?: string | undefined
   readonly schemaId?: number | undefined
-  /** Chooses a message of a Protobuf schema, and names the subject under a record name strategy. */
+  /**
+   * The name of the Protobuf message type to encode. It is also the record name from which RecordNameStrategy and
+   * TopicRecordNameStrategy derive the subject, unless `schemaText` supplies that name.
+   */
   readonly recordName?: string | undefined
 }
 

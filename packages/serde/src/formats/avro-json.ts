@@ -1,5 +1,6 @@
-// Converts between Avro values and JSON. Avro's own JSON encoding names the branch of every union, and writes a
-// decimal as bytes. The plain style names a branch only if there is a choice, and writes a decimal as a number.
+// Converts between Avro values and two styles of JSON. Avro's standard JSON encoding wraps a union's value in its type
+// name, as in `{"string":"a"}`, and writes a decimal as bytes. The plain style wraps a value only if its union has
+// several non-null types, and writes a decimal as a number.
 import {
   getMember,
   isJsonArray,

@@ -58,7 +58,8 @@ export function measureAvro(root: AvroNode, payload: Buffer): number {
     }
   }
   skip(root, 0)
-  // Zeros after an Avro value are allowed, as some producers send a padded buffer. Other bytes would be lost data.
+  // Zero bytes after an Avro value are allowed, because some producers send a padded buffer. Any other trailing bytes
+  // are an error, because they are data that decoding with this schema would silently drop.
   if (reader.remaining > 0 && payload.subarray(reader.at).some((byte) => byte !== 0))
     fail('it has trailing data, so it was written with another schema')
   return reader.at

@@ -40,7 +40,10 @@ export function parseAvroTree({ text, references }: SchemaSource): AvroNode {
   return parser.parse(documents.at(-1), '')
 }
 
-/** Blanks out comments in an Avro schema. The regex matches unclosed strings and comments too, to stay linear. */
+/**
+ * Replaces the comments in an Avro schema with spaces. The regex also matches unclosed strings and comments, because
+ * rescanning them from each later position would take quadratic time.
+ */
 function removeComments(text: string): string {
   return text.replace(
     /("[^"\\]*(?:\\.[^"\\]*)*"?)|\/\/[^\n]*|\/\*.*?(?:\*\/|$)/gs,

@@ -28,7 +28,7 @@ const OPTIONS: Options = {
   code: { regExp: Object.assign(compileSchemaPattern, { code: 're2js' }) },
 }
 
-/** The JSON Schema keywords whose values are objects in which the keys are users' names, not keywords. */
+/** The JSON Schema keywords that map names to subschemas. Such a name, like `id`, must not be taken for a keyword. */
 const SCHEMAS_BY_NAME = ['properties', 'patternProperties', 'dependencies', 'definitions', '$defs']
 
 /** Upgrades the JSON Schema draft 4 keywords that later drafts changed, because the ajv validator rejects them. */

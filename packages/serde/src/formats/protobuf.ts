@@ -49,7 +49,10 @@ export class ProtobufSchema {
   readonly recordName: string
   readonly #messages: readonly Type[]
 
-  /** Compiles a Protobuf schema. `prepare` may modify each message type, imports included, before names resolve. */
+  /**
+   * Compiles a Protobuf schema. The `prepare` callback may modify each message type, including imported ones, before
+   * the references between types are resolved.
+   */
   constructor(source: SchemaSource, prepare?: (message: Type) => void) {
     this.#messages = translateErrors('schema', 'Invalid Protobuf schema', () =>
       compile(source, prepare),
@@ -121,7 +124,8 @@ function compile({ text, references }: SchemaSource, prepare?: (message: Type) =
   }
   visit(root)
   root.resolveAll()
-  // Imports may use the same Protobuf package, so the `.proto` file is parsed again alone to list its own messages.
+  // Parse the `.proto` file again without its imports, to list only the messages that it declares itself. In the full
+  // schema, they are mixed with imported messages of the same Protobuf package.
   const alone = protobuf.parse(text, { keepCase: true })
   const own = messagesIn(alone.package ? alone.root.define(alone.package) : alone.root)
   if (own.length === 0) throw new Error('it has no message')

@@ -27,7 +27,11 @@ export class RegistryHttp {
     this.#settings = settings
   }
 
-  /** Resolves with the schema registry's result or API error. Other failures reject as `unavailable` after retries. */
+  /**
+   * Sends a request to the schema registry, and resolves with its response, even if that is an API error such as
+   * "subject not found". Network, authentication and server errors are retried, and then reject with a `SerdeError` of
+   * the kind `unavailable`.
+   */
   async send(path: string, body?: JsonObject): Promise<RegistryResponse> {
     const { urls, retriesMax, retryWaitMs } = this.#settings
     const failures = new Map<string, string>()
@@ -66,7 +70,8 @@ export class RegistryHttp {
       throw new Error(`HTTP ${status}: check basic.auth.user.info or bearer.auth.token`)
     if (status >= 500 || UNAVAILABLE_STATUSES.includes(status)) throw new Error(`HTTP ${status}`)
     const json = tryParseObject(text) as JsonObject | undefined
-    // A plain 404 means a wrong URL, because a schema registry reports what is missing with a code such as 40403.
+    // A schema registry reports a missing subject or schema with a specific `error_code`, such as 40403. An HTTP 404
+    // without such a code means that the configured registry URL is wrong.
     const isOwnError =
       status >= 400 && json?.['error_code'] !== undefined && json['error_code'] !== 404
     if (json === undefined || (status !== 200 && !isOwnError))
