@@ -23,7 +23,10 @@ export function readXmlElement(xml: string, name: string): string | undefined {
   return new RegExp(`<${name}>([^<]*)</${name}>`).exec(xml)?.[1]
 }
 
-/** Sends a request to S3 or STS. Unless it succeeds or has an accepted status, rejects with `ObjectStoreError`. */
+/**
+ * Sends a request to S3 or STS. Rejects with `ObjectStoreError` on a network error, or on an error response whose HTTP
+ * status is not listed in `acceptedStatuses`.
+ */
 export async function sendAwsRequest(
   request: Omit<Parameters<typeof sendHttp>[0], 'responseBytesMax'>,
   acceptedStatuses: readonly number[] = [],

@@ -4,7 +4,7 @@ export const KEY_BYTES_MAX = 1024
 
 /** A bucket in a store such as S3. Methods reject with `ObjectStoreError`, and may be retried if that is retriable. */
 export interface ObjectStore {
-  /** Rejects if the bucket is known not to exist. Needs no permission. */
+  /** Checks that the bucket exists. An "access denied" response passes, because the credentials may be write-only. */
   check(): Promise<void>
   /** Creates or replaces an object in the bucket with a single request. */
   put(key: string, bytes: Uint8Array): Promise<void>

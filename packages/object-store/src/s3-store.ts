@@ -21,7 +21,7 @@ export interface S3Options {
   readonly signal?: AbortSignal
 }
 
-/** Builds the Content-MD5 header, with which S3 detects a corrupt body. The request's signature does not cover it. */
+/** Builds the Content-MD5 header, with which S3 detects a corrupt upload. The AWS signature does not cover the body. */
 const digestHeaderOf = (bytes: Uint8Array): object => ({
   'content-md5': hash('md5', bytes, 'base64'),
 })
