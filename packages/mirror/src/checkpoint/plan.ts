@@ -97,7 +97,8 @@ export function assignGroups(groups: readonly string[], tasksMax: number): TaskP
   const sorted = groups.toSorted()
   return Array.from({ length: tasksCount }, (_, task) => {
     const own = sorted.filter((_group, at) => at % tasksCount === task)
-    // Some group IDs need encoding: a list config is split at commas and trimmed, and the worker replaces `${…}`.
+    // A group ID with a comma, a `$` or surrounding spaces is URL-encoded in the task config, because Connect splits a
+    // list config at commas, trims its items, and treats `${…}` as a config provider variable.
     const isPlain = (group: string): boolean => /^[^,$]+$/.test(group) && group === group.trim()
     const encoded = own.filter((group) => !isPlain(group)).map((it) => `=${encodeURIComponent(it)}`)
     return {

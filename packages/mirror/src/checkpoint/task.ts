@@ -24,7 +24,10 @@ const WARNINGS_MAX = 1000
 
 type Translated = ReadonlyMap<string, readonly TranslatedOffset[]>
 
-/** Yields the checkpoints of a task's groups as they change, and syncs the offsets of those that are idle. */
+/**
+ * Yields a checkpoint record whenever an assigned group's offsets change. If group offset sync is on, also commits the
+ * translated offsets on the target for the groups that have no members there.
+ */
 export async function* emitCheckpoints(
   context: SourceContext<CheckpointConfig>,
 ): AsyncGenerator<SourceBatch> {

@@ -10,12 +10,13 @@ const families: PluginMetrics['families'] = [
   },
 ]
 
-/** Returns the lag by source partition, as the consumer of Apache's task reports it. */
+/** Returns each source partition's lag as the `records-lag` metric that Apache MirrorMaker's consumer has. */
 export function collectConsumerLag(
   { context, flow }: CopyTask,
   copies: Iterable<PartitionCopy>,
 ): PluginMetrics {
-  // Strimzi's dashboard selects this metric by the end of Apache's client ID, which JMX puts in quotes.
+  // Strimzi's dashboard finds the lag metric by how the client ID label ends. The label therefore imitates the client
+  // ID of Apache MirrorMaker's consumer, including the quotes that JMX adds.
   const task = `${context.connectorName}-${context.taskId}`
   const clientId = `"${flow.source.alias}->${flow.target.alias}|${task}|replication-consumer"`
   const rows = Array.from(copies, ({ route, metrics }) => ({

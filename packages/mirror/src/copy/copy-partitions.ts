@@ -58,7 +58,8 @@ export async function* copyPartitions(
       `Records are decoded and converted, because ${worker.changedBy} is not org.apache.kafka.connect.converters.ByteArrayConverter. For an exact copy, set key.converter, value.converter and header.converter to that class. The default header converter turns header values into base64.`,
     )
   }
-  // The last acknowledgement may still cause an offset sync, so their writer closes on the abort, which comes later.
+  // The target can still acknowledge records after the copy loop has ended, which creates more offset syncs. The offset
+  // sync producer therefore stays open until the task's abort signal fires.
   const syncs = config['emit.offset-syncs.enabled'] ? new OffsetSyncWriter(task) : undefined
   signal.addEventListener('abort', () => void syncs?.close())
   try {
@@ -100,7 +101,7 @@ class Copier {
   readonly #watcher: TopicWatcher
   readonly #copies = new Map<string, PartitionCopy>()
   readonly #deletedTopics = new Set<string>()
-  /** The partitions that the task may not read. They must not hold up the others. */
+  /** The source partitions whose Fetch got TOPIC_AUTHORIZATION_FAILED. They are retried while the rest are copied. */
   readonly #denied: { readonly copy: PartitionCopy; readonly lastEpoch: number }[] = []
   #deniedRetryAtMs = 0
   #hasWarnedOfTransactions = false
@@ -131,7 +132,8 @@ class Copier {
     const pollMs = Math.min(Math.max(config['consumer.poll.timeout.ms'], POLL_MS_MIN), POLL_MS_MAX)
     void this.#watcher.run()
     while (!signal.aborted) {
-      // Deleted topics are determined before the poll, so that what was already fetched from them is still copied.
+      // Take the list of deleted source topics before polling. The poll then returns any records that were fetched
+      // before the deletion, so that they are copied and not reported as lost.
       const { failure, restartCause } = this.#watcher
       const deleted = this.#watcher.deleted.difference(this.#deletedTopics)
       const fetched = await this.#reader.poll(pollMs)
@@ -215,7 +217,8 @@ class Copier {
     }
     // Fetch buffers are not reused if records were decoded, because a transform or converter might keep views of them.
     if (outbox.isEmpty || this.#task.worker.changedBy !== undefined) return
-    // One batch keeps its partition's whole fetched buffer in memory, including aborted records.
+    // A fetched batch is a view into the buffer with all of its partition's fetched data, including aborted records.
+    // That whole buffer stays in memory, so its size is counted once per partition.
     const heldBytes = results.reduce((sum, { batches }) => sum + (batches[0]?.bytes.length ?? 0), 0)
     outbox.onUnused(heldBytes, () => this.#reader.recycle(results))
   }
@@ -240,7 +243,8 @@ class Copier {
       const stop = stopped[index]!.stop!
       if (stop.kind === 'corrupt') this.#skipCorrupt(copy, stop.nextOffset, stop.reason)
       else if (stop.kind === 'truncated') {
-        // The leader reports where the last common epoch ends in its log. In the log read before, it may end earlier.
+        // After truncation, the leader reports where the last epoch that it shares with this task ends. The task may
+        // have read records of a newer epoch before that offset, in which case the logs diverge where that epoch began.
         const nextStart = copy.epochStarts.find(({ epoch }) => epoch > stop.epoch)?.offset
         const offset = Math.min(stop.endOffset, nextStart ?? Infinity, copy.readOffset)
         this.#rewind(copy, offset, 'was truncated, as after an unclean leader election')
@@ -278,7 +282,8 @@ class Copier {
     for (const [index, copy] of copies.entries()) {
       const [start, end] = [starts[index]!, ends[index]!]
       if (copy.readOffset >= start && copy.readOffset <= end) {
-        // OFFSET_OUT_OF_RANGE for an offset in range: the leader rejected the epoch, or its log has grown back since.
+        // The Fetch got OFFSET_OUT_OF_RANGE, yet the offset is within the log now. Either the leader did not know the
+        // last fetched epoch, or the log was truncated and has since grown past the offset again.
         this.#rewind(copy, copy.readOffset, REPLACED_LOG)
         continue
       }

@@ -27,7 +27,10 @@ import type { OffsetSyncWriter } from './offset-syncs.ts'
 import type { PartitionCopy } from './partition-copy.ts'
 import type { Packed } from './repack.ts'
 
-/** Mirrored records, or an event such as a partition's start, handled once all earlier records have produce results. */
+/**
+ * Records sent to the target, or an event of a source partition, such as its truncation. Entries are processed in
+ * order, so an event takes effect only after the records read before it have their produce results.
+ */
 export type Entry = { readonly copy: PartitionCopy } & (
   | { readonly kind: 'start' }
   | {
@@ -38,7 +41,7 @@ export type Entry = { readonly copy: PartitionCopy } & (
       readonly sizeOf: (index: number) => number
     }
   | { readonly kind: 'progress'; readonly nextOffset: number; readonly lastEpoch: number }
-  /** The source offsets before `nextOffset` cannot be copied, because they are deleted or corrupt. */
+  /** Copying skips ahead to `nextOffset`, because the source records up to there are deleted or corrupt. */
   | { readonly kind: 'lost'; readonly nextOffset: number; readonly cause: string }
   | { readonly kind: 'rewound'; readonly nextOffset: number; readonly cause: string }
   | { readonly kind: 'deleted' }
@@ -131,7 +134,8 @@ export class Ledger {
     const { upstream, count } = part
     const route = routeOf(copy.route, range)
     const isKnown = range.baseOffset >= 0
-    // If the broker reported no base offset, assume the lowest possible, so that translated offsets skip no records.
+    // If the Produce response has no base offset, assume that the records directly follow the previous copies. Their
+    // real offsets can only be higher, so a consumer that fails over may reread records but skips none.
     const downstream = isKnown ? range.baseOffset + index - range.firstIndex : copy.downstream
     if (route === copy.route) {
       if (downstream < copy.downstream) this.#reportTargetLoss(copy, downstream)
@@ -154,7 +158,10 @@ export class Ledger {
       )
   }
 
-  /** Handles records whose write failed. Returns an error if there is better advice than the worker's own error. */
+  /**
+   * Handles records that could not be produced to the target. Returns an error with advice for the user if the cause is
+   * a known one, such as an oversized record. Other causes are left to the Connect worker to report.
+   */
   #onFailed(
     { copy, sizeOf }: RecordsEntry,
     { error, isRejected, topic }: SentRange,
@@ -302,7 +309,10 @@ interface Part {
   readonly epoch: number
 }
 
-/** Returns where records were really written, which a transform may change. Another topic's ID is left empty. */
+/**
+ * Returns the source partition paired with the target partition that really received its records, which a transform may
+ * have changed. If the transform chose another topic, that topic's ID is unknown and left empty.
+ */
 function routeOf(route: Route, { topic, partition }: SentRange): Route {
   if (topic === route.remoteTopic && partition === route.remotePartition) return route
   const remoteTopicId = topic === route.remoteTopic ? route.remoteTopicId : ''

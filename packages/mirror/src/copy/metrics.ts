@@ -84,7 +84,7 @@ export class PartitionMetrics {
 
 type Family = PluginMetrics['families'][number]
 
-/** Strimzi's rules for the JMX exporter make gauges of all of Apache's metrics. */
+/** Declares a metric of Apache's MirrorMaker. Even counts are gauges, as with Strimzi's JMX exporter rules. */
 const apache = (name: string, help: string): Family => ({
   name: `${APACHE_PREFIX}_${name}`,
   type: 'gauge',

@@ -3,14 +3,17 @@ import { Producer } from '@samsa/client'
 import { encodeOffsetSync, type OffsetSync } from '../flow/formats.ts'
 import type { CopyTask } from './copy-task.ts'
 
-/** An offset sync that `offset.lag.max` does not force waits this long, so that a trickle of records causes few. */
+/**
+ * How often all pending offset syncs are sent. In between, a partition gets a new one only if it has advanced by
+ * `offset.lag.max`, so that a slow topic does not cause an offset sync for every record.
+ */
 const DELAY_MS = 10_000
 const CLOSE_MS_MAX = 1000
 const WARNING_INTERVAL_MS = 600_000
 
 /**
- * Writes Apache's offset syncs, so that its checkpoint connector can translate offsets. Each sync is true on its own,
- * so a missing one only makes that translation coarser, and copying never waits for them.
+ * Writes the offset syncs with which Apache's MirrorCheckpointConnector translates group offsets. Copying never waits
+ * for these writes, because a missing offset sync makes the translation less precise, but not wrong.
  */
 export class OffsetSyncWriter {
   readonly #task: CopyTask

@@ -9,7 +9,10 @@ import { toUuid } from './topic-watcher.ts'
 
 /** A batch for the Connect worker ends after this many decoded bytes, to limit memory and event loop stalls. */
 const DECODED_BYTES_MAX = 2 * 1024 * 1024
-/** Re-encoded records take less memory than decoded ones, so more are sent at once and partitions share requests. */
+/**
+ * A batch for the Connect worker ends after this many bytes of re-encoded records. They need less memory than decoded
+ * records, so the limit can be high enough for several partitions to share a Produce request.
+ */
 const REENCODED_BYTES_MAX = 8 * 1024 * 1024
 /** An estimate of the memory that a decoded record needs besides its bytes. */
 const RECORD_OVERHEAD_BYTES = 200
@@ -26,7 +29,10 @@ export class Outbox {
   #decodedBytes = 0
   #heldBytes = 0
   #release: (() => void) | undefined
-  /** Whether all batches from the current fetch buffers were acknowledged. If not, a socket may still use them. */
+  /**
+   * Whether the target has acknowledged every batch sent from the current Fetch response buffers. If not, the buffers
+   * must not be reused, because a socket may still be writing from them.
+   */
   #isAcknowledged = true
 
   constructor(task: CopyTask, ledger: Ledger) {
@@ -43,7 +49,10 @@ export class Outbox {
     this.#entries.push(entry)
   }
 
-  /** Queues fetched batches without decoding them if possible. Yields a batch for the worker at the size limit. */
+  /**
+   * Queues fetched record batches for the target, unchanged if possible. Whenever the records that had to be re-encoded
+   * reach their size limit, yields the queued batches for the Connect worker to produce.
+   */
   *addRaw(
     copy: PartitionCopy,
     { batches, offset }: FetchedBatches,

@@ -32,7 +32,8 @@ export function sourcePartitionOf(
 export function decodePosition(fields: OffsetFields | undefined): StoredPosition | undefined {
   const { offset, samsa_topic_id, samsa_remote_topic_id, samsa_leader_epoch } = fields ?? {}
   const topicId = typeof samsa_topic_id === 'string' ? samsa_topic_id : undefined
-  // Apache's MirrorMaker treats a negative stored offset as none. With a topic ID, -1 means before the first record.
+  // Apache's MirrorMaker treats a negative stored offset as no offset. Samsa stores -1 to mean "resume at offset 0",
+  // and recognizes its own offsets by the topic ID that is stored with them.
   if (typeof offset !== 'number' || offset < (topicId === undefined ? 0 : -1)) return undefined
   return {
     nextOffset: offset + 1,
@@ -54,7 +55,7 @@ export class PartitionCopy {
   readOffset: number
   /** The source partition's end at the last fetch; -1 if unknown. */
   endOffset = -1
-  /** The first offset of each of the last leader epochs that the task has seen begin, in ascending order. */
+  /** The start offsets of the source partition's recent leader epochs, ascending. Used to rewind after truncation. */
   epochStarts: { readonly epoch: number; readonly offset: number }[] = []
   /** Everything before this offset is on the target, or has been reported as lost. */
   copiedOffset: number
@@ -74,7 +75,7 @@ export class PartitionCopy {
     this.downstream = start.downstream
   }
 
-  /** Returns the source offset to store: the last one done, not the next, as Apache's MirrorMaker expects. */
+  /** Returns the source offset for Connect to store. As in Apache's MirrorMaker, it is the next offset minus one. */
   toSourceOffset(alias: string): SourceOffset {
     const { topicId, remoteTopicId } = this.route
     const offset = {

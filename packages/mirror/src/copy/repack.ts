@@ -12,9 +12,15 @@ import {
 const BATCHES_IN_FLIGHT = 5
 /** A merged batch is closed at this size before compression, which is a quarter of the default `max.message.bytes`. */
 const MERGED_BYTES_MAX = 256 * 1024
-/** In a backlog, batches below this size are cheaper to merge than to send singly, however near the target is. */
+/**
+ * While a partition has a backlog, compressed batches below this size are always merged into larger ones. That is
+ * cheaper than producing them one by one, even if the latency to the target is low.
+ */
 const SMALL_BYTES_MIN = 2048
-/** Uncompressed batches are worth merging up to this larger size, because merging them only copies records. */
+/**
+ * While a partition has a backlog, uncompressed batches below this size are always merged into larger ones. The
+ * threshold is higher than for compressed batches, because nothing has to be decompressed and compressed again.
+ */
 const SMALL_UNCOMPRESSED_BYTES_MIN = 32 * 1024
 
 /** Records with consecutive offsets, from one batch of the source. */
@@ -24,12 +30,12 @@ export interface Span {
   readonly leaderEpoch: number
 }
 
-/** The source records in one batch for the target. */
+/** Describes which source records are in one record batch that is produced to the target. */
 export interface Packed {
   readonly spans: readonly Span[]
   readonly recordsCount: number
   readonly sizeBytes: number
-  /** The largest timestamp in the last source batch; -1 if it has none. */
+  /** The max timestamp of the last source batch that went into this target batch; -1 if it has none. */
   readonly timestamp: number
 }
 
@@ -40,11 +46,12 @@ export interface PackedBatch extends Packed {
 }
 
 /**
- * Returns the size below which merging a batch takes less time than its share of a round trip to the target.
- * `partitionsCount` partitions have a backlog, and share the requests.
+ * Returns the size below which fetched batches are merged before they are produced. Merging costs CPU time per byte,
+ * but saves round trips to the target, each of which carries only five batches per partition. The more partitions have
+ * a backlog (`partitionsCount`), the more batches share a round trip, and the less merging saves.
  */
 function smallBytesOf(codec: number, roundTripMs: number, partitionsCount: number): number {
-  // Cautious estimates of how many bytes of stored batches one millisecond of merging handles.
+  // Low estimates of how fast record batches are merged, in bytes as fetched (still compressed) per millisecond.
   const bytesPerMs = codec === CODEC_NONE ? 200_000 : codec === CODEC_GZIP ? 10_000 : 50_000
   const bytes = (bytesPerMs * roundTripMs) / BATCHES_IN_FLIGHT / partitionsCount
   const bytesMin = codec === CODEC_NONE ? SMALL_UNCOMPRESSED_BYTES_MIN : SMALL_BYTES_MIN

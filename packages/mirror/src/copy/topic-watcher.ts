@@ -8,9 +8,15 @@ import { type CopyTask, hasRouter } from './copy-task.ts'
 import { type CopyStart, decodePosition, sourcePartitionOf } from './partition-copy.ts'
 
 const CHECK_INTERVAL_MS = 5000
-/** How often metadata is checked while a partition cannot start. Each check renews the cause in the task's status. */
+/**
+ * How often a task polls metadata while it cannot start copying a partition, for example because the remote topic is
+ * missing. Each poll reports the reason again, so that it stays visible in the task's status.
+ */
 const WAITING_INTERVAL_MS = 1000
-/** How many metadata checks a task waits for the topic that maps source to target offsets, which may be brand new. */
+/**
+ * How many times a starting task checks the metadata for the `mm2-offset-map` topic, which the connector may only just
+ * have created. After that, the task copies records without recording their target offsets.
+ */
 const MAP_CHECKS_MAX = 5
 
 type Topics = Outcomes<TopicDescription>
@@ -76,7 +82,8 @@ export class TopicWatcher {
       this.#source.describeTopics(this.#topics),
       this.#target.describeTopics([...remoteTopics, mapTopic]),
     ])
-    // The round trip is measured four times at startup, where one slow response would cause needless batch merging.
+    // The latency to the target decides whether small batches are merged. At startup, take the best of four
+    // measurements, so that one slow response does not make the target seem distant.
     for (let left = this.roundTripMs === Infinity ? 4 : 1; left > 0; left--) {
       const sentAtMs = clock.monotonicMs()
       await this.#target.describeTopics([])

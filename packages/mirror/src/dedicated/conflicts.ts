@@ -22,13 +22,19 @@ export interface PlannedRun {
   readonly topics: readonly string[]
   readonly source: KnownCluster & { readonly topicIds: readonly string[] }
   readonly target: KnownCluster
-  /** The topics that have stored offsets under the source's alias, each with its ID if that was stored too. */
+  /**
+   * The source topics for which a mirror with the same source alias has stored Connect offsets on the target. Each maps
+   * to its topic ID, if the offsets include one.
+   */
   readonly copied: ReadonlyMap<string, string | undefined>
   /** The remote topics that already have records, into which the mirror must not mix those of another origin. */
   readonly filled: readonly string[]
 }
 
-/** Returns why a mirror started from flags would repeat, skip or mix records, judging by what the clusters store. */
+/**
+ * Returns an error message if `samsa mirror --from --to` would duplicate, skip or mix up records, given the topics on
+ * the clusters and the configs and offsets that earlier mirrors have stored there.
+ */
 export function findConflict(run: PlannedRun): string | undefined {
   const own = run.target.flows.find((each) => aliasOf(each) === aliasOf(run.config))
   return (
@@ -51,7 +57,7 @@ function findAliasConflict(
 ): string | undefined {
   const servers = own['source.cluster.bootstrap.servers']
   const ids = [...copied.values()].filter((id) => id !== undefined)
-  // Equal cluster IDs do not prove that it is the same cluster: all containers of an image may share one ID.
+  // Equal cluster IDs do not prove that two clusters are the same: a Docker image may have a fixed cluster ID.
   const isOther =
     (own[CLUSTER_ID_KEY] ?? source.clusterId) !== source.clusterId ||
     (!sharesAddress(servers, source.servers) &&
@@ -76,7 +82,10 @@ function findSecondCopy({ config, source, target, topics }: PlannedRun): string 
   )
 }
 
-/** Detects a loop with an opposite mirror. Topic prefixes prevent one only if both use them, with the same aliases. */
+/**
+ * Detects whether a mirror in the opposite direction would copy this mirror's records back. Prefixing topics with the
+ * source alias prevents such a loop only if both mirrors do it, and use the same two cluster aliases.
+ */
 function findCopyBack({ config, source, target, topics }: PlannedRun): string | undefined {
   const isPaired = (other: Properties): boolean =>
     !keepsNames(config) &&
@@ -96,7 +105,8 @@ function findMerge(
   { config, copied, filled, topics }: PlannedRun,
   own: Properties | undefined,
 ): string | undefined {
-  // Topics that the last run selected count as this mirror's: it may have written records but stored no offset yet.
+  // If the mirror's previous config selected a topic, the records in the remote topic are assumed to be its own copies,
+  // even without a stored offset. The mirror may have stopped before its first offset commit.
   const known = new Set([...copied.keys(), ...(own ? selectTopics(own, topics) : [])])
   const fresh = topics.filter((topic) => !known.has(topic))
   const names = [...new Set(remoteTopicsOf(config, fresh)).intersection(new Set(filled))].sort()

@@ -21,7 +21,10 @@ export interface FailoverOutcome {
   readonly failures: readonly string[]
 }
 
-/** Limits concurrent group failovers. Each has its own connections, and its own wait for a source that is down. */
+/**
+ * How many consumer groups are failed over at once. There is a limit because each opens its own connections. They are
+ * not done one by one because each must wait for its connection to fail if the source is down.
+ */
 const GROUPS_AT_ONCE_MAX = 16
 
 /** Reads what a status or a failover needs from a connector's config. Rejects with `ConfigError`. */

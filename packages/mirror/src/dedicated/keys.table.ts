@@ -9,7 +9,10 @@ export const connectorNames = [
   'MirrorCheckpointConnector',
 ] as const
 
-/** Unprefixed `mm2.properties` keys passed to all connectors, besides `ssl.*`, `sasl.*` and those they declare. */
+/**
+ * The `mm2.properties` keys that are passed to all connectors without needing a flow prefix such as `A->B.`. The same
+ * applies to `ssl.*`, `sasl.*` and the keys in the connectors' own config definitions.
+ */
 export const sharedConnectorKeys: readonly string[] = [
   ...Object.keys(flowKeys),
   ...Object.keys(topicKeys),
@@ -52,7 +55,7 @@ export const sharedWorkerPrefixes: readonly string[] = [
   'config.providers',
 ]
 
-/** Matches the keys that configure the ports of the process. */
+/** Matches the `mm2.properties` keys that configure the mirror's HTTP listeners. */
 export const PORT_KEY: RegExp =
   /^(listeners($|\.https\.)|rest\.advertised\.|samsa\.http\.(address|allowed\.hosts)$)/
 

@@ -4,8 +4,9 @@ import { topicKeys } from '../flow/keys.table.ts'
 import { keepsNames, type PlannedFlow, sharesAddress } from './planned-flow.ts'
 
 /**
- * Returns why the flows may copy records in a circle. The default policy sees from a topic's name where it has been.
- * With the identity policy, a circle is accepted only if two of its flows provably have no topic in common.
+ * Returns an error message if the flows could copy records in an endless loop, such as A->B->A.
+ * DefaultReplicationPolicy prevents that with topic prefixes. With IdentityReplicationPolicy, a cycle of flows is
+ * accepted only if two of them provably have no topic in common.
  */
 export function findLoop(flows: readonly PlannedFlow[]): string | undefined {
   const inPlace = flows.find(
@@ -75,7 +76,10 @@ function branchesOf(patterns: readonly string[]): readonly string[] {
     : joined.split('|').filter((each) => each !== '')
 }
 
-/** Returns the characters that start every match of a regex. Null means any character, and '' the end of the name. */
+/**
+ * Returns the prefix that all topic names matching a regex have, one character per element. Null stands for any
+ * character and '' for the end of the name, so `a.b` gives ['a', null, 'b', ''] and `ab.*` gives ['a', 'b'].
+ */
 function fixedStartOf(pattern: string): readonly (string | null)[] {
   const start = /^\^?((?:(?:[\w.-]|\\[.-])(?![*?{]))*)/.exec(pattern)!
   const characters = (start[1]!.match(/\\?./g) ?? []).map((each) =>

@@ -68,7 +68,7 @@ export function planMirror(
   }
 }
 
-/** A cluster pair whose flow is disabled still has a worker, which emits heartbeats for the opposite flow to copy. */
+/** Even a disabled flow A->B needs a Connect worker if it emits heartbeats to B, which the flow B->A then copies. */
 function hasWorker(given: Properties, prefix: string): boolean {
   const key = 'emit.heartbeats.enabled'
   return isTrue(given[`${prefix}enabled`]) || isTrue(given[prefix + key] ?? given[key] ?? 'true')
@@ -114,7 +114,8 @@ function planFlow(
   }
   const connectors = connectorNames.map((name) => ({
     ...config,
-    // The checkpoint connector rejects a config that turns checkpoints or offset syncs off, so it is disabled instead.
+    // If `mm2.properties` turns checkpoints or offset syncs off, set `enabled=false` on MirrorCheckpointConnector.
+    // Otherwise that connector would fail its config validation.
     ...(name === 'MirrorCheckpointConnector' && findCheckpointsOff(config) && { enabled: 'false' }),
     name,
     'connector.class': `org.apache.kafka.connect.mirror.${name}`,

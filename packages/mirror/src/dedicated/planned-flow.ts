@@ -44,7 +44,7 @@ export function sharesAddress(one: string | undefined, other: string | undefined
   return read(one).some((address) => read(other).includes(address))
 }
 
-/** Returns which replication factors a target with so few brokers cannot satisfy, and what to set. */
+/** Returns an error message with advice if a configured replication factor exceeds the target's broker count. */
 export function findSizeProblem(flow: PlannedFlow, brokersCount: number): string | undefined {
   const { config, isEnabled, properties } = flow
   const isOn = (key: string): boolean => isTrue(config[`emit.${key}.enabled`] ?? 'true')

@@ -17,8 +17,8 @@ const READING_KEY = /^(isolation\.level|auto\.offset\.reset)$/
 const allClients: readonly ClientKind[] = ['admin', 'producer', 'consumer']
 
 /**
- * Returns a warning for each key that has no effect. Apache's MirrorMaker ignores such keys silently. The advice
- * assumes that the first two aliases are a source and its target.
+ * Returns a warning for each key in `mm2.properties` that has no effect, which Apache's MirrorMaker would ignore
+ * silently. Suggested corrections use the first cluster alias as the source and the second as the target.
  */
 export function reviewKeys(
   given: Properties,
@@ -122,7 +122,10 @@ class KeyReview {
     return CLIENT_PREFIX.test(name) && isClientProperty(name.replace(CLIENT_PREFIX, ''))
   }
 
-  /** Any topic config may follow `offset.storage.`, so only a near miss of a worker's key counts as a mistake. */
+  /**
+   * Whether a key is passed on unchecked to a config provider, a converter or one of Connect's internal topics. Any
+   * topic config may follow a prefix like `offset.storage.`, so such a key fails only if it resembles a worker config.
+   */
   #isPassed(name: string): boolean {
     return (
       PASSED_KEY.test(name) &&

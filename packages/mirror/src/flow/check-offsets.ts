@@ -3,8 +3,8 @@ import { DataError, type SourceOffset } from '@samsa/connect/api'
 const PARTITION_MAX = 2 ** 31 - 1
 
 /**
- * Validates offsets that a user wants to store. `fields` are those of the source partition, of which `partition` is
- * a number and the others are strings. Deleting is always allowed, so that invalid offsets can be removed.
+ * Validates a user's request to alter a connector's offsets. `fields` names the keys that each Connect source partition
+ * must have. A null offset is always accepted, so that invalid offsets can be deleted.
  */
 export function checkStoredOffsets(
   offsets: readonly SourceOffset[],

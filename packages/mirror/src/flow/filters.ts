@@ -23,8 +23,8 @@ export function compileTopicFilter(
 }
 
 /**
- * Accepts the names that one of the regular expressions matches as a whole, in linear time. RE2 has no look-ahead,
- * so the two forms that people use to exclude names are evaluated here. Throws `ConfigError`.
+ * Builds a filter for the names that fully match one of the regular expressions. RE2 matches in linear time but has no
+ * look-ahead, so the common exclusions `(?!foo).*` and `((?!foo).)*` are emulated. Throws `ConfigError`.
  */
 export function compilePatterns(key: string, patterns: readonly string[]): NameFilter {
   if (patterns.length === 0) return () => false

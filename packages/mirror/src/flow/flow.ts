@@ -78,7 +78,7 @@ export async function readCluster(
   return { alias: config[`${side}.cluster.alias`], clients }
 }
 
-/** Rejects a `*.blacklist` key (the name before Kafka 2.7) that differs from `*.exclude`, as it would be ignored. */
+/** Rejects a config that sets both `*.exclude` and its old name `*.blacklist` differently, as only one would apply. */
 function checkOldKeys(properties: Properties): void {
   for (const prefix of ['topics', 'groups', 'config.properties']) {
     const [old, current] = [`${prefix}.blacklist`, `${prefix}.exclude`]
@@ -96,7 +96,8 @@ function clientPropertiesOf(properties: Properties, side: Side, kind: ClientKind
     )
   return Object.fromEntries([
     ...under(`${side}.cluster.`).filter(([key]) => CONNECTION_KEY.test(key)),
-    // `producer.override.*` is for the worker; `admin.timeout.ms` and `consumer.poll.timeout.ms` for the connector.
+    // Leave out keys that only look like Kafka client properties: `producer.override.*` is read by the Connect worker,
+    // and `admin.timeout.ms` and `consumer.poll.timeout.ms` by the connector itself.
     ...under(`${kind}.`).filter(([key]) => !/^(override\.|(poll\.)?timeout\.ms$)/.test(key)),
     ...under(`${side}.${kind}.`),
   ])

@@ -15,7 +15,7 @@ interface StoredRecord {
   readonly value: Uint8Array | null
 }
 
-/** A group's offset on both clusters. The topic has its name on the target. */
+/** A consumer group's source offset and its translation. `topic` is the topic's name on the target cluster. */
 export interface Checkpoint extends TopicPartition {
   readonly group: string
   readonly upstream: number
@@ -23,7 +23,7 @@ export interface Checkpoint extends TopicPartition {
   readonly metadata: string
 }
 
-/** The offsets of one record on both clusters. The topic has its name on the source. */
+/** The source offset of a record and the target offset of its copy. `topic` is the topic's name on the source. */
 export interface OffsetSync extends TopicPartition {
   readonly upstream: number
   readonly downstream: number

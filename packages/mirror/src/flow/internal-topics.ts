@@ -1,7 +1,10 @@
 import { type Admin, type ClientError, isRetriable } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 
-/** Small segments, since tasks read the whole uncompacted active one. Some hosted clusters require at least 50 MiB. */
+/**
+ * The `mm2-offset-map` topic gets small segments, because it is read from the beginning and its active segment is never
+ * compacted. 50 MiB is the smallest size that some hosted clusters allow.
+ */
 export const OFFSET_MAP_CONFIGS = { 'segment.bytes': '52428800' } as const
 
 export interface InternalTopic {

@@ -14,7 +14,8 @@ export class Problems {
 
   constructor(context: ConnectorContext<unknown>) {
     this.#context = context
-    // An empty report marks the connector as running, although an outage may delay its first task configs.
+    // Reporting an empty list of warnings makes the worker show the connector as RUNNING now. Otherwise that would wait
+    // for the first task configs, which a cluster outage can delay.
     builtInContextOf(context).reportWarnings([])
   }
 
@@ -35,8 +36,8 @@ export class Problems {
   }
 
   /**
-   * Runs a periodic job of the connector, and shows the warnings that it returns. A failed client call is only a
-   * warning too, because a cluster may recover from anything, even from rejecting the login.
+   * Runs a periodic job, such as the ACL sync, and shows its warnings in the connector's status. A Kafka client error
+   * also becomes a warning and does not fail the connector, because even an authentication failure may be temporary.
    */
   async attempt(
     duty: string,
@@ -55,7 +56,10 @@ export class Problems {
   }
 }
 
-/** The delay before another attempt. A problem that needs a person is retried less often than an outage. */
+/**
+ * Returns the backoff before a connector's periodic job is retried. A job that finished with warnings, such as a
+ * missing ACL, usually needs an administrator, so it backs off further than one that failed in an outage.
+ */
 export function retryMsOf(result: 'partly done' | 'failed', attemptsCount: number): number {
   const delayMsMax = result === 'failed' ? RETRY_MS_MAX : 6 * RETRY_MS_MAX
   return backoffMs(attemptsCount + 1, RETRY_MS_MIN, delayMsMax)

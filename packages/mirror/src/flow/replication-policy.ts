@@ -29,10 +29,11 @@ export class ReplicationPolicy {
     return this.#keepsName(topic) ? topic : `${this.#sourceAlias}${this.#separator}${topic}`
   }
 
-  /** The alias of the cluster from which a topic was copied, and its name there, judging by its name. */
+  /** Splits a remote topic's name, such as `A.orders`, into the source cluster's alias and the topic's name there. */
   upstreamOf(topic: string): { readonly alias: string; readonly topic: string } | undefined {
     if (this.#keepsName(topic)) return { alias: this.#sourceAlias, topic }
-    // An alias like `us.east` contains the separator. Apache's MirrorMaker splits it, and so copies topics in a loop.
+    // Match the known aliases first, because an alias like `us.east` contains the separator. Apache's MirrorMaker reads
+    // `us.east.orders` as coming from `us`, and so copies the topic back to `us.east` in a loop.
     const known = this.#aliases.find((alias) => topic.startsWith(alias + this.#separator))
     const at = this.#separator === '' ? -1 : topic.indexOf(this.#separator, known?.length)
     const rest = topic.slice(at + this.#separator.length)
@@ -87,7 +88,10 @@ export class ReplicationPolicy {
     return [...parts, 'internal'].join(this.#internalSeparator)
   }
 
-  /** Heartbeat topics get a prefix even with the identity policy, because their names show the clusters passed. */
+  /**
+   * Heartbeat topics get the source alias as a prefix even with IdentityReplicationPolicy, because a name like
+   * `B.A.heartbeats` is what shows through which clusters the heartbeats were mirrored.
+   */
   #keepsName(topic: string): boolean {
     return this.isIdentity && !topic.endsWith(HEARTBEATS_TOPIC)
   }

@@ -14,7 +14,10 @@ import { type TailClient, type TailState, TopicTail } from './topic-tail.ts'
 
 const CONCURRENT_CALLS_MAX = 16
 
-/** A mirror's source or target cluster: its clients, its topics, and the offsets at which records were copied to it. */
+/**
+ * The clients and topic metadata of a mirror's source or target cluster, and the contents of its `mm2-offset-map`
+ * topic, which records the offsets that mirrored records got on that cluster.
+ */
 export class ClusterView {
   readonly alias: string
   readonly admin: Admin

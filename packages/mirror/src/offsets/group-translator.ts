@@ -15,12 +15,12 @@ import {
 } from './translate.ts'
 
 /**
- * If a consumer group is past the last record that Samsa has mirrored, and Samsa has recorded no progress for this
- * long, Apache's MirrorMaker may have taken over the copying.
+ * After Samsa has recorded no copying of a partition for this long, Apache's MirrorMaker may have taken over. Group
+ * offsets beyond Samsa's last copied record are then translated with MirrorMaker's offset syncs.
  */
 const STALE_MAP_MS = 60_000
 
-/** A group's offset, with the topic and partition that it belongs to on the target. */
+/** A group's committed offset on the source and its translation. The topic and partition are the target's. */
 export interface TranslatedOffset extends TopicPartition {
   readonly upstream: number
   readonly metadata: string
@@ -43,7 +43,7 @@ export interface TranslatorOptions {
 export class GroupTranslator {
   readonly source: ClusterView
   readonly target: ClusterView
-  /** The groups whose offsets the last `readSource` could not read. */
+  /** The consumer groups whose committed offsets could not be fetched from the source in the latest attempt. */
   unreadGroups: readonly string[] = []
   readonly #flow: Flow
   readonly #options: TranslatorOptions
@@ -93,12 +93,13 @@ export class GroupTranslator {
   /** Reads the groups' offsets in the topics of the flow. A group that cannot be read is left out, with a warning. */
   async readSource(groups: readonly string[]): Promise<Map<string, readonly CommittedOffset[]>> {
     const { source } = this
-    // Topics are read first, so that no group offset is older than its topic's ID. The opposite flow's record of the
-    // group offsets that it has synced is read last, so that it includes all of them.
+    // The order of reads matters. Topic IDs come before group offsets, so that an offset in a deleted topic is not
+    // attributed to its recreated successor. The source's `mm2-offset-map` topic comes last, so that it lists every
+    // fetched group offset that was committed by the mirror in the opposite direction.
     await source.readTopics()
     const outcomes = await source.admin.listGroupOffsets(groups)
-    // Only a mirror's target has a topic of offset mappings, so the source needs no ACL for it without an opposite
-    // flow.
+    // The source has an `mm2-offset-map` topic only if another flow mirrors into it. The topic is read only if the
+    // metadata lists it, so that a one-way mirror needs no ACL for it.
     if (source.topics?.has(source.mapTopic) === true && !(await source.readMap()))
       this.#warnOfDenied(source.mapTopic, source)
     const offsets = new Map<string, readonly CommittedOffset[]>()
@@ -181,7 +182,8 @@ export class GroupTranslator {
       .routesTo(committed)
       .filter((route) => this.#isCurrent(route, this.target, this.source))
     const translated: TranslatedOffset[] = []
-    // With the identity policy, one pair of topics can have been copied in both directions, one after the other.
+    // With IdentityReplicationPolicy, a topic may have been mirrored from A to B and later from B to A. Translate the
+    // group's offset with the mappings of the direction that was active last.
     if (lastWriteOf(backward) > lastWriteOf(forward)) {
       for (const mapped of backward) {
         const translation = await translateBackward(mapped, upstream)
@@ -204,7 +206,8 @@ export class GroupTranslator {
     }
     if (translated.length > 0) return translated
     const remote = { topic: this.#targetTopicOf(committed.topic), partition }
-    // Syncs and checkpoints have no topic IDs, so they must not be used for a topic that is known to be recreated.
+    // MirrorMaker's offset syncs and checkpoints have no topic IDs. If the source or remote topic was recreated, they
+    // may describe the old topic, so they are not used.
     const isRecreated = this.target.map.routesFrom(committed).length > 0
     const points = isRecreated ? [] : await this.#findPoints(group, committed, remote)
     const best = maxBy(points, (point) => point.downstream)
@@ -212,8 +215,9 @@ export class GroupTranslator {
   }
 
   /**
-   * Finds pairs of source and target offsets in MirrorMaker's offset syncs and the group's last checkpoint. Beyond the
-   * last record that Samsa has copied, only the offset syncs written since then count.
+   * Finds pairs of source and target offsets in MirrorMaker's offset syncs and the group's last checkpoint. If the
+   * group is past the last record that Samsa has copied, `mapEndedAt` is the time of Samsa's last recorded progress,
+   * and only offset syncs written after that time are used.
    */
   async #findPoints(
     group: string,
@@ -239,9 +243,9 @@ export class GroupTranslator {
   }
 
   /**
-   * Checks a group's checkpoint against the recorded source-to-target offset mappings. Its target offset is never
-   * raised, because the source topic may have been recreated since. If the remote topic was recreated, the checkpoint
-   * may be stale, so only the mappings count.
+   * Translates a checkpoint's source offset again with the recorded source-to-target offset mappings. The result is
+   * capped at the checkpoint's target offset, because the source topic may have been recreated since. The checkpoint
+   * also serves as a fallback for an unmapped offset, unless the remote topic was recreated.
    */
   async #verify(
     checkpoint: Checkpoint,
@@ -328,7 +332,10 @@ function lastWriteOf(routes: readonly MappedRoute[]): number {
   return Math.max(...routes.map(({ last }) => last.writtenAt))
 }
 
-/** If a transform merges or splits partitions, several offsets translate to one partition. Only the lowest is safe. */
+/**
+ * Picks the lowest of a group's translated offsets for one target partition, since a higher one could skip records.
+ * There are several if a transform sends records of several source partitions to that partition.
+ */
 function lowestOf(offsets: readonly TranslatedOffset[]): TranslatedOffset {
   const offsetOf = ({ translation }: TranslatedOffset): number => translation?.offset ?? -1
   const lowest = maxBy(offsets, (each) => -offsetOf(each))!

@@ -7,14 +7,20 @@ export interface MapRecord {
   readonly value: Uint8Array | null
 }
 
-/** The stored mapping from one range of a source partition's offsets to the target offsets of one task's copies. */
+/**
+ * A record of the `mm2-offset-map` topic. For one range of a source partition's offsets, it says at which target
+ * offsets a task wrote the copies.
+ */
 export interface Chunk {
-  /** The range of source offsets mapped to the target, `to` excluded. Only those in `runs` were copied there. */
+  /**
+   * The range of source offsets that this mapping covers, from `from` up to but excluding `to`. It may include offsets
+   * with nothing to copy, such as transaction markers.
+   */
   readonly from: number
   readonly to: number
   /** A lower bound for the target offsets of the records that were copied from this source range. */
   readonly downstream: number
-  /** Whether the task had no stored offset, so that nothing before `from` was copied. */
+  /** Whether mirroring of the partition began with this range of offsets, so that no earlier record was copied. */
   readonly isFirst: boolean
   /** The timestamp of the last record that was read from the source partition; -1 if unknown. */
   readonly timestamp: number
@@ -22,9 +28,15 @@ export interface Chunk {
   readonly runs: readonly Run[]
 }
 
-/** The record key fields that tell apart the stored offset mappings of one pair of source and target partitions. */
+/**
+ * The part of an `mm2-offset-map` record's key that says at which source and target offsets its mapping starts.
+ * Compaction therefore replaces a mapping only with a newer version of itself.
+ */
 export interface ChunkId extends Pick<Chunk, 'from' | 'downstream'> {
-  /** The first record's offset on the target, which tells apart two mirrors that started at the same offsets. */
+  /**
+   * The target offset of the first copied record; null if there is none. It gives two tasks that started copying at the
+   * same offsets different record keys, so that neither overwrites the other's offset mapping.
+   */
   readonly firstCopy: number | null
 }
 
@@ -37,7 +49,7 @@ export interface LostRange {
   readonly noticedAt: number
 }
 
-/** A group's offset in a partition of the target. */
+/** Identifies a consumer group and a partition on the target cluster. */
 export interface GroupPartition extends TopicPartition {
   readonly group: string
 }

@@ -9,7 +9,10 @@ import {
 } from './map-format.ts'
 import type { Route, Run } from './run.ts'
 
-/** The record with a partition's latest source-to-target offsets is rewritten often, so it is kept to about 2 KB. */
+/**
+ * The most ranges of consecutive offsets in one `mm2-offset-map` record. A partition's latest record is produced again
+ * whenever copying has advanced, so it is kept to about 2 KB.
+ */
 const CHUNK_RUNS_MAX = 256
 
 /** Where a task starts to copy a partition. */
@@ -36,7 +39,10 @@ interface Reading {
   /** The source offset since which the task has read the partition without a rewind or lost records. */
   readonly from: number
   readonly isFirst: boolean
-  /** The source-to-target offset mapping being extended for each remote partition. Only a transform causes several. */
+  /**
+   * For each target partition that gets records of this source partition, the offset mapping to which new copies are
+   * added. There is more than one only if a transform reroutes records.
+   */
   readonly chunks: Map<string, OpenChunk>
 }
 
@@ -112,7 +118,8 @@ export class OffsetMapWriter {
     this.#losses.push(encodeLostRange(route, range))
     const before = this.#readings.get(partitionNameOf(route))
     if (range.to === null || before === undefined) return
-    // The deleted source offsets are left unmapped, not marked as uncopied: an earlier task may have copied some.
+    // Start a new offset mapping after the lost source offsets. Extending the current one across them would claim that
+    // they have no copies, but an earlier task may have copied some before they were deleted.
     const reading = { from: range.to, isFirst: false, chunks: new Map<string, OpenChunk>() }
     this.#readings.set(partitionNameOf(route), reading)
     for (const chunk of before.chunks.values())
@@ -145,7 +152,10 @@ export class OffsetMapWriter {
     return chunk
   }
 
-  /** The offset mapping that changed last is written last, since readers take it as how far the mirror has copied. */
+  /**
+   * Marks an offset mapping as changed and moves it to the end of the write order. Readers of `mm2-offset-map` take a
+   * partition's last written mapping as the mirror's current position.
+   */
   #touch(chunk: OpenChunk): void {
     this.#changed.delete(chunk)
     this.#changed.add(chunk)

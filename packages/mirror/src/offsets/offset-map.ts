@@ -12,7 +12,10 @@ import {
 import type { Route, Run } from './run.ts'
 import type { ChunkSummary, RouteChunks } from './translate.ts'
 
-/** How many of a partition's latest source-to-target offset mappings stay in memory. Most groups need no others. */
+/**
+ * How many of a partition's latest `mm2-offset-map` records stay in memory. Most consumer groups are near the log end,
+ * so translating their offsets needs no older record.
+ */
 const RECENT_CHUNKS_MAX = 2
 /** How many older source-to-target offset mappings are cached after being fetched again, over all partitions. */
 const LOADED_CHUNKS_MAX = 256
@@ -51,7 +54,7 @@ interface Synced {
 
 /** An in-memory index of the offset map: the internal topic that says which target offset each mirrored record got. */
 export class OffsetMap {
-  /** Source offsets deleted before they were copied, and group offsets that the mirror has synced, by record key. */
+  /** The ranges of source offsets that could not be copied, by the key of the record that reports each. */
   readonly lost: Map<string, LostRange & { readonly route: Route }> = new Map()
   readonly synced: Map<string, Synced> = new Map()
   readonly #routes = new Map<string, RouteState>()
@@ -60,7 +63,7 @@ export class OffsetMap {
   readonly #loaded = new Map<number, readonly Run[] | undefined>()
   readonly #readRecord: (offset: number) => Promise<StoredRecord | undefined>
 
-  /** `readRecord` reloads an evicted offset mapping from its topic: it fetches the first record from an offset on. */
+  /** `readRecord` fetches the `mm2-offset-map` record at or after an offset, to reload one that is not in memory. */
   constructor(readRecord: (offset: number) => Promise<StoredRecord | undefined>) {
     this.#readRecord = readRecord
   }

@@ -19,7 +19,8 @@ export class OffsetSyncs {
     const { upstream, downstream } = sync
     const known = this.#partitions.get(partitionNameOf(sync)) ?? []
     const last = known.at(-1)
-    // Offset syncs have no topic IDs, so a step back may mean that either topic was recreated.
+    // If an offset sync goes backwards, discard the partition's earlier ones. The source or remote topic may have been
+    // recreated, and offset syncs have no topic IDs with which to check.
     const isRewind =
       last !== undefined && (upstream <= last.upstream || downstream < last.downstream)
     const syncs = isRewind ? [] : known
@@ -32,7 +33,10 @@ export class OffsetSyncs {
     this.#partitions.clear()
   }
 
-  /** Finds the closest translation of a source offset that skips nothing, from offset syncs after `writtenAfter`. */
+  /**
+   * Translates a source offset with the nearest offset sync at or before it, so that a consumer skips no records. Only
+   * offset syncs with a timestamp after `writtenAfter` are used.
+   */
   find(
     partition: TopicPartition,
     upstream: number,
@@ -48,7 +52,10 @@ export class OffsetSyncs {
   }
 }
 
-/** Drops an offset sync other than the first and last. They stay densest near the log end, where most groups are. */
+/**
+ * Drops one of a partition's offset syncs from memory, never the first or last. It is chosen so that the remaining ones
+ * are densest near the log end, where most consumer groups have their offsets.
+ */
 function dropOne(syncs: Sync[]): void {
   const end = syncs.at(-1)!.upstream
   const inner = syncs.slice(1, -1).map((_, index) => index + 1)

@@ -13,8 +13,8 @@ export const PRUNE_INTERVAL_MS = 3_600_000
 /** How long the mirror keeps its reports of lost records, and the offsets it recorded for deleted topics and groups. */
 const RETENTION_MS = 7 * 86_400_000
 /**
- * How many records of source-to-target offset mappings are kept per partition. Each maps up to 256 ranges of
- * consecutive offsets, so offsets in the last million transactions translate exactly.
+ * How many `mm2-offset-map` records are kept per partition. Each maps up to 256 ranges of consecutive offsets. A
+ * transaction marker ends such a range, so this covers about the last million transactions.
  */
 const ROUTE_CHUNKS_MAX = 4096
 
@@ -83,7 +83,10 @@ function warnOfDeletedTopics(
   }
 }
 
-/** Logs and returns the partitions whose copies the target has lost. Tasks notice truncation only while they run. */
+/**
+ * Logs and returns the partitions in which log truncation on the target has removed mirrored records. This also finds
+ * truncation that happened while no task was running to notice it.
+ */
 async function reportTargetLosses(
   target: ClusterView,
   facts: PruneFacts,
@@ -104,8 +107,9 @@ async function reportTargetLosses(
 }
 
 /**
- * Finds the obsolete records in the topic that maps source to target offsets. If the target has lost mirrored records,
- * the limit on that partition's number of mappings is waived, because they are the evidence of the loss.
+ * Returns the keys of the `mm2-offset-map` records that can be deleted. Partitions in which the target has lost
+ * mirrored records (`damaged`) may exceed the usual number of mappings, since the old ones are needed to detect the
+ * loss.
  */
 export function findObsoleteKeys(
   map: OffsetMap,
@@ -123,7 +127,8 @@ export function findObsoleteKeys(
       : mapped.chunks.filter(() => isOld(last.writtenAt))
     return obsolete.map((chunk) => chunkKeyOf(route, chunk))
   })
-  // A report of skipped records stays while the source has them, because they make switching to the target unsafe.
+  // If the mirror has skipped records, such as oversized ones, its report of that is kept as long as the source has
+  // them. The status check needs it to warn that the target is incomplete.
   const lost = [...map.lost].filter(([, range]) => {
     const logStart = facts.sourceLogStarts.get(partitionNameOf(range.route)) ?? 0
     return isOld(range.noticedAt) && (!facts.isCurrent(range) || (range.to ?? 0) <= logStart)

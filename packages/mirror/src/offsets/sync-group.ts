@@ -47,8 +47,9 @@ export async function syncGroup(
 }
 
 /**
- * Says why an offset that the mirror has committed on the target would skip records. Either the group was rewound on
- * the source, or the offset is too far, because a second task that was further ahead had not recorded its copies yet.
+ * Returns why a group offset that the mirror committed on the target earlier would now skip records, if it would.
+ * 'rewound': the group has since been reset to an earlier offset on the source. 'too-far': two tasks were copying the
+ * partition at once, and the offset was translated before the one that was ahead had recorded its copies.
  */
 export async function findSkip(
   { map }: ClusterView,
@@ -60,7 +61,8 @@ export async function findSkip(
   if (onTarget === undefined || translation === undefined) return undefined
   if (onTarget <= translation.offset || !map.isSynced(at, onTarget)) return undefined
   if (map.isRewound(at, onTarget, upstream)) return 'rewound'
-  // A lower translated offset does not prove that records are skipped: it may be inexact, or point to an earlier copy.
+  // The group's offset on the target is above the new translation, but that alone does not prove that it skips records.
+  // The translation may be a low estimate, or point to the first copy of records that were copied twice.
   if (route === undefined) return undefined
   return (await skipsRecords(route, { upstream, downstream: onTarget })) ? 'too-far' : undefined
 }
@@ -77,8 +79,9 @@ function chooseAction(
 }
 
 /**
- * Records which group offsets the mirror commits, so that the opposite flow does not sync them back and undo a rewind
- * on the source. The offset that they replace stays marked, because the commit may fail.
+ * Records in `mm2-offset-map` which group offsets the mirror is about to commit on the target. A mirror in the opposite
+ * direction then does not sync them back, which could undo an offset reset on the source. If the group's current offset
+ * came from the mirror too, it stays in the record, because the new commit may fail.
  */
 async function markAsSynced(
   target: ClusterView,

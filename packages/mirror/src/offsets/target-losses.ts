@@ -1,8 +1,8 @@
 /**
  * Finds copied records that the target has lost by truncation, as after an unclean leader election or a restore from a
- * backup. The evidence is a later source-to-target offset mapping that starts after a record on the source, but not
- * after its copy on the target. A fenced task's copies can look like that too, but the first copy of a record never
- * does. So a record counts as lost only if all of its copies do.
+ * backup. Truncation shows as reused target offsets: if source offset 10 was copied to target offset 50, and a later
+ * offset mapping starts at source offset 20 and target offset 45, that copy is gone. A duplicate written by a fenced
+ * task can match this pattern without truncation, so a record counts as lost only if all of its copies match.
  */
 import type { MappedRoute } from './offset-map.ts'
 import { locate } from './translate.ts'
@@ -14,8 +14,8 @@ interface Range {
 }
 
 /**
- * Returns the first source offset from `sourceStart` on whose copy is lost. `targetEnd` is the remote partition's end
- * offset, and must have been read after the source-to-target offset mappings.
+ * Returns the first source offset at or after `sourceStart` whose copy the target has lost by truncation. Read the
+ * remote partition's end offset (`targetEnd`) after the offset mappings, or the newest copies would seem lost.
  */
 export async function findTargetLoss(
   route: MappedRoute,
@@ -42,7 +42,8 @@ export async function findTargetLoss(
         .filter(({ from, to }) => from < to)
     }
     kept.push(...rest)
-    // Target offset 0 does not prove truncation: with a routing transform, it is also used for a leaderless partition.
+    // An offset mapping that starts at target offset 0 does not prove truncation. A task with a routing transform also
+    // records 0 if the remote partition had no leader at startup. Use the offset of its first copy instead.
     const downstream = chunk.downstream > 0 ? chunk.downstream : (chunk.firstCopy ?? Infinity)
     laterStarts.push({ from: chunk.from, downstream })
     lowest = Math.min(lowest, downstream)

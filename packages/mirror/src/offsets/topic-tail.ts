@@ -10,7 +10,10 @@ import { ErrorCode } from '@samsa/protocol'
 
 const ATTEMPTS_MAX = 10
 const RETRY_MS = 500
-/** How long to wait for an open transaction, which hides later committed records. The mirror's own are short. */
+/**
+ * How long reading an internal topic to its end waits for an open transaction, which hides later records from a
+ * `read_committed` reader. A short wait is enough, because the mirror's own transactions are short.
+ */
 const TRANSACTION_WAIT_MS_MAX = 2000
 const TRANSACTION_POLL_MS = 50
 
@@ -40,7 +43,10 @@ export class TopicTail {
     this.#state = state
   }
 
-  /** Replays the new records. A missing topic has none. Resolves with false if the client may not read the topic. */
+  /**
+   * Reads and applies the records added to the internal topic since the last call. A missing topic counts as empty.
+   * Resolves with false on TOPIC_AUTHORIZATION_FAILED.
+   */
   async catchUp(): Promise<boolean> {
     try {
       await this.#retry(() => this.#readToEnd())
@@ -52,7 +58,7 @@ export class TopicTail {
     }
   }
 
-  /** Reads a record again that `catchUp` has replayed, or the next one if it has been compacted away. */
+  /** Fetches the internal topic's record at an offset that was read before, or the next if it was compacted away. */
   readRecord(offset: number): Promise<ConsumedRecord | undefined> {
     const { reader } = this.#client
     return this.#retry(async (isRetry) => {
@@ -110,7 +116,10 @@ interface ReadPosition extends TopicPartition {
   readonly offset: number
 }
 
-/** Reads the first record from an offset on with one fetch. Finds none if that has only markers or aborted records. */
+/**
+ * Returns the first record at or after an offset, using a single Fetch. Returns undefined if the response has no record
+ * to deliver, for example only transaction markers or aborted records.
+ */
 export async function readFirstRecord(
   reader: PartitionReader,
   from: ReadPosition,

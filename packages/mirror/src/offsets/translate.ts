@@ -21,7 +21,10 @@ import { assert } from '@samsa/base'
 import type { Chunk } from './map-format.ts'
 import type { Run } from './run.ts'
 
-/** The bounds of a mirrored range of offsets. Its records' target offsets are loaded only to translate one of them. */
+/**
+ * Where a stored source-to-target offset mapping starts and ends. To save memory, the offsets in between are left out,
+ * and are loaded when an offset inside the range has to be translated.
+ */
 export interface ChunkSummary extends Omit<Chunk, 'runs'> {
   /** The source and target offsets after the last record that was mirrored from this range of source offsets. */
   readonly end: Point
@@ -53,8 +56,8 @@ export type FindPoints = (gap: 'before-end' | 'after-end') => Promise<readonly P
 type Side = keyof Point
 
 /**
- * Returns the highest target offset from which every record at or after `upstream` has a copy. `position` is how far
- * the mirror has read the source partition.
+ * Translates a group's source offset (`upstream`) to the highest target offset at which the group misses none of its
+ * unread records. `position` is the source offset up to which the mirror has copied the partition.
  */
 export async function translateForward<Summary extends ChunkSummary>(
   route: RouteChunks<Summary>,
@@ -87,8 +90,8 @@ export async function translateForward<Summary extends ChunkSummary>(
 }
 
 /**
- * Translates a group's target offset back to the source offset before which it has seen every record. Undefined if the
- * records at that target offset were copied before the first recorded source-to-target offset mapping.
+ * Translates a group's offset on the target back to the source for a failback, so that it skips no unread record.
+ * Returns undefined if the offset points to records that were mirrored before the oldest stored offset mapping.
  */
 export async function translateBackward<Summary extends ChunkSummary>(
   route: RouteChunks<Summary>,
@@ -102,28 +105,34 @@ export async function translateBackward<Summary extends ChunkSummary>(
   const isCovered = later.some((chunk) => chunk.downstream <= downstream)
   const earlier = chunks.filter((chunk) => chunk.end.downstream < downstream)
   const before = isCovered ? undefined : maxBy(earlier, (chunk) => chunk.end.downstream)
-  // The mirror's position also limits the result, because it will copy everything after that, perhaps a second time.
+  // The translated source offset must not exceed the mirror's current position, which is in the last written mapping.
+  // The mirror will copy every record after that position, even those that it has copied before.
   let offset = before?.end.upstream ?? Infinity
   for (const chunk of [...later, chunks.at(-1)!]) {
     if (chunk.from < offset)
       offset = Math.min(offset, (await locate(route, chunk, 'downstream', downstream)).upstream)
   }
   assert(offset < Infinity, 'no chunk or gap bounds the translated source offset')
-  // The first target offset after the last mapped record is not counted: it is normally the mirror's commit marker.
+  // If the group's target offset is past the last known copy, each offset in between is assumed to be a record that it
+  // will read again on the source. One is subtracted for the commit marker that normally follows the copies.
   const unknown = before === undefined ? 0 : downstream - before.end.downstream - 1
   const rereadRecords =
     unknown + (await countBetween(route, 'downstream', { upstream: offset, downstream }))
   return { offset, isExact: rereadRecords === 0, rereadRecords, aheadRecords: 0 }
 }
 
-/** Whether the recorded offsets of copies prove that a consumer skips records if it fails over at this offset pair. */
+/**
+ * Whether a consumer that stopped at source offset `point.upstream` and resumes at target offset `point.downstream`
+ * provably skips a record. It does if all recorded copies of an unread record are before that target offset.
+ */
 export async function skipsRecords<Summary extends ChunkSummary>(
   route: RouteChunks<Summary>,
   point: Point,
 ): Promise<boolean> {
   const parts: { from: number; split: number; to: number }[] = []
   for (const chunk of route.chunks.filter(({ to }) => to > point.upstream)) {
-    // Of this range of source offsets, a consumer at the given target offset misses only those before `split`.
+    // Convert the target offset at which the consumer resumes to a source offset, `split`, within one stored mapping.
+    // The consumer will read that mapping's copies of the records from `split` on, but not of the earlier ones.
     const { upstream: split } = await locate(route, chunk, 'downstream', point.downstream)
     parts.push({ from: Math.max(chunk.from, point.upstream), split, to: chunk.to })
   }
@@ -137,8 +146,9 @@ export async function skipsRecords<Summary extends ChunkSummary>(
 }
 
 /**
- * Picks the stored source-to-target mapping for each source offset from `upstream` on. A later mapping replaces an
- * earlier one only where they overlap: until a repeated copy has caught up, the rest exists only in the first copy.
+ * Yields the newest stored offset mapping for each part of the source partition from offset `upstream` on. For example,
+ * if offsets 10 to 19 were copied, and a restarted task has so far copied 10 to 14 again, the new mapping is used for
+ * 10 to 14 and the old one for 15 to 19.
  */
 function* coverFrom<Summary extends ChunkSummary>(
   chunks: readonly Summary[],
@@ -157,7 +167,10 @@ function* coverFrom<Summary extends ChunkSummary>(
   }
 }
 
-/** Translates a source offset with no recorded target offset: copied by another mirror, too old, or not yet copied. */
+/**
+ * Translates a source offset that no stored offset mapping covers. That happens if Apache's MirrorMaker copied the
+ * record, if its mapping was pruned, or if the record has not been copied.
+ */
 async function translateInGap(
   chunks: readonly ChunkSummary[],
   upstream: number,
@@ -173,7 +186,8 @@ async function translateInGap(
     ? { upstream: before.to, downstream: before.end.downstream }
     : { upstream: after!.from - limit, downstream: 0 }
   if (start.downstream >= limit) return exactly(limit)
-  // Offset syncs and checkpoints outside the unmapped range are ignored: they may predate a topic's recreation.
+  // Use an offset sync or checkpoint only if its target offset falls between the neighboring stored offset mappings.
+  // Any other is either no improvement, or may date from before the topic was recreated.
   const points = (await findPoints(after === undefined ? 'after-end' : 'before-end')).filter(
     (point) =>
       point.upstream <= upstream &&
@@ -210,8 +224,10 @@ async function countBetween<Summary extends ChunkSummary>(
 }
 
 /**
- * Finds the source and target offsets just after the last copied record before `offset`, and counts the mapped range's
- * records up to there. Unlike the next record's offsets, these are stable, and skip no other producer's records.
+ * Within one stored offset mapping, finds the last copied record before `offset`, a source or target offset according
+ * to `side`. Returns that record's two offsets plus one, and the number of records up to and including it. Using the
+ * next copy's offsets instead would skip any records that other producers wrote in between, and would change the result
+ * once that copy arrives.
  */
 export async function locate<Summary extends ChunkSummary>(
   { loadRuns }: RouteChunks<Summary>,

@@ -45,7 +45,10 @@ function idOf({ host, operation, permission, principal, resourceName }: Acl): st
   return JSON.stringify([resourceName, principal, host, operation, permission])
 }
 
-/** Describes why an ACL was not created. A cause that affects all ACLs names none, so that it is reported once. */
+/**
+ * Builds the warning for an ACL that could not be created. If the cause affects all ACLs, such as a missing authorizer,
+ * the text does not name the ACL, so that the identical warnings collapse into one.
+ */
 function describeFailure(acl: Acl, alias: string, failure: ClientError): string {
   if (failure.errorCode === ErrorCode.SECURITY_DISABLED)
     return `cannot copy ACLs, because ${alias} has no authorizer. Enable one, ${DISABLE}`

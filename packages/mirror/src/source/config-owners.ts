@@ -15,7 +15,10 @@ export class ConfigOwners {
   readonly #target: ClusterView
   readonly #tail: TopicTail | undefined
   readonly #read = new Map<string, OwnedConfigs>()
-  /** The topic configs that this connector has marked as set by the mirror. As the only writer, it trusts this copy. */
+  /**
+   * For each remote topic, the configs that this connector has recorded as set by the mirror since it started. They
+   * take precedence over those read from `mm2-offset-map`, because no other connector writes such records there.
+   */
   readonly #written = new Map<string, OwnedConfigs>()
   #hasRead = false
 
@@ -59,7 +62,10 @@ export class ConfigOwners {
     this.#target.close()
   }
 
-  /** Whether the mirror's `mm2-offset-map` topic exists. If not, a write would create it uncompacted, or block. */
+  /**
+   * Whether the `mm2-offset-map` topic exists and has been read. Producing to it while it is missing would either
+   * auto-create it without compaction, or block while waiting for its metadata.
+   */
   async #hasMap(): Promise<boolean> {
     const { admin, mapTopic } = this.#target
     return this.#hasRead && (await admin.describeTopics([mapTopic])).get(mapTopic)?.ok === true

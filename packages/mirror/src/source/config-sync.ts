@@ -19,11 +19,11 @@ type Change = Pick<ConfigPlan, 'set' | 'remove'> & { readonly name: string }
 
 export interface ConfigSyncResult {
   readonly problems: string[]
-  /** The topics whose remote topics the target's metadata does not have yet. */
+  /** The source topics whose configs were not synced, because a cluster did not know the topic or its remote topic. */
   readonly missing: string[]
 }
 
-/** Whether a cluster has rejected a request for one of the configs in it. */
+/** Whether CreateTopics or AlterConfigs failed because a config is invalid or violates the cluster's policy. */
 export function isRejectedConfig({ errorCode }: ClientError): boolean {
   return errorCode === ErrorCode.INVALID_CONFIG || errorCode === ErrorCode.POLICY_VIOLATION
 }
@@ -32,7 +32,7 @@ export function isRejectedConfig({ errorCode }: ClientError): boolean {
 export class ConfigSync {
   readonly #sides: Sides
   readonly #owners: ConfigOwners
-  /** The messages about configs that are left out, each of which is logged once. */
+  /** The warnings about topic configs that have been logged, so that each periodic sync does not repeat them. */
   readonly #logged = new Set<string>()
 
   constructor(sides: Sides) {
@@ -40,7 +40,10 @@ export class ConfigSync {
     this.#owners = new ConfigOwners(sides)
   }
 
-  /** Records the configs with which the mirror is about to create topics, in place of those of deleted topics. */
+  /**
+   * Before remote topics are created, records their initial configs as set by the mirror, so that later syncs may
+   * change them. This overwrites anything recorded for a deleted topic of the same name.
+   */
   async recordNew(
     topics: readonly {
       readonly name: string
@@ -77,7 +80,10 @@ export class ConfigSync {
     this.#owners.close()
   }
 
-  /** Infers the target's topic defaults from an internal topic's configs, because broker configs need a cluster ACL. */
+  /**
+   * Finds the target's default topic configs by describing the `mm2-offset-map` topic, which inherits most of them.
+   * Describing the brokers' configs instead would need an ACL on the cluster.
+   */
   async #readTargetDefaults(): Promise<ConfigValues> {
     const { flow, target } = this.#sides
     const name = flow.policy.offsetMapTopic(flow.source.alias)
@@ -156,8 +162,9 @@ export class ConfigSync {
   }
 
   /**
-   * Alters configs one by one, so that a rejected one does not block the rest. Those that decide which records are kept
-   * or accepted stay together, because a new cleanup policy without its retention could delete records.
+   * Alters topic configs one by one, so that a rejected one does not block the rest. The cleanup policy and the
+   * retention, size and timestamp limits share one request, because a new policy with the old retention could delete
+   * records.
    */
   async #applyInParts(changes: readonly Change[], problems: string[]): Promise<void> {
     const others = new Set(changes.flatMap(listKeys).filter((key) => !dataConfigs.has(key)))

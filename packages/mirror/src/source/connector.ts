@@ -48,7 +48,8 @@ async function check(context: ConnectorContext<SourceConfig>): Promise<readonly 
     problems.push({ key: 'emit.offset-syncs.enabled', message })
   }
   if (!config.enabled || !keepsNames(flow, properties)) return problems
-  // The same-cluster check times out, so that an outage cannot block a config change. It is repeated at startup.
+  // Check that source and target are different clusters, but give up after a timeout, so that an outage cannot block a
+  // config change. The connector checks again when it starts.
   const probing = new AbortController()
   const timer = flow.source.clients.admin.clock.setTimer(PROBE_MS_MAX, () => probing.abort())
   const ending = AbortSignal.any([signal, probing.signal])

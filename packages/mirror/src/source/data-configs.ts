@@ -44,7 +44,10 @@ export function selectDataConfigs(source: ConfigValues): Map<string, string> {
   return values
 }
 
-/** Returns the limits that a remote topic needs: the source's, but none on record age, since copies arrive later. */
+/**
+ * Returns the configs that a remote topic needs to keep and accept all of its source's records. They are the source's
+ * values, except that `message.timestamp.before.max.ms` is unlimited, because records are older when copied.
+ */
 export function findRequiredConfigs(source: ConfigValues): ConfigValues {
   return selectDataConfigs(source).set(RECORD_AGE_KEY, LONG_MAX)
 }
@@ -84,7 +87,8 @@ export function describeStricterConfigs(
     [...selectDataConfigs(source)].filter(([name, required]) =>
       isStricter(name, current.get(name) ?? required, required, policies),
     )
-  // A new cleanup policy puts its limits into effect at once, so they must be raised before it is set.
+  // The warning advises raising limits such as `retention.ms` before changing `cleanup.policy`. In the other order, the
+  // new policy could delete records under the old limits.
   const limits = findStricter(listPolicies(source))
     .filter(([name]) => dataConfigs.get(name)!.policy !== undefined)
     .map((limit) => limit.join('='))

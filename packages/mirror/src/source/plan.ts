@@ -57,7 +57,8 @@ export async function* planSource(
       duty.dueMs = clock.monotonicMs() + delayMs
       // Only a completed topic refresh reassigns partitions, so the tasks keep theirs during an outage.
       if (!isRefresh || result === 'failed') continue
-      // Partitions missing on the target would stall a whole task, so they are assigned only with a routing transform.
+      // Only partitions that exist on the target are assigned to tasks, because a missing one would stall its task.
+      // With a routing transform all are assigned, since their records may go to other topics.
       const plan = assignPartitions(hasRouter(properties) ? topics.wanted : topics.ready, tasksMax)
       if (JSON.stringify(plan) === planText) continue
       planText = JSON.stringify(plan)

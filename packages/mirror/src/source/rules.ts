@@ -14,7 +14,10 @@ import type { sourceKeys } from './keys.table.ts'
 
 export type SourceConfig = ConfigOf<typeof sourceKeys>
 
-/** For each config that the mirror has set on a remote topic, its value, and during a change also the one before. */
+/**
+ * The configs that the mirror, not an administrator, has set on a remote topic. Each has one value, or both the new and
+ * the old value while the mirror is changing it.
+ */
 export type OwnedConfigs = Readonly<Record<string, readonly string[]>>
 
 export interface ConfigFacts {
@@ -22,14 +25,17 @@ export interface ConfigFacts {
   readonly remote: readonly ConfigEntry[]
   /** The configs that the mirror itself has set on the remote topic. Undefined if it has recorded none. */
   readonly owned: OwnedConfigs | undefined
-  /** What a topic of the target inherits from its brokers, as far as that is known. */
+  /** The default topic configs of the target's brokers, as far as they are known. */
   readonly targetDefaults: ConfigValues
 }
 
 export interface ConfigPlan {
   readonly set: Readonly<Record<string, string>>
   readonly remove: readonly string[]
-  /** The config values that count as set by the mirror. Stored before AlterConfigs, and valid even if that fails. */
+  /**
+   * The remote topic's config values to record as set by the mirror, not by an administrator. They are recorded before
+   * AlterConfigs is sent, which may fail, so a changing config lists both its new and its old value.
+   */
   readonly owned: OwnedConfigs
 }
 
@@ -59,7 +65,7 @@ export class SourceRules {
     )
   }
 
-  /** Returns the configs that a remote topic gets whatever the target's defaults are. */
+  /** Selects the source topic's configs that are always copied, regardless of the target brokers' defaults. */
   selectConfigs(source: readonly ConfigEntry[]): Record<string, string> {
     const copiesDefaults = this.#config['use.defaults.from'] === 'source'
     const selected = source.filter(
@@ -77,7 +83,8 @@ export class SourceRules {
     )
     const selected = this.selectConfigs(facts.source)
     const wanted = { ...this.#findMissingDataConfigs(facts, overrides), ...selected }
-    // Apache's MirrorMaker does not record which configs it set, so a value equal to the source's counts as mirrored.
+    // The mirror changes only topic configs that it has set itself. If it has no record of those, as after taking over
+    // from Apache's MirrorMaker, it assumes that it has set each value that equals the source's.
     const isOwned = (name: string, value: string): boolean =>
       facts.owned === undefined
         ? (name === RECORD_AGE_KEY ? toConfigValues(facts.source).get(name) : selected[name]) ===
@@ -100,7 +107,8 @@ export class SourceRules {
   /** Returns the source's value of each config whose default on the target would keep or accept fewer records. */
   #findMissingDataConfigs(facts: ConfigFacts, overrides: ConfigValues): Record<string, string> {
     const [source, remote] = [toConfigValues(facts.source), toConfigValues(facts.remote)]
-    // Both cleanup policies count: the remote topic keeps its own if it is excluded or set by an administrator.
+    // Check the retention limits for both the source's and the remote topic's `cleanup.policy`. The two can stay
+    // different, if that config is in `config.properties.exclude` or an administrator has set it on the target.
     const policies = [...listPolicies(source), ...listPolicies(remote)]
     const missing = [...findRequiredConfigs(source)].filter(([name, required]) => {
       if (!remote.has(name)) return false

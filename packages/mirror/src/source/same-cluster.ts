@@ -12,14 +12,15 @@ import type { Sides } from './sides.ts'
 
 const WORKER_PROBE_MS_MAX = 5000
 
-/** Whether records go to a topic of the same name. An empty alias and separator have that effect too. */
+/** Whether topics keep their names on the target, as with the identity policy or an empty alias and separator. */
 export function keepsNames({ policy }: Flow, properties: Properties): boolean {
   return policy.remoteTopic('topic') === 'topic' && !hasRouter(properties)
 }
 
 /**
  * Returns whether source and target are one cluster. Throws `ConfigError` if topics would then be copied onto
- * themselves. The cluster ID is no proof, because all containers of an image may have the same one.
+ * themselves. Equal cluster IDs are not enough, because a Docker image may have a fixed one: the clusters must also
+ * share a broker address or a topic ID.
  */
 export async function checkSameCluster({
   flow,
@@ -46,7 +47,7 @@ async function sharesTopic(source: Admin, target: Admin): Promise<boolean> {
   return other.some(({ name, topicId }) => known.has(`${name} ${topicId}`))
 }
 
-/** Resolves with a problem if the worker's producer, which writes the records, is not a client of the target. */
+/** Resolves with a warning if the Connect worker produces the mirrored records to a cluster other than the target. */
 export async function checkWorkerCluster(
   context: ConnectorContext<unknown>,
   { flow, target }: Pick<Sides, 'flow' | 'target'>,

@@ -36,7 +36,10 @@ export function splitRequests<Item>(
   return requests
 }
 
-/** Returns the error of one item of an admin response. Throws one that means an outage, so that the sync is retried. */
+/**
+ * Returns the error for one topic or ACL in an admin response. A retriable error other than UNKNOWN_TOPIC_OR_PARTITION
+ * is thrown instead, so that the connector retries the whole sync.
+ */
 export function failureOf(outcome: Outcome<unknown>): ClientError | undefined {
   if (outcome.ok) return undefined
   const { failure } = outcome

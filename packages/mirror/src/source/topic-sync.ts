@@ -29,7 +29,10 @@ export class TopicSync {
   hasShrunk = false
   readonly #sides: Sides
   readonly #configs: ConfigSync
-  /** The topics whose remote topics were created, but may still inherit configs that would delete their records. */
+  /**
+   * The source topics whose new remote topics have had no config sync yet. Until then, a remote topic may inherit a
+   * broker default, such as a short retention, that would delete mirrored records.
+   */
   readonly #unconfigured = new Set<string>()
   #hasSearched = false
   #isSameCluster: boolean | undefined
@@ -101,7 +104,7 @@ export class TopicSync {
         replicationFactor: config[replicationKey],
         replicationKey,
       }),
-      // The topic that maps source to target offsets is written with the copies, so it gets their replication factor.
+      // `mm2-offset-map` is written together with the mirrored records, so it is replicated like the remote topics.
       await ensureInternalTopic(this.#sides.target, {
         name: flow.policy.offsetMapTopic(flow.source.alias),
         alias: flow.target.alias,
@@ -166,7 +169,10 @@ export class TopicSync {
     return problems
   }
 
-  /** Creates remote topics. If a config is rejected, retries with only those on keeping and accepting records. */
+  /**
+   * Creates remote topics. If the target rejects a topic's configs, retries with only those needed to lose no records:
+   * the cleanup policy and the retention, size and timestamp limits.
+   */
   async #createTopics(
     topics: readonly NewRemoteTopic[],
   ): Promise<ReadonlyMap<string, Outcome<unknown>>> {

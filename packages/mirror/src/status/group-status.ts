@@ -11,7 +11,7 @@ export interface GroupFacts {
   readonly committed: Outcome<readonly CommittedOffset[]>
   readonly isActiveOnSource: boolean | null
   readonly isActiveOnTarget: boolean
-  /** Says why the offset on the target would skip records, if it would. */
+  /** Returns why the group would skip records if it resumed at its committed offset on the target, or undefined. */
   readonly findSkip: (translated: TranslatedOffset, offset: number) => ReturnType<typeof findSkip>
 }
 

@@ -50,7 +50,10 @@ export function checkMirror(flow: Flow, filters: StatusFilters): Promise<Checked
   })
 }
 
-/** Warns that aborted records may have been copied. It blocks no switchover, as only a full read could prove it. */
+/**
+ * Warns that a `read_uncommitted` mirror may have copied records of aborted transactions. This does not fail the
+ * switchover check, because only reading all source records could show whether it has happened.
+ */
 function warnOfAbortedRecords({ source }: Flow, translator: GroupTranslator): readonly string[] {
   const hasTransactions = translator.source.topics!.has('__transaction_state')
   if (!hasTransactions || source.clients.consumer.isolationLevel === 'read_committed') return []
@@ -131,7 +134,10 @@ export async function failOverGroup(
   }
 }
 
-/** Warns of records that a group would miss on the target. The failover proceeds, as the source may be gone. */
+/**
+ * Returns warnings about records that a group has not consumed and that the target has lost by truncation. They do not
+ * stop the failover, because the source may be down for good.
+ */
 async function describeMissedRecords(
   { source, target }: GroupTranslator,
   groupId: string,

@@ -43,7 +43,10 @@ interface Copy {
   readonly sourceConfigs: ConfigValues
 }
 
-/** Finds what makes switching to the target unsafe. Needs a reachable source, and the translator that read `status`. */
+/**
+ * Finds the reasons why moving applications to the target cluster is unsafe now. The source must be reachable, and
+ * `translator` must still hold the metadata and offset mappings from which `status` was computed.
+ */
 export async function checkSwitch(
   { policy }: Flow,
   translator: GroupTranslator,
@@ -55,7 +58,8 @@ export async function checkSwitch(
   const existing: TopicStatus[] = []
   for (const each of status.topics) {
     const { lagRecords, partitions, remoteTopic, topic } = each
-    // Not checked: heartbeat topics, which never catch up, and deleted topics, listed only to report uncopied records.
+    // The switchover check skips heartbeat topics, which keep getting new records. It also skips deleted source topics,
+    // which have no partitions and appear in the status only to report records that were never copied.
     if (policy.isHeartbeatsTopic(topic) || partitions.length === 0) continue
     const remoteCount = translator.target.topics!.get(remoteTopic)?.partitions.length ?? 0
     if (remoteCount < partitions.length)
@@ -137,7 +141,8 @@ async function compareLogs(
   ])
   for (const at of partitions) {
     const name = partitionNameOf(at)
-    // Zero lag only reaches the last stable offset, and committed records may follow an open transaction.
+    // Lag is measured up to the source's last stable offset. Even at zero lag, uncopied records can be waiting behind
+    // an open transaction, so check the high watermark too.
     if (
       at.lagRecords === 0 &&
       (onSource.get(name)?.end ?? Infinity) > Math.max(at.endOffset!, at.copiedTo ?? 0)
@@ -189,8 +194,9 @@ async function checkCopy(
   if (keptFrom <= from) return
   const oldest = await readRecord(cluster, route, from)
   if (oldest !== undefined && oldest.offset >= keptFrom) return
-  // With the same retention, two clusters delete at different times, because their segments end at different records.
-  // Records without timestamps expire by the age of their file, which a client cannot see.
+  // The target may delete expired records before the source does, even with equal retention, because their segments
+  // roll at different records. That is harmless. Records without timestamps never count as expired here: their
+  // retention depends on the segment file's age, which a client cannot see.
   const isExpired =
     oldest?.timestamp !== -1 &&
     (await findFirstUnexpired(cluster, route, sourceConfigs)) >= keptFrom

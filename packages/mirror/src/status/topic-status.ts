@@ -6,7 +6,7 @@ import type { GroupTranslator } from '../offsets/group-translator.ts'
 import { readFirstRecord } from '../offsets/topic-tail.ts'
 import type { PartitionStatus, TopicStatus } from './types.ts'
 
-/** Computes each mirrored topic's lag. `translator` must have read the topics and how far they have been copied. */
+/** Computes each mirrored topic's lag from the metadata and offset mappings that `translator` has already loaded. */
 export async function readTopicStatuses(
   flow: Flow,
   translator: GroupTranslator,
@@ -36,7 +36,8 @@ export async function readTopicStatuses(
     const remoteTopic = (used ?? routes.at(-1))?.route.remoteTopic ?? policy.remoteTopic(at.topic)
     const start = starts.get(partitionNameOf(at))
     const endOffset = ends.get(partitionNameOf(at)) ?? null
-    // If the remote partition exists but Samsa recorded no copying, lag is unknown: Apache's MirrorMaker may have run.
+    // If Samsa has recorded no progress for a partition that exists on the target, its lag is unknown, because Apache's
+    // MirrorMaker may have copied any part of it.
     const next = last?.to ?? (target.hasPartition({ ...at, topic: remoteTopic }) ? undefined : 0)
     const from = next === undefined ? undefined : Math.max(next, start ?? 0)
     const lagRecords =

@@ -112,7 +112,7 @@ export interface FailoverOptions extends Pick<StatusFilters, 'topics' | 'offsetS
 
 export interface FailoverResult {
   readonly groupId: string
-  /** Why checkpoints were used instead of the source's offsets, or null. */
+  /** Why the source cluster could not be read, or null. If set, the failover used the group's last checkpoints. */
   readonly sourceError: string | null
   readonly isActiveOnSource: boolean | null
   /** What the failover did in each partition. `targetOffset` is the group's offset from before the failover. */
