@@ -271,7 +271,10 @@ function instanceIdOf(request: HttpRequest): InstanceId {
   }
 }
 
-/** Reads a required array from a request's JSON body. It is checked late, so an unknown consumer gets 404 first. */
+/**
+ * Reads a required array from a request's JSON body. It is checked here and not by the body's schema, so that a request
+ * for an unknown consumer instance gets 404 even if the array is missing.
+ */
 function listIn<Item>({ body }: HttpRequest, field: string): readonly Item[] {
   const list = (body as Record<string, Item[] | undefined>)[field]
   if (list !== undefined) return list

@@ -62,7 +62,7 @@ const recordList = (title: string, more: Properties): JsonSchema => {
 export const producerRecords: JsonSchema = recordList('ProducerRecord', { partition: naturalInt32 })
 export const partitionRecords: JsonSchema = recordList('ProducerRecordToPartition', {})
 
-/** Extends the body of a send with the key and value schema fields of Confluent's REST Proxy. */
+/** Adds the fields of Confluent's REST Proxy, such as `value_schema`, to the JSON Schema of a produce request. */
 export const withSchemas = (list: JsonSchema): JsonSchema => ({
   ...list,
   properties: {

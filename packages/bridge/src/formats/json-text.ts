@@ -40,8 +40,8 @@ export function findRecordTexts(json: string): readonly RecordText[] {
 }
 
 /**
- * Removes white space and needless escapes, and keeps everything else. Equal keys from different JSON libraries then
- * have equal bytes, which decide the partition and compaction.
+ * Removes white space and needless escapes from JSON text. The same record key then has the same bytes whichever JSON
+ * library wrote it, which matters because partitioning and compaction compare bytes.
  */
 export function compactJson(json: string): string {
   const hasEscapes = json.includes('\\')
@@ -64,7 +64,10 @@ export function compactJson(json: string): string {
   return compact + json.slice(from)
 }
 
-/** Visits each entry of the JSON array or object at `start`. Like the visitor, returns the end position. */
+/**
+ * Calls `visit` with the text position of each entry of the JSON array or object at `start`. `visit` must return where
+ * the entry ends. Returns the position after the closing bracket.
+ */
 function visitEntries(json: string, start: number, visit: (at: number) => number): number {
   let at = skipSpace(json, start + 1)
   while (!isClosing(json.charCodeAt(at))) {

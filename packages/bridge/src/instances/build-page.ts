@@ -16,7 +16,10 @@ export interface Page {
   readonly count: number
 }
 
-/** Formats as many records as fit in a poll response. It stops before an undecodable one, which the next reports. */
+/**
+ * Formats as many records as fit in a poll response. The response ends before a record that cannot be decoded, so that
+ * the next poll can return an error for that record alone.
+ */
 export function buildPage(
   records: readonly ConsumedRecord[],
   format: EmbeddedFormat,
@@ -27,7 +30,8 @@ export function buildPage(
   for (const record of records) {
     const line = writeRecord(record, format)
     if (line === undefined) {
-      // An undecodable record above max_bytes gets the size error, because such a poll must not skip any record.
+      // Reporting a record as undecodable also skips it. If its value exceeds the poll's `max_bytes`, report that the
+      // response is too large instead, which leaves the consumer's position unchanged.
       if (lines.length > 0 || (record.value?.length ?? 0) > bytesMax) break
       return { content: undecodable(record, 'its value is not JSON.'), count: 1 }
     }

@@ -73,7 +73,10 @@ export class ConsumerInstance {
   #queued = 0
   #usedAtMs: number
   #committedAtMs: number
-  /** Whether the client has ever requested a seek, in which case committing an earlier offset may be intended. */
+  /**
+   * Whether the HTTP client has ever requested a seek. If so, the auto-commit on close may lower the group's committed
+   * offsets, because the client may have rewound on purpose.
+   */
   #hasSought = false
   /** The automatic commit in flight. Later commits wait for it, so that a retry cannot overwrite them. */
   #committing: Promise<void> | undefined
@@ -156,7 +159,7 @@ export class ConsumerInstance {
     })
   }
 
-  /** Commits the given offsets, or else the positions after the delivered records. */
+  /** Commits the offsets from the HTTP request or, without any, the positions after the last delivered records. */
   commit(offsets: readonly OffsetToCommit[] | undefined): Promise<void> {
     return this.#enqueue(async () => {
       if (offsets !== undefined) await this.#parts.latest.caller.clients.topics.ensureExist(offsets)
@@ -255,7 +258,8 @@ export class ConsumerInstance {
         const what = `Cannot read ${partitionNameOf(partition)} at offset ${position}: ${error.message}`
         throw new BridgeError('corrupt', `${what} To skip the batch, seek to a later offset.`)
       }
-      // The consumer repeats TOPIC_AUTHORIZATION_FAILED until a seek, so seek in place to let a new ACL take effect.
+      // After TOPIC_AUTHORIZATION_FAILED, the consumer throws the same error on every poll until a seek. Seeking to the
+      // current position makes it fetch again, which succeeds once the user has been granted access.
       if (error.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
         for (const one of consumer.failed) {
           if (consumer.position(one) >= 0) consumer.seek(one, consumer.position(one))

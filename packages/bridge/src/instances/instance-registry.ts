@@ -167,7 +167,10 @@ export function instanceExists(): BridgeError {
   return new BridgeError('conflict', message)
 }
 
-/** Makes a consumer authenticate with its latest request's credentials. If they expire, it retries until renewed. */
+/**
+ * Makes a consumer's new Kafka connections log in with the credentials of its latest HTTP request. If those have
+ * expired or were rejected, logins fail with a retriable error until a request brings new ones.
+ */
 function followLogin(latest: { readonly caller: Caller }): ClientSecurity | undefined {
   const { security } = latest.caller.clients.consumerOptions
   if (security?.login === undefined) return security

@@ -109,7 +109,8 @@ export class RecordSender {
     }))
     let outcomes: SendOutcome[]
     try {
-      // A single record uses `send`, which appends synchronously and so is in time for the next Produce request.
+      // For a single record, call the producer's `send` and not `sendAll`. It adds the record to a batch synchronously,
+      // so the record does not miss the Produce request that is about to be sent.
       const [only] = records
       outcomes =
         records.length === 1 ? [await this.#producer.send(only!)] : await this.#sendAll(records)
@@ -170,7 +171,10 @@ export class RecordSender {
   }
 }
 
-/** Whether a record went unsent because its partition is unknown. The same error from a broker would be retried. */
+/**
+ * Whether the producer rejected a record because its partition is not in the cached metadata. An
+ * UNKNOWN_TOPIC_OR_PARTITION from a broker does not end up here, because the producer retries it.
+ */
 function isMissingPartition(outcome: SendOutcome): boolean {
   return (
     outcome instanceof ClientError &&

@@ -15,7 +15,10 @@ const IDLE_MS_MAX = 300_000
 /** A cached login must be idle for this long before it can be evicted, since it may have a request in flight. */
 const EVICTABLE_AFTER_MS = 30_000
 const SWEEP_MS_MAX = 1000
-/** While Kafka is unreachable, a user's streams stay open until the login recheck is this many intervals overdue. */
+/**
+ * Cached credentials are verified with Kafka at an interval. If Kafka is unreachable, the user's HTTP record streams
+ * stay open until that verification is overdue by this many intervals.
+ */
 const UNCHECKED_INTERVALS_MAX = 2
 /** How long the producer of a login that was removed from the cache may take to flush its pending records. */
 const CLOSE_GRACE_MS = 10_000
@@ -37,7 +40,7 @@ export interface LoginParts {
 /** Credentials that Kafka has accepted. */
 interface Login extends Caller {
   readonly credentials: Credentials
-  /** When the credentials must be verified with Kafka again. Like `usedAtMs`, it is on the monotonic clock. */
+  /** When the credentials must be verified with Kafka again, on the monotonic clock. */
   checkAtMs: number
   usedAtMs: number
   isRejected: boolean
@@ -108,7 +111,10 @@ export class LoginCache {
     return login
   }
 
-  /** Verifies a cached login again, bypassing the login queue so that a flood of bad passwords cannot lock it out. */
+  /**
+   * Verifies cached credentials with Kafka again. This bypasses the queue for new logins, so that a flood of bad
+   * passwords cannot lock out users who are already logged in.
+   */
   #recheck(key: string, login: Login): Promise<Login> {
     return this.#checkOnce(key, async () => {
       try {
@@ -142,7 +148,10 @@ export class LoginCache {
     }
   }
 
-  /** Returns when to verify a login again. Brokers allow clock skew, so an expired token is rechecked each second. */
+  /**
+   * Returns when to verify credentials with Kafka again: after the configured interval, or when the token expires.
+   * Brokers may still accept an expired token to allow for clock skew, so it is then verified every second.
+   */
   #nextCheckMs({ expiresAtMs }: Credentials): number {
     const { clock } = this.#parts
     const leftMs = Math.max(SWEEP_MS_MAX, expiresAtMs - clock.wallMs())
@@ -184,7 +193,8 @@ export class LoginCache {
         for (const [key, login] of this.#logins) {
           if (this.#parts.streams.hasStreams(login.clients)) {
             login.usedAtMs = nowMs
-            // The recheck's error can be ignored here: if it invalidates the login, the user's streams end with it.
+            // A failed verification needs no handling here. If the credentials can no longer be used, `#recheck` itself
+            // ends the user's HTTP record streams with the error.
             if (nowMs >= login.checkAtMs) this.#recheck(key, login).catch(() => {})
           } else if (nowMs - login.usedAtMs > IDLE_MS_MAX) this.#remove(key, login, cannotCheck())
         }

@@ -21,7 +21,8 @@ export class HttpStats {
     this.bytesWritten += responseBytes
     const known = this.series.get(`${status} ${method} ${path}`)
     if (known !== undefined) return void known.count++
-    // Strimzi's dashboards need the actual path as a label. Failed requests can have any path, so they use the route.
+    // Strimzi's dashboards need the actual URL path as a metric label. Failed requests are labeled with the route
+    // template instead, such as `/topics/{topicname}`, so that made-up paths do not create new series.
     const hasOwnSeries = route !== undefined && status < 400 && this.series.size < SERIES_MAX
     const label = hasOwnSeries ? path : (route?.path ?? 'unknown')
     const key = `${status} ${method} ${label}`

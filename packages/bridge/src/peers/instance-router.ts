@@ -19,7 +19,10 @@ export const ABSENT_HEADER = 'samsa-instance-absent'
 const LOOKUP_MS_MAX = 3000
 /** The timeout of a request forwarded to another bridge replica. It exceeds that replica's default Kafka timeout. */
 const FORWARD_MS_MAX = 25_000
-/** Caps a forwarded poll's wait, so that its delivery is confirmed before the owning replica's request timeout. */
+/**
+ * The longest that a poll forwarded to another bridge replica waits for records. The forwarding replica must confirm
+ * that the client got the response before the other replica's HTTP request timeout expires.
+ */
 const FORWARDED_POLL_MS_MAX = 30_000
 const OWNERS_MAX = 10_000
 
@@ -40,7 +43,10 @@ export class InstanceRouter {
     return FROM_HEADER in request.headers
   }
 
-  /** Creates a consumer instance, or rejects with `BridgeError` if another bridge replica has or wins its name. */
+  /**
+   * Creates a consumer instance. Rejects with `BridgeError` if another bridge replica has one of the same name, or is
+   * creating one at the same time and wins the tie-break.
+   */
   async claim<Result>(id: InstanceId, request: HttpRequest, create: () => Result): Promise<Result> {
     const key = keyOf(id)
     if (this.#claims.has(key)) throw instanceExists()
@@ -57,8 +63,9 @@ export class InstanceRouter {
   }
 
   /**
-   * Breaks the tie if two bridge replicas create the same consumer name at once. A look-up from a lower replica ID is
-   * rejected with `BridgeError`, and one from a higher ID waits for the outcome, so the two never deadlock.
+   * Breaks the tie if two bridge replicas create the same consumer instance at once, and each queries the other for it.
+   * The replica with the higher ID wins: it rejects the other's query with `BridgeError`. The one with the lower ID
+   * responds only after its own attempt has ended. As only one side waits, they cannot deadlock.
    */
   async settleClaim(id: InstanceId, request: HttpRequest): Promise<void> {
     const claim = this.#claims.get(keyOf(id))
@@ -68,7 +75,10 @@ export class InstanceRouter {
     await claim
   }
 
-  /** Forwards a request to the replica that owns the consumer. Polls pass `pollMs`. Rejects with `BridgeError`. */
+  /**
+   * Forwards an HTTP request to the bridge replica that owns the consumer instance. `pollMs` is the timeout of a poll,
+   * and undefined for other requests. Rejects with `BridgeError`.
+   */
   async forward(
     id: InstanceId,
     request: HttpRequest,
@@ -79,7 +89,8 @@ export class InstanceRouter {
     const cached = this.#owners.get(keyOf(id))
     let owner = cached !== undefined && this.#peers.isUsable(cached) ? cached : undefined
     let mayHaveRun = false
-    // Retry once, as the consumer may be on another bridge replica now. A last look-up decides between 404 and 503.
+    // A forwarded request that certainly did not run is retried once, as the consumer may be on another bridge replica
+    // now. Before giving up, search the replicas again: the client gets 404 if the consumer is gone, and otherwise 503.
     for (let round = 0; ; round++) {
       owner ??= (await this.#locate(id, request)).owner
       if (owner === undefined) throw instanceNotFound()

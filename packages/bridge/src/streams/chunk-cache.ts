@@ -25,10 +25,10 @@ export function findFirst<Item>(items: readonly Item[], test: (item: Item) => bo
   return low
 }
 
-/** Limits the total size of the fetched records that are cached for streams, by evicting the oldest chunks. */
+/** Limits the memory of the fetched records that are cached for HTTP streaming responses. Evicts the oldest first. */
 export class ChunkCache {
   readonly #bytesMax: number
-  /** Maps each cached range of records, oldest first, to its partition's array of ranges, so that it can be evicted. */
+  /** All cached ranges of records, oldest first, each with the per-partition list that eviction removes it from. */
   readonly #lists = new Map<Chunk, Chunk[]>()
   #bytes = 0
 

@@ -12,7 +12,10 @@ export function tagOf(topicId: string): string {
   return createHash('sha256').update(topicId).digest('hex').slice(0, 8)
 }
 
-/** Encodes a stream's offsets as an event ID such as `1f0c9a2e~5,7,4:0`, omitting consecutive partition numbers. */
+/**
+ * Encodes a topic ID hash and partition offsets as a server-sent event ID. In `1f0c9a2e~5,7,4:0`, partitions 0, 1 and 4
+ * are at offsets 5, 7 and 0: a partition's number is written only if it is not the next in sequence.
+ */
 export function formatEventId(
   topicTag: string,
   positions: Iterable<{ readonly partition: number; readonly offset: number }>,

@@ -13,7 +13,10 @@ import type { EmbeddedFormat } from '../formats/embedded-format.ts'
 import type { ChunkCache } from './chunk-cache.ts'
 import { PartitionFeed } from './partition-feed.ts'
 
-/** How long a Fetch waits for new records, and so how long a newly streamed partition can wait for the next Fetch. */
+/**
+ * The max wait of a Fetch for new records. Only one such Fetch per broker is in flight, so a partition that an HTTP
+ * client starts to stream may wait this long to be included.
+ */
 const FETCH_WAIT_MS = 500
 const RETRY_MS = 250
 const METADATA_AGE_MS_MAX = 5000
@@ -68,7 +71,10 @@ export class FeedFetcher {
     this.#refreshTimer = this.#clock.setTimer(this.#metadataMsMax, () => void this.#refresh())
   }
 
-  /** Returns the fetch state that all streams of a topic share. The caller must add its listener synchronously. */
+  /**
+   * Returns the fetch state that all HTTP streams of a topic share. The state is dropped when its last listener leaves,
+   * so the caller must register as a listener before it awaits anything.
+   */
   feedOf({ name, topicId, partitions }: TopicDescription): TopicFeed {
     const known = this.#topics.get(name)
     if (known !== undefined && known.topicId !== topicId) this.#fail(known, topicDeleted(name))
@@ -92,12 +98,15 @@ export class FeedFetcher {
     this.reader.forget(topic.name)
   }
 
-  /** Drops the metadata of a topic for which a stream has failed to start. */
+  /** Drops a topic's cached metadata after an HTTP stream has failed to start, unless other streams read the topic. */
   forgetIfUnused(name: string): void {
     if (!this.#topics.has(name)) this.reader.forget(name)
   }
 
-  /** Fetches the records at an offset into the cache. Tries once, backs off after a failure, and never rejects. */
+  /**
+   * Fetches and caches a partition's records for an HTTP stream that is behind the log end. Never rejects: after a
+   * failed Fetch it resolves after a backoff, and the stream requests the records again.
+   */
   load(feed: PartitionFeed, offset: number): Promise<void> {
     let load = feed.loads.get(offset)
     if (load === undefined) {
@@ -141,7 +150,8 @@ export class FeedFetcher {
       partitions.filter(({ followers }) => followers > 0),
     )
     const due = followed.filter(({ retryAtMs }) => retryAtMs <= nowMs)
-    // Partitions in retry backoff are skipped now. The metadata refresh starts another round of fetches for them.
+    // Partitions whose last Fetch failed are left out until their backoff ends. Schedule a metadata refresh, after
+    // which they are considered for fetching again.
     if (due.length < followed.length) this.#refreshIn(RETRY_MS)
     for (const [nodeId, feeds] of Map.groupBy(due, (feed) => this.reader.leaderOf(feed))) {
       if (this.#busyBrokers.has(nodeId)) continue

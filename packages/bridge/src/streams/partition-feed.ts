@@ -4,14 +4,17 @@ import type { EmbeddedFormat } from '../formats/embedded-format.ts'
 import { writeRecord } from '../formats/write-record.ts'
 import { type Chunk, type ChunkCache, type Entry, findFirst } from './chunk-cache.ts'
 
-/** The size limit of a cached chunk of records. It applies even mid-batch, as a batch can be huge decompressed. */
+/**
+ * The most bytes of formatted records that are cached from one Fetch of a partition. Formatting stops at this limit
+ * even in the middle of a record batch, because a batch can be huge once it is decompressed.
+ */
 const CHUNK_BYTES_MAX = 2 * 1024 * 1024
 const CHUNK_OVERHEAD_BYTES = 1024
 const ENTRY_OVERHEAD_BYTES = 128
 
 const NOTHING_FETCHED = { offset: -1, lastEpoch: -1 }
 
-/** A stream's position in one partition. */
+/** The position of an HTTP streaming response in one partition. */
 export interface FeedReader {
   /** The next offset to deliver. */
   readonly offset: number
@@ -23,7 +26,7 @@ export interface FeedReader {
   onTruncated(endOffset: number): void
 }
 
-/** The recently fetched records of one partition, which all its streams share. */
+/** The recently fetched records of one partition, shared by the HTTP streaming responses that read it. */
 export class PartitionFeed {
   readonly topic: string
   readonly topicId: Uuid
@@ -79,7 +82,7 @@ export class PartitionFeed {
     format: EmbeddedFormat,
   ): boolean {
     if (result.divergingOffset !== undefined) {
-      // Two fetches can report the same log truncation, but the streams must rewind only once.
+      // Two Fetch responses can report the same log truncation, but the HTTP streams must be rewound only once.
       if (offset === this.#furthest.offset) this.#truncate(Math.min(result.divergingOffset, offset))
       return false
     }
@@ -136,8 +139,9 @@ export class PartitionFeed {
   }
 
   /**
-   * Evicts cached records that precede the first chunk any stream is reading. If they stayed until the cache was full,
-   * they would reach V8's old generation, and the heap would grow to many times the size of the cache.
+   * Evicts a partition's cached records up to the first range that an HTTP stream is still reading. If they stayed
+   * until the cache was full, they would reach V8's old generation, and the heap would grow to many times the cache's
+   * size.
    */
   #dropPassedChunks(): void {
     const isRead = ({ offset, nextOffset }: Chunk): boolean =>

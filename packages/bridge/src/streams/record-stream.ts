@@ -14,7 +14,10 @@ import type { WriteBudget, Writer } from './write-budget.ts'
 
 /** A stream batches events into one socket write until they reach this length. Only one write is in flight. */
 const WRITE_LENGTH_MAX = 32 * 1024
-/** Limits a lagging stream's read-ahead: the partitions whose records it has requested but not begun to send. */
+/**
+ * For how many partitions at a time an HTTP stream that is behind the log end may fetch records in advance. A partition
+ * counts from the start of its Fetch until the stream begins to send those records.
+ */
 const LOADS_MAX = 4
 
 export interface StreamParts {
@@ -36,8 +39,8 @@ interface Position extends FeedReader {
 }
 
 /**
- * Writes a topic's records to one HTTP response. It keeps only offsets: while the client is not reading, the stream
- * takes no records, and afterwards finds them in the shared cache or has them fetched again.
+ * Streams a topic's records in one HTTP response. While the client is not reading, no further records are queued for
+ * it. The stream keeps its offsets, and later takes the records from the bridge's record cache or fetches them again.
  */
 export class RecordStream implements TopicListener, Writer {
   readonly #parts: StreamParts
@@ -47,7 +50,7 @@ export class RecordStream implements TopicListener, Writer {
   readonly #positions: Position[] = []
   /** The partitions that may have records to send to the client, in the order in which they are served. */
   readonly #changed = new Set<Position>()
-  /** The partitions whose next records are not in the cache. */
+  /** The partitions for which this HTTP stream needs a Fetch, because their next records are not in memory. */
   readonly #missing = new Set<Position>()
   readonly #loading = new Set<Position>()
   readonly #loaded = new Set<Position>()
@@ -70,7 +73,8 @@ export class RecordStream implements TopicListener, Writer {
       feed.extendTo(endOffset)
       this.#addPosition(feed, offset, request.follows ? Infinity : endOffset)
     }
-    // Pick up partitions that were added to the topic, and found by another stream, while this stream was starting.
+    // Add any partitions that were created after this HTTP stream read the topic's metadata, and that the shared
+    // fetcher has already discovered.
     for (const feed of this.#topic.partitions.slice(topic.partitions.length)) this.onPartition(feed)
     if (isRecreated) {
       const message = 'The topic was deleted and created again. The stream starts at its beginning.'
@@ -120,7 +124,7 @@ export class RecordStream implements TopicListener, Writer {
     this.#parts.sink.destroy()
   }
 
-  /** Releases the stream's partitions and buffer quota. Must be called when its HTTP connection has closed. */
+  /** Stops reading the partitions and frees the stream's share of the send buffer. Call it when the socket closes. */
   close(): void {
     this.#leaveFeeds()
     this.#parts.budget.release(this)
@@ -167,7 +171,10 @@ export class RecordStream implements TopicListener, Writer {
     return this.#recordsLeft === 0 || this.#unwritten.length >= WRITE_LENGTH_MAX
   }
 
-  /** Queues up to one cached chunk of a partition's records for sending. Other partitions wait until it is done. */
+  /**
+   * Adds records from one cached range of a partition to the next write to the HTTP client. The partition stays first
+   * in line until the whole range is sent, and then moves behind the other partitions.
+   */
   #advance(position: Position): void {
     const { feed, offset, stopOffset } = position
     this.#loaded.delete(position)

@@ -9,7 +9,10 @@ import { BridgeError } from '../bridge-error.ts'
 import type { EmbeddedFormat } from '../formats/embedded-format.ts'
 import { type OffsetVector, tagOf } from './event-id.ts'
 
-/** Limits a stream's partitions, since its event IDs have an offset for each and must fit in `Last-Event-ID`. */
+/**
+ * The most partitions that one HTTP stream may read. Each server-sent event's ID has an offset for every partition, and
+ * must fit in the `Last-Event-ID` header when the client reconnects.
+ */
 export const STREAM_PARTITIONS_MAX = 1000
 
 export interface StreamRequest {
@@ -23,7 +26,7 @@ export interface StreamRequest {
   readonly from: 'earliest' | 'latest' | number
   readonly offsets: OffsetVector | undefined
   readonly follows: boolean
-  /** The number of records after which the stream ends. */
+  /** The number of records after which the HTTP streaming response ends. */
   readonly limit: number
 }
 
@@ -56,7 +59,8 @@ export async function findStart(
   const { topicTag } = request.offsets ?? {}
   const isRecreated = topicTag !== undefined && topicTag !== tagOf(topic.topicId)
   const given = isRecreated ? undefined : request.offsets?.offsets
-  // When a stream resumes, a partition missing from its event ID was added since, so it is read from the beginning.
+  // If a client resumes from a server-sent event ID that has no offset for a partition, the partition was created after
+  // that event, so it is read from the beginning.
   const from = topicTag === undefined ? request.from : 'earliest'
   const ends = await reader.offsets(partitions, 'latest')
   const first = { ...partitions[0]!, topicId: topic.topicId, offset: ends[0]!, lastEpoch: -1 }
@@ -64,7 +68,8 @@ export async function findStart(
   const [starts, highWatermarks, [probe]] = await Promise.all([
     from === 'latest' ? ends : reader.offsets(partitions, from),
     isPastEnd ? reader.offsets(partitions, 'latest', 'read_uncommitted') : undefined,
-    // A trial Fetch checks the Read ACL, as ListOffsets needs only Describe. Other errors are left to the stream.
+    // ListOffsets needs only the Describe ACL, so send a trial Fetch to detect a missing Read ACL before the HTTP
+    // response starts. Other Fetch errors are ignored here, and handled once streaming has begun.
     reader.fetch(reader.leaderOf(first), [first], 0).catch(() => []),
   ])
   if (probe?.error?.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw probe.error

@@ -21,13 +21,13 @@ export interface StreamSettings {
 interface LoginStreams {
   readonly fetchers: Map<string, { readonly fetcher: FeedFetcher; users: number }>
   readonly streams: Set<RecordStream>
-  /** The error that ended this user's streams, kept so that streams that were still starting fail with it too. */
+  /** The error that ended this user's HTTP streams. Any stream that was still looking up its offsets gets it too. */
   failure?: Error
 }
 
-/** The open streams of this bridge process. */
+/** Tracks the open HTTP responses that stream records, as server-sent events or NDJSON. */
 export class StreamRegistry {
-  /** The number of streams, including those that are starting. */
+  /** The number of HTTP responses that stream records, including those still looking up their start offsets. */
   count = 0
   readonly #settings: StreamSettings
   readonly #clock: Clock
@@ -46,8 +46,9 @@ export class StreamRegistry {
   }
 
   /**
-   * Prepares a stream that reads with the principal of `clients`. The returned function starts it, and must be called.
-   * Rejects with `BridgeError` or `ClientError`.
+   * Looks up the start offsets for an HTTP record stream, using the user's Kafka credentials. The returned function
+   * starts streaming. It must be called, or the stream counts toward `samsa.bridge.max.streams` forever. Rejects with
+   * `BridgeError` or `ClientError`.
    */
   async open(clients: KafkaClients, request: StreamRequest): Promise<(sink: ResponseSink) => void> {
     if (this.#isStopping) throw stopping()
@@ -86,7 +87,7 @@ export class StreamRegistry {
     return this.#byLogin.has(clients)
   }
 
-  /** Ends all record streams that use the given Kafka credentials, and sends their clients the error. */
+  /** Ends all HTTP record streams of one Kafka login, and sends the error as the last event of each. */
   fail(clients: KafkaClients, error: Error): void {
     const login = this.#byLogin.get(clients)
     if (login === undefined) return
@@ -94,7 +95,7 @@ export class StreamRegistry {
     for (const stream of login.streams) stream.onFailure(error)
   }
 
-  /** Ends all streams, and rejects new ones. */
+  /** Ends all HTTP record streams at shutdown, and rejects requests for new ones. */
   stop(): void {
     this.#isStopping = true
     for (const clients of this.#byLogin.keys()) this.fail(clients, stopping())

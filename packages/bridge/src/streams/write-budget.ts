@@ -1,10 +1,13 @@
 import type { Clock } from '@samsa/base'
 
-/** If the streams' shared send buffer is full, a client whose write takes longer than this is disconnected. */
+/**
+ * All HTTP record streams share a limit on unsent bytes. While streams are blocked by that limit, a client whose socket
+ * write has been pending for this long is disconnected to make room.
+ */
 const WRITE_MS_MAX = 2000
 
 export interface Writer {
-  /** Called on a waiting stream when the send buffer that all streams share has room again. */
+  /** Called on a blocked HTTP record stream once the unsent bytes of all streams are below their limit again. */
   resume(): void
   disconnect(): void
 }
@@ -13,7 +16,7 @@ export interface Writer {
 export class WriteBudget {
   readonly #clock: Clock
   readonly #bytesMax: number
-  /** The in-flight socket write of each stream, oldest first. */
+  /** The in-flight socket write of each HTTP record stream, oldest first. */
   readonly #writes = new Map<Writer, { readonly bytes: number; readonly sinceMs: number }>()
   readonly #waiting = new Set<Writer>()
   #bytes = 0
@@ -24,7 +27,7 @@ export class WriteBudget {
     this.#bytesMax = bytesMax
   }
 
-  /** Whether the shared send buffer has room for a stream's write. If not, the stream is resumed when it has. */
+  /** Whether the unsent bytes of all HTTP streams are below the limit. If not, `writer` is resumed once they are. */
   hasRoomFor(writer: Writer): boolean {
     if (this.#bytes < this.#bytesMax) return true
     this.#waiting.add(writer)
@@ -39,7 +42,10 @@ export class WriteBudget {
     this.#bytes += bytes
   }
 
-  /** Frees a stream's share of the send buffer, or cancels its wait for one, and resumes the waiting streams. */
+  /**
+   * Stops counting an HTTP stream's unsent bytes, because its write has finished or its connection has closed. Then
+   * resumes the streams that were blocked by the shared limit on unsent bytes.
+   */
   release(writer: Writer): void {
     this.#bytes -= this.#writes.get(writer)?.bytes ?? 0
     this.#writes.delete(writer)
