@@ -11,7 +11,10 @@ const COPIED_INSTRUCTIONS_MAX = 500
 /** Limits the `*`, `+` and `?` in a regex, because each can add a matching step per character of a topic name. */
 const OPERATORS_MAX = 200
 
-/** An upper bound on how much counts such as `{100}` expand a regex. RE2 rejects nested counts above 1000 in all. */
+/**
+ * Returns an upper bound on the factor by which repetition counts such as `{100}` enlarge a compiled regex. The result
+ * is at most 1000, because RE2 rejects nested counts whose product is higher.
+ */
 function countCopies(pattern: string): number {
   const counts = pattern.matchAll(/\{(\d+)(?:,(\d*))?\}/g)
   return counts.reduce(

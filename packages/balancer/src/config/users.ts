@@ -49,7 +49,10 @@ export class ApiUsers {
   }
 }
 
-/** Parses one credentials entry. Errors identify it by number, because a malformed entry's name may be a password. */
+/**
+ * Parses one user's line of the credentials file. Errors identify the user by position instead of by name, because in a
+ * malformed line the text that parses as the name may be a password.
+ */
 function parseAccount(name: string, value: string, entry: number): Account {
   const invalid = (problem: string): SettingsError =>
     new SettingsError(CREDENTIALS_KEY, `user number ${entry} ${problem}`)
@@ -70,7 +73,7 @@ function parseAccount(name: string, value: string, entry: number): Account {
   return { name, roles: granted, algorithm: 'sha256', digest: digestOf('sha256', plain) }
 }
 
-/** Decodes a Jetty `OBF:` password. Four base-36 digits hold each byte, mixed with one from the opposite end. */
+/** Decodes a password in Jetty's obfuscated `OBF:` format, in which four base-36 digits encode each byte. */
 function deobfuscate(text: string): string {
   const bytes = (text.match(/U?[\da-z]{4}/g) ?? []).map((group) => {
     const value = Number.parseInt(group.slice(-4), 36)

@@ -88,7 +88,7 @@ export class AnomalyDetector {
     await this.#handle('BROKER_FAILURE', brokers)
     const disks = this.#findFailedDisks(model, brokers !== undefined)
     await this.#handle('DISK_FAILURE', disks)
-    // Skip the check for goal violations while replicas are offline or moving, because the result would say little.
+    // Do not check for goal violations while replicas are offline or moving: the brokers' loads are only temporary.
     const isUnsettled =
       this.#options.isBusy() || model.partitions.some((it) => it.offlineReplicas.length > 0)
     if (isUnsettled || clock.monotonicMs() < this.#goalsDueMs) return
@@ -96,7 +96,10 @@ export class AnomalyDetector {
     await this.#handle('GOAL_VIOLATION', await this.#findViolations(model))
   }
 
-  /** Resets the brokers' offline times when the cluster is unreachable, because a broker may return unobserved. */
+  /**
+   * Forgets how long each broker has been offline, which restarts its grace period before self-healing. Call it when
+   * the cluster is unreachable, because a broker may come back during that time without the balancer seeing it.
+   */
   forgetOfflineBrokers(): void {
     this.#offlineSince.clear()
   }
@@ -166,7 +169,8 @@ export class AnomalyDetector {
     )
     const key = failed.map(({ id, paths }) => `${paths.join(', ')} on broker ${id}`).join('; ')
     let hold: Finding['hold']
-    // Fixing a failed disk would also replace the replicas of offline brokers, before their grace period has ended.
+    // Postpone self-healing of a failed disk while a broker is offline. The fix replaces all offline replicas, so it
+    // would also move that broker's replicas without giving the broker its grace period to come back.
     if (hasFailedBrokers) hold = ['CHECK_WITH_DELAY', 'Self-healing waits for the offline brokers.']
     else if (model.partitions.every((it) => it.offlineReplicas.length === 0))
       hold = ['IGNORED', 'No replica is offline.']
@@ -233,7 +237,7 @@ export class AnomalyDetector {
   #orderFor(operation: Operation): PlanOrder {
     const { excludesDemoted, excludesRemoved, healingGoals } = this.#options.config
     return {
-      // Self-healing reads the cluster again before it plans, and a broker may have come back or failed by then.
+      // Abandon the self-healing attempt if a broker has come back or failed since the anomaly was detected.
       operationFor({ brokers, partitions }) {
         const offline = new Set(brokers.filter(({ isOnline }) => !isOnline).map(({ id }) => id))
         const hasChanged =

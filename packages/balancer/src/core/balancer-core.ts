@@ -18,7 +18,7 @@ const STOP_MS_MAX = 10_000
 const STATE_MS_MAX = 3000
 const OPERATION_MS_MAX = 30_000
 
-/** The parts of the balancer and their periodic work, without HTTP. */
+/** Creates the balancer's components except the REST API, and runs load sampling and anomaly detection periodically. */
 export class BalancerCore {
   readonly config: BalancerConfig
   readonly clock: Clock
@@ -116,7 +116,10 @@ export class BalancerCore {
     return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-a$4-')
   }
 
-  /** Appends the client and the time to a request's reason, where Strimzi's operator reads an execution's start. */
+  /**
+   * Appends the client and the current time to a request's `reason` text. Strimzi's operator parses that time to learn
+   * when a rebalance started.
+   */
   stampReason(reason: string, client: string): string {
     return `${reason} (Client: ${client}, Date: ${isoTime(this.clock.wallMs()).slice(0, 19)}Z)`
   }

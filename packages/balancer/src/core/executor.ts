@@ -38,7 +38,10 @@ export interface ExecutionOrder {
   readonly isSelfHealing: boolean
   readonly stopsOngoing: boolean
   readonly options: ExecutionOptions
-  /** Computes the moves. It is called while the lease is held, so that no other execution changes the cluster. */
+  /**
+   * Computes the partition moves to execute. It is called only after this balancer has acquired the exclusive lease to
+   * execute proposals, so that no other balancer reassigns partitions during the planning.
+   */
   prepare(signal: AbortSignal): Promise<PreparedExecution>
 }
 
@@ -158,13 +161,13 @@ export class Executor {
     return local ?? unfinished?.id
   }
 
-  /** Resolves with whether the task's execution has ended within the time. */
+  /** Waits up to `timeoutMs` for a user task's execution to end, and resolves with whether it has ended. */
   async waitForEnd(taskId: string, timeoutMs: number): Promise<boolean> {
     await this.#waitWhile(() => this.ongoing?.id === taskId, timeoutMs)
     return this.ongoing?.id !== taskId
   }
 
-  /** Whether the ongoing execution was stopped, or has finished and only releases its lease. */
+  /** Whether the current execution is about to end: a stop was requested, or its outcome is already saved. */
   #isEnding(): boolean {
     const { history } = this.#options
     const { ongoing } = this
@@ -192,7 +195,10 @@ export class Executor {
       await sleep(this.#clock, POLL_MS, signal)
   }
 
-  /** Marks the executor busy during the work. Reports a failure once it is free, so a client can retry at once. */
+  /**
+   * Marks the executor as busy while `work` runs. `onFailure` is called only after that mark is removed, so that a
+   * client that retries immediately is not rejected because of its own failed request.
+   */
   #occupy(run: LocalRun, work: () => Promise<void>, onFailure: (error: unknown) => void): void {
     this.#run = run
     this.#ended = work()
@@ -249,7 +255,8 @@ export class Executor {
           load: () => Promise.resolve(this.#readValues()),
           save: guard((key: string, value: unknown) => {
             this.#copy?.values.set(key, value)
-            // If saving fails, give up the lease, so that the execution is resumed later instead of being cancelled.
+            // If the write to the state topic fails, give up the lease to execute. The next lease holder then resumes
+            // the partition moves, which the error would otherwise cancel.
             return state.write([[PREFIX + key, value]]).catch((error: unknown) => {
               lease.lose()
               throw error
@@ -272,7 +279,10 @@ export class Executor {
     return new Map(entries.map(([key, { value }]) => [key, value]))
   }
 
-  /** Saves the execution again if the state topic was recreated, because only it can clear its throttles. */
+  /**
+   * Writes the unfinished execution from memory to the state topic again if that topic was deleted and recreated.
+   * Without those records, no balancer would know which replication throttles it has to clear.
+   */
   async #restoreCopy(): Promise<void> {
     const { history, logger, state } = this.#options
     if (this.#copy === undefined || !history.isEmpty) return
@@ -294,7 +304,10 @@ export class Executor {
     )
   }
 
-  /** Tries once more to clear the throttles that the last execution could not, and deletes its moves. */
+  /**
+   * Retries clearing the replication throttles that the previous execution left set, and then deletes that execution's
+   * partition moves from the state topic.
+   */
   async #clearLeftovers(
     context: ExecutionContext,
     lease: Lease,

@@ -61,7 +61,10 @@ export class History {
     return this.#allTasks().find(({ status }) => status === 'InExecution')
   }
 
-  /** A state topic without tasks must be unused or recreated, because the latest task is never deleted from it. */
+  /**
+   * Whether the state topic has no user tasks. The balancer never deletes the latest task, so this means that no
+   * proposal was ever executed, or that the topic was deleted and recreated.
+   */
   get isEmpty(): boolean {
     return this.#state.list(TASK).size === 0
   }

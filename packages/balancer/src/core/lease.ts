@@ -19,9 +19,11 @@ const isTaken = (options: LeaseOptions, atMs: number): boolean =>
   listOthers(options).some(([, { value, readAtMs }]) => readAtMs + value > atMs)
 
 /**
- * The right to execute, which one balancer of a cluster has at a time. Each balancer writes a key of its own, so that
- * compaction cannot replace the winner's record with a loser's. The holder counts its lease from before it writes, and
- * the others from after they read, so their clocks need not agree.
+ * A time-limited lock in the state topic, which lets only one balancer of a cluster execute proposals at a time.
+ *
+ * Each balancer claims the lease under its own record key, so that compaction cannot replace the successful claim with
+ * a failed one. The holder starts timing the lease before it writes its claim, and the other balancers only after they
+ * read that claim. The lease therefore expires for the holder first, even if the clocks show different times.
  */
 export class Lease {
   readonly #options: LeaseOptions
@@ -59,7 +61,7 @@ export class Lease {
     return this.#ended.signal
   }
 
-  /** Throws if the lease has ended, even if a paused process has not run its timers yet. */
+  /** Throws if the lease has ended. Reads the clocks, because the expiry timer fires late if the process was paused. */
   check(): void {
     const { clock } = this.#options
     if (clock.monotonicMs() >= this.#untilMs || clock.wallMs() >= this.#untilWallMs) this.lose()

@@ -41,7 +41,7 @@ export class SharedState {
     return this.#wasRead
   }
 
-  /** Returns the entries whose keys start with `prefix`, by the rest of the key. */
+  /** Returns the state topic's entries whose keys start with `prefix`. The returned keys have the prefix removed. */
   list<Value>(prefix: string): ReadonlyMap<string, StateEntry<Value>> {
     return new Map(
       this.#entries
@@ -119,7 +119,7 @@ export class SharedState {
       producer: { ...producer, allowsTopicCreation: false },
       replay: (records) => {
         for (const record of records) {
-          // An offset that goes backwards means that the state topic was recreated: the consumer reports no error.
+          // The consumer reports no error if the state topic is recreated, so detect it by offsets that start over.
           if (record.offset <= lastOffset) entries.clear()
           lastOffset = record.offset
           this.#replay(entries, record)

@@ -45,7 +45,10 @@ export const endpoints: readonly Endpoint[] = [
 
 const commonParameters = ['json', 'reason', 'doas', 'get_response_schema']
 const URL_LENGTH_MAX = 2000
-/** Cruise Control's client uses the server's version header to decide whether a status other than 202 is final. */
+/**
+ * Cruise Control's client polls until a response is final. Whether it treats every HTTP status except 202 as final
+ * depends on the server's version, which it reads from this header.
+ */
 const VERSION_HEADER = { 'Cruise-Control-Version': '2.5.0' }
 
 export function httpResponseOf(
@@ -79,7 +82,7 @@ export function errorResultOf(error: BalancerError, isJson: boolean): TaskResult
   }
 }
 
-/** Cruise Control's REST API, without its transport. */
+/** Implements Cruise Control's REST API on plain request and response objects, independently of the HTTP server. */
 export class BalancerApi {
   /** The number of requests that each endpoint has received, for the metrics. */
   readonly requestCounts: Map<string, number> = new Map()
@@ -123,11 +126,13 @@ export class BalancerApi {
     const { clock, config } = this.#core
     const identity = JSON.stringify([endpoint.name, parameters.canonicalText, body, user?.name])
     const requestKey = createHash('sha256').update(identity).digest('hex').slice(0, 24)
-    // Each request has a cookie of its own, so that the concurrent requests of one session stay apart.
+    // A cookie holds the ID of the user task to poll. Its name includes a hash of the request, so that different
+    // requests from one HTTP session do not overwrite each other's task ID.
     const cookie = `samsa-task-${requestKey}`
     const session = new RegExp(`(?:^|; *)${cookie}=([\\w-]+)`).exec(request.cookies ?? '')?.[1]
     const givenId = request.taskId ?? session
-    // An undelivered dry-run result is reused for longer, as Strimzi's operator may take minutes to ask again.
+    // A repeated request receives the result of the earlier one if the client has not fetched it yet. A dry run's
+    // proposal has a separate age limit for this, because Strimzi's operator may take minutes to repeat its request.
     const mayBeOld =
       moveEndpoints.includes(endpoint) &&
       parameters.flag('dryrun', true) &&
@@ -227,7 +232,7 @@ function validate({ endpoint, user, body }: ApiRequest, parameters: Parameters):
     const value = parameters.text(parameter)?.toLowerCase() ?? accepted
     if (value !== accepted) throw badRequest(`${parameter} is not supported: ${reason}.`)
   }
-  // Treat a body with only HTTP client options as empty, because the Cruise Control UI posts such bodies.
+  // The Cruise Control UI posts its HTTP client's options, such as `withCredentials`, as the body. Ignore such a body.
   const isEmpty =
     isObject(body) && Object.keys(body).every((key) => ['withCredentials', 'headers'].includes(key))
   if (body !== undefined && name !== 'topic_configuration' && !isEmpty) {

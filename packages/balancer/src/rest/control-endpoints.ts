@@ -39,7 +39,7 @@ async function respondAdmin(call: Call): Promise<View> {
       `${changes[0]} applies to the execution in progress, and this balancer runs none.`,
     )
   }
-  // Apply the changes that can fail first, so that a failed `admin` request leaves self-healing as it was.
+  // Turn self-healing on or off last, so that it stays unchanged if another part of the `admin` request fails.
   await history.forgetBrokers('removed', removed)
   await history.forgetBrokers('demoted', demoted)
   if (changes.length > 0) execution?.adjust(limits)
@@ -77,7 +77,7 @@ const control = (
   respond,
 })
 
-/** The endpoints that change the balancer itself. */
+/** The REST endpoints that stop an execution, pause or resume load sampling, or change the balancer's settings. */
 export const controlEndpoints: readonly Endpoint[] = [
   control('stop_proposal_execution', names('force_stop stop_external_agent'), respondStop),
   control('pause_sampling', [], (call) => setPaused(call, true)),

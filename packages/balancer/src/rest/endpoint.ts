@@ -16,7 +16,7 @@ export interface Call {
   readonly client: string
 }
 
-/** Work that may outlast a request, and therefore becomes a user task. */
+/** An endpoint's long-running work, such as computing a proposal. It runs as a user task, which the client polls. */
 export type TaskWork = (task: RunningTask) => Promise<View>
 
 /** One of Cruise Control's endpoints. `prepare` and `respond` throw `BalancerError` for a bad parameter. */
@@ -32,7 +32,6 @@ export function render(view: View, isJson: boolean): TaskResponse {
   return { status: 200, isJson, body: isJson ? JSON.stringify(view.json()) : view.text() }
 }
 
-/** Splits a list of names at its white space. */
 export const names = (text: string): readonly string[] => text.trim().split(/\s+/)
 
 /** Returns the request's `reason` parameter, with the client's address and the current time appended. */

@@ -77,7 +77,10 @@ export class UserTasks {
     return this.list().find((task) => task.id === id.toLowerCase())
   }
 
-  /** Finds the task of an equal request that has had no final response, unless it ended over `ageMsMax` ago. */
+  /**
+   * Returns the ID of a user task that an identical request started, and whose result has not been delivered yet. Tasks
+   * that ended more than `ageMsMax` ago are ignored.
+   */
   findAwaited(requestKey: string, ageMsMax: number): string | undefined {
     const sinceMs = this.#clock.wallMs() - ageMsMax
     return this.#local

@@ -162,7 +162,10 @@ export const partitionResources: Readonly<Record<string, (partition: ModelPartit
   networkoutbound: (it) => it.bytesOutPerSecond,
 }
 
-/** Builds the `partition_load` response. JSON figures are rounded, as Cruise Control's OpenAPI files say integer. */
+/**
+ * Builds the `partition_load` response. Its JSON form rounds the loads, because Cruise Control's OpenAPI specification
+ * declares them as integers.
+ */
 export function partitionLoadView(partitions: readonly ModelPartition[]): View {
   const recordsOf = (round: (value: number) => number) =>
     partitions.map((it) => ({

@@ -1,4 +1,4 @@
-/** Aligns the columns: the first `leftColumns` to the left, the others to the right. */
+/** Formats rows as a plain-text table. The first `leftColumns` columns are left-aligned, and the rest right-aligned. */
 export function tableText(
   rows: readonly (readonly (string | number)[])[],
   leftColumns = 1,
