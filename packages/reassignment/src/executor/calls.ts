@@ -5,7 +5,7 @@ const ITEMS_PER_REQUEST_MAX = 500
 /** Limits the wait for one broker. The admin client retries a dead broker for a minute, which would stall all moves. */
 const BROKER_MS_MAX = 10_000
 
-/** Sends the items in requests of limited size, one after the other, and joins the results. */
+/** Splits a long list, such as of partitions, into admin requests that are sent one at a time. Joins their results. */
 export async function inChunks<Item, Value>(
   items: readonly Item[],
   send: (chunk: readonly Item[]) => Promise<readonly Value[]>,
@@ -24,7 +24,6 @@ export function within<Value>(clock: Clock, call: Promise<Value>): Promise<Value
   return Promise.race([call, promise]).finally(() => timer.cancel())
 }
 
-/** Whether a request would fail again in the same way. */
 export function isFinal(failure: ClientError): boolean {
   return !isRetriable(failure)
 }

@@ -25,7 +25,10 @@ import { AWAITING_METADATA, nextAction } from './next-action.ts'
 /** The poll interval right after a partition move starts or ends. It doubles up to `pollMs` while none does. */
 const POLL_MS_MIN = 25
 const MEASURE_MS = 1000
-/** How many batches of queued moves one poll may try, to replace moves that turn out to be finished or blocked. */
+/**
+ * How many times one poll of the cluster may take more partition moves from the queue. Once is not enough, because a
+ * move may turn out to be finished or blocked, which leaves room for another within the concurrency limits.
+ */
 const REFILLS_MAX = 8
 const THROTTLED_ACTIONS: readonly string[] = ['reassign', 'redirect', 'copy']
 
@@ -215,7 +218,10 @@ export class Execution {
     }
   }
 
-  /** Starts no more moves. The following steps end the moves in flight and clear the throttles. */
+  /**
+   * Requests a stop: no more partition moves start. Later calls of `step` cancel the moves in flight or let them
+   * finish, depending on `mode`, and then clear the replication throttles.
+   */
   stop(mode: StopMode = this.#settings.stopMode): void {
     if (this.#hasEnded || this.#stop === 'cancel' || this.#stop === mode) return
     this.#stop = mode
@@ -291,7 +297,8 @@ export class Execution {
     if (!this.#throttles.isSettled) return
     const { store } = this.#context
     if (this.#throttles.held.length === 0) await store?.clear()
-    // Keep the throttles that could not be cleared, so that `resume` tries again without repeating any move.
+    // Some replication throttles could not be cleared. Save the execution as cancelled instead of deleting it, so that
+    // resuming it retries clearing them but starts no partition move.
     else await this.#save('cancel')
     this.#hasEnded = true
   }

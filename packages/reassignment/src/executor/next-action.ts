@@ -28,7 +28,10 @@ export type Action = (
       readonly elects: boolean
     }
 ) & {
-  /** A fallback action for a stuck move, taken once the same condition, named by `key`, has lasted for `afterMs`. */
+  /**
+   * The action to take if a partition move stays stuck for `afterMs`. `key` identifies what the move is waiting for,
+   * and the timer restarts when it changes.
+   */
   readonly timeout?: { readonly key: string; readonly afterMs: number; readonly action: Action }
 }
 
@@ -86,7 +89,8 @@ function changeReplicas(task: Task, partition: PartitionDescription, situation: 
     const end = { kind: 'end', ...cancelled } as const
     return showsAdding ? awaitMetadata(end) : end
   }
-  // The controller stops listing a reassignment whether it completed or was cancelled.
+  // The controller accepted the reassignment and no longer lists it, but the metadata does not show the target
+  // replicas. Either the metadata is stale or another client interfered, so wait for it before giving up.
   if (task.isAccepted) {
     const reason = `Another client cancelled or changed the reassignment. The replicas are ${partition.replicas.join(', ')}.`
     return awaitMetadata(giveUp(task, reason))
@@ -101,8 +105,9 @@ function changeReplicas(task: Task, partition: PartitionDescription, situation: 
 }
 
 /**
- * Checks whether a reassignment may start. The controller completes it once all new replicas are in the ISR, so the ISR
- * can only shrink if the replication factor is lowered.
+ * Returns an action that delays or abandons a reassignment, or undefined if it may start. Min ISR is checked only if
+ * the replication factor is lowered. Otherwise the ISR cannot shrink, because the controller removes the old replicas
+ * only after all new ones have joined the ISR.
  */
 function findObstacle(
   task: Task,
@@ -186,7 +191,8 @@ function objectToCancelling(
   listed: Reassignment,
   observation: Observation,
 ): string | undefined {
-  // If a reassignment replaced another, cancelling it keeps the replicas that the earlier one was adding.
+  // If this reassignment replaced an unfinished one, Kafka counts the replicas that the earlier one was adding as
+  // original replicas. Cancelling would keep them, and so could raise the replication factor.
   const left = listed.replicas.length - listed.addingReplicas.length
   if (left > Math.max(move.from.length, move.replicas.length)) {
     return `cancelling it would raise the replication factor to ${left}.`
@@ -194,7 +200,10 @@ function objectToCancelling(
   return canCancel(partition, listed, observation) ? undefined : TOO_FEW_IN_SYNC
 }
 
-/** Whether a reassignment is safe to cancel. Its new replicas would leave the ISR, risking an unclean election. */
+/**
+ * Whether enough in-sync replicas would remain if a reassignment were cancelled. Cancelling removes the replicas being
+ * added even if they are in the ISR, which could take the partition below min ISR or force an unclean election.
+ */
 function canCancel(
   { inSyncReplicas }: PartitionDescription,
   { topic, replicas, addingReplicas }: Reassignment,
@@ -220,7 +229,8 @@ function yieldOrRedirect(
   }
   const obstacle = findObstacle(task, partition, situation)
   if (obstacle !== undefined) return obstacle
-  // Cancel the old reassignment first if the new one adds no broker, or Kafka keeps waiting for the old additions.
+  // If the new target uses only brokers that already have a replica, cancel the running reassignment first. Otherwise
+  // Kafka would keep waiting for the replicas that the running reassignment is adding.
   const cancelsFirst = without(move.replicas, listed.replicas).length === 0
   return cancelsFirst && !canCancel(partition, listed, situation.observation)
     ? awaitGrace(

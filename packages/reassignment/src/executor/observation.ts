@@ -1,7 +1,10 @@
 import type { TopicPartition } from '@samsa/base'
 import type { Outcome, PartitionDescription, Reassignment, TopicDescription } from '@samsa/client'
 
-/** How long a broker's metadata may contradict the controller before the executor believes it. */
+/**
+ * How long the executor waits for a broker's metadata to catch up with the controller. After that, it treats an
+ * unexpected state, such as a different replica list, as real instead of stale.
+ */
 export const METADATA_LAG_MS_MAX = 10_000
 
 /** Where a broker stores a partition. */

@@ -13,7 +13,7 @@ import type { Task } from './task.ts'
 /** Reads the cluster's state, and only as much of it as the given moves need. */
 export class Observer {
   readonly #context: ExecutionContext
-  /** The partitions that each broker was last seen moving between its log directories, for any client. */
+  /** By broker ID, the partitions last seen moving between log directories, including moves by other admin clients. */
   readonly #copying = new Map<number, readonly TopicPartition[]>()
 
   constructor(context: ExecutionContext) {
@@ -21,8 +21,9 @@ export class Observer {
   }
 
   /**
-   * Reads the brokers and the reassignments. They are listed before the topics, so that a reassignment that finishes in
-   * between counts as in progress, not as a partition with extra replicas.
+   * Reads the online brokers, the reassignments in progress, and then their topics' metadata. In the opposite order, a
+   * reassignment could finish between the requests, and the metadata's list of both old and new replicas would be
+   * mistaken for the partition's final assignment.
    */
   async begin(): Promise<Observation> {
     const { admin } = this.#context

@@ -86,16 +86,23 @@ export interface ExecutionLimits {
 }
 
 export interface ExecutionOptions extends ExecutionLimits {
-  /** The order of the moves. A later strategy breaks the ties of an earlier one. Defaults to the given order. */
+  /**
+   * The strategies that decide which partition moves start first. A later strategy breaks the ties of an earlier one.
+   * By default, moves start in the order in which the caller passed them.
+   */
   readonly strategies?: readonly MovementStrategy[] | undefined
   /** Whether moves may change the replication factor. Set this only if the user asked for it. Defaults to false. */
   readonly allowsReplicationFactorChange?: boolean | undefined
   /**
-   * Whether the user chose the brokers, as with kafka-reassign-partitions. The replication factor may then fall below
-   * `min.insync.replicas`, and a new order of replicas does not wait for its preferred leader. Defaults to false.
+   * Whether the user chose the target replicas, as with kafka-reassign-partitions. If so, the replication factor may
+   * fall below `min.insync.replicas`, and a move that only reorders replicas counts as done even if the new preferred
+   * leader is out of sync and cannot be elected. Defaults to false.
    */
   readonly isManual?: boolean | undefined
-  /** Whether a move may replace a running reassignment whose target it was planned from. Defaults to false. */
+  /**
+   * Whether a move may replace a reassignment that is already in progress for its partition. This applies only if the
+   * move's `from` replicas are that reassignment's target replicas. Defaults to false.
+   */
   readonly redirects?: boolean | undefined
   /** Whether stopping the execution cancels the moves in flight (the default) or lets them finish. */
   readonly stopMode?: StopMode | undefined

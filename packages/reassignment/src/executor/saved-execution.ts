@@ -41,8 +41,8 @@ export function saveState(store: ExecutionStore, state: SavedState): Promise<voi
 }
 
 /**
- * Loads the saved partition moves and their execution's state, if any. A crash while they were being saved or deleted
- * leaves only a part of them. No replication throttle is set at those times, so that part is simply deleted.
+ * Loads the saved execution and its partition moves, if any. An incomplete one, left by a crash during the first save
+ * or the final deletion, is discarded. That is safe because no replication throttle is set at either time.
  */
 export async function loadExecution(
   store: ExecutionStore,

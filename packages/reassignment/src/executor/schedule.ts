@@ -41,7 +41,7 @@ export class Schedule {
   readonly #offlineSinceMs = new Map<number, number>()
   /** An offline broker that queued moves wait for. */
   #awaitedBroker: number | undefined
-  /** Whether running reassignments, from any client, counted against the concurrency limits in the last poll. */
+  /** Whether the last poll found any reassignment copying data, which uses up a part of the concurrency limits. */
   #areSlotsTaken = false
 
   /** The partition moves must be sorted by priority, with the most urgent first. */
@@ -81,7 +81,10 @@ export class Schedule {
     }
   }
 
-  /** Counts the moves in flight against the concurrency limits. All of them must have been observed first. */
+  /**
+   * Starts the scheduling for one poll: finds the brokers that have been offline for too long, and counts the partition
+   * moves in flight against the concurrency limits. `observation` must cover all those moves.
+   */
   begin(
     observation: Observation,
     settings: ExecutionSettings,
@@ -162,7 +165,10 @@ export class Schedule {
     this.skipQueued()
   }
 
-  /** Restarts all grace times, because time in which the cluster could not be observed must not abort a move. */
+  /**
+   * Restarts the timeouts of partition moves that are waiting, for example for an offline broker. Time during which the
+   * cluster was unreachable must not count towards giving up a move.
+   */
   resetTimers(): void {
     this.#offlineSinceMs.clear()
     for (const task of this.window) task.timer = undefined
@@ -201,7 +207,10 @@ function isUnderWay({ state, reason }: Task): boolean {
   return state === 'moving' || reason === AWAITING_METADATA
 }
 
-/** Counts a move's next request against the concurrency limits, and returns the part of it that fits, if any. */
+/**
+ * Reserves room within the concurrency limits for a partition move's next action, and returns the action, or undefined
+ * if there is no room. A log directory move on several brokers is reduced to the brokers that have room.
+ */
 function takeSlots(
   task: Task,
   action: Decision['action'],

@@ -13,7 +13,7 @@ export class Slots {
     this.#free = perCluster
   }
 
-  /** How many more moves that involve all these brokers may start. */
+  /** How many more partition moves the concurrency limits allow, if each move involves every broker in `brokerIds`. */
   roomFor(brokerIds: readonly number[]): number {
     let room = this.#free
     for (const id of brokerIds) room = Math.min(room, this.#perBroker - (this.#used.get(id) ?? 0))

@@ -19,7 +19,7 @@ const sortKeys: Readonly<Record<MovementStrategy, (task: Task, health: Health) =
     countSpareReplicas(task, health) === 1 ? 0 : 1,
 }
 
-/** The in-sync replicas above min ISR of a partition with an offline replica; `Infinity` for other partitions. */
+/** Returns a partition's ISR size minus its `min.insync.replicas`, or `Infinity` if none of its replicas is offline. */
 function countSpareReplicas({ move }: Task, health: Health): number {
   const partition = partitionOf(health, move)
   if (partition === undefined || partition.offlineReplicas.length === 0) return Infinity

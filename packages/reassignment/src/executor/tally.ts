@@ -70,7 +70,10 @@ export class Tally {
   }
 }
 
-/** A new replica is created in its log directory, so only the other replicas are copied between directories. */
+/**
+ * Returns a partition's log directory moves that copy data within a broker. Replicas that the reassignment adds are
+ * left out, because they are created directly in their target directories.
+ */
 export function copiedDirectoriesOf({ move, adding }: Task): Task['move']['directories'] {
   return move.directories.filter(({ brokerId }) => !adding.includes(brokerId))
 }

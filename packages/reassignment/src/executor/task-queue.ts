@@ -3,7 +3,7 @@ import type { MoveType } from './progress.ts'
 import type { SlotsByType } from './slots.ts'
 import type { Task } from './task.ts'
 
-/** The queued moves of one type between two brokers, in reverse order of priority. */
+/** The queued partition moves that have the same type, source broker and target broker. The most urgent is last. */
 interface Lane {
   readonly type: MoveType
   readonly source: number

@@ -23,9 +23,9 @@ export interface Task {
   isAdmitted: boolean
   /** Whether the controller has accepted or listed the reassignment. */
   isAccepted: boolean
-  /** How the move ends once its requested cancellation shows in the metadata. */
+  /** Set when a reassignment's cancellation is requested: the outcome to report once the metadata confirms it. */
   cancelled: Ending | undefined
-  /** The brokers that have accepted their move between log directories. */
+  /** The brokers that have accepted the AlterReplicaLogDirs request for this partition. */
   copyingBrokers: readonly number[]
   timer: { readonly key: string; readonly sinceMs: number } | undefined
   copiedBytes: number

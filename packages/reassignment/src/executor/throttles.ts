@@ -29,7 +29,10 @@ export class Throttles {
   readonly #tasksByTopic: ReadonlyMap<string, readonly Task[]>
   readonly #rateKeys: readonly string[]
   readonly #held: Set<string>
-  /** The original throttle configs. Kept even once restored, as a stale broker may still report the temporary ones. */
+  /**
+   * The throttle configs from before the execution, by config resource. They are remembered even after being restored:
+   * if they were read again, a lagging broker could return the execution's own throttle as the original value.
+   */
   readonly #before: Map<string, Values>
   /** The throttle last written to each config resource, as JSON, so that an unchanged one is not written again. */
   readonly #written = new Map<string, string>()
@@ -63,7 +66,7 @@ export class Throttles {
     return [...this.#held].map((name) => [name, this.#before.get(name)!])
   }
 
-  /** Whether every throttle is cleared, or cannot be. */
+  /** Whether no replication throttle is left to clear, apart from those whose removal has failed permanently. */
   get isSettled(): boolean {
     return this.#held.size === this.#stuck.size
   }
@@ -144,8 +147,9 @@ export class Throttles {
   }
 
   /**
-   * Gives up restoring the original throttle rates if another client has removed them. They may have belonged to an
-   * overlapping execution that has ended, and would then stay set forever.
+   * Forgets the original values of throttle rate configs that another client has since deleted, so that they are not
+   * restored at the end. They may have been the temporary throttle of another reassignment that has finished, and
+   * nothing would ever remove them again.
    */
   async #forget(keys: readonly string[]): Promise<void> {
     const before = this.#before.get(CLUSTER)
@@ -200,7 +204,8 @@ export class Throttles {
     rejections: Map<string, ClientError>,
   ): Promise<void> {
     const nowMs = this.#context.clock.monotonicMs()
-    // Limit the wait for the restored throttle rates to show, because an overlapping execution may set its own again.
+    // After restoring the original throttle rates, wait only a limited time for DescribeConfigs to return them. It may
+    // never do so, because another client's reassignment may set its own rates again.
     const isOverdue = nowMs - (this.#restoredAtMs ?? Infinity) >= METADATA_LAG_MS_MAX
     const writes = [...current].flatMap(([name, values]) => {
       const target = this.#merge(name, values, wanted.get(name))
@@ -241,7 +246,10 @@ export class Throttles {
     }
   }
 
-  /** Computes the throttle configs to write. Throttled replicas that others have listed are kept, and so is `*`. */
+  /**
+   * Computes the throttle configs to write to a topic or to the broker defaults. In a topic's throttled replica lists,
+   * the entries that this execution did not add are kept, and the wildcard `*` is left unchanged.
+   */
   #merge(name: string, current: Values, wanted: Values | undefined): Values {
     const before = this.#before.get(name)!
     if (name === CLUSTER) return wanted ?? before
@@ -265,7 +273,11 @@ export class Throttles {
     return entries
   }
 
-  /** Handles a failed read or write of throttle configs. `rejections` is undefined if they were being cleared. */
+  /**
+   * Handles a failed read or write of throttle configs. A retriable error is rethrown. Other errors are collected in
+   * `rejections` if a throttle was being set, and become warnings if it was being cleared and its resource still
+   * exists.
+   */
   #reject(
     name: string,
     failure: ClientError,

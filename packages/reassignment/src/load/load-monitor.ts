@@ -23,15 +23,22 @@ export interface LoadMonitorState {
 }
 
 const DEFAULT_WINDOW_MS = 300_000
-/** The time between the first two load samples. The second reveals traffic whose records carry old timestamps. */
+/**
+ * The delay between the first two load samples. The first estimates produce rates from record timestamps, and so misses
+ * producers that write old timestamps. The second detects those by the growth of the end offsets.
+ */
 const FIRST_INTERVAL_MS = 500
 
-/** Rough CPU costs in seconds. Only their proportions matter unless a CPU capacity is given. */
+/**
+ * Rough estimates of a broker's CPU seconds per byte or record. Unless a CPU capacity is configured, they only serve to
+ * compare brokers with each other, so their absolute size does not matter.
+ */
 const cpuSecondsPer = { byteProduced: 2e-9, record: 1e-7, byteSent: 5e-10, byteReplicated: 1e-9 }
 
 /**
- * Estimates each partition's traffic from what every Kafka broker reports: offsets, sizes and committed offsets.
- * Each group that reads a partition is assumed to keep up, because catching up is no lasting load.
+ * Estimates each partition's traffic from what every Kafka broker reports: offsets, sizes and committed offsets. Each
+ * active consumer group is assumed to fetch at the produce rate. A group that is catching up fetches faster, but only
+ * temporarily, so that is ignored.
  */
 export class LoadMonitor {
   readonly #options: LoadMonitorOptions
@@ -61,7 +68,10 @@ export class LoadMonitor {
     await this.#sampleOnce()
   }
 
-  /** Returns the current assignments and sizes with the sampled traffic. Samples first if some of it is missing. */
+  /**
+   * Returns the cluster's current replica assignments and sizes, with each partition's estimated traffic. Takes a load
+   * sample first if a partition has no estimate yet.
+   */
   async model(): Promise<ClusterModel> {
     const { admin, clock } = this.#options
     if (this.#state.samples === 0) await this.#sampleOnce()

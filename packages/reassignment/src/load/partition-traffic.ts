@@ -12,12 +12,21 @@ export interface RecentRecord {
   readonly timestamp: number
 }
 
-/** Records that arrived just now are averaged over at least this time, so that one burst is not taken for a rate. */
+/**
+ * The first estimate of a produce rate divides the number of recent records by at least this time, so that a burst just
+ * before the sample is not mistaken for a sustained high rate.
+ */
 const AVERAGE_MS_MIN = 10_000
 
-/** How many estimates of the record size are kept. One is not enough, because a deleted segment makes it too small. */
+/**
+ * The record size is estimated from the log's growth in this many sampling intervals, and the largest estimate is used.
+ * One interval is not enough, because the log seems to grow less if a segment is deleted during it.
+ */
 const RECORD_SIZES_MAX = 3
-/** Sizes and offsets are not read at the same moment, so the growth of a log gives only a rough record size. */
+/**
+ * The factor by which a record size that is estimated from a log's growth may be wrong, because the log's size and its
+ * end offset are not read at the same moment.
+ */
 const RECORD_SIZE_ERROR_MAX = 4
 
 /** Estimates one partition's traffic from samples of its offsets and size, and of its groups' committed offsets. */
@@ -68,15 +77,18 @@ export class PartitionTraffic {
     const { startOffset, endOffset, sizeBytes } = this.#last
     const stored = endOffset > startOffset ? sizeBytes / (endOffset - startOffset) : 0
     const appended = Math.max(0, ...this.#recordSizes)
-    // Most offsets of a compacted log have no record, so only its growth shows the size of a record.
+    // Compaction leaves offsets without records, so log size divided by offset range underestimates the record size.
     if (isCompacted) return Math.max(stored, appended)
-    // Records that DeleteRecords removed count in the size until their whole segment is deleted. Kafka Streams
-    // keeps its repartition topics in that state.
+    // DeleteRecords advances the log start offset, but frees disk space only by whole segments. Log size divided by
+    // offset range then overestimates the record size, as is usual in Kafka Streams' repartition topics.
     const isPurged = startOffset > 0 && (stored === 0 || stored > appended * RECORD_SIZE_ERROR_MAX)
     return isPurged && appended > 0 ? appended : stored
   }
 
-  /** A newly seen group counts as consuming if it has members. Later, it counts only while its offset keeps moving. */
+  /**
+   * Records a group's committed offset, to track whether the group is consuming the partition. A change of the offset
+   * counts as activity. So does the first offset seen, if the group has members.
+   */
   addCommit(groupId: string, offset: number, hasMembers: boolean): void {
     const known = this.#commits.get(groupId)
     if (known?.offset === offset) return

@@ -31,7 +31,7 @@ export interface ModelOptions {
   readonly capacities?: ((brokerId: number) => BrokerCapacity | undefined) | undefined
 }
 
-/** What the brokers report about their replicas. */
+/** A cluster's replica assignments and sizes, with the topic details that are needed to estimate traffic. */
 export interface ClusterReading {
   readonly model: ClusterModel
   /** Topic IDs by name, which distinguish a recreated topic from an earlier one of the same name. */

@@ -52,21 +52,27 @@ export type Operation =
 /** A broker resource whose use the balancing goals limit or even out. */
 export type Resource = 'disk' | 'bytesIn' | 'bytesOut' | 'cpu'
 
-/** The goals' parameters. They mean the same as Cruise Control's config keys, which the comments name. */
+/** The thresholds of the balancing goals. Most correspond to a Cruise Control config key and have the same meaning. */
 export interface Thresholds {
-  /** `*.capacity.threshold`: the usable share of a capacity, such as 0.8. */
+  /** `*.capacity.threshold`: the fraction of a broker's disk, network or CPU capacity that may be used, such as 0.8. */
   readonly capacity: Readonly<Record<Resource, number>>
   /** `*.balance.threshold`: how far a broker's load may be from the mean. For example, 1.1 allows 10 %. */
   readonly balance: Readonly<
     Record<Resource | 'replicas' | 'leaders' | 'topicReplicas' | 'topicLeaders', number>
   >
-  /** `*.low.utilization.threshold`: a resource is not balanced while all brokers use less than this share of it. */
+  /**
+   * `*.low.utilization.threshold`: while every broker uses less than this fraction of its capacity for a resource, the
+   * planner does not try to even out the use of that resource.
+   */
   readonly lowUtilization: Readonly<Record<Resource, number>>
   /** For each resource, the imbalance that is too small to be worth a move. Cruise Control has no such limit. */
   readonly negligible: Readonly<Record<Resource, number>>
   /** `max.replicas.per.broker`: the most replicas that `ReplicaCapacityGoal` allows on one broker. */
   readonly replicasPerBrokerMax: number
-  /** `topic.replica.count.balance.min.gap`, `.max.gap`: bound the tolerance around a topic's mean replica count. */
+  /**
+   * `topic.replica.count.balance.min.gap` and `.max.gap`. A broker's number of replicas of a topic may differ from the
+   * mean by a percentage. That allowed difference, counted in replicas, is clamped between these two values.
+   */
   readonly topicReplicaGapMin: number
   readonly topicReplicaGapMax: number
   /** `topics.with.min.leaders.per.broker`: topics that need `min.topic.leaders.per.broker` leaders on each broker. */
@@ -86,8 +92,9 @@ export interface ProposalRequest {
   /** Brokers that get no new leadership. */
   readonly excludedForLeadership?: readonly number[] | undefined
   /**
-   * Reports a hard goal that cannot be met in `Proposal.goals` instead of throwing, and a partition that has no
-   * broker to go to in `Proposal.stranded`. A hard goal then gets worse only if the operation requires it.
+   * Whether to return a partial proposal instead of throwing. Hard goals that cannot be met are then reported in
+   * `Proposal.goals`, and partitions for which too few brokers remain in `Proposal.stranded`. Only moves that the
+   * operation requires, such as those off a removed broker, may make a hard goal's violation worse.
    */
   readonly isBestEffort?: boolean | undefined
   /** Moves only the replicas that the operation requires to move, even if a hard goal needs more. */
@@ -165,7 +172,7 @@ export interface Proposal {
   readonly goals: readonly GoalResult[]
   /** Partitions that the operation must move but that have no leader. */
   readonly leaderless: readonly TopicPartition[]
-  /** Partitions that the operation must move but for which too few brokers remain. Only with `isBestEffort`. */
+  /** Partitions that must move but for which too few brokers remain. Empty unless the request sets `isBestEffort`. */
   readonly stranded: readonly TopicPartition[]
 }
 

@@ -21,7 +21,7 @@ function applyMove(
 ): ModelPartition {
   const { replicas } = move
   const isNew = (id: number): boolean => !partition.replicas.includes(id)
-  // A move ends with the election of its first replica, which must be in sync by then.
+  // Assume that the first target replica is in sync and leads after the move, unless only log directories change.
   const movesOnlyDirectories =
     move.directories.length > 0 && replicas.every((id, index) => id === partition.replicas[index])
   const leader = movesOnlyDirectories ? partition.leader : replicas[0]!
@@ -41,7 +41,10 @@ function applyMove(
   }
 }
 
-/** A broker chooses the directory of a new replica itself, so it is known only if there is no choice. */
+/**
+ * Returns a broker's only usable log directory, in which any new replica must be created. Returns undefined if there
+ * are several, because the planner cannot predict which one the broker will choose.
+ */
 function soleDirectoryOf(broker: ModelBroker | undefined): string | undefined {
   const usable = broker?.directories.filter((one) => one.isOnline && !one.isCordoned)
   return usable?.length === 1 ? usable[0]!.path : undefined

@@ -63,7 +63,10 @@ export function parseGoalName(text: string): GoalName | undefined {
   return goalNames.find((name) => name.toLowerCase() === simple)
 }
 
-/** Cruise Control's 0 to 100 score of goals met. A goal weighs 1.1 times the next, and 1.5 times that if it is hard. */
+/**
+ * Computes Cruise Control's balancedness score: the weighted percentage of the goals that are met. Each step up in
+ * priority multiplies a goal's weight by 1.1, and a hard goal's weight is further multiplied by 1.5.
+ */
 export function balancedness(results: readonly GoalResult[]): number {
   let total = 0
   let met = 0

@@ -23,7 +23,7 @@ export type Violations = ReadonlyMap<GoalName, string | undefined>
 
 export interface Plan {
   readonly moves: readonly Move[]
-  /** The goal violations before the moves, if the planner has computed them anyway. */
+  /** The goal violations before the proposed moves; undefined if planning did not compute them as a by-product. */
   readonly violationsBefore?: Violations | undefined
   /** The cluster model and the remaining goal violations after the planned moves. */
   readonly cluster: ClusterModel
@@ -45,7 +45,7 @@ interface Target {
   readonly reasons: Move['reasons']
 }
 
-/** The goals that the choice of leaders affects. Without one of them, a proposal has no reason for an election. */
+/** The goals that depend on which replica leads. Only with one of them does a proposal restore preferred leaders. */
 const leaderGoals: readonly GoalName[] = [
   'MinTopicLeadersPerBrokerGoal',
   'NetworkOutboundCapacityGoal',

@@ -18,7 +18,10 @@ export function countRange(mean: number, threshold: number): Range {
   return { lower, upper: Math.ceil(mean * (1 + margin)), target: mean }
 }
 
-/** A replica or leader count range rounded towards the mean. Cruise Control's allows an empty broker at a mean of 1. */
+/**
+ * The allowed range of a broker's replica or leader count, with both limits rounded towards the mean. Cruise Control
+ * rounds away from the mean, so at a mean of 1 it accepts one broker with 0 replicas and another with 2.
+ */
 export function narrowCountRange(mean: number, threshold: number): Range {
   const margin = (threshold - 1) * BALANCE_MARGIN
   return {

@@ -12,7 +12,7 @@ export interface Quantity {
   readonly perLeader: Float64Array
   /** The smallest unit of the load. All amounts are multiples of it, so that floating-point sums are exact. */
   readonly grain: number
-  /** Each broker's load at the time of measuring. One extra entry is for replicas that have no broker yet. */
+  /** A snapshot of each broker's load. One extra entry sums the replicas that the planner has yet to assign. */
   readonly byBroker: Float64Array
   readonly total: number
   /** The mean load per replica, not counting replicas whose load is zero. */

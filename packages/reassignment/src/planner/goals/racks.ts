@@ -87,8 +87,9 @@ export class RackGoal implements Goal {
   }
 
   /**
-   * Whether a replica would move to a rack with more replicas of its partition. `RackAwareDistributionGoal` may still
-   * be met then, if the old rack is excluded from new replicas, but the partition would survive fewer failures.
+   * Whether a move would make a replica share its rack with more replicas of its partition than before, so that a rack
+   * failure would do more harm. This needs a check of its own, because such a move can satisfy
+   * `RackAwareDistributionGoal` if the brokers of the old rack may not receive replicas.
    */
   #crowds(change: Change, index: number): boolean {
     if (this.name === 'RackAwareGoal') return false

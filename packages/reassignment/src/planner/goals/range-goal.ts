@@ -15,7 +15,10 @@ export interface Range {
 
 export const unlimited: Range = { lower: 0, upper: Infinity, target: 0 }
 
-/** The weight of load variance in a move's score: too low to copy data for brokers already within their limits. */
+/**
+ * How much the variance of the brokers' loads counts in a candidate move's score. The weight is low, so that evening
+ * out brokers that are already within their allowed range does not outweigh the cost of copying data.
+ */
 const VARIANCE_WEIGHT = 0.25
 
 export interface RangeGoalOptions {
@@ -32,11 +35,12 @@ export interface RangeGoalOptions {
 }
 
 /**
- * Keeps a quantity within a range on every broker. A group is the whole cluster (group 0), or each topic.
+ * A balancing goal that keeps one kind of load, such as disk use, within a range on every broker. Loads are summed per
+ * `group`, which is a topic's index if the goal balances each topic separately, and otherwise always 0.
  *
- * The penalty is the amount outside the range, at a rate that rises with every tenth of the target. Brokers that
- * cannot reach the range are therefore still evened out roughly, while small shifts between them cost nothing and
- * remain open to later goals.
+ * Load outside the range is penalized in bands, each a tenth of the ideal load wide: it counts once in the first band,
+ * twice in the second, and so on. Brokers that cannot reach the range are therefore still evened out roughly. Shifting
+ * load between two brokers in the same band leaves the penalty unchanged, so goals of lower priority may still do that.
  */
 export class RangeGoal implements Goal {
   readonly name: GoalName
@@ -135,8 +139,9 @@ export class RangeGoal implements Goal {
   }
 
   /**
-   * Whether the change only clears small replicas or leaders out of the way of a hot partition. That would move much
-   * of the cluster, and leave the hot partition's brokers almost as loaded as before.
+   * Whether a candidate move shifts only a tiny load although the goal cannot be met, because one replica alone exceeds
+   * every broker's limit. Accepting such moves would take many small replicas or leaders off that replica's broker, and
+   * leave it almost as overloaded as before.
    */
   isFutile(change: Change): boolean {
     if (!this.#isOutOfReach) return false
@@ -163,7 +168,10 @@ export class RangeGoal implements Goal {
     return true
   }
 
-  /** Scores how much a move takes brokers away from their allowed and ideal loads, in units of an average replica. */
+  /**
+   * Scores how much more uneven a candidate move would make the brokers' loads; a negative score is an improvement. The
+   * score is relative to an average replica's load, so that the scores of different goals can be added.
+   */
   unevenness(change: Change): number {
     this.#gather(change)
     const { typical } = this.quantity

@@ -61,8 +61,9 @@ export function* evenOut(search: Search, goal: RangeGoal): Generator<void> {
 }
 
 /**
- * Brings all unbalanced brokers towards their load limits in stages. A broker that went all the way at once would give
- * away its largest replicas while the others still had too much, and some would have to move again.
+ * Brings all unbalanced brokers towards their allowed load range together, in stages, starting with those farthest from
+ * it. Fixing one broker completely before the next would place its largest replicas while the other brokers' loads are
+ * still far from final, and some of those replicas would have to be moved again.
  */
 function* applyTactic(
   tactic: Tactic,
@@ -86,7 +87,10 @@ function* applyTactic(
   }
 }
 
-/** Sorts partitions by ascending load shifted per byte copied. Ties are broken pseudo-randomly, to mix the topics. */
+/**
+ * Sorts partitions by their load relative to their size, so that the last ones shift the most load for the least
+ * copying. Ties are broken pseudo-randomly, so that the chosen partitions are not all from one topic.
+ */
 function rankPartitions(search: Search, goal: RangeGoal, group: number): Int32Array {
   const { firstPartition, sizeBytes } = search.placement
   const start = goal.isPerTopic ? firstPartition[group]! : 0
@@ -115,7 +119,10 @@ function sortKeys(quantity: Quantity, sizes: Float64Array, start: number): BigUi
   return keys
 }
 
-/** Lists each broker's replicas in the given partition order, but with those that the plan already moves at the end. */
+/**
+ * Lists each broker's replicas as candidates for a move, in the order of `partitions`, which has the best last.
+ * Replicas that the proposal already moves go to the very end, because changing their destination copies no extra data.
+ */
 function listSlots(search: Search, partitions: Int32Array): number[][] {
   const { firstSlot, brokerOf, isCopy, brokers } = search.placement
   const lists = brokers.map((): number[] => [])

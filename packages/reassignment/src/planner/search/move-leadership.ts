@@ -17,8 +17,8 @@ export function offerElections(outlier: Outlier, excess: number): void {
 }
 
 /**
- * For an election that would overload the new leader's broker or drain the old one's: adds a second election that
- * makes up for it. The two may be a swap, or a chain over three brokers.
+ * Tries pairs of leader elections, for cases in which moving one leadership from broker A to B would leave B with too
+ * much load or A with too little. The second election takes another leadership from B, or gives one to A.
  */
 export function offerElectionPairs(outlier: Outlier, excess: number): void {
   const { search, goal, broker, isAbove, slots } = outlier
@@ -36,7 +36,8 @@ export function offerElectionPairs(outlier: Outlier, excess: number): void {
       change.clear().elect(first).elect(second)
       search.offer(excess)
     }
-    // If the first election does not help a per-topic goal by itself, the second must be within the same topic.
+    // If the first election does not improve the goal, the second has to. For a goal that balances each topic
+    // separately, the second is then chosen only among the partitions of the same topic.
     const seconds = goal.delta(change.clear().elect(first)) < 0 ? slotsOf : slots
     for (const slot of sample(seconds[to]!, secondsMax)) forEachElection(search, slot, true, offer)
     for (const slot of sample(seconds[from]!, secondsMax))
@@ -46,8 +47,8 @@ export function offerElectionPairs(outlier: Outlier, excess: number): void {
 }
 
 /**
- * For a broker that has the wrong number of leaders but is at its limit for traffic: trades one busy leader for two
- * quiet ones, or the other way round.
+ * Tries three leader elections at once: a broker gives up two leaderships and gains one, or the reverse. Trading two
+ * quiet partitions for a busy one can correct the broker's leader count while its traffic stays within its limits.
  */
 export function offerElectionTrades(outlier: Outlier, excess: number): void {
   const { search, broker, isAbove, slots } = outlier
@@ -76,7 +77,10 @@ function listElections(search: Search, slots: readonly number[], isAway: boolean
   return candidates
 }
 
-/** Visits the replicas whose election would take a partition's leadership from a broker (`isAway`) or give it to it. */
+/**
+ * Visits the possible new leaders of the partition of the replica `slot`. With `isAway`, they are the electable
+ * followers, provided that this replica leads. Without it, the only one is this replica, if it is electable.
+ */
 function forEachElection(
   search: Search,
   slot: number,

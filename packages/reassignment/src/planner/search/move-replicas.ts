@@ -2,7 +2,7 @@
 import { offerFromList, type Outlier } from './outlier.ts'
 import { sample, scatter } from './sample.ts'
 
-/** The number of other brokers among which an unbalanced broker's search budget for replica swaps is divided. */
+/** The optimizer tries a limited number of replica swaps for a broker, spread over about this many other brokers. */
 const SWAP_PARTNERS = 4
 
 export function offerMoves(outlier: Outlier, excess: number): void {
@@ -26,7 +26,7 @@ export function offerSwaps(outlier: Outlier, excess: number): void {
   const { search } = outlier
   const side = Math.ceil(Math.sqrt((outlier.trialsEnd - search.trials) / SWAP_PARTNERS))
   tryPartners(outlier, false, (from, to) => {
-    // Try a small sample of replica swaps first: it mostly suffices, and costs less than even drawing a large one.
+    // Try a small sample of replica swaps first. That usually finds one, and saves the cost of building a large sample.
     if (search.choices < side / 2) offerSampleOfSwaps(outlier, excess, from, to, search.choices)
     if (search.found === 0) offerSampleOfSwaps(outlier, excess, from, to, side)
   })
@@ -57,7 +57,10 @@ function offerSampleOfSwaps(
   }
 }
 
-/** The last resort of a hard goal: a replica goes to a broker that passes another one on to make room. */
+/**
+ * Tries two linked moves, as the last resort for a hard goal: one replica moves from broker A to B, and a replica of
+ * another partition moves from B to C to make room for it.
+ */
 export function offerChains(outlier: Outlier, excess: number): void {
   const { search, slots } = outlier
   const { placement, change } = search
@@ -78,7 +81,10 @@ export function offerChains(outlier: Outlier, excess: number): void {
   })
 }
 
-/** Samples movable replicas. About half are ones that the plan already moves, since rerouting those copies no more. */
+/**
+ * Picks up to `count` replicas that may move from one broker to the other. If possible, half of them are replicas that
+ * the proposal already moves, because changing their destination copies no extra data.
+ */
 function pickMovable(
   { search }: Outlier,
   slots: readonly number[],
@@ -108,7 +114,8 @@ function tryPartners(
 ): void {
   const { search, broker, isAbove, exhausted } = outlier
   while (search.trials < outlier.trialsEnd) {
-    // Every other attempt stays within the rack: with as many racks as replicas, no replica may change its rack.
+    // Every second attempt prefers a broker in the same rack. If the replication factor equals the number of racks,
+    // rack awareness rejects every move to another rack.
     const isInRack = exhausted.size % 2 === 1
     const partner =
       findPartner(outlier, isAnyPartner, isInRack) ?? findPartner(outlier, isAnyPartner, false)
@@ -131,7 +138,8 @@ function findPartner(outlier: Outlier, isAny: boolean, isInRack: boolean): numbe
     const rank = (isAbove ? 1 : -1) * goal.surplus(group, partner)
     if (rank >= bestRank || partner === broker) continue
     const { isStaying, isDestination, rack } = brokers[partner]!
-    // One of two brokers that exchange replicas must accept new ones. The other can at least get its own replicas back.
+    // At least one of the two brokers must be allowed to receive new replicas. One is enough, because the other may
+    // still take back a replica that it hosts now and that the optimizer had planned to move away.
     if (!isStaying || !(isDestination || own.isDestination)) continue
     if ((isInRack && rack !== own.rack) || exhausted.has(partner)) continue
     const from = isAbove ? broker : partner

@@ -9,11 +9,14 @@ export interface Outlier {
   readonly group: number
   readonly broker: number
   readonly isAbove: boolean
-  /** Each broker's replicas that the optimizer may try to move, best last. Some may have been moved away already. */
+  /**
+   * For each broker, the replicas that the optimizer may try to move, with the most promising last. A list can be out
+   * of date and include replicas that the optimizer has since assigned to another broker.
+   */
   readonly slots: readonly number[][]
   /** The brokers with which no acceptable replica move or swap was found, so that they are not tried again. */
   readonly exhausted: Set<number>
-  /** The count of tried candidate moves at which the search for this broker gives up. */
+  /** The optimizer stops looking for a move for this broker once its total count of tried moves reaches this value. */
   trialsEnd: number
 }
 
@@ -21,8 +24,9 @@ export interface Outlier {
 export type Tactic = (outlier: Outlier, excess: number) => void
 
 /**
- * Tries moves for a broker's candidate replicas, most promising first, until enough are acceptable. If any is, it also
- * samples the untried replicas, and removes the rejected ones from the candidates so that the next call skips them.
+ * Calls `offer` for the replicas in `slots`, starting with the most promising at the end, until enough acceptable moves
+ * are found. If at least one is found, a few pseudo-randomly chosen other replicas are tried for comparison, and the
+ * rejected replicas at the end of `slots` are removed so that the next call skips them.
  */
 export function offerFromList(
   search: Search,

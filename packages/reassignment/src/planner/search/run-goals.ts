@@ -48,8 +48,9 @@ export function* runGoals(
 }
 
 /**
- * Adds stricter goals for replica and leader counts if those change anyway, since Cruise Control's rounding may leave
- * them far from the mean. The one for replicas comes last, so that it does not constrain the disk and traffic goals.
+ * Adds stricter copies of the replica count and leader count goals, because Cruise Control's limits accept counts far
+ * from the mean. They are added only if the operation or a violated count goal causes moves anyway. The stricter
+ * replica count goal gets the lowest priority, so that it does not constrain the disk and traffic goals.
  */
 function addNarrowCountGoals(placement: Placement, goals: readonly Goal[]): readonly Goal[] {
   const replicas = goals.find(({ name }) => name === 'ReplicaDistributionGoal')
@@ -64,7 +65,10 @@ function addNarrowCountGoals(placement: Placement, goals: readonly Goal[]): read
   ]
 }
 
-/** Replica counts guide the choice of brokers even if no goal asks for them to be even. */
+/**
+ * Returns the goals by which the optimizer ranks acceptable moves. `ReplicaDistributionGoal` is included even if it was
+ * not requested, so that brokers with fewer replicas are preferred as destinations.
+ */
 function findGuides(placement: Placement, goals: readonly Goal[]): RangeGoal[] {
   const guides = goals.filter((goal) => goal instanceof RangeGoal)
   const name = 'ReplicaDistributionGoal'

@@ -7,14 +7,17 @@ import type { Placement } from '../state/placement.ts'
 /** How many candidate moves the optimizer tries before it yields to its caller: a few milliseconds of work. */
 const TRIALS_PER_YIELD = 10_000
 
-/** The costs weighed against a move's gain in balance: one for copying a replica of mean size, one per new replica. */
+/**
+ * Penalties in a candidate move's score, which make the optimizer prefer moves that copy little. `BYTES_PRICE` is
+ * charged for each mean partition size of copied data, and `REPLICA_PRICE` for each new replica, whatever its size.
+ */
 const BYTES_PRICE = 0.5
 const REPLICA_PRICE = 0.05
 
 /**
- * Tries changes for one goal at a time, and commits the best. A change is acceptable if it helps that goal and no
- * earlier goal gets worse. Of several, the best leaves the cluster most even for the least copying, which spares
- * later goals most of their moves.
+ * Evaluates candidate replica moves and leader elections for one balancing goal at a time, and adds the best to the
+ * planned assignment. A candidate is acceptable if it improves that goal and worsens no goal of higher priority. The
+ * best one evens out all kinds of load the most for the least copying, so that the remaining goals need fewer moves.
  */
 export class Search {
   readonly placement: Placement
@@ -23,7 +26,10 @@ export class Search {
   readonly change: Change
   /** The goals that changed each partition. */
   readonly reasons: Map<number, GoalName[]> = new Map()
-  /** How many acceptable moves are compared before one is chosen. Small clusters can afford more, and need more. */
+  /**
+   * How many acceptable moves the optimizer compares before it picks one. The number is higher in a small cluster,
+   * where the search is cheap and each move has a larger effect on the balance.
+   */
   readonly choices: number
   /** The number of acceptable candidate moves found since the optimizer last applied one. */
   found = 0
@@ -50,7 +56,10 @@ export class Search {
     this.#best = new Change(placement)
   }
 
-  /** Sets the goal to improve, and the goals that must not worsen. With none to improve, any harmless move will do. */
+  /**
+   * Sets the goal that candidate moves must improve, and the goals (`guards`) that they must not worsen. If `goal` is
+   * undefined, a move only has to satisfy the guards.
+   */
   focus(goal: Goal | undefined, guards: readonly Goal[]): void {
     const { freeGoals } = this.placement.scope
     this.#goal = goal
@@ -97,9 +106,10 @@ export class Search {
   }
 
   /**
-   * Returns whether `change` is acceptable.
+   * Evaluates the candidate move in `this.change`, and remembers it if it is the best so far. Returns whether it is
+   * acceptable: it must improve the goal being optimized, and worsen no goal of higher priority.
    *
-   * @param excess How far the broker in question is outside the goal's range.
+   * @param excess How far the load of the broker being balanced is outside the goal's allowed range.
    */
   offer(excess = 0): boolean {
     this.trials++
@@ -121,7 +131,10 @@ export class Search {
     return true
   }
 
-  /** Tries moving a replica. If it is a leader and that fails, tries again with each follower as the new leader. */
+  /**
+   * Evaluates moving a replica to another broker. If the replica is the leader and the goals or exclusions prevent it
+   * from leading there, evaluates the same move combined with the election of each follower.
+   */
   offerMove(slot: number, to: number, excess = 0): boolean {
     const { placement, change } = this
     const partition = placement.partitionOf[slot]!
@@ -177,7 +190,10 @@ export class Search {
     else if (!names.includes(name)) names.push(name)
   }
 
-  /** The least gain that justifies a move. It rules out moving tiny replicas, or swapping similar large ones. */
+  /**
+   * The minimum by which a candidate move must reduce a goal's violation to be worth executing. This rules out moves
+   * that barely change the balance, such as moving a tiny replica or swapping two large ones of similar load.
+   */
   #worthwhileGain(goal: RangeGoal, excess: number): number {
     let largest = goal.quantity.typical / 10
     for (let index = 0; index < this.change.length; index++) {

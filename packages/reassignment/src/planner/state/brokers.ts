@@ -32,7 +32,8 @@ export function assignRoles(model: ClusterModel, scope: Scope): BrokerRole[] {
       model: broker,
       rack,
       isStaying,
-      // An empty cordoned broker is left out of the mean load, which it would lower beyond the other brokers' reach.
+      // A broker with no replicas and only cordoned log directories can carry no load. Leave it out of the mean load,
+      // or the mean would be lower than the other brokers can achieve.
       isSharing:
         isAllowed && (hasRoom || model.partitions.some((one) => one.replicas.includes(id))),
       canReceive,

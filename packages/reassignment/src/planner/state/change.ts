@@ -38,7 +38,7 @@ export class Change {
     return this.#add(slot, brokerOf[slot]!, to, 1, this.#placement.isLeader(slot) ? 1 : 0)
   }
 
-  /** Moves a leader's replica, and leaves the leadership to a follower. */
+  /** Adds two steps to the candidate change: a follower becomes the leader, and the old leader's replica moves away. */
   moveAndElect(slot: number, to: number, follower: number): this {
     return this.elect(follower).#add(slot, this.#placement.brokerOf[slot]!, to, 1, 0)
   }

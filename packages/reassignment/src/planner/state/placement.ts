@@ -40,7 +40,10 @@ export class Placement {
   readonly leaderSlot: Int32Array
   /** The broker that leads each partition when the optimization starts. */
   readonly startingLeader: Int32Array
-  /** 1 if goals must leave a partition alone: it is excluded, leaderless, or keeps an unusable replica. */
+  /**
+   * 1 if balancing goals must not change a partition: its topic is excluded, it has no leader, or it keeps a replica
+   * that is offline or on a broker being removed.
+   */
   readonly isFrozen: Uint8Array
   /** 1 if the plan already changes a partition's replicas, in which case every goal may also choose its leader. */
   readonly isTouched: Uint8Array
@@ -48,14 +51,18 @@ export class Placement {
   // The optimizer's state for each replica, in arrays that are indexed by the replica's number (its slot).
   readonly partitionOf: Int32Array
   readonly brokerOf: Int32Array
-  /** 0 for an unusable (e.g. offline) replica that stays. It counts for rack awareness, but not as broker load. */
+  /**
+   * Whether a replica counts towards its broker's load. It is 0 for a replica that the proposal leaves in place
+   * although it is offline or its broker is being removed. Such a replica still counts for rack awareness.
+   */
   readonly isLoad: Uint8Array
   /** 1 if a replica is planned on a broker that does not host the partition yet, so that data must be copied. */
   readonly isCopy: Uint8Array
 
   readonly #indexOf: ReadonlyMap<number, number>
   readonly #positionInBroker: Int32Array
-  // The original replicas are indexed apart from the planned ones, because the replication factor may change.
+  // The replica assignment before any planned move. It has its own array indexes, because a partition has a different
+  // number of planned replicas if its replication factor changes.
   readonly #firstOrigin: Int32Array
   readonly #originBroker: Int32Array
   readonly #originState: Uint8Array;
@@ -138,7 +145,7 @@ export class Placement {
     const leader = this.#indexOf.get(isPreferred ? partition.replicas[0]! : partition.leader)!
     const leaderSlot = this.slotOn(index, leader)
     this.startingLeader[index] = leader
-    // The replica that replaces a leader inherits the leadership.
+    // If the leader's replica must leave its broker, plan its replacement, which has no broker yet, as the leader.
     this.leaderSlot[index] = leaderSlot >= 0 ? leaderSlot : this.slotOn(index, this.nowhere)
   }
 
@@ -179,7 +186,9 @@ export class Placement {
     return this.#originBroker.subarray(first[partition], first[partition + 1])
   }
 
-  /** Whether a replica on this broker would have to copy its data. */
+  /**
+   * Whether the broker has no replica of the partition before the planned moves, and so would have to copy the data.
+   */
   needsCopy(partition: number, broker: number): boolean {
     return this.#originOn(partition, broker) === ABSENT
   }

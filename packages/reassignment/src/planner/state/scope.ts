@@ -13,13 +13,17 @@ export interface Scope {
   readonly excludedForReplicas: ReadonlySet<number>
   readonly excludedForLeadership: ReadonlySet<number>
   /**
-   * Brokers with a failed log directory, in an operation that takes offline replicas away. Goals move nothing to
-   * them, because a replica that returned would stay in the failed directory.
+   * The brokers with a failed log directory, if the operation replaces offline replicas. Goals move no replicas to
+   * them: assigning an offline replica to its own broker again would change nothing, and leave it in the failed
+   * directory.
    */
   readonly damaged: ReadonlySet<number>
-  /** The goals that may change partitions which the operation does not require to change. */
+  /** Which goals may move more partitions than the requested operation, such as a broker removal, has to move. */
   readonly freeGoals: 'all' | 'hard' | 'none'
-  /** Whether goals start from the preferred leaders, to which the controller would soon return leadership. */
+  /**
+   * Whether planning assumes that partitions are led by their preferred leaders instead of their current ones, because
+   * the controller's automatic leader rebalancing would soon elect them anyway.
+   */
   readonly assumesPreferredLeaders: boolean
   readonly isBestEffort: boolean
   /** Names a broker in messages, or a log directory when the planner treats a broker's directories as brokers. */
