@@ -41,7 +41,10 @@ export class Collection {
     this.#options = options
   }
 
-  /** Sets the deadline of the scrape's next step: the fraction `share` of the timeout after the scrape's start. */
+  /**
+   * Sets the deadline for the next Kafka requests of a scrape, as a fraction of the scrape timeout. For example, a
+   * `share` of 0.5 with a timeout of 10 seconds sets it to 5 seconds after the scrape began.
+   */
   beginStep(share: number): void {
     this.#deadlineMs = this.startMs + share * this.#options.timeoutMs
   }

@@ -135,7 +135,7 @@ export class Collector {
   async #readCluster(collection: Collection): Promise<void> {
     const metadata = await this.#readMetadata(collection)
     if (metadata === undefined) {
-      // Start with another broker next time, as the Metadata request may have timed out before reaching a live one.
+      // Try another broker first in the next scrape: unresponsive brokers may have used up the time to get metadata.
       this.#candidates = [...this.#candidates.slice(1), ...this.#candidates.slice(0, 1)]
       return
     }
@@ -147,7 +147,8 @@ export class Collector {
     await this.#groups.readMissing(collection, source)
     collection.beginStep(stepEnds.offsets)
     await this.#topics.refresh(collection)
-    // Keep using one broker for metadata, so that metrics do not flap. After errors it may be stale, so switch.
+    // Request metadata from the same broker in the next scrape, because brokers can disagree, which would make metrics
+    // flap. If this scrape had errors, that broker's metadata may be stale, so use the next broker instead.
     const sourceIndex = brokers.findIndex((broker) => addressText(broker) === addressText(source))
     const first = Math.max(0, sourceIndex + Number(collection.hasErrors))
     this.#candidates = [...brokers.slice(first), ...brokers.slice(0, first)]

@@ -6,7 +6,7 @@ import { type Collection, inBatches } from './collection.ts'
 /** Limit on the groups in one request, so that no request occupies a broker for long. */
 const BATCH_GROUPS_MAX = 250
 
-/** A group's committed offsets in one topic. Two arrays take a fraction of the memory of a map. */
+/** A group's committed offsets in one topic. Parallel arrays of partitions and offsets need less memory than a map. */
 export interface TopicOffsets {
   readonly topic: string
   /** The partitions that have a committed offset, in ascending order. */
@@ -130,7 +130,10 @@ export class KnownGroups {
   }
 }
 
-/** Whether ListGroups shows the group as Empty. Streams groups are excluded, as their members are never exported. */
+/**
+ * Whether ListGroups shows a group as Empty, so that it can be reported with 0 members without describing it. Always
+ * false for a streams group, for which the exporter never reports a member count.
+ */
 function isListedEmpty({ state, type }: Target): boolean {
   return state === 'Empty' && type !== 'streams'
 }
@@ -144,9 +147,11 @@ function membershipOf(
   description: Outcome<GroupDescription> | undefined,
   before: Membership | undefined,
 ): Membership | undefined {
-  // ConsumerGroupDescribe rejects the whole group if one of its topics is not authorized. OffsetFetch only omits it.
+  // ConsumerGroupDescribe fails for the whole group if the exporter may not describe one of the group's topics.
+  // OffsetFetch still returns the other topics, so export the group's offsets without its members.
   if (failedWith(description, ErrorCode.TOPIC_AUTHORIZATION_FAILED)) return UNKNOWN_MEMBERS
-  // GROUP_ID_NOT_FOUND means a streams group, or a type change between DescribeGroups and ConsumerGroupDescribe.
+  // Describing an existing group returns GROUP_ID_NOT_FOUND if it is a streams group, or if it switched between the
+  // classic and consumer protocols between the DescribeGroups and ConsumerGroupDescribe requests.
   if (failedWith(description, ErrorCode.GROUP_ID_NOT_FOUND)) return before ?? UNKNOWN_MEMBERS
   if (description?.ok !== true) return undefined
   const { members, state } = description.value

@@ -12,7 +12,7 @@ export interface PartitionState extends TopicPartition {
   isLeaderPreferred: boolean
   replicas: number
   inSyncReplicas: number
-  /** The log start offset. Like the end offset, it is undefined until it is read and after it expires. */
+  /** The log start and end offsets; undefined if they were never read, or if the last successful read is too old. */
   startOffset: number | undefined
   endOffset: number | undefined
 }
@@ -126,7 +126,10 @@ function createPartition(topic: string, partition: number): KnownPartition {
   }
 }
 
-/** Looks up offsets in distinct partitions of one leader. A lookup that fails has no result at its index. */
+/**
+ * Sends one ListOffsets request. The partitions must be distinct and have the same leader. The results are in the order
+ * of the lookups, with undefined for a failed partition, and empty if the whole request fails.
+ */
 export async function lookUp(
   collection: Collection,
   lookups: readonly Lookup[],

@@ -1,7 +1,7 @@
 import type { Collection } from './collection.ts'
 import { BATCH_PARTITIONS_MAX, type KnownPartition, type Lookup, lookUp } from './known-topics.ts'
 
-/** The offsets of the oldest unconsumed records of all groups, by partition. An offset may be repeated. */
+/** For each partition, the next offset that each lagging consumer group has to read. The list may have duplicates. */
 export type UnconsumedOffsets = ReadonlyMap<KnownPartition, readonly number[]>
 
 export interface SearchLimits {

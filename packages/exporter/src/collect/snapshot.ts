@@ -45,7 +45,10 @@ export interface GroupTopicRow {
   readonly offsetSum: number
   /** The group's total lag in the topic; undefined if no partition's end offset is known. */
   readonly lagSum: number | undefined
-  /** The age of the oldest unconsumed record per committed offset; undefined if only topic totals are exported. */
+  /**
+   * The group's time lag (the age of its oldest unconsumed record) in each partition in which it has committed an
+   * offset. Undefined if only the group's totals for the topic are exported.
+   */
   readonly agesMs: readonly number[] | undefined
 }
 

@@ -4,7 +4,10 @@ import type { FoundOffset } from '@samsa/client'
 interface Mark {
   readonly offset: number
   timeMs: number
-  /** Whether this offset/time sample and the previous one are from consecutive scrapes close enough to interpolate. */
+  /**
+   * Whether a scrape read this end offset shortly after the previous sample of the partition. If so, the write times of
+   * the records between the two samples are interpolated, without ListOffsets requests.
+   */
   followsScrape: boolean
 }
 
@@ -17,8 +20,9 @@ const PRECISION_MS = 1000
 const SPARE_MARKS_MAX = 32
 
 /**
- * Estimates when the records of one partition were written, without reading them. The end offsets of successive
- * scrapes cost nothing. For older records, a bisection with ListOffsets by timestamp fills the gaps.
+ * Estimates when the records of one partition were written, without fetching them. Every scrape reads the end offset
+ * anyway, which shows between which two scrapes a record was appended. If that is too imprecise, as for records from
+ * before the first scrape, a binary search with ListOffsets by timestamp narrows the time down.
  */
 export class Timeline {
   /** The partition's offset/time samples, ascending by both offset and time. */
@@ -40,7 +44,10 @@ export class Timeline {
     this.#marks = marks.concat({ offset: endOffset, timeMs, followsScrape })
   }
 
-  /** Estimates the age of the record at `offset`; 0 at the log end. A lower bound until the timestamp search ends. */
+  /**
+   * Estimates the age of the record at `offset`, or returns 0 at the log end. The result is only a lower bound until
+   * ListOffsets requests have narrowed down the record's timestamp.
+   */
   ageMs(offset: number, nowMs: number): number {
     const index = this.#indexAfter(offset)
     const after = this.#marks[index]
@@ -61,7 +68,8 @@ export class Timeline {
     if (after === undefined) return undefined
     if (before === undefined) return 0
     if (isPrecise(before, after, nowMs)) return undefined
-    // The precision needed grows with a record's age, so bisect the age's logarithm. That takes at most nine lookups.
+    // The error allowed in a record's age is proportional to that age, so the binary search splits the range of
+    // possible ages at its geometric mean instead of its middle. That takes at most nine ListOffsets lookups.
     const ageMsMin = Math.max(0, nowMs - after.timeMs) + PRECISION_MS
     const ageMsMax = ageMsMin + after.timeMs - before.timeMs
     return Math.round(after.timeMs + ageMsMin - Math.sqrt(ageMsMin * ageMsMax))

@@ -11,7 +11,8 @@ export function readLabels(settings: ServiceSettings, logger: Logger): ReadonlyM
   for (const entry of settings.text(KEY)?.split(',') ?? []) {
     const [, name, value = ''] = /^\s*([^=]*)=(.*)$/s.exec(entry) ?? []
     if (name === undefined) {
-      // kafka_exporter documents --kafka.labels as a cluster name but ignores a plain name, so that is only a warning.
+      // Only warn about a label that is not `name=value`. kafka_exporter's help describes --kafka.labels as a cluster
+      // name and it ignores such a value, so a working kafka_exporter command line may contain one.
       if (entry !== '') logger.log('warn', 'ignored a label that is not name=value', { entry })
     } else if (!LABEL_NAME.test(name)) {
       throw new SettingsError(

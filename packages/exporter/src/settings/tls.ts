@@ -60,7 +60,10 @@ export async function readMetricsTls(context: ServiceContext): Promise<TlsSettin
   })
 }
 
-/** Reads TLS settings from PEM files. `files` maps Kafka's keys for PEM text to the keys that name the files. */
+/**
+ * Reads TLS settings from PEM files. `files` maps each Kafka config that takes PEM text, such as `ssl.keystore.key`, to
+ * the exporter's config key that holds the path of the file.
+ */
 async function readPemFiles(
   context: ServiceContext,
   role: TlsRole,

@@ -95,7 +95,10 @@ function* connectionProperties(flags: Flags, variables: Variables): Generator<Pr
   if (hasSasl) yield* saslProperties(flags, variables)
 }
 
-/** Whether TLS or SASL is enabled. Rejects their other flags if not, as the connection would be silently insecure. */
+/**
+ * Whether `--tls.enabled` or `--sasl.enabled` is set. Throws if a flag such as `--sasl.username` is used without it,
+ * because the exporter would otherwise connect without the security that the user intended.
+ */
 function isEnabled(flags: Flags, area: 'sasl' | 'tls'): boolean {
   if (flags.get(`${area}.enabled`) === 'true') return true
   const stray = exporterFlags.find(
