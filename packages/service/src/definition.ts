@@ -10,8 +10,9 @@ export interface ServiceDefinition {
   /** The service's own config keys. Every service also accepts Kafka client properties with the prefix `kafka.`. */
   readonly keys: readonly ServiceKey[]
   /**
-   * Prefixes of config keys that are passed on unchecked and do not apply to the service's own Kafka clients. If this
-   * is set, those clients' properties need no `kafka.` prefix, as in Kafka Connect.
+   * Prefixes of config keys that are not validated, because the service only passes them on, as Kafka Connect passes
+   * `producer.*` to its connectors' clients. If this list is defined, even as empty, the properties of the service's
+   * own Kafka clients need no `kafka.` prefix.
    */
   readonly passedPrefixes?: readonly string[]
   /** Suggests the intended config key for an unknown one, such as the name of a command-line flag used as a key. */

@@ -61,7 +61,8 @@ export function gatherSettings(
 function readFileSettings(path: string, text: string): readonly GivenSetting[] {
   const parsed = parseProperties(text)
   if (!parsed.ok) throw new SettingsError('', `${path}, ${parsed.failure}`)
-  // Lines of a PEM value without trailing backslashes parse as keys. Warning about them would log a private key.
+  // If the lines of a multi-line PEM value lack trailing backslashes, each parses as a config key. Reject the file,
+  // because warnings about those unknown config keys could write a private key to the log.
   if (parsed.value.keys().some((key) => /^-----(BEGIN|END)/.test(key))) {
     throw new SettingsError(
       '',
@@ -90,7 +91,10 @@ function isServiceLink(variable: string, value: string): boolean {
   )
 }
 
-/** Reads `SAMSA_SERVICE_*` variables, and variables that are named exactly like a key, as Strimzi's bridge does. */
+/**
+ * Reads settings from environment variables such as `SAMSA_BRIDGE_HTTP_PORT`. As in Strimzi's bridge, a variable may
+ * also be named exactly like the config key, such as `http.port`.
+ */
 function readEnvironment(
   { name, keys }: SettingsTable,
   environment: NonNullable<SettingsSources['environment']>,

@@ -34,8 +34,9 @@ function scopeOf(key: string): string {
 }
 
 /**
- * Returns a setting's value with its placeholders resolved. It may use any declared provider; if an alias is
- * declared more than once, the declaration with the setting's own prefix wins. Throws `SettingsError`.
+ * Resolves the config provider placeholders in a setting's value. A provider may be declared under any client prefix,
+ * such as `kafka.producer.` or `kafka.admin.`. If several declarations use the same provider name, the one with the
+ * same prefix as the setting applies. Throws `SettingsError`.
  */
 export function resolveSetting(
   { key, value, source }: GivenSetting,

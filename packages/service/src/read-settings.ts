@@ -41,7 +41,8 @@ export function readSettings(table: SettingsTable, sources: SettingsSources): Lo
     readFile: sources.readFile ?? cannotReadFiles,
   }
   const review = reviewKeys(given, table, sources.rejectsUnknownKeys === true)
-  // Placeholders stay unresolved in defaults, and in unknown keys, which may name another program's config provider.
+  // Do not resolve config provider placeholders in default values or in the values of unknown keys. An unknown key may
+  // be meant for another program, and use a config provider that this service does not have.
   const resolved = new Map(
     given.values().map((setting) => {
       const isKept =

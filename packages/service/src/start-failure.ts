@@ -20,7 +20,8 @@ export function explainStartFailure(
   const findKey = (name: RegExp, hasValue: (text: string) => boolean): string | undefined =>
     keys.findLast((key) => name.test(key.name) && hasValue(settings.text(key.name) ?? ''))?.name
   if (error.code === 'NET_ADDRESS_IN_USE' || error.code === 'NET_PERMISSION') {
-    // If no config key has the port that failed to bind, report an unset port key, whose default is computed.
+    // Name the config key whose port could not be bound. If no key has that value, the service must have computed the
+    // port as a default, so name a `*.port` key that is not set.
     const key =
       findKey(/(port|address)$/, (text) => text.split(':').at(-1) === port) ??
       keys.find(({ name }) => name.endsWith('.port') && settings.text(name) === undefined)?.name

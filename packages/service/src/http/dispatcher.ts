@@ -219,7 +219,10 @@ function sinkOf(call: Call): ResponseSink {
   }
 }
 
-/** Reports whether a response was sent. Watches the socket too, as an unsent pipelined response emits no events. */
+/**
+ * Calls `onSent` with whether an HTTP response was written completely. It also listens for the socket's `close`,
+ * because Node.js emits no event on a response that is still queued behind another one (HTTP pipelining).
+ */
 function watchDelivery(call: Call, onSent: (isSent: boolean) => void): void {
   if (call.isAborted()) return onSent(false)
   const { message, response } = call

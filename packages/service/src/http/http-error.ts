@@ -1,4 +1,4 @@
-/** The first part of a request that does not match its route's schemas. */
+/** Describes the first parameter or body field of an HTTP request that fails JSON schema validation. */
 export interface SchemaViolation {
   readonly in: 'parameters' | 'body'
   /** The property names and array indexes that lead to the invalid value in the request. */

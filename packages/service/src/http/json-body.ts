@@ -3,9 +3,15 @@ import { getHeapStatistics } from 'node:v8'
 import { HttpError } from './http-error.ts'
 import type { HttpLimits } from './options.ts'
 
-/** A body may have one JSON value per this many heap bytes. A value can take hundreds, so most heap stays free. */
+/**
+ * The number of JSON values in a request body is limited to the heap size divided by this number. A parsed value can
+ * take a few hundred bytes, so even the largest allowed body leaves most of the heap free.
+ */
 const HEAP_BYTES_PER_VALUE = 2048
-/** A small heap never lowers a body's limit on JSON values below this number, which fits in a 256 MiB container. */
+/**
+ * The limit on JSON values per request body shrinks with the heap size, but not below this number. A body with this
+ * many values can still be parsed in a container with 256 MiB of memory.
+ */
 const VALUES_ALWAYS_ALLOWED = 250_000
 const QUOTE = 0x22
 const COMMA = 0x2c
@@ -51,7 +57,10 @@ export function parseBody(text: string, limits: HttpLimits): unknown {
   }
 }
 
-/** Limits JSON depth and value count before parsing, as the three bytes `{},` take twenty times that once parsed. */
+/**
+ * Rejects JSON text that is nested too deeply or has too many values. A limit on bytes alone does not protect the heap:
+ * an empty object in an array is 3 bytes of text, but about 60 bytes once parsed.
+ */
 function checkCounts(text: string, { depthMax, valuesMax }: HttpLimits): void {
   let depth = 0
   let valuesCount = 0

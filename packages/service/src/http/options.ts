@@ -46,7 +46,10 @@ export interface HttpServerOptions extends Omit<GuardOptions, 'host'> {
   readonly limits: HttpLimits
   readonly tls?: HttpTls | undefined
   readonly cors?: CorsPolicy | undefined
-  /** Identifies the caller before the body is read. Returns or resolves with `HttpRequest.caller`, or else throws. */
+  /**
+   * Authenticates an HTTP request before its body is read, and throws to reject it. The result, which is awaited if it
+   * is a promise, is passed to the route's handler as `HttpRequest.caller`.
+   */
   readonly authenticate?: ((request: HttpRequest) => unknown) | undefined
   /** Builds the response for an `HttpError`, or for anything that a route throws. Must not throw. */
   formatError(error: unknown): HttpResponse

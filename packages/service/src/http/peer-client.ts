@@ -24,7 +24,11 @@ export interface PeerRequest {
   readonly headers: Readonly<Record<string, string>>
   readonly body?: string
   readonly timeoutMs: number
-  /** Keeps a bodyless request open until `confirm`, so that the peer learns if its response reached the end client. */
+  /**
+   * For a request without a body that is forwarded to another replica of the service: leaves the request unfinished
+   * until `PeerResponse.confirm` is called. Finishing it signals to that replica that its response reached the original
+   * client, and aborting it signals that the response did not.
+   */
   readonly confirmsDelivery?: boolean
   /** Registers a listener that cancels the request, and returns a function that removes it. */
   readonly onAbort?: (listener: () => void) => () => void

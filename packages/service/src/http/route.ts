@@ -45,8 +45,9 @@ export interface Operation {
   /** Whether the HTTP route can be used without authentication. */
   readonly isPublic?: boolean
   /**
-   * A JSON request body. If this is absent, a body is ignored. A form is passed on only as `bodyText`, and a route
-   * that accepts one needs a CORS policy, because any web page can post it.
+   * The request body that the route accepts. If this is undefined, any body is ignored. JSON is parsed, but an HTML
+   * form reaches the handler only as text. A route that accepts forms needs a CORS policy, because browsers let any web
+   * page post a form.
    */
   readonly body?: Content & { readonly isRequired: boolean }
   /** The route's possible responses by HTTP status code, for the OpenAPI document. */
@@ -105,11 +106,14 @@ export interface HttpResponse {
   readonly contentType?: string
   readonly body?: string
   readonly headers?: Readonly<Record<string, string>>
-  /** Streams the response instead of sending `body`. Always called, even if the client has disconnected. */
+  /**
+   * Writes the HTTP response body as a stream, in place of `body`. It is called even if the client has disconnected.
+   */
   readonly stream?: (sink: ResponseSink) => void
   /**
-   * Called once: with true if the operating system accepted the whole response and the whole request has arrived, or
-   * else with false. A forwarding server uses the end of its request to confirm that it has passed the response on.
+   * Called once with whether the HTTP response was delivered: the operating system has accepted all of it, and the
+   * request has been received to its end. The second condition lets a replica of the service that forwarded the request
+   * confirm the delivery, by ending the request only after it has relayed the response to the original client.
    */
   readonly onSent?: (isSent: boolean) => void
 }

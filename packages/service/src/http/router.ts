@@ -5,7 +5,10 @@ import { HttpError } from './http-error.ts'
 import type { HttpMethod, Route } from './route.ts'
 
 const METHODS: readonly HttpMethod[] = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
-/** The router's limit on a path parameter is generous, so that schema validation reports a long one by its name. */
+/**
+ * The router's length limit for a URL path parameter. It is high so that an overlong value reaches schema validation,
+ * whose error names the parameter.
+ */
 const PARAMETER_LENGTH_MAX = 16_384
 
 /**
@@ -20,7 +23,8 @@ export function createRouter(routes: readonly Route[], dispatcher: Dispatcher): 
   const rejectUnrouted = (request: IncomingMessage, response: ServerResponse): void => {
     const url = request.url!
     const matches = METHODS.map((method) => router.find(method, url))
-    // The router validates URLs only for methods with routes, so try all: an invalid URL matches without a route.
+    // The router detects a malformed URL only for an HTTP method that has routes, so all methods are looked up. It
+    // reports such a URL as a match whose `store` is null.
     if (matches.some((match) => match?.store === null)) return rejectUrl(url, request, response)
     // RFC 10008 requires a server to reject an HTTP QUERY request that has no Content-Type.
     if (request.method === 'QUERY' && request.headers['content-type'] === undefined)
