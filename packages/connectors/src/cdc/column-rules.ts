@@ -242,7 +242,7 @@ function createMask(mask: (value: Value, column: Column) => Value): Rule {
       return {
         schema,
         problem:
-          'stay readable, because a mask of all columns covers only text; mask them by name or exclude them to hide them',
+          'stay readable, because a mask of all columns or of a key column covers only text; to hide those outside the key, mask them by name or exclude them',
       }
     return {
       schema: { ...schema, isOptional: true, defaultValue: undefined },
