@@ -23,6 +23,7 @@ import {
   PERFORMANCE_PAGE,
   PERFORMANCE_RESULTS,
   type BenchmarkResults,
+  withHeadlines,
 } from './docs/performance.ts'
 
 const apis = [...apisByKey.values()].filter((api) => api !== undefined)
@@ -48,6 +49,7 @@ const pages: readonly Page[] = [
     text: coveragePage(apis, served(brokerHandlers), served(controllerHandlers)),
   },
   { path: PERFORMANCE_PAGE, text: performancePage(readText(PERFORMANCE_PAGE), results) },
+  { path: 'README.md', text: withHeadlines(readText('README.md'), results) },
   { path: PERFORMANCE_CHART, text: performanceChart(results) },
 ]
 

@@ -4,168 +4,135 @@ export const PERFORMANCE_RESULTS = 'bench/results.json'
 export const PERFORMANCE_PAGE = 'docs/performance.md'
 export const PERFORMANCE_CHART = 'docs/performance.svg'
 
-/** One benchmark run that measured both brokers. */
-interface BenchmarkRun {
-  readonly id: string
-  readonly command: string
-  /** The Git commit that first recorded this benchmark run's results. */
-  readonly commit: string
-  readonly date: string
-  readonly cpu: string
-  readonly kernel: string
-}
-
-interface BenchmarkRow {
-  readonly name: string
-  /** The unit of measurement; empty if the value is a plain count. */
-  readonly unit: string
-  readonly samsa: number
-  readonly apache: number
-  readonly better: 'lower' | 'higher'
-  /** ID of the benchmark run that produced this row. */
-  readonly run: string
-}
-
-/** The medians of one broker under one load, or the bounds for Samsa ÷ Apache Kafka. */
-interface LoadFigures {
+/** The medians of one broker's rounds under one load. */
+interface LoadResult {
   readonly megabytesPerSecond: number
+  readonly megabytesPerSecondRange: readonly [number, number]
   readonly cpuSecondsPerGigabyte: number
   readonly latencyP99Ms: number
-}
-
-interface LoadResult extends LoadFigures {
-  readonly stalls: number
   readonly longestWaitMs: number
   readonly isSteady: boolean
 }
 
-interface TargetRow {
+interface LoadRow {
   readonly load: string
-  readonly targets?: LoadFigures
-  readonly apache: LoadResult
   readonly samsa: LoadResult
-  readonly withoutNative?: LoadResult
+  readonly apache: LoadResult
 }
 
-/** The results that `pnpm bench compare-targets --record` writes. */
-export interface TargetResults {
+interface FigureRow {
+  readonly name: string
+  readonly unit: string
+  readonly samsa: number
+  readonly apache: number
+}
+
+/** The run that `pnpm bench compare-targets --record` writes. */
+export interface BrokerRun {
   readonly command: string
-  readonly date: string
-  readonly commit: string
-  readonly variant: string
   readonly apacheVersion: string
-  readonly cpu: string
   readonly rounds: number
   readonly seconds: number
-  readonly rows: readonly TargetRow[]
+  readonly rows: readonly LoadRow[]
+  readonly operations: readonly FigureRow[]
 }
 
-export interface BenchmarkResults {
-  readonly runs: readonly BenchmarkRun[]
-  readonly rows: readonly BenchmarkRow[]
-  readonly targets?: TargetResults
+type Table = readonly (readonly string[])[]
+
+/** The products whose benchmarks record a finished table. Each has a section of the same name in the page. */
+const PRODUCTS = ['connect', 'mirror', 'bridge', 'balancer', 'tools'] as const
+
+export interface BenchmarkResults extends Record<
+  (typeof PRODUCTS)[number],
+  { readonly table: Table }
+> {
+  readonly broker: BrokerRun
 }
 
-/** A benchmark counts as a tie if the ratio of Samsa's result to Apache Kafka's is this close to 1. */
-const TIE_MARGIN = 0.05
-const COLORS = { Samsa: '#0969da', 'Apache Kafka': '#bc4c00', tie: '#6e7781' }
-
-const ratioOf = (row: BenchmarkRow): number => row.samsa / row.apache
-
-function findWinner(row: BenchmarkRow): keyof typeof COLORS {
-  const ratio = ratioOf(row)
-  if (Math.abs(ratio - 1) <= TIE_MARGIN) return 'tie'
-  const isSamsaBetter = row.better === 'lower' ? ratio < 1 : ratio > 1
-  return isSamsaBetter ? 'Samsa' : 'Apache Kafka'
-}
+const ratioOf = ({ apache, samsa }: FigureRow): number => samsa / apache
+const round = (value: number): string =>
+  value.toLocaleString('en-US', { maximumSignificantDigits: 3 })
 
 /** Returns `page` with its generated tables replaced. The rest of the page is written by hand. */
 export function performancePage(page: string, results: BenchmarkResults): string {
-  const withResults = replaceSection(page, 'results', formatResultsTable(results))
-  const targets = results.targets === undefined ? [] : formatTargetsSection(results.targets)
-  const withTargets = replaceSection(withResults, 'targets', targets)
-  return replaceSection(withTargets, 'runs', formatRunsTable(results.runs))
+  return PRODUCTS.reduce(
+    (text, name) => replaceSection(text, name, formatTable(results[name].table)),
+    replaceSection(page, 'broker', formatBrokerSection(results.broker)),
+  )
 }
 
-const FIGURES = ['megabytesPerSecond', 'cpuSecondsPerGigabyte', 'latencyP99Ms'] as const
+/** Returns the README with its headline figures replaced, so that they are always those of the performance page. */
+export function withHeadlines(readme: string, { broker }: BenchmarkResults): string {
+  const fromLoad = (name: string, load: string, unit: 'MB/s' | 's'): FigureRow => {
+    const { apache, samsa } = broker.rows.find((row) => row.load === load)!
+    const key = unit === 's' ? 'cpuSecondsPerGigabyte' : 'megabytesPerSecond'
+    return { name, unit, samsa: samsa[key], apache: apache[key] }
+  }
+  const rows = [
+    ...broker.operations.slice(0, 3),
+    fromLoad('Produce throughput', 'produce 1KiB p12', 'MB/s'),
+    fromLoad('Produce CPU time per GB', 'produce 1KiB p12', 's'),
+    fromLoad('Consume throughput', 'consume 1KiB p12', 'MB/s'),
+    fromLoad('Produce throughput, three nodes, `acks=all`', '3 nodes acks=all', 'MB/s'),
+  ]
+  return replaceSection(readme, 'headlines', formatFigures(rows, broker.apacheVersion))
+}
 
-function formatTargetsSection(results: TargetResults): string[] {
-  const { apacheVersion, command, commit, cpu, date, rounds, rows, seconds, variant } = results
-  const unsteady = rows.flatMap(({ apache, load, samsa, withoutNative }) =>
-    Object.entries({
-      'Apache Kafka': apache,
-      Samsa: samsa,
-      'Samsa without native packages': withoutNative,
-    })
-      .filter(([, side]) => side?.isSteady === false)
-      .map(([name]) => `${name} (${load})`),
-  )
-  const warmUp =
-    unsteady.length === 0
-      ? 'Each broker warmed up until its rate was steady.'
-      : `Not steady at the end of the warm-up: ${unsteady.join(', ')}.`
+function formatBrokerSection(run: BrokerRun): string[] {
+  const { apacheVersion, command, operations, rounds, rows, seconds } = run
+  const unsteady = (
+    [
+      ['samsa', 'Samsa'],
+      ['apache', 'Apache Kafka'],
+    ] as const
+  ).flatMap(([side, name]) => {
+    const loads = rows.filter((row) => !row[side].isSteady).map(({ load }) => load)
+    return loads.length === 0
+      ? []
+      : `${name} was not yet steady after its warm-up for: ${loads.join(', ')}.`
+  })
   return [
-    '## Saturation and targets',
+    `Both tables are from one run of \`${command}\`.`,
     '',
-    `Samsa ${variant} ÷ Apache Kafka ${apacheVersion}, medians of ${rounds} interleaved rounds of ${seconds} s, with the target in parentheses. ${warmUp}`,
-    `A stall is a wait of another client over 50 ms. Measured with \`${command}\` (${date}, ${commit}, ${cpu}).`,
+    ...formatFigures(operations, apacheVersion),
     '',
-    '| Load | MB/s | CPU s/GB | p99 ms | Without native packages: MB/s, CPU, p99 | Stalls (longest wait): Samsa, Apache Kafka |',
-    '| --- | --- | --- | --- | --- | --- |',
-    ...rows.map(formatTargetRow),
+    `At saturation, as Samsa ÷ Apache Kafka, with medians of ${rounds} rounds of ${seconds} s. \`p12\` means 12 partitions.`,
+    ...unsteady,
+    '',
+    ...formatTable([
+      ['Load', 'MB/s', 'Range of rounds, MB/s', 'CPU s/GB', 'p99 ms', 'Longest stall, ms'],
+      ...rows.map(formatLoadRow),
+    ]),
   ]
 }
 
-function formatTargetRow({ apache, load, samsa, targets, withoutNative }: TargetRow): string {
-  const formatRatio = (side: LoadFigures, key: keyof LoadFigures, hasBound: boolean): string => {
-    const ratio = side[key] / apache[key]
-    if (targets === undefined) return ratio.toFixed(2)
-    const [sign, isMet] =
-      key === 'megabytesPerSecond' ? ['≥', ratio >= targets[key]] : ['≤', ratio <= targets[key]]
-    const bound = hasBound ? `${sign} ${targets[key]}: ` : ''
-    return `${ratio.toFixed(2)} (${bound}${isMet ? 'met' : 'missed'})`
-  }
-  const round = (value: number): string =>
-    value.toLocaleString('en-US', { maximumSignificantDigits: 3 })
-  return formatCells([
+function formatLoadRow({ apache, load, samsa }: LoadRow): readonly string[] {
+  const divide = (key: 'megabytesPerSecond' | 'cpuSecondsPerGigabyte' | 'latencyP99Ms'): string =>
+    `${round(samsa[key])} ÷ ${round(apache[key])} = **${(samsa[key] / apache[key]).toFixed(2)}**`
+  return [
     load,
-    ...FIGURES.map(
-      (key) => `${round(samsa[key])} ÷ ${round(apache[key])} = ${formatRatio(samsa, key, true)}`,
-    ),
-    withoutNative === undefined
-      ? 'not measured'
-      : FIGURES.map((key) => formatRatio(withoutNative, key, false)).join(', '),
-    [samsa, apache]
-      .map(({ longestWaitMs, stalls }) => `${stalls} (${longestWaitMs} ms)`)
-      .join(', '),
+    divide('megabytesPerSecond'),
+    [samsa, apache].map((side) => side.megabytesPerSecondRange.map(round).join('–')).join('; '),
+    divide('cpuSecondsPerGigabyte'),
+    divide('latencyP99Ms'),
+    `${samsa.longestWaitMs}; ${apache.longestWaitMs}`,
+  ]
+}
+
+function formatFigures(rows: readonly FigureRow[], apacheVersion: string): string[] {
+  return formatTable([
+    ['Measurement', 'Samsa', `Apache Kafka ${apacheVersion}`, 'Ratio'],
+    ...rows.map((row) => [
+      row.name,
+      ...[row.samsa, row.apache].map((value) => `${round(value)} ${row.unit}`),
+      ratioOf(row).toFixed(2),
+    ]),
   ])
 }
 
-function formatResultsTable({ rows, runs }: BenchmarkResults): string[] {
-  const lines = rows.map((row) => {
-    if (!runs.some((run) => run.id === row.run)) {
-      throw new Error(`${PERFORMANCE_RESULTS}: "${row.name}" refers to unknown run ${row.run}`)
-    }
-    const values = [row.samsa, row.apache].map((value) =>
-      `${value.toLocaleString('en-US')} ${row.unit}`.trim(),
-    )
-    return formatCells([row.name, ...values, ratioOf(row).toFixed(2), findWinner(row), row.run])
-  })
-  return [
-    '| Measurement | Samsa | Apache Kafka | Ratio | Better | Run |',
-    '| --- | ---: | ---: | ---: | --- | --- |',
-    ...lines,
-  ]
-}
-
-function formatRunsTable(runs: readonly BenchmarkRun[]): string[] {
-  return [
-    '| Run | Command | Date | Commit | CPU | Linux |',
-    '| --- | --- | --- | --- | --- | --- |',
-    ...runs.map(({ id, command, date, commit, cpu, kernel }) =>
-      formatCells([id, `\`${command}\``, date, commit, cpu, kernel]),
-    ),
-  ]
+function formatTable([head = [], ...rows]: Table): string[] {
+  const rule = head.map((_, column) => (column === 0 ? '---' : '---:'))
+  return [head, rule, ...rows].map(formatCells)
 }
 
 function formatCells(cells: readonly string[]): string {
@@ -175,9 +142,23 @@ function formatCells(cells: readonly string[]): string {
 function replaceSection(page: string, name: string, lines: readonly string[]): string {
   const [begin, end] = [`<!-- ${name} -->`, `<!-- /${name} -->`]
   const [from, to] = [page.indexOf(begin), page.indexOf(end)]
-  if (from < 0 || to < from) throw new Error(`${PERFORMANCE_PAGE} has no section ${begin} … ${end}`)
-  const body = lines.length === 0 ? '' : `\n${lines.join('\n')}\n\n`
-  return `${page.slice(0, from)}${begin}\n${body}${page.slice(to)}`
+  if (from < 0 || to < from)
+    throw new Error(
+      `the section ${begin} … ${end} is missing from ${PERFORMANCE_PAGE} or README.md`,
+    )
+  return `${page.slice(0, from)}${begin}\n\n${lines.join('\n')}\n\n${page.slice(to)}`
+}
+
+/** A benchmark counts as a tie if the ratio of Samsa's result to Apache Kafka's is this close to 1. */
+const TIE_MARGIN = 0.05
+const COLORS = { Samsa: '#0969da', 'Apache Kafka': '#bc4c00', tie: '#6e7781' }
+
+type Better = 'lower' | 'higher'
+
+function findWinner(ratio: number, better: Better): keyof typeof COLORS {
+  if (Math.abs(ratio - 1) <= TIE_MARGIN) return 'tie'
+  const isSamsaBetter = better === 'lower' ? ratio < 1 : ratio > 1
+  return isSamsaBetter ? 'Samsa' : 'Apache Kafka'
 }
 
 const CHART_WIDTH = 860
@@ -196,16 +177,22 @@ const scaleRatio = (ratio: number): number =>
  * Draws a bar chart of Samsa's benchmark results relative to Apache Kafka's. Its opaque background keeps it legible
  * on light and dark pages.
  */
-export function performanceChart({ rows }: BenchmarkResults): string {
+export function performanceChart({ broker }: BenchmarkResults): string {
+  const rates = broker.rows.map(({ apache, load, samsa }) => ({
+    name: load,
+    unit: 'MB/s',
+    samsa: samsa.megabytesPerSecond,
+    apache: apache.megabytesPerSecond,
+  }))
   const title = 'Samsa ÷ Apache Kafka (logarithmic scale)'
   const elements = [drawText(MARGIN, 28, title, 'font-size="15" font-weight="bold"'), drawLegend()]
   let y = PLOT_TOP
   for (const better of ['lower', 'higher'] as const) {
-    const group = rows.filter((row) => row.better === better)
-    const heading = better === 'lower' ? 'Lower is better' : 'Higher is better'
+    const group = better === 'lower' ? broker.operations : rates
+    const heading = better === 'lower' ? 'Lower is better' : 'Throughput: higher is better'
     elements.push(drawText(MARGIN, y, heading, 'font-weight="bold"'))
     elements.push(...TICKS.map((tick) => drawTick(tick, y, group.length)))
-    elements.push(...group.map((row, index) => drawBar(row, y + (index + 1) * LINE_HEIGHT)))
+    elements.push(...group.map((row, index) => drawBar(row, better, y + (index + 1) * LINE_HEIGHT)))
     y += (group.length + 2) * LINE_HEIGHT
   }
   const height = y - LINE_HEIGHT
@@ -242,10 +229,10 @@ function drawTick(ratio: number, y: number, rowCount: number): string {
  * Draws one benchmark's bar in the chart. The bar starts at the vertical line that marks equal performance, and its
  * label is on the other side of that line.
  */
-function drawBar(row: BenchmarkRow, y: number): string {
+function drawBar(row: FigureRow, better: Better, y: number): string {
   const ratio = ratioOf(row)
   const x = scaleRatio(ratio)
-  const color = COLORS[findWinner(row)]
+  const color = COLORS[findWinner(ratio, better)]
   const label =
     ratio < 1
       ? drawText(BASELINE_X + 6, y, ratio.toFixed(2))

@@ -13,7 +13,7 @@ const wordBudgets: Readonly<Record<string, number>> = {
   'Operate and secure': 24_000,
   Kubernetes: 17_000,
   Services: 24_000,
-  Performance: 4800,
+  Performance: 2500,
   Reference: 43_000,
   Contributors: 41_000,
 }
