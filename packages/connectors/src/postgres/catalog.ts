@@ -100,7 +100,7 @@ export async function hasEarlierRows(
     `pg_publication_rel WHERE oid = ${path.entryOid}`,
     ...(serverVersion >= 15 ? [`pg_publication_namespace WHERE oid = ${path.entryOid}`] : []),
   ]
-  // A row's age is read as unsigned, because the transaction ID of a frozen row can have wrapped around.
+  // PostgreSQL's age(xmin) can wrap to negative for a very old, frozen row. Read as unsigned, it still counts as old.
   const selectAge = 'SELECT age(xmin)::int8 & 4294967295 AS age, -cmin::text::int8 AS command FROM'
   const condition = sources
     ? `(age, command) > ANY (${sources.map((source) => `${selectAge} ${source}`).join(' UNION ALL ')})`

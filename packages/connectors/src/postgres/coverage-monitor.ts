@@ -188,8 +188,8 @@ export class CoverageMonitor {
     // A large catalog is read less often, so that reading it takes about a twentieth of the time.
     const intervalMs = Math.min(INTERVAL_MS_MAX, 20 * (performance.now() - startMs))
     this.#dueMs = performance.now() + Math.max(INTERVAL_MS_MIN, intervalMs)
-    // Tables are only added here to the warning that PostgreSQL does not stream their changes. One that is streamed
-    // again is removed later, by `#compare`, which also records that its topic missed changes in the meantime.
+    // This check only adds to the list of tables that PostgreSQL does not stream. A table that is streamed again stays
+    // listed until the task has recorded that its topic missed changes.
     this.#blocked = new Map([...this.#blocked, ...coverage.problems])
     this.#task.events.incomplete.setBlocked(this.#blocked)
     return coverage

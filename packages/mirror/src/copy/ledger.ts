@@ -302,7 +302,7 @@ export class Ledger {
   }
 }
 
-/** Consecutive source records with the same produce result. */
+/** Consecutive source records whose copies the target cluster acknowledges or rejects together. */
 interface Part {
   readonly upstream: number
   readonly count: number

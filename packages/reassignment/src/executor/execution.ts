@@ -174,7 +174,7 @@ export class Execution {
   /** Observes the cluster once, settles finished moves and starts the next ones. Rejects with `ClientError`. */
   async step(): Promise<Progress> {
     if (this.#hasEnded) return this.progress
-    // A stop requested during this step applies from the next one, so that it is saved before any move is cancelled.
+    // A request to stop must be saved before any reassignment is cancelled, so a later one waits for the next poll.
     const stop = this.#stop
     await this.#saveChanges()
     const { tally } = this.#schedule

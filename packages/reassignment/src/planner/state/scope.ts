@@ -58,7 +58,7 @@ export function buildScope(
   }
 }
 
-/** Removes the requested operation, such as a broker removal, so that goals are checked on the cluster as it is. */
+/** Copies the planner's options without the operation (such as a broker removal), to check the cluster as it is. */
 export function withoutOperation(scope: Scope): Scope {
   return {
     ...scope,
