@@ -103,7 +103,10 @@ interface Described<Keys extends ConfigKeys> {
 }
 export interface PluginContext<Config> {
   readonly config: Config
-  /** The unparsed config, for keys that cannot be declared. A transform or converter gets its keys without a prefix. */
+  /**
+   * The plug-in's unparsed config, for keys whose names are not known in advance. For a transform or converter, the
+   * prefix is removed from the keys: `transforms.ALIAS.field` becomes `field`.
+   */
   readonly properties: Properties
   readonly logger: PluginLogger
 }
@@ -124,7 +127,7 @@ export interface Progress {
   /** The total amount of work against which progress is shown. It may be an estimate. */
   readonly total?: number | undefined
 }
-/** For each task, the properties that it gets on top of the connector's. */
+/** One entry for each task to run, with the config properties that the task gets on top of the connector's config. */
 export type TaskPlan = readonly Properties[]
 interface Connector<Keys extends ConfigKeys> extends Described<Keys> {
   /** The `task.class` of the Java connector, so that task configs do not change when a worker takes over. */
@@ -163,11 +166,17 @@ export interface SourceBatch {
   readonly records: readonly ConnectRecord[]
   /** Where to resume after this batch. Stored only after Kafka has acknowledged this batch and all before it. */
   readonly offsets?: readonly SourceOffset[] | undefined
-  /** False if a task that starts from these offsets reads earlier records again, as in the middle of a snapshot. */
+  /**
+   * False if a task that restarts from this batch's source offsets would read records again that it has already
+   * produced. An example is a batch in the middle of a database snapshot that would have to start over.
+   */
   readonly isResumable?: boolean | undefined
   /** Ends the Kafka transaction after this batch, with `transaction.boundary=connector`. */
   readonly transaction?: 'commit' | 'abort' | undefined
-  /** Called when Kafka has the records, with null for those that were filtered out or skipped. */
+  /**
+   * Called when Kafka has acknowledged the batch, with each record's topic, partition and offset. The entry is null for
+   * a record that was filtered out, skipped after an error, or in a transaction that the source aborted.
+   */
   onAcknowledged?(positions: readonly (RecordPosition | null)[]): void
   /**
    * Called when this batch's offsets are stored, so that the source system may discard its data up to there. If
