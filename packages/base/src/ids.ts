@@ -51,3 +51,9 @@ export function partitionName(topic: string, partition: number): string {
 export function partitionNameOf({ topic, partition }: TopicPartition): string {
   return partitionName(topic, partition)
 }
+
+/** Compares by topic name, then by partition number. */
+export function comparePartitions(one: TopicPartition, other: TopicPartition): number {
+  if (one.topic !== other.topic) return one.topic < other.topic ? -1 : 1
+  return one.partition - other.partition
+}

@@ -25,7 +25,7 @@ export type {
 export type { AbortedTransaction } from './index/aborted-transaction.ts'
 export { type CheckConfig, defaultCheckConfig } from './check/check-config.ts'
 export { createCheckTask } from './check/check-task.ts'
-export { formatOffsetRange, type LostRange } from './checkpoint/lost-records-file.ts'
+export { formatOffsetRange } from './checkpoint/lost-records-file.ts'
 export { LOST_RECORDS_FILE, QUORUM_CHECKPOINT_FILE } from './files/names.ts'
 export { defaultLogConfig } from './config.ts'
 export type { LogConfig } from './config.ts'
@@ -44,7 +44,6 @@ export {
   LogTooManyFilesError,
   LogTopicIdMismatchError,
   LogWithheldError,
-  MetaPropertiesError,
 } from './errors.ts'
 export {
   isNotFound,

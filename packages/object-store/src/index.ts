@@ -1,3 +1,3 @@
-export { type AccessKeys, type CredentialsSource, findCredentials } from './credentials.ts'
+export { type CredentialsSource, findCredentials } from './credentials.ts'
 export * from './object-store.ts'
 export { type S3Options, S3Store } from './s3-store.ts'

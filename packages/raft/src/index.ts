@@ -21,16 +21,11 @@ export {
 } from './record/metadata-record.ts'
 export type { MetadataRecord } from './record/metadata-record.ts'
 export type { ControlRecord } from './record/control-record.ts'
-export {
-  type BatchPosition,
-  buildControlRecordBatch,
-  buildRecordBatch,
-  decodeBatch,
-} from './record/batch-codec.ts'
+export { buildControlRecordBatch, buildRecordBatch, decodeBatch } from './record/batch-codec.ts'
 export type { Snapshot, SnapshotHead, SnapshotStream } from './snapshot/snapshot.ts'
 export { buildSnapshot } from './snapshot/build-snapshot.ts'
 export { decodeSnapshot } from './snapshot/decode-snapshot.ts'
-export { snapshotFileName, type SnapshotId, snapshotIdOf } from './snapshot/snapshot-id.ts'
+export { snapshotFileName, snapshotIdOf } from './snapshot/snapshot-id.ts'
 export {
   latestSnapshotIn,
   readSnapshotFile,
@@ -40,7 +35,6 @@ export {
 export {
   formatQuorumState,
   parseQuorumState,
-  type QuorumState,
   readQuorumState,
   parseStoredVoters,
   readStoredVoters,
@@ -69,4 +63,4 @@ export {
 } from './errors.ts'
 export { prepareMetadataLog } from './store/prepare-log.ts'
 export { readQuorumCheckpoints } from './store/quorum-checkpoint.ts'
-export { readStoredLog, type StoredLog } from './store/stored-log.ts'
+export { readStoredLog } from './store/stored-log.ts'

@@ -55,4 +55,3 @@ export { LeaderlessReplicas, replicaLogEnd } from './recovery/leaderless-replica
 export { TruncatedRecords } from './recovery/truncated-records.ts'
 export { Truncator } from './recovery/truncator.ts'
 export type { CurrentLeader, NodeEndpoints, Requester } from './requester.ts'
-export type { CommitWaiter } from './waiting/commit-waiters.ts'

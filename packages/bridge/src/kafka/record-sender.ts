@@ -1,4 +1,4 @@
-import { type Clock, type Logger, LogThrottle } from '@samsa/base'
+import { type Clock, type Logger, LogThrottle, sleep } from '@samsa/base'
 import {
   ClientError,
   DeliveryError,
@@ -166,7 +166,7 @@ export class RecordSender {
     for (;;) {
       const count = await this.#producer.refreshPartitionCount(topic)
       if (partition < count || this.#clock.monotonicMs() >= deadlineMs) return count
-      await new Promise<void>((resolve) => this.#clock.setTimer(REFRESH_INTERVAL_MS, resolve))
+      await sleep(this.#clock, REFRESH_INTERVAL_MS)
     }
   }
 }

@@ -1,4 +1,4 @@
-import type { Clock, Timer, Uuid } from '@samsa/base'
+import { type Clock, sleep, type Timer, type Uuid } from '@samsa/base'
 import {
   ClientError,
   type ConsumerOptions,
@@ -131,8 +131,7 @@ export class FeedFetcher {
     const next = this.#waitingLoads.shift()
     if (next === undefined) this.#loadsInFlight--
     else next()
-    if (hasFailed && !this.#isClosed)
-      await new Promise<void>((resolve) => this.#clock.setTimer(RETRY_MS, resolve))
+    if (hasFailed && !this.#isClosed) await sleep(this.#clock, RETRY_MS)
   }
 
   #scheduleFollow(): void {

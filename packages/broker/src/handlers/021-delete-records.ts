@@ -1,5 +1,6 @@
-import { Completion, NO_OFFSET } from '@samsa/base'
+import { NO_OFFSET } from '@samsa/base'
 import type { Offset } from '@samsa/base'
+import { respondInOrder } from '@samsa/coordinator'
 import {
   deleteRecordsApi,
   type DeleteRecordsRequest,
@@ -60,28 +61,8 @@ export const deleteRecordsHandler: NodeHandler<DeleteRecordsRequest, DeleteRecor
       }
       response.topics.push({ name, partitions, unknownTaggedFields: null })
     }
-    return admission(gathering.finish())
+    return respondInOrder(gathering.finish())
   },
-}
-
-/** Wraps a response so that the connection's next request waits until this response is ready. */
-function admission(
-  response: DeleteRecordsResponse | Completion<DeleteRecordsResponse>,
-): ReturnType<(typeof deleteRecordsHandler)['admit']> {
-  if (!(response instanceof Completion)) return { effect: undefined, response }
-  const effect = new Completion<void>()
-  const result = new Completion<DeleteRecordsResponse>()
-  response.whenSettled(
-    (settled) => {
-      result.resolve(settled)
-      effect.resolve()
-    },
-    (error) => {
-      result.reject(error)
-      effect.resolve()
-    },
-  )
-  return { effect, response: result }
 }
 
 interface Deletion {

@@ -1,4 +1,4 @@
-import { partitionName, type TopicPartition } from '@samsa/base'
+import { comparePartitions, partitionName, type TopicPartition } from '@samsa/base'
 import type { Admin, GroupDescription, PartitionLag } from '@samsa/client'
 import { Failures } from '../admin/failures.ts'
 import { groupWords, formatMissingGroup } from '../admin/group-words.ts'
@@ -170,7 +170,7 @@ async function addUncommittedPartitions(
       ...ownersOf({ topic, partition }),
     })
   })
-  return partitions.sort(byPartition)
+  return partitions.sort(comparePartitions)
 }
 
 /**
@@ -190,11 +190,6 @@ function indexOwners(
     memberId: current.get(nameOf(partition)) ?? null,
     targetMemberId: target.get(nameOf(partition)) ?? null,
   })
-}
-
-function byPartition(one: TopicPartition, other: TopicPartition): number {
-  if (one.topic !== other.topic) return one.topic < other.topic ? -1 : 1
-  return one.partition - other.partition
 }
 
 function buildDescription(group: GroupDescription, partitions: readonly Partition[]): Described {

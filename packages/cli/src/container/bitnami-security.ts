@@ -1,7 +1,8 @@
+import { splitList } from '@samsa/base'
 import { CommandError } from '../frame/command-error.ts'
 import type { ContainerFiles } from './container-files.ts'
 import { formatJaasEntry, type Login } from './jaas-entry.ts'
-import { itemsOf, nameOf, protocolOf } from './listener-list.ts'
+import { nameOf, protocolOf } from './listener-list.ts'
 import type { Settings } from './settings.ts'
 import type { Variables } from './translate-variables.ts'
 
@@ -40,7 +41,7 @@ export function applyBitnamiSecurity(setup: BitnamiSetup): {
   warnings: string[]
 } {
   const { settings, variables, hasFile } = setup
-  const names = itemsOf(settings.value('listeners')).map(nameOf)
+  const names = splitList(settings.value('listeners')).map(nameOf)
   const sasl = names.filter((name) => protocolOf(settings, name).startsWith('SASL_'))
   const tls = names.filter((name) => protocolOf(settings, name).endsWith('SSL'))
   const warnings: string[] = []
@@ -132,7 +133,7 @@ function configureJaas({ settings, variables }: BitnamiSetup, listener: string):
   if (kind === 'CONTROLLER' && controllerMechanism !== undefined) {
     settings.defaults.set(prefix + MECHANISMS, controllerMechanism)
   }
-  const enabled = itemsOf(settings.value(prefix + MECHANISMS) ?? settings.value(MECHANISMS))
+  const enabled = splitList(settings.value(prefix + MECHANISMS) ?? settings.value(MECHANISMS))
   for (const mechanism of mechanisms.filter((it) => enabled.includes(it))) {
     const key = `${prefix}${mechanism.toLowerCase()}.sasl.jaas.config`
     if (settings.given(key) !== undefined) continue
@@ -151,7 +152,7 @@ function configureJaas({ settings, variables }: BitnamiSetup, listener: string):
 }
 
 function nodeLoginKindOf(settings: Settings, listener: string): NodeLoginKind | undefined {
-  const controllers = itemsOf(settings.value('controller.listener.names')).map(nameOf)
+  const controllers = splitList(settings.value('controller.listener.names')).map(nameOf)
   if (controllers.includes(listener)) return 'CONTROLLER'
   const interBroker =
     settings.given('inter.broker.listener.name') ?? settings.given('security.inter.broker.protocol')
@@ -181,10 +182,10 @@ function clientLoginsOf({ sasl }: Variables): Login[] {
 function listScramLogins({ settings, variables }: BitnamiSetup): ScramLogin[] {
   const enabled = [
     settings.value(MECHANISMS) ?? mechanisms.join(),
-    ...itemsOf(settings.value('listeners')).map((item) =>
+    ...splitList(settings.value('listeners')).map((item) =>
       settings.given(`listener.name.${nameOf(item).toLowerCase()}.${MECHANISMS}`),
     ),
-  ].flatMap((list) => itemsOf(list))
+  ].flatMap((list) => splitList(list))
   return mechanisms.slice(1).flatMap((mechanism) => {
     const clients = enabled.includes(mechanism) ? clientLoginsOf(variables) : []
     const nodes = (['INTER_BROKER', 'CONTROLLER'] as const)

@@ -1,4 +1,5 @@
-import { itemsOf, nameOf, PROTOCOL_MAP } from './listener-list.ts'
+import { splitList } from '@samsa/base'
+import { nameOf, PROTOCOL_MAP } from './listener-list.ts'
 import type { Settings } from './settings.ts'
 
 const BOOTSTRAP = 'controller.quorum.bootstrap.servers'
@@ -14,13 +15,13 @@ const hasName = (items: readonly string[], name: string): boolean =>
  */
 export function completeListeners(settings: Settings, isForeign: boolean): void {
   const { defaults } = settings
-  const controllerName = nameOf(itemsOf(settings.value('controller.listener.names'))[0] ?? '')
-  const isController = itemsOf(settings.value('process.roles')).includes('controller')
+  const controllerName = nameOf(splitList(settings.value('controller.listener.names'))[0] ?? '')
+  const isController = splitList(settings.value('process.roles')).includes('controller')
   const listeners = chooseListeners(settings, isForeign || !isController)
   if (isController && !hasName(listeners, controllerName)) {
     listeners.push(`${controllerName}://${controllerAddress(settings, listeners)}`)
   }
-  if (listeners.join() !== itemsOf(settings.value('listeners')).join()) {
+  if (listeners.join() !== splitList(settings.value('listeners')).join()) {
     settings.correct('listeners', listeners.join())
   }
   if (!hasName(listeners, 'NETWORK') || !hasName(listeners, 'PLAINTEXT')) {
@@ -38,11 +39,11 @@ export function completeListeners(settings: Settings, isForeign: boolean): void 
 
 function chooseListeners(settings: Settings, isForeign: boolean): string[] {
   const given = settings.given('listeners')
-  if (given !== undefined) return itemsOf(given)
+  if (given !== undefined) return splitList(given)
   if (settings.given('process.roles') === 'controller') return []
-  const defaults = itemsOf(settings.defaults.get('listeners'))
-  const advertised = itemsOf(settings.given('advertised.listeners'))
-  const map = itemsOf(settings.value(PROTOCOL_MAP))
+  const defaults = splitList(settings.defaults.get('listeners'))
+  const advertised = splitList(settings.given('advertised.listeners'))
+  const map = splitList(settings.value(PROTOCOL_MAP))
   const fitsDefaults =
     hasName(map, 'NETWORK') && advertised.every((item) => hasName(defaults, nameOf(item)))
   if (fitsDefaults && !isForeign) return defaults
@@ -55,7 +56,7 @@ function chooseListeners(settings: Settings, isForeign: boolean): string[] {
 
 /** The port of this node's entry among the voters. Without voters, a free port that only the container can reach. */
 function controllerAddress(settings: Settings, listeners: readonly string[]): string {
-  const voter = itemsOf(settings.given('controller.quorum.voters')).find((item) =>
+  const voter = splitList(settings.given('controller.quorum.voters')).find((item) =>
     item.startsWith(`${settings.value('node.id')}@`),
   )
   if (voter !== undefined) return `:${portOf(voter)}`
@@ -66,7 +67,7 @@ function controllerAddress(settings: Settings, listeners: readonly string[]): st
 }
 
 function completeProtocolMap(settings: Settings, controllerName: string): void {
-  const map = itemsOf(settings.value(PROTOCOL_MAP))
+  const map = splitList(settings.value(PROTOCOL_MAP))
   if (settings.given(PROTOCOL_MAP) !== undefined) {
     // A controller listener that the user named is also the user's to map, because it may need TLS.
     if (settings.given('controller.listener.names') !== undefined) return

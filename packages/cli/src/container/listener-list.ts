@@ -1,13 +1,7 @@
+import { splitList } from '@samsa/base'
 import type { Settings } from './settings.ts'
 
 export const PROTOCOL_MAP = 'listener.security.protocol.map'
-
-export function itemsOf(list = ''): string[] {
-  return list
-    .split(',')
-    .map((item) => item.trim())
-    .filter((item) => item !== '')
-}
 
 /** The listener name in an item of `listeners` or of the protocol map. */
 export function nameOf(item: string): string {
@@ -16,6 +10,6 @@ export function nameOf(item: string): string {
 
 /** A listener that the map leaves out is named after its security protocol. */
 export function protocolOf(settings: Settings, listener: string): string {
-  const item = itemsOf(settings.value(PROTOCOL_MAP)).find((it) => nameOf(it) === listener)
+  const item = splitList(settings.value(PROTOCOL_MAP)).find((it) => nameOf(it) === listener)
   return item?.split(':')[1]?.trim().toUpperCase() ?? listener
 }

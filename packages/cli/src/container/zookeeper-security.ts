@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
+import { splitList } from '@samsa/base'
 import { formatJaasEntry } from './jaas-entry.ts'
-import { itemsOf, nameOf, PROTOCOL_MAP, protocolOf } from './listener-list.ts'
+import { nameOf, PROTOCOL_MAP, protocolOf } from './listener-list.ts'
 import type { Settings } from './settings.ts'
 
 const AUTHORIZER = 'authorizer.class.name'
@@ -18,12 +19,12 @@ const zooKeeperAuthorizers: ReadonlySet<string> = new Set([
  */
 export function secureOwnController(settings: Settings): void {
   const authorizer = settings.given(AUTHORIZER)
-  const listener = nameOf(itemsOf(settings.value('controller.listener.names'))[0] ?? '')
+  const listener = nameOf(splitList(settings.value('controller.listener.names'))[0] ?? '')
   const protocol = protocolOf(settings, listener)
   if (authorizer === undefined && !protocol.startsWith('SASL_')) return
 
   const login = { name: `controller-${randomUUID()}`, password: randomUUID() }
-  const others = itemsOf(settings.value(PROTOCOL_MAP)).filter((item) => nameOf(item) !== listener)
+  const others = splitList(settings.value(PROTOCOL_MAP)).filter((item) => nameOf(item) !== listener)
   const secured = protocol.endsWith('SSL') ? 'SASL_SSL' : 'SASL_PLAINTEXT'
   const prefix = `listener.name.${listener.toLowerCase()}.`
   settings.correct(PROTOCOL_MAP, [...others, `${listener}:${secured}`].join())

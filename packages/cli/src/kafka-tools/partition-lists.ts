@@ -11,11 +11,6 @@ export function readPartition(entry: JsonObject): TopicPartition {
   }
 }
 
-export function comparePartitions(one: TopicPartition, other: TopicPartition): number {
-  if (one.topic !== other.topic) return one.topic < other.topic ? -1 : 1
-  return one.partition - other.partition
-}
-
 /** The order of a Java `HashSet` of `TopicPartition`s. */
 export function inPartitionHashOrder<Item extends TopicPartition>(
   items: readonly Item[],

@@ -1,4 +1,4 @@
-import type { Address, Doors } from '@samsa/base'
+import { type Address, type Doors, sleep } from '@samsa/base'
 import { Admin, allOf } from '@samsa/client'
 import { SCRAM_ITERATIONS_MIN, scramMechanisms } from '@samsa/security'
 import { CommandError } from '../frame/command-error.ts'
@@ -49,7 +49,7 @@ export async function addUsers(
           throw new CommandError(
             `timed out after ${SPREAD_MS_MAX} ms waiting for the SCRAM users to reach every node.`,
           )
-        await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve))
+        await sleep(clock, POLL_MS)
       }
     }
   } finally {

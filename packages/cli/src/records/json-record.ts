@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { escapeControls } from '@samsa/base'
+import { escapeControls, isObject } from '@samsa/base'
 import type { ConsumedRecord, ProducerHeader, ProducerRecord } from '@samsa/client'
 import { list, nullable, number, object, type JsonShape, string } from '../frame/shape.ts'
 import type { OutputBuffer } from './output-buffer.ts'
@@ -104,9 +104,7 @@ function parseObject(text: string): Readonly<Record<string, unknown>> {
     }
     throw new RecordInputError(`invalid JSON: ${(error as Error).message}`)
   }
-  if (typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed)) {
-    return parsed as Record<string, unknown>
-  }
+  if (isObject(parsed)) return parsed
   throw new RecordInputError('expected a JSON object such as {"key":"k","value":"v"}')
 }
 

@@ -1,4 +1,4 @@
-import type { TopicPartition } from '@samsa/base'
+import { comparePartitions, type TopicPartition } from '@samsa/base'
 import {
   ErrorCode,
   offsetCommitApi,
@@ -17,13 +17,7 @@ import {
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
 import type { OffsetToCommit } from '../group/group-offsets.ts'
-import {
-  toOutcome,
-  matchByPartition,
-  byPartition,
-  byTopic,
-  outcomesByName,
-} from './response-parts.ts'
+import { toOutcome, matchByPartition, byTopic, outcomesByName } from './response-parts.ts'
 import { sendToBrokers } from './send-to-brokers.ts'
 import type { Outcome, Outcomes } from './outcome.ts'
 import { atCoordinators } from './routing.ts'
@@ -115,7 +109,7 @@ function committedIn(
       committed.push(includesLeaderEpochs ? { ...found, leaderEpoch: committedLeaderEpoch } : found)
     }
   }
-  return committed.sort(byPartition)
+  return committed.sort(comparePartitions)
 }
 
 /** Errors with which brokers reject a commit from a non-member while the group has members. */

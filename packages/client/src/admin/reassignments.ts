@@ -1,4 +1,4 @@
-import type { TopicPartition } from '@samsa/base'
+import { comparePartitions, type TopicPartition } from '@samsa/base'
 import {
   alterPartitionReassignmentsApi,
   alterPartitionReassignmentsRequest,
@@ -7,7 +7,7 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { toOutcome, matchByPartition, byPartition, byTopic } from './response-parts.ts'
+import { toOutcome, matchByPartition, byTopic } from './response-parts.ts'
 import { type Outcome, valueOf } from './outcome.ts'
 
 export interface PartitionAssignment extends TopicPartition {
@@ -95,6 +95,6 @@ export function listPartitionReassignments(
           removingReplicas,
         })),
       )
-      .sort(byPartition)
+      .sort(comparePartitions)
   })
 }

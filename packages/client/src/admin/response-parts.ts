@@ -101,9 +101,3 @@ export function outcomesByName<Value>(
 ): Outcomes<Value> {
   return new Map(names.map((name, index) => [name, outcomes[index]!]))
 }
-
-/** Compares by topic name, then by partition number. */
-export function byPartition(one: TopicPartition, other: TopicPartition): number {
-  if (one.topic !== other.topic) return one.topic < other.topic ? -1 : 1
-  return one.partition - other.partition
-}

@@ -1,4 +1,4 @@
-import type { TopicPartition } from '@samsa/base'
+import { comparePartitions, type TopicPartition } from '@samsa/base'
 import {
   describeTransactionsApi,
   describeTransactionsRequest,
@@ -14,7 +14,7 @@ import type { ClientConnection } from '../connection/client-connection.ts'
 import { ClientError } from '../errors.ts'
 import { listFromAllBrokers } from './list-from-all-brokers.ts'
 import type { Outcome, Outcomes } from './outcome.ts'
-import { byPartition, matchByName, outcomesByName, toOutcome } from './response-parts.ts'
+import { matchByName, outcomesByName, toOutcome } from './response-parts.ts'
 import { atCoordinators, findCoordinatorsAt } from './routing.ts'
 import { type BatchOperation, sendToBrokers } from './send-to-brokers.ts'
 
@@ -148,7 +148,7 @@ export async function describeTransactions(
             .flatMap(({ topic, partitions }) =>
               partitions.map((partition) => ({ topic, partition })),
             )
-            .sort(byPartition),
+            .sort(comparePartitions),
         }),
       )
     },

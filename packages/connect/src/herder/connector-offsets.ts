@@ -1,4 +1,5 @@
 /** Reads and changes the offsets of a connector for the REST API. */
+import { sleep } from '@samsa/base'
 import { allOf, valueOf } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import { DataError, type Properties, type SourceOffset } from '../api/index.ts'
@@ -58,7 +59,7 @@ async function awaitStopped({ leader, runners, worker }: Herder, name: string): 
     // worker that had dropped out of the group while running one of the connector's tasks.
     if (worker.group.isSettled && !worker.group.isRebalancing) break
     if (clock.monotonicMs() >= deadlineMs) throw new WrongWorkerError(undefined)
-    await new Promise<void>((resolve) => void clock.setTimer(SETTLE_POLL_MS, resolve))
+    await sleep(clock, SETTLE_POLL_MS)
   }
   await Promise.all(
     [...runners.values()].filter(({ job }) => job.connector === name).map(({ stopped }) => stopped),

@@ -1,1 +1,1 @@
-export { createThreadHost, type ThreadHostOptions } from './thread-host.ts'
+export { createThreadHost } from './thread-host.ts'

@@ -16,8 +16,6 @@ import { createRedactor } from '../host/trace.ts'
 import type { ListenerMethod, ThreadCall } from './messages.ts'
 import { Thread, type ThreadHostOptions } from './thread.ts'
 
-export type { ThreadHostOptions }
-
 /** How long the idle thread that lists plug-ins and validates configs is kept, because such calls come in bursts. */
 const INSPECTOR_LINGER_MS = 5000
 /** A connector's thread is terminated if it has not stopped a task this long after the graceful shutdown timeout. */

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { isObject } from '@samsa/base'
 import type { SourceContext } from '@samsa/connect/api'
 import type { ChangeEvents } from '../cdc/events.ts'
 import type { TableFilter } from '../cdc/filters.ts'
@@ -180,9 +181,7 @@ export class Tables {
       table.columns.map((column) => column.typeOid),
     )
     const signature = JSON.stringify([table, types], (_, value: unknown) =>
-      typeof value === 'object' && value !== null && !Array.isArray(value)
-        ? Object.entries(value).toSorted(([a], [b]) => a.localeCompare(b))
-        : value,
+      isObject(value) ? Object.entries(value).toSorted(([a], [b]) => a.localeCompare(b)) : value,
     )
     const known = this.#known.get(table.oid)
     if (known?.signature === signature) return known.decoder

@@ -11,8 +11,7 @@ export interface CleanableRange {
   readonly firstDirtyOffset: Offset
   /** Base offset of the first segment that must not be cleaned. */
   readonly endOffset: Offset
-  readonly dirtyBytes: number
-  /** `dirtyBytes` divided by the sum of dirty and already cleaned bytes. */
+  /** The range's dirty bytes divided by the sum of dirty and already cleaned bytes. */
   readonly dirtyRatio: number
   /** How far the oldest dirty record is past `max.compaction.lag.ms`; 0 if no record is. */
   readonly delayMs: number
@@ -42,7 +41,6 @@ export async function findCleanableRange(
     log,
     firstDirtyOffset,
     endOffset: all[first + dirty.length]!.baseOffset,
-    dirtyBytes,
     dirtyRatio: dirtyBytes / (cleanBytes + dirtyBytes),
     delayMs: await delayOf(core, dirty, nowMs),
   }

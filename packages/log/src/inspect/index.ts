@@ -1,5 +1,5 @@
 export { jsonText } from '@samsa/protocol/schema'
-export type { Dump, DumpItem } from './dump-item.ts'
+export type { DumpItem } from './dump-item.ts'
 export { type FileKind, fileKinds, kindOfFile } from './file-kind.ts'
 export { openDump } from './dump-file.ts'
 export { segmentParts } from './segment-parts.ts'

@@ -1,4 +1,4 @@
-import { partitionName, ZERO_UUID } from '@samsa/base'
+import { partitionName, partitionNameOf, ZERO_UUID } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import {
   PartitionDirectoryMissingError,
@@ -87,7 +87,7 @@ export class ReplicaResolver {
   async #settleAtStart(found: FoundReplica): Promise<void> {
     const { logger } = this.#options.environment
     const { assigned, partitionDirectories, strays } = found
-    const partition = nameOf(assigned)
+    const partition = partitionNameOf(assigned)
     const decision = await this.#apply(found)
     if (decision !== undefined) {
       this.#withheld.set(partition, { ...found, decision })
@@ -111,7 +111,7 @@ export class ReplicaResolver {
     wanted: Pick<AssignedPartition, 'topic' | 'topicId' | 'partition'>,
     { directoryId = ZERO_UUID, isHeldElsewhere = false, isNew }: LogPlacement,
   ): Promise<Log | undefined> {
-    const name = nameOf(wanted)
+    const name = partitionNameOf(wanted)
     const foundId = this.#withheld.get(name)?.assigned.topicId ?? ZERO_UUID
     // The partition's directories on disk are obsolete if, since startup, the topic was recreated or the replica
     // was moved away and back. Rename them to `-stray`.
@@ -211,7 +211,7 @@ export class ReplicaResolver {
     if (decision.outcome === 'promote' && !(await this.#promote(decision.log))) {
       return { outcome: 'leftover' }
     }
-    this.#withheld.delete(nameOf(assigned))
+    this.#withheld.delete(partitionNameOf(assigned))
     if (log !== undefined) this.#options.logs.set(log)
     for (const other of [...logs, ...futures]) {
       if (other === log) continue
@@ -271,7 +271,7 @@ export class ReplicaResolver {
   }
 
   #errorOf({ assigned, partitionDirectories, strays }: FoundReplica, decision: Offline): Error {
-    const name = nameOf(assigned)
+    const name = partitionNameOf(assigned)
     const logs = partitionDirectories.filter(({ isFuture }) => !isFuture).map(({ log }) => log)
     if (decision.outcome === 'rivals') return new LogDuplicateDirectoriesError(name, logs)
     const paths = [...partitionDirectories.map(({ log }) => log.path), ...strays]
@@ -288,9 +288,6 @@ export class ReplicaResolver {
     return PartitionDirectoryMissingError.inUnavailableDirectory(name, where, directoryId, paths)
   }
 }
-
-const nameOf = ({ topic, partition }: Pick<AssignedPartition, 'topic' | 'partition'>): string =>
-  partitionName(topic, partition)
 
 /** Returns a default assignment for a partition without metadata: no assigned log directory and no other replicas. */
 function withoutAssignment({ topic, topicId, partition }: Log): AssignedPartition {

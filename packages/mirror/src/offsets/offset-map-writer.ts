@@ -61,10 +61,6 @@ export class OffsetMapWriter {
     this.#chunkRunsMax = chunkRunsMax
   }
 
-  get hasChanges(): boolean {
-    return this.#changed.size > 0 || this.#losses.length > 0
-  }
-
   /** Starts mapping a partition's offsets. Call it again after source truncation or if either topic was recreated. */
   start(route: Route, { upstream, downstream, isFirst }: Anchor): void {
     const reading = { from: upstream, isFirst, chunks: new Map<string, OpenChunk>() }

@@ -1,4 +1,4 @@
-import type { Clock, TopicPartition, Uuid } from '@samsa/base'
+import { type Clock, sleep, type TopicPartition, type Uuid } from '@samsa/base'
 import {
   ClientError,
   type ConsumedRecord,
@@ -92,7 +92,7 @@ export class TopicTail {
         return true
       })
       if (this.#position > offset) continue
-      await pause(clock, TRANSACTION_POLL_MS)
+      await sleep(clock, TRANSACTION_POLL_MS)
       waitedMs += TRANSACTION_POLL_MS
     }
   }
@@ -105,7 +105,7 @@ export class TopicTail {
         // A request that timed out is not repeated here, because the Kafka client has already retried it.
         if (!isRetriable(error) || error.code === 'CLIENT_TIMED_OUT' || count === ATTEMPTS_MAX)
           throw error
-        await pause(this.#client.clock, RETRY_MS)
+        await sleep(this.#client.clock, RETRY_MS)
       }
     }
   }
@@ -149,8 +149,4 @@ async function visitRecords(
   const [result] = await reader.fetch(leaderId, [{ ...from, lastEpoch: -1 }], 0)
   if (result?.error !== undefined) throw result.error
   return result?.visit({ onRecord, onCorruptBatch: () => {} }).offset ?? from.offset
-}
-
-function pause(clock: Clock, delayMs: number): Promise<void> {
-  return new Promise((resolve) => clock.setTimer(delayMs, resolve))
 }

@@ -1,4 +1,4 @@
-import type { Clock } from '@samsa/base'
+import { type Clock, sleep } from '@samsa/base'
 import type { KubeApi } from '../kube/api.ts'
 import { definitionKind, namespaceKind } from '../kube/kinds.ts'
 import { httpStatus, KubeError } from '../kube/kube-error.ts'
@@ -82,6 +82,6 @@ async function awaitEstablished({ api, clock }: InstallDoors, name: string): Pro
         `CRD ${name} was not established within ${ESTABLISHED_WITHIN_MS / 1000} s. For the cause, run: kubectl describe crd ${name}`,
       )
     }
-    await new Promise<void>((resolve) => void clock.setTimer(POLL_INTERVAL_MS, resolve))
+    await sleep(clock, POLL_INTERVAL_MS)
   }
 }

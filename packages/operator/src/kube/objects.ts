@@ -66,7 +66,6 @@ export interface ContainerState {
 export interface ContainerStatus {
   readonly name: string
   readonly ready: boolean
-  readonly restartCount?: number
   readonly state?: ContainerState
   readonly lastState?: ContainerState
 }

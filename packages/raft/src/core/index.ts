@@ -20,9 +20,9 @@ export { isActiveObserver } from './leadership.ts'
 export { nextDeadlineMs } from './proceed.ts'
 export { isReplica, type ReplicaKey } from './replica-key.ts'
 export { type StoredReplicaState, initialState } from './start.ts'
-export type { Leader, RaftState, ReplicaProgress, RaftRole } from './state.ts'
+export type { RaftState, ReplicaProgress, RaftRole } from './state.ts'
 export { step } from './step.ts'
-export { leaderOf, type Step } from './step-context.ts'
+export { leaderOf } from './step-context.ts'
 export {
   initialVoters,
   latestVoters,

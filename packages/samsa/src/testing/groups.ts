@@ -1,4 +1,4 @@
-import { partitionName, type Clock, type TopicPartition } from '@samsa/base'
+import { type Clock, partitionName, partitionNameOf, type TopicPartition } from '@samsa/base'
 import { type GroupDescription, valueOf } from '@samsa/client'
 import type * as api from '../../types/testing.d.ts'
 import type { InternalClient } from './internal-client.ts'
@@ -100,7 +100,7 @@ export class GroupWaiter {
   async #describeLag(progress: Progress): Promise<string | undefined> {
     const { offset, lag } = progress
     if (lag === 0) return undefined
-    const name = nameOf(progress)
+    const name = partitionNameOf(progress)
     const text = `${name}: ${lag ?? 'no leader'}`
     if (lag === null || (this.#recordOffsets.get(name) ?? -1) >= offset) return text
     return this.#client.withConsumer('read_committed', async (consumer) => {
@@ -125,9 +125,9 @@ export class GroupWaiter {
   async #lags(groupId: string, members: GroupDescription['members']): Promise<readonly Progress[]> {
     const { admin } = this.#client
     const committed = valueOf((await admin.groupLag([groupId])).get(groupId)!)
-    const known = new Set(committed.map(nameOf))
+    const known = new Set(committed.map(partitionNameOf))
     const assigned = members.flatMap((it) => it.targetAssignment ?? it.assignment)
-    const unread = assigned.filter((partition) => !known.has(nameOf(partition)))
+    const unread = assigned.filter((partition) => !known.has(partitionNameOf(partition)))
     const ends = await admin.listOffsets(
       unread.flatMap((it) => [
         { ...it, at: 'earliest' as const },
@@ -144,10 +144,6 @@ export class GroupWaiter {
       })),
     ]
   }
-}
-
-function nameOf({ topic, partition }: TopicPartition): string {
-  return partitionName(topic, partition)
 }
 
 function memberOf({ clientId, assignment }: GroupDescription['members'][number]): api.GroupMember {

@@ -1,4 +1,4 @@
-import type { Clock } from '@samsa/base'
+import { type Clock, sleep } from '@samsa/base'
 import { TestingError } from './testing-error.ts'
 
 const PAUSE_MS = 10
@@ -38,7 +38,7 @@ export async function waitFor<Value>(
       if ('found' in outcome) return outcome.found
       seen = outcome.seen
       if (clock.monotonicMs() >= deadlineMs) throw timeoutError(what, timeoutMs, seen)
-      await new Promise<void>((resolve) => void clock.setTimer(PAUSE_MS, resolve))
+      await sleep(clock, PAUSE_MS)
     }
   }
   return withTimeout(clock, timeoutMs, poll(), () => timeoutError(what, timeoutMs, seen))

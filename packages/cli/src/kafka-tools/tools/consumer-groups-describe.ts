@@ -1,6 +1,5 @@
-import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import { comparePartitions, partitionNameOf, type TopicPartition } from '@samsa/base'
 import { type Admin, type GroupDescription, type GroupMember, valueOf } from '@samsa/client'
-import { comparePartitions } from '../partition-lists.ts'
 import type { ToolContext } from '../tool.ts'
 import {
   columnWidth,

@@ -1,13 +1,12 @@
 /** The actions of kafka-reassign-partitions that start and cancel reassignments. */
 import { setTimeout } from 'node:timers/promises'
-import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import { comparePartitions, partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { Admin, Outcome, PartitionAssignment, ReplicaMove } from '@samsa/client'
 import { failedWith } from '../../admin/failures.ts'
 import { CommandError } from '../../frame/command-error.ts'
 import { JavaException, toJavaException } from '../java-exception.ts'
 import { adminCommandFailed } from '../java-json.ts'
 import {
-  comparePartitions,
   findDuplicatePartitions,
   findDuplicates,
   inPartitionHashOrder,

@@ -1,5 +1,5 @@
 /** The reassignment JSON of kafka-reassign-partitions, and the cluster's current state in the same terms. */
-import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import { comparePartitions, partitionNameOf, type TopicPartition } from '@samsa/base'
 import { type Admin, type PartitionAssignment, type ReplicaMove, valueOf } from '@samsa/client'
 import { failedWith } from '../../admin/failures.ts'
 import { CommandError } from '../../frame/command-error.ts'
@@ -15,7 +15,7 @@ import {
   readJsonFile,
 } from '../java-json.ts'
 import { hashString, inHashOrder } from '../java-text.ts'
-import { comparePartitions, readPartition } from '../partition-lists.ts'
+import { readPartition } from '../partition-lists.ts'
 import type { ToolArgs } from '../tool-args.ts'
 
 const ANY_DIRECTORY = 'any'

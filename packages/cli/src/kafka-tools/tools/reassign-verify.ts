@@ -1,4 +1,4 @@
-import { partitionNameOf } from '@samsa/base'
+import { comparePartitions, partitionNameOf } from '@samsa/base'
 import {
   type Admin,
   type Outcome,
@@ -9,7 +9,6 @@ import {
 } from '@samsa/client'
 import { failedWith } from '../../admin/failures.ts'
 import { JavaException } from '../java-exception.ts'
-import { comparePartitions } from '../partition-lists.ts'
 import type { ToolContext } from '../tool.ts'
 import {
   findDirectories,

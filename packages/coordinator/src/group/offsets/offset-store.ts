@@ -36,11 +36,6 @@ export class OffsetStore<Value extends object = StoredOffset> {
     return count
   }
 
-  /** Number of groups with at least one offset. */
-  get groupsCount(): number {
-    return this.#groups.size
-  }
-
   groupIds(): Iterable<string> {
     return this.#groups.keys()
   }
