@@ -53,10 +53,8 @@ function bundledMs(): number | undefined {
   return statSync(path('packages/cli/dist/samsa.cjs'), { throwIfNoEntry: false })?.ctimeMs
 }
 
-/** Makes a file one second newer than the bundle, which is enough even for coarse file system timestamps. */
-function touch(name: string): void {
-  const later = new Date(statSync(path('packages/cli/dist/samsa.cjs')).mtimeMs + 1000)
-  utimesSync(path(name), later, later)
+function touch(name: string, modified: Date = new Date()): void {
+  utimesSync(path(name), modified, modified)
 }
 
 beforeEach(() => {
@@ -122,6 +120,25 @@ test('a changed source triggers a rebuild, but a file outside the bundle does no
   writeFileSync(path('packages/cli/src/greeting.ts'), "export const greeting: string = 'three'\n")
   touch('packages/cli/src/greeting.ts')
   expect(start('dev')).toEqual({ output: ['three', 'dev'], isBundled: true })
+})
+
+test('a source with an mtime in the past or the future triggers one rebuild', () => {
+  start('dev')
+  for (const modified of [new Date(0), new Date(Date.now() + 3_600_000)]) {
+    touch('packages/cli/src/greeting.ts', modified)
+    expect([start('dev').isBundled, start('dev').isBundled]).toEqual([true, false])
+  }
+})
+
+test.each([
+  ['packages/cli/bin/start.mjs', 'npx -y pnpm@12 start'],
+  ['packages/samsa/bin/prepare-package.mjs', 'npx -y pnpm@12 pack:samsa'],
+])('without dependencies, %s says what to run', (script, advice) => {
+  cpSync(join(repository, script), path(script))
+  rmSync(path('node_modules'), { recursive: true })
+  const { status, stderr } = spawnSync('node', [path(script)])
+  expect(status).toBe(1)
+  expect(stderr.toString()).toContain(advice)
 })
 
 test('the bundle exists at every moment of a rebuild, so concurrent starts always find one', () => {
@@ -211,8 +228,10 @@ test('the code cache of a killed run is kept, and is used only for the same bund
   expect(start('dev')).toEqual({ output: ['one', 'dev'], isBundled: false })
   const damaged = readFileSync(code)
   damaged.fill(0, damaged.length / 2)
-  writeFileSync(code, damaged)
-  expect(start('dev').output).toEqual(['one', 'dev'])
+  for (const contents of [damaged, '']) {
+    writeFileSync(code, contents)
+    expect(start('dev').output).toEqual(['one', 'dev'])
+  }
   // Edit the source without changing its length. V8 checks only the length before it accepts cached code, so it
   // would not notice this edit by itself.
   writeFileSync(path('packages/cli/src/greeting.ts'), "export const greeting: string = 'two'\n")

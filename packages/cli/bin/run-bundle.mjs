@@ -97,8 +97,10 @@ function checksumOf(source, code) {
 function readCachedCode(codePaths, source) {
   for (const path of codePaths) {
     const cached = readIfExists(path)
-    const code = cached?.subarray(checksumBytes)
-    if (code !== undefined && cached.readUInt32LE(0) === checksumOf(source, code)) return code
+    // The file is written without fsync, so a power loss can leave it empty.
+    if (cached === undefined || cached.length <= checksumBytes) continue
+    const code = cached.subarray(checksumBytes)
+    if (cached.readUInt32LE(0) === checksumOf(source, code)) return code
   }
   return undefined
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { spawnSync } from 'node:child_process'
-import { readFileSync, statSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { prepare } from './prepare.mjs'
 import { runBundle } from './run-bundle.mjs'
@@ -11,8 +11,9 @@ const cacheDirectory = fileURLToPath(
   new URL('../../../node_modules/.cache/samsa-code', import.meta.url),
 )
 
-function modifiedMs(path) {
-  return statSync(path, { throwIfNoEntry: false })?.mtimeMs
+/** Uses a file's ctime, because `mv`, `cp -p` and `tar` can give new contents an mtime in the past or the future. */
+function changedMs(path) {
+  return statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? Infinity
 }
 
 /**
@@ -30,13 +31,19 @@ function listNeededScripts([command, ...args]) {
 /** Whether a script has been built, and none of its source files has changed or been deleted since. */
 function isFresh(script) {
   const list = `${dist}${script}.inputs`
-  const builtMs = modifiedMs(list)
+  const builtMs = statSync(list, { throwIfNoEntry: false })?.mtimeMs
   if (builtMs === undefined) return false
   const inputs = readFileSync(list, 'utf8').split('\n')
-  return inputs.every((input) => (modifiedMs(repository + input) ?? Infinity) <= builtMs)
+  return inputs.every((input) => changedMs(repository + input) <= builtMs)
 }
 
 function build(scripts) {
+  if (!existsSync(`${repository}node_modules/esbuild`)) {
+    console.error(
+      `Samsa's dependencies are not installed. Run "npx -y pnpm@12 start", which installs them.`,
+    )
+    process.exit(1)
+  }
   const duration = scripts.includes('all') ? '10 to 20 seconds' : 'a few seconds'
   console.error(
     `Building Samsa, which takes ${duration}. Later starts skip this until a source file changes.`,

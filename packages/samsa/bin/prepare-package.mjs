@@ -2,16 +2,24 @@
 // script. Under pnpm it acts only as `prepack`, because pnpm also runs `prepare` after every install in a checkout,
 // where no package is needed.
 import { spawnSync } from 'node:child_process'
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const isPnpm = (process.env.npm_config_user_agent ?? '').startsWith('pnpm/')
 if (process.env.npm_lifecycle_event === 'prepare' && isPnpm) process.exit()
 
+const root = fileURLToPath(new URL('../../..', import.meta.url))
+if (!existsSync(`${root}node_modules/esbuild`)) {
+  console.error(
+    'Cannot build Samsa without its dev dependencies, which npm omits in a global install from git. ' +
+      'Run "npx -y pnpm@12 pack:samsa" in a clone, and install the tarball that it builds.',
+  )
+  process.exit(1)
+}
+
 console.error('Building Samsa. An install from git takes about 30 seconds on two cores.')
 const { build } = await import('esbuild')
-const root = fileURLToPath(new URL('../../..', import.meta.url))
 // The Node.js version that installs the package may be unable to run TypeScript, so bundle the build script first.
 const script = `${root}scripts/package/.build.${process.pid}.mjs`
 try {
