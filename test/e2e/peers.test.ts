@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
 import { PeerCache } from '../peers/cache.ts'
+import { whyJavaIsUnusable } from '../peers/kafka.ts'
 import { PeerProcess } from '../peers/peer-process.ts'
 import { runProgram } from '../peers/run-program.ts'
 
@@ -49,6 +50,18 @@ test('a missing prerequisite says what to install, and leaves nothing in the cac
   })
   await expect(installing).rejects.toThrow('cannot install db-1: mvn was not found. Install Maven')
   expect(await readdir(directory)).toEqual([])
+})
+
+test('a missing or old Java says what to install', async () => {
+  const java = join(directory, 'java')
+  const check = async (version: string): Promise<string | undefined> => {
+    const script = `#!/bin/sh\n[ "$1" = -version ] && echo 'openjdk version "${version}"' >&2\n`
+    await writeFile(java, script, { mode: 0o755 })
+    return whyJavaIsUnusable(java)
+  }
+  expect(whyJavaIsUnusable(java)).toContain('was not found. Install a JDK')
+  expect(await check('1.8.0_332')).toContain('has version 1.8.0_332. Install a JDK')
+  expect(await check('17.0.2')).toBeUndefined()
 })
 
 test('a peer that exits during startup is reported with its log', async () => {

@@ -1,7 +1,7 @@
 /** PostgreSQL with logical decoding, and MySQL and MariaDB with a row binlog. */
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { chmod, chown, mkdir, readdir, rm } from 'node:fs/promises'
+import { chmod, chown, mkdir, readdir, rm, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { createCondaEnvironment } from './installers.ts'
@@ -94,7 +94,10 @@ export async function prepareMysql(setup: PeerSetup): Promise<[Launch, DatabaseI
 }
 
 export async function prepareMariadb(setup: PeerSetup): Promise<[Launch, DatabaseInfo]> {
-  const base = join(await installPeer('mariadb'), 'usr')
+  // mariadb-install-db fails if its path has a space, as the cache's path may, so it runs through a link.
+  const installation = join(setup.directory, 'installation')
+  if (!existsSync(installation)) await symlink(await installPeer('mariadb'), installation)
+  const base = join(installation, 'usr')
   const architectures = (await readdir(join(base, 'lib'))).filter((name) => name.endsWith('-gnu'))
   const libraries = architectures.flatMap((name) => [
     join(base, 'lib', name),

@@ -6,7 +6,7 @@ import { cache } from './cache.ts'
 import { installJars } from './installers.ts'
 import { mainClasses, renamedMainClasses } from './kafka-tools.table.ts'
 import { hasKafkaKit, installKafkaWithKit } from './kits.ts'
-import { type Command, runProgram } from './run-program.ts'
+import type { Command } from './run-program.ts'
 
 /** The release that Samsa is compatible with. */
 const VERSION_DEFAULT = '4.3.1'
@@ -129,16 +129,23 @@ export function installKafka(): Promise<KafkaRelease> {
 export function whyKafkaIsMissing(): string | undefined {
   if (!hasKafkaKit && !cache.has(`kafka-${chooseVersion()}`))
     return 'Apache Kafka is not installed: run pnpm peer install kafka'
-  return spawnSync(javaExecutable, ['--version']).status === 0 ? undefined : 'Java is not installed'
+  return whyJavaIsUnusable(javaExecutable)
+}
+
+export function whyJavaIsUnusable(java: string): string | undefined {
+  // Java 8 does not know `--version`.
+  const { error, stderr } = spawnSync(java, ['-version'], { encoding: 'utf8' })
+  const advice = `Install a JDK, version ${JAVA_VERSION_MIN} or later (Debian: default-jdk-headless), or set JAVA_HOME to one.`
+  if (error !== undefined) return `${java} was not found. ${advice}`
+  const version = / version "(.+?)"/.exec(stderr)?.[1]
+  if (version === undefined) return `${java} -version failed:\n${stderr}${advice}`
+  if (Number.parseInt(version, 10) >= JAVA_VERSION_MIN) return undefined
+  return `${java} has version ${version}. ${advice}`
 }
 
 async function openRelease(version: string): Promise<KafkaRelease> {
-  const javaVersion = Number(/\d+/.exec(await runProgram(javaExecutable, ['--version'])))
-  if (javaVersion < JAVA_VERSION_MIN) {
-    throw new Error(
-      `${javaExecutable} has version ${javaVersion}. Set JAVA_HOME to a JDK of version ${JAVA_VERSION_MIN} or later.`,
-    )
-  }
+  const problem = whyJavaIsUnusable(javaExecutable)
+  if (problem !== undefined) throw new Error(problem)
   const directory =
     (await installKafkaWithKit(version)) ??
     (await cache.install(`kafka-${version}`, (into) => downloadJars(join(into, 'libs'), version)))

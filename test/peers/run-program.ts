@@ -8,7 +8,6 @@ const SHOWN_CHARACTERS_MAX = 2000
 
 /** What to install if a program is missing. */
 const prerequisites: Readonly<Record<string, string>> = {
-  java: 'Install a JDK, version 17 or later (Debian: default-jdk-headless), or set JAVA_HOME',
   mvn: 'Install Maven (Debian: maven)',
   micromamba: 'Install micromamba, a client of conda-forge, and add it to PATH',
   go: 'Install Go, version 1.26 or later',
