@@ -12,6 +12,11 @@ const ENTRY = 'packages/connect/src/api/public.ts'
 const TARGET = 'packages/samsa/types/connect-api.d.ts'
 const root = fileURLToPath(new URL('..', import.meta.url))
 
+const GLOBALS = `declare global {
+  /** Lets this file compile in a project that has neither Node.js types nor DOM types. */
+  interface AbortSignal { readonly aborted: boolean }
+}`
+
 function runTool(name: string, args: readonly string[], input = ''): string {
   return execFileSync(join(root, 'node_modules/.bin', name), args, {
     cwd: root,
@@ -35,6 +40,7 @@ function buildDeclarations(directory: string): string {
   const text = [
     `// Generated from ${ENTRY} by \`pnpm generate\`. Do not edit.\n`,
     ...parts,
+    GLOBALS,
     'export {}\n',
   ].join('\n')
   return runTool('oxfmt', ['--stdin-filepath', TARGET], text)

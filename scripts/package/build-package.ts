@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname, join, posix } from 'node:path'
 import { build } from 'esbuild'
 import { buildScripts, type BuiltScripts } from '../bundle/build-scripts.ts'
 import { buildNotices, NOTICES_FILE } from '../bundle/notices.ts'
@@ -47,10 +47,10 @@ export async function buildPackage(root: string): Promise<PackageFiles> {
     ['lz4_wasm_bg.wasm', readFileSync(lz4Module)],
     ['node-worker.cjs', "'use strict'\nrequire('./library.cjs').runNodeThread()\n"],
   ])
-  for (const file of programs.flatMap(({ outputFiles }) => outputFiles)) {
-    files.set(basename(file.path), file.contents)
-    for (const page of findNamedPages(file.text)) files.set(page, read(`../../${page}`))
-  }
+  const scripts = programs.flatMap(({ outputFiles }) => outputFiles)
+  for (const { path, contents } of scripts) files.set(basename(path), contents)
+  const pages = new Set(scripts.flatMap(({ text }) => findNamedPages(text)))
+  for (const page of pages) files.set(page, replaceDeadLinks(page, read(`../../${page}`), pages))
   for (const name of Object.values(entries)) {
     const declarations = read(`types/${name}.d.ts`)
     files.set(`${name}.d.ts`, declarations)
@@ -65,6 +65,15 @@ export async function buildPackage(root: string): Promise<PackageFiles> {
 /** Finds the pages of the manual that a script's messages name. The bundler may have wrapped a line within a name. */
 function findNamedPages(script: string): readonly string[] {
   return script.replaceAll('\\\n', '').match(/(?<![\w/])docs\/[a-z\d/-]+\.md\b/g) ?? []
+}
+
+/** The package has only a few pages of the manual. A link to any other file becomes that file's path in the repository. */
+function replaceDeadLinks(page: string, text: string, packaged: ReadonlySet<string>): string {
+  const relativeLink = /\[([^[\]]+)\]\(([\w./-]+)(#[^)]*)?\)/g
+  return text.replaceAll(relativeLink, (link, label: string, file: string, anchor: string = '') => {
+    const target = posix.join(posix.dirname(page), file)
+    return packaged.has(target) ? link : `${label} (\`${target}${anchor}\` in the repository)`
+  })
 }
 
 /** Builds the scripts, and the two files that load them: the executable `samsa.mjs`, and `library.cjs`. */

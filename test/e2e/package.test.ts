@@ -3,6 +3,8 @@
  * methods.
  */
 import {
+  existsSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -32,7 +34,7 @@ let shell: Shell
 beforeAll(async () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-package-'))
   shell = shellIn(folder, dirname(process.execPath))
-  const pack = [process.execPath, 'scripts/pack-samsa.ts', folder]
+  const pack = [process.execPath, 'scripts/pack-samsa.ts', join(folder, 'new')]
   const { stdout: tarball } = await run({ ...shell, cwd: repository }, pack)
   await run(shell, ['npm', 'install', '--offline', '--omit=optional', tarball.trim()])
 })
@@ -104,9 +106,21 @@ test('the package has the licences of its direct and indirect third-party depend
   )
 })
 
-test('the package has the pages that its messages name', () => {
-  for (const page of ['docs/operations/disaster-recovery.md', 'docs/configuration/workers.md'])
-    expect(readFileSync(installed(page), 'utf8')).toBe(readFileSync(join(repository, page), 'utf8'))
+test('the package has the pages that its messages name, in which only links differ', () => {
+  for (const page of ['docs/operations/disaster-recovery.md', 'docs/configuration/workers.md']) {
+    const packaged = readFileSync(installed(page), 'utf8')
+    const original = readFileSync(join(repository, page), 'utf8')
+    for (const text of original.split(/\[|\]\([^)]+\)/)) expect(packaged).toContain(text)
+  }
+})
+
+test("the package's pages link only to files in the package", () => {
+  const targets = globSync(installed('**/*.md')).flatMap((page) => {
+    const links = readFileSync(page, 'utf8').match(/(?<=\]\()[^):#]+(?=[)#])/g) ?? []
+    return links.map((link) => join(dirname(page), link))
+  })
+  expect(targets).not.toEqual([])
+  expect(targets.filter((target) => !existsSync(target))).toEqual([])
 })
 
 test("the repository's package.json, used for git installs, matches the published one", () => {
@@ -208,7 +222,7 @@ test.each(selectCases([1], [3]))(
   'a test that does not stop its %d nodes still exits and leaves no directory',
   async (brokers) => {
     const program = `import { startKafka } from 'samsa/testing'
-    const kafka = await startKafka({ brokers: ${brokers}, topics: { orders: 1 } })
+    const kafka = await startKafka({ brokers: ${brokers}, topics: { orders: 1 }, timeoutMs: 30_000 })
     await kafka.produce('orders', 'one')
     const [record] = await kafka.read('orders')
     console.log(record.value)`
@@ -229,7 +243,7 @@ test('startKafka runs services, which compress with lz4, and which stop() ends a
   const program = `import { readFileSync } from 'node:fs'
     import { startKafka } from 'samsa/testing'
     const bridge = { 'kafka.producer.compression.type': 'lz4' }
-    const kafka = await startKafka({ directory: 'served', topics: { orders: 1 }, with: { bridge } })
+    const kafka = await startKafka({ directory: 'served', topics: { orders: 1 }, with: { bridge }, timeoutMs: 30_000 })
     const url = kafka.urlOf('bridge') + '/topics/orders'
     const headers = { 'content-type': 'application/vnd.kafka.text.v2+json' }
     const body = JSON.stringify({ records: [{ value: 'a'.repeat(50000) }] })
@@ -275,7 +289,7 @@ test('Connect loads TypeScript from plugin.path, and a CommonJS package from sam
   writeFileSync(join(directory, 'main.js'), plugin)
   const program = `import { startKafka } from 'samsa/testing'
     const connect = { 'plugin.path': 'src', 'samsa.plugins': 'doubling', 'value.converter.schemas.enable': false }
-    const kafka = await startKafka({ topics: { numbers: 1 }, with: { connect } })
+    const kafka = await startKafka({ topics: { numbers: 1 }, with: { connect }, timeoutMs: 30_000 })
     const config = { 'connector.class': 'Counter', topic: 'numbers', transforms: 'double', 'transforms.double.type': 'Double' }
     const headers = { 'content-type': 'application/json' }
     const url = kafka.urlOf('connect') + '/connectors/counter/config'

@@ -80,7 +80,7 @@ export async function findTypeErrors(
     noEmit: true,
     exactOptionalPropertyTypes: true,
     types: knowsNode ? ['node'] : [],
-    ...(knowsNode ? { typeRoots: [typeRoot()] } : {}),
+    ...(knowsNode ? { typeRoots: [typeRoot()] } : { lib: ['es2022'] }),
   }
   write('tsconfig.json', { compilerOptions, files: ['main.ts'] })
   writeFileSync(join(folder, 'main.ts'), program)

@@ -444,4 +444,10 @@ export declare function testSink(plugin: SinkPlugin, properties: Properties): Pr
 /** Creates a transform from its config, without the `transforms.ALIAS.` prefix. Throws `ConfigError`. */
 export declare function testTransform(plugin: TransformPlugin, properties?: Properties): Transform
 
+declare global {
+  /** Lets this file compile in a project that has neither Node.js types nor DOM types. */
+  interface AbortSignal {
+    readonly aborted: boolean
+  }
+}
 export {}
