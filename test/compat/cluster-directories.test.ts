@@ -50,6 +50,8 @@ const common: readonly string[] = [
   // old.
   'log.retention.ms=-1',
   'offsets.retention.minutes=100000000',
+  // Each replica compacts `__consumer_offsets` at a time of its own, after which their logs would differ.
+  'log.cleaner.enable=false',
   // A killed broker can register again only after its old session expires, by default after 9 seconds.
   'broker.session.timeout.ms=3000',
   'broker.heartbeat.interval.ms=500',
