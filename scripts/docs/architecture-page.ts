@@ -17,7 +17,7 @@ function listImports(directory: string): string {
     .map(([, type, name]) => ({ name: name!, isType: type !== undefined }))
     .filter(({ name }) => name !== 'base')
   return [...Map.groupBy(imports, ({ name }) => name)]
-    .map(([name, uses]) => (uses.every(({ isType }) => isType) ? `${name} (types)` : name))
+    .map(([name, uses]): string => (uses.every(({ isType }) => isType) ? `${name} (types)` : name))
     .toSorted()
     .join(', ')
 }
