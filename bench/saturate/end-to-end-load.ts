@@ -38,6 +38,7 @@ export class EndToEndLoad {
   readonly #consumers: Socket[] = []
   /** For each partition, the start times of the batches that its consumer has not yet received. */
   readonly #pendingSinceMs: readonly number[][]
+  readonly #unreadPartitions: Set<number>
   readonly #sending = new AbortController()
   #isClosed = false
 
@@ -52,14 +53,19 @@ export class EndToEndLoad {
     this.#tally = tally
     this.#onFailure = onFailure
     this.#pendingSinceMs = target.frames.map(() => [])
+    this.#unreadPartitions = new Set(target.frames.keys())
     const unreported = new LoadStats()
     this.#producers = target.frames
       .slice(0, target.producers)
       .map((frame) => new ProduceLoad(address, frame, target.batchBytes, unreported, onFailure))
   }
 
-  /** Number of successful responses of the slowest producer. */
+  /**
+   * Number of successful responses of the slowest producer, but 0 until each partition's consumer has received a
+   * batch. A connection that overflows the broker's listen backlog takes a second, which must not be measured.
+   */
   get accepted(): number {
+    if (this.#unreadPartitions.size > 0) return 0
     return Math.min(...this.#producers.map(({ accepted }) => accepted))
   }
 
@@ -129,6 +135,7 @@ export class EndToEndLoad {
     if (count > pending.length)
       throw new Error(`${topic}-${partition} has more batches than were sent`)
     offsets[partition] = baseOffset + count * batchRecords
+    this.#unreadPartitions.delete(partition)
     const nowMs = performance.now()
     for (const sinceMs of pending.splice(0, count)) this.#tally.addLatency(nowMs - sinceMs)
   }
