@@ -1,8 +1,9 @@
 import { existsSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { createMetrics, type LogFields, offset, Wheel } from '@samsa/base'
+import { createMetrics, type LogFields, offset, Wheel, ZERO_UUID } from '@samsa/base'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import { expect, test, vi } from 'vitest'
+import { DirectoryState } from '../src/partition/directory-state.ts'
 import type { Log } from '../src/partition/log.ts'
 import type { LogEnvironment } from '../src/environment.ts'
 import { ConcurrencyLimiter } from '../src/job/concurrency-limiter.ts'
@@ -335,4 +336,19 @@ test("a new partition's flush waits for the sync of the log directory that anoth
   held.release()
   expect(await Promise.all(flushes)).toEqual([1, 1])
   expect(results).toEqual(['incomplete', 'incomplete'])
+})
+
+test('a sync of a log directory fails if an overlapping sync fails, and the next one tries again', async () => {
+  const directory = new DirectoryState('/a', ZERO_UUID)
+  const first = Promise.withResolvers<void>()
+  const disk = { syncDirectory: vi.fn(() => Promise.resolve()).mockReturnValueOnce(first.promise) }
+  const syncs = [0, 1].map(() => {
+    directory.isDirty = true
+    return directory.sync(disk)
+  })
+  first.reject(new Error('EIO'))
+  const results = await Promise.allSettled(syncs)
+  expect(results.map(({ status }) => status)).toEqual(['rejected', 'rejected'])
+  await directory.sync(disk)
+  expect(disk.syncDirectory).toHaveBeenCalledTimes(3)
 })

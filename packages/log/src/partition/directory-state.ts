@@ -30,14 +30,20 @@ export class DirectoryState {
    * Makes the entries of all partition directories durable. If another log has already started that sync, waits for
    * it. Rejects with `DiskError`.
    */
-  sync(disk: Disk): Promise<void> {
+  sync(disk: Pick<Disk, 'syncDirectory'>): Promise<void> {
     if (!this.isDirty) return this.#lastSync
     this.isDirty = false
-    this.#lastSync = disk.syncDirectory(this.path).catch((error: unknown) => {
-      this.isDirty = true
-      throw error
-    })
-    return this.#lastSync
+    // A write error may be reported to only one of two overlapping syncs, so a sync fails with the one before it.
+    const sync: Promise<void> = Promise.all([this.#lastSync, disk.syncDirectory(this.path)]).then(
+      () => undefined,
+      (error: unknown) => {
+        this.isDirty = true
+        if (this.#lastSync === sync) this.#lastSync = Promise.resolve()
+        throw error
+      },
+    )
+    this.#lastSync = sync
+    return sync
   }
 
   join(member: DirectoryMember): void {
