@@ -1,4 +1,5 @@
 import { DiskError } from '@samsa/base'
+import { CLUSTER_METADATA, isInternalTopic } from '@samsa/protocol'
 import { CLOSED } from '../files/file-table.ts'
 import type { AppendPlan } from './append-state.ts'
 import type { LogCore } from './log-core.ts'
@@ -22,7 +23,8 @@ export class GroupWrite {
     this.#core = core
     this.#done = done
     this.#onWritten = (error, bytes) => this.#handleWritten(error, bytes)
-    this.#isInternal = core.identity.name.startsWith('__')
+    const { topic } = core.identity
+    this.#isInternal = topic === CLUSTER_METADATA || isInternalTopic(topic)
     this.#pieces = []
     this.#position = 0
     this.#left = 0
