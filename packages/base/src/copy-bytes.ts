@@ -46,3 +46,9 @@ export function cloneBytes(source: Uint8Array): Uint8Array {
 export function isInSharedMemory(bytes: Uint8Array): boolean {
   return bytes.buffer instanceof SharedArrayBuffer
 }
+
+export function totalLength(pieces: readonly Uint8Array[]): number {
+  let sizeBytes = 0
+  for (const piece of pieces) sizeBytes += piece.length
+  return sizeBytes
+}

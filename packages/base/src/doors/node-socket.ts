@@ -1,5 +1,6 @@
 import net from 'node:net'
 
+import { totalLength } from '../copy-bytes.ts'
 import { assert } from '../errors.ts'
 import type { FileDescriptor } from './disk.ts'
 import type { FileSending } from './node-file-sending.ts'
@@ -154,7 +155,7 @@ export class NodeSocket implements Socket {
   }
 
   write(pieces: readonly Uint8Array[], done: WriteDone): void {
-    const sizeBytes = sizeOf(pieces)
+    const sizeBytes = totalLength(pieces)
     this.#unsentBytes += sizeBytes
     if (this.#isDestroyed || this.#isEnding) this.#finish(sizeBytes, done, this.#closedError())
     else if (this.#early === undefined) this.#writeToHandle(pieces, sizeBytes, done)
@@ -376,12 +377,6 @@ function chunksOf(
   for (const piece of pieces) chunks.push({ chunk: piece, encoding: 'buffer' })
   chunks.allBuffers = true
   return chunks
-}
-
-function sizeOf(pieces: readonly Uint8Array[]): number {
-  let sizeBytes = 0
-  for (const piece of pieces) sizeBytes += piece.length
-  return sizeBytes
 }
 
 /**

@@ -1,7 +1,7 @@
 import { getSystemErrorMap } from 'node:util'
 import { Worker } from 'node:worker_threads'
 
-import { copyBytes } from '../copy-bytes.ts'
+import { copyBytes, totalLength } from '../copy-bytes.ts'
 import { queueMicrotask } from '../microtask.ts'
 import type { FileDescriptor } from './disk.ts'
 import { clearInterval, setImmediate, setInterval } from './node-timers.ts'
@@ -93,8 +93,7 @@ export class WriterThread {
   offer(write: FileWrite): boolean {
     // One slot stays free for the command to exit.
     if (this.#state !== 'running' || this.#pending.length >= SLOTS - 1) return false
-    let sizeBytes = 0
-    for (const piece of write.pieces) sizeBytes += piece.length
+    let sizeBytes = totalLength(write.pieces)
     if (sizeBytes === 0 || sizeBytes > WRITE_BYTES_MAX) return false
     const references =
       sizeBytes >= REFERENCED_BYTES_MIN * write.pieces.length
