@@ -209,6 +209,13 @@ describe('names', () => {
     expect(session.committed).toHaveLength(3)
   })
 
+  test('a comment that was edited to hold an invalid escape reserves nothing', async () => {
+    const session = new FakeSession('postgres')
+    session.comments.set('a', 'Samsa Connect writes to this table as 100%')
+    await write(session, 'A')
+    expect(session.committed).toHaveLength(1)
+  })
+
   test("a user who cannot comment may write under a truncated name after the table's owner has added the line", async () => {
     const session = new FakeSession('postgres')
     session.updateComment = () => Promise.reject(new Error('must be owner'))

@@ -133,7 +133,16 @@ export class TableNames {
     const simplify = (name: TableName) =>
       name.map((part) => this.#toStored(session, part.toLowerCase().replaceAll('.', '_')))
     return [...comment.matchAll(COMMENT_LINE)]
-      .map(([, name]) => name!.split('/').map(decodeURIComponent))
+      .map(([, name]) => name!.split('/').map(decodeNamePart))
       .find((name) => isSameName(simplify(name), simplify(stored)))
+  }
+}
+
+/** A table's comment can be edited by hand, so a part with an invalid escape is taken literally. */
+function decodeNamePart(part: string): string {
+  try {
+    return decodeURIComponent(part)
+  } catch {
+    return part
   }
 }
