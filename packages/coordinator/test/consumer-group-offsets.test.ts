@@ -54,7 +54,7 @@ test.for([
       groupId: 'g',
       producerId: 5,
       memberId,
-      generationId,
+      generationIdOrMemberEpoch: generationId,
       topics,
     })
     const response = new Call(coordinator.commitTransactionalOffsets(request, () => 0)).now

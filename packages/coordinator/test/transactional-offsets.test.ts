@@ -72,18 +72,24 @@ test('an offset is unstable until all transactions that have committed it end', 
 
 test('a commit that names a member needs its current generation, even during a rebalance', async () => {
   const bench = await GroupBench.start()
-  expect(commit(bench, 1, { generationId: 1, memberId: 'm' }).now).toBe('ILLEGAL_GENERATION')
+  expect(commit(bench, 1, { generationIdOrMemberEpoch: 1, memberId: 'm' }).now).toBe(
+    'ILLEGAL_GENERATION',
+  )
   const memberId = await bench.stable('g', { instance: 'i', v: 5 })
-  const replaced = { generationId: 1, memberId: 'm', groupInstanceId: 'i' }
-  expect(commit(bench, 1, { generationId: 1, memberId: 'm' }).now).toBe('UNKNOWN_MEMBER_ID')
+  const replaced = { generationIdOrMemberEpoch: 1, memberId: 'm', groupInstanceId: 'i' }
+  expect(commit(bench, 1, { generationIdOrMemberEpoch: 1, memberId: 'm' }).now).toBe(
+    'UNKNOWN_MEMBER_ID',
+  )
   expect(commit(bench, 1, replaced).now).toBe('FENCED_INSTANCE_ID')
-  expect(commit(bench, 1, { generationId: 0, memberId }).now).toBe('ILLEGAL_GENERATION')
+  expect(commit(bench, 1, { generationIdOrMemberEpoch: 0, memberId }).now).toBe(
+    'ILLEGAL_GENERATION',
+  )
   expect(stableOffset(bench)).toBe(-1)
   expect(commit(bench, 1).now).toBe('NONE')
   bench.join('g')
   bench.join('g', { id: memberId, instance: 'i', v: 5 })
   expect(bench.state('g')).toBe('CompletingRebalance')
-  expect(commit(bench, 1, { generationId: 2, memberId }).now).toBe('NONE')
+  expect(commit(bench, 1, { generationIdOrMemberEpoch: 2, memberId }).now).toBe('NONE')
 })
 
 test('a commit that is invalid or fails verification writes nothing', async () => {

@@ -1,4 +1,4 @@
-import { Completion, respondWith } from '@samsa/base'
+import { Completion, respondWith, ZERO_UUID } from '@samsa/base'
 import { mapCompletion, type MaybeCompletion, respondInOrder } from '@samsa/coordinator'
 import {
   CONSUMER_OFFSETS,
@@ -115,6 +115,7 @@ function buildResponse(
   const byTopic = Map.groupBy(results, ({ name }) => name)
   const topics = Array.from(byTopic, ([name, ofTopic]) => ({
     name,
+    topicId: ZERO_UUID,
     partitions: ofTopic.map(({ partitionIndex, errorCode }) => {
       const isTooNew =
         errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS && version < LOAD_IN_PROGRESS_SINCE

@@ -165,7 +165,7 @@ export class TransactionRequests {
       transactionalId: this.#transactionalId,
       ...identity,
       groupId,
-      generationId,
+      generationIdOrMemberEpoch: generationId,
       memberId,
       groupInstanceId,
       topics,

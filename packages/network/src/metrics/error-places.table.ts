@@ -93,4 +93,6 @@ StreamsGroupDescribe | groups
 DescribeShareGroupOffsets | groups.topics.partitions groups
 AlterShareGroupOffsets | . responses.partitions
 DeleteShareGroupOffsets | . responses
+StreamsGroupTopologyDescriptionUpdate | .
+UnregisterController | .
 `

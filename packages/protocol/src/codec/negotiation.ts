@@ -5,7 +5,7 @@ import { ErrorCode } from '../errors/index.ts'
 import { DecodeError } from './errors.ts'
 import { Reader, type ReaderOptions } from './reader.ts'
 import type { AnyApi } from '../api.ts'
-import type { ApiVersionsResponse } from '../generated/018-api-versions.ts'
+import type { ApiVersionsRequest, ApiVersionsResponse } from '../generated/018-api-versions.ts'
 import type { RequestHeader } from '../generated/headers.ts'
 
 const API_VERSIONS_KEY = 18
@@ -98,6 +98,32 @@ function unsupportedApiVersions(served: ServedVersions): ApiVersionsResponse {
       },
     ],
   })
+}
+
+/** The IDs under which a broker appears in Metadata responses. */
+export interface BrokerIdentity {
+  readonly clusterId: string
+  readonly nodeId: number
+}
+
+/**
+ * Returns the error code for an ApiVersions request. From version 5, a client may name the broker that it means to
+ * reach, because the address in its metadata may belong to another broker by now (KIP-1242). If `broker` is null,
+ * the IDs are not compared.
+ */
+export function validateApiVersionsRequest(
+  request: ApiVersionsRequest,
+  version: number,
+  broker: BrokerIdentity | null,
+): number {
+  const { clientSoftwareName, clientSoftwareVersion, clusterId, nodeId } = request
+  if (version >= 3 && ![clientSoftwareName, clientSoftwareVersion].every(isClientSoftwareLegal)) {
+    return ErrorCode.INVALID_REQUEST
+  }
+  if ((clusterId === null) !== (nodeId === -1)) return ErrorCode.INVALID_REQUEST
+  if (clusterId === null || broker === null) return ErrorCode.NONE
+  const isIntended = clusterId === broker.clusterId && nodeId === broker.nodeId
+  return isIntended ? ErrorCode.NONE : ErrorCode.REBOOTSTRAP_REQUIRED
 }
 
 /**

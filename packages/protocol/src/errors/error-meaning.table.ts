@@ -268,4 +268,11 @@ export const errorMeanings: Readonly<Record<ErrorName, ErrorMeaning>> = {
   SHARE_SESSION_LIMIT_REACHED: retry(
     'The broker has reached its maximum number of share sessions.',
   ),
+  GROUP_DELETION_FAILED: final(
+    'The group was not deleted, because data that belongs to it could not be removed.',
+  ),
+  STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED: final(
+    'The broker could not store the topology description.',
+  ),
+  CONTROLLER_ID_NOT_REGISTERED: final('No controller is registered with this id.'),
 }

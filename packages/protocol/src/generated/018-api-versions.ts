@@ -11,6 +11,8 @@ import type { Writer } from '../codec/writer.ts'
 export interface ApiVersionsRequest {
   clientSoftwareName: string
   clientSoftwareVersion: string
+  clusterId: string | null
+  nodeId: number
   unknownTaggedFields: UnknownTaggedField[] | null
 }
 
@@ -18,6 +20,8 @@ export function apiVersionsRequest(init: Partial<ApiVersionsRequest> = {}): ApiV
   return {
     clientSoftwareName: init.clientSoftwareName ?? '',
     clientSoftwareVersion: init.clientSoftwareVersion ?? '',
+    clusterId: init.clusterId ?? null,
+    nodeId: init.nodeId ?? -1,
     unknownTaggedFields: init.unknownTaggedFields ?? null,
   }
 }
@@ -25,8 +29,10 @@ export function apiVersionsRequest(init: Partial<ApiVersionsRequest> = {}): ApiV
 function decodeApiVersionsRequest(reader: Reader, version: number): ApiVersionsRequest {
   const clientSoftwareName: string = version >= 3 ? reader.compactString() : ''
   const clientSoftwareVersion: string = version >= 3 ? reader.compactString() : ''
+  const clusterId: string | null = version >= 5 ? reader.compactNullableString() : null
+  const nodeId: number = version >= 5 ? reader.int32() : -1
   const unknownTaggedFields = version >= 3 ? reader.unknownTags() : null
-  return { clientSoftwareName, clientSoftwareVersion, unknownTaggedFields }
+  return { clientSoftwareName, clientSoftwareVersion, clusterId, nodeId, unknownTaggedFields }
 }
 
 function encodeApiVersionsRequest(
@@ -39,6 +45,12 @@ function encodeApiVersionsRequest(
   }
   if (version >= 3) {
     writer.compactString(message.clientSoftwareVersion)
+  }
+  if (version >= 5) {
+    writer.compactNullableString(message.clusterId)
+  }
+  if (version >= 5) {
+    writer.int32(message.nodeId)
   }
   if (version >= 3) {
     writer.onlyUnknownTags(message.unknownTaggedFields)
@@ -408,32 +420,32 @@ export const apiVersionsApi: Api<ApiVersionsRequest, ApiVersionsResponse> = {
   key: 18,
   name: 'ApiVersions',
   versionMin: 0,
-  versionMax: 4,
-  versionMaxStable: 4,
+  versionMax: 5,
+  versionMaxStable: 5,
   flexibleSince: 3,
   listeners: ['broker', 'controller'],
   requestHasViews: false,
   request: {
     decode(reader, version) {
-      if (!(version >= 0 && version <= 4))
-        throwVersionUndecodable('ApiVersionsRequest', version, '0-4')
+      if (!(version >= 0 && version <= 5))
+        throwVersionUndecodable('ApiVersionsRequest', version, '0-5')
       return decodeApiVersionsRequest(reader, version)
     },
     encode(writer, message, version) {
-      if (!(version >= 0 && version <= 4))
-        throwVersionUnencodable('ApiVersionsRequest', version, '0-4')
+      if (!(version >= 0 && version <= 5))
+        throwVersionUnencodable('ApiVersionsRequest', version, '0-5')
       encodeApiVersionsRequest(writer, message, version)
     },
   },
   response: {
     decode(reader, version) {
-      if (!(version >= 0 && version <= 4))
-        throwVersionUndecodable('ApiVersionsResponse', version, '0-4')
+      if (!(version >= 0 && version <= 5))
+        throwVersionUndecodable('ApiVersionsResponse', version, '0-5')
       return decodeApiVersionsResponse(reader, version)
     },
     encode(writer, message, version) {
-      if (!(version >= 0 && version <= 4))
-        throwVersionUnencodable('ApiVersionsResponse', version, '0-4')
+      if (!(version >= 0 && version <= 5))
+        throwVersionUnencodable('ApiVersionsResponse', version, '0-5')
       encodeApiVersionsResponse(writer, message, version)
     },
   },

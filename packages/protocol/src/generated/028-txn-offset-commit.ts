@@ -1,3 +1,5 @@
+import { ZERO_UUID } from '@samsa/base'
+import type { Uuid } from '@samsa/base'
 import type { Api } from '../api.ts'
 import {
   throwFieldAbsent,
@@ -13,7 +15,7 @@ export interface TxnOffsetCommitRequest {
   groupId: string
   producerId: number
   producerEpoch: number
-  generationId: number
+  generationIdOrMemberEpoch: number
   memberId: string
   groupInstanceId: string | null
   topics: TxnOffsetCommitRequestTopic[]
@@ -22,6 +24,7 @@ export interface TxnOffsetCommitRequest {
 
 export interface TxnOffsetCommitRequestTopic {
   name: string
+  topicId: Uuid
   partitions: TxnOffsetCommitRequestTopicPartition[]
   unknownTaggedFields: UnknownTaggedField[] | null
 }
@@ -42,7 +45,7 @@ export function txnOffsetCommitRequest(
     groupId: init.groupId ?? '',
     producerId: init.producerId ?? 0,
     producerEpoch: init.producerEpoch ?? 0,
-    generationId: init.generationId ?? -1,
+    generationIdOrMemberEpoch: init.generationIdOrMemberEpoch ?? -1,
     memberId: init.memberId ?? '',
     groupInstanceId: init.groupInstanceId ?? null,
     topics: init.topics ?? [],
@@ -55,6 +58,7 @@ export function txnOffsetCommitRequestTopic(
 ): TxnOffsetCommitRequestTopic {
   return {
     name: init.name ?? '',
+    topicId: init.topicId ?? ZERO_UUID,
     partitions: init.partitions ?? [],
     unknownTaggedFields: init.unknownTaggedFields ?? null,
   }
@@ -77,7 +81,7 @@ function decodeTxnOffsetCommitRequest(reader: Reader, version: number): TxnOffse
   const groupId: string = version >= 3 ? reader.compactString() : reader.string()
   const producerId = reader.int64()
   const producerEpoch = reader.int16()
-  const generationId: number = version >= 3 ? reader.int32() : -1
+  const generationIdOrMemberEpoch: number = version >= 3 ? reader.int32() : -1
   const memberId: string = version >= 3 ? reader.compactString() : ''
   const groupInstanceId: string | null = version >= 3 ? reader.compactNullableString() : null
   const topicsCount = version >= 3 ? reader.compactArray(3) : reader.array(6)
@@ -88,7 +92,7 @@ function decodeTxnOffsetCommitRequest(reader: Reader, version: number): TxnOffse
     groupId,
     producerId,
     producerEpoch,
-    generationId,
+    generationIdOrMemberEpoch,
     memberId,
     groupInstanceId,
     topics,
@@ -100,7 +104,8 @@ function decodeTxnOffsetCommitRequestTopic(
   reader: Reader,
   version: number,
 ): TxnOffsetCommitRequestTopic {
-  const name: string = version >= 3 ? reader.compactString() : reader.string()
+  const name: string = version >= 6 ? '' : version >= 3 ? reader.compactString() : reader.string()
+  const topicId: Uuid = version >= 6 ? reader.uuid() : ZERO_UUID
   const partitionsCount = version >= 3 ? reader.compactArray(18) : reader.array(14)
   const partitions = decodeTxnOffsetCommitRequestTopicPartitionArray(
     reader,
@@ -108,7 +113,7 @@ function decodeTxnOffsetCommitRequestTopic(
     partitionsCount,
   )
   const unknownTaggedFields = version >= 3 ? reader.unknownTags() : null
-  return { name, partitions, unknownTaggedFields }
+  return { name, topicId, partitions, unknownTaggedFields }
 }
 
 function decodeTxnOffsetCommitRequestTopicArray(
@@ -172,10 +177,10 @@ function encodeTxnOffsetCommitRequest(
   writer.int64(message.producerId)
   writer.int16(message.producerEpoch)
   if (version >= 3) {
-    writer.int32(message.generationId)
+    writer.int32(message.generationIdOrMemberEpoch)
   } else {
-    if (message.generationId !== -1)
-      throwFieldAbsent('TxnOffsetCommitRequest', 'generationId', version)
+    if (message.generationIdOrMemberEpoch !== -1)
+      throwFieldAbsent('TxnOffsetCommitRequest', 'generationIdOrMemberEpoch', version)
   }
   if (version >= 3) {
     writer.compactString(message.memberId)
@@ -208,10 +213,15 @@ function encodeTxnOffsetCommitRequestTopic(
   message: TxnOffsetCommitRequestTopic,
   version: number,
 ): void {
-  if (version >= 3) {
-    writer.compactString(message.name)
-  } else {
-    writer.string(message.name)
+  if (version < 6) {
+    if (version >= 3) {
+      writer.compactString(message.name)
+    } else {
+      writer.string(message.name)
+    }
+  }
+  if (version >= 6) {
+    writer.uuid(message.topicId)
   }
   if (version >= 3) {
     writer.compactArray(message.partitions.length)
@@ -276,6 +286,7 @@ export interface TxnOffsetCommitResponse {
 
 export interface TxnOffsetCommitResponseTopic {
   name: string
+  topicId: Uuid
   partitions: TxnOffsetCommitResponseTopicPartition[]
   unknownTaggedFields: UnknownTaggedField[] | null
 }
@@ -301,6 +312,7 @@ export function txnOffsetCommitResponseTopic(
 ): TxnOffsetCommitResponseTopic {
   return {
     name: init.name ?? '',
+    topicId: init.topicId ?? ZERO_UUID,
     partitions: init.partitions ?? [],
     unknownTaggedFields: init.unknownTaggedFields ?? null,
   }
@@ -328,7 +340,8 @@ function decodeTxnOffsetCommitResponseTopic(
   reader: Reader,
   version: number,
 ): TxnOffsetCommitResponseTopic {
-  const name: string = version >= 3 ? reader.compactString() : reader.string()
+  const name: string = version >= 6 ? '' : version >= 3 ? reader.compactString() : reader.string()
+  const topicId: Uuid = version >= 6 ? reader.uuid() : ZERO_UUID
   const partitionsCount = version >= 3 ? reader.compactArray(7) : reader.array(6)
   const partitions = decodeTxnOffsetCommitResponseTopicPartitionArray(
     reader,
@@ -336,7 +349,7 @@ function decodeTxnOffsetCommitResponseTopic(
     partitionsCount,
   )
   const unknownTaggedFields = version >= 3 ? reader.unknownTags() : null
-  return { name, partitions, unknownTaggedFields }
+  return { name, topicId, partitions, unknownTaggedFields }
 }
 
 function decodeTxnOffsetCommitResponseTopicArray(
@@ -399,10 +412,15 @@ function encodeTxnOffsetCommitResponseTopic(
   message: TxnOffsetCommitResponseTopic,
   version: number,
 ): void {
-  if (version >= 3) {
-    writer.compactString(message.name)
-  } else {
-    writer.string(message.name)
+  if (version < 6) {
+    if (version >= 3) {
+      writer.compactString(message.name)
+    } else {
+      writer.string(message.name)
+    }
+  }
+  if (version >= 6) {
+    writer.uuid(message.topicId)
   }
   if (version >= 3) {
     writer.compactArray(message.partitions.length)
@@ -456,32 +474,32 @@ export const txnOffsetCommitApi: Api<TxnOffsetCommitRequest, TxnOffsetCommitResp
   key: 28,
   name: 'TxnOffsetCommit',
   versionMin: 0,
-  versionMax: 5,
-  versionMaxStable: 5,
+  versionMax: 6,
+  versionMaxStable: 6,
   flexibleSince: 3,
   listeners: ['broker'],
   requestHasViews: false,
   request: {
     decode(reader, version) {
-      if (!(version >= 0 && version <= 5))
-        throwVersionUndecodable('TxnOffsetCommitRequest', version, '0-5')
+      if (!(version >= 0 && version <= 6))
+        throwVersionUndecodable('TxnOffsetCommitRequest', version, '0-6')
       return decodeTxnOffsetCommitRequest(reader, version)
     },
     encode(writer, message, version) {
-      if (!(version >= 0 && version <= 5))
-        throwVersionUnencodable('TxnOffsetCommitRequest', version, '0-5')
+      if (!(version >= 0 && version <= 6))
+        throwVersionUnencodable('TxnOffsetCommitRequest', version, '0-6')
       encodeTxnOffsetCommitRequest(writer, message, version)
     },
   },
   response: {
     decode(reader, version) {
-      if (!(version >= 0 && version <= 5))
-        throwVersionUndecodable('TxnOffsetCommitResponse', version, '0-5')
+      if (!(version >= 0 && version <= 6))
+        throwVersionUndecodable('TxnOffsetCommitResponse', version, '0-6')
       return decodeTxnOffsetCommitResponse(reader, version)
     },
     encode(writer, message, version) {
-      if (!(version >= 0 && version <= 5))
-        throwVersionUnencodable('TxnOffsetCommitResponse', version, '0-5')
+      if (!(version >= 0 && version <= 6))
+        throwVersionUnencodable('TxnOffsetCommitResponse', version, '0-6')
       encodeTxnOffsetCommitResponse(writer, message, version)
     },
   },

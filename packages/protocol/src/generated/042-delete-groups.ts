@@ -64,6 +64,7 @@ export interface DeleteGroupsResponse {
 export interface DeleteGroupsResponseResult {
   groupId: string
   errorCode: number
+  errorMessage: string | null
   unknownTaggedFields: UnknownTaggedField[] | null
 }
 
@@ -83,6 +84,7 @@ export function deleteGroupsResponseResult(
   return {
     groupId: init.groupId ?? '',
     errorCode: init.errorCode ?? 0,
+    errorMessage: init.errorMessage ?? null,
     unknownTaggedFields: init.unknownTaggedFields ?? null,
   }
 }
@@ -101,8 +103,9 @@ function decodeDeleteGroupsResponseResult(
 ): DeleteGroupsResponseResult {
   const groupId: string = version >= 2 ? reader.compactString() : reader.string()
   const errorCode = reader.int16()
+  const errorMessage: string | null = version >= 3 ? reader.compactNullableString() : null
   const unknownTaggedFields = version >= 2 ? reader.unknownTags() : null
-  return { groupId, errorCode, unknownTaggedFields }
+  return { groupId, errorCode, errorMessage, unknownTaggedFields }
 }
 
 function decodeDeleteGroupsResponseResultArray(
@@ -149,6 +152,9 @@ function encodeDeleteGroupsResponseResult(
     writer.string(message.groupId)
   }
   writer.int16(message.errorCode)
+  if (version >= 3) {
+    writer.compactNullableString(message.errorMessage)
+  }
   if (version >= 2) {
     writer.onlyUnknownTags(message.unknownTaggedFields)
   } else {
@@ -170,32 +176,32 @@ export const deleteGroupsApi: Api<DeleteGroupsRequest, DeleteGroupsResponse> = {
   key: 42,
   name: 'DeleteGroups',
   versionMin: 0,
-  versionMax: 2,
-  versionMaxStable: 2,
+  versionMax: 3,
+  versionMaxStable: 3,
   flexibleSince: 2,
   listeners: ['broker'],
   requestHasViews: false,
   request: {
     decode(reader, version) {
-      if (!(version >= 0 && version <= 2))
-        throwVersionUndecodable('DeleteGroupsRequest', version, '0-2')
+      if (!(version >= 0 && version <= 3))
+        throwVersionUndecodable('DeleteGroupsRequest', version, '0-3')
       return decodeDeleteGroupsRequest(reader, version)
     },
     encode(writer, message, version) {
-      if (!(version >= 0 && version <= 2))
-        throwVersionUnencodable('DeleteGroupsRequest', version, '0-2')
+      if (!(version >= 0 && version <= 3))
+        throwVersionUnencodable('DeleteGroupsRequest', version, '0-3')
       encodeDeleteGroupsRequest(writer, message, version)
     },
   },
   response: {
     decode(reader, version) {
-      if (!(version >= 0 && version <= 2))
-        throwVersionUndecodable('DeleteGroupsResponse', version, '0-2')
+      if (!(version >= 0 && version <= 3))
+        throwVersionUndecodable('DeleteGroupsResponse', version, '0-3')
       return decodeDeleteGroupsResponse(reader, version)
     },
     encode(writer, message, version) {
-      if (!(version >= 0 && version <= 2))
-        throwVersionUnencodable('DeleteGroupsResponse', version, '0-2')
+      if (!(version >= 0 && version <= 3))
+        throwVersionUnencodable('DeleteGroupsResponse', version, '0-3')
       encodeDeleteGroupsResponse(writer, message, version)
     },
   },

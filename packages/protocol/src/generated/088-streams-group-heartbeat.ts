@@ -7,7 +7,11 @@ import {
   readCompactStrings,
   writeCompactStrings,
 } from '../codec/arrays.ts'
-import { throwVersionUndecodable, throwVersionUnencodable } from '../codec/errors.ts'
+import {
+  throwFieldAbsent,
+  throwVersionUndecodable,
+  throwVersionUnencodable,
+} from '../codec/errors.ts'
 import type { Reader } from '../codec/reader.ts'
 import type { UnknownTaggedField } from '../codec/tagged-field.ts'
 import type { Writer } from '../codec/writer.ts'
@@ -706,12 +710,14 @@ export interface StreamsGroupHeartbeatResponse {
   memberId: string
   memberEpoch: number
   heartbeatIntervalMs: number
-  acceptableRecoveryLag: number
+  acceptableRecoveryLagLegacy: number
   taskOffsetIntervalMs: number
+  acceptableRecoveryLag: bigint
   status: StreamsGroupHeartbeatResponseStatus[] | null
   activeTasks: StreamsGroupHeartbeatResponseTaskIds[] | null
   standbyTasks: StreamsGroupHeartbeatResponseTaskIds[] | null
   warmupTasks: StreamsGroupHeartbeatResponseTaskIds[] | null
+  topologyDescriptionRequired: boolean
   endpointInformationEpoch: number
   partitionsByUserEndpoint: StreamsGroupHeartbeatResponseUserEndpointPartitions[] | null
   unknownTaggedFields: UnknownTaggedField[] | null
@@ -758,12 +764,14 @@ export function streamsGroupHeartbeatResponse(
     memberId: init.memberId ?? '',
     memberEpoch: init.memberEpoch ?? 0,
     heartbeatIntervalMs: init.heartbeatIntervalMs ?? 0,
-    acceptableRecoveryLag: init.acceptableRecoveryLag ?? 0,
+    acceptableRecoveryLagLegacy: init.acceptableRecoveryLagLegacy ?? 0,
     taskOffsetIntervalMs: init.taskOffsetIntervalMs ?? 0,
+    acceptableRecoveryLag: init.acceptableRecoveryLag ?? -1n,
     status: init.status === undefined ? [] : init.status,
     activeTasks: init.activeTasks ?? null,
     standbyTasks: init.standbyTasks ?? null,
     warmupTasks: init.warmupTasks ?? null,
+    topologyDescriptionRequired: init.topologyDescriptionRequired ?? false,
     endpointInformationEpoch: init.endpointInformationEpoch ?? 0,
     partitionsByUserEndpoint: init.partitionsByUserEndpoint ?? null,
     unknownTaggedFields: init.unknownTaggedFields ?? null,
@@ -834,8 +842,9 @@ function decodeStreamsGroupHeartbeatResponse(
   const memberId = reader.compactString()
   const memberEpoch = reader.int32()
   const heartbeatIntervalMs = reader.int32()
-  const acceptableRecoveryLag = reader.int32()
+  const acceptableRecoveryLagLegacy: number = version >= 1 ? 0 : reader.int32()
   const taskOffsetIntervalMs = reader.int32()
+  const acceptableRecoveryLag: bigint = version >= 1 ? reader.int64Wide() : -1n
   const statusCount = reader.compactNullableArray(3)
   const status =
     statusCount < 0
@@ -856,6 +865,7 @@ function decodeStreamsGroupHeartbeatResponse(
     warmupTasksCount < 0
       ? null
       : decodeStreamsGroupHeartbeatResponseTaskIdsArray(reader, version, warmupTasksCount)
+  const topologyDescriptionRequired: boolean = version >= 1 ? reader.bool() : false
   const endpointInformationEpoch = reader.int32()
   const partitionsByUserEndpointCount = reader.compactNullableArray(7)
   const partitionsByUserEndpoint =
@@ -874,12 +884,14 @@ function decodeStreamsGroupHeartbeatResponse(
     memberId,
     memberEpoch,
     heartbeatIntervalMs,
-    acceptableRecoveryLag,
+    acceptableRecoveryLagLegacy,
     taskOffsetIntervalMs,
+    acceptableRecoveryLag,
     status,
     activeTasks,
     standbyTasks,
     warmupTasks,
+    topologyDescriptionRequired,
     endpointInformationEpoch,
     partitionsByUserEndpoint,
     unknownTaggedFields,
@@ -1008,8 +1020,16 @@ function encodeStreamsGroupHeartbeatResponse(
   writer.compactString(message.memberId)
   writer.int32(message.memberEpoch)
   writer.int32(message.heartbeatIntervalMs)
-  writer.int32(message.acceptableRecoveryLag)
+  if (version >= 1) {
+    if (message.acceptableRecoveryLagLegacy !== 0)
+      throwFieldAbsent('StreamsGroupHeartbeatResponse', 'acceptableRecoveryLagLegacy', version)
+  } else {
+    writer.int32(message.acceptableRecoveryLagLegacy)
+  }
   writer.int32(message.taskOffsetIntervalMs)
+  if (version >= 1) {
+    writer.int64Wide(message.acceptableRecoveryLag)
+  }
   if (message.status === null) writer.compactArray(-1)
   else {
     writer.compactArray(message.status.length)
@@ -1029,6 +1049,12 @@ function encodeStreamsGroupHeartbeatResponse(
   else {
     writer.compactArray(message.warmupTasks.length)
     encodeStreamsGroupHeartbeatResponseTaskIdsArray(writer, message.warmupTasks, version)
+  }
+  if (version >= 1) {
+    writer.bool(message.topologyDescriptionRequired)
+  } else {
+    if (message.topologyDescriptionRequired !== false)
+      throwFieldAbsent('StreamsGroupHeartbeatResponse', 'topologyDescriptionRequired', version)
   }
   writer.int32(message.endpointInformationEpoch)
   if (message.partitionsByUserEndpoint === null) writer.compactArray(-1)
@@ -1141,32 +1167,32 @@ export const streamsGroupHeartbeatApi: Api<
   key: 88,
   name: 'StreamsGroupHeartbeat',
   versionMin: 0,
-  versionMax: 0,
-  versionMaxStable: 0,
+  versionMax: 1,
+  versionMaxStable: 1,
   flexibleSince: 0,
   listeners: ['broker'],
   requestHasViews: false,
   request: {
     decode(reader, version) {
-      if (!(version >= 0 && version <= 0))
-        throwVersionUndecodable('StreamsGroupHeartbeatRequest', version, '0')
+      if (!(version >= 0 && version <= 1))
+        throwVersionUndecodable('StreamsGroupHeartbeatRequest', version, '0-1')
       return decodeStreamsGroupHeartbeatRequest(reader, version)
     },
     encode(writer, message, version) {
-      if (!(version >= 0 && version <= 0))
-        throwVersionUnencodable('StreamsGroupHeartbeatRequest', version, '0')
+      if (!(version >= 0 && version <= 1))
+        throwVersionUnencodable('StreamsGroupHeartbeatRequest', version, '0-1')
       encodeStreamsGroupHeartbeatRequest(writer, message, version)
     },
   },
   response: {
     decode(reader, version) {
-      if (!(version >= 0 && version <= 0))
-        throwVersionUndecodable('StreamsGroupHeartbeatResponse', version, '0')
+      if (!(version >= 0 && version <= 1))
+        throwVersionUndecodable('StreamsGroupHeartbeatResponse', version, '0-1')
       return decodeStreamsGroupHeartbeatResponse(reader, version)
     },
     encode(writer, message, version) {
-      if (!(version >= 0 && version <= 0))
-        throwVersionUnencodable('StreamsGroupHeartbeatResponse', version, '0')
+      if (!(version >= 0 && version <= 1))
+        throwVersionUnencodable('StreamsGroupHeartbeatResponse', version, '0-1')
       encodeStreamsGroupHeartbeatResponse(writer, message, version)
     },
   },

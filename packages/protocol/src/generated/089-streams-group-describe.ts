@@ -5,7 +5,11 @@ import {
   readCompactStrings,
   writeCompactStrings,
 } from '../codec/arrays.ts'
-import { throwVersionUndecodable, throwVersionUnencodable } from '../codec/errors.ts'
+import {
+  throwFieldAbsent,
+  throwVersionUndecodable,
+  throwVersionUnencodable,
+} from '../codec/errors.ts'
 import type { Reader } from '../codec/reader.ts'
 import type { UnknownTaggedField } from '../codec/tagged-field.ts'
 import type { Writer } from '../codec/writer.ts'
@@ -13,6 +17,7 @@ import type { Writer } from '../codec/writer.ts'
 export interface StreamsGroupDescribeRequest {
   groupIds: string[]
   includeAuthorizedOperations: boolean
+  includeTopologyDescription: boolean
   unknownTaggedFields: UnknownTaggedField[] | null
 }
 
@@ -22,29 +27,37 @@ export function streamsGroupDescribeRequest(
   return {
     groupIds: init.groupIds ?? [],
     includeAuthorizedOperations: init.includeAuthorizedOperations ?? false,
+    includeTopologyDescription: init.includeTopologyDescription ?? false,
     unknownTaggedFields: init.unknownTaggedFields ?? null,
   }
 }
 
 function decodeStreamsGroupDescribeRequest(
   reader: Reader,
-  _version: number,
+  version: number,
 ): StreamsGroupDescribeRequest {
   const groupIdsCount = reader.compactArray(1)
   const groupIds = readCompactStrings(reader, groupIdsCount)
   const includeAuthorizedOperations = reader.bool()
+  const includeTopologyDescription: boolean = version >= 1 ? reader.bool() : false
   const unknownTaggedFields = reader.unknownTags()
-  return { groupIds, includeAuthorizedOperations, unknownTaggedFields }
+  return { groupIds, includeAuthorizedOperations, includeTopologyDescription, unknownTaggedFields }
 }
 
 function encodeStreamsGroupDescribeRequest(
   writer: Writer,
   message: StreamsGroupDescribeRequest,
-  _version: number,
+  version: number,
 ): void {
   writer.compactArray(message.groupIds.length)
   writeCompactStrings(writer, message.groupIds)
   writer.bool(message.includeAuthorizedOperations)
+  if (version >= 1) {
+    writer.bool(message.includeTopologyDescription)
+  } else {
+    if (message.includeTopologyDescription !== false)
+      throwFieldAbsent('StreamsGroupDescribeRequest', 'includeTopologyDescription', version)
+  }
   writer.onlyUnknownTags(message.unknownTaggedFields)
 }
 export interface StreamsGroupDescribeResponse {
@@ -63,6 +76,37 @@ export interface StreamsGroupDescribeResponseGroup {
   topology: StreamsGroupDescribeResponseGroupTopology | null
   members: StreamsGroupDescribeResponseGroupMember[]
   authorizedOperations: number
+  topologyDescription: StreamsGroupDescribeResponseTopologyDescription | null
+  topologyDescriptionStatus: number
+  assignorName: string | null
+  unknownTaggedFields: UnknownTaggedField[] | null
+}
+
+export interface StreamsGroupDescribeResponseTopologyDescription {
+  subtopologies: StreamsGroupDescribeResponseTopologyDescriptionSubtopology[]
+  globalStores: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore[]
+  unknownTaggedFields: UnknownTaggedField[] | null
+}
+
+export interface StreamsGroupDescribeResponseTopologyDescriptionGlobalStore {
+  source: StreamsGroupDescribeResponseTopologyDescriptionNode
+  processor: StreamsGroupDescribeResponseTopologyDescriptionNode
+  unknownTaggedFields: UnknownTaggedField[] | null
+}
+
+export interface StreamsGroupDescribeResponseTopologyDescriptionSubtopology {
+  subtopologyId: string
+  nodes: StreamsGroupDescribeResponseTopologyDescriptionNode[]
+  unknownTaggedFields: UnknownTaggedField[] | null
+}
+
+export interface StreamsGroupDescribeResponseTopologyDescriptionNode {
+  name: string
+  nodeType: number
+  sourceTopics: string[]
+  sinkTopic: string | null
+  stores: string[]
+  successors: string[]
   unknownTaggedFields: UnknownTaggedField[] | null
 }
 
@@ -163,6 +207,53 @@ export function streamsGroupDescribeResponseGroup(
     topology: init.topology ?? null,
     members: init.members ?? [],
     authorizedOperations: init.authorizedOperations ?? -2147483648,
+    topologyDescription: init.topologyDescription ?? null,
+    topologyDescriptionStatus: init.topologyDescriptionStatus ?? 0,
+    assignorName: init.assignorName ?? null,
+    unknownTaggedFields: init.unknownTaggedFields ?? null,
+  }
+}
+
+export function streamsGroupDescribeResponseTopologyDescription(
+  init: Partial<StreamsGroupDescribeResponseTopologyDescription> = {},
+): StreamsGroupDescribeResponseTopologyDescription {
+  return {
+    subtopologies: init.subtopologies ?? [],
+    globalStores: init.globalStores ?? [],
+    unknownTaggedFields: init.unknownTaggedFields ?? null,
+  }
+}
+
+export function streamsGroupDescribeResponseTopologyDescriptionGlobalStore(
+  init: Partial<StreamsGroupDescribeResponseTopologyDescriptionGlobalStore> = {},
+): StreamsGroupDescribeResponseTopologyDescriptionGlobalStore {
+  return {
+    source: init.source ?? defaultStreamsGroupDescribeResponseTopologyDescriptionNode,
+    processor: init.processor ?? defaultStreamsGroupDescribeResponseTopologyDescriptionNode,
+    unknownTaggedFields: init.unknownTaggedFields ?? null,
+  }
+}
+
+export function streamsGroupDescribeResponseTopologyDescriptionSubtopology(
+  init: Partial<StreamsGroupDescribeResponseTopologyDescriptionSubtopology> = {},
+): StreamsGroupDescribeResponseTopologyDescriptionSubtopology {
+  return {
+    subtopologyId: init.subtopologyId ?? '',
+    nodes: init.nodes ?? [],
+    unknownTaggedFields: init.unknownTaggedFields ?? null,
+  }
+}
+
+export function streamsGroupDescribeResponseTopologyDescriptionNode(
+  init: Partial<StreamsGroupDescribeResponseTopologyDescriptionNode> = {},
+): StreamsGroupDescribeResponseTopologyDescriptionNode {
+  return {
+    name: init.name ?? '',
+    nodeType: init.nodeType ?? 0,
+    sourceTopics: init.sourceTopics ?? [],
+    sinkTopic: init.sinkTopic ?? null,
+    stores: init.stores ?? [],
+    successors: init.successors ?? [],
     unknownTaggedFields: init.unknownTaggedFields ?? null,
   }
 }
@@ -280,6 +371,24 @@ export function streamsGroupDescribeResponseKeyValue(
 const defaultStreamsGroupDescribeResponseAssignment: StreamsGroupDescribeResponseAssignment =
   Object.freeze(streamsGroupDescribeResponseAssignment())
 
+const defaultStreamsGroupDescribeResponseTopologyDescriptionNode: StreamsGroupDescribeResponseTopologyDescriptionNode =
+  Object.freeze(streamsGroupDescribeResponseTopologyDescriptionNode())
+
+function isDefaultStreamsGroupDescribeResponseTopologyDescriptionNode(
+  value: StreamsGroupDescribeResponseTopologyDescriptionNode,
+): boolean {
+  if (value === defaultStreamsGroupDescribeResponseTopologyDescriptionNode) return true
+  return !(
+    value.name !== '' ||
+    value.nodeType !== 0 ||
+    value.sourceTopics.length !== 0 ||
+    value.sinkTopic !== null ||
+    value.stores.length !== 0 ||
+    value.successors.length !== 0 ||
+    value.unknownTaggedFields !== null
+  )
+}
+
 function decodeStreamsGroupDescribeResponse(
   reader: Reader,
   version: number,
@@ -306,6 +415,14 @@ function decodeStreamsGroupDescribeResponseGroup(
   const membersCount = reader.compactArray(28)
   const members = decodeStreamsGroupDescribeResponseGroupMemberArray(reader, version, membersCount)
   const authorizedOperations = reader.int32()
+  const topologyDescription: StreamsGroupDescribeResponseTopologyDescription | null =
+    version >= 1
+      ? reader.int8() < 0
+        ? null
+        : decodeStreamsGroupDescribeResponseTopologyDescription(reader, version)
+      : null
+  const topologyDescriptionStatus: number = version >= 1 ? reader.int8() : 0
+  const assignorName: string | null = version >= 1 ? reader.compactNullableString() : null
   const unknownTaggedFields = reader.unknownTags()
   return {
     errorCode,
@@ -317,6 +434,9 @@ function decodeStreamsGroupDescribeResponseGroup(
     topology,
     members,
     authorizedOperations,
+    topologyDescription,
+    topologyDescriptionStatus,
+    assignorName,
     unknownTaggedFields,
   }
 }
@@ -330,6 +450,110 @@ function decodeStreamsGroupDescribeResponseGroupArray(
   const items = new Array<StreamsGroupDescribeResponseGroup>(count)
   for (let index = 0; index < count; index++)
     items[index] = decodeStreamsGroupDescribeResponseGroup(reader, version)
+  return items
+}
+
+function decodeStreamsGroupDescribeResponseTopologyDescription(
+  reader: Reader,
+  version: number,
+): StreamsGroupDescribeResponseTopologyDescription {
+  const subtopologiesCount = version >= 1 ? reader.compactArray(1) : 0
+  const subtopologies = decodeStreamsGroupDescribeResponseTopologyDescriptionSubtopologyArray(
+    reader,
+    version,
+    subtopologiesCount,
+  )
+  const globalStoresCount = version >= 1 ? reader.compactArray(1) : 0
+  const globalStores = decodeStreamsGroupDescribeResponseTopologyDescriptionGlobalStoreArray(
+    reader,
+    version,
+    globalStoresCount,
+  )
+  const unknownTaggedFields = reader.unknownTags()
+  return { subtopologies, globalStores, unknownTaggedFields }
+}
+
+function decodeStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(
+  reader: Reader,
+  version: number,
+): StreamsGroupDescribeResponseTopologyDescriptionGlobalStore {
+  const source: StreamsGroupDescribeResponseTopologyDescriptionNode =
+    version >= 1
+      ? decodeStreamsGroupDescribeResponseTopologyDescriptionNode(reader, version)
+      : defaultStreamsGroupDescribeResponseTopologyDescriptionNode
+  const processor: StreamsGroupDescribeResponseTopologyDescriptionNode =
+    version >= 1
+      ? decodeStreamsGroupDescribeResponseTopologyDescriptionNode(reader, version)
+      : defaultStreamsGroupDescribeResponseTopologyDescriptionNode
+  const unknownTaggedFields = reader.unknownTags()
+  return { source, processor, unknownTaggedFields }
+}
+
+function decodeStreamsGroupDescribeResponseTopologyDescriptionGlobalStoreArray(
+  reader: Reader,
+  version: number,
+  count: number,
+): StreamsGroupDescribeResponseTopologyDescriptionGlobalStore[] {
+  reader.structs(count)
+  const items = new Array<StreamsGroupDescribeResponseTopologyDescriptionGlobalStore>(count)
+  for (let index = 0; index < count; index++)
+    items[index] = decodeStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(reader, version)
+  return items
+}
+
+function decodeStreamsGroupDescribeResponseTopologyDescriptionSubtopology(
+  reader: Reader,
+  version: number,
+): StreamsGroupDescribeResponseTopologyDescriptionSubtopology {
+  const subtopologyId: string = version >= 1 ? reader.compactString() : ''
+  const nodesCount = version >= 1 ? reader.compactArray(1) : 0
+  const nodes = decodeStreamsGroupDescribeResponseTopologyDescriptionNodeArray(
+    reader,
+    version,
+    nodesCount,
+  )
+  const unknownTaggedFields = reader.unknownTags()
+  return { subtopologyId, nodes, unknownTaggedFields }
+}
+
+function decodeStreamsGroupDescribeResponseTopologyDescriptionSubtopologyArray(
+  reader: Reader,
+  version: number,
+  count: number,
+): StreamsGroupDescribeResponseTopologyDescriptionSubtopology[] {
+  reader.structs(count)
+  const items = new Array<StreamsGroupDescribeResponseTopologyDescriptionSubtopology>(count)
+  for (let index = 0; index < count; index++)
+    items[index] = decodeStreamsGroupDescribeResponseTopologyDescriptionSubtopology(reader, version)
+  return items
+}
+
+function decodeStreamsGroupDescribeResponseTopologyDescriptionNode(
+  reader: Reader,
+  version: number,
+): StreamsGroupDescribeResponseTopologyDescriptionNode {
+  const name: string = version >= 1 ? reader.compactString() : ''
+  const nodeType: number = version >= 1 ? reader.int8() : 0
+  const sourceTopicsCount = version >= 1 ? reader.compactArray(1) : 0
+  const sourceTopics = readCompactStrings(reader, sourceTopicsCount)
+  const sinkTopic: string | null = version >= 1 ? reader.compactNullableString() : null
+  const storesCount = version >= 1 ? reader.compactArray(1) : 0
+  const stores = readCompactStrings(reader, storesCount)
+  const successorsCount = version >= 1 ? reader.compactArray(1) : 0
+  const successors = readCompactStrings(reader, successorsCount)
+  const unknownTaggedFields = reader.unknownTags()
+  return { name, nodeType, sourceTopics, sinkTopic, stores, successors, unknownTaggedFields }
+}
+
+function decodeStreamsGroupDescribeResponseTopologyDescriptionNodeArray(
+  reader: Reader,
+  version: number,
+  count: number,
+): StreamsGroupDescribeResponseTopologyDescriptionNode[] {
+  reader.structs(count)
+  const items = new Array<StreamsGroupDescribeResponseTopologyDescriptionNode>(count)
+  for (let index = 0; index < count; index++)
+    items[index] = decodeStreamsGroupDescribeResponseTopologyDescriptionNode(reader, version)
   return items
 }
 
@@ -626,6 +850,29 @@ function encodeStreamsGroupDescribeResponseGroup(
   writer.compactArray(message.members.length)
   encodeStreamsGroupDescribeResponseGroupMemberArray(writer, message.members, version)
   writer.int32(message.authorizedOperations)
+  if (version >= 1) {
+    if (message.topologyDescription === null) writer.int8(-1)
+    else {
+      writer.int8(1)
+      encodeStreamsGroupDescribeResponseTopologyDescription(
+        writer,
+        message.topologyDescription,
+        version,
+      )
+    }
+  } else {
+    if (message.topologyDescription !== null)
+      throwFieldAbsent('StreamsGroupDescribeResponseGroup', 'topologyDescription', version)
+  }
+  if (version >= 1) {
+    writer.int8(message.topologyDescriptionStatus)
+  } else {
+    if (message.topologyDescriptionStatus !== 0)
+      throwFieldAbsent('StreamsGroupDescribeResponseGroup', 'topologyDescriptionStatus', version)
+  }
+  if (version >= 1) {
+    writer.compactNullableString(message.assignorName)
+  }
   writer.onlyUnknownTags(message.unknownTaggedFields)
 }
 
@@ -636,6 +883,171 @@ function encodeStreamsGroupDescribeResponseGroupArray(
 ): void {
   for (let index = 0; index < items.length; index++)
     encodeStreamsGroupDescribeResponseGroup(writer, items[index]!, version)
+}
+
+function encodeStreamsGroupDescribeResponseTopologyDescription(
+  writer: Writer,
+  message: StreamsGroupDescribeResponseTopologyDescription,
+  version: number,
+): void {
+  if (version >= 1) {
+    writer.compactArray(message.subtopologies.length)
+    encodeStreamsGroupDescribeResponseTopologyDescriptionSubtopologyArray(
+      writer,
+      message.subtopologies,
+      version,
+    )
+  } else {
+    if (message.subtopologies.length !== 0)
+      throwFieldAbsent('StreamsGroupDescribeResponseTopologyDescription', 'subtopologies', version)
+  }
+  if (version >= 1) {
+    writer.compactArray(message.globalStores.length)
+    encodeStreamsGroupDescribeResponseTopologyDescriptionGlobalStoreArray(
+      writer,
+      message.globalStores,
+      version,
+    )
+  } else {
+    if (message.globalStores.length !== 0)
+      throwFieldAbsent('StreamsGroupDescribeResponseTopologyDescription', 'globalStores', version)
+  }
+  writer.onlyUnknownTags(message.unknownTaggedFields)
+}
+
+function encodeStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(
+  writer: Writer,
+  message: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore,
+  version: number,
+): void {
+  if (version >= 1) {
+    encodeStreamsGroupDescribeResponseTopologyDescriptionNode(writer, message.source, version)
+  } else {
+    if (!isDefaultStreamsGroupDescribeResponseTopologyDescriptionNode(message.source))
+      throwFieldAbsent(
+        'StreamsGroupDescribeResponseTopologyDescriptionGlobalStore',
+        'source',
+        version,
+      )
+  }
+  if (version >= 1) {
+    encodeStreamsGroupDescribeResponseTopologyDescriptionNode(writer, message.processor, version)
+  } else {
+    if (!isDefaultStreamsGroupDescribeResponseTopologyDescriptionNode(message.processor))
+      throwFieldAbsent(
+        'StreamsGroupDescribeResponseTopologyDescriptionGlobalStore',
+        'processor',
+        version,
+      )
+  }
+  writer.onlyUnknownTags(message.unknownTaggedFields)
+}
+
+function encodeStreamsGroupDescribeResponseTopologyDescriptionGlobalStoreArray(
+  writer: Writer,
+  items: readonly StreamsGroupDescribeResponseTopologyDescriptionGlobalStore[],
+  version: number,
+): void {
+  for (let index = 0; index < items.length; index++)
+    encodeStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(writer, items[index]!, version)
+}
+
+function encodeStreamsGroupDescribeResponseTopologyDescriptionSubtopology(
+  writer: Writer,
+  message: StreamsGroupDescribeResponseTopologyDescriptionSubtopology,
+  version: number,
+): void {
+  if (version >= 1) {
+    writer.compactString(message.subtopologyId)
+  } else {
+    if (message.subtopologyId !== '')
+      throwFieldAbsent(
+        'StreamsGroupDescribeResponseTopologyDescriptionSubtopology',
+        'subtopologyId',
+        version,
+      )
+  }
+  if (version >= 1) {
+    writer.compactArray(message.nodes.length)
+    encodeStreamsGroupDescribeResponseTopologyDescriptionNodeArray(writer, message.nodes, version)
+  } else {
+    if (message.nodes.length !== 0)
+      throwFieldAbsent(
+        'StreamsGroupDescribeResponseTopologyDescriptionSubtopology',
+        'nodes',
+        version,
+      )
+  }
+  writer.onlyUnknownTags(message.unknownTaggedFields)
+}
+
+function encodeStreamsGroupDescribeResponseTopologyDescriptionSubtopologyArray(
+  writer: Writer,
+  items: readonly StreamsGroupDescribeResponseTopologyDescriptionSubtopology[],
+  version: number,
+): void {
+  for (let index = 0; index < items.length; index++)
+    encodeStreamsGroupDescribeResponseTopologyDescriptionSubtopology(writer, items[index]!, version)
+}
+
+function encodeStreamsGroupDescribeResponseTopologyDescriptionNode(
+  writer: Writer,
+  message: StreamsGroupDescribeResponseTopologyDescriptionNode,
+  version: number,
+): void {
+  if (version >= 1) {
+    writer.compactString(message.name)
+  } else {
+    if (message.name !== '')
+      throwFieldAbsent('StreamsGroupDescribeResponseTopologyDescriptionNode', 'name', version)
+  }
+  if (version >= 1) {
+    writer.int8(message.nodeType)
+  } else {
+    if (message.nodeType !== 0)
+      throwFieldAbsent('StreamsGroupDescribeResponseTopologyDescriptionNode', 'nodeType', version)
+  }
+  if (version >= 1) {
+    writer.compactArray(message.sourceTopics.length)
+    writeCompactStrings(writer, message.sourceTopics)
+  } else {
+    if (message.sourceTopics.length !== 0)
+      throwFieldAbsent(
+        'StreamsGroupDescribeResponseTopologyDescriptionNode',
+        'sourceTopics',
+        version,
+      )
+  }
+  if (version >= 1) {
+    writer.compactNullableString(message.sinkTopic)
+  } else {
+    if (message.sinkTopic !== null)
+      throwFieldAbsent('StreamsGroupDescribeResponseTopologyDescriptionNode', 'sinkTopic', version)
+  }
+  if (version >= 1) {
+    writer.compactArray(message.stores.length)
+    writeCompactStrings(writer, message.stores)
+  } else {
+    if (message.stores.length !== 0)
+      throwFieldAbsent('StreamsGroupDescribeResponseTopologyDescriptionNode', 'stores', version)
+  }
+  if (version >= 1) {
+    writer.compactArray(message.successors.length)
+    writeCompactStrings(writer, message.successors)
+  } else {
+    if (message.successors.length !== 0)
+      throwFieldAbsent('StreamsGroupDescribeResponseTopologyDescriptionNode', 'successors', version)
+  }
+  writer.onlyUnknownTags(message.unknownTaggedFields)
+}
+
+function encodeStreamsGroupDescribeResponseTopologyDescriptionNodeArray(
+  writer: Writer,
+  items: readonly StreamsGroupDescribeResponseTopologyDescriptionNode[],
+  version: number,
+): void {
+  for (let index = 0; index < items.length; index++)
+    encodeStreamsGroupDescribeResponseTopologyDescriptionNode(writer, items[index]!, version)
 }
 
 function encodeStreamsGroupDescribeResponseGroupMember(
@@ -833,32 +1245,32 @@ export const streamsGroupDescribeApi: Api<
   key: 89,
   name: 'StreamsGroupDescribe',
   versionMin: 0,
-  versionMax: 0,
-  versionMaxStable: 0,
+  versionMax: 1,
+  versionMaxStable: 1,
   flexibleSince: 0,
   listeners: ['broker'],
   requestHasViews: false,
   request: {
     decode(reader, version) {
-      if (!(version >= 0 && version <= 0))
-        throwVersionUndecodable('StreamsGroupDescribeRequest', version, '0')
+      if (!(version >= 0 && version <= 1))
+        throwVersionUndecodable('StreamsGroupDescribeRequest', version, '0-1')
       return decodeStreamsGroupDescribeRequest(reader, version)
     },
     encode(writer, message, version) {
-      if (!(version >= 0 && version <= 0))
-        throwVersionUnencodable('StreamsGroupDescribeRequest', version, '0')
+      if (!(version >= 0 && version <= 1))
+        throwVersionUnencodable('StreamsGroupDescribeRequest', version, '0-1')
       encodeStreamsGroupDescribeRequest(writer, message, version)
     },
   },
   response: {
     decode(reader, version) {
-      if (!(version >= 0 && version <= 0))
-        throwVersionUndecodable('StreamsGroupDescribeResponse', version, '0')
+      if (!(version >= 0 && version <= 1))
+        throwVersionUndecodable('StreamsGroupDescribeResponse', version, '0-1')
       return decodeStreamsGroupDescribeResponse(reader, version)
     },
     encode(writer, message, version) {
-      if (!(version >= 0 && version <= 0))
-        throwVersionUnencodable('StreamsGroupDescribeResponse', version, '0')
+      if (!(version >= 0 && version <= 1))
+        throwVersionUnencodable('StreamsGroupDescribeResponse', version, '0-1')
       encodeStreamsGroupDescribeResponse(writer, message, version)
     },
   },

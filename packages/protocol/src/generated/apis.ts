@@ -88,6 +88,8 @@ import { streamsGroupDescribeApi } from './089-streams-group-describe.ts'
 import { describeShareGroupOffsetsApi } from './090-describe-share-group-offsets.ts'
 import { alterShareGroupOffsetsApi } from './091-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsetsApi } from './092-delete-share-group-offsets.ts'
+import { streamsGroupTopologyDescriptionUpdateApi } from './093-streams-group-topology-description-update.ts'
+import { unregisterControllerApi } from './094-unregister-controller.ts'
 
 export const apis: readonly AnyApi[] = [
   produceApi,
@@ -179,6 +181,8 @@ export const apis: readonly AnyApi[] = [
   describeShareGroupOffsetsApi,
   alterShareGroupOffsetsApi,
   deleteShareGroupOffsetsApi,
+  streamsGroupTopologyDescriptionUpdateApi,
+  unregisterControllerApi,
 ]
 
 export const apisByKey: readonly (AnyApi | undefined)[] = [
@@ -275,4 +279,6 @@ export const apisByKey: readonly (AnyApi | undefined)[] = [
   describeShareGroupOffsetsApi,
   alterShareGroupOffsetsApi,
   deleteShareGroupOffsetsApi,
+  streamsGroupTopologyDescriptionUpdateApi,
+  unregisterControllerApi,
 ]

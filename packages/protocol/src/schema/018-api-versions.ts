@@ -8,7 +8,7 @@ import type { ApiSchema } from '../dsl/index.ts'
 export const apiVersions: ApiSchema = defineApi({
   key: 18,
   name: 'ApiVersions',
-  versions: '0-4',
+  versions: '0-5',
   flexible: '3+',
   responseHeaderPlain: true,
   listeners: ['broker', 'controller'],
@@ -23,11 +23,25 @@ export const apiVersions: ApiSchema = defineApi({
       since: 3,
       ignorable: true,
     }),
+    clusterId: string({
+      about: 'Id of the cluster that the client means to reach; null when unknown (KIP-1242).',
+      since: 5,
+      nullable: '5+',
+      default: null,
+      ignorable: true,
+    }),
+    nodeId: int32({
+      about:
+        'Id of the node that the client means to reach; -1 when unknown. Set together with clusterId.',
+      since: 5,
+      default: -1,
+      ignorable: true,
+    }),
   },
   response: {
     errorCode: int16({
       about:
-        'UNSUPPORTED_VERSION (the response is then in version 0), or INVALID_REQUEST for an invalid software name.',
+        'UNSUPPORTED_VERSION (the response is then in version 0), INVALID_REQUEST for an invalid software name or only one id, or REBOOTSTRAP_REQUIRED if the ids are those of another broker.',
     }),
     apiKeys: structs(
       { about: 'Every API that this listener serves.' },

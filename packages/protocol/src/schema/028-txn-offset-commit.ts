@@ -1,11 +1,11 @@
-import { defineApi, int16, int32, int64, int64Wide, string, structs } from '../dsl/index.ts'
+import { defineApi, int16, int32, int64, int64Wide, string, structs, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
 /** Commits a group's offsets as part of a transaction. They take effect when the transaction commits. */
 export const txnOffsetCommit: ApiSchema = defineApi({
   key: 28,
   name: 'TxnOffsetCommit',
-  versions: '0-5',
+  versions: '0-6',
   flexible: '3+',
   listeners: ['broker'],
   request: {
@@ -13,7 +13,7 @@ export const txnOffsetCommit: ApiSchema = defineApi({
     groupId: string({ about: 'Id of the group.' }),
     producerId: int64({ about: 'Producer id of the transaction.' }),
     producerEpoch: int16({ about: 'Producer epoch of the transaction.' }),
-    generationId: int32({
+    generationIdOrMemberEpoch: int32({
       about: 'Generation or member epoch of the consumer; -1 skips the check (KIP-447).',
       since: 3,
       default: -1,
@@ -29,7 +29,8 @@ export const txnOffsetCommit: ApiSchema = defineApi({
     topics: structs(
       { about: 'Offsets to store, by topic.' },
       {
-        name: string({ about: 'Name of the topic.' }),
+        name: string({ about: 'Name of the topic.', until: 5, ignorable: true }),
+        topicId: uuid({ about: 'Id of the topic (KIP-1319).', since: 6, ignorable: true }),
         partitions: structs(
           { about: 'Offsets to store, by partition.' },
           {
@@ -59,7 +60,8 @@ export const txnOffsetCommit: ApiSchema = defineApi({
     topics: structs(
       { about: 'Results by topic.' },
       {
-        name: string({ about: 'Name of the topic.' }),
+        name: string({ about: 'Name of the topic.', until: 5, ignorable: true }),
+        topicId: uuid({ about: 'Id of the topic (KIP-1319).', since: 6, ignorable: true }),
         partitions: structs(
           { about: 'Results by partition.' },
           {

@@ -5,7 +5,7 @@ import type { ApiSchema } from '../dsl/index.ts'
 export const deleteGroups: ApiSchema = defineApi({
   key: 42,
   name: 'DeleteGroups',
-  versions: '0-2',
+  versions: '0-3',
   flexible: '2+',
   listeners: ['broker'],
   request: {
@@ -22,6 +22,13 @@ export const deleteGroups: ApiSchema = defineApi({
         errorCode: int16({
           about:
             'NON_EMPTY_GROUP if the group has members, GROUP_ID_NOT_FOUND if it does not exist.',
+        }),
+        errorMessage: string({
+          about: 'Description of the error; null if there is no error or no description.',
+          since: 3,
+          nullable: '3+',
+          default: null,
+          ignorable: true,
         }),
       },
     ),

@@ -5,6 +5,7 @@ import {
   int16,
   int32,
   int64,
+  int64Wide,
   int8,
   shape,
   string,
@@ -49,7 +50,7 @@ const requestTaskOffset = shape('TaskOffset', {
 const responseStatus = shape('Status', {
   statusCode: int8({
     about:
-      '0 stale topology, 1 missing source topics, 2 incorrectly partitioned topics, 3 missing internal topics, 4 application shutdown, 5 assignment delayed.',
+      '0 stale topology, 1 missing source topics, 2 incorrectly partitioned topics, 3 missing internal topics, 4 application shutdown, 5 assignment delayed, 6 missing client tags.',
   }),
   statusDetail: string({ about: 'Human-readable description of the status.' }),
 })
@@ -73,7 +74,7 @@ const responseTopicPartition = shape('TopicPartition', {
 export const streamsGroupHeartbeat: ApiSchema = defineApi({
   key: 88,
   name: 'StreamsGroupHeartbeat',
-  versions: '0',
+  versions: '0-1',
   flexible: '0+',
   listeners: ['broker'],
   request: {
@@ -212,11 +213,18 @@ export const streamsGroupHeartbeat: ApiSchema = defineApi({
     memberId: string({ about: 'Id of the member.' }),
     memberEpoch: int32({ about: "The member's new epoch." }),
     heartbeatIntervalMs: int32({ about: 'Interval at which the member should send heartbeats.' }),
-    acceptableRecoveryLag: int32({
-      about: "Maximum lag at which a task's state still counts as caught up.",
+    acceptableRecoveryLagLegacy: int32({
+      about: 'The 32-bit field that acceptableRecoveryLag replaces in version 1.',
+      until: 0,
     }),
     taskOffsetIntervalMs: int32({
       about: 'Interval at which the member should report its task offsets.',
+    }),
+    acceptableRecoveryLag: int64Wide({
+      about: "Maximum lag at which a task's state still counts as caught up.",
+      since: 1,
+      default: -1n,
+      ignorable: true,
     }),
     status: structs(
       { about: 'Problems that currently affect the group; null when unchanged.', nullable: '0+' },
@@ -246,6 +254,10 @@ export const streamsGroupHeartbeat: ApiSchema = defineApi({
       },
       responseTaskIds,
     ),
+    topologyDescriptionRequired: bool({
+      about: 'Whether the member should send a description of its topology (KIP-1331).',
+      since: 1,
+    }),
     endpointInformationEpoch: int32({ about: 'Epoch of partitionsByUserEndpoint.' }),
     partitionsByUserEndpoint: structs(
       {

@@ -5,6 +5,7 @@ import {
   int16,
   int32,
   int64,
+  int8,
   shape,
   string,
   struct,
@@ -12,6 +13,7 @@ import {
   uint16,
 } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
+import { defineTopologyDescription } from './topology-description.ts'
 
 const keyValue = shape('KeyValue', {
   key: string({ about: 'Name.' }),
@@ -55,13 +57,17 @@ const assignment = shape('Assignment', {
 export const streamsGroupDescribe: ApiSchema = defineApi({
   key: 89,
   name: 'StreamsGroupDescribe',
-  versions: '0',
+  versions: '0-1',
   flexible: '0+',
   listeners: ['broker'],
   request: {
     groupIds: array('string', { about: 'Ids of the groups.' }),
     includeAuthorizedOperations: bool({
       about: "Whether to return the principal's authorized operations on each group.",
+    }),
+    includeTopologyDescription: bool({
+      about: "Whether to return each group's topology description (KIP-1331).",
+      since: 1,
     }),
   },
   response: {
@@ -167,6 +173,26 @@ export const streamsGroupDescribe: ApiSchema = defineApi({
           about:
             'Authorized operations as a bit field indexed by ACL operation code; the minimum int32 if not requested.',
           default: -2147483648,
+        }),
+        topologyDescription: struct(
+          {
+            about: 'The processor graph; null unless topologyDescriptionStatus is 3.',
+            since: 1,
+            nullable: '1+',
+            default: null,
+          },
+          defineTopologyDescription(1),
+        ),
+        topologyDescriptionStatus: int8({
+          about: '0 not requested, 1 not stored, 2 error, 3 available.',
+          since: 1,
+        }),
+        assignorName: string({
+          about: "Name of the group's task assignor; null when unknown (KIP-1357).",
+          since: 1,
+          nullable: '1+',
+          default: null,
+          ignorable: true,
         }),
       },
     ),

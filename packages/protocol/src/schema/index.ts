@@ -89,6 +89,8 @@ import { streamsGroupDescribe } from './089-streams-group-describe.ts'
 import { describeShareGroupOffsets } from './090-describe-share-group-offsets.ts'
 import { alterShareGroupOffsets } from './091-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsets } from './092-delete-share-group-offsets.ts'
+import { streamsGroupTopologyDescriptionUpdate } from './093-streams-group-topology-description-update.ts'
+import { unregisterController } from './094-unregister-controller.ts'
 import { requestHeader, responseHeader } from './headers.ts'
 import { consumerProtocolAssignment } from './records/clients/consumer-protocol-assignment.ts'
 import { consumerProtocolSubscription } from './records/clients/consumer-protocol-subscription.ts'
@@ -168,6 +170,7 @@ import { removeUserScramCredentialRecord } from './records/metadata/remove-user-
 import { topicRecord } from './records/metadata/topic-record.ts'
 import { unfenceBrokerRecord } from './records/metadata/unfence-broker-record.ts'
 import { unregisterBrokerRecord } from './records/metadata/unregister-broker-record.ts'
+import { unregisterControllerRecord } from './records/metadata/unregister-controller-record.ts'
 import { userScramCredentialRecord } from './records/metadata/user-scram-credential-record.ts'
 import { zkMigrationStateRecord } from './records/metadata/zk-migration-state-record.ts'
 import { quorumStateData } from './records/raft/quorum-state-data.ts'
@@ -179,6 +182,7 @@ import { shareSnapshotKey } from './records/share/share-snapshot-key.ts'
 import { shareSnapshotValue } from './records/share/share-snapshot-value.ts'
 import { shareUpdateKey } from './records/share/share-update-key.ts'
 import { shareUpdateValue } from './records/share/share-update-value.ts'
+import { abortedTxn } from './records/storage/aborted-txn.ts'
 import { producerSnapshot } from './records/storage/producer-snapshot.ts'
 import { transactionLogKey } from './records/transaction/transaction-log-key.ts'
 import { transactionLogValue } from './records/transaction/transaction-log-value.ts'
@@ -274,6 +278,8 @@ export const apiSchemas: readonly ApiSchema[] = [
   describeShareGroupOffsets,
   alterShareGroupOffsets,
   deleteShareGroupOffsets,
+  streamsGroupTopologyDescriptionUpdate,
+  unregisterController,
 ]
 
 /** The headers of requests and responses. */
@@ -359,6 +365,7 @@ export const storedSchemas: readonly StoredSchema[] = [
   topicRecord,
   unfenceBrokerRecord,
   unregisterBrokerRecord,
+  unregisterControllerRecord,
   userScramCredentialRecord,
   zkMigrationStateRecord,
   quorumStateData,
@@ -370,6 +377,7 @@ export const storedSchemas: readonly StoredSchema[] = [
   shareSnapshotValue,
   shareUpdateKey,
   shareUpdateValue,
+  abortedTxn,
   producerSnapshot,
   transactionLogKey,
   transactionLogValue,

@@ -70,8 +70,8 @@ describe('the generated files', () => {
 
   test("match the schemas' keys, versions, listeners and headers", () => {
     expect(protocol.apis.map(({ key }) => key)).toEqual(apiSchemas.map(({ key }) => key))
-    expect(protocol.apis).toHaveLength(89)
-    expect(storedSchemas).toHaveLength(92)
+    expect(protocol.apis).toHaveLength(91)
+    expect(storedSchemas).toHaveLength(94)
     for (const schema of apiSchemas) {
       const api = protocol.apisByKey[schema.key]!
       expect(api).toMatchObject({
@@ -95,7 +95,7 @@ describe('the generated files', () => {
   })
 
   test('have no API for the keys that Kafka 4 removed', () => {
-    for (const key of [4, 5, 6, 7, 93]) expect(protocol.apisByKey[key]).toBeUndefined()
+    for (const key of [4, 5, 6, 7, 95]) expect(protocol.apisByKey[key]).toBeUndefined()
   })
 })
 

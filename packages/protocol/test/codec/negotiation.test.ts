@@ -52,12 +52,12 @@ describe('negotiation', () => {
   })
 
   test('responds to an unsupported ApiVersions version with UNSUPPORTED_VERSION and the supported range', () => {
-    for (const version of [5, 99, 32_767, -1, -32_768]) {
+    for (const version of [6, 99, 32_767, -1, -32_768]) {
       const decision = negotiate(frameOf(18, version, version < 0 ? 1 : 2), served)
       expect(decision).toMatchObject({
         kind: 'answer',
         header: { correlationId: 9 },
-        response: { errorCode: 35, apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 4 }] },
+        response: { errorCode: 35, apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 5 }] },
       })
     }
   })

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { ErrorCode, errorMeaning, errorName } from '../../src/index.ts'
 
-test('the codes run from -1 to 133 without a gap, each with its own name and description', () => {
+test('the codes run from -1 to 136 without a gap, each with its own name and description', () => {
   const codes = Object.values(ErrorCode)
-  expect(codes).toEqual(Array.from({ length: 135 }, (_, index) => index - 1))
+  expect(codes).toEqual(Array.from({ length: 138 }, (_, index) => index - 1))
   for (const [name, code] of Object.entries(ErrorCode)) expect(errorName(code)).toBe(name)
   const meanings = codes.map((code) => errorMeaning(code).meaning)
   expect(new Set(meanings).size).toBe(codes.length)

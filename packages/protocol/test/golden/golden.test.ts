@@ -5,7 +5,7 @@ import { storedSchemas } from '../../src/schema/index.ts'
 import { goldenVectors } from '../support/corpus.ts'
 import { newOutcome, verifyFile } from '../support/vectors.ts'
 
-test('every golden vector of Apache Kafka 4.3.1 passes in both directions', () => {
+test('every golden vector of Apache Kafka 4.4.0 passes in both directions', () => {
   const outcome = newOutcome()
   for (const [path, text] of Object.entries(goldenVectors())) verifyFile(outcome, path, text)
   expect(outcome.failures).toEqual([])
@@ -39,7 +39,7 @@ test('the golden vectors cover every version of every API and every stored type'
 
 test('an unknown vector file or kind fails instead of passing silently', () => {
   const outcome = newOutcome()
-  verifyFile(outcome, 'rpc/93-Unknown-request.jsonl', '{"version":0,"json":{},"hex":""}\n')
+  verifyFile(outcome, 'rpc/95-Unknown-request.jsonl', '{"version":0,"json":{},"hex":""}\n')
   verifyFile(outcome, 'records/metadata/Unknown.jsonl', '{"version":0,"json":{},"hex":""}\n')
   verifyFile(outcome, 'others.jsonl', '{}\n')
   verifyFile(outcome, 'primitives.json', '{"unknown":[1]}')

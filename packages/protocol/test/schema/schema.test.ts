@@ -50,7 +50,7 @@ test('tags of a structure run from 0 without a gap, and only flexible versions h
 
 /** Optional directory outside the repository with Kafka's message definitions, as JSON without descriptions. */
 const reference = process.env['SAMSA_REFERENCE']
-const directory = reference === undefined ? '' : join(reference, 'protocol/schemas')
+const directory = reference === undefined ? '' : join(reference, 'protocol-4.4.0/schemas')
 const isThere = reference !== undefined && existsSync(directory)
 
 interface OfficialField {
@@ -90,7 +90,7 @@ function rangeText(range: VersionRange | null): string {
 }
 
 test("the schemas match Apache Kafka's", ({ skip }) => {
-  skip(!isThere, 'SAMSA_REFERENCE does not name a directory that contains protocol/schemas')
+  skip(!isThere, 'SAMSA_REFERENCE does not name a directory that contains protocol-4.4.0/schemas')
   const official = readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.json'))
     .map((path) => JSON.parse(readFileSync(join(directory, path), 'utf8')) as OfficialMessage)

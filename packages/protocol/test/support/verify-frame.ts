@@ -5,11 +5,11 @@ import {
   apiVersionsResponse,
   ErrorCode,
   exactReader,
-  isClientSoftwareLegal,
   negotiate,
   Reader,
   requestHeader,
   responseHeader,
+  validateApiVersionsRequest,
   Writer,
   exactWriter,
 } from '../../src/index.ts'
@@ -126,14 +126,10 @@ function responseTo(frame: Uint8Array): string | null {
       if (api.key !== apiVersionsApi.key) throw new Error(`${api.name} would be served`)
       const version = header.requestApiVersion
       const request = api.request.decode(reader, version) as ApiVersionsRequest
-      const { clientSoftwareName, clientSoftwareVersion } = request
-      if (
-        isClientSoftwareLegal(clientSoftwareName) &&
-        isClientSoftwareLegal(clientSoftwareVersion)
-      ) {
-        throw new Error('the request would be served')
-      }
-      const response = apiVersionsResponse({ errorCode: ErrorCode.INVALID_REQUEST })
+      const broker = { clusterId: 'this-cluster', nodeId: 1 }
+      const errorCode = validateApiVersionsRequest(request, version, broker)
+      if (errorCode === ErrorCode.NONE) throw new Error('the request would be served')
+      const response = apiVersionsResponse({ errorCode })
       return framed(header, response, version)
     }
   }

@@ -103,7 +103,8 @@ function framingOf(stored: StoredSchema, schema: AnyRecordSchema): Framing | nul
       decode: (bytes) => protocol.decodeFramed(table, bytes).message as object,
     }
   }
-  if (origin === 'storage') return producerSnapshotFraming(schema)
+  if (message.name === 'ProducerSnapshot') return producerSnapshotFraming(schema)
+  if (origin === 'storage') return versionedFraming(schema)
   if (origin === 'raft') return null
   if (origin === 'clients') {
     const versioned = [

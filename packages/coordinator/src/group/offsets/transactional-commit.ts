@@ -27,8 +27,9 @@ export function commitTransactionalOffsets(
     return { records: [], response: transactionalCommitErrorResponse(request, commitError) }
   }
   const records: CoordinatorRecord[] = []
-  const topics = request.topics.map(({ name, partitions }) => ({
+  const topics = request.topics.map(({ name, topicId, partitions }) => ({
     name,
+    topicId,
     partitions: partitions.map((partition) => {
       const { partitionIndex, committedMetadata } = partition
       if ((committedMetadata?.length ?? 0) > metadataCharactersMax) {
@@ -55,8 +56,9 @@ export function transactionalCommitErrorResponse(
   errorCode: number,
 ): TxnOffsetCommitResponse {
   return txnOffsetCommitResponse({
-    topics: request.topics.map(({ name, partitions }) => ({
+    topics: request.topics.map(({ name, topicId, partitions }) => ({
       name,
+      topicId,
       partitions: partitions.map(({ partitionIndex }) => ({
         partitionIndex,
         errorCode,
@@ -72,7 +74,7 @@ export function transactionalCommitErrorResponse(
  * the member ID, because producers before KIP-447 cannot send one.
  */
 function validateCommitter(shard: GroupShard, request: TxnOffsetCommitRequest): number {
-  const { groupId, memberId, groupInstanceId, generationId } = request
+  const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generationId } = request
   // Reject a missing producer ID or epoch, because no marker could ever end such a transaction. The request gets this
   // far only if transaction verification is disabled.
   if (request.producerId < 0) return ErrorCode.INVALID_PRODUCER_ID_MAPPING

@@ -47,6 +47,8 @@ import { unfenceBrokerRecordSchema } from './metadata/unfence-broker-record.ts'
 import type { UnfenceBrokerRecord } from './metadata/unfence-broker-record.ts'
 import { unregisterBrokerRecordSchema } from './metadata/unregister-broker-record.ts'
 import type { UnregisterBrokerRecord } from './metadata/unregister-broker-record.ts'
+import { unregisterControllerRecordSchema } from './metadata/unregister-controller-record.ts'
+import type { UnregisterControllerRecord } from './metadata/unregister-controller-record.ts'
 import { userScramCredentialRecordSchema } from './metadata/user-scram-credential-record.ts'
 import type { UserScramCredentialRecord } from './metadata/user-scram-credential-record.ts'
 import { zkMigrationStateRecordSchema } from './metadata/zk-migration-state-record.ts'
@@ -77,6 +79,7 @@ export const metadataSchemas: readonly AnyRecordSchema[] = [
   topicRecordSchema,
   unfenceBrokerRecordSchema,
   unregisterBrokerRecordSchema,
+  unregisterControllerRecordSchema,
   userScramCredentialRecordSchema,
   zkMigrationStateRecordSchema,
 ]
@@ -108,6 +111,7 @@ export const MetadataRecordType = {
   RemoveDelegationTokenRecord: 26,
   RegisterControllerRecord: 27,
   ClearElrRecord: 28,
+  UnregisterControllerRecord: 29,
 } as const
 
 export interface MetadataRecordMessages {
@@ -137,6 +141,7 @@ export interface MetadataRecordMessages {
   26: RemoveDelegationTokenRecord
   27: RegisterControllerRecord
   28: ClearElrRecord
+  29: UnregisterControllerRecord
 }
 
 export type MetadataRecord = {
@@ -177,4 +182,5 @@ export const metadataRecordSchemas: readonly (AnyRecordSchema | undefined)[] = [
   removeDelegationTokenRecordSchema,
   registerControllerRecordSchema,
   clearElrRecordSchema,
+  unregisterControllerRecordSchema,
 ]

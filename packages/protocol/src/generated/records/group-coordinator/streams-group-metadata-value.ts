@@ -9,6 +9,8 @@ export interface StreamsGroupMetadataValue {
   metadataHash: bigint
   validatedTopologyEpoch: number
   lastAssignmentConfigs: StreamsGroupMetadataValueLastAssignmentConfig[] | null
+  storedDescriptionTopologyEpoch: number
+  failedDescriptionTopologyEpoch: number
   unknownTaggedFields: UnknownTaggedField[] | null
 }
 
@@ -27,6 +29,8 @@ export function streamsGroupMetadataValue(
     validatedTopologyEpoch: init.validatedTopologyEpoch ?? -1,
     lastAssignmentConfigs:
       init.lastAssignmentConfigs === undefined ? [] : init.lastAssignmentConfigs,
+    storedDescriptionTopologyEpoch: init.storedDescriptionTopologyEpoch ?? -1,
+    failedDescriptionTopologyEpoch: init.failedDescriptionTopologyEpoch ?? -1,
     unknownTaggedFields: init.unknownTaggedFields ?? null,
   }
 }
@@ -53,6 +57,8 @@ function decodeStreamsGroupMetadataValue(
     metadataHash,
     validatedTopologyEpoch: -1,
     lastAssignmentConfigs: [],
+    storedDescriptionTopologyEpoch: -1,
+    failedDescriptionTopologyEpoch: -1,
     unknownTaggedFields: null,
   }
   const tags = reader.tagCount()
@@ -85,6 +91,14 @@ function decodeStreamsGroupMetadataValueTags(
               lastAssignmentConfigsCount,
             )
       message.lastAssignmentConfigs = lastAssignmentConfigs
+      reader.expectPosition(end, tag)
+    } else if (tag === 2) {
+      const storedDescriptionTopologyEpoch = reader.int32()
+      message.storedDescriptionTopologyEpoch = storedDescriptionTopologyEpoch
+      reader.expectPosition(end, tag)
+    } else if (tag === 3) {
+      const failedDescriptionTopologyEpoch = reader.int32()
+      message.failedDescriptionTopologyEpoch = failedDescriptionTopologyEpoch
       reader.expectPosition(end, tag)
     } else message.unknownTaggedFields = reader.unknownTag(message.unknownTaggedFields, tag, size)
   }
@@ -132,13 +146,24 @@ function encodeStreamsGroupMetadataValueTags(
   const validatedTopologyEpochSet = message.validatedTopologyEpoch !== -1
   const lastAssignmentConfigsSet =
     message.lastAssignmentConfigs === null || message.lastAssignmentConfigs.length !== 0
-  if (!(validatedTopologyEpochSet || lastAssignmentConfigsSet)) {
+  const storedDescriptionTopologyEpochSet = message.storedDescriptionTopologyEpoch !== -1
+  const failedDescriptionTopologyEpochSet = message.failedDescriptionTopologyEpoch !== -1
+  if (
+    !(
+      validatedTopologyEpochSet ||
+      lastAssignmentConfigsSet ||
+      storedDescriptionTopologyEpochSet ||
+      failedDescriptionTopologyEpochSet
+    )
+  ) {
     writer.onlyUnknownTags(unknown)
     return
   }
   let count = unknown === null ? 0 : unknown.length
   if (validatedTopologyEpochSet) count++
   if (lastAssignmentConfigsSet) count++
+  if (storedDescriptionTopologyEpochSet) count++
+  if (failedDescriptionTopologyEpochSet) count++
   writer.uvarint(count)
   let next = 0
   if (validatedTopologyEpochSet) {
@@ -159,6 +184,18 @@ function encodeStreamsGroupMetadataValueTags(
         version,
       )
     }
+    writer.endTag(mark)
+  }
+  if (storedDescriptionTopologyEpochSet) {
+    if (unknown !== null) next = writer.unknownTags(unknown, next, 2)
+    const mark = writer.beginTag(2)
+    writer.int32(message.storedDescriptionTopologyEpoch)
+    writer.endTag(mark)
+  }
+  if (failedDescriptionTopologyEpochSet) {
+    if (unknown !== null) next = writer.unknownTags(unknown, next, 3)
+    const mark = writer.beginTag(3)
+    writer.int32(message.failedDescriptionTopologyEpoch)
     writer.endTag(mark)
   }
   if (unknown !== null) writer.unknownTags(unknown, next, Number.POSITIVE_INFINITY)

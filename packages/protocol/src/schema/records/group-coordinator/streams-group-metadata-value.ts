@@ -34,5 +34,16 @@ export const streamsGroupMetadataValue: StoredSchema = defineRecord({
       },
       lastAssignmentConfig,
     ),
+    storedDescriptionTopologyEpoch: int32({
+      about:
+        'Topology epoch whose description is stored; -1 when none, -2 when uncertain (KIP-1331).',
+      tag: 2,
+      default: -1,
+    }),
+    failedDescriptionTopologyEpoch: int32({
+      about: 'Topology epoch whose description could not be stored; -1 when none.',
+      tag: 3,
+      default: -1,
+    }),
   },
 })
