@@ -1,6 +1,6 @@
 import { apiSchemas, headerSchemas, storedSchemas } from '@samsa/protocol/schema'
 import { apiFile, headersFile, storedFile } from './files.ts'
-import { apisTable, originFile } from './tables.ts'
+import { apiRowsTable, apisTable, originFile } from './tables.ts'
 import { camelCase, kebabCase } from './names.ts'
 
 /** Returns the unformatted text of every generated file, by its path below `src/generated`. */
@@ -21,6 +21,7 @@ export function generatedFiles(): ReadonlyMap<string, string> {
   for (const { path, schema } of stored) files.set(path, storedFile(schema))
   files.set('headers.ts', headersFile(headerSchemas))
   files.set('apis.ts', apisTable(apis))
+  files.set('api-rows.ts', apiRowsTable(apiSchemas))
   for (const origin of new Set(stored.map(({ schema }) => schema.origin))) {
     const ofOrigin = stored.filter(({ schema }) => schema.origin === origin)
     files.set(`records/${origin}.ts`, originFile(origin, ofOrigin))

@@ -1,4 +1,4 @@
-import type { RecordOrigin, StoredSchema } from '@samsa/protocol/schema'
+import type { ApiSchema, RecordOrigin, StoredSchema } from '@samsa/protocol/schema'
 import { camelCase, pascalCase } from './names.ts'
 
 export interface ListedApi {
@@ -27,6 +27,19 @@ export function apisTable(apis: readonly ListedApi[]): string {
     `import type { AnyApi } from '../api.ts'\n${imports}\n` +
     `export const apis: readonly AnyApi[] = [${apis.map(({ name }) => name).join(', ')}]\n\n` +
     `export const apisByKey: readonly (AnyApi | undefined)[] = [${slots.join(', ')}]\n`
+  )
+}
+
+/** Generates the names and versions of all APIs as plain data. */
+export function apiRowsTable(apis: readonly ApiSchema[]): string {
+  const rows = apis.map(
+    ({ key, listeners, name, versions }) =>
+      `[${key}, '${name}', ${versions.min}, ${versions.max}, ${listeners.includes('broker')}]`,
+  )
+  return (
+    'type ApiRow = readonly [key: number, name: string, min: number, max: number, isOnBrokers: boolean]\n\n' +
+    '/** The names and versions of all APIs. Unlike `apis`, this list puts no codec in a bundle. */\n' +
+    `export const apiRows: readonly ApiRow[] = [${rows.join(', ')}]\n`
   )
 }
 

@@ -1,10 +1,5 @@
 import { BrokerError } from '@samsa/base'
-import {
-  Admin,
-  type BrokerDescription,
-  type ClusterOptions,
-  type NodeVersions,
-} from '@samsa/client'
+import { Admin, type BrokerDescription, type ClusterOptions } from '@samsa/client'
 import { pollUntil } from '../../admin/poll-until.ts'
 import { connect } from '../../connection/connect.ts'
 import { ExitCode } from '../../frame/exit-code.ts'
@@ -12,7 +7,7 @@ import { buildToolOptions, connectionOptions, readClientProperties } from '../co
 import { JavaException } from '../java-exception.ts'
 import { hashString, inHashOrder } from '../java-text.ts'
 import type { Tool } from '../tool.ts'
-import { apiRows } from './api-names.table.ts'
+import { describeApiVersions } from './api-versions.ts'
 
 /** Health checks call this tool, so it has a short `request.timeout.ms` and does not retry a connection. */
 const REQUEST_MS_DEFAULT = 5000
@@ -37,14 +32,7 @@ export const brokerApiVersionsTool: Tool = {
     const admin = new Admin(options)
     try {
       for (const broker of await findBrokers(admin, options, path)) {
-        const { host, port, nodeId, rack = null } = broker
-        const versions = await admin
-          .describeVersions({ host, port })
-          .then(formatVersions, (error: unknown) => {
-            if (!(error instanceof BrokerError)) throw error
-            return `ERROR: ${error.message}`
-          })
-        print(`${host}:${port} (id: ${nodeId} rack: ${rack} isFenced: false) -> ${versions}`)
+        print(await describeApiVersions(admin, broker))
       }
       return ExitCode.done
     } finally {
@@ -82,25 +70,4 @@ async function findBrokers(
       1,
     ),
   )
-}
-
-function formatVersions({ apis }: NodeVersions): string {
-  const lines = new Map<number, string>()
-  for (const [key, name, , , isOnBrokers] of apiRows) {
-    if (isOnBrokers) lines.set(key, `${name}(${key}): UNSUPPORTED`)
-  }
-  for (const api of apis) lines.set(api.apiKey, formatRange(api))
-  const sorted = [...lines].sort(([one], [other]) => one - other).map(([, line]) => line)
-  return `(\n\t${sorted.join(',\n\t')}\n)`
-}
-
-function formatRange({ apiKey, minVersion, maxVersion }: NodeVersions['apis'][number]): string {
-  const range = minVersion === maxVersion ? `${minVersion}` : `${minVersion} to ${maxVersion}`
-  const row = apiRows.find(([key]) => key === apiKey)
-  if (row === undefined) return `UNKNOWN(${apiKey}): ${range}`
-  const [, name, min, max] = row
-  const start = `${name}(${apiKey}): ${range}`
-  if (max < minVersion) return `${start} [unusable: node too new]`
-  if (maxVersion < min) return `${start} [unusable: node too old]`
-  return `${start} [usable: ${Math.min(max, maxVersion)}]`
 }

@@ -1,6 +1,6 @@
 type ApiRow = readonly [key: number, name: string, min: number, max: number, isOnBrokers: boolean]
 
-/** The APIs of Kafka 4.3.1. The protocol package has the same facts, but its list would put every codec in the bundle. */
+/** The names and versions of all APIs. Unlike `apis`, this list puts no codec in a bundle. */
 export const apiRows: readonly ApiRow[] = [
   [0, 'Produce', 3, 13, true],
   [1, 'Fetch', 4, 18, true],
@@ -16,7 +16,7 @@ export const apiRows: readonly ApiRow[] = [
   [15, 'DescribeGroups', 0, 6, true],
   [16, 'ListGroups', 0, 5, true],
   [17, 'SaslHandshake', 0, 1, true],
-  [18, 'ApiVersions', 0, 4, true],
+  [18, 'ApiVersions', 0, 5, true],
   [19, 'CreateTopics', 2, 7, true],
   [20, 'DeleteTopics', 1, 6, true],
   [21, 'DeleteRecords', 0, 2, true],
@@ -26,7 +26,7 @@ export const apiRows: readonly ApiRow[] = [
   [25, 'AddOffsetsToTxn', 0, 4, true],
   [26, 'EndTxn', 0, 5, true],
   [27, 'WriteTxnMarkers', 1, 2, true],
-  [28, 'TxnOffsetCommit', 0, 5, true],
+  [28, 'TxnOffsetCommit', 0, 6, true],
   [29, 'DescribeAcls', 1, 3, true],
   [30, 'CreateAcls', 1, 3, true],
   [31, 'DeleteAcls', 1, 3, true],
@@ -40,7 +40,7 @@ export const apiRows: readonly ApiRow[] = [
   [39, 'RenewDelegationToken', 1, 2, true],
   [40, 'ExpireDelegationToken', 1, 2, true],
   [41, 'DescribeDelegationToken', 1, 3, true],
-  [42, 'DeleteGroups', 0, 2, true],
+  [42, 'DeleteGroups', 0, 3, true],
   [43, 'ElectLeaders', 0, 2, true],
   [44, 'IncrementalAlterConfigs', 0, 1, true],
   [45, 'AlterPartitionReassignments', 0, 1, true],
@@ -86,9 +86,11 @@ export const apiRows: readonly ApiRow[] = [
   [85, 'WriteShareGroupState', 0, 1, true],
   [86, 'DeleteShareGroupState', 0, 0, true],
   [87, 'ReadShareGroupStateSummary', 0, 1, true],
-  [88, 'StreamsGroupHeartbeat', 0, 0, true],
-  [89, 'StreamsGroupDescribe', 0, 0, true],
+  [88, 'StreamsGroupHeartbeat', 0, 1, true],
+  [89, 'StreamsGroupDescribe', 0, 1, true],
   [90, 'DescribeShareGroupOffsets', 0, 1, true],
   [91, 'AlterShareGroupOffsets', 0, 0, true],
   [92, 'DeleteShareGroupOffsets', 0, 0, true],
+  [93, 'StreamsGroupTopologyDescriptionUpdate', 0, 0, true],
+  [94, 'UnregisterController', 0, 0, true],
 ]
