@@ -57,7 +57,7 @@ export interface OpenMetadataOptions {
    * `LogManager.openMetadataLog(metadataLogConfig)`.
    */
   readonly log: PartitionLog
-  /** The log directory that holds the metadata log and `bootstrap.checkpoint`. */
+  /** The log directory that holds the metadata log and the bootstrap records. */
   readonly directory: string
   readonly quorum: Omit<RaftConfig, 'isJoining' | 'kraftVersionMax'>
   /** `controller.quorum.voters`: the voters to use while the log has no voter set. */

@@ -30,7 +30,7 @@ async function levelsIn(fixture: MetadataFixture, directory: string): Promise<ob
   return records.map(({ message }) => message as object)
 }
 
-test('formatting writes the same files as kafka-storage format', async () => {
+test('formatting writes the same files as kafka-storage format of Kafka 4.3', async () => {
   await using fixture = new MetadataFixture()
   const { directory, doors } = fixture
   const { formatted, alreadyFormatted } = await fixture.format()

@@ -19,7 +19,7 @@ import {
 } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import type { ScramUser } from '@samsa/security'
-import { featureRecords, writeBootstrap } from './bootstrap.ts'
+import { featureRecords, removeStaleBootstrap, writeBootstrap } from './bootstrap.ts'
 import { checkFeatures, checkFeatureDependency, METADATA_VERSION } from './features.ts'
 import { hasScram } from './metadata-version.ts'
 import { holdsMovedMetadata, rejectOwnerlessData } from './ownerless-data.ts'
@@ -240,8 +240,9 @@ async function formatDirectory(path: string, options: FormatOptions): Promise<vo
   const users = (options.scramUsers ?? []).map(scramRecord)
   await writeBootstrap(disk, path, [...records, ...users], tools, clock.wallMs())
   const isMoved = (await partitionsWithData(disk, path)).includes(METADATA_LOG_DIRECTORY)
-  if (path === metadataDirectory && initialVoters !== null && !isMoved) {
-    await writeFirstSnapshot(path, directoryId, initialVoters, options)
+  if (path === metadataDirectory && !isMoved) {
+    if (initialVoters === null) await removeStaleBootstrap(disk, path, tools)
+    else await writeFirstSnapshot(path, directoryId, initialVoters, options)
   }
   await writeMetaProperties(disk, path, { clusterId, nodeId, directoryId })
 }

@@ -68,7 +68,7 @@ export async function readVoters(
 function votersAsOf(snapshot: SnapshotHead | undefined, configured: VoterSet): VoterHistory {
   if (snapshot === undefined || snapshot.voters === null) return initialVoters(configured, 0)
   const { id, kraftVersion, voters } = snapshot
-  // The snapshot's voter set applies from the snapshot's last offset. For the empty snapshot that storage
+  // The snapshot's voter set applies from the snapshot's last offset. For the snapshot that storage
   // formatting writes, that offset is −1, meaning that the voters are not in the log yet.
   return [{ offset: offset(id.offset - 1), voters: votersOf(voters), kraftVersion }]
 }

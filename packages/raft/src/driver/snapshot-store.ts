@@ -73,7 +73,9 @@ export class SnapshotStore {
       `${log.path}/${snapshotFileName(id)}`,
       async (reader) => {
         const head = known ?? (await reader.check(id, 'checksums'))
-        await deliver({ ...head, records: await reader.records() })
+        // The snapshot at offset 0 covers no log. Any records in it are bootstrap records (KIP-1170), which take
+        // effect only if this node becomes the first leader and commits them.
+        await deliver({ ...head, records: id.offset === 0 ? [] : await reader.records() })
       },
     )
   }

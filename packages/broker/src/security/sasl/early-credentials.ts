@@ -19,7 +19,7 @@ export interface EarlySources {
   /** The cluster metadata that this node knows to be committed. */
   readonly image: MetadataImage
   readonly log: PartitionLog
-  /** The directory that holds `bootstrap.checkpoint`. */
+  /** The directory that holds the bootstrap records. */
   readonly directory: string
 }
 

@@ -20,10 +20,7 @@ export interface ActivationInput {
   readonly metadataVersion: number
   /** True if the log ends inside a metadata transaction that an earlier KRaft leader began. */
   readonly isInTransaction: boolean
-  /**
-   * The records from `bootstrap.checkpoint` for an empty log, starting with the FeatureLevelRecord for
-   * `metadata.version`.
-   */
+  /** The records for an empty log, starting with the FeatureLevelRecord for `metadata.version`. */
   readonly bootstrapRecords: readonly MetadataRecord[]
   readonly electionConfigs: ElectionConfigs
 }
