@@ -1,5 +1,6 @@
 export * from './ids.ts'
 export * from './canonical-ip.ts'
+export * from './ip-network.ts'
 export * from './errors.ts'
 export * from './result.ts'
 export * from './completion.ts'

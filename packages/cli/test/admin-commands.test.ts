@@ -349,6 +349,7 @@ test.each([
   ['read', 'Specify a resource'],
   ['write --group billing', 'Invalid operation "write" for a group'],
   ['read --topic shop.*', '--prefixed'],
+  ['read --topic orders --host 10.0.0.0/33', 'or a network such as'],
   ['read --topic orders --host localhost', '--host expects an IP address'],
   ['read --topic orders --host ::1', '0:0:0:0:0:0:0:1'],
 ])('an ACL that could never match is rejected: %s', async (words, reason) => {

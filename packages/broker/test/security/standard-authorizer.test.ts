@@ -283,3 +283,44 @@ test('at most a thousand denials per second are logged across all clients', () =
   for (let at = 0; at < 1500; at++) store.reads('t', from(`user${at}`))
   expect(lines).toBe(1000)
 })
+
+test('a network allows its addresses, and a denied network wins over any allowed host', () => {
+  const store = new Store()
+  const allowed = ['10.0.0.0/8', '10.1.0.7', '2001:db8::/32']
+  store.add(...allowed.map((host) => ({ resourceName: 't', host })))
+  store.add({ resourceName: '*', principal: 'User:*', host: '10.1.0.0/16', permissionType: deny })
+  const inside = ['10.0.255.255', '::ffff:10.2.0.0', '2001:db8::1']
+  const hosts = [...inside, '10.1.0.7', '::ffff:10.1.255.255', '11.0.0.0', 'a00::', '2001:db9::']
+  expect(hosts.filter((host) => store.reads('t', from('bob', host)))).toEqual(inside)
+  expect(
+    hosts.filter((host) => store.authorizer.allowsAny(from('bob', host), 'read', 'topic')),
+  ).toEqual(inside)
+  expect(store.reads('t', from('eve', inside[0]))).toBe(false)
+})
+
+test('an open connection is denied until the last ACL of its network is deleted', () => {
+  const store = new Store()
+  const client = from('bob', '10.0.0.1')
+  store.add({ resourceName: 't' })
+  expect(store.reads('t', client)).toBe(true)
+  for (const host of ['10.0.0.0/24', '10.0.0.9/24'])
+    store.add({ resourceName: 't', host, permissionType: deny })
+  store.remove(store.acls[1]!)
+  expect(store.reads('t', client)).toBe(false)
+  store.snapshot()
+  expect(store.reads('t', client)).toBe(false)
+  store.remove(store.acls[1]!)
+  expect(store.reads('t', client)).toBe(true)
+})
+
+test('a stored host that is not a valid network matches no client, and is logged', () => {
+  const lines: unknown[] = []
+  const store = new Store(false, {
+    ...silentLogger,
+    log: (level, _, fields) => void lines.push([level, fields]),
+  })
+  for (const host of ['10.0.0.0/33', '11.0.0.0/8', '4:00001010'])
+    store.add({ resourceName: 't', host })
+  expect(store.reads('t', from('bob', '10.0.0.0'))).toBe(false)
+  expect(lines).toMatchObject([['warn', { host: '10.0.0.0/33' }]])
+})

@@ -1,4 +1,4 @@
-import { canonicalIp } from '@samsa/base'
+import { canonicalIp, parseIpNetwork } from '@samsa/base'
 import type { Acl } from '@samsa/client'
 import { flag, type Option, text, texts, type ValuesOf } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
@@ -29,7 +29,7 @@ export const aclOptions: AclOptions = {
   prefixed: flag({ about: 'match all resources whose names start with the given names' }),
   host: text({
     value: 'IP',
-    about: 'the client IP address that the ACLs apply to',
+    about: 'the client IP address or CIDR network that the ACLs apply to',
     without: 'any',
   }),
   deny: flag({
@@ -112,9 +112,9 @@ export function buildAcls(
  * nothing.
  */
 export function ensureMatchable({ host, patternType, resourceName }: Acl): void {
-  if (host !== '*' && canonicalIp(host) !== host) {
+  if (host !== '*' && canonicalIp(host) !== host && parseIpNetwork(host) === undefined) {
     throw new UsageError(
-      `--host expects an IP address such as 10.0.0.7 or 0:0:0:0:0:0:0:1, got "${host}".`,
+      `--host expects an IP address such as 10.0.0.7 or 0:0:0:0:0:0:0:1, or a network such as 10.0.0.0/24, got "${host}".`,
     )
   }
   if (resourceName.endsWith('*') && (resourceName !== '*' || patternType === 'prefixed')) {

@@ -32,7 +32,7 @@ export interface Acl {
   readonly patternType: keyof typeof aclPatternTypes
   /** The principal, such as `User:alice` or `User:*`. */
   readonly principal: string
-  /** The client's IP address, or `*` for any. */
+  /** The client's IP address, its network in CIDR notation, or `*` for any. */
   readonly host: string
   readonly operation: keyof typeof aclOperations
   readonly permission: keyof typeof aclPermissions

@@ -15,6 +15,7 @@ const CONTROLLER_REGISTRATION = 15
 const DIRECTORY_ASSIGNMENT = 17
 export const ELIGIBLE_LEADER_REPLICAS = 23
 const CORDONED_DIRECTORIES = 30
+const ACL_NETWORKS = 32
 
 /** The `metadata.version` levels that added record types or record fields. */
 const NEW_METADATA: readonly number[] = [8, 11, 13, 14, 15, 17, 23, 30]
@@ -32,6 +33,7 @@ export const hasDirectoryAssignment = (level: number): boolean => level >= DIREC
 export const hasEligibleLeaderReplicas = (level: number): boolean =>
   level >= ELIGIBLE_LEADER_REPLICAS
 export const hasCordonedDirectories = (level: number): boolean => level >= CORDONED_DIRECTORIES
+export const hasAclNetworks = (level: number): boolean => level >= ACL_NETWORKS
 /**
  * Whether an ISR shrink must bump the leader epoch. At old `metadata.version` levels, brokers miss the shrink
  * otherwise (KAFKA-15021).

@@ -9,7 +9,7 @@ import { expect, test } from 'vitest'
 import { createAcls, deleteAcls } from '../../src/index.ts'
 import { ControllerBench } from '../support/controller-bench.ts'
 
-const creating = (count: number) =>
+const creating = (count: number, host = '*') =>
   createAcls(
     createAclsRequest({
       creations: Array.from({ length: count }, (_, index) =>
@@ -17,7 +17,7 @@ const creating = (count: number) =>
           resourceType: 2,
           resourceName: `t${index}`,
           principal: 'User:a',
-          host: '*',
+          host,
           operation: 3,
           permissionType: 3,
         }),
@@ -56,4 +56,16 @@ test('a request that would change more than 10,000 ACLs, or match too many, chan
     },
   ])
   expect(bench.image.acls.size).toBe(10_001)
+})
+
+test.for([
+  ['10.0.0.9/24', 32, 'NONE'],
+  ['2001:db8::/32', 32, 'NONE'],
+  ['10.0.0.0/24', 31, 'UNSUPPORTED_VERSION'],
+  ['10.0.0.0/33', 32, 'INVALID_REQUEST'],
+  ['', 30, 'INVALID_REQUEST'],
+] as const)('the host "%s" at metadata.version %i returns %s', ([host, level, error]) => {
+  const bench = new ControllerBench(level)
+  expect(bench.run(creating(1, host)).results[0]!.errorCode).toBe(ErrorCode[error])
+  expect([...bench.image.acls.values()]).toMatchObject(error === 'NONE' ? [{ host }] : [])
 })

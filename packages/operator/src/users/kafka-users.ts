@@ -102,7 +102,16 @@ export class KafkaUsers {
     }
     const admin = this.#admin
     // Create ACLs before deleting old ones, so that a changed rule is never temporarily missing.
-    await send('created ACLs', (one) => one.newAcls, admin.createAcls.bind(admin))
+    // Deny rules go first: if Kafka rejects one, such as a network that the cluster does not support yet, the user
+    // must not get the access that the rule was meant to limit.
+    for (const permission of ['deny', 'allow']) {
+      await send(
+        'created ACLs',
+        (one) =>
+          failures.has(one.name) ? [] : one.newAcls.filter((acl) => acl.permission === permission),
+        (acls) => admin.createAcls(acls),
+      )
+    }
     await send(
       'deleted ACLs',
       (one) => (failures.has(one.name) ? [] : one.oldAcls),

@@ -1,3 +1,4 @@
+import { type Logger, parseIpBits, parseIpNetwork } from '@samsa/base'
 import type { MetadataImage } from '@samsa/metadata'
 import { ACL_WILDCARD } from '@samsa/protocol'
 import type { Acl } from './acl.ts'
@@ -13,6 +14,16 @@ export class AclIndex {
    * clients.
    */
   readonly #groups: Map<string | number, AclPatterns> = new Map()
+  /**
+   * The lengths of the network prefixes that ACLs have used, at most 129. A client's networks are found with one
+   * lookup per length, however many networks there are.
+   */
+  readonly #prefixLengths: Set<number> = new Set()
+  readonly #logger: Logger
+
+  constructor(logger: Logger) {
+    this.#logger = logger
+  }
 
   get size(): number {
     return this.#acls.size
@@ -32,15 +43,14 @@ export class AclIndex {
   }
 
   /**
-   * Returns the sets of ACLs that apply to a client: at most four, because principal and host each match exactly or
-   * by wildcard. The result is valid until the ACLs change.
+   * Returns the sets of ACLs that apply to a client. Principal and host each match exactly or by wildcard, and the
+   * host also by network (KIP-1276). The result is valid until the ACLs change.
    */
   ofClient(resourceType: number, principal: string, host: string): AclPatterns[] {
+    const hostKeys = [literalKey(host), ...this.#networksOf(host), literalKey(ACL_WILDCARD)]
     return [
-      clientKey(resourceType, principal, host),
-      clientKey(resourceType, principal, ACL_WILDCARD),
-      clientKey(resourceType, ANY_PRINCIPAL, host),
-      clientKey(resourceType, ANY_PRINCIPAL, ACL_WILDCARD),
+      ...hostKeys.map((hostKey) => clientKey(resourceType, principal, hostKey)),
+      ...hostKeys.map((hostKey) => clientKey(resourceType, ANY_PRINCIPAL, hostKey)),
     ]
       .map((key) => this.#groups.get(key))
       .filter((group) => group !== undefined)
@@ -51,7 +61,24 @@ export class AclIndex {
     return this.#groups.get(resourceType)?.has(name) ?? false
   }
 
+  #networksOf(host: string): string[] {
+    const bits = this.#prefixLengths.size === 0 ? undefined : parseIpBits(host)
+    if (bits === undefined) return []
+    return [...this.#prefixLengths]
+      .filter((length) => length <= bits.length)
+      .map((length) => bits.slice(0, length))
+  }
+
   #add(acl: Acl): void {
+    const { host, principal, resourceName } = acl
+    const network = parseIpNetwork(host)
+    if (network !== undefined) this.#prefixLengths.add(network.length)
+    else if (host.includes('/')) {
+      // Releases before Kafka 4.4 stored any text as the host.
+      const message =
+        'an ACL matches no client, because its host is not a valid network: replace the ACL'
+      this.#logger.log('warn', message, { host, principal, resourceName })
+    }
     for (const key of keysOf(acl)) {
       const group = this.#groups.get(key) ?? new AclPatterns(this.#groups.get(acl.resourceType))
       group.add(acl)
@@ -68,9 +95,14 @@ export class AclIndex {
   }
 }
 
-/** The key includes the host's length, because host and principal can contain any separator. */
-const clientKey = (resourceType: number, principal: string, host: string): string =>
-  `${resourceType} ${host.length} ${host}${principal}`
+/**
+ * The key of a host that is not a network. It includes the length, because host and principal can contain any
+ * separator, and so never equals a network's prefix.
+ */
+const literalKey = (host: string): string => `${host.length} ${host}`
+
+const clientKey = (resourceType: number, principal: string, hostKey: string): string =>
+  `${resourceType} ${hostKey} ${principal}`
 
 /**
  * Returns the two keys under which an ACL is indexed: first its resource type, then its resource type with its
@@ -78,5 +110,5 @@ const clientKey = (resourceType: number, principal: string, host: string): strin
  */
 const keysOf = ({ host, principal, resourceType }: Acl): (string | number)[] => [
   resourceType,
-  clientKey(resourceType, principal, host),
+  clientKey(resourceType, principal, parseIpNetwork(host) ?? literalKey(host)),
 ]

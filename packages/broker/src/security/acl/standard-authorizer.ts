@@ -45,12 +45,13 @@ export class StandardAuthorizer implements Authorizer {
   readonly #settings: AuthorizerSettings
   readonly #audit: Logger
   readonly #auditLimit: AuditLimit
-  readonly #index: AclIndex = new AclIndex()
+  readonly #index: AclIndex
   #rights: WeakMap<ConnectionInfo, ClientRights> = new WeakMap()
 
   constructor(settings: AuthorizerSettings, audit: Logger, clock: Pick<Clock, 'monotonicMs'>) {
     this.#settings = settings
     this.#audit = audit
+    this.#index = new AclIndex(audit)
     this.#auditLimit = new AuditLimit(clock)
   }
 

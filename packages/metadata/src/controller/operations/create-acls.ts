@@ -1,3 +1,4 @@
+import { parseIpNetwork } from '@samsa/base'
 import {
   type AccessControlEntryRecord,
   accessControlEntryRecord,
@@ -16,10 +17,14 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import { metadataRecord } from '@samsa/raft'
+import { hasAclNetworks } from '../../image/metadata-version.ts'
 import type { ControllerOperation } from '../controller.ts'
 import { excessiveRecords, type ApiError, REQUEST_RECORDS_MAX } from '../api-error.ts'
 
 type Acl = AccessControlEntryRecord
+
+/** Limits a value quoted in an error message, which could otherwise exceed the protocol's string length limit. */
+const SHOWN_CHARACTERS_MAX = 1000
 
 /** If an ACL uses ANY or MATCH, Apache Kafka fails the whole request with this error code. */
 const filterCodes: ApiError = {
@@ -46,6 +51,12 @@ export function createAcls(request: CreateAclsRequest): ControllerOperation<Crea
         const errorMessage = validateAcl(acl)
         if (errorMessage !== null)
           return createAclsResponseResult({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage })
+        const hostError = validateHost(acl.host, image.features.metadataVersion)
+        if (hostError !== null)
+          return createAclsResponseResult({
+            errorCode: hostError.errorCode,
+            errorMessage: hostError.message,
+          })
         added.set(keyOf(acl), acl)
         return createAclsResponseResult({ errorMessage: '' })
       })
@@ -98,7 +109,21 @@ function validateAcl(acl: Acl): string | null {
     if (aclCodeName<string>(codes, acl[field]) === undefined) return `Invalid ${field} UNKNOWN`
   }
   if (acl.principal.includes(':')) return null
-  // Truncate the principal in the error message, which could otherwise exceed the protocol's string length limit.
-  const shown = acl.principal.slice(0, 1000)
+  const shown = acl.principal.slice(0, SHOWN_CHARACTERS_MAX)
   return `Could not parse principal from \`${shown}\` (no colon is present separating the principal type from the principal name)`
+}
+
+/** A host with a slash must be a network (KIP-1276). Like Apache Kafka, accepts any other text that is not empty. */
+function validateHost(host: string, metadataVersion: number): ApiError | null {
+  if (host === '') {
+    return { errorCode: ErrorCode.INVALID_REQUEST, message: 'Host pattern cannot be null or empty' }
+  }
+  if (!host.includes('/')) return null
+  if (!hasAclNetworks(metadataVersion)) {
+    const message = 'CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.'
+    return { errorCode: ErrorCode.UNSUPPORTED_VERSION, message }
+  }
+  if (parseIpNetwork(host) !== undefined) return null
+  const message = `Invalid CIDR notation '${host.slice(0, SHOWN_CHARACTERS_MAX)}': expected a network such as 10.0.0.0/24 or 2001:db8::/32`
+  return { errorCode: ErrorCode.INVALID_REQUEST, message }
 }
