@@ -310,6 +310,12 @@ export const commands: readonly CommandEntry[] = [
     elsewhere: ['remove-controller', 'cluster remove-controller'],
     module: './commands/controller.ts',
   },
+  {
+    words: ['controller', 'unregister'],
+    summary: 'unregister a decommissioned controller',
+    elsewhere: ['unregister-controller', 'cluster unregister-controller'],
+    module: './commands/controller.ts',
+  },
   ...Object.entries(services).flatMap(([script, service]) =>
     service.commands.map((entry) => ({ ...entry, script })),
   ),

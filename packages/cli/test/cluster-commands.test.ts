@@ -245,6 +245,7 @@ test.for([
   ['partition reassign wide --replication-factor 4', 1, 'needs 4 online brokers'],
   ['controller add 4 localhost:9093', 2, 'is not a valid listener'],
   ['controller remove 3', 1, 'samsa cluster upgrade --feature kraft.version=1'],
+  ['controller unregister 3', 1, 'run "samsa controller remove 3" first'],
   ['cluster downgrade', 2, 'specify what to downgrade'],
   ['cluster downgrade --release-version 3.5', 1, 'might delete metadata'],
 ] as const)('samsa %s fails with the reason', async ([line, code, reason]) => {
@@ -265,6 +266,13 @@ test.for([
     expect([ended.code, ended.stderr]).toEqual([1, expect.stringContaining(reason)])
   },
 )
+
+test('controller unregister succeeds for a controller that is not registered', async () => {
+  expect(await samsa('controller unregister 9')).toMatchObject({
+    code: 0,
+    stdout: 'Controller 9 is not registered.\n',
+  })
+})
 
 test('a feature is downgraded and upgraded, and a dry run or a declined prompt changes nothing', async () => {
   const name = 'eligible.leader.replicas.version'

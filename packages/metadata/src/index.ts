@@ -92,6 +92,7 @@ export {
   registerController,
 } from './controller/operations/register-controller.ts'
 export { unregisterBroker } from './controller/operations/unregister-broker.ts'
+export { unregisterController } from './controller/operations/unregister-controller.ts'
 export { updateFeatures } from './controller/operations/update-features.ts'
 export { isReassigning } from './controller/reassignment.ts'
 export type { ApiError } from './controller/api-error.ts'

@@ -75,6 +75,7 @@ import { describeTopicPartitionsHandler } from './075-describe-topic-partitions.
 import { addRaftVoterHandler, quorumAddRaftVoterHandler } from './080-add-raft-voter.ts'
 import { quorumRemoveRaftVoterHandler, removeRaftVoterHandler } from './081-remove-raft-voter.ts'
 import { updateRaftVoterHandler } from './082-update-raft-voter.ts'
+import { unregisterControllerHandler } from './094-unregister-controller.ts'
 import type { QuorumServices } from './quorum-handler.ts'
 
 /**
@@ -143,6 +144,7 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
   describeTopicPartitionsHandler,
   addRaftVoterHandler,
   removeRaftVoterHandler,
+  unregisterControllerHandler,
 ]
 
 /**
@@ -191,6 +193,7 @@ export const controllerHandlers: readonly AnyHandler<ControllerServices>[] = [
   addRaftVoterHandler,
   removeRaftVoterHandler,
   updateRaftVoterHandler,
+  unregisterControllerHandler,
 ]
 
 /** The Raft APIs between metadata log replicas, and the APIs that change the voters. */

@@ -140,7 +140,7 @@ export function explainOldNode(error: unknown): unknown {
   const node = `${role.toLowerCase()} ${id}`
   const ifGone = node.startsWith('broker')
     ? ` If the broker is permanently gone, run "samsa broker unregister ${id}".`
-    : ''
+    : ` If the controller is permanently gone, run "samsa controller remove ${id}" and wait five minutes, or from metadata.version 4.4 also run "samsa controller unregister ${id}".`
   return new CommandError(
     `${node} is too old for ${name} ${level}, so no level was changed. Restart it with this release, then try again.${ifGone}`,
   )

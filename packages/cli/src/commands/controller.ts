@@ -1,6 +1,13 @@
 import { ZERO_UUID } from '@samsa/base'
-import type { Admin, NewVoter, QuorumDescription, QuorumReplica } from '@samsa/client'
+import {
+  type Admin,
+  ClientError,
+  type NewVoter,
+  type QuorumDescription,
+  type QuorumReplica,
+} from '@samsa/client'
 import { describeVoters } from '@samsa/client/health'
+import { ErrorCode } from '@samsa/protocol'
 import { findReplicaFetchedSince } from '../admin/quorum-fetch-times.ts'
 import { pollUntil, METADATA_LAG_MS_MAX } from '../admin/poll-until.ts'
 import { parseNodeId } from '../admin/node-id.ts'
@@ -70,6 +77,45 @@ The command fails if the remaining voters would have no majority online.`,
     return ExitCode.done
   },
 })
+
+export const controllerUnregisterCommand: Command = command({
+  words: { id: idWord },
+  options: brokerOptions,
+  notes: `Remove the controller from the quorum and stop it first: a running controller registers again. The cluster must be
+at metadata.version 4.4.`,
+  examples: [{ line: 'samsa controller unregister 3' }],
+
+  async run({ words: given, options, terminal }) {
+    const id = parseNodeId(given.id)
+    const wasRegistered = await withAdmin(terminal, options, (admin) => unregister(admin, id))
+    await terminal.print(
+      wasRegistered ? `Unregistered controller ${id}.\n` : `Controller ${id} is not registered.\n`,
+    )
+    return ExitCode.done
+  },
+})
+
+/** Unregisters a controller, and returns whether it was registered. */
+async function unregister(admin: Admin, id: number): Promise<boolean> {
+  // Kafka would unregister a voter, and then reject all feature updates until that voter has registered again.
+  if (voterIds(await admin.describeQuorum()).includes(id)) {
+    throw new CommandError(
+      `controller ${id} is still a voter: run "samsa controller remove ${id}" first.`,
+    )
+  }
+  try {
+    await admin.unregisterController(id, { mustExist: true })
+    return true
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error
+    if (error.errorCode === ErrorCode.CONTROLLER_ID_NOT_REGISTERED) return false
+    if (error.errorCode !== ErrorCode.UNSUPPORTED_VERSION && error.code !== 'CLIENT_UNSUPPORTED')
+      throw error
+    throw new CommandError(
+      `unregistering controller ${id} needs metadata.version 4.4: upgrade all nodes, then run "samsa cluster upgrade".`,
+    )
+  }
+}
 
 const voterIds = (quorum: QuorumDescription): number[] =>
   describeVoters(quorum).map(({ nodeId }) => nodeId)

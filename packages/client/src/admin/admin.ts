@@ -16,6 +16,7 @@ import {
   requestElections,
   type FeatureUpdate,
   unregisterBroker,
+  unregisterController,
   updateEachFeature,
   updateFeatures,
 } from './cluster-changes.ts'
@@ -444,6 +445,14 @@ export class Admin {
     { mustExist = false }: { mustExist?: boolean } = {},
   ): Promise<void> {
     return unregisterBroker(this.#cluster, brokerId, mustExist)
+  }
+
+  /** Unregisters a decommissioned controller. Succeeds if the controller is not registered, unless `mustExist`. */
+  unregisterController(
+    controllerId: number,
+    { mustExist = false }: { mustExist?: boolean } = {},
+  ): Promise<void> {
+    return unregisterController(this.#cluster, controllerId, mustExist)
   }
 
   /**

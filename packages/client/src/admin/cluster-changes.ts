@@ -5,6 +5,8 @@ import {
   ErrorCode,
   unregisterBrokerApi,
   unregisterBrokerRequest,
+  unregisterControllerApi,
+  unregisterControllerRequest,
   updateFeaturesApi,
   updateFeaturesRequest,
 } from '@samsa/protocol'
@@ -79,6 +81,23 @@ export function unregisterBroker(
     const response = await connection.send(unregisterBrokerApi, version, request)
     if (response.errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED && !mustExist) return
     valueOf(toOutcome(`UnregisterBroker for broker ${brokerId}`, response, () => undefined))
+  })
+}
+
+export function unregisterController(
+  cluster: Cluster,
+  controllerId: number,
+  mustExist: boolean,
+): Promise<void> {
+  return withRetries('UnregisterController', cluster.settings, async () => {
+    const connection = await cluster.anyBroker()
+    const version = connection.versionOf(unregisterControllerApi)
+    const request = unregisterControllerRequest({ controllerId })
+    const response = await connection.send(unregisterControllerApi, version, request)
+    if (response.errorCode === ErrorCode.CONTROLLER_ID_NOT_REGISTERED && !mustExist) return
+    valueOf(
+      toOutcome(`UnregisterController for controller ${controllerId}`, response, () => undefined),
+    )
   })
 }
 

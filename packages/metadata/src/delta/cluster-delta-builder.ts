@@ -18,9 +18,9 @@ import type {
  */
 export class ClusterDeltaBuilder {
   readonly #before: ClusterImage
-  /** The new state of each changed broker; null if it was unregistered. */
+  /** The new state of each changed node; null if it was unregistered. */
   readonly #brokers = new Map<NodeId, BrokerRegistrationImage | null>()
-  readonly #controllers = new Map<NodeId, ControllerRegistrationImage>()
+  readonly #controllers = new Map<NodeId, ControllerRegistrationImage | null>()
 
   constructor(before: ClusterImage) {
     this.#before = before
@@ -60,6 +60,10 @@ export class ClusterDeltaBuilder {
     })
   }
 
+  unregisterController(controllerId: number): void {
+    this.#controllers.set(nodeId(controllerId), null)
+  }
+
   setFenced(brokerId: number, brokerEpoch: number, isFenced: boolean, offset: number): void {
     const broker = this.#broker(brokerId, brokerEpoch, offset)
     this.#brokers.set(broker.id, { ...broker, isFenced })
@@ -92,12 +96,8 @@ export class ClusterDeltaBuilder {
   }
 
   build(): { cluster: ClusterImage; changed: ReadonlySet<NodeId> } {
-    const brokers = new Map(this.#before.brokers)
-    for (const [id, broker] of this.#brokers) {
-      if (broker === null) brokers.delete(id)
-      else brokers.set(id, broker)
-    }
-    const controllers = new Map([...this.#before.controllers, ...this.#controllers])
+    const brokers = applyChanges(this.#before.brokers, this.#brokers)
+    const controllers = applyChanges(this.#before.controllers, this.#controllers)
     return { cluster: { brokers, controllers }, changed: new Set(this.#brokers.keys()) }
   }
 
@@ -114,6 +114,18 @@ export class ClusterDeltaBuilder {
     }
     return broker
   }
+}
+
+function applyChanges<Registration>(
+  before: ReadonlyMap<NodeId, Registration>,
+  changes: ReadonlyMap<NodeId, Registration | null>,
+): ReadonlyMap<NodeId, Registration> {
+  const after = new Map(before)
+  for (const [id, registration] of changes) {
+    if (registration === null) after.delete(id)
+    else after.set(id, registration)
+  }
+  return after
 }
 
 /** Decodes a three-valued field: −1 false, 0 unchanged, 1 true. Returns undefined for any other value. */

@@ -28,6 +28,7 @@ import {
   topicRecordSchema,
   unfenceBrokerRecordSchema,
   unregisterBrokerRecordSchema,
+  unregisterControllerRecordSchema,
   type UserScramCredentialRecord,
   userScramCredentialRecordSchema,
   type ZkMigrationStateRecord,
@@ -72,7 +73,7 @@ function outsideOfBuilder(_builder: DeltaBuilder, _message: unknown, offset: num
   throw new MetadataReplayError(offset, 'unexpected metadata transaction record')
 }
 
-/** The replay function for each of the 26 metadata record types. */
+/** The replay function for each metadata record type. */
 export const recordReplays: ReadonlyMap<number, Replay<unknown>> = new Map([
   on(registerBrokerRecordSchema, (builder, message) => builder.cluster.registerBroker(message)),
   on(unregisterBrokerRecordSchema, (builder, message) =>
@@ -89,6 +90,9 @@ export const recordReplays: ReadonlyMap<number, Replay<unknown>> = new Map([
   ),
   on(registerControllerRecordSchema, (builder, message) =>
     builder.cluster.registerController(message),
+  ),
+  on(unregisterControllerRecordSchema, (builder, { controllerId }) =>
+    builder.cluster.unregisterController(controllerId),
   ),
 
   on(topicRecordSchema, (builder, message, offset) => builder.topics.createTopic(message, offset)),

@@ -16,6 +16,7 @@ const DIRECTORY_ASSIGNMENT = 17
 export const ELIGIBLE_LEADER_REPLICAS = 23
 const CORDONED_DIRECTORIES = 30
 const ACL_NETWORKS = 32
+const CONTROLLER_UNREGISTRATION = 33
 
 /** The `metadata.version` levels that added record types or record fields. */
 const NEW_METADATA: readonly number[] = [8, 11, 13, 14, 15, 17, 23, 30]
@@ -34,6 +35,8 @@ export const hasEligibleLeaderReplicas = (level: number): boolean =>
   level >= ELIGIBLE_LEADER_REPLICAS
 export const hasCordonedDirectories = (level: number): boolean => level >= CORDONED_DIRECTORIES
 export const hasAclNetworks = (level: number): boolean => level >= ACL_NETWORKS
+export const hasControllerUnregistration = (level: number): boolean =>
+  level >= CONTROLLER_UNREGISTRATION
 /**
  * Whether an ISR shrink must bump the leader epoch. At old `metadata.version` levels, brokers miss the shrink
  * otherwise (KAFKA-15021).
