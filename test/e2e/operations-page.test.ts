@@ -40,7 +40,7 @@ test('under load, the commands of docs/operations.md grow, shrink, repair and up
     ['1, 2, 3, 4', '1, 2, 4', '1, 4', '1, 2, 4'].map((ids) => `Voters: ${ids}.`),
   )
   expect(printed).toContain('Unregistered broker 3.')
-  expect(printed).toContain('Changed metadata.version from 25 to 30.')
+  expect(printed).toContain('Changed metadata.version from 25 to 33.')
   const logs = await logHashes([1, 2, 4].map((id) => join(folder, `node-${id}`)))
   const ofTopic = [...logs].filter(([partition]) => partition.startsWith(TOPIC))
   expect(ofTopic.map(([, hashes]) => [hashes.length, new Set(hashes).size])).toEqual(

@@ -292,8 +292,8 @@ test('cluster upgrade raises group.version and transaction.version, unless --fea
     { name: 'group.version', levelBefore: 0, level: 1 },
     { name: 'transaction.version', levelBefore: 0, level: 2 },
   ]
-  expect(await json('cluster upgrade --feature metadata.version=30')).toEqual([])
-  expect(await json('cluster upgrade --release-version 4.3 --dry-run')).toEqual(raised)
+  expect(await json('cluster upgrade --feature metadata.version=33')).toEqual([])
+  expect(await json('cluster upgrade --release-version 4.4 --dry-run')).toEqual(raised)
   expect(await json('cluster upgrade')).toEqual(raised)
 })
 

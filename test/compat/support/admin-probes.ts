@@ -288,10 +288,10 @@ export const brokerProbes: readonly (readonly [what: string, question: Probe])[]
     'feature levels',
     inEveryVersion(
       updateFeaturesApi,
-      levels(['metadata.version', 30]),
-      levels(['metadata.version', 31]),
+      levels(['metadata.version', 33]),
+      levels(['metadata.version', 34]),
       levels(['metadata.version', 29]),
-      levels(['metadata.version', 30], ['never.heard.of', 1]),
+      levels(['metadata.version', 33], ['never.heard.of', 1]),
       levels(['never.heard.of', 0]),
       levels(['kraft.version', 1]),
       levels(['kraft.version', 0]),

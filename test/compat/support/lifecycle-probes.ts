@@ -41,7 +41,7 @@ const feature = (name: string, minSupportedVersion: number, maxSupportedVersion:
  * default.
  */
 const features = [
-  feature('metadata.version', 7, 30),
+  feature('metadata.version', 7, 33),
   ...['group', 'transaction', 'share', 'streams', 'eligible.leader.replicas', 'kraft'].map((name) =>
     feature(`${name}.version`, 0, 2),
   ),

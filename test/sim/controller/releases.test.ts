@@ -61,3 +61,32 @@ test('levels can be downgraded if no metadata is lost, and a node that was down 
     expect(await topic.read()).toEqual(topic.acknowledged)
   }, 15)
 })
+
+test('level 31 can be undone but 32 and 33 cannot, and at 33 controllers can be unregistered', () => {
+  const topic = new WrittenTopic(ONE_DIRECTORY)
+  const { world } = topic
+  return topic.play(async () => {
+    const { leaderId, voters } = await world.admin.describeQuorum()
+    const { replicaId } = voters.find((voter) => voter.replicaId !== leaderId)!
+    const unregister = (id: number) =>
+      world.admin.unregisterController(id, { mustExist: true }).then(() => 'done', String)
+    expect(await unregister(replicaId)).toContain('UNSUPPORTED_VERSION')
+    expect(await change(topic, METADATA_VERSION, 31)).toBe(31)
+    expect(await change(topic, METADATA_VERSION, 30, true)).toBe(30)
+    for (const level of [32, 33]) {
+      expect(await change(topic, METADATA_VERSION, level)).toBe(level)
+      expect(await change(topic, METADATA_VERSION, level - 1, true)).toContain('might delete')
+    }
+    expect(await unregister(leaderId)).toContain('INVALID_REQUEST')
+    expect(await unregister(replicaId)).toBe('done')
+    await topic.write(3)
+    const node = world.nodes.find(({ id }) => id === replicaId)!
+    await node.stop()
+    // The controller has registered again while it was running.
+    expect(await unregister(replicaId)).toBe('done')
+    expect(await unregister(replicaId)).toContain('CONTROLLER_ID_NOT_REGISTERED')
+    node.start()
+    await world.awaitHealthy('with the unregistered controller', HEALTHY_MS_MAX)
+    expect(await unregister(replicaId)).toBe('done')
+  }, 30)
+})

@@ -34,6 +34,7 @@ export const updateFeaturesHandler: SharedHandler<UpdateFeaturesRequest, UpdateF
       includesFeatureResults: reportsFeatures,
       hasUndescribedVoter,
       voterIds,
+      observerIds: quorum.observerStates().map(({ id }) => id),
     })
     return controller.submit(operation, (errorCode) =>
       updateFeaturesResponse({ errorCode, errorMessage: null }),

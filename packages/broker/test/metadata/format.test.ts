@@ -101,7 +101,7 @@ describe('formatting rejects', () => {
       FeatureLevelError,
     ],
     ['an unknown feature', { features: new Map([['x.version', 1]]) }, FeatureLevelError],
-    ['metadata.version 31', { metadataVersion: 31 }, MetadataVersionError],
+    ['metadata.version 34', { metadataVersion: 34 }, MetadataVersionError],
     ['metadata.version 6', { metadataVersion: 6 }, MetadataVersionError],
   ]
   test.each(refusals)('%s: nothing is written', async (_what, options, error) => {

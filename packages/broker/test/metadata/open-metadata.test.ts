@@ -105,7 +105,7 @@ test('without bootstrap.checkpoint the newest metadata.version is used', async (
   await fixture.format({ initialVoters: null })
   rmSync(join(fixture.directory, 'bootstrap.checkpoint'))
   const opened = await fixture.open()
-  expect(opened.metadata.reader.image().features.metadataVersion).toBe(30)
+  expect(opened.metadata.reader.image().features.metadataVersion).toBe(33)
 })
 
 test('an older metadata.version is kept, and records use its versions', async () => {
@@ -288,7 +288,7 @@ describe('feature levels', () => {
     await using fixture = new MetadataFixture()
     await fixture.format()
     const opened = await fixture.start()
-    await write(opened, [level('metadata.version', 31)])
+    await write(opened, [level('metadata.version', 34)])
     await fixture.kill(opened)
     for (const toleratesFeatures of [false, true]) {
       await expect(fixture.open({ toleratesFeatures })).rejects.toThrow(MetadataVersionError)

@@ -1,7 +1,10 @@
 import type { NodeId } from '@samsa/base'
 import { type FeatureRange, supportedFeatures } from '../image/features.ts'
 import type { MetadataImage } from '../image/image.ts'
-import { hasControllerRegistration } from '../image/metadata-version.ts'
+import {
+  hasControllerRegistration,
+  hasControllerUnregistration,
+} from '../image/metadata-version.ts'
 
 const NOT_SUPPORTED = { min: 0, max: 0 } as const
 
@@ -11,6 +14,7 @@ export function checkLevelSupported(
   nodeId: NodeId,
   feature: string,
   level: number,
+  ignoredControllers: readonly NodeId[] = [],
 ): string | null {
   const local = checkNodeSupport(`Local controller ${nodeId}`, supportedFeatures, feature, level)
   if (local !== null) return local
@@ -19,11 +23,28 @@ export function checkLevelSupported(
     if (problem !== null) return problem
   }
   for (const { id, features } of cluster.controllers.values()) {
-    const problem =
-      id === nodeId ? null : checkNodeSupport(`Controller ${id}`, features, feature, level)
+    if (id === nodeId || ignoredControllers.includes(id)) continue
+    const problem = checkNodeSupport(`Controller ${id}`, features, feature, level)
     if (problem !== null) return problem
   }
   return null
+}
+
+/**
+ * Finds the controllers that have left the cluster but cannot be unregistered yet. Unregistering needs
+ * `metadata.version` 33, so a controller that left with an older release would block that upgrade for ever.
+ */
+export function findDepartedControllers(
+  { cluster, features }: MetadataImage,
+  voterIds: readonly NodeId[],
+  observerIds: readonly NodeId[],
+): NodeId[] {
+  if (hasControllerUnregistration(features.metadataVersion)) return []
+  // A former controller may run on as a broker, whose own registration has its current features.
+  const running = observerIds.filter((id) => !cluster.brokers.has(id))
+  return [...cluster.controllers.keys()].filter(
+    (id) => !voterIds.includes(id) && !running.includes(id),
+  )
 }
 
 /**

@@ -45,7 +45,7 @@ export const registeredFeatures: readonly FeatureRange[] = [
   { name: UNCLEAN_RECOVERY, min: 0, max: 1 },
 ]
 
-/** The features of Kafka 4.3, other than `metadata.version`. */
+/** The features of Kafka 4.4, other than `metadata.version`. */
 export const knownFeatures: readonly string[] = [
   KRAFT_VERSION,
   TRANSACTION_VERSION,
@@ -91,5 +91,7 @@ export function finalizedFeaturesOf({ offset, features }: MetadataImage): {
   readonly epoch: number
   readonly levels: ReadonlyMap<string, number>
 } {
+  // `kraft.version` is known earlier, but Apache Kafka reports nothing until `metadata.version` is committed.
+  if (features.metadataVersion === 0) return { epoch: -1, levels: new Map() }
   return { epoch: offset, levels: features.levels }
 }

@@ -1,9 +1,9 @@
 /**
- * Behavior that depends on `metadata.version` (Kafka's MetadataVersion). Levels 7 (3.3-IV3) to 30 (4.3-IV0) are
+ * Behavior that depends on `metadata.version` (Kafka's MetadataVersion). Levels 7 (3.3-IV3) to 33 (4.4-IV2) are
  * supported, and each includes the features of lower levels.
  */
 export const METADATA_VERSION_MIN = 7
-export const METADATA_VERSION_MAX = 30
+export const METADATA_VERSION_MAX = 33
 
 /** The `metadata.version` levels that introduced each feature. The levels in between changed only request formats. */
 const INTER_BROKER_MIGRATION = 8
@@ -18,8 +18,8 @@ const CORDONED_DIRECTORIES = 30
 const ACL_NETWORKS = 32
 const CONTROLLER_UNREGISTRATION = 33
 
-/** The `metadata.version` levels that added record types or record fields. */
-const NEW_METADATA: readonly number[] = [8, 11, 13, 14, 15, 17, 23, 30]
+/** The `metadata.version` levels that added record types or fields, or changed a field's meaning. */
+const NEW_METADATA: readonly number[] = [8, 11, 13, 14, 15, 17, 23, 30, 32, 33]
 
 /** Whether a downgrade between these two `metadata.version` levels could lose metadata. */
 export const losesMetadata = (from: number, to: number): boolean =>

@@ -1,7 +1,7 @@
 import { defaultLevels, upgradeLevels } from '@samsa/config'
 import { describe, expect, test } from 'vitest'
 import { FeatureLevelError, MetadataVersionError } from '../../src/image/errors.ts'
-import { checkFeatures, supportedFeatures } from '../../src/image/features.ts'
+import { checkFeatures, finalizedFeaturesOf, supportedFeatures } from '../../src/image/features.ts'
 import {
   bumpsLeaderEpochOnIsrShrink,
   hasControllerRegistration,
@@ -11,6 +11,7 @@ import {
   partitionRecordVersion,
   registerBrokerRecordVersion,
 } from '../../src/image/metadata-version.ts'
+import { emptyImage } from '../../src/image/empty-image.ts'
 
 const features = (levels: Readonly<Record<string, number>>) => ({
   metadataVersion: levels['metadata.version'] ?? 0,
@@ -19,7 +20,7 @@ const features = (levels: Readonly<Record<string, number>>) => ({
 
 describe('a directory', () => {
   test('with only supported feature levels is accepted', () => {
-    for (const level of [7, 20, 30]) {
+    for (const level of [7, 20, 30, 33]) {
       checkFeatures(features({ 'metadata.version': level, 'kraft.version': 1 }), false)
     }
     checkFeatures(
@@ -71,7 +72,7 @@ describe('a directory', () => {
   })
 
   test('with an unsupported metadata.version is rejected regardless of settings', () => {
-    for (const level of [6, 31, 1]) {
+    for (const level of [6, 34, 1]) {
       for (const tolerates of [false, true]) {
         const given = features({ 'metadata.version': level })
         expect(() => checkFeatures(given, tolerates)).toThrow(MetadataVersionError)
@@ -117,4 +118,12 @@ test('record versions follow metadata.version, as in Apache Kafka 4.3', () => {
   ].map((has) => [7, 12, 13, 14, 15, 16, 17, 29, 30].find((level) => has(level)))
   expect(firsts).toEqual([13, 15, 17, 30])
   expect([11, 12].map(bumpsLeaderEpochOnIsrShrink)).toEqual([true, false])
+})
+
+test('no feature counts as finalized before metadata.version is committed', () => {
+  const early = { metadataVersion: 0, levels: new Map([['kraft.version', 1]]) }
+  expect(finalizedFeaturesOf({ ...emptyImage, features: early })).toEqual({
+    epoch: -1,
+    levels: new Map(),
+  })
 })

@@ -20,7 +20,11 @@ import {
 import type { EndpointImage, MetadataImage } from '../../image/image.ts'
 import { losesMetadata } from '../../image/metadata-version.ts'
 import type { ControllerOperation } from '../controller.ts'
-import { checkLevelSupported, checkVotersRegistered } from '../feature-support.ts'
+import {
+  checkLevelSupported,
+  checkVotersRegistered,
+  findDepartedControllers,
+} from '../feature-support.ts'
 import { minInsyncRecords } from './min-insync-records.ts'
 
 export interface UpdateFeaturesInput {
@@ -35,6 +39,8 @@ export interface UpdateFeaturesInput {
   readonly hasUndescribedVoter?: boolean
   /** The quorum's voters. Defaults to this node alone. */
   readonly voterIds?: readonly NodeId[]
+  /** The other nodes that have recently fetched the metadata log. */
+  readonly observerIds?: readonly NodeId[]
 }
 
 /** Values of the request's upgrade type (KIP-584). */
@@ -106,14 +112,15 @@ function validateUpdate(
 function checkUpdateAllowed(
   { feature, level, upgradeType }: Update,
   image: MetadataImage,
-  { nodeId, voterIds = [] }: UpdateFeaturesInput,
+  { nodeId, voterIds = [], observerIds = [] }: UpdateFeaturesInput,
 ): string | null {
   if (upgradeType < UPGRADE || upgradeType > UNSAFE_DOWNGRADE) {
     return 'The controller does not support the given upgrade type.'
   }
   if (level < 0) return 'A feature version cannot be less than 0.'
+  const departed = findDepartedControllers(image, voterIds, observerIds)
   const unsupported =
-    checkLevelSupported(image, nodeId, feature, level) ??
+    checkLevelSupported(image, nodeId, feature, level, departed) ??
     checkVotersRegistered(image, nodeId, voterIds)
   if (unsupported !== null) return unsupported
   const current = image.features.levels.get(feature) ?? 0
