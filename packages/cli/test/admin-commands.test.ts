@@ -345,6 +345,12 @@ test('ACLs are created, listed and deleted with the same arguments', async () =>
   )
 })
 
+test('an ACL can have a network as its host', async () => {
+  const words = 'dave read --topic orders --deny --host 2001:db8::/32'
+  await samsa(`acl create ${words}`)
+  expect(await json(`acl delete ${words}`)).toMatchObject([{ host: '2001:db8::/32' }])
+})
+
 test.each([
   ['read', 'Specify a resource'],
   ['write --group billing', 'Invalid operation "write" for a group'],

@@ -22,6 +22,8 @@ import {
   listPartitionReassignmentsRequestTopic,
   unregisterBrokerApi,
   unregisterBrokerRequest,
+  unregisterControllerApi,
+  unregisterControllerRequest,
   updateFeaturesApi,
   updateFeaturesRequest,
   updateFeaturesRequestFeatureUpdate,
@@ -230,5 +232,6 @@ test('an unauthorized client gets CLUSTER_AUTHORIZATION_FAILED, in every version
   await expectRefused(describeQuorumApi, quorum())
   await expectRefused(updateFeaturesApi, features('metadata.version', 30))
   await expectRefused(unregisterBrokerApi, unregisterBrokerRequest({ brokerId: 1 }))
+  await expectRefused(unregisterControllerApi, unregisterControllerRequest({ controllerId: 2 }))
   expect(node.bench.image.cluster.brokers.size).toBe(1)
 })

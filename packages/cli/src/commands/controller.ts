@@ -18,6 +18,9 @@ import { command, ExitCode, type Command } from '../frame/command.ts'
 import { word, words } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
+/** The level of `metadata.version` 4.4-IV2. */
+const UNREGISTRATION_LEVEL = 33
+
 const idWord = word('ID', "the controller's node ID")
 
 export const controllerAddCommand: Command = command({
@@ -109,8 +112,9 @@ async function unregister(admin: Admin, id: number): Promise<boolean> {
   } catch (error) {
     if (!(error instanceof ClientError)) throw error
     if (error.errorCode === ErrorCode.CONTROLLER_ID_NOT_REGISTERED) return false
-    if (error.errorCode !== ErrorCode.UNSUPPORTED_VERSION && error.code !== 'CLIENT_UNSUPPORTED')
-      throw error
+    // The error of an older cluster depends on which of its nodes lack the API, so check its level instead.
+    const feature = (await admin.describeFeatures()).find(({ name }) => name === 'metadata.version')
+    if ((feature?.level ?? 0) >= UNREGISTRATION_LEVEL) throw error
     throw new CommandError(
       `unregistering controller ${id} needs metadata.version 4.4: upgrade all nodes, then run "samsa cluster upgrade".`,
     )
