@@ -1,3 +1,4 @@
+import { KAFKA_VERSION } from '@samsa/base'
 import { table } from './markdown.ts'
 
 export const COVERAGE_PAGE = 'docs/coverage.md'
@@ -19,7 +20,7 @@ export interface ServedApi {
 
 const head = `# Kafka feature and API coverage
 
-This page compares Samsa with Apache Kafka 4.3.1.
+This page compares Samsa with Apache Kafka ${KAFKA_VERSION}.
 
 ## Supported
 

@@ -201,7 +201,7 @@ test('import and require return the same API, and the program exits once the nod
     await node.stop()`
   writeFileSync(join(shell.cwd, 'program.mjs'), program)
   const { stdout, stderr } = await run(shell, [process.execPath, 'program.mjs'])
-  expect([stdout, stderr]).toEqual(['true 4.3.1 1 1\n', ''])
+  expect([stdout, stderr]).toEqual(['true 4.4.0 1 1\n', ''])
 })
 
 test.each(['22.14.0', '23.3.0'])('Node %s is rejected with a clear error', async (version) => {

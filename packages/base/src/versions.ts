@@ -2,4 +2,4 @@
 export const SAMSA_VERSION = '0.2.0'
 
 /** The Apache Kafka release whose protocol, file formats and behaviour Samsa follows. */
-export const KAFKA_VERSION = '4.3.1'
+export const KAFKA_VERSION = '4.4.0'
