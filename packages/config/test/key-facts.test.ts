@@ -25,7 +25,7 @@ interface Definition {
   readonly update?: string
 }
 
-/** A key's definition as reported by Apache Kafka 4.3.1, with values that it accepted and rejected. */
+/** A key's definition as reported by Apache Kafka 4.4.0, with values that it accepted and rejected. */
 interface Fact extends Definition {
   readonly kind: 'broker' | 'topic' | 'group' | 'clientMetrics'
   readonly good: readonly string[]
@@ -100,12 +100,15 @@ test.each(kinds)('%s keys accept and reject the same values as Apache Kafka', (k
  * provide its default.
  */
 const reference = process.env['SAMSA_REFERENCE']
-const file = reference === undefined ? '' : join(reference, 'protocol/config-keys.json')
+const file = reference === undefined ? '' : join(reference, 'protocol-4.4.0/config-keys.json')
 
 type BrokerFallbacks = string | readonly { readonly name: string; readonly times?: number }[]
 
 test('the key tables match the reference data, including broker fallbacks', ({ skip }) => {
-  skip(!existsSync(file), 'SAMSA_REFERENCE names no folder that holds protocol/config-keys.json')
+  skip(
+    !existsSync(file),
+    'SAMSA_REFERENCE names no folder that holds protocol-4.4.0/config-keys.json',
+  )
   const all = JSON.parse(readFileSync(file, 'utf8')) as Record<
     string,
     readonly (Definition & { readonly broker?: BrokerFallbacks })[]

@@ -18,14 +18,14 @@ import {
 import { describedKeys } from '../src/keys/catalogue.ts'
 import { parseBrokerRows, parseTopicRows } from '../src/keys/parse-rows.ts'
 
-test('the tables hold every key of Kafka 4.3.1 and of Samsa', () => {
+test('the tables hold every key of Kafka 4.4.0 and of Samsa', () => {
   const keys = [...staticKeys.values()]
-  expect(keys.filter(({ isOurs }) => !isOurs)).toHaveLength(362)
-  expect(keys.filter(({ isInternal }) => isInternal)).toHaveLength(22)
+  expect(keys.filter(({ isOurs }) => !isOurs)).toHaveLength(381)
+  expect(keys.filter(({ isInternal }) => isInternal)).toHaveLength(31)
   expect(keys.filter(({ isOurs }) => isOurs).every(({ name }) => name.startsWith('samsa.'))).toBe(
     true,
   )
-  expect([dynamicOnlyKeys.size, topicKeys.size, groupKeys.size]).toEqual([3, 34, 17])
+  expect([dynamicOnlyKeys.size, topicKeys.size, groupKeys.size]).toEqual([3, 38, 27])
   expect([clientMetricsKeys.size, quotaKeys.size]).toEqual([3, 5])
 })
 

@@ -210,7 +210,7 @@ test('an invalid stored value does not block a valid change', () => {
 test.each([
   [2, 't', 'retention.ms', 'message.format.version'],
   [16, 'm', 'interval.ms', 'from.the.future'],
-  [32, 'g', 'consumer.session.timeout.ms', 'consumer.assignor.offload.enable'],
+  [32, 'g', 'consumer.session.timeout.ms', 'consumer.key.of.a.later.release'],
 ])(
   'resource %d "%s": %s can be altered despite keys stored by other releases',
   (type, name, key, other) => {

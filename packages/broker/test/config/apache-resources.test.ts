@@ -6,12 +6,6 @@ import { ConfigClient } from './support/config-client.ts'
 
 const session = resourcesSession()
 
-/** Samsa reports an unknown operation as a client error. Apache Kafka throws a NullPointerException. */
-const unknownOperation = [
-  42,
-  'Unknown operation type 9 is not allowed for the BROKER_LOGGER resource',
-]
-
 test('group, client metrics, logger and AlterConfigs requests match a recording of Apache Kafka', () => {
   const startup = loadStaticConfig({ propertiesText: session.properties })
   if (!startup.ok) throw new AggregateError(startup.failure)
@@ -20,8 +14,7 @@ test('group, client metrics, logger and AlterConfigs requests match a recording 
   for (const step of session.steps) {
     if ('topics' in step) for (const name of step.topics) client.cluster.createTopic(name)
     else if ('alter' in step) {
-      const wanted = step.result.map((one) => (one[0] === -1 ? unknownOperation : one))
-      expect.soft(alter(client, step), JSON.stringify(step.alter)).toEqual(wanted)
+      expect.soft(alter(client, step), JSON.stringify(step.alter)).toEqual(step.result)
     } else if ('replace' in step) {
       expect.soft(replace(client, step), JSON.stringify(step.replace)).toEqual(step.result)
     } else if ('list' in step) {

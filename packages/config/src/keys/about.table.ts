@@ -12,6 +12,8 @@ export const topicAbout: Readonly<Record<string, string>> = {
     'Compression level when the broker recompresses with zstd (compression.type=zstd): lower is faster, higher is smaller.',
   'delete.retention.ms':
     'How long a compacted topic keeps tombstones, so that a consumer reading from the start still sees the deletion.',
+  'errors.deadletterqueue.group.enable':
+    'Whether share groups may use the topic as a dead-letter queue.',
   'file.delete.delay.ms':
     "Delay before a deleted segment's files are removed from disk, which lets reads in progress finish.",
   'flush.messages':
@@ -31,6 +33,8 @@ export const topicAbout: Readonly<Record<string, string>> = {
     'How long a tiered partition keeps segments on the broker; -2 uses retention.ms.',
   'max.compaction.lag.ms':
     "Longest time before a record becomes eligible for compaction, regardless of the log's dirty ratio.",
+  'max.decompressed.message.bytes':
+    'Largest record accepted in a compressed batch, measured after decompression. Stored records are not affected.',
   'max.message.bytes':
     'Largest record batch accepted, measured as it arrives (compressed, including its header).',
   'message.timestamp.after.max.ms':
@@ -44,6 +48,10 @@ export const topicAbout: Readonly<Record<string, string>> = {
   'min.insync.replicas': 'Minimum ISR size for a write with acks=all to be accepted.',
   preallocate:
     'Whether a new segment file is allocated at its full size. The unused space is trimmed when the segment is closed.',
+  'remote.copy.lag.bytes':
+    'How much newer data makes a closed segment due for remote storage; -1 means local.retention.bytes.',
+  'remote.copy.lag.ms':
+    'Age at which a closed segment is due for remote storage; -1 means local.retention.ms.',
   'remote.log.copy.disable':
     'Whether a tiered topic stops copying to remote storage. Data already there stays readable.',
   'remote.log.delete.on.disable':
@@ -68,8 +76,12 @@ export const topicAbout: Readonly<Record<string, string>> = {
 /** Topic configs that are stored and described but have no effect yet. */
 export const topicKeysWithoutEffect: readonly string[] = [
   'compression.lz4.level',
+  'errors.deadletterqueue.group.enable',
   'local.retention.bytes',
   'local.retention.ms',
+  'max.decompressed.message.bytes',
+  'remote.copy.lag.bytes',
+  'remote.copy.lag.ms',
   'remote.log.copy.disable',
   'remote.log.delete.on.disable',
   'remote.storage.enable',

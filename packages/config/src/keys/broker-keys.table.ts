@@ -1,5 +1,5 @@
 /**
- * Every `server.properties` key in Kafka 4.3.1. Row format: name | type | default | valid values | importance |
+ * Every `server.properties` key in Kafka 4.4.0. Row format: name | type | default | valid values | importance |
  * update mode [| internal].
  *
  * `null` means no default, and `''` the empty string.
@@ -56,10 +56,13 @@ delegation.token.secret.key | password | null | any | medium | read-only
 delete.records.purgatory.purge.interval.requests | int | 1 | any | medium | read-only
 delete.topic.enable | boolean | true | any | high | read-only
 early.start.listeners | list | null | any | high | read-only
+errors.deadletterqueue.auto.create.topics.enable | boolean | false | any | medium | cluster-wide
+errors.deadletterqueue.topic.name.prefix | string | dlq. | any | medium | cluster-wide
 fetch.max.bytes | int | 57671680 | [1024,...] | medium | read-only
 fetch.purgatory.purge.interval.requests | int | 1000 | any | medium | read-only
 follower.fetch.last.tiered.offset.enable | boolean | false | any | medium | cluster-wide
 group.consumer.assignment.interval.ms | int | 1000 | [0,...] | medium | cluster-wide
+group.consumer.assignor.offload.enable | boolean | true | any | medium | cluster-wide | internal
 group.consumer.assignors | list | uniform,range | any, not empty | medium | read-only
 group.consumer.heartbeat.interval.ms | int | 5000 | [1,...] | medium | read-only
 group.consumer.max.assignment.interval.ms | int | 15000 | [0,...] | medium | read-only
@@ -82,8 +85,10 @@ group.max.session.timeout.ms | int | 1800000 | any | medium | read-only
 group.max.size | int | 2147483647 | [1,...] | medium | read-only
 group.min.session.timeout.ms | int | 6000 | any | medium | read-only
 group.share.assignment.interval.ms | int | 1000 | [0,...] | medium | cluster-wide
+group.share.assignor.offload.enable | boolean | true | any | medium | cluster-wide | internal
 group.share.assignors | list | simple | any, not empty | medium | read-only
 group.share.delivery.count.limit | int | 5 | [2,...,10] | medium | read-only
+group.share.dlq.manager.class.name | string | org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager | any | medium | read-only | internal
 group.share.heartbeat.interval.ms | int | 5000 | [1,...] | medium | read-only
 group.share.initialize.retry.interval.ms | int | 30000 | [1,...] | low | read-only | internal
 group.share.max.assignment.interval.ms | int | 15000 | [0,...] | medium | read-only
@@ -104,7 +109,10 @@ group.share.partition.max.record.locks | int | 2000 | [100,...,10000] | medium |
 group.share.persister.class.name | string | org.apache.kafka.server.share.persister.DefaultStatePersister | any | medium | read-only | internal
 group.share.record.lock.duration.ms | int | 30000 | [1000,...,3600000] | medium | read-only
 group.share.session.timeout.ms | int | 45000 | [1,...] | medium | read-only
+group.streams.acceptable.recovery.lag | long | 10000 | [0,...] | medium | read-only | internal
 group.streams.assignment.interval.ms | int | 1000 | [0,...] | medium | cluster-wide
+group.streams.assignor.offload.enable | boolean | true | any | medium | cluster-wide | internal
+group.streams.assignors | list | sticky | any, not empty | medium | read-only
 group.streams.heartbeat.interval.ms | int | 5000 | [1,...] | medium | read-only
 group.streams.initial.rebalance.delay.ms | int | 3000 | [0,...] | medium | read-only
 group.streams.max.assignment.interval.ms | int | 15000 | [0,...] | medium | read-only
@@ -112,11 +120,17 @@ group.streams.max.heartbeat.interval.ms | int | 15000 | [1,...] | medium | read-
 group.streams.max.session.timeout.ms | int | 60000 | [1,...] | medium | read-only
 group.streams.max.size | int | 2147483647 | [1,...] | medium | read-only
 group.streams.max.standby.replicas | int | 2 | [0,...] | medium | read-only
+group.streams.max.warmup.replicas | int | 20 | [0,...] | medium | read-only | internal
 group.streams.min.assignment.interval.ms | int | 0 | [0,...] | medium | read-only
 group.streams.min.heartbeat.interval.ms | int | 5000 | [1,...] | medium | read-only
 group.streams.min.session.timeout.ms | int | 45000 | [1,...] | medium | read-only
+group.streams.min.task.offset.interval.ms | int | 15000 | [1,...] | medium | read-only | internal
 group.streams.num.standby.replicas | int | 0 | [0,...] | medium | read-only
+group.streams.num.warmup.replicas | int | 2 | [0,...] | medium | read-only | internal
+group.streams.rack.aware.assignment.tags | list | '' | any | low | read-only
 group.streams.session.timeout.ms | int | 45000 | [1,...] | medium | read-only
+group.streams.task.offset.interval.ms | int | 60000 | [1,...] | medium | read-only | internal
+group.streams.topology.description.plugin.class | class | null | any | medium | read-only
 initial.broker.registration.timeout.ms | int | 60000 | any | medium | read-only
 inter.broker.listener.name | string | null | any | medium | read-only
 internal.metadata.delete.delay.millis | long | 60000 | any | low | read-only | internal
@@ -156,6 +170,8 @@ log.message.timestamp.after.max.ms | long | 3600000 | [0,...] | medium | cluster
 log.message.timestamp.before.max.ms | long | 9223372036854775807 | [0,...] | medium | cluster-wide
 log.message.timestamp.type | string | CreateTime | [CreateTime, LogAppendTime] | medium | cluster-wide
 log.preallocate | boolean | false | any | medium | cluster-wide
+log.remote.copy.lag.bytes | long | -1 | [-1,...] | medium | cluster-wide
+log.remote.copy.lag.ms | long | 0 | [-1,...] | medium | cluster-wide
 log.retention.bytes | long | -1 | any | high | cluster-wide
 log.retention.check.interval.ms | long | 300000 | [1,...] | medium | read-only
 log.retention.hours | int | 168 | any | high | read-only
@@ -171,6 +187,7 @@ max.connection.creation.rate | int | 2147483647 | [0,...] | medium | cluster-wid
 max.connections | int | 2147483647 | [0,...] | medium | cluster-wide
 max.connections.per.ip | int | 2147483647 | [0,...] | medium | cluster-wide
 max.connections.per.ip.overrides | string | '' | any | medium | cluster-wide
+max.decompressed.message.bytes | int | 2147483639 | [1,...,2147483639] | medium | cluster-wide
 max.incremental.fetch.session.cache.slots | int | 1000 | [0,...] | medium | read-only
 max.request.partition.size.limit | int | 2000 | [1,...] | medium | read-only
 message.max.bytes | int | 1048588 | [0,...] | high | cluster-wide
@@ -275,6 +292,8 @@ sasl.login.retry.backoff.max.ms | long | 10000 | any | low | read-only
 sasl.login.retry.backoff.ms | long | 100 | any | low | read-only
 sasl.mechanism.controller.protocol | string | GSSAPI | any | high | read-only
 sasl.mechanism.inter.broker.protocol | string | GSSAPI | any | medium | per-broker
+sasl.oauthbearer.allow.unverified.audience | boolean | false | any | medium | read-only
+sasl.oauthbearer.allow.unverified.issuer | boolean | false | any | medium | read-only
 sasl.oauthbearer.assertion.algorithm | string | RS256 | (case insensitive) [ES256, RS256] | medium | read-only
 sasl.oauthbearer.assertion.claim.aud | string | null | any | medium | read-only
 sasl.oauthbearer.assertion.claim.exp.seconds | int | 300 | [0,...,86400] | low | read-only

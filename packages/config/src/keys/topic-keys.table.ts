@@ -1,5 +1,5 @@
 /**
- * Every topic config in Kafka 4.3.1. Row format: name | type | default | valid values | importance | broker keys
+ * Every topic config in Kafka 4.4.0. Row format: name | type | default | valid values | importance | broker keys
  * that provide the default, in order of precedence and with unit factors [| internal].
  */
 export const topicKeyRows: string = `
@@ -9,6 +9,7 @@ compression.lz4.level | int | 9 | [1,...,17] | medium | compression.lz4.level
 compression.type | string | producer | [uncompressed, zstd, lz4, snappy, gzip, producer] | medium | compression.type
 compression.zstd.level | int | 3 | [-131072,...,22] | medium | compression.zstd.level
 delete.retention.ms | long | 86400000 | [0,...] | medium | log.cleaner.delete.retention.ms
+errors.deadletterqueue.group.enable | boolean | false | any | medium | -
 file.delete.delay.ms | long | 60000 | [0,...] | medium | log.segment.delete.delay.ms
 flush.messages | long | 9223372036854775807 | [1,...] | medium | log.flush.interval.messages
 flush.ms | long | 9223372036854775807 | [0,...] | medium | log.flush.interval.ms, log.flush.scheduler.interval.ms
@@ -19,6 +20,7 @@ leader.replication.throttled.replicas | list | '' | throttled replicas | medium 
 local.retention.bytes | long | -2 | [-2,...] | medium | log.local.retention.bytes
 local.retention.ms | long | -2 | [-2,...] | medium | log.local.retention.ms
 max.compaction.lag.ms | long | 9223372036854775807 | [1,...] | medium | log.cleaner.max.compaction.lag.ms
+max.decompressed.message.bytes | int | 2147483639 | [1,...,2147483639] | medium | max.decompressed.message.bytes
 max.message.bytes | int | 1048588 | [0,...] | medium | message.max.bytes
 message.timestamp.after.max.ms | long | 3600000 | [0,...] | medium | log.message.timestamp.after.max.ms
 message.timestamp.before.max.ms | long | 9223372036854775807 | [0,...] | medium | log.message.timestamp.before.max.ms
@@ -27,6 +29,8 @@ min.cleanable.dirty.ratio | double | 0.5 | [0,...,1] | medium | log.cleaner.min.
 min.compaction.lag.ms | long | 0 | [0,...] | medium | log.cleaner.min.compaction.lag.ms
 min.insync.replicas | int | 1 | [1,...] | medium | min.insync.replicas
 preallocate | boolean | false | any | medium | log.preallocate
+remote.copy.lag.bytes | long | -1 | [-1,...] | medium | log.remote.copy.lag.bytes
+remote.copy.lag.ms | long | 0 | [-1,...] | medium | log.remote.copy.lag.ms
 remote.log.copy.disable | boolean | false | any | medium | -
 remote.log.delete.on.disable | boolean | false | any | medium | -
 remote.storage.enable | boolean | false | any | medium | -

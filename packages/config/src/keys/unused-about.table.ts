@@ -5,6 +5,7 @@ alter.log.dirs.replication.quota.window.num | Number of samples for the quota on
 alter.log.dirs.replication.quota.window.size.seconds | Length of each sample for the quota on moves between log directories.
 background.threads | Threads for background tasks.
 client.quota.callback.class | Class that determines a client's quota.
+consumer.assignor.offload.enable | Whether the assignment of a consumer group is computed in a background thread.
 controller.performance.always.log.threshold.ms | Controller events that take longer than this are always logged.
 controller.performance.sample.period.ms | How often the durations of controller events are summarized.
 controller.quorum.fetch.max.bytes | Maximum bytes of the metadata log in one fetch response.
@@ -12,15 +13,22 @@ controller.quorum.fetch.snapshot.max.bytes | Maximum bytes of a metadata snapsho
 controller.socket.timeout.ms | Timeout for requests to the controller.
 create.topic.policy.class.name | Policy class that validates new topics.
 delete.records.purgatory.purge.interval.requests | Purge interval of the DeleteRecords purgatory, in requests.
+errors.deadletterqueue.auto.create.topics.enable | Whether a share group's dead-letter topic is created if it is missing.
+errors.deadletterqueue.copy.record.enable | Whether a share group's dead-letter records have the original key and value.
+errors.deadletterqueue.topic.name | Dead-letter topic of a share group.
+errors.deadletterqueue.topic.name.prefix | Required prefix of the names of dead-letter topics.
 fetch.purgatory.purge.interval.requests | Purge interval of the Fetch purgatory, in requests.
 follower.fetch.last.tiered.offset.enable | Whether an empty follower of a tiered partition starts after the last offset in remote storage.
+group.consumer.assignor.offload.enable | Whether the assignment of a consumer group is computed in a background thread.
 group.coordinator.append.linger.ms | How long a group coordinator batches records before writing them; -1 adapts to the load.
 group.coordinator.background.threads | Threads for the group coordinator's background tasks.
 group.coordinator.cached.buffer.max.bytes | Largest buffer that a group coordinator keeps for its next write.
 group.coordinator.threads | Threads that run group coordinators.
 group.share.assignment.interval.ms | Minimum time between assignment updates for a share group. Groups can override it.
+group.share.assignor.offload.enable | Whether the assignment of a share group is computed in a background thread.
 group.share.assignors | Partition assignor for share groups.
 group.share.delivery.count.limit | Maximum delivery attempts for a record in a share group. Groups can override it.
+group.share.dlq.manager.class.name | Class that writes the dead-letter records of share groups.
 group.share.heartbeat.interval.ms | How often members of a share group send heartbeats. Groups can override it.
 group.share.initialize.retry.interval.ms | How often a share group retries initializing the state of its partitions.
 group.share.max.assignment.interval.ms | Highest share.assignment.interval.ms that a group may set.
@@ -41,7 +49,10 @@ group.share.partition.max.record.locks | Maximum record locks per partition in a
 group.share.persister.class.name | Class that persists the state of share groups.
 group.share.record.lock.duration.ms | How long a record stays locked to one member of a share group. Groups can override it.
 group.share.session.timeout.ms | Time without a heartbeat after which a member is removed from a share group. Groups can override it.
+group.streams.acceptable.recovery.lag | Lag at which a warm-up task of a streams group counts as caught up.
 group.streams.assignment.interval.ms | Minimum time between assignment updates for a streams group. Groups can override it.
+group.streams.assignor.offload.enable | Whether the assignment of a streams group is computed in a background thread.
+group.streams.assignors | Task assignors that streams groups may use. The first is the default.
 group.streams.heartbeat.interval.ms | How often members of a streams group send heartbeats. Groups can override it.
 group.streams.initial.rebalance.delay.ms | How long a new streams group waits for more members.
 group.streams.max.assignment.interval.ms | Highest streams.assignment.interval.ms that a group may set.
@@ -49,11 +60,17 @@ group.streams.max.heartbeat.interval.ms | Highest streams.heartbeat.interval.ms 
 group.streams.max.session.timeout.ms | Highest streams.session.timeout.ms that a group may set.
 group.streams.max.size | Maximum members of a streams group.
 group.streams.max.standby.replicas | Maximum standby replicas in a streams group.
+group.streams.max.warmup.replicas | Highest streams.num.warmup.replicas that a group may set.
 group.streams.min.assignment.interval.ms | Lowest streams.assignment.interval.ms that a group may set.
 group.streams.min.heartbeat.interval.ms | Lowest streams.heartbeat.interval.ms that a group may set.
 group.streams.min.session.timeout.ms | Lowest streams.session.timeout.ms that a group may set.
+group.streams.min.task.offset.interval.ms | Lowest streams.task.offset.interval.ms that a group may set.
 group.streams.num.standby.replicas | Standby replicas per task in a streams group.
+group.streams.num.warmup.replicas | Maximum warm-up tasks in a streams group.
+group.streams.rack.aware.assignment.tags | Client tags across which a streams group spreads its standby tasks.
 group.streams.session.timeout.ms | Time without a heartbeat after which a member is removed from a streams group. Groups can override it.
+group.streams.task.offset.interval.ms | How often members of a streams group report their task offsets.
+group.streams.topology.description.plugin.class | Class that stores the topology descriptions of streams groups.
 internal.metadata.max.batch.size.in.bytes | Largest record batch in the metadata log.
 interval.ms | How often clients push their metrics.
 kafka.metrics.polling.interval.secs | How often Yammer metrics reporters run.
@@ -116,6 +133,8 @@ sasl.login.refresh.min.period.seconds | Shortest time between two renewals of a 
 sasl.login.refresh.window.jitter | Random jitter added to the credential refresh time.
 sasl.login.retry.backoff.max.ms | Longest backoff after a failed request to an OAuth provider.
 sasl.login.retry.backoff.ms | Initial backoff after a failed request to an OAuth provider.
+sasl.oauthbearer.allow.unverified.audience | Whether OAuth tokens may have any audience.
+sasl.oauthbearer.allow.unverified.issuer | Whether OAuth tokens may have any issuer.
 sasl.oauthbearer.assertion.algorithm | Algorithm used to sign OAuth assertions.
 sasl.oauthbearer.assertion.claim.aud | Audience claim of OAuth assertions.
 sasl.oauthbearer.assertion.claim.exp.seconds | How long an OAuth assertion is valid.
@@ -133,6 +152,7 @@ sasl.oauthbearer.scope.claim.name | Name of the OAuth token claim that holds its
 security.providers | Classes that register Java security providers.
 server.max.startup.time.ms | Time limit for server startup.
 share.assignment.interval.ms | Minimum time between assignment updates for a share group.
+share.assignor.offload.enable | Whether the assignment of a share group is computed in a background thread.
 share.auto.offset.reset | Initial offset of a share group in a partition that it has not read before.
 share.coordinator.append.linger.ms | How long a share coordinator batches records before writing them; -1 adapts to the load.
 share.coordinator.cached.buffer.max.bytes | Largest buffer that a share coordinator keeps for its next write.
@@ -163,11 +183,17 @@ ssl.keymanager.algorithm | Algorithm of Java's key manager.
 ssl.provider | Java security provider for TLS.
 ssl.secure.random.implementation | Java's source of random numbers for TLS.
 ssl.trustmanager.algorithm | Algorithm of Java's trust manager.
+streams.acceptable.recovery.lag | Lag at which a warm-up task of a streams group counts as caught up.
 streams.assignment.interval.ms | Minimum time between assignment updates for a streams group.
+streams.assignor.name | Task assignor of a streams group.
+streams.assignor.offload.enable | Whether the assignment of a streams group is computed in a background thread.
 streams.heartbeat.interval.ms | How often members of a streams group send heartbeats.
 streams.initial.rebalance.delay.ms | How long a new streams group waits for more members.
 streams.num.standby.replicas | Standby replicas per task in a streams group.
+streams.num.warmup.replicas | Maximum warm-up tasks in a streams group.
+streams.rack.aware.assignment.tags | Client tags across which a streams group spreads its standby tasks.
 streams.session.timeout.ms | Time without a heartbeat after which a member is removed from a streams group.
+streams.task.offset.interval.ms | How often members of a streams group report their task offsets.
 telemetry.max.bytes | Largest metrics payload that a client may push.
 transaction.two.phase.commit.enable | Whether transactions may take part in a two-phase commit.
 unstable.api.versions.enable | Whether unstable API versions are enabled.

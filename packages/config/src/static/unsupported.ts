@@ -15,6 +15,8 @@ export function unsupportedTiering(parsed: ReadonlyMap<string, ConfigValue>): Co
 const KAFKA_OWN = 'org.apache.kafka.'
 /** Builds the same principals as Kafka's default, and attaches the token for Java authorizers. */
 const STRIMZI_PRINCIPAL_BUILDER = 'io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuilder'
+/** Accepted with any class: earlier releases started with it, and it affects only streams groups, which are not served. */
+const TOPOLOGY_PLUGIN_KEY = 'group.streams.topology.description.plugin.class'
 
 /**
  * Rejects custom Java classes, such as policies and principal builders, which would be silently bypassed. Apache
@@ -23,6 +25,7 @@ const STRIMZI_PRINCIPAL_BUILDER = 'io.strimzi.kafka.oauth.server.OAuthKafkaPrinc
 export function unsupportedClasses(parsed: ReadonlyMap<string, ConfigValue>): ConfigError[] {
   return [...parsed].flatMap(([key, { text }]) => {
     if (findBrokerKey(key)?.type !== 'class' || text === '' || text.startsWith(KAFKA_OWN)) return []
+    if (key === TOPOLOGY_PLUGIN_KEY) return []
     if (key.endsWith('principal.builder.class') && text === STRIMZI_PRINCIPAL_BUILDER) return []
     const message =
       `${key}=${text}: Samsa does not load Java classes, so this class would have no effect: remove the ` +

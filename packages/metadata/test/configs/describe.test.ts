@@ -58,7 +58,7 @@ test('topic configs include documentation only on request', () => {
   cluster.createTopic('t')
   for (const isAsked of [true, false]) {
     const [topic] = describeConfigs([[2, 't', null]], isAsked, cluster)
-    expect(topic?.configs).toHaveLength(33)
+    expect(topic?.configs).toHaveLength(37)
     for (const { documentation } of topic?.configs ?? []) {
       expect(documentation === null).toBe(!isAsked)
     }

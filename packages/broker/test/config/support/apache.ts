@@ -1,5 +1,14 @@
 import { readFileSync } from 'node:fs'
 import {
+  alterConfigsRequest,
+  alterConfigsRequestResource,
+  alterConfigsRequestResourceConfig,
+  describeConfigsRequest,
+  describeConfigsRequestResource,
+  type DescribeConfigsResponseResultConfig,
+  type AlterConfigsRequest,
+  type DescribeConfigsRequest,
+  type DescribeConfigsResponse,
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsRequestResource,
   incrementalAlterConfigsRequestResourceConfig,
@@ -93,7 +102,7 @@ function read<Step>(file: string): Session<Step> {
 }
 
 /**
- * A recorded session with Apache Kafka 4.3.1 (one node, eligible leader replicas off): its properties, then every
+ * A recorded session with Apache Kafka 4.4.0 (one node, eligible leader replicas off): its properties, then every
  * request and response in order.
  */
 export const apacheSession = (): Session<AlterStep | DescribeStep | CreateStep> =>
@@ -123,4 +132,55 @@ export function alterRequest(
       }),
     ),
   })
+}
+
+export function replaceRequest(step: ReplaceStep): AlterConfigsRequest {
+  return alterConfigsRequest({
+    validateOnly: step.validateOnly,
+    resources: step.replace.map(([resourceType, resourceName, configs]) =>
+      alterConfigsRequestResource({
+        resourceType,
+        resourceName,
+        configs: configs.map(([name, value]) => alterConfigsRequestResourceConfig({ name, value })),
+      }),
+    ),
+  })
+}
+
+export function describeRequest(step: DescribeStep): DescribeConfigsRequest {
+  return describeConfigsRequest({
+    includeSynonyms: step.synonyms,
+    resources: step.describe.map(([resourceType, resourceName, configurationKeys]) =>
+      describeConfigsRequestResource({ resourceType, resourceName, configurationKeys }),
+    ),
+  })
+}
+
+export function summarizeAltered(response: {
+  readonly responses: readonly {
+    readonly errorCode: number
+    readonly errorMessage: string | null
+  }[]
+}): AlterStep['result'] {
+  return response.responses.map(({ errorCode, errorMessage }) => [errorCode, errorMessage])
+}
+
+const describedConfig = (config: DescribeConfigsResponseResultConfig): DescribedConfig => [
+  config.name,
+  config.value,
+  config.configSource,
+  config.readOnly,
+  config.isSensitive,
+  config.configType,
+  config.synonyms.map(({ name, value, source }) => [name, value, source]),
+]
+
+export function summarizeDescribed(
+  results: DescribeConfigsResponse['results'],
+): DescribeStep['result'] {
+  return results.map(({ errorCode, errorMessage, configs }) => [
+    errorCode,
+    errorMessage ?? '',
+    configs.map(describedConfig),
+  ])
 }

@@ -10,6 +10,7 @@ import {
 } from '@samsa/config'
 import type { MetadataImage } from '../../image/image.ts'
 import type { ApiError } from '../../controller/api-error.ts'
+import { STREAMS_ASSIGNOR, STREAMS_ASSIGNOR_KEY } from '../streams-assignor.ts'
 import {
   applyChanges,
   changedValues,
@@ -24,19 +25,13 @@ interface GroupBound {
   readonly name: string
   /** Names of the broker configs that give the group config's minimum and maximum. */
   readonly min: string | null
-  readonly max: string
-  /**
-   * If true, the limits apply only to a value that is set on the group. The default inherited from the broker is
-   * not checked, because it can change dynamically.
-   */
-  readonly isOptional: boolean
+  readonly max: string | null
 }
 
-const bound = (name: string, min: string | null, max: string): GroupBound => ({
+const bound = (name: string, min: string | null, max: string | null): GroupBound => ({
   name,
   min,
   max,
-  isOptional: name.endsWith('.assignment.interval.ms'),
 })
 
 /**
@@ -61,6 +56,8 @@ const groupBounds: readonly GroupBound[] = [
   between('streams', 'session.timeout.ms'),
   bound('streams.num.standby.replicas', null, 'group.streams.max.standby.replicas'),
   between('streams', 'assignment.interval.ms'),
+  bound('streams.task.offset.interval.ms', 'group.streams.min.task.offset.interval.ms', null),
+  bound('streams.num.warmup.replicas', null, 'group.streams.max.warmup.replicas'),
 ]
 
 /** Group types whose session timeout must be greater than their heartbeat interval. */
@@ -73,17 +70,38 @@ function checkBounds(
   own: ReadonlyMap<string, string>,
   layers: ConfigLayers,
 ): string | undefined {
-  for (const { name, min, max, isOptional } of groupBounds) {
-    if (isOptional && !own.has(name)) continue
-    const value = numbers.get(name) ?? 0
-    if (min !== null && value < (brokerValue(layers, min)?.number ?? 0)) {
-      return `${name} must be greater than or equal to ${min}`
-    }
-    if (value > (brokerValue(layers, max)?.number ?? Infinity)) {
-      return `${name} must be less than or equal to ${max}`
-    }
+  const limitOf = (key: string | null): number | undefined =>
+    key === null ? undefined : brokerValue(layers, key)?.number
+  for (const { name, ...keys } of groupBounds) {
+    if (!own.has(name)) continue
+    const [value, min, max] = [numbers.get(name) ?? 0, limitOf(keys.min), limitOf(keys.max)]
+    if (value >= (min ?? value) && value <= (max ?? value)) continue
+    if (min === undefined) return `${name} must be less than or equal to ${max}`
+    if (max === undefined) return `${name} must be greater than or equal to ${min}`
+    return `${name} must be in the range ${min} to ${max} inclusive.`
   }
   return undefined
+}
+
+/** Checks the unparsed value, because parsing a list drops its duplicates. */
+function checkRackTags(own: ReadonlyMap<string, string>): string | undefined {
+  const key = 'streams.rack.aware.assignment.tags'
+  const tags = (own.get(key) ?? '').split(',').map((tag) => tag.trim())
+  return new Set(tags).size === tags.length
+    ? undefined
+    : `${key} must not contain duplicate tag keys.`
+}
+
+function checkStreamsAssignor(own: ReadonlyMap<string, string>): string | undefined {
+  const name = own.get(STREAMS_ASSIGNOR_KEY)?.trim() ?? STREAMS_ASSIGNOR
+  if (name === STREAMS_ASSIGNOR) return undefined
+  return `${STREAMS_ASSIGNOR_KEY} '${name}' is not a registered task assignor. Registered assignors are: [${STREAMS_ASSIGNOR}].`
+}
+
+function checkDeadLetterTopic(own: ReadonlyMap<string, string>): string | undefined {
+  const key = 'errors.deadletterqueue.topic.name'
+  if (own.get(key)?.trim().startsWith('__') !== true) return undefined
+  return `${key}: DLQ topic name must not start with '__'`
 }
 
 function checkSessionTimeouts(numbers: Numbers): string | undefined {
@@ -111,7 +129,13 @@ function validateGroupConfigs(
     const value = parsed?.value ?? inheritedValue(layers, key)
     if (value !== null) numbers.set(name, value.number)
   }
-  return checkBounds(numbers, own, layers) ?? checkSessionTimeouts(numbers)
+  return (
+    checkRackTags(own) ??
+    checkBounds(numbers, own, layers) ??
+    checkStreamsAssignor(own) ??
+    checkSessionTimeouts(numbers) ??
+    checkDeadLetterTopic(own)
+  )
 }
 
 /** Computes the new configs of a group, which need not exist. Returns only the values that change. */

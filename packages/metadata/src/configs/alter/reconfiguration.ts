@@ -55,6 +55,21 @@ function checkLocalRetention(unit: 'ms' | 'bytes', valueOf: ValueOf): string | u
   return invalidValue(key, value.text, why)
 }
 
+/** Checks that a segment is due for remote storage before local retention would delete it (KIP-1241). */
+function checkCopyLag(unit: 'ms' | 'bytes', valueOf: ValueOf): string | undefined {
+  const [name, local] = [`log.remote.copy.lag.${unit}`, `log.local.retention.${unit}`]
+  const limit = valueOf(valueOf(local)?.number === -2 ? `log.retention.${unit}` : local)
+  const lag = valueOf(name)
+  const key = staticKeys.get(name)
+  if (key === undefined || limit === null || lag === null) return undefined
+  if (limit.number < 0 || lag.number <= limit.number) return undefined
+  return invalidValue(
+    key,
+    lag.text,
+    `Value must not exceed ${local} (effective value: ${limit.text})`,
+  )
+}
+
 function findProblem(before: ValueOf, after: ValueOf): string | undefined {
   for (const name of [...threadPools, CLEANERS]) {
     const problem = checkPoolResize(name, before(name)?.number ?? 1, after(name)?.number ?? 1)
@@ -70,7 +85,12 @@ function findProblem(before: ValueOf, after: ValueOf): string | undefined {
   ) {
     return `Validation of dynamic config update of Set(${REPORTERS}) failed with class class kafka.server.DynamicMetricsReporters`
   }
-  return checkLocalRetention('ms', after) ?? checkLocalRetention('bytes', after)
+  return (
+    checkLocalRetention('ms', after) ??
+    checkLocalRetention('bytes', after) ??
+    checkCopyLag('ms', after) ??
+    checkCopyLag('bytes', after)
+  )
 }
 
 /**

@@ -11,6 +11,7 @@ import {
   type TopicKey,
   valuesOf,
 } from '@samsa/config'
+import { STREAMS_ASSIGNOR, STREAMS_ASSIGNOR_KEY } from '../streams-assignor.ts'
 import { describeEntry, selectNames, type DescribeOptions } from './entry.ts'
 
 /** A resource type, such as group, whose configs can be described even if the named resource does not exist. */
@@ -48,7 +49,7 @@ export const clientMetricsKind: NamedResourceKind = {
 
 /**
  * Builds the DescribeConfigs entries for a resource from its config overrides. The result includes inherited
- * configs and is sorted by name.
+ * configs and is sorted by name. As in Kafka, an internal config is included only if it is set.
  */
 export function describeNamed(
   kind: NamedResourceKind,
@@ -64,8 +65,11 @@ export function describeNamed(
     const parsed = text === undefined ? undefined : parseValue(key, text)
     const ownText = parsed?.ok === true ? parsed.value.text : text
     const set = ownText === undefined ? [] : [{ name, text: ownText, source, times: 1 }]
-    const value = ownText ?? inheritedValue(layers, key)?.text ?? null
     const values = [...set, ...kind.others(layers, key)]
+    if (key.isInternal && values.every((it) => it.source === configSource.default)) return []
+    const inherited =
+      name === STREAMS_ASSIGNOR_KEY ? STREAMS_ASSIGNOR : inheritedValue(layers, key)?.text
+    const value = ownText ?? inherited ?? null
     return describeEntry({ name, key, value, isReadOnly: false, values }, options)
   })
 }
