@@ -118,5 +118,5 @@ test('an unauthorized resource returns an authorization error and no configs', (
     [31, 'Cluster authorization failed.'],
     [30, 'Group authorization failed.'],
   ])
-  expect(response.results.map(({ configs }) => configs.length)).toEqual([0, 33, 0, 0])
+  expect(response.results.map(({ configs }) => configs.length)).toEqual([0, 37, 0, 0])
 })

@@ -82,7 +82,7 @@ describe('CreateTopics', () => {
       expect([topic!.numPartitions, topic!.replicationFactor]).toEqual(
         version < 5 ? [-1, -1] : [2, 1],
       )
-      expect(topic!.configs!.length).toBe(version < 5 ? 0 : 33)
+      expect(topic!.configs!.length).toBe(version < 5 ? 0 : 37)
     }
     expect(node.names).toEqual(['v2', 'v3', 'v4', 'v5', 'v6', 'v7'])
   })
