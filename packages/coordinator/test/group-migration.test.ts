@@ -87,6 +87,13 @@ describe('an upgrade', () => {
     },
   )
 
+  test("is rejected if a member's record would be too long to decode", async () => {
+    const assignment = assignmentBytes(new Array<string>(500_001).fill('t-0'))
+    const { bench } = await classicGroup({ 'message.max.bytes': 4_000_000 }, assignment)
+    const { errorMessage } = sendHeartbeat(bench, 'c', 0, JOINING).now
+    expect(errorMessage).toContain('more than 500000 partitions')
+  })
+
   test('makes a cooperative member rejoin twice to give up a partition', async () => {
     const { bench, id } = await classicGroup()
     join(bench, 'c')

@@ -2,11 +2,12 @@ import { ZERO_UUID } from '@samsa/base'
 import { apiOf, frameOf } from '../schema-client.ts'
 import { filledRequest } from './requests.ts'
 
-const TAGS = 20_000
-/** The number of tagged fields, 20,000, encoded as an unsigned varint. */
-const COUNT = Buffer.from([0xa0, 0x9c, 0x01])
-/** An empty tagged field with the unknown tag 100. */
-const TAG = Buffer.from([0x64, 0x00])
+/** The protocol's limit. One more would close the connection. */
+const TAGS = 10_000
+/** The number of tagged fields, 10,000, encoded as an unsigned varint. */
+const COUNT = Buffer.from([0x90, 0x4e])
+/** A tagged field with the unknown tag 100 and one byte. The field and its value each count as a decoded element. */
+const TAG = Buffer.from([0x64, 0x01, 0x00])
 
 /** Length of the size prefix plus request header v1 with the client ID `test`. */
 const HEADER_BYTES = 18

@@ -42,7 +42,7 @@ export type Negotiation =
 
 const closing = (reason: string): Negotiation => ({ kind: 'close', reason })
 
-const clientNumbers: ReaderOptions = { largeNumbers: 'nearest' }
+const requestOptions: ReaderOptions = { largeNumbers: 'nearest', isRequest: true }
 
 /**
  * Decides how to handle a request frame (without its size prefix). An unknown API key, an unsupported version or a
@@ -61,7 +61,7 @@ export function negotiate(
     const served = servedOf(key)
     if (api === undefined || served === undefined)
       return closing(`API key ${key} is not supported on this listener`)
-    const reader = new Reader(frame, clientNumbers)
+    const reader = new Reader(frame, requestOptions)
     if (version >= served.min && version <= served.max) {
       const header = requestHeader.decode(reader, api.requestHeaderVersion(version))
       return { kind: 'serve', api, header, reader }

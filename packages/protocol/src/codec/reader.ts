@@ -10,6 +10,11 @@ import type { UnknownTaggedField } from './tagged-field.ts'
 /** Maximum length of a string in the Kafka protocol, including compact strings. */
 export const STRING_BYTES_MAX = 32_767
 
+/** The longest array that Apache Kafka decodes, since 4.4. */
+export const ARRAY_LENGTH_MAX = 1_000_000
+/** The most tagged fields in one structure that Apache Kafka decodes, since 4.4. */
+const TAGGED_FIELDS_MAX = 10_000
+
 /** Number of elements allowed in every message, regardless of its size. */
 const ELEMENTS_FREE = 8_192
 const ELEMENTS_MAX = 1_000_000
@@ -47,6 +52,11 @@ export interface ReaderOptions {
   readonly elementsMax?: number
   /** How to decode an int64 outside ±(2^53−1). By default the reader throws. */
   readonly largeNumbers?: LargeNumbers
+  /**
+   * Applies Apache Kafka's limits on the length of an array and the number of tagged fields. Stored records and
+   * responses are exempt, because releases without these limits may have written them.
+   */
+  readonly isRequest?: boolean
 }
 
 /**
@@ -70,6 +80,7 @@ export class Reader {
   readonly #end: number
   #elementsLeft: number
   readonly #largeNumbers: LargeNumbers
+  readonly #isRequest: boolean
 
   constructor(bytes: Uint8Array, options?: ReaderOptions) {
     this.#bytes = Buffer.isBuffer(bytes)
@@ -80,6 +91,7 @@ export class Reader {
     this.#end = options?.end ?? bytes.byteLength
     this.#elementsLeft = options?.elementsMax ?? elementsMaxOf(this.#end - this.#position)
     this.#largeNumbers = options?.largeNumbers ?? 'refused'
+    this.#isRequest = options?.isRequest ?? false
   }
 
   /** Position of the next byte to read. */
@@ -313,6 +325,7 @@ export class Reader {
   tagCount(): number {
     const count = this.uvarint()
     if (count === 0) return 0
+    if (count > TAGGED_FIELDS_MAX) this.#rejectInRequest(count, 'tagged fields', TAGGED_FIELDS_MAX)
     this.#count(count, 2)
     this.structs(count)
     return count
@@ -366,7 +379,15 @@ export class Reader {
 
   #count(count: number, bytesMin: number): number {
     if (count * bytesMin > this.#end - this.#position) this.#throwCount(count, bytesMin)
+    if (count > ARRAY_LENGTH_MAX) this.#rejectInRequest(count, 'array elements', ARRAY_LENGTH_MAX)
     return count
+  }
+
+  #rejectInRequest(count: number, what: string, countMax: number): void {
+    if (!this.#isRequest) return
+    throw new DecodeError(
+      `byte ${this.#position}: ${count} ${what} exceed the protocol's limit of ${countMax}: send a smaller request.`,
+    )
   }
 
   #text(length: number): string {

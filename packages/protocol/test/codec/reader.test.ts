@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { DecodeError, Reader } from '../../src/index.ts'
+import { DecodeError, Reader, type ReaderOptions } from '../../src/index.ts'
 
 function readerOf(hex: string): Reader {
   return new Reader(Buffer.from(hex, 'hex'))
@@ -77,3 +77,20 @@ describe('a reader reads', () => {
     expect(new Reader(memory.subarray(2, 6)).int32()).toBe(258)
   })
 })
+
+test.for([
+  ['array', 1_000_000, '000f4240', '000f4241'],
+  ['nullableArray', 1_000_000, '000f4240', '000f4241'],
+  ['compactArray', 1_000_000, 'c1843d', 'c2843d'],
+  ['compactNullableArray', 1_000_000, 'c1843d', 'c2843d'],
+  ['tagCount', 10_000, '904e', '914e'],
+] as const)(
+  '%s is limited to %i in a request, but not in stored data',
+  ([method, max, atLimit, aboveLimit]) => {
+    const read = (hex: string, options: ReaderOptions): number =>
+      new Reader(Buffer.concat([Buffer.from(hex, 'hex')], 3 * max), options)[method](1)
+    expect(read(atLimit, { isRequest: true })).toBe(max)
+    expect(() => read(aboveLimit, { isRequest: true })).toThrow(`limit of ${max}`)
+    expect(read(aboveLimit, {})).toBe(max + 1)
+  },
+)

@@ -4,7 +4,7 @@
  * classic members from the consumer group's state.
  */
 import type { Uuid } from '@samsa/base'
-import { ErrorCode } from '@samsa/protocol'
+import { ARRAY_LENGTH_MAX, ErrorCode } from '@samsa/protocol'
 import { ClassicGroup, CONSUMER_PROTOCOL_TYPE, NO_ASSIGNMENT } from '../classic/classic-group.ts'
 import { Member } from '../classic/member.ts'
 import { groupRecord } from '../group-records.ts'
@@ -25,6 +25,12 @@ import {
   type TopicPartitions,
   withEpoch,
 } from './member.ts'
+
+/**
+ * Clients compute a classic member's partitions, so only the request size limits their number. The member's record
+ * stores an index and an epoch for each, and must stay within what Samsa and Apache Kafka decode.
+ */
+const CLAIMED_PARTITIONS_MAX = ARRAY_LENGTH_MAX / 2
 
 /** Replaces a classic group with a consumer group that has the same members and assignment. Returns those members. */
 export function upgradeGroup(draft: GroupDraft): ConsumerMember[] | Rejection {
@@ -119,6 +125,15 @@ function readClaim(
     return cannotUpgrade(
       groupId,
       'a custom assignor is in use, whose user data would be lost. Switch to a default assignor first',
+    )
+  }
+  const claimed = [...assignment.assignedPartitions, ...subscription.ownedPartitions]
+  if (
+    claimed.reduce((sum, { partitions }) => sum + partitions.length, 0) > CLAIMED_PARTITIONS_MAX
+  ) {
+    return cannotUpgrade(
+      groupId,
+      `member ${member.memberId} lists more than ${CLAIMED_PARTITIONS_MAX} partitions`,
     )
   }
   const { topics } = shard.environment.image
