@@ -84,7 +84,6 @@ async function expectRejected(world: SaslWorld, login: SaslLogin, words: string)
   expect(world.simulation.nowMs - fromMs).toBeGreaterThanOrEqual(100)
 }
 
-/** Encodes a request frame. The version must not be a flexible one. */
 function frameOf<Request>(api: Api<Request, unknown>, version: number, request: Request): Buffer {
   const writer = new Writer()
   writer.beginFrame()
@@ -92,15 +91,13 @@ function frameOf<Request>(api: Api<Request, unknown>, version: number, request: 
   writer.int16(version)
   writer.int32(api.key)
   writer.nullableString(null)
+  if (api.requestHeaderVersion(version) >= 2) writer.onlyUnknownTags(null)
   api.request.encode(writer, request, version)
   return Buffer.concat(writer.finish())
 }
 
-/**
- * Writes raw bytes to a new connection. Returns the API key of each response received within a second, followed by
- * the connection's state.
- */
-async function sendRaw(world: SaslWorld, ...pieces: Uint8Array[]): Promise<(number | string)[]> {
+/** Writes raw bytes to a new connection. Returns the bytes received within a second, and the connection's state. */
+async function exchangeBytes(world: SaslWorld, pieces: Uint8Array[]) {
   const socket = world.client.doors.net.connect({ host: 'node', port: 9094 })
   let received = Buffer.alloc(0)
   let end = 'open'
@@ -111,6 +108,15 @@ async function sendRaw(world: SaslWorld, ...pieces: Uint8Array[]): Promise<(numb
     onClose: () => (end = 'closed'),
   })
   await world.sleep(1000)
+  return { received, end }
+}
+
+/**
+ * Writes raw bytes to a new connection. Returns the API key of each response received within a second, followed by
+ * the connection's state.
+ */
+async function sendRaw(world: SaslWorld, ...pieces: Uint8Array[]): Promise<(number | string)[]> {
+  const { received, end } = await exchangeBytes(world, pieces)
   const frames: (number | string)[] = []
   for (let at = 0; at < received.length; at += 4 + received.readInt32BE(at)) {
     frames.push(received.readInt32BE(at) === 0 ? 'empty' : received.readInt32BE(at + 4))
@@ -128,6 +134,22 @@ async function administer(world: SaslWorld): Promise<LiveNode> {
 }
 
 describe('before authentication', () => {
+  test(
+    'ApiVersions does not compare the cluster ID until the client has logged in',
+    withSasl(async (world) => {
+      const software = { clientSoftwareName: 'test', clientSoftwareVersion: '1' }
+      const request = apiVersionsRequest({ ...software, clusterId: 'other', nodeId: 1 })
+      const { received } = await exchangeBytes(world, [frameOf(apiVersionsApi, 5, request)])
+      // The error code follows the frame size and the correlation ID.
+      expect(received.readInt16BE(8)).toBe(ErrorCode.NONE)
+      const connection = await world.connect()
+      await handshake(connection, 'PLAIN')
+      await authenticate(connection, ALICE)
+      const response = await connection.send(apiVersionsApi, 5, request)
+      expect(response.errorCode).toBe(ErrorCode.REBOOTSTRAP_REQUIRED)
+    }),
+  )
+
   test(
     'Metadata, SaslAuthenticate and a second ApiVersions close the connection',
     withSasl(async (world) => {

@@ -1,6 +1,7 @@
 import { errorName } from '@samsa/protocol'
+import type { JsonObject } from '@samsa/protocol/schema'
 import { framed, header } from '../raw-connection.ts'
-import { decodeResponse, CLOSED } from '../schema-client.ts'
+import { CLOSED, sendRequest } from '../schema-client.ts'
 import type { Input } from './input.ts'
 import { outcomeOf } from './outcome.ts'
 
@@ -164,20 +165,41 @@ function apiVersions(
 const outcomeOfCode = (code: number | undefined): string =>
   code === undefined ? CLOSED : errorName(code)
 
-/** A ListOffsets request of six megabytes, filled with topics that have an empty name and no partitions. */
-const aMillionTopics: Input = {
-  name: 'a request with a million topics is rejected, even in a version without tagged fields',
-  sent: 'ListOffsets v1, 1,000,001 topics',
-  expected: 'INVALID_REQUEST',
-  // Apache Kafka returns no error: it treats the million entries as one topic, since they all have the same name.
-  apache: '',
+/** Builds ListOffsets v1 with six bytes per topic: an empty name and no partitions. */
+const listOffsetsOf = (topicCount: number): Buffer =>
+  framed(header(LIST_OFFSETS, 1, 1), int32(-1), int32(topicCount), Buffer.alloc(6 * topicCount))
+
+const OTHER_CLUSTER = 'kqOKPINjT-yTfHZBQ4Vb9w'
+
+/** Changes to the IDs that a node reports, with the outcomes of ApiVersions v5 on a broker and on a controller. */
+const intendedNodes: readonly (readonly [
+  string,
+  JsonObject,
+  broker: string,
+  controller: string,
+])[] = [
+  ['the IDs from Metadata', {}, 'NONE', 'NONE'],
+  ['another cluster ID', { clusterId: OTHER_CLUSTER }, 'REBOOTSTRAP_REQUIRED', 'NONE'],
+  ['another node ID', { nodeId: 70 }, 'REBOOTSTRAP_REQUIRED', 'NONE'],
+  ['only a cluster ID', { nodeId: -1 }, 'INVALID_REQUEST', 'INVALID_REQUEST'],
+  ['only a node ID', { clusterId: null }, 'INVALID_REQUEST', 'INVALID_REQUEST'],
+]
+
+const intendedNodeInputs = intendedNodes.map(([sent, change, broker, controller]): Input => ({
+  name: `ApiVersions with ${sent} returns ${broker} on a broker and ${controller} on a controller`,
+  sent,
+  expected: `${broker} ${controller}`,
   send: async (to) => {
-    const count = 1_000_001
-    const body = [int32(-1), int32(count), Buffer.alloc(6 * count)]
-    const frame = await to.frame(framed(header(LIST_OFFSETS, 1, 1), ...body))
-    return frame === undefined ? CLOSED : outcomeOf(decodeResponse(frame, 'ListOffsets', 1))
+    const metadata = (await to.send('Metadata', 12, { topics: [] })) as JsonObject
+    const [{ nodeId }] = metadata['brokers'] as [{ nodeId: number }]
+    const ids = { clusterId: metadata['clusterId']!, nodeId, ...change }
+    const fields = { clientSoftwareName: 'test', clientSoftwareVersion: '1', ...ids }
+    const responses = [to.address, to.controllerAddress].map((address) =>
+      sendRequest(address, 'ApiVersions', 5, fields),
+    )
+    return (await Promise.all(responses)).map((response) => outcomeOf(response)).join(' ')
   },
-}
+}))
 
 export const apiVersionsInputs: readonly Input[] = [
   apiVersions(
@@ -216,5 +238,23 @@ export const apiVersionsInputs: readonly Input[] = [
     { body: software('ab', '-1') },
     'INVALID_REQUEST',
   ),
-  aMillionTopics,
+  ...intendedNodeInputs,
+  apiVersions(
+    'a structure may have 10,000 tagged fields',
+    '10,000 empty tags',
+    { tags: `904e ${'0500'.repeat(10_000)}` },
+    'NONE',
+  ),
+  apiVersions(
+    'more than 10,000 tagged fields close the connection',
+    '10,001 empty tags',
+    { tags: `914e ${'0500'.repeat(10_001)}` },
+    CLOSED,
+  ),
+  {
+    name: 'an array of more than a million elements closes the connection',
+    sent: 'ListOffsets v1, 1,000,001 topics',
+    expected: CLOSED,
+    send: (to) => to.raw(listOffsetsOf(1_000_001)),
+  },
 ]

@@ -31,14 +31,14 @@ const KEYS_OF_ALL_PARTITIONS = 500
  */
 export class TargetBroker {
   readonly address: Address
-  readonly #controllerAddress: Address
+  readonly controllerAddress: Address
   readonly #targets: Map<string, Promise<Target>>
   /** The latest test topic created under each name. */
   readonly #topics: Map<string, Target>
 
   constructor(address: Address, controllerAddress: Address = address) {
     this.address = address
-    this.#controllerAddress = controllerAddress
+    this.controllerAddress = controllerAddress
     this.#targets = new Map()
     this.#topics = new Map()
   }
@@ -48,7 +48,7 @@ export class TargetBroker {
    * controller listener.
    */
   addressFor(api: string): Address {
-    return apiOf(api).listeners.includes('broker') ? this.address : this.#controllerAddress
+    return apiOf(api).listeners.includes('broker') ? this.address : this.controllerAddress
   }
 
   /** Sends raw bytes. Returns the first response frame, or undefined if the connection closes. */

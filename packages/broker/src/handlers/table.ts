@@ -15,7 +15,7 @@ import { syncGroupHandler } from './014-sync-group.ts'
 import { describeGroupsHandler } from './015-describe-groups.ts'
 import { listGroupsHandler } from './016-list-groups.ts'
 import { saslHandshakeHandler } from './017-sasl-handshake.ts'
-import { apiVersionsHandler } from './018-api-versions.ts'
+import { apiVersionsHandler, controllerApiVersionsHandler } from './018-api-versions.ts'
 import { createTopicsHandler } from './019-create-topics.ts'
 import { deleteTopicsHandler } from './020-delete-topics.ts'
 import { deleteRecordsHandler } from './021-delete-records.ts'
@@ -154,7 +154,7 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
 export const controllerHandlers: readonly AnyHandler<ControllerServices>[] = [
   fetchMetadataHandler,
   saslHandshakeHandler,
-  apiVersionsHandler,
+  controllerApiVersionsHandler,
   createTopicsHandler,
   deleteTopicsHandler,
   describeAclsHandler,
@@ -199,7 +199,7 @@ export const controllerHandlers: readonly AnyHandler<ControllerServices>[] = [
 /** The Raft APIs between metadata log replicas, and the APIs that change the voters. */
 export const quorumHandlers: readonly AnyHandler<QuorumServices>[] = [
   fetchMetadataHandler,
-  apiVersionsHandler,
+  controllerApiVersionsHandler,
   voteHandler,
   beginQuorumEpochHandler,
   endQuorumEpochHandler,

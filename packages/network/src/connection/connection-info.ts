@@ -9,6 +9,8 @@ export interface ConnectionInfo {
   readonly local: Address
   readonly remote: Address
   readonly principal: Principal
+  /** True on a SASL listener until the client's first login has succeeded. */
+  readonly awaitsLogin?: boolean
   /** The client software's name, from ApiVersions v3+ (KIP-511); `unknown` until the client sends it. */
   softwareName: string
   softwareVersion: string

@@ -121,6 +121,10 @@ export class Connection implements ConnectionInfo {
     this.#closeCallbacks = new Set()
   }
 
+  get awaitsLogin(): boolean {
+    return this.#authenticator !== undefined && this.principal === ANONYMOUS
+  }
+
   get local(): Address {
     return this.#socket.local
   }

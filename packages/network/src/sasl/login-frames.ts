@@ -3,11 +3,12 @@ import {
   apisByKey,
   apiVersionsApi,
   DecodeError,
-  isClientSoftwareLegal,
+  ErrorCode,
   negotiate,
   saslAuthenticateApi,
   saslHandshakeApi,
   type ServedVersions,
+  validateApiVersionsRequest,
   type Writer,
 } from '@samsa/protocol'
 import { writeResponse } from '../dispatch/response-codec.ts'
@@ -71,11 +72,10 @@ export function readLoginRequest(frame: Uint8Array): LoginRequest | undefined {
         }
       case apiVersionsApi.key: {
         const body = apiVersionsApi.request.decode(reader, version)
-        const software = [body.clientSoftwareName, body.clientSoftwareVersion]
         return {
           kind: 'versions',
           header,
-          isRejected: version >= 3 && !software.every(isClientSoftwareLegal),
+          isRejected: validateApiVersionsRequest(body, version, null) !== ErrorCode.NONE,
         }
       }
       default:
