@@ -75,6 +75,14 @@ describe('reconciliation', () => {
     expect([beat(bench, 'b', 2), beat(bench, 'c', 2)]).toEqual(['5 [t-0]', '5 [t-1]'])
   })
 
+  test('a member of a group that became empty does not wait for the assignment interval', async () => {
+    const bench = await startBench({ 'group.consumer.assignment.interval.ms': 1000 })
+    join(bench, 'a')
+    beat(bench, 'a', -1)
+    expect(describeGroup(bench)).toMatchObject({ groupEpoch: 3, assignmentEpoch: 3 })
+    expect(join(bench, 'b')).toBe('4 [t-0 t-1]')
+  })
+
   test('the assignment follows a topic that grows, is deleted and is recreated', async () => {
     const bench = await startBench()
     join(bench, 'a')

@@ -44,6 +44,15 @@ test('a large assignment is computed in later turns, and reaches a static member
   expect(listTargets()).toEqual([12_000])
 })
 
+test('a large assignment is dropped if the last member leaves while it is computed', async () => {
+  const bench = await startBench()
+  join(bench, 'a', { subscribedTopicNames: createTopics(bench, 100, 120) })
+  beat(bench, 'a', -1)
+  await bench.clock.advance(1000)
+  const { groupEpoch, assignmentEpoch } = bench.coordinator.describeConsumerGroup('g')
+  expect([groupEpoch, assignmentEpoch]).toEqual([3, 3])
+})
+
 test('a pattern whose topics do not fit into a record gets INVALID_REGULAR_EXPRESSION with the cure', async () => {
   const bench = await startBench({ 'message.max.bytes': 15_000 })
   createTopics(bench, 100, 1, 200)

@@ -36,6 +36,9 @@ const NO_POSITION = { offset: -1, producerId: -1 }
 /** Stands for a metadata hash that is not computed yet. The real one differs, and so causes another group epoch. */
 const UNKNOWN_HASH = -1n
 
+/** The key of the timer that exists while a large group's target assignment is computed. */
+const assignmentKey = (groupId: string): string => `assign ${groupId}`
+
 /**
  * Builds a write operation on a consumer group in steps. Each record is applied tentatively when it is added, so that a
  * step sees the result of the earlier ones. At the end these changes are undone, and the coordinator runtime applies
@@ -221,13 +224,23 @@ export class GroupDraft {
     // Take the absolute value of the age, so that setting the clock back does not delay the next target assignment.
     const ageMs = Math.abs(nowMs - assignedMs)
     if (ageMs < environment.setting(groupId, 'assignment.interval.ms')) return
-    const key = `assign ${groupId}`
+    const key = assignmentKey(groupId)
     if (this.shard.context.timers.has(key)) return
     const steps = computeTargets(group, environment, records)
     const first = runTurn(steps)
     if (first.done !== true) return this.#assignLater(key, steps, groupEpoch)
     this.add(listTargetRecords(group, first.value, records))
     this.add(records.assignmentEpoch(groupEpoch, nowMs))
+  }
+
+  /**
+   * Marks an empty group's target assignment as current. The assignment has no timestamp, so the next member does not
+   * wait for the assignment interval.
+   */
+  resetTargetAssignment(): void {
+    this.add(this.records.assignmentEpoch(this.group.epochs.get().groupEpoch, 0))
+    // An assignment that is still being computed would set the assignment epoch back.
+    this.onDecided.push(() => this.shard.context.timers.cancel(assignmentKey(this.groupId)))
   }
 
   #assignLater(key: string, steps: Steps<MemberTarget[]>, groupEpoch: number): void {

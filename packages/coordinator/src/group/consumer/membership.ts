@@ -55,6 +55,7 @@ export function removeMembers(draft: GroupDraft, memberIds: ReadonlySet<string>)
   const { shard, groupId } = draft
   draft.removeMembers(memberIds)
   draft.updateGroupEpoch()
+  if (draft.group.members.size === 0) draft.resetTargetAssignment()
   downgrade(draft)
   // Stop the members' timers only once their removal is committed. After a rollback they would need them again.
   draft.onCommitted.push(() => {
