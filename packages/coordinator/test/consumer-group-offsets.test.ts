@@ -41,7 +41,7 @@ test.for([
 test.for([
   ['a', 3, 1, 'NONE'],
   ['a', 2, 0, 'NONE'],
-  ['a', 2, 1, 'ILLEGAL_GENERATION'],
+  ['a', 2, 1, 'STALE_MEMBER_EPOCH'],
   ['x', 3, 0, 'UNKNOWN_MEMBER_ID'],
   ['', -1, 0, 'NONE'],
 ] as const)(
@@ -49,7 +49,7 @@ test.for([
   async ([memberId, generationId, partitionIndex, error]) => {
     const { coordinator } = await afterRebalance()
     const partitions = [txnOffsetCommitRequestTopicPartition({ partitionIndex })]
-    const topics = [txnOffsetCommitRequestTopic({ name: 't', partitions })]
+    const topics = [txnOffsetCommitRequestTopic({ name: 't', topicId: topicIdOf(1), partitions })]
     const request = txnOffsetCommitRequest({
       groupId: 'g',
       producerId: 5,

@@ -24,7 +24,7 @@ function commit(
   verified: number = ErrorCode.NONE,
 ): Call<string> {
   const partitions = [txnOffsetCommitRequestTopicPartition({ committedOffset: BigInt(offset) })]
-  const topics = [txnOffsetCommitRequestTopic({ name: 't', partitions })]
+  const topics = [txnOffsetCommitRequestTopic({ name: 't', topicId: topicIdOf(1), partitions })]
   const request = txnOffsetCommitRequest({ groupId: 'g', producerId: 5, topics, ...fields })
   const committed = coordinator.commitTransactionalOffsets(request, () => verified)
   return new Call(
@@ -45,10 +45,10 @@ function end(
   return new Call(mapCompletion(coordinator.completeTransaction(0, marker), errorName))
 }
 
-function stableOffset({ coordinator }: GroupBench): number | string {
+function stableOffset({ coordinator }: GroupBench, topicId = ZERO_UUID): number | string {
   const topic = offsetFetchRequestGroupTopic({
     name: 't',
-    topicId: ZERO_UUID,
+    topicId,
     partitionIndexes: [0],
   })
   const group = offsetFetchRequestGroup({ groupId: 'g', topics: [topic] })
@@ -70,10 +70,18 @@ test('an offset is unstable until all transactions that have committed it end', 
   expect(stableOffset(bench)).toBe(1)
 })
 
+test('an offset does not apply to another topic with the same name', async () => {
+  const bench = await GroupBench.start()
+  commit(bench, 7)
+  end(bench, true)
+  await bench.restart()
+  expect([1, 2].map((id) => stableOffset(bench, topicIdOf(id)))).toEqual([7, -1])
+})
+
 test('a commit that names a member needs its current generation, even during a rebalance', async () => {
   const bench = await GroupBench.start()
   expect(commit(bench, 1, { generationIdOrMemberEpoch: 1, memberId: 'm' }).now).toBe(
-    'ILLEGAL_GENERATION',
+    'GROUP_ID_NOT_FOUND',
   )
   const memberId = await bench.stable('g', { instance: 'i', v: 5 })
   const replaced = { generationIdOrMemberEpoch: 1, memberId: 'm', groupInstanceId: 'i' }

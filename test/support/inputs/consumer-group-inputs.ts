@@ -108,6 +108,16 @@ const staticMembers: readonly Input[] = [
     apache: 'UNRELEASED_INSTANCE_ID',
   },
   memberInput(
+    `${HEARTBEAT} lets a static member return to a full group`,
+    'epoch -2, then a join with a new member id',
+    'NONE',
+    async (member) => {
+      await member.other('second').heartbeat()
+      await member.heartbeat({ memberEpoch: -2 })
+      return member.other('third', 'instance').outcome(HEARTBEAT, 1)
+    },
+  ),
+  memberInput(
     `${HEARTBEAT} fences another member ID with the same instance ID`,
     'another member id',
     'FENCED_INSTANCE_ID',
@@ -151,6 +161,15 @@ const classicRequests: readonly Input[] = [
     'INCONSISTENT_GROUP_PROTOCOL',
     (member) => member.other('').outcome('JoinGroup', 3, { protocolType: 'connect' }),
   ),
+  memberInput(
+    'JoinGroup rejects a malformed subscription in a consumer group',
+    'a subscription of one byte',
+    'INCONSISTENT_GROUP_PROTOCOL',
+    (member) =>
+      member
+        .other('')
+        .outcome('JoinGroup', 3, { protocols: [{ name: 'range', metadata: 'AA==' }] }),
+  ),
 ]
 
 const administration: readonly Input[] = [
@@ -166,7 +185,9 @@ const administration: readonly Input[] = [
     'NONE',
     async (member) => {
       const producer = await member.beginTransaction(member.groupId)
-      return member.other('').outcome('TxnOffsetCommit', 4, { ...producer, generationId: -1 })
+      return member
+        .other('')
+        .outcome('TxnOffsetCommit', 4, { ...producer, generationIdOrMemberEpoch: -1 })
     },
   ),
   input(

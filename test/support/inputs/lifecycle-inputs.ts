@@ -9,7 +9,7 @@ async function register(to: TargetBroker, fields: JsonObject): Promise<string> {
   const cluster = await to.send('DescribeCluster', 0, {})
   const clusterId = cluster === 'closed' ? '' : (cluster['clusterId'] as string)
   const features = [
-    { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 30 },
+    { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 33 },
     ...['group', 'transaction', 'share', 'streams', 'kraft'].map((name) => ({
       name: `${name}.version`,
       minSupportedVersion: 0,

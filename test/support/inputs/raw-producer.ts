@@ -90,7 +90,7 @@ export class RawProducer {
    */
   offsets(change: JsonObject = {}): JsonObject {
     const partitions = [{ partitionIndex: 0, committedOffset: 1, ...change }]
-    return { topics: [{ name: this.topic.name, partitions }] }
+    return { topics: [{ ...this.topic, partitions }] }
   }
 
   /** Returns the WriteTxnMarkers fields for one abort marker. `change` overrides the marker's fields. */

@@ -227,7 +227,21 @@ const offsets: readonly Input[] = [
     'TxnOffsetCommit rejects a generation of an unknown group',
     'generation 3',
     'ILLEGAL_GENERATION',
-    (producer) => producer.outcome('TxnOffsetCommit', 4, { generationId: 3, memberId: 'nobody' }),
+    (producer) =>
+      producer.outcome('TxnOffsetCommit', 4, { generationIdOrMemberEpoch: 3, memberId: 'nobody' }),
+  ),
+  openInput(
+    'TxnOffsetCommit v6 reports that the group of a generation is unknown',
+    'generation 3',
+    'GROUP_ID_NOT_FOUND',
+    (producer) =>
+      producer.outcome('TxnOffsetCommit', 6, { generationIdOrMemberEpoch: 3, memberId: 'nobody' }),
+  ),
+  openInput(
+    'TxnOffsetCommit v6 rejects a zero topic ID',
+    '16 zero bytes as topic ID',
+    'UNKNOWN_TOPIC_ID',
+    (producer) => producer.outcome('TxnOffsetCommit', 6, { topics: [{ partitions: [{}] }] }),
   ),
   openInput(
     'TxnOffsetCommit rejects an unknown member',
@@ -235,7 +249,10 @@ const offsets: readonly Input[] = [
     'UNKNOWN_MEMBER_ID',
     async (producer) => {
       await producer.send('TxnOffsetCommit', 4)
-      return producer.outcome('TxnOffsetCommit', 4, { generationId: 0, memberId: 'nobody' })
+      return producer.outcome('TxnOffsetCommit', 4, {
+        generationIdOrMemberEpoch: 0,
+        memberId: 'nobody',
+      })
     },
   ),
   input(

@@ -1,5 +1,10 @@
-import { Completion, respondWith, ZERO_UUID } from '@samsa/base'
-import { mapCompletion, type MaybeCompletion, respondInOrder } from '@samsa/coordinator'
+import { Completion, respondWith } from '@samsa/base'
+import {
+  commitErrorResponse,
+  mapCompletion,
+  type MaybeCompletion,
+  respondInOrder,
+} from '@samsa/coordinator'
 import {
   CONSUMER_OFFSETS,
   ErrorCode,
@@ -8,7 +13,8 @@ import {
   type TxnOffsetCommitResponse,
   txnOffsetCommitResponse,
 } from '@samsa/protocol'
-import { groupResource, topicResource, transactionalIdResource } from '../security/authorizer.ts'
+import { mergeCommitResults, screenCommitTopics } from '../handler-support/commit-topics.ts'
+import { groupResource, transactionalIdResource } from '../security/authorizer.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
 
 /**
@@ -18,64 +24,38 @@ import type { NodeContext, NodeHandler } from './services.ts'
 const LOAD_IN_PROGRESS_SINCE = 2
 const ABORTABLE_SINCE = 4
 const ADD_PARTITION_SINCE = 5
-
-interface PartitionResult {
-  readonly name: string
-  readonly partitionIndex: number
-  readonly errorCode: number
-}
+const TOPIC_ID_SINCE = 6
+/** First TxnOffsetCommit version that may return GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH. */
+const GROUP_ERRORS_SINCE = 6
 
 /**
- * TxnOffsetCommit, v0-5. The offsets take effect when the transaction commits. The transaction coordinator first
+ * TxnOffsetCommit, v0-6. The offsets take effect when the transaction commits. The transaction coordinator first
  * confirms that the group's partition of `__consumer_offsets` is in the transaction, or adds it from v5 (KIP-890).
- * From v3, the request may name a group member, whose generation must be current (KIP-447).
+ * From v3, the request may name a group member, whose generation must be current (KIP-447). From v6, topics are
+ * identified by ID (KIP-1319).
  */
 export const txnOffsetCommitHandler: NodeHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse> =
   {
     api: txnOffsetCommitApi,
-    versions: [0, 5],
+    versions: [0, 6],
 
     admit(request, context) {
-      const { accepted, rejected } = screenTopics(request, context)
-      if (accepted.length === 0) return respondWith(buildResponse(rejected, context))
-      const committed = context.services.groups.commitTransactionalOffsets(
-        { ...request, topics: accepted },
+      const { services, version } = context
+      const requestError = authorize(request, context)
+      if (requestError !== ErrorCode.NONE)
+        return respondWith(commitErrorResponse(request, requestError))
+      const usesIds = version >= TOPIC_ID_SINCE
+      const { topics, rejected } = screenCommitTopics(request.topics, usesIds, context)
+      const buildResponse = (response: TxnOffsetCommitResponse): TxnOffsetCommitResponse =>
+        replaceNewerErrors(mergeCommitResults(rejected, response), version)
+      if (topics.length === 0) return respondWith(buildResponse(txnOffsetCommitResponse()))
+      const committed = services.groups.commitTransactionalOffsets(
+        { ...request, topics },
         (partition) => verifyPartition(request, partition, context),
       )
-      return respondInOrder(
-        mapCompletion(committed, ({ topics }) => {
-          const results = topics.flatMap(({ name, partitions }) =>
-            partitions.map((partition) => ({ ...partition, name })),
-          )
-          return buildResponse([...rejected, ...results], context)
-        }),
-      )
+      return respondInOrder(mapCompletion(committed, buildResponse))
     },
   }
-
-/** Separates unknown and unauthorized partitions from those that go to the group coordinator. */
-function screenTopics(request: TxnOffsetCommitRequest, context: NodeContext) {
-  const image = context.services.metadata.image().topics
-  const requestError = authorize(request, context)
-  const accepted: TxnOffsetCommitRequest['topics'] = []
-  const rejected: PartitionResult[] = []
-  for (const topic of request.topics) {
-    const { name } = topic
-    const isDenied = requestError === ErrorCode.NONE && !context.may('read', topicResource(name))
-    const topicError = isDenied ? ErrorCode.TOPIC_AUTHORIZATION_FAILED : requestError
-    const known = topicError === ErrorCode.NONE ? image.byName(name) : undefined
-    const errorCode =
-      topicError === ErrorCode.NONE ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : topicError
-    const partitions: typeof topic.partitions = []
-    for (const partition of topic.partitions) {
-      const { partitionIndex } = partition
-      if (known?.partitions[partitionIndex] !== undefined) partitions.push(partition)
-      else rejected.push({ name, partitionIndex, errorCode })
-    }
-    if (partitions.length > 0) accepted.push({ ...topic, partitions })
-  }
-  return { accepted, rejected }
-}
 
 function authorize(request: TxnOffsetCommitRequest, context: NodeContext): number {
   if (!context.may('write', transactionalIdResource(request.transactionalId))) {
@@ -108,24 +88,26 @@ function verifyPartition(
   return verified
 }
 
-function buildResponse(
-  results: readonly PartitionResult[],
-  { version }: NodeContext,
+/** Replaces the errors that producers of this version do not expect. */
+function replaceNewerErrors(
+  response: TxnOffsetCommitResponse,
+  version: number,
 ): TxnOffsetCommitResponse {
-  const byTopic = Map.groupBy(results, ({ name }) => name)
-  const topics = Array.from(byTopic, ([name, ofTopic]) => ({
-    name,
-    topicId: ZERO_UUID,
-    partitions: ofTopic.map(({ partitionIndex, errorCode }) => {
-      const isTooNew =
-        errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS && version < LOAD_IN_PROGRESS_SINCE
-      return {
-        partitionIndex,
-        errorCode: isTooNew ? ErrorCode.COORDINATOR_NOT_AVAILABLE : errorCode,
-        unknownTaggedFields: null,
-      }
-    }),
-    unknownTaggedFields: null,
-  }))
-  return txnOffsetCommitResponse({ topics })
+  for (const { partitions } of response.topics) {
+    for (const partition of partitions)
+      partition.errorCode = toErrorOfVersion(partition.errorCode, version)
+  }
+  return response
+}
+
+function toErrorOfVersion(errorCode: number, version: number): number {
+  switch (errorCode) {
+    case ErrorCode.COORDINATOR_LOAD_IN_PROGRESS:
+      return version < LOAD_IN_PROGRESS_SINCE ? ErrorCode.COORDINATOR_NOT_AVAILABLE : errorCode
+    case ErrorCode.GROUP_ID_NOT_FOUND:
+    case ErrorCode.STALE_MEMBER_EPOCH:
+      return version < GROUP_ERRORS_SINCE ? ErrorCode.ILLEGAL_GENERATION : errorCode
+    default:
+      return errorCode
+  }
 }

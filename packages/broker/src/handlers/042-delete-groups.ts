@@ -11,12 +11,13 @@ import type { NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 
 /**
- * DeleteGroups, v0-2. Deletes each group with all its offsets and responds once the deletion is committed. A group
- * with members gets NON_EMPTY_GROUP, an unknown group GROUP_ID_NOT_FOUND.
+ * DeleteGroups, v0-3. Deletes each group with all its offsets and responds once the deletion is committed. A group
+ * with members gets NON_EMPTY_GROUP, an unknown group GROUP_ID_NOT_FOUND. As in Apache Kafka, these errors leave the
+ * error message of v3 null.
  */
 export const deleteGroupsHandler: NodeHandler<DeleteGroupsRequest, DeleteGroupsResponse> = {
   api: deleteGroupsApi,
-  versions: [0, 2],
+  versions: [0, 3],
 
   admit(request, context) {
     const allowed: string[] = []

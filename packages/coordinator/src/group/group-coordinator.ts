@@ -78,9 +78,9 @@ export interface GroupCoordinator extends MetadataPublisher {
    */
   commitOffsets(request: OffsetCommitRequest, client: GroupClient): Admission<OffsetCommitResponse>
   /**
-   * Commits offsets as part of a transaction; the request's topics must exist. The callback must return NONE once
-   * it has verified that the group's `__consumer_offsets` partition is in the transaction. The offsets are written
-   * synchronously after that, so no transaction marker can come in between.
+   * Commits offsets as part of a transaction. The request's topics must exist, and have both name and ID. The callback
+   * must return NONE once it has verified that the group's `__consumer_offsets` partition is in the transaction. The
+   * offsets are written synchronously after that, so no transaction marker can come in between.
    */
   commitTransactionalOffsets(
     request: TxnOffsetCommitRequest,

@@ -44,7 +44,7 @@ export function validateConsumerCommit(group: ConsumerGroup, commit: ConsumerCom
       }),
     )
   if (memberEpoch === epoch || (memberEpoch < epoch && hasOwnedAll())) return ErrorCode.NONE
-  return isTransactional ? ErrorCode.ILLEGAL_GENERATION : staleEpochError(member)
+  return staleEpochError(member)
 }
 
 /**

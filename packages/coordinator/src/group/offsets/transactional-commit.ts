@@ -1,4 +1,3 @@
-import { ZERO_UUID } from '@samsa/base'
 import {
   ErrorCode,
   type TxnOffsetCommitRequest,
@@ -39,8 +38,7 @@ export function commitTransactionalOffsets(
           unknownTaggedFields: null,
         }
       }
-      // As in Apache Kafka, a transactional offset has no topic ID, because the request has none.
-      const stored = toStore(partition, ZERO_UUID, nowMs, DEFAULT_EXPIRY)
+      const stored = toStore(partition, topicId, nowMs, DEFAULT_EXPIRY)
       records.push(offsetRecord(groupId, name, partitionIndex, stored, shard.writer))
       return { partitionIndex, errorCode: ErrorCode.NONE, unknownTaggedFields: null }
     }),
@@ -82,17 +80,14 @@ function validateCommitter(shard: GroupShard, request: TxnOffsetCommitRequest): 
   const stored = shard.groups.get(groupId)
   if (stored?.type === 'unsupported') return ErrorCode.UNKNOWN_MEMBER_ID
   if (stored?.type === 'consumer') {
-    const topics = request.topics.map(({ name, partitions }) => ({
-      topicId: shard.environment.image.topics.byName(name)?.id ?? ZERO_UUID,
-      partitions,
-    }))
+    const { topics } = request
     const member = { memberId, groupInstanceId, memberEpoch: generationId }
     return validateConsumerCommit(stored, { ...member, version: 'transactional', topics })
   }
   const group = shard.live.get(groupId)?.group
   if (group === undefined) {
     if (generationId < 0) return ErrorCode.NONE
-    return stored === undefined ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.UNKNOWN_MEMBER_ID
+    return stored === undefined ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.UNKNOWN_MEMBER_ID
   }
   if (group.state === 'Dead') return ErrorCode.COORDINATOR_NOT_AVAILABLE
   const namesMember = memberId !== '' || groupInstanceId !== null
