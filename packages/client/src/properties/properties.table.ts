@@ -67,7 +67,7 @@ function unsupported(clients: Clients, reason: string, harmless = /^$/): ClientP
 const noJava = 'Samsa does not load Java classes'
 const bytesOnly = 'keys and values pass through as bytes'
 
-/** The properties of Kafka 4.3's clients, except `ssl.*`, `sasl.*` and the declarations of config providers. */
+/** The properties of Kafka 4.4's clients, except `ssl.*`, `sasl.*` and the declarations of config providers. */
 export const clientPropertyTable: ReadonlyMap<string, ClientProperty> = new Map([
   ['bootstrap.servers', applied(all, 'list', any)],
   ['client.id', applied(all, 'string', any)],
@@ -83,9 +83,11 @@ export const clientPropertyTable: ReadonlyMap<string, ClientProperty> = new Map(
   ['socket.connection.setup.timeout.ms', integer(all, 1, 'connectMsMax')],
   ...ignored(
     all,
+    'bootstrap.resolve.timeout.ms',
     'client.dns.lookup',
     'connections.max.idle.ms',
     'enable.metrics.push',
+    'metadata.cluster.check.enable',
     'metadata.recovery.rebootstrap.trigger.ms',
     'metadata.recovery.strategy',
     'metric.reporters',
@@ -125,12 +127,14 @@ export const clientPropertyTable: ReadonlyMap<string, ClientProperty> = new Map(
   ['max.request.size', integer(producer, 1, 'requestBytesMax')],
   ...ignored(
     producer,
+    'buffer.memory.allocation.strategy',
     'compression.gzip.level',
     'compression.lz4.level',
     'compression.zstd.level',
     'metadata.max.idle.ms',
     'partitioner.adaptive.partitioning.enable',
     'partitioner.availability.timeout.ms',
+    'partitioner.rack.aware',
     'transaction.timeout.ms',
   ),
   ['key.serializer', unsupported(producer, bytesOnly, /^$|\.(ByteArray|String)Serializer$/)],
