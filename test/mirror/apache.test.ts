@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { ApacheServer, combinedNode } from '../compat/support/apache-server.ts'
 import { formatWithApache } from '../compat/support/format-with-apache.ts'
 import { codecs } from '../compat/support/test-client.ts'
-import { installKafka } from '../peers/kafka.ts'
+import { installKafkaWithConnectors } from '../peers/kafka.ts'
 import { startPeer } from '../peers/start-peer.ts'
 import { BrokerProcess } from '../support/broker-process.ts'
 import { freePortPair } from '../support/free-ports.ts'
@@ -205,7 +205,7 @@ describe.for([
     await expect
       .poll(() => target.offsetsOf('readers', 'source.transactions'), SLOWLY)
       .toEqual({ 0: downstream })
-    const kafka = await installKafka()
+    const kafka = await installKafkaWithConnectors()
     const program = fileURLToPath(new URL('support/TranslateOffsets.java', import.meta.url))
     const { stdout } = await run(...kafka.java([program, target.bootstrap, 'source', 'readers']))
     expect(stdout).toContain(`source.transactions-0 ${downstream}\nhops 1\n`)

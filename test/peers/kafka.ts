@@ -9,7 +9,9 @@ import { hasKafkaKit, installKafkaWithKit } from './kits.ts'
 import type { Command } from './run-program.ts'
 
 /** The release that Samsa is compatible with. */
-const VERSION_DEFAULT = '4.3.1'
+const VERSION_DEFAULT = '4.4.0'
+/** The release that runs Connect and MirrorMaker 2. Not every Maven mirror has the connectors of a newer one. */
+const CONNECT_VERSION_DEFAULT = '4.3.1'
 const LOG4J_VERSION = '2.25.4'
 const JAVA_VERSION_MIN = 17
 
@@ -110,19 +112,23 @@ function readOptions(variable: string): readonly string[] | undefined {
   return process.env[variable]?.match(/\S+/g) ?? undefined
 }
 
-function chooseVersion(): string {
-  const version = process.env['KAFKA_VERSION'] || VERSION_DEFAULT
+function chooseVersion(fallback: string = VERSION_DEFAULT): string {
+  const version = process.env['KAFKA_VERSION'] || fallback
   if (/^4\.\d+\.\d+$/.test(version)) return version
   throw new Error(`KAFKA_VERSION is ${version}: choose a 4.x release, such as ${VERSION_DEFAULT}`)
 }
 
 const opened = new Map<string, Promise<KafkaRelease>>()
 
-/** Returns the release that KAFKA_VERSION names, and installs it on first use. */
-export function installKafka(): Promise<KafkaRelease> {
-  const version = chooseVersion()
+/** Returns a release, by default the one that KAFKA_VERSION names, and installs it on first use. */
+export function installKafka(version: string = chooseVersion()): Promise<KafkaRelease> {
   if (!opened.has(version)) opened.set(version, openRelease(version))
   return opened.get(version)!
+}
+
+/** Like `installKafka`, for tests that need MirrorMaker 2 or the file connectors. */
+export function installKafkaWithConnectors(): Promise<KafkaRelease> {
+  return installKafka(chooseVersion(CONNECT_VERSION_DEFAULT))
 }
 
 /** Returns why Apache Kafka cannot run without a download, if so. `pnpm test` then skips the tests that need it. */
@@ -164,8 +170,8 @@ async function downloadJars(libs: string, version: string): Promise<void> {
   ])
   const connectors = modules('connect-file', 'connect-mirror', 'connect-mirror-client')
   await installJars(libs, connectors, ['*']).catch((error: unknown) => {
-    // A Maven mirror can lack the connectors of a new release, which the broker benchmarks do not need.
-    if (version === VERSION_DEFAULT) throw error
+    // A Maven mirror can lack the connectors of a new release, which brokers and tools do not need.
+    if (version === CONNECT_VERSION_DEFAULT) throw error
     process.stderr.write(
       `Apache Kafka ${version} will lack MirrorMaker 2 and the file connectors, which Maven could not download\n`,
     )

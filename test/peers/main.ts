@@ -1,5 +1,5 @@
 /** `pnpm peer`: installs peers ahead of their first use, or runs one of Apache Kafka's tools. */
-import { installKafka } from './kafka.ts'
+import { installKafka, installKafkaWithConnectors } from './kafka.ts'
 import { installPeer, type ReleaseName, releases } from './releases.ts'
 
 const names = ['kafka', ...Object.keys(releases)]
@@ -19,7 +19,8 @@ async function install(name: string): Promise<void> {
 
 /** Replaces this process with the tool, so that signals reach the JVM. `env` finds `java` on the PATH. */
 async function runTool(name: string, args: readonly string[]): Promise<void> {
-  const [java, javaArgs] = (await installKafka()).tool(name, args)
+  const kafka = await (name.startsWith('connect-') ? installKafkaWithConnectors() : installKafka())
+  const [java, javaArgs] = kafka.tool(name, args)
   process.execve!('/usr/bin/env', ['env', java, ...javaArgs], process.env)
 }
 

@@ -1,7 +1,7 @@
 /** Apache Kafka's Connect worker and MirrorMaker 2, an S3 server, a schema registry and Prometheus. */
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { installKafka } from './kafka.ts'
+import { installKafkaWithConnectors } from './kafka.ts'
 import type { Launch } from './peer-process.ts'
 import { installPeer } from './releases.ts'
 import {
@@ -48,7 +48,7 @@ export async function prepareConnect({
   bootstrap,
   config,
 }: PeerSetup): Promise<[Launch, HttpInfo]> {
-  const kafka = await installKafka()
+  const kafka = await installKafkaWithConnectors()
   const url = `http://${HOST}:${port}`
   const properties = formatSettings({
     ...buildWorkerProperties(bootstrap!, url),
@@ -101,7 +101,7 @@ export async function prepareMirror({
   })
   const file = writeConfig(directory, 'mm2.properties', properties)
   const launch: Launch = {
-    command: (await installKafka()).tool('connect-mirror-maker', [file]),
+    command: (await installKafkaWithConnectors()).tool('connect-mirror-maker', [file]),
     isReady: (readLog) => readLog().includes('Finished creating connector MirrorSourceConnector'),
   }
   return [launch, {}]

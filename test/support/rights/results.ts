@@ -4,7 +4,7 @@ import { SecuredServer } from './secured-server.ts'
 import type { ListenerName } from './users.ts'
 
 /**
- * Apache Kafka 4.3.1's recorded responses to the authorization test requests, as `collectAuthorizationResults`
+ * Apache Kafka 4.4.0's recorded responses to the authorization test requests, as `collectAuthorizationResults`
  * returns them.
  */
 export const recordedAuthorizationResults: URL = new URL('apache-rights.txt', import.meta.url)

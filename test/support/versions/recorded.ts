@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 
 const file = new URL('apache-answers.txt', import.meta.url)
 
-/** Reads the responses recorded from Apache Kafka 4.3.1, by API, in the line format of `buildTranscript`. */
+/** Reads the responses recorded from Apache Kafka 4.4.0, by API, in the line format of `buildTranscript`. */
 export function readRecordedTranscripts(): ReadonlyMap<string, readonly string[]> {
   const transcripts = new Map<string, string[]>()
   const text = existsSync(file) ? readFileSync(file, 'utf8') : ''
