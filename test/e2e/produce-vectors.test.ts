@@ -53,9 +53,9 @@ let topics = 0
 
 /** Reads the test vectors for Produce. Each describes one rejected or stored batch, or several steps on one log. */
 function readVectors(): readonly Vector[] {
-  const text = goldenVectors()['batches.jsonl'] ?? ''
-  return text
-    .split('\n')
+  const files = goldenVectors()
+  return ['batches.jsonl', 'limits.jsonl']
+    .flatMap((name) => files[name]!.split('\n'))
     .filter((line) => line !== '')
     .map((line) => parseVector(line) as unknown as Vector & Step)
     .filter(({ kind }) => kind === 'invalid' || kind === 'append')

@@ -2,10 +2,10 @@ import { existsSync, readFileSync } from 'node:fs'
 import { plainLogger, silentLogger } from '@samsa/base'
 import { describedKeys, startNode } from '@samsa/broker'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/server'
-import { ErrorCode } from '@samsa/protocol'
+import { CODEC_GZIP, ErrorCode } from '@samsa/protocol'
 import { Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
-import type { TopicName } from '../../support/plain-client.ts'
+import { PlainClient, type TopicName } from '../../support/plain-client.ts'
 import { type ConfigEffect, effects, testedElsewhere } from '../support/live-effects.ts'
 import { LiveNode } from '../support/live-node.ts'
 import {
@@ -188,4 +188,34 @@ test("Apache Kafka's logger names turn on the entries of their component only", 
     // The controlled shutdown leaves the partition without a leader.
     expect.stringMatching(/partition state changed.* leader=-1 /),
   ])
+})
+
+test('stored records above a lowered max.decompressed.message.bytes are still compacted and found by timestamp', async () => {
+  const simulation = new Simulation({ seed: 1 })
+  const [host, client] = [simulation.host('node'), simulation.host('client')]
+  const { doors } = host
+  const tools = simulatedTools()
+  const seen = await simulation.complete(async () => {
+    await formatHost(doors)
+    const running = await startNode({
+      config: simulatedConfig(overrides),
+      doors,
+      logger: silentLogger,
+      tools,
+    })
+    const connection = await connectFrom(client, host)
+    const node = new LiveNode(host, client, connection, tools)
+    const topic = await node.createTopic({ 'internal.segment.bytes': '150' })
+    const large = { value: Buffer.alloc(2000), fields: { codec: CODEC_GZIP } }
+    for (const key of 'abac') await node.produce(topic, { ...large, key: Buffer.from(key) })
+    await node.configure(TOPIC, topic.name, 'max.decompressed.message.bytes', '100')
+    await node.configure(TOPIC, topic.name, 'cleanup.policy', 'compact')
+    await node.sleep(4000)
+    const keys = await node.keys(topic)
+    const offset = await new PlainClient(connection).offsetAt(topic, 0, 1n)
+    connection.close()
+    await running.stop()
+    return { keys, offset }
+  })
+  expect(seen).toEqual({ keys: ['b', 'a', 'c'], offset: 1 })
 })

@@ -1,4 +1,4 @@
-import { ErrorCode } from '@samsa/protocol'
+import { CODEC_GZIP, ErrorCode } from '@samsa/protocol'
 import { expect } from 'vitest'
 import type { TopicName } from '../../support/plain-client.ts'
 import type { LiveNode, Write } from './live-node.ts'
@@ -301,6 +301,13 @@ export const effects: readonly ConfigEffect[] = [
     configs: { ...compacted, 'min.cleanable.dirty.ratio': '1' },
     shows: [false, true],
     observe: cleans,
+  },
+  {
+    topic: 'max.decompressed.message.bytes',
+    broker: 'max.decompressed.message.bytes',
+    value: '1000',
+    shows: [NONE, ErrorCode.INVALID_RECORD],
+    observe: writes({ value: text, fields: { codec: CODEC_GZIP } }),
   },
   {
     topic: 'max.message.bytes',

@@ -146,6 +146,7 @@ test("topic defaults match Kafka's", () => {
   expect(config.topics.of('t')).toEqual({
     log: defaultLogConfig,
     maxMessageBytes: 1_048_588,
+    maxDecompressedMessageBytes: 2_147_483_639,
     compressionType: 'producer',
     compressionLevel: null,
     timestampType: 'CreateTime',

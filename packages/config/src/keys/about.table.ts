@@ -79,7 +79,6 @@ export const topicKeysWithoutEffect: readonly string[] = [
   'errors.deadletterqueue.group.enable',
   'local.retention.bytes',
   'local.retention.ms',
-  'max.decompressed.message.bytes',
   'remote.copy.lag.bytes',
   'remote.copy.lag.ms',
   'remote.log.copy.disable',

@@ -93,6 +93,7 @@ export function readTopicConfig(values: TopicValues, layers: ConfigLayers): Topi
   return {
     log,
     maxMessageBytes: number('max.message.bytes'),
+    maxDecompressedMessageBytes: number('max.decompressed.message.bytes'),
     compressionType,
     compressionLevel: compressionLevelOf(values, compressionType),
     timestampType: isLogAppendTime ? 'LogAppendTime' : 'CreateTime',

@@ -15,6 +15,8 @@ export interface TopicConfig extends ElectionConfig {
   readonly log: LogConfig
   /** `max.message.bytes`: the largest batch accepted, measured as it arrives. */
   readonly maxMessageBytes: number
+  /** `max.decompressed.message.bytes`: the largest record accepted in a compressed batch. */
+  readonly maxDecompressedMessageBytes: number
   readonly compressionType: CompressionSetting
   /** The codec's compression level; null if it has no levels or uses its default. */
   readonly compressionLevel: number | null

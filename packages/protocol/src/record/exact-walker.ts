@@ -8,7 +8,7 @@ import type { ByteReader } from './byte-reader.ts'
  * `whole`: they are compressed and will be recompressed, so each is read in full, using its declared length.
  *
  * `skipping`: they are compressed and will be stored as they are, so keys, values and headers are skipped, and the
- * declared length is not checked.
+ * declared length is not compared with the actual one.
  */
 export type WalkMode = 'plain' | 'whole' | 'skipping'
 
@@ -22,7 +22,7 @@ export interface RecordFlaw {
 }
 
 /**
- * Reads records one by one exactly as Apache Kafka 4.3 does, quirks included, and reports their defects. Used for
+ * Reads records one by one exactly as Apache Kafka 4.4 does, quirks included, and reports their defects. Used for
  * malformed or unusual records, which the fast path (`walkRecords`) cannot read.
  */
 export class ExactWalker {
@@ -31,18 +31,20 @@ export class ExactWalker {
   hasKey: boolean
   readonly #reader: ByteReader
   readonly #mode: WalkMode
+  readonly #recordBytesMax: number
   /**
    * Bytes left in the current record, according to its declared length. When keys, values and headers are only
    * skipped, reading past that length is not an error.
    */
   #bodyLeft: number
 
-  constructor(reader: ByteReader, mode: WalkMode) {
+  constructor(reader: ByteReader, mode: WalkMode, recordBytesMax: number = Infinity) {
     this.offsetDelta = 0
     this.timestampDelta = 0n
     this.hasKey = false
     this.#reader = reader
     this.#mode = mode
+    this.#recordBytesMax = recordBytesMax
     this.#bodyLeft = 0
   }
 
@@ -55,8 +57,13 @@ export class ExactWalker {
         ? { kind: 'unreadable', why: 'the record length is a varint of more than 5 bytes' }
         : length
     }
-    if (this.#mode === 'skipping') return this.#body()
     if (length < 0) return malformed(`invalid record length ${length}`)
+    if (length > this.#recordBytesMax) {
+      return malformed(
+        `it has ${length} bytes after decompression, but max.decompressed.message.bytes is ${this.#recordBytesMax}; send smaller records or raise that config`,
+      )
+    }
+    if (this.#mode === 'skipping') return this.#body()
     this.#bodyLeft = length
     const flaw = this.#body()
     // Kafka decompresses a whole record before parsing it, so decompression and truncation errors take precedence

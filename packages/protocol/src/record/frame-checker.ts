@@ -166,7 +166,8 @@ class FrameCheck {
     this.#compressedBytesLeft -= sizeBytes
     const source = this.#tools.compression.open(codec, payload, outputBytesMax, SINGLE_STREAM_RULES)
     try {
-      const isOrdinary = this.#hasOrdinaryRecords(new ByteReader(source), 'skipping', recordsCount)
+      // The mode `whole` verifies each record's declared length, to which `max.decompressed.message.bytes` applies.
+      const isOrdinary = this.#hasOrdinaryRecords(new ByteReader(source), 'whole', recordsCount)
       this.#decompressedBytesLeft -= source.producedBytes * cost
       this.#expandedBytesLeft -= source.producedBytes
       return isOrdinary ? source.producedBytes : -1
@@ -177,7 +178,7 @@ class FrameCheck {
 
   #hasOrdinaryRecords(reader: ByteReader, mode: WalkMode, count: number): boolean {
     const walk = this.#walk
-    const flaw = inspectRecords(reader, mode, count, walk, this)
+    const flaw = inspectRecords(reader, mode, count, walk, Infinity, this)
     return flaw === undefined && walk.isInOrder && !walk.isWide
   }
 

@@ -16,6 +16,7 @@ import {
   CODEC_ZSTD,
   createFrameChecker,
   DEFAULT_APPEND_RULES,
+  ErrorCode,
   fetchApi,
   fetchResponse,
   fetchResponseTopic,
@@ -133,6 +134,7 @@ describe('Produce requests', () => {
         messageBytesMax: fc.integer({ min: 100, max: 10_000 }),
         segmentBytes: fc.integer({ min: 100, max: 10_000 }),
         decompressedBytesMax: fc.integer({ min: 1, max: 3000 }),
+        decompressedRecordBytesMax: fc.oneof(fc.integer({ min: 1, max: 250 }), fc.constant(MIB)),
         apiVersion: fc.constantFrom(3, 13, 13),
       },
       { requiredKeys: [] },
@@ -220,6 +222,22 @@ describe('Produce requests', () => {
     expect(new BatchView(bytes).maxTimestamp).toBe(NOW_MS + 7)
     expect(new BatchView(bytes).isValid(tools.checksum)).toBe(true)
   })
+
+  test.for([
+    ['more than max.decompressed.message.bytes', 120],
+    ['a negative length', 1],
+  ] as const)(
+    'a small compressed record that declares %s is rejected by the main thread',
+    ([, length]) => {
+      const payload = tools.compression.compress(CODEC_LZ4, Uint8Array.of(length, 0, 0, 0, 1, 1, 0))
+      const bytes = withPayload(batchOf(CODEC_LZ4, 1), payload)
+      expect(findChecked([bytes])).toEqual([false])
+      const limited = { ...DEFAULT_APPEND_RULES, decompressedRecordBytesMax: 59 }
+      expect(validator.validate(bytes, limited, NOW_MS)).toMatchObject({
+        errorCode: ErrorCode.INVALID_RECORD,
+      })
+    },
+  )
 
   test('a result applies only to the same memory, position and size', () => {
     const frame = share(encodeProduce([batchOf(CODEC_NONE, 2), batchOf(CODEC_NONE, 2)]))

@@ -475,3 +475,42 @@ test('validating a batch in steps gives the same result, even with other batches
     expect(step.value).toEqual(validateForAppend(Uint8Array.from(bytes), itsRules, NOW_MS, tools))
   }
 })
+
+describe('max.decompressed.message.bytes', () => {
+  /** Builds a batch whose record 40 has a body of `bodyBytes`, which must be between 9,000 and 1,000,000. */
+  function batchWithLargeRecord(codec: number, bodyBytes: number): Uint8Array {
+    const small = Array.from({ length: 40 }, () => record('a'))
+    return batchOf([...small, { ...record(null), value: Buffer.alloc(bodyBytes - 8) }, ...small], {
+      codec,
+    })
+  }
+
+  test.for([CODEC_GZIP, CODEC_SNAPPY, CODEC_LZ4, CODEC_ZSTD])(
+    'codec %i: one byte too many returns INVALID_RECORD, with or without recompression',
+    (codec) => {
+      for (const targetCodec of [CODEC_OF_PRODUCER, CODEC_NONE]) {
+        for (const limit of [10_000, 300_000]) {
+          const rules = { targetCodec, decompressedRecordBytesMax: limit }
+          expect(accept(batchWithLargeRecord(codec, limit), rules).recordsCount).toBe(81)
+          const { errorCode, message } = reject(batchWithLargeRecord(codec, limit + 1), rules)
+          expect(errorCode).toBe(INVALID_RECORD)
+          expect(message).toContain(`record 40 is invalid: it has ${limit + 1} bytes`)
+        }
+      }
+    },
+  )
+
+  test('applies on the event loop and on a worker thread', () => {
+    const batch = batchWithLargeRecord(CODEC_ZSTD, 10_000)
+    const rules = { ...DEFAULT_APPEND_RULES, decompressedRecordBytesMax: 9_999 }
+    const rejection = { errorCode: INVALID_RECORD }
+    expect(validator.begin(batch, rules, NOW_MS)).toMatchObject(rejection)
+    const input = structuredClone({ batch, rules, nowMs: NOW_MS })
+    expect(createValidationTask(tools).run(input)).toMatchObject(rejection)
+  })
+
+  test('does not apply to an uncompressed batch that the broker compresses', () => {
+    const rules = { targetCodec: CODEC_ZSTD, decompressedRecordBytesMax: 1 }
+    expect(accept(batchOf([record('a')]), rules).isRebuilt).toBe(true)
+  })
+})

@@ -96,6 +96,14 @@ test('the first record of a compressed batch does not need the slow parser', () 
   const packed = compression.compress(CODEC_LZ4, Uint8Array.of(12, 0, 0, 0, 1, 1, 0))
   const reader = new ByteReader(compression.open(CODEC_LZ4, packed, 100))
   expect(
-    inspectRecords(reader, 'skipping', 1, new RecordWalk(), { slowRecordsLeft: 0 }),
+    inspectRecords(reader, 'skipping', 1, new RecordWalk(), Infinity, { slowRecordsLeft: 0 }),
+  ).toBeUndefined()
+})
+
+test('records below the size limit do not need the slow parser, even if together they exceed it', () => {
+  const bytes = Buffer.alloc(70, Uint8Array.of(12, 0, 0, 0, 1, 1, 0))
+  const reader = new ByteReader(undefined, bytes, 0, bytes.length)
+  expect(
+    inspectRecords(reader, 'skipping', 10, new RecordWalk(), 16, { slowRecordsLeft: 0 }),
   ).toBeUndefined()
 })

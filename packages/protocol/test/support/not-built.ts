@@ -6,6 +6,6 @@ export const notBuilt: {
   readonly files: readonly string[]
   readonly primitives: readonly string[]
 } = {
-  files: ['files.jsonl', 'assignors.jsonl', 'limits.jsonl'],
+  files: ['files.jsonl', 'assignors.jsonl'],
   primitives: ['scram', 'delegationTokenHmac'],
 }

@@ -121,6 +121,8 @@ function ruleOf(name: string, value: string): Partial<AppendRules> {
       return { timestampAfterMaxMs: Number(value) }
     case 'max.message.bytes':
       return { messageBytesMax: Number(value) }
+    case 'max.decompressed.message.bytes':
+      return { decompressedRecordBytesMax: Number(value) }
     case 'segment.bytes':
       return { segmentBytes: Number(value) }
     case 'compression.type': {

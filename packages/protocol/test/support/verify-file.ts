@@ -35,7 +35,7 @@ function lineCheckOf(path: string): LineCheck | null {
   if (path === 'rpc/headers.jsonl') return verifyHeader
   if (path === 'rpc/frames.jsonl') return verifyFrame
   if (path === 'rpc/negotiation.jsonl') return verifyNegotiation
-  if (path === 'batches.jsonl') return verifyBatch
+  if (path === 'batches.jsonl' || path === 'limits.jsonl') return verifyBatch
   const rpc = /^rpc\/(\d+)-(\w+)-(request|response)\.jsonl$/.exec(path)
   if (rpc !== null) return rpcCheck(Number(rpc[1]), rpc[2] ?? '', rpc[3] as 'request' | 'response')
   const stored = /^records\/([\w-]+)\/(\w+)\.jsonl$/.exec(path)

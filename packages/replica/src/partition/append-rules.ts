@@ -31,6 +31,7 @@ export function appendRulesOf(
     timestampAfterMaxMs: config.timestampAfterMaxMs,
     targetCodec: targetCodecOf(config.compressionType),
     compressionLevel: config.compressionLevel ?? undefined,
+    decompressedRecordBytesMax: config.maxDecompressedMessageBytes,
     decompressedBytesMax: DEFAULT_APPEND_RULES.decompressedBytesMax,
   }
 }

@@ -4,16 +4,17 @@ import { exactNumber } from '../varint.ts'
 import { type RecordWalk, walkRecords } from '../walker.ts'
 
 /**
- * Checks that a batch's records are well formed. Returns undefined if they are and no bytes follow them; the given
- * `RecordWalk` then holds their statistics. Unusual records, and those that span two decompressed chunks, are read
- * with the slower `ExactWalker`. Decompression errors propagate. With a `budget`, the scan fails once that
- * many records have needed the slower parser.
+ * Checks that a batch's records are well formed and no larger than `recordBytesMax`. Returns undefined if they are and
+ * no bytes follow them; the given `RecordWalk` then holds their statistics. Unusual records, and those that span two
+ * decompressed chunks, are read with the slower `ExactWalker`. Decompression errors propagate. With a `budget`, the
+ * scan fails once that many records have needed the slower parser.
  */
 export function inspectRecords(
   reader: ByteReader,
   mode: WalkMode,
   count: number,
   walk: RecordWalk,
+  recordBytesMax: number,
   budget?: { slowRecordsLeft: number },
 ): RecordFlaw | undefined {
   walk.begin()
@@ -21,12 +22,16 @@ export function inspectRecords(
   reader.hasMore()
   let exact: ExactWalker | undefined
   for (;;) {
-    walk.position = reader.at
-    walkRecords(reader.chunk, reader.end, count, walk)
+    const { at: start, end } = reader
+    // The fast scan gets at most `recordBytesMax` bytes at a time, so it need not check the size of each record.
+    const isCapped = end - start > recordBytesMax
+    walk.position = start
+    walkRecords(reader.chunk, isCapped ? start + recordBytesMax : end, count, walk)
     reader.at = walk.position
     if (walk.index === count) break
+    if (isCapped && reader.at > start) continue
     if (budget !== undefined && --budget.slowRecordsLeft < 0) return OVER_BUDGET
-    exact ??= new ExactWalker(reader, mode)
+    exact ??= new ExactWalker(reader, mode, recordBytesMax)
     const flaw = exact.next()
     if (flaw !== undefined) return flaw
     walk.add(exact.offsetDelta, exactNumber(exact.timestampDelta), exact.hasKey)

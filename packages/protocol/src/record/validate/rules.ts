@@ -26,11 +26,13 @@ export interface AppendRules {
   readonly targetCodec: number
   /** The topic's `compression.gzip.level` or `compression.zstd.level`, depending on its codec. */
   readonly compressionLevel: number | undefined
+  /** The topic's `max.decompressed.message.bytes`, which limits each record of a compressed batch. */
+  readonly decompressedRecordBytesMax: number
   /** Limit on a batch's decompressed size; larger batches get MESSAGE_TOO_LARGE. Apache Kafka has no such limit. */
   readonly decompressedBytesMax: number
 }
 
-/** Batch validation settings that match Apache Kafka 4.3.1's defaults. */
+/** Batch validation settings that match Apache Kafka 4.4.0's defaults. */
 export const DEFAULT_APPEND_RULES: AppendRules = Object.freeze({
   partitionName: '',
   apiVersion: 13,
@@ -42,5 +44,6 @@ export const DEFAULT_APPEND_RULES: AppendRules = Object.freeze({
   timestampAfterMaxMs: 3_600_000,
   targetCodec: CODEC_OF_PRODUCER,
   compressionLevel: undefined,
+  decompressedRecordBytesMax: 2_147_483_639,
   decompressedBytesMax: DECOMPRESSED_BYTES_MAX,
 })

@@ -67,7 +67,7 @@ export function validateRecords(
     const count = batch.recordsCount
     const flaw = limits.isWalked
       ? undefined
-      : inspectAndClose(openRecords(batch, tools, outputBytesMax), mode, count, walk)
+      : inspectAndClose(openRecords(batch, tools, outputBytesMax), mode, count, walk, rules)
     if (flaw !== undefined) return rejectInvalidRecord(rules, walk.index, flaw)
 
     let largest: LargestTimestamp | RejectedBatch | undefined
@@ -128,9 +128,11 @@ function inspectAndClose(
   mode: WalkMode,
   count: number,
   walk: RecordWalk,
+  rules: AppendRules,
 ): RecordFlaw | undefined {
+  const recordBytesMax = mode === 'plain' ? Infinity : rules.decompressedRecordBytesMax
   try {
-    return inspectRecords(reader, mode, count, walk)
+    return inspectRecords(reader, mode, count, walk, recordBytesMax)
   } finally {
     reader.source?.close()
   }

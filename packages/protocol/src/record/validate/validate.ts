@@ -66,7 +66,7 @@ export interface ValidationInput {
 }
 
 /**
- * Validates the batches of Produce requests in the same order as Apache Kafka 4.3: `ProduceRequest` (shape),
+ * Validates the batches of Produce requests in the same order as Apache Kafka 4.4: `ProduceRequest` (shape),
  * `UnifiedLog` (header and CRC), `LogValidator` (records). Use one per thread; it reuses its state across batches.
  *
  * ```ts
@@ -159,6 +159,8 @@ export class BatchValidator {
     if (rejection !== undefined) return rejection
     if (view.codec !== targetCodecOf(view, rules)) return undefined
     if (checked.decompressedBytes > rules.decompressedBytesMax) return undefined
+    // The size of the largest record is not known here, but it is below that of all records together.
+    if (checked.decompressedBytes > rules.decompressedRecordBytesMax) return undefined
     const largest = checkWalkStatistics(view, checked, rules, nowMs)
     if (largest === undefined) return undefined
     const kept = keepRecords(largest, rules, nowMs)
