@@ -130,9 +130,15 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'last-sequence-lost-in-compaction',
     file: `${log}/clean/batch-actions.ts`,
-    find: 'const keepIfEmpty = batch.nextOffset === rules.endOffset || isLastOfProducer(batch, rules)',
-    replace:
-      'const keepIfEmpty = batch.nextOffset === rules.endOffset && isLastOfProducer(batch, rules)',
+    find: 'const keepIfEmpty = isLastStable || isLastOfProducer(batch, rules)',
+    replace: 'const keepIfEmpty = isLastStable && isLastOfProducer(batch, rules)',
+    likeliestSuite: 'log cleaner tests',
+  },
+  {
+    name: 'log-end-lost-in-compaction',
+    file: `${log}/clean/batch-actions.ts`,
+    find: 'batch.nextOffset === rules.lastStableOffset',
+    replace: 'false',
     likeliestSuite: 'log cleaner tests',
   },
   {

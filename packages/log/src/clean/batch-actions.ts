@@ -33,10 +33,11 @@ export interface BatchRetentionRules {
   readonly nowMs: number
   readonly firstDirtyOffset: Offset
   /**
-   * Compaction keeps the batch that ends at this offset, even if it is empty, so that the log does not appear to
-   * end earlier.
+   * Compaction keeps the batch that ends at this offset, even if it is empty, because consumers and followers advance
+   * only by the batches that they receive. Kafka uses the high watermark, which is the same unless a transaction is
+   * open. In that case, this is the offset that a `read_committed` consumer must be able to reach.
    */
-  readonly endOffset: Offset
+  readonly lastStableOffset: Offset
   /** Active producers. Each one's last batch is kept, even if empty, because it holds the last sequence number. */
   readonly producers: ReadonlyMap<ProducerId, ProducerEntry>
   readonly transactions: CleanedTransactions
@@ -87,7 +88,8 @@ function decideBatch(batch: BatchView, rules: BatchRetentionRules): number {
     : transactions.isAborted(batch)
   const horizon = decideHorizon(batch, rules)
   const dropRecords = isSpent && (!isControl || horizon === batchAction.isExpired)
-  const keepIfEmpty = batch.nextOffset === rules.endOffset || isLastOfProducer(batch, rules)
+  const isLastStable = batch.nextOffset === rules.lastStableOffset
+  const keepIfEmpty = isLastStable || isLastOfProducer(batch, rules)
   if (dropRecords)
     return keepIfEmpty ? batchAction.dropRecords | batchAction.keepIfEmpty : batchAction.drop
   const records = isControl ? batchAction.keepRecords : batchAction.filterRecords

@@ -1,4 +1,4 @@
-import { DiskError, type Metrics, type Offset } from '@samsa/base'
+import { DiskError, type Metrics, type Offset, offset } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import { LogTooManyFilesError } from '../errors.ts'
 import { isTooManyOpenFiles } from '../files/file-shortage.ts'
@@ -135,6 +135,8 @@ export class CleanerWork {
     const map = await this.#memories.take(cleaner, offsetMapBytes(size))
     beginOffsetMap(map, random, firstDirtyOffset, size)
     const chunkBytes = Math.floor(ioBufferBytes / threads / 3)
+    // Read the high watermark again, because the log may have been truncated since it was selected.
+    const highWatermark = Math.min(this.#host.highWatermark(log) ?? endOffset, log.logEndOffset)
     const cleaning = new LogCleaning(log, {
       compute,
       tasks: this.#tasks,
@@ -144,6 +146,7 @@ export class CleanerWork {
       chunkBytes: Math.max(CHUNK_BYTES_MIN, Math.min(CHUNK_BYTES_MAX, chunkBytes)),
       firstDirtyOffset,
       endOffset,
+      lastStableOffset: log.lastStableOffset(offset(highWatermark)),
     })
     const cleanedTo = await cleaning.run()
     await this.#noteProgress(log, cleanedTo)

@@ -31,6 +31,7 @@ export interface CleaningOptions {
   readonly firstDirtyOffset: Offset
   /** Where compaction stops: the base offset of the first segment that is left untouched. */
   readonly endOffset: Offset
+  readonly lastStableOffset: Offset
 }
 
 /**
@@ -222,7 +223,7 @@ export class LogCleaning {
     latestOffset: Offset,
     transactions: CleanedTransactions,
   ): Promise<void> {
-    const { firstDirtyOffset, endOffset, throttle, signal, compute, tasks, map } = this.#options
+    const { firstDirtyOffset, throttle, signal, compute, tasks, map } = this.#options
     const { config, producers } = this.#core
     const nextOffset = this.#endOf(segment)
     transactions.add(await this.#log.abortedTransactions(segment.baseOffset, nextOffset))
@@ -231,7 +232,7 @@ export class LogCleaning {
       // Once the cleaner has skipped a corrupt segment, no later tombstone or transaction marker counts as expired.
       nowMs: transactions.hasSkipped ? Number.NEGATIVE_INFINITY : this.#nowMs,
       firstDirtyOffset,
-      endOffset,
+      lastStableOffset: this.#options.lastStableOffset,
       producers,
       transactions,
       onAborted: (transaction) => transactionIndex.append(transaction),

@@ -319,7 +319,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   replaceSegments(cleaned: readonly Segment[], replaced: readonly Segment[]): Promise<boolean> {
     return this.#serial.run(async () => {
       const { core } = this
-      // The newer records must be durable before the older records that they supersede are removed.
+      // The newer records must be durable before the older records that they supersede are removed. This includes
+      // the active segment: if a crash emptied it, the log could end in a gap that readers cannot pass.
       await this.#flusher.flushNow('flush')
       if (replaced.some((segment) => segment.isDeleted)) return false
       try {

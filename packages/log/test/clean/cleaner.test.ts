@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createMetrics, offset } from '@samsa/base'
 import type { LogRead } from '@samsa/log'
+import { buildBatch } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { checkpointText } from '../support/checkpoint-text.ts'
 import type { Log } from '../../src/partition/log.ts'
@@ -169,6 +170,52 @@ test("a producer's last batch is kept, empty, until the producer expires", async
   await found.roll()
   await again.runCleaner()
   expect(await contentOf(found)).toEqual([['3 a', '4 b', '5 c'], ['6 d']])
+})
+
+/** Writes a closed segment with offsets 0 and 1. Compaction empties the second batch, whose record has no key. */
+async function writeSegmentWithEmptiedEnd(log: Log): Promise<void> {
+  await write(log, ['a'])
+  await append(
+    log,
+    buildBatch(tools, {}, [{ key: null, value: Buffer.from('v'), timestamp: 1000 }]),
+  )
+  await log.roll()
+  await log.flush('flush')
+}
+
+const openTransaction = { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true }
+
+test.for([
+  ['the log end offset', 2, undefined],
+  ['the high watermark', 2, {}],
+  ['the last stable offset', 3, openTransaction],
+] as const)('an empty batch is kept if it ends at %s', async ([, highWatermark, nextBatch]) => {
+  await using fixture = await formatted()
+  const manager = await openCompacted(fixture, { highWatermark: () => highWatermark })
+  const log = await logOf(manager)
+  await writeSegmentWithEmptiedEnd(log)
+  if (nextBatch !== undefined) await write(log, ['b'], nextBatch)
+  await manager.runCleaner()
+  expect((await contentOf(log)).slice(0, 2)).toEqual([['0 a'], []])
+})
+
+test('an empty batch below the high watermark is removed, and a follower still reaches the log end after a crash', async () => {
+  await using fixture = await formatted()
+  const manager = await openCompacted(fixture)
+  const log = await logOf(manager)
+  await writeSegmentWithEmptiedEnd(log)
+  await write(log, ['b'])
+  await manager.runCleaner()
+  // The batch after the gap must survive a power failure.
+  expect(log.recoveryPoint).toBe(3)
+  await manager.abandon()
+
+  const restarted = await openCompacted(fixture)
+  const [leader, follower] = [await logOf(restarted), await logOf(restarted, {}, 1)]
+  expect(await contentOf(leader)).toEqual([['0 a'], ['2 b']])
+  await write(follower, ['a'])
+  await append(follower, await readAll(leader, 1), { origin: 'replication' })
+  expect([leader.logEndOffset, follower.logEndOffset]).toEqual([3, 3])
 })
 
 test('segments that have shrunk are merged', async () => {
