@@ -159,21 +159,45 @@ describe('a listener', () => {
     expect(await listener('')(await sign())).toContain('audience')
   })
 
-  test.for([
-    ['', 1],
-    ['us', 0],
-  ] as const)('that expects the issuer %j warns %d times', ([issuer, count]) => {
-    const log = vi.fn<Logger['log']>()
-    const properties = propertiesWith({
-      'sasl.oauthbearer.jwks.endpoint.url': url,
-      'sasl.oauthbearer.expected.issuer': issuer,
-    })
-    readValidator(readMechanismConfig('OAUTHBEARER', properties))(
-      { ...environment, signal: AbortSignal.abort() },
-      { log },
-    )
-    expect(log).toHaveBeenCalledTimes(count)
+  const allowUnverified = (value: string): Record<string, string> => ({
+    'sasl.oauthbearer.allow.unverified.audience': value,
+    'sasl.oauthbearer.allow.unverified.issuer': value,
   })
+
+  test('accepts any audience only if that is allowed and none is expected', async () => {
+    const token = await sign({ aud: 'billing' })
+    expect(await listener('', allowUnverified('true'))(token)).toBe('alice')
+    expect(await listener('', allowUnverified('false'))(token)).toContain('audience is not in')
+    const expecting = listener('kafka', allowUnverified('true'))
+    expect(await expecting(token)).toContain('audience is not in')
+    expect(await expecting(await sign({ iss: 'them' }))).toContain('issuer does not match')
+  })
+
+  test.for([
+    ['', '', undefined, ['issuer', 'audience']],
+    ['', '', 'false', ['issuer', 'audience']],
+    ['', '', 'TRUE', []],
+    ['us', '', undefined, ['audience']],
+    ['us', 'kafka', 'false', []],
+  ] as const)(
+    'with issuer %j, audience %j and allow.unverified %s warns about %j',
+    ([issuer, audience, allow, claims]) => {
+      const log = vi.fn<Logger['log']>()
+      const properties = propertiesWith({
+        'sasl.oauthbearer.jwks.endpoint.url': url,
+        'sasl.oauthbearer.expected.issuer': issuer,
+        'sasl.oauthbearer.expected.audience': audience,
+        ...(allow && allowUnverified(allow)),
+      })
+      readValidator(readMechanismConfig('OAUTHBEARER', properties))(
+        { ...environment, signal: AbortSignal.abort() },
+        { log },
+      )
+      expect(log.mock.calls.map(([, message]) => /expected\.(\w+)/.exec(message)?.[1])).toEqual(
+        claims,
+      )
+    },
+  )
 
   test('accepts only the provider’s signature, and bad tokens cause only a few fetches', async () => {
     const logIn = listener()

@@ -260,6 +260,8 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'sasl.server.callback.handler.class': saslConfig,
   'sasl.login.connect.timeout.ms': oauth,
   'sasl.login.read.timeout.ms': oauth,
+  'sasl.oauthbearer.allow.unverified.audience': oauth,
+  'sasl.oauthbearer.allow.unverified.issuer': oauth,
   'sasl.oauthbearer.client.credentials.client.id': oauth,
   'sasl.oauthbearer.client.credentials.client.secret': oauth,
   'sasl.oauthbearer.clock.skew.seconds': oauth,

@@ -372,6 +372,10 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     "Fraction of a credential's lifetime after which it is refreshed.",
   'sasl.mechanism.controller.protocol': 'SASL mechanism for connections to controllers.',
   'sasl.mechanism.inter.broker.protocol': 'SASL mechanism for connections between brokers.',
+  'sasl.oauthbearer.allow.unverified.audience':
+    'Whether OAuth tokens may have any audience if sasl.oauthbearer.expected.audience is not set.',
+  'sasl.oauthbearer.allow.unverified.issuer':
+    'Turns off the warning that sasl.oauthbearer.expected.issuer is not set. Without that key, any issuer is accepted either way.',
   'sasl.oauthbearer.client.credentials.client.id':
     'Client id for the OAuth client credentials grant.',
   'sasl.oauthbearer.client.credentials.client.secret':

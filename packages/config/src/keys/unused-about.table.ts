@@ -133,8 +133,6 @@ sasl.login.refresh.min.period.seconds | Shortest time between two renewals of a 
 sasl.login.refresh.window.jitter | Random jitter added to the credential refresh time.
 sasl.login.retry.backoff.max.ms | Longest backoff after a failed request to an OAuth provider.
 sasl.login.retry.backoff.ms | Initial backoff after a failed request to an OAuth provider.
-sasl.oauthbearer.allow.unverified.audience | Whether OAuth tokens may have any audience.
-sasl.oauthbearer.allow.unverified.issuer | Whether OAuth tokens may have any issuer.
 sasl.oauthbearer.assertion.algorithm | Algorithm used to sign OAuth assertions.
 sasl.oauthbearer.assertion.claim.aud | Audience claim of OAuth assertions.
 sasl.oauthbearer.assertion.claim.exp.seconds | How long an OAuth assertion is valid.

@@ -25,6 +25,9 @@ type CreateValidator = (environment: SaslEnvironment, logger: Pick<Logger, 'log'
 
 const HANDLER_KEY = 'sasl.server.callback.handler.class'
 const ISSUER_KEY = 'sasl.oauthbearer.expected.issuer'
+const AUDIENCE_KEY = 'sasl.oauthbearer.expected.audience'
+const ANY_ISSUER_KEY = 'sasl.oauthbearer.allow.unverified.issuer'
+const ANY_AUDIENCE_KEY = 'sasl.oauthbearer.allow.unverified.audience'
 
 /**
  * Reads a listener's token validation config. Unsecured tokens must be enabled explicitly. Throws
@@ -54,7 +57,7 @@ function rulesOf({ jaas, properties }: MechanismConfig): ClaimRules {
     nameClaims: [{ path: [text('sasl.oauthbearer.sub.claim.name') ?? 'sub'], prefix: '' }],
     skewMs: numberOf(properties, 'sasl.oauthbearer.clock.skew.seconds', 30) * 1000,
     issuer: text(ISSUER_KEY),
-    audiences: text('sasl.oauthbearer.expected.audience')?.split(/\s*,\s*/),
+    audiences: text(AUDIENCE_KEY)?.split(/\s*,\s*/),
     scopeClaim: jaas.options.get('unsecuredValidatorScopeClaimName') ?? 'scope',
     requiredScopes: jaas.options.get('unsecuredValidatorRequiredScope')?.match(/\S+/g) ?? [],
   }
@@ -82,7 +85,9 @@ function readSignedTokenRules(config: MechanismConfig): ClaimRules {
       ...nameClaims('username', given.nameClaims),
       ...nameClaims('fallback.username', []),
     ],
-    audiences: given.audiences ?? (own['any.audience'] ? undefined : []),
+    audiences:
+      given.audiences ??
+      (own['any.audience'] || isEnabled(config, ANY_AUDIENCE_KEY) ? undefined : []),
     hasExactExpiry: own['strict.tokens'],
     tokenType: own['token.type'],
     check,
@@ -110,6 +115,30 @@ function createKeySetFetcher(
   }
 }
 
+function isEnabled({ properties }: MechanismConfig, key: string): boolean {
+  return properties.get(key)?.trim().toLowerCase() === 'true'
+}
+
+/** Warns about the configs with which Kafka 4.4 does not start. Samsa starts, because its earlier releases did. */
+function warnAboutUnverifiedClaims(
+  config: MechanismConfig,
+  { audiences, issuer }: ClaimRules,
+  logger: Pick<Logger, 'log'>,
+): void {
+  const { properties } = config
+  const warn = (effect: string, key: string, anyKey: string): void => {
+    logger.log(
+      'warn',
+      `OAUTHBEARER ${effect}: set ${properties.nameOf(key)}, or ${properties.nameOf(anyKey)}=true to allow any`,
+    )
+  }
+  // Some OAuth providers sign the tokens of all their tenants with the same keys.
+  if (issuer === undefined && !isEnabled(config, ANY_ISSUER_KEY))
+    warn('accepts tokens from any issuer that uses these keys', ISSUER_KEY, ANY_ISSUER_KEY)
+  if (audiences?.length === 0)
+    warn('accepts only tokens without an audience', AUDIENCE_KEY, ANY_AUDIENCE_KEY)
+}
+
 function signedTokens(config: MechanismConfig): CreateValidator {
   const { jaas, properties } = config
   readProviderUrl(JWKS_URL_KEY, config)
@@ -127,15 +156,7 @@ function signedTokens(config: MechanismConfig): CreateValidator {
   )
   return (environment, logger) => {
     const { clock, signal } = environment
-    // Warn if no issuer is configured, because some OAuth providers sign the tokens of all their tenants with the
-    // same keys.
-    if (rules.issuer === undefined) {
-      const key = properties.nameOf(ISSUER_KEY)
-      logger.log(
-        'warn',
-        `OAUTHBEARER accepts tokens from any issuer that uses these keys: set ${key}`,
-      )
-    }
+    warnAboutUnverifiedClaims(config, rules, logger)
     const keys = new ProviderKeys({
       fetchKeySet: createKeySetFetcher(config, environment),
       clock,
