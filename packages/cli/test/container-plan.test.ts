@@ -60,7 +60,7 @@ test('a single ZooKeeper-mode broker becomes its own controller on a free port, 
   const { config, value, warnings } = plan({ ...zooKeeper, KAFKA_BROKER_ID: '1001' })
   expect(value('listeners')).toBe('PLAINTEXT://:9093,HOST://:29092,CONTROLLER://localhost:9094')
   expect(value('controller.quorum.bootstrap.servers')).toBe('localhost:9094')
-  expect([config.nodeId, config.warnings]).toEqual([1001, []])
+  expect([config.nodeId, config.warnings]).toMatchObject([1001, [{ key: 'broker.id' }]])
   expect(warnings).toEqual([expect.stringContaining('runs in KRaft mode')])
 })
 

@@ -654,3 +654,15 @@ test.for([
 ] as const)('a node starts with %s=%s, and lists the key as unused', ([key, value]) => {
   expect(startupWith({ [key]: value })).toMatchObject({ unusedKeys: [key], warnings: [] })
 })
+
+test('broker.id still sets the node ID, and is reported as deprecated instead of unknown', () => {
+  const changes = { 'node.id': undefined, 'broker.id': '1' }
+  const warnings = [
+    { message: 'broker.id (server.properties) is deprecated: use node.id instead.' },
+  ]
+  expect(startupWith(changes)).toMatchObject({ nodeId: 1, warnings })
+  expect(reportConfig({ propertiesText: propertiesWith(changes) })).toMatchObject({
+    warnings: [],
+    valueWarnings: warnings,
+  })
+})

@@ -16,7 +16,9 @@ export function loadEmbeddedConfig(propertiesText: string, configs: Configs): St
   const secrets = { environment: process.env, readFile: readSmallFileSync }
   const loaded = loadStaticConfig({ propertiesText, overrides: toOverrides(configs), secrets })
   if (!loaded.ok) throw combineErrors(loaded.failure)
-  const unknown = loaded.value.warnings.filter(({ key }) => Object.hasOwn(configs, key))
+  const unknown = loaded.value.warnings.filter(
+    ({ key, isDeprecation }) => isDeprecation !== true && Object.hasOwn(configs, key),
+  )
   if (unknown.length > 0) {
     throw combineErrors(
       unknown.map(({ key, message }) => {

@@ -1,9 +1,10 @@
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePorts } from '@samsa/broker/server'
 import { Kafka, logLevel } from 'kafkajs'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { loadEmbeddedConfig } from '../src/config.ts'
 import { startNode } from '../src/index.ts'
 import type { KafkaNode } from '../types/index.d.ts'
 
@@ -79,4 +80,8 @@ test('a new node of a multi-node cluster requires clusterId, and leaves no files
   const alone = await startNode({ dataDirectory: join(folder, 'node-1'), port: 0 })
   expect(alone.clusterId).not.toBe('')
   await alone.stop()
+})
+
+test('the deprecated broker.id is accepted in configs', () => {
+  expect(loadEmbeddedConfig(readFileSync(files[0]!, 'utf8'), { 'broker.id': 1 }).nodeId).toBe(1)
 })

@@ -107,7 +107,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'auto.leader.rebalance.enable':
     'Whether the controller automatically moves leadership back to preferred replicas.',
   'broker.heartbeat.interval.ms': "Interval between a broker's heartbeats to the controller.",
-  'broker.id': 'Older name of node.id. If both are set, they must be equal.',
+  'broker.id': 'Deprecated name of node.id. If both are set, they must be equal.',
   'broker.rack':
     "The broker's rack, used for replica placement and for fetching from the closest replica.",
   'broker.session.timeout.ms':

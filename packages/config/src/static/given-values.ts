@@ -48,6 +48,21 @@ function fillIds(values: Map<string, GivenValue>): void {
   if (broker === undefined && node !== undefined) values.set('broker.id', node)
 }
 
+/** Warns about `broker.id` (KIP-1232). Must run before `fillIds`, which sets that key. */
+function deprecationWarnings(values: ReadonlyMap<string, GivenValue>): ConfigWarning[] {
+  const key = 'broker.id'
+  const source = values.get(key)?.source
+  if (source === undefined) return []
+  return [
+    {
+      key,
+      source,
+      isDeprecation: true,
+      message: `${key} (${source}) is deprecated: use node.id instead.`,
+    },
+  ]
+}
+
 const FILE = 'server.properties'
 
 const namesIn = (listeners: string): readonly string[] =>
@@ -141,6 +156,7 @@ export function gatherValues(sources: ConfigSources): GivenValues {
   for (const [key, { source }] of values) {
     setSecret(key, source, () => resolvePlaceholders(key, written, secrets))
   }
+  warnings.push(...deprecationWarnings(values))
   fillIds(values)
   return { values, errors, warnings, unresolved }
 }

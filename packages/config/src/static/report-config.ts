@@ -55,9 +55,13 @@ export function reportConfig(sources: ConfigSources): ConfigReport {
   return {
     values: reported.sort((one, other) => (one.key < other.key ? -1 : 1)),
     errors: loaded.ok ? [] : loaded.failure,
-    warnings: [...ofSources.filter((it) => it.isTrailingComment !== true), ...warnings],
+    warnings: [
+      ...ofSources.filter((it) => it.isTrailingComment !== true && it.isDeprecation !== true),
+      ...warnings,
+    ],
     valueWarnings: [
       ...ofSources.filter((it) => it.isTrailingComment === true && loaded.ok),
+      ...ofSources.filter((it) => it.isDeprecation === true),
       ...selectorWarnings(given),
       ...(loaded.ok ? weakProtocolWarnings(loaded.value, given) : []),
     ],

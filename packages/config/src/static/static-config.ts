@@ -19,6 +19,8 @@ export interface ConfigWarning {
   readonly message: string
   /** True if the warning is about a value that seems to end in a `#` comment. */
   readonly isTrailingComment?: boolean
+  /** True if the key is deprecated, but still takes effect. */
+  readonly isDeprecation?: boolean
 }
 
 /** The validated configuration that a node was started with. It never changes. */
