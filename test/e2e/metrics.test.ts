@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -95,6 +96,33 @@ test.each(Object.entries(dashboards))(
     expect(series.filter(isThere).length).toBeGreaterThan(series.length / 2)
   },
 )
+
+test('groups and offsets are counted under the names of KIP-1301 and the deprecated ones', () => {
+  const current = 'kafka_server_group_coordinator_metrics'
+  const deprecated = 'kafka_coordinator_group_groupmetadatamanager'
+  expect(find(samples, `${current}_offset_count`)).toBe(1)
+  expect(find(samples, `${deprecated}_numoffsets`)).toBe(1)
+  const byState = samples.filter(({ name }) => name === `${current}_classic_group_count`)
+  expect(byState).toHaveLength(5)
+  for (const { labels, value } of byState)
+    expect(find(samples, `${deprecated}_numgroups${labels['state']!.toLowerCase()}`)).toBe(value)
+})
+
+test('every I/O counter of the process is exported', async ({ skip }) => {
+  skip(!existsSync('/proc/self/io'), 'the system has no /proc/self/io')
+  const readCounters = async (): Promise<RegExpExecArray[]> => [
+    ...(await readFile('/proc/self/io', 'utf8')).matchAll(/(\w+): (\d+)/g),
+  ]
+  const before = await readCounters()
+  const scraped = await scrape(running[0]!.node)
+  const after = await readCounters()
+  expect(before).toHaveLength(7)
+  for (const [index, [, name, count]] of before.entries()) {
+    const value = find(scraped, `kafka_server_kafkaserver_linux_disk_${name}`)
+    expect(value, name).toBeGreaterThanOrEqual(Number(count))
+    expect(value, name).toBeLessThanOrEqual(Number(after[index]![2]))
+  }
+})
 
 test('traffic is counted per topic, and the total still includes deleted topics', async () => {
   const node = running[0]!.node

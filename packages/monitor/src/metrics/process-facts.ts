@@ -40,6 +40,11 @@ export interface ProcessFacts {
   readonly threads: number | undefined
   readonly diskReadBytes: number | undefined
   readonly diskWrittenBytes: number | undefined
+  readonly readCallBytes: number | undefined
+  readonly writeCallBytes: number | undefined
+  readonly readCalls: number | undefined
+  readonly writeCalls: number | undefined
+  readonly cancelledWriteBytes: number | undefined
   readonly heapTotalBytes: number
   readonly heapUsedBytes: number
   readonly externalBytes: number

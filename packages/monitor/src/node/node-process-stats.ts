@@ -127,7 +127,17 @@ function heapSpaceOf(space: ReturnType<typeof getHeapSpaceStatistics>[number]): 
 
 type SystemFacts = Pick<
   ProcessFacts,
-  'diskReadBytes' | 'diskWrittenBytes' | 'openFiles' | 'openFilesMax' | 'threads' | 'virtualBytes'
+  | 'diskReadBytes'
+  | 'diskWrittenBytes'
+  | 'readCallBytes'
+  | 'writeCallBytes'
+  | 'readCalls'
+  | 'writeCalls'
+  | 'cancelledWriteBytes'
+  | 'openFiles'
+  | 'openFilesMax'
+  | 'threads'
+  | 'virtualBytes'
 >
 
 /** Reads process statistics from Linux's /proc. On other systems the values are undefined. */
@@ -141,6 +151,11 @@ function systemFacts(): SystemFacts {
     threads: numberIn(status, /^Threads:\s+(\d+)/m),
     diskReadBytes: numberIn(io, /^read_bytes: (\d+)/m),
     diskWrittenBytes: numberIn(io, /^write_bytes: (\d+)/m),
+    readCallBytes: numberIn(io, /^rchar: (\d+)/m),
+    writeCallBytes: numberIn(io, /^wchar: (\d+)/m),
+    readCalls: numberIn(io, /^syscr: (\d+)/m),
+    writeCalls: numberIn(io, /^syscw: (\d+)/m),
+    cancelledWriteBytes: numberIn(io, /^cancelled_write_bytes: (\d+)/m),
     openFiles: openFiles(),
     openFilesMax: openFilesMax === Infinity ? undefined : openFilesMax,
   }

@@ -44,6 +44,12 @@ const totalsSection: MetricsSection = unlabeledSection(countsOf, [
   ),
   gauge('numoffsets', 'Committed offsets stored by this coordinator.', ({ offsets }) => offsets),
   {
+    name: `${COORDINATOR}_offset_count`,
+    type: 'gauge',
+    help: 'Committed offsets stored by this coordinator.',
+    read: ({ offsets }) => offsets,
+  },
+  {
     name: `${COORDINATOR}_group_completed_rebalance_count`,
     type: 'counter',
     help: 'Completed rebalances of classic groups.',
@@ -85,6 +91,12 @@ export const groupSections: readonly MetricsSection[] = [
       classic: groups,
       consumer: Object.values(consumerByState).reduce((sum, count) => sum + count),
     }),
+  ),
+  countByLabel(
+    'classic_group_count',
+    'state',
+    'Classic groups on this coordinator, by state: Empty, PreparingRebalance, CompletingRebalance, Stable or Dead.',
+    ({ byState }) => byState,
   ),
   countByLabel(
     'consumer_group_count',
